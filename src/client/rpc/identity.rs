@@ -6,7 +6,7 @@ use crate::client::layers::call::TokenChoice;
 use crate::client::state::login::Token;
 use crate::client::{Client, Error, Identity};
 use crate::pb::errors;
-use crate::pb::etcdserverpb::AuthenticateRequest;
+use crate::pb::etcdserverpb::{AuthUserListRequest, AuthenticateRequest};
 use crate::tls::{common_name, read_certificates};
 
 impl Client {
@@ -19,9 +19,32 @@ impl Client {
         }
     }
 
-    /// Returns the common name in the file of the client certificate.
+    /// Returns the common name in the client certificate, if every endpoint receives it.
     pub(crate) fn certificate_name(&self) -> Option<String> {
+        if !self.core.balancer.channels().iter().all(|channel| channel.endpoint.tls) {
+            return None;
+        }
         common_name(read_certificates(self.config().tls.cert.as_ref()?).ok()?.first()?)
+    }
+
+    /// Makes a call that needs the root role, without a token. Only the certificate names the user.
+    pub(crate) async fn try_admin_certificate(&self) -> Result<(), Error> {
+        let call = || {
+            self.core.unary(
+                &self.options,
+                AuthUserListRequest {},
+                TokenChoice::Fixed(Token::default()),
+            )
+        };
+        // A member ignores certificates until it has applied the entry that enables authentication.
+        // It has done so once it answers this call, which goes through raft.
+        for _ in self.endpoints() {
+            match call().await {
+                Err(error) if error.is(errors::USER_EMPTY) => {}
+                result => return result.map(drop),
+            }
+        }
+        call().await.map(drop)
     }
 
     /// Tries a login. The client keeps its own token.

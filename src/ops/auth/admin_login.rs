@@ -1,4 +1,4 @@
-//! Checks that an administrator can log in, before a plan enables authentication.
+//! Decides whether an administrator can log in once authentication is enabled.
 //!
 //! etcd rejects every login until then, so only a snapshot shows the password of an existing user.
 
@@ -6,38 +6,55 @@ use std::error::Error;
 use std::path::Path;
 
 use super::Change;
-use super::plan::NO_ADMIN_LOGIN;
 use crate::client::Client;
 use crate::disk::Positioned;
 use crate::inspect::Database;
 use crate::key_file::seed::{self, Password, PasswordReader, Seed, User};
 use crate::store::auth::{AuthState, ROOT, verify_password};
 
+/// How an administrator can log in.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum AdminLogin {
+    /// With a password from the file.
+    KnownPassword,
+    /// With a stored password, if anyone still knows it.
+    StoredPassword,
+    /// With the client's certificate, if etcd accepts it. Only a call afterwards can show that.
+    Certificate {
+        has_stored_password: bool,
+    },
+    Impossible,
+}
+
 /// Returns the users that have the root role and a password in the file.
-pub(crate) fn admins_with_password(file: &Seed) -> Vec<&User> {
+fn admins_with_password(file: &Seed) -> Vec<&User> {
     let is_admin = |user: &&User| user.name == ROOT || user.roles.iter().any(|role| role == ROOT);
     let has_password =
         |user: &&User| !matches!(user.password, Password::Unspecified | Password::Disabled);
     file.users.iter().filter(is_admin).filter(has_password).collect()
 }
 
-/// Fails unless one of `admins` has the file's password after `changes`. If the list is empty, any
-/// stored password of an administrator counts, and so does the client's certificate.
-pub(crate) async fn check_admin_login(
-    admins: &[&User],
+/// Finds a login that works after `changes`.
+///
+/// # Errors
+/// Fails if the snapshot cannot be read, or if `file` gives passwords to administrators and none of
+/// them would work.
+pub(crate) async fn find_admin_login(
+    file: &Seed,
     changes: &[Change<'_>],
     reader: &PasswordReader<'_>,
     client: &Client,
-) -> Result<(), seed::Error> {
+) -> Result<AdminLogin, seed::Error> {
+    let admins = admins_with_password(file);
     if admins.iter().any(|user| changes.contains(&Change::AddUser { user: &user.name })) {
-        return Ok(());
+        return Ok(AdminLogin::KnownPassword);
     }
     let stored = read_stored_users(client).await.map_err(|error| {
         let reason = format!("cannot check root's password with a snapshot in TMPDIR: {error}");
         seed::Error::new(None, reason)
     })?;
     let Some((first, others)) = admins.split_first() else {
-        return check_stored_admins(&stored, changes, client.certificate_name());
+        return Ok(find_stored_login(&stored, changes, client.certificate_name()));
     };
     let check = |user: &User| {
         let Some(hash) = stored.user(&user.name).ok().and_then(|it| it.password_hash()) else {
@@ -54,31 +71,39 @@ pub(crate) async fn check_admin_login(
              --update-passwords",
         ))
     };
-    if others.iter().any(|user| check(user).is_ok()) { Ok(()) } else { check(first) }
+    if !others.iter().any(|user| check(user).is_ok()) {
+        check(first)?;
+    }
+    Ok(AdminLogin::KnownPassword)
 }
 
-fn check_stored_admins(
+fn find_stored_login(
     stored: &AuthState,
     changes: &[Change<'_>],
     certificate: Option<String>,
-) -> Result<(), seed::Error> {
+) -> AdminLogin {
     let will_be_admin = |user: &str| {
         let is_demoted = changes.contains(&Change::RevokeRole { user, role: ROOT })
             || changes.contains(&Change::DeleteUser { user });
         let is_admin = stored.user(user).is_ok_and(|it| it.has_role(ROOT));
         is_admin && !is_demoted || changes.contains(&Change::GrantRole { user, role: ROOT })
     };
-    let has_password =
-        |user: &String| stored.user(user).is_ok_and(|it| it.password_hash().is_some());
-    let mut can_log_in = stored.user_names().into_iter().filter(has_password).chain(certificate);
-    if can_log_in.any(|user| will_be_admin(&user)) {
-        return Ok(());
+    // Clients do not log in with an empty password.
+    let has_password = |user: &str| {
+        let hash = stored.user(user).ok().and_then(|it| it.password_hash());
+        hash.is_some_and(|hash| !hash.is_empty() && !verify_password(b"", hash))
+    };
+    let has_stored_password =
+        stored.user_names().iter().any(|user| will_be_admin(user) && has_password(user));
+    match certificate {
+        Some(user) if will_be_admin(&user) => AdminLogin::Certificate { has_stored_password },
+        _ if has_stored_password => AdminLogin::StoredPassword,
+        _ => AdminLogin::Impossible,
     }
-    Err(seed::Error::new(None, NO_ADMIN_LOGIN))
 }
 
 /// The snapshot has no name on disk, so it cannot outlive the process.
-async fn read_stored_users(client: &Client) -> Result<AuthState, Box<dyn Error>> {
+pub(super) async fn read_stored_users(client: &Client) -> Result<AuthState, Box<dyn Error>> {
     let (name, mut file) = (Path::new("snapshot"), tempfile::tempfile()?);
     client.stream_snapshot(&mut file, name, None, |_| {}).await?;
     let image = Positioned::new(name, file.into())?;

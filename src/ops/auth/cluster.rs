@@ -40,7 +40,7 @@ async fn read_each<T>(
     Ok(found)
 }
 
-async fn is_auth_enabled(client: &Client) -> Result<bool, Error> {
+pub(crate) async fn is_auth_enabled(client: &Client) -> Result<bool, Error> {
     match client.auth_status().await {
         Err(Error::ClusterTooOld { .. }) => {}
         Err(error) if error.code() == Code::Unimplemented => {}

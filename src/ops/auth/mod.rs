@@ -11,8 +11,8 @@ mod passwords;
 mod permissions;
 mod plan;
 
-pub(crate) use admin_login::{admins_with_password, check_admin_login};
+pub(crate) use admin_login::{AdminLogin, find_admin_login};
 pub(crate) use change::Change;
-pub(crate) use cluster::read_accounts;
-pub(crate) use passwords::{PasswordError, Passwords};
+pub(crate) use cluster::{is_auth_enabled, read_accounts};
+pub(crate) use passwords::{PasswordError, Passwords, find_unwanted_passwords};
 pub(crate) use plan::{Options, plan};

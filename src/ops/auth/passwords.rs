@@ -1,7 +1,9 @@
 //! Collects the passwords that a plan needs, before its first change.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
+use super::admin_login::read_stored_users;
 use crate::client::{self, Client};
 use crate::key_file::seed::{self, Accounts, Password, PasswordReader, Seed, User};
 use crate::password::Flaw;
@@ -63,9 +65,6 @@ impl<'a> Passwords<'a> {
         client: &Client,
     ) -> Result<(), PasswordError> {
         for user in file.users.iter().filter(|user| cluster.users.contains_key(&user.name)) {
-            if cluster.auth_enabled && matches!(user.password, Password::Disabled) {
-                expect_no_password(user, client).await?;
-            }
             let Some(password) = read(user, reader)? else { continue };
             if !cluster.auth_enabled || !is_current(user, &password, client).await? {
                 self.0.insert(&user.name, password);
@@ -83,14 +82,39 @@ fn read(user: &User, reader: &PasswordReader<'_>) -> Result<Option<String>, seed
     }
 }
 
-async fn expect_no_password(user: &User, client: &Client) -> Result<(), PasswordError> {
-    match client.is_password_valid(&user.name, "any").await {
-        Err(error) if error.is(errors::NO_PASSWORD_USER) => Ok(()),
-        Err(error) => Err(error.into()),
-        Ok(_) => Err(user
-            .error("has a password, and etcd cannot remove it; delete the user first")
-            .into()),
+/// Describes each user that has `no-password: true` in the file, but a password in the cluster.
+///
+/// While authentication is off, this takes a snapshot, which may last for `snapshot_timeout`.
+pub(crate) async fn find_unwanted_passwords(
+    file: &Seed,
+    cluster: &Accounts,
+    client: &Client,
+    snapshot_timeout: Duration,
+) -> Result<Vec<seed::Error>, Box<dyn std::error::Error>> {
+    let is_candidate = |user: &&User| {
+        matches!(user.password, Password::Disabled) && cluster.users.contains_key(&user.name)
+    };
+    let users: Vec<_> = file.users.iter().filter(is_candidate).collect();
+    let stored = match cluster.auth_enabled || users.is_empty() {
+        true => None,
+        false => Some(read_stored_users(&client.within(snapshot_timeout)).await?),
+    };
+    let mut found = Vec::new();
+    for user in users {
+        let has_password = match &stored {
+            Some(stored) => stored.user(&user.name).is_ok_and(|it| it.password_hash().is_some()),
+            None => match client.is_password_valid(&user.name, "any").await {
+                Err(error) if error.is(errors::NO_PASSWORD_USER) => false,
+                result => result.map(|_| true)?,
+            },
+        };
+        if has_password {
+            found.push(
+                user.error("has a password, and etcd cannot remove it; delete the user first"),
+            );
+        }
     }
+    Ok(found)
 }
 
 async fn is_current(user: &User, password: &str, client: &Client) -> Result<bool, PasswordError> {

@@ -6,16 +6,11 @@ use super::{Change, Passwords, permissions};
 use crate::key_file::seed::{Accounts, Error, Password, Seed, User};
 use crate::store::auth::{MAX_NAME_BYTES, ROOT};
 
-pub(super) const NO_ADMIN_LOGIN: &str = "no user with the root role has a password; add such a user, \
-    or connect with the client certificate of one";
-
 pub(crate) struct Options<'a> {
     /// Delete the users and roles that the file omits.
     pub(crate) prune: bool,
     /// The user that the client's credentials name.
     pub(crate) caller: Option<&'a str>,
-    /// The common name of the client's certificate.
-    pub(crate) certificate: Option<&'a str>,
     /// An existing user gets a new password if it is in here.
     pub(crate) passwords: &'a Passwords<'a>,
 }
@@ -23,7 +18,7 @@ pub(crate) struct Options<'a> {
 /// Returns the calls that make `cluster` match `file`, in the order in which they must be made.
 ///
 /// # Errors
-/// Fails if etcd would reject a call, or if the result could lock the administrator out.
+/// Fails if etcd would reject a call, or if the result would take the root role from the caller.
 pub(crate) fn plan<'a>(
     file: &'a Seed,
     cluster: &'a Accounts,
@@ -150,18 +145,9 @@ impl<'a> Planner<'a, '_> {
         if !self.wants_auth() || self.cluster.auth_enabled {
             return Ok(None);
         }
-        let line = self.file.auth_line;
-        let can_administer = |user: &User| {
-            let can_log_in = !matches!(user.password, Password::Disabled)
-                || self.options.certificate == Some(&user.name);
-            can_log_in && self.wanted_roles(user).contains(ROOT)
-        };
-        if !self.users.contains_key(ROOT) {
-            if !self.cluster.users.contains_key(ROOT) {
-                return Err(Error::new(line, "`auth: true` needs the user root; add it to users"));
-            }
-        } else if !self.file.users.iter().any(can_administer) {
-            return Err(Error::new(line, NO_ADMIN_LOGIN));
+        if !self.users.contains_key(ROOT) && !self.cluster.users.contains_key(ROOT) {
+            let reason = "`auth: true` needs the user root; add it to users";
+            return Err(Error::new(self.file.auth_line, reason));
         }
         Ok(Some(Change::EnableAuth))
     }

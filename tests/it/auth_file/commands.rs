@@ -182,7 +182,7 @@ async fn auth_is_enabled_only_on_request_and_is_never_disabled() {
     cluster.apply(seed, "").warns("authentication stays off").warns("`ekctl import`").ok();
     assert!(!is_enabled().await);
     assert_eq!(cluster.run("ekctl get a").ok(), "");
-    cluster.apply("auth: true\nusers: {root: {}}", "--dry-run").warns("root already exists").ok();
+    cluster.apply("auth: true\nusers: {root: {}}", "--dry-run").warns("keeps its password").ok();
     assert_eq!(cluster.apply(FILE, ""), outcome("~ auth: enabled\nApplied 1 change\n", "", 0));
     cluster.apply(FILE.replace("true", "false"), "").warns("authentication stays on").ok();
     assert!(is_enabled().await);
@@ -196,7 +196,9 @@ async fn root_and_the_caller_keep_the_root_role() {
         let cluster = Cluster::start(EKD.as_ref(), login).await;
         cluster.apply(FILE.replace("[app]", "[root]"), "").ok();
         let flags = match login {
-            Login::Certificate => "--cert web.crt --key web.key".to_owned(),
+            Login::Certificate | Login::UnusedCertificate => {
+                "--cert web.crt --key web.key".to_owned()
+            }
             Login::Simple | Login::Jwt => {
                 format!("--auth-jwt-token {}", cluster.token("web").await)
             }
@@ -340,5 +342,6 @@ async fn a_signal_reports_what_was_applied() {
     send_signal(&child, Signal::INT);
     let got = Outcome::from(child.wait_with_output().unwrap()).exits(130);
     assert_eq!(got.stdout, "+ role root\n");
-    got.warns("applied 1 of 8 changes; the next one is not confirmed: + role app\n");
+    got.warns("applied 1 of 8 changes; the next one is not confirmed: + role app\n")
+        .warns("some users may have extra access");
 }

@@ -25,6 +25,8 @@ pub(super) enum Login {
     Simple,
     Jwt,
     Certificate,
+    /// The server verifies certificates, but does not take the user from them.
+    UnusedCertificate,
 }
 
 /// Every user has the password `pw`. With certificates, `NAME.crt` and `NAME.key` identify one.
@@ -46,7 +48,8 @@ impl Cluster {
     pub(super) async fn start(binary: &Path, login: Login) -> Self {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path();
-        let tls = (login == Login::Certificate).then(|| write_certificates(path));
+        let tls = matches!(login, Login::Certificate | Login::UnusedCertificate)
+            .then(|| write_certificates(path));
         fs::write(path.join("jwt.key"), "s".repeat(32)).unwrap();
         let mut command = sandbox::command(path, binary);
         let scheme = if tls.is_some() { "https" } else { "http" };
@@ -60,6 +63,9 @@ impl Cluster {
         command.args(match login {
             Login::Simple => &["--auth-token=simple"][..],
             Login::Jwt => &["--auth-token=jwt,sign-method=HS256,priv-key=jwt.key"],
+            Login::UnusedCertificate => {
+                &["--trusted-ca-file=ca.crt", "--cert-file=root.crt", "--key-file=root.key"]
+            }
             Login::Certificate => &[
                 "--client-cert-auth",
                 "--trusted-ca-file=ca.crt",

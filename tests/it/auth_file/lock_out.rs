@@ -1,6 +1,10 @@
 //! A doubtful password or a missing login is refused or reported.
 
-use super::harness::Cluster;
+use std::path::Path;
+
+use super::harness::{Cluster, Login};
+use crate::support::etcd;
+use crate::support::sandbox::EKD;
 
 #[tokio::test]
 async fn empty_password_is_refused_or_reported() {
@@ -57,5 +61,62 @@ async fn endless_password_is_refused() {
     ] {
         let got = cluster.run(&format!("unset ETCDCTL_USER; {line}")).warns("exceeds 1 MiB");
         assert_ne!(got.code, 0);
+    }
+}
+
+const ADD_ROOT: &str = "ekctl user add root --no-password";
+const EXPORTED: &str = "auth: true\nusers: {root: {roles: [root]}}";
+
+async fn check_admin_logins(binary: &Path) {
+    let tls = Cluster::start(binary, Login::Certificate).await;
+    assert_eq!(tls.run(&format!("{ADD_ROOT}; ekctl auth enable")).exits(0).stderr, "");
+    tls.run("ekctl auth disable").ok();
+    tls.apply(EXPORTED, "").warns("--client-cert-auth").ok();
+
+    let unused = Cluster::start(binary, Login::UnusedCertificate).await;
+    unused.run(&format!("{ADD_ROOT}; ekctl user add a:pw; ekctl user grant-role a root")).ok();
+    unused.run("ekctl auth enable --user a:pw").warns("as a login; pass --user").ok();
+    unused.run("ekctl auth disable --user a:pw; ekctl user delete a").ok();
+    unused.apply(EXPORTED, "").exits(1).warns("restart each member with --client-cert-auth");
+    unused.run("ekctl user list").exits(1);
+
+    let plain = Cluster::start(binary, Login::Simple).await;
+    let certificate = tls.run("echo --cert $PWD/root.crt --key $PWD/root.key").ok();
+    plain.run("ekctl user add root:").ok();
+    let flags = format!("--endpoints http://$ETCDCTL_ENDPOINTS {certificate}");
+    plain.apply(EXPORTED, &flags).exits(3).warns("connect over TLS");
+    plain.run(&format!("ekctl user delete root; {ADD_ROOT}")).ok();
+    plain.apply(EXPORTED, &flags).exits(3).warns("connect over TLS");
+    plain.run("ekctl auth enable").warns("warning: no user with the root role has a password").ok();
+}
+
+async fn check_unwanted_password(binary: &Path) {
+    let cluster = Cluster::start(binary, Login::Simple).await;
+    cluster.run("ekctl user add root:pw; ekctl user add a:pw; ekctl user add b --no-password").ok();
+    let file = |user| format!("users: {{{user}: {{no-password: true}}}}");
+    for step in ["true", "ekctl auth enable"] {
+        assert_eq!(cluster.run(step).exits(0).stderr, "");
+        cluster.apply(file("a"), "").warns("warning: f:1: user \"a\" has a password").ok();
+        cluster.apply(file("a"), "--dry-run --exit-code").exits(1);
+        cluster.apply(file("b"), "--dry-run --exit-code").ok();
+    }
+}
+
+#[tokio::test]
+async fn certificate_counts_only_if_it_logs_in() {
+    check_admin_logins(EKD.as_ref()).await;
+}
+
+#[tokio::test]
+async fn unwanted_password_is_drift() {
+    check_unwanted_password(EKD.as_ref()).await;
+}
+
+#[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+async fn logins_are_predicted_for_etcd() {
+    for (_, binary) in etcd::servers() {
+        check_admin_logins(&binary).await;
+        check_unwanted_password(&binary).await;
     }
 }

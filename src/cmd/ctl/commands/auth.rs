@@ -1,15 +1,17 @@
 //! `auth`: turns authentication on and off, and keeps users and roles in a file.
 
+mod admin_login;
 mod apply;
 mod report;
 
 use std::ffi::OsString;
 use std::io::Write;
+use std::time::Instant;
 
 use crate::client;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::Format;
+use crate::cmd::output::{Format, warn};
 use crate::cmd::{Error, formats};
 use crate::key_file::seed::Accounts;
 use crate::ops::auth::read_accounts;
@@ -98,6 +100,9 @@ fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
 fn enable(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
     no_args(args, "enable")?;
     let session = context.connect()?;
+    let started = Instant::now();
+    let login = session.block_on(admin_login::predict(&session))?;
+    context.extend_deadline(started.elapsed());
     let client = session.client_with_deadline(context.deadline());
     session.block_on(async {
         loop {
@@ -115,6 +120,9 @@ fn enable(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
             session.call("Auth/UserGrantRole", client.user_grant_role(grant)).await?;
         }
     })?;
+    if let Some(Err(problem)) = login.map(|login| admin_login::confirm(login, &session)) {
+        warn(problem);
+    }
     Ok(context.out.write_all(b"Authentication Enabled\n")?)
 }
 

@@ -5,6 +5,7 @@ use std::io::{self, IsTerminal};
 use std::path::Path;
 use std::time::Duration;
 
+use super::admin_login::{self, NO_PASSWORD};
 use super::read_cluster;
 use super::report::{Report, describe};
 use crate::cmd::analysis::count;
@@ -16,11 +17,11 @@ use crate::cmd::output::{warn, write_stderr_line};
 use crate::cmd::{Error, Exit, Progress, config};
 use crate::diagnostic::Diagnostic;
 use crate::key_file::export::ReadError;
-use crate::key_file::seed::{self, Accounts, KeyFile, Password, PasswordReader, Seed, Verify};
+use crate::key_file::seed::{self, Accounts, KeyFile, PasswordReader, Seed, Verify};
 use crate::ops::auth::{
-    Change, Options, PasswordError, Passwords, admins_with_password, check_admin_login, plan,
+    AdminLogin, Change, Options, PasswordError, Passwords, find_admin_login,
+    find_unwanted_passwords, plan,
 };
-use crate::pb::errors;
 use crate::store::auth::ROOT;
 
 /// A large database needs longer than `--command-timeout`.
@@ -62,7 +63,7 @@ pub(super) fn run(args: &ApplyArgs, context: &mut Context) -> Result<(), Error> 
     }
 }
 
-/// Returns the number of changes. `path` is `None` for stdin.
+/// Returns the number of differences. `path` is `None` for stdin.
 fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Result<usize, Error> {
     let session = context.connect()?;
     let format = session.output.format;
@@ -71,23 +72,11 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
     let cluster = read_cluster(&session)?;
     let passwords = read_passwords(args, name, &file, &cluster, &session)?;
     let caller = session.client.user_name();
-    let certificate = session.client.certificate_name();
-    let options = Options {
-        prune: args.prune,
-        caller: caller.as_deref(),
-        certificate: certificate.as_deref(),
-        passwords: &passwords,
-    };
+    let options = Options { prune: args.prune, caller: caller.as_deref(), passwords: &passwords };
     let changes = plan(&file, &cluster, &options).map_err(|error| rejected(name, &error))?;
-    let (enables_auth, admins) =
-        (changes.contains(&Change::EnableAuth), admins_with_password(&file));
-    if enables_auth && !args.exit_code {
-        let _progress = Progress::start(session.mode, "checking passwords");
-        let reader = PasswordReader::new(name, Some(config::variable));
-        let client = session.client.within(SNAPSHOT_TIMEOUT);
-        let checked = check_admin_login(&admins, &changes, &reader, &client);
-        session.block_on(checked).map_err(|error| rejected(name, &error))?;
-    }
+    let unwanted = check_no_password(args, name, &file, &cluster, &session)?;
+    let needs_login = changes.contains(&Change::EnableAuth) && !args.exit_code;
+    let login = needs_login.then(|| check_login(name, &file, &changes, &session)).transpose()?;
     note_ignored_input(&file);
     note_auth_state(&file, &cluster, &changes);
 
@@ -105,13 +94,13 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
             .map_err(|error| unfinished(error, &changes, applied));
         report.changes = &changes[..applied];
         report.complete = result.is_ok();
-        if report.complete && enables_auth && relies_on_certificate(&file) {
-            result = check_certificate_login(&session);
+        if let Some(login) = login.filter(|_| report.complete) {
+            result = admin_login::confirm(login, &session).map_err(Error::from);
         }
     }
     // The report follows the last call, so that a closed pipe cannot stop a plan halfway.
     let written = report.write(format, &mut context.out);
-    result.and(written).map(|()| changes.len())
+    result.and(written).map(|()| changes.len() + unwanted)
 }
 
 fn read_file(path: Option<&OsStr>) -> Result<Seed, seed::Error> {
@@ -192,31 +181,65 @@ fn note_auth_state(file: &Seed, cluster: &Accounts, changes: &[Change<'_>]) {
     }
     if !changes.contains(&Change::EnableAuth) {
         write_stderr_line("note: authentication stays off; to turn it on, set `auth: true`");
-    } else if relies_on_certificate(file) {
-        warn("root has no password, so it can log in only if etcd runs with --client-cert-auth");
-    } else if admins_with_password(file).is_empty() {
-        warn("root already exists and keeps its credentials; make sure that you have them");
     }
 }
 
-fn relies_on_certificate(file: &Seed) -> bool {
-    let root = file.users.iter().find(|user| user.name == ROOT);
-    root.is_some_and(|root| matches!(root.password, Password::Disabled))
-        && admins_with_password(file).is_empty()
-}
-
-/// Nothing shows whether etcd takes the user from a certificate, until authentication is on.
-fn check_certificate_login(session: &Session) -> Result<(), Error> {
+/// Reports the users who have a password despite `no-password: true`, and returns their number.
+fn check_no_password(
+    args: &ApplyArgs,
+    name: &Path,
+    file: &Seed,
+    cluster: &Accounts,
+    session: &Session,
+) -> Result<usize, Error> {
     let client = session.client_with_timeout();
-    let is_anonymous =
-        || session.block_on(client.user_list()).is_err_and(|it| it.is(errors::USER_EMPTY));
-    if client.certificate_name().is_some() && is_anonymous() {
-        let text = "authentication is on, but etcd does not accept your certificate as a login";
-        return Err(
-            Error::with(Exit::Error, text).hint("restart each member with --client-cert-auth")
-        );
+    let must_match = args.update_passwords && cluster.auth_enabled;
+    let found = session.block_on(find_unwanted_passwords(file, cluster, &client, SNAPSHOT_TIMEOUT));
+    match found.map_err(|error| format!("cannot check `no-password: true`: {error}")) {
+        Ok(users) if must_match && !users.is_empty() => Err(rejected(name, &users[0])),
+        Ok(users) => {
+            users.iter().for_each(|user| warn(user.in_file(name)));
+            Ok(users.len())
+        }
+        Err(text) if must_match || args.exit_code => Err(Error::new(text)),
+        Err(text) => {
+            warn(text);
+            Ok(0)
+        }
     }
-    Ok(())
+}
+
+/// Refuses a plan that locks everyone out, and warns if the login is not proven.
+fn check_login(
+    name: &Path,
+    file: &Seed,
+    changes: &[Change<'_>],
+    session: &Session,
+) -> Result<AdminLogin, Error> {
+    let progress = Progress::start(session.mode, "checking passwords");
+    let reader = PasswordReader::new(name, Some(config::variable));
+    let client = session.client.within(SNAPSHOT_TIMEOUT);
+    let login = session.block_on(find_admin_login(file, changes, &reader, &client));
+    let login = login.map_err(|error| rejected(name, &error))?;
+    drop(progress);
+    match login {
+        AdminLogin::KnownPassword => {}
+        AdminLogin::Certificate { has_stored_password: false } => {
+            warn(
+                "root has no password, so it can log in only if etcd runs with --client-cert-auth",
+            );
+        }
+        AdminLogin::StoredPassword | AdminLogin::Certificate { .. } => {
+            warn("an existing administrator keeps its password; make sure that you have it");
+        }
+        AdminLogin::Impossible => {
+            let error = rejected(name, &seed::Error::new(file.auth_line, NO_PASSWORD));
+            return Err(
+                error.hint("add such a user, or connect over TLS with the certificate of one")
+            );
+        }
+    }
+    Ok(login)
 }
 
 fn ask(name: &Path, changes: &[Change<'_>], session: &Session) -> Result<(), Error> {
@@ -259,5 +282,6 @@ fn unfinished(error: Error, changes: &[Change<'_>], applied: usize) -> Error {
     let total = count(changes.len() as u64, "change");
     let next = describe(&changes[applied]);
     let note = format!("applied {applied} of {total}; the next one is not confirmed: {next}");
-    error.map_diagnostic(|it| it.note(note)).hint("to finish, run the command again")
+    let risk = "some users may have extra access until the command runs again";
+    error.map_diagnostic(|it| it.note(note).note(risk)).hint("to finish, run the command again")
 }
