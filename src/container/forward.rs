@@ -26,6 +26,9 @@ pub(crate) fn forwarding_processes() -> MutexGuard<'static, BTreeSet<i32>> {
     PROCESSES.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
+/// A longer line of kubectl is split.
+const MAX_LINE_BYTES: u64 = 64 << 10;
+
 /// A forwarded port on 127.0.0.1. Dropping it ends kubectl.
 #[derive(Debug)]
 pub(super) struct Forward {
@@ -73,7 +76,9 @@ fn run(call: &Call, events: &Sender<Event>) -> io::Result<Error> {
     // If nobody waits for the group any more, the failed send drops and kills it.
     let _ = events.send(Event::Started(Group::spawn(call, writer)?));
     let mut tail = Tail::default();
-    for line in BufReader::new(reader).split(b'\n') {
+    let mut reader = BufReader::new(reader);
+    let next_line = || io::Read::take(&mut reader, MAX_LINE_BYTES).split(b'\n').next();
+    for line in std::iter::from_fn(next_line) {
         let line = String::from_utf8_lossy(&line?).into_owned();
         let rest = line.strip_prefix("Forwarding from 127.0.0.1:");
         match rest.and_then(|rest| rest.split(' ').next()?.parse().ok()) {

@@ -7,7 +7,7 @@ use std::io::{self, Read, Seek as _, Write};
 use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{self, RecvTimeoutError, SyncSender};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use serde::de::DeserializeOwned;
 
@@ -20,6 +20,20 @@ const CHUNK_BYTES: usize = 64 << 10;
 /// How much of the end of a program's output is kept for an error message.
 const TAIL_BYTES: usize = 4 << 10;
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
+const EXIT_POLL_INTERVAL: Duration = Duration::from_millis(1);
+
+/// How much a program may print, and for how long.
+#[derive(Clone, Copy)]
+struct Limits {
+    mebibytes: u64,
+    /// The total time, as a multiple of the timeout.
+    timeouts: u32,
+}
+
+/// A description, which is parsed in memory.
+const REPLY: Limits = Limits { mebibytes: 64, timeouts: 6 };
+/// A log or a copy of a data directory.
+const STREAM: Limits = Limits { mebibytes: 256 << 10, timeouts: 360 };
 
 /// The settings for running a program.
 #[derive(Debug, Clone, Copy)]
@@ -73,7 +87,7 @@ impl Call {
 
     pub(super) fn text(&self) -> Result<String, Error> {
         let mut output = Vec::new();
-        self.copy_to(&mut output, false)?;
+        self.run(&mut output, false, REPLY)?;
         Ok(String::from_utf8_lossy(&output).trim().to_owned())
     }
 
@@ -93,6 +107,15 @@ impl Call {
     }
 
     pub(super) fn copy_to(&self, sink: &mut dyn Write, includes_stderr: bool) -> Result<(), Error> {
+        self.run(sink, includes_stderr, STREAM)
+    }
+
+    fn run(
+        &self,
+        sink: &mut dyn Write,
+        includes_stderr: bool,
+        limits: Limits,
+    ) -> Result<(), Error> {
         let (sender, chunks) = mpsc::sync_channel(16);
         let start = move || {
             let stdout = relay(sender.clone(), Chunk::Output)?;
@@ -101,20 +124,43 @@ impl Call {
             self.command().stdout(stdout).stderr(stderr).spawn()
         };
         let mut child = Running(start().map_err(|error| self.start_failure(&error))?);
-        let (mut tail, mut silence) = (Tail::default(), Duration::ZERO);
+        let max_time = self.timeout.saturating_mul(limits.timeouts);
+        let (mut tail, mut size) = (Tail::default(), 0);
+        let (mut silence, mut total) = (Duration::ZERO, Duration::ZERO);
+        let mut has_exited = || !matches!(child.0.try_wait(), Ok(None));
         loop {
-            match chunks.recv_timeout(POLL_INTERVAL) {
+            let started = Instant::now();
+            let received = chunks.recv_timeout(POLL_INTERVAL);
+            match &received {
                 Ok(Chunk::Output(bytes)) => {
-                    silence = Duration::ZERO;
-                    sink.write_all(&bytes).map_err(|error| self.failure(error))?;
-                    tail.push(if includes_stderr { &bytes } else { &[] });
+                    size += bytes.len() as u64;
+                    if size > limits.mebibytes << 20 {
+                        return Err(
+                            self.failure(format!("its output exceeds {} MiB", limits.mebibytes))
+                        );
+                    }
+                    sink.write_all(bytes).map_err(|error| self.failure(error))?;
+                    tail.push(if includes_stderr { bytes } else { &[] });
                 }
-                Ok(Chunk::Errors(bytes)) => tail.push(&bytes),
-                Err(RecvTimeoutError::Disconnected) => break,
-                Err(_) if silence < self.timeout => silence += POLL_INTERVAL,
+                Ok(Chunk::Errors(bytes)) => tail.push(bytes),
+                Err(RecvTimeoutError::Disconnected) if has_exited() => break,
+                Err(RecvTimeoutError::Disconnected) => thread::sleep(EXIT_POLL_INTERVAL),
+                Err(RecvTimeoutError::Timeout) => {}
+            }
+            // The cap leaves out the time for which this process was suspended.
+            let step = started.elapsed().min(POLL_INTERVAL);
+            total += step;
+            silence =
+                if let Ok(Chunk::Output(_)) = received { Duration::ZERO } else { silence + step };
+            if silence > self.timeout {
                 // A credential helper can outlive the program and keep its pipes open.
-                Err(_) if matches!(child.0.try_wait(), Ok(Some(_))) => break,
-                Err(_) => return Err(self.timed_out(&tail)),
+                if has_exited() {
+                    break;
+                }
+                return Err(self.timed_out(&tail));
+            }
+            if total > max_time {
+                return Err(self.failure(format!("it did not finish within {max_time:?}")));
             }
         }
         match child.0.wait() {

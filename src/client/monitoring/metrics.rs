@@ -1,11 +1,12 @@
 //! Fetches a member's HTTP pages, such as `/metrics`, over a new HTTP connection, separate from the gRPC one.
 
 use std::pin::pin;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
 use http::header::{ACCEPT, HOST};
 use http::{Method, Request, Response, StatusCode, Version};
-use http_body_util::{BodyExt, Empty, LengthLimitError, Limited};
+use http_body_util::{BodyExt, Empty};
 use hyper::body::Incoming;
 use hyper::client::conn::{http1, http2};
 use hyper_util::rt::{TokioExecutor, TokioIo};
@@ -17,7 +18,10 @@ use crate::client::members::reason;
 use crate::client::transport::dial::{Stream, dial};
 use crate::client::transport::endpoint::Endpoint;
 
-const MAX_PAGE_MIB: usize = 64;
+/// A parsed page takes many times its size, and a command holds two pages for each member.
+const MAX_METRICS_MIB: usize = 8;
+const MAX_OTHER_MIB: usize = 1;
+const MAX_LINES: usize = 100_000;
 
 impl Client {
     /// Returns the Prometheus metrics of the endpoint chosen with [`Client::at`], or else of the
@@ -25,8 +29,8 @@ impl Client {
     ///
     /// # Errors
     ///
-    /// Returns [`Error::Unreachable`] if the request fails, or if the page is truncated or larger
-    /// than 64 MiB.
+    /// Returns [`Error::Unreachable`] if the request fails, or if the page is truncated, or has
+    /// more than 8 MiB or 100,000 lines.
     pub async fn metrics(&self) -> Result<String, Error> {
         self.http_page("/metrics").await
     }
@@ -61,6 +65,7 @@ impl Client {
             None => self.core.balancer.channels()[0].clone(),
         };
         let started = Instant::now();
+        let has_begun = AtomicBool::new(false);
         let page = async {
             let endpoint = &channel.endpoint;
             let (stream, guess) = dial(endpoint, &self.core.balancer.shared, || {}).await?;
@@ -71,26 +76,34 @@ impl Client {
             }
             // etcd routes plaintext HTTP/2 to its gRPC server.
             let version = if endpoint.tls { Version::HTTP_2 } else { Version::HTTP_11 };
-            read(exchange(stream, endpoint, version, method, path).await?)
+            read(exchange(stream, endpoint, version, method, path, &has_begun).await?)
         };
         let default = || self.core.config.call_timeout.map(|timeout| started + timeout);
         let page = match self.limit().or_else(default) {
             Some(deadline) => timeout_at(deadline, page).await,
             None => Ok(page.await),
         };
-        page.unwrap_or_else(|_| Err(Cause::Silent(started.elapsed()))).map_err(|cause| {
+        let timed_out = || match has_begun.load(Ordering::Relaxed) {
+            true => Cause::Protocol(format!(
+                "{path} response is incomplete after {:.1?}",
+                started.elapsed()
+            )),
+            false => Cause::Silent(started.elapsed()),
+        };
+        page.unwrap_or_else(|_| Err(timed_out())).map_err(|cause| {
             Error::Unreachable(vec![Failure { endpoint: channel.endpoint.text.clone(), cause }])
         })
     }
 }
 
-/// Sends one request without a body, and reads the response.
+/// Sends one request without a body, and reads the response. Sets `has_begun` after its headers.
 pub(in crate::client) async fn exchange(
     stream: Stream,
     endpoint: &Endpoint,
     version: Version,
     method: Method,
     path: &str,
+    has_begun: &AtomicBool,
 ) -> Result<Response<String>, Cause> {
     let io = TokioIo::new(stream);
     let request = Request::builder().method(method).header(ACCEPT, "text/plain");
@@ -102,10 +115,10 @@ pub(in crate::client) async fn exchange(
     if version == Version::HTTP_2 {
         let (mut sender, connection) =
             http2::handshake(TokioExecutor::new(), io).await.map_err(lost)?;
-        drive(connection, read_page(path, sender.send_request(request))).await
+        drive(connection, read_page(path, has_begun, sender.send_request(request))).await
     } else {
         let (mut sender, connection) = http1::handshake(io).await.map_err(lost)?;
-        drive(connection, read_page(path, sender.send_request(request))).await
+        drive(connection, read_page(path, has_begun, sender.send_request(request))).await
     }
 }
 
@@ -121,17 +134,23 @@ async fn drive<T>(connection: impl Future, exchange: impl Future<Output = T>) ->
 
 async fn read_page(
     path: &str,
+    has_begun: &AtomicBool,
     response: impl Future<Output = hyper::Result<Response<Incoming>>>,
 ) -> Result<Response<String>, Cause> {
-    let (head, body) = response.await.map_err(lost)?.into_parts();
-    let body = match Limited::new(body, MAX_PAGE_MIB << 20).collect().await {
-        Ok(body) => body.to_bytes(),
-        Err(error) if error.is::<LengthLimitError>() => {
-            return Err(Cause::Protocol(format!("{path} response exceeds {MAX_PAGE_MIB} MiB")));
+    let (head, mut frames) = response.await.map_err(lost)?.into_parts();
+    has_begun.store(true, Ordering::Relaxed);
+    let max_mib = if path == "/metrics" { MAX_METRICS_MIB } else { MAX_OTHER_MIB };
+    let mut body = Vec::new();
+    while let Some(frame) = frames.frame().await {
+        body.extend_from_slice(&frame.map_err(lost)?.into_data().unwrap_or_default());
+        if body.len() > max_mib << 20 {
+            return Err(Cause::Protocol(format!("{path} response exceeds {max_mib} MiB")));
         }
-        Err(error) => return Err(lost(error)),
-    };
-    String::from_utf8(body.into())
+    }
+    if memchr::memchr_iter(b'\n', &body).count() > MAX_LINES {
+        return Err(Cause::Protocol(format!("{path} response exceeds {MAX_LINES} lines")));
+    }
+    String::from_utf8(body)
         .map(|text| Response::from_parts(head, text))
         .map_err(|_| Cause::Protocol(format!("{path} response is not UTF-8")))
 }

@@ -59,7 +59,7 @@ impl Client {
         }
         let fetch = async {
             let stream = dial_http1(port, &self.core.balancer.shared).await?;
-            exchange(stream, port, Version::HTTP_11, Method::GET, path).await.ok()
+            exchange(stream, port, Version::HTTP_11, Method::GET, path, &false.into()).await.ok()
         };
         timeout_at(deadline, fetch).await.ok()?.filter(|page| page.status().is_success())
     }

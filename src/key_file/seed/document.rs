@@ -17,12 +17,35 @@ const MAX_DEPTH: usize = 32;
 /// The maximum length of a map key, which the parser must buffer. YAML's own limit is 1024
 /// characters, but JSON and etcd have no such limit.
 const MAX_NAME_CHARS: usize = 65_536;
-/// The total size that the aliases of one document may stand for.
-const MAX_ALIAS_BYTES: u64 = 256 << 20;
-/// Bounds the memory of a document, because a node takes over 100 bytes however short its text is.
-const MAX_NODES: usize = 10_000_000;
 /// What each node adds to the size of an alias, so that empty values also count.
 const NODE_BYTES: u64 = 32;
+
+/// What a document is read for, which decides its limits.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    Seed,
+    Keys,
+    Access,
+}
+
+impl Purpose {
+    /// Bounds the memory of a document, because a node takes over 100 bytes however short its text
+    /// is. A seed has no limit, because it is a released format.
+    fn check_nodes(self, count: usize) -> Result<(), &'static str> {
+        match (self, count) {
+            (Self::Keys, 10_000_001..) => {
+                Err("the file has more than 10 million names and values; use NDJSON")
+            }
+            (Self::Access, 1_000_001..) => Err("the file has more than 1 million names and values"),
+            _ => Ok(()),
+        }
+    }
+
+    /// The total size that aliases may stand for. A small file could otherwise fill the disk.
+    fn max_alias_mib(self) -> u64 {
+        if self == Self::Access { 32 } else { 256 }
+    }
+}
 
 #[derive(Clone)]
 pub(super) struct Node {
@@ -59,10 +82,7 @@ struct Parent {
 }
 
 /// Parses a file with exactly one document.
-///
-/// A seed is a released format, so `is_seed` lifts the node limit. The alias limit always applies,
-/// because a small file could otherwise fill the disk.
-pub(super) fn parse(text: &str, is_seed: bool) -> Result<Node, Error> {
+pub(super) fn parse(text: &str, purpose: Purpose) -> Result<Node, Error> {
     let mut alias_bytes = 0;
     let mut node_count = 0;
     let mut anchors = HashMap::<usize, Node>::new();
@@ -91,8 +111,12 @@ pub(super) fn parse(text: &str, is_seed: bool) -> Result<Node, Error> {
                     return Err(Error::new(line, "the alias refers to its own parent"));
                 };
                 alias_bytes += node.bytes;
-                if alias_bytes > MAX_ALIAS_BYTES {
-                    return Err(Error::new(line, "the aliases expand to more than 256 MiB"));
+                let limit = purpose.max_alias_mib();
+                if alias_bytes > limit << 20 {
+                    return Err(Error::new(
+                        line,
+                        format!("the aliases expand to more than {limit} MiB"),
+                    ));
                 }
                 (0, Node { line, ..node.clone() })
             }
@@ -114,12 +138,7 @@ pub(super) fn parse(text: &str, is_seed: bool) -> Result<Node, Error> {
             _ => continue,
         };
         node_count += 1;
-        if !is_seed && node_count > MAX_NODES {
-            return Err(Error::new(
-                line,
-                "the file has more than 10 million names and values; use NDJSON",
-            ));
-        }
+        purpose.check_nodes(node_count).map_err(|reason| Error::new(line, reason))?;
         if anchor != 0 {
             anchors.insert(anchor, node.clone());
         }

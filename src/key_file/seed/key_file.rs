@@ -5,6 +5,7 @@ use std::io::{self, Read};
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 
+use super::document::Purpose;
 use super::form::Form;
 use super::json::skip_comments;
 use super::{Seed, check_json, document};
@@ -19,6 +20,7 @@ const HEAD_BYTES: u64 = 1 << 20;
 const TEXT_PROBE_BYTES: u64 = 8 << 10;
 /// The size limit of a YAML or JSON document, which is parsed in memory. Other formats have none.
 const MAX_DOCUMENT_BYTES: u64 = 1 << 30;
+const MAX_ACCESS_MIB: u64 = 16;
 
 /// When an export must have a matching record count and checksum.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -73,15 +75,25 @@ impl KeyFile {
         file: Option<File>,
         verify: Verify,
     ) -> Result<Self, ReadError> {
-        Self::read_with(input, file, verify, false)
+        Self::read_with(input, file, verify, Purpose::Keys)
     }
 
-    /// Like [`KeyFile::read`]. With `is_seed`, a map that is invalid JSON is read as YAML.
+    /// Reads a file of users and roles, which has lower limits than a file of keys.
+    pub(crate) fn read_access(input: impl Read) -> Result<Self, ReadError> {
+        let (mut bytes, limit) = (Vec::new(), MAX_ACCESS_MIB << 20);
+        if input.take(limit + 1).read_to_end(&mut bytes)? as u64 > limit {
+            return Err(ReadError::Content(format!("the file exceeds {MAX_ACCESS_MIB} MiB")));
+        }
+        let mut text = to_utf8(Box::new(io::Cursor::new(bytes)))?;
+        Self::read_with(&mut text, None, Verify::Never, Purpose::Access)
+    }
+
+    /// Like [`KeyFile::read`]. For a seed, a map that is invalid JSON is read as YAML.
     pub(super) fn read_with(
         input: &mut dyn Read,
         file: Option<File>,
         verify: Verify,
-        is_seed: bool,
+        purpose: Purpose,
     ) -> Result<Self, ReadError> {
         let mut head = Vec::new();
         input.take(HEAD_BYTES).read_to_end(&mut head)?;
@@ -93,11 +105,11 @@ impl KeyFile {
                 // A long first value can hide the fields that identify another format.
                 let text = read_text(input)?;
                 match Form::detect(&text) {
-                    Form::Document => parse_document(&text, is_seed).map(Self::Document),
-                    form => Self::read_as(form, &mut text.as_bytes(), file, verify, is_seed),
+                    Form::Document => parse_document(&text, purpose).map(Self::Document),
+                    form => Self::read_as(form, &mut text.as_bytes(), file, verify, purpose),
                 }
             }
-            form => Self::read_as(form, input, file, verify, is_seed),
+            form => Self::read_as(form, input, file, verify, purpose),
         }
     }
 
@@ -106,7 +118,7 @@ impl KeyFile {
         input: &mut dyn Read,
         file: Option<File>,
         verify: Verify,
-        is_seed: bool,
+        purpose: Purpose,
     ) -> Result<Self, ReadError> {
         let verify = match form {
             Form::Export => verify != Verify::Never,
@@ -114,7 +126,7 @@ impl KeyFile {
             Form::Range => return GetOutput::from_json(input).map(Self::Get),
             Form::Pairs => return GetOutput::from_ndjson(input).map(Self::Get),
             Form::Document => {
-                return parse_document(&read_text(input)?, is_seed).map(Self::Document);
+                return parse_document(&read_text(input)?, purpose).map(Self::Document);
             }
         };
         Ok(Self::Export(match file {
@@ -187,21 +199,23 @@ fn read_text(input: &mut dyn Read) -> Result<String, ReadError> {
     Ok(text)
 }
 
-fn parse_document(text: &str, is_seed: bool) -> Result<Seed, ReadError> {
+fn parse_document(text: &str, purpose: Purpose) -> Result<Seed, ReadError> {
     let count = text.trim().strip_prefix(r#"{"count":"#).and_then(|rest| rest.strip_suffix('}'));
     if count.is_some_and(|count| count.parse::<u64>().is_ok()) {
         let reason = "this is the output of `get --count-only`; to store the number, quote it";
         return Err(ReadError::Content(reason.into()));
     }
     // A seed is a released format, in which such a file is a map.
-    if !is_seed && matches!(Form::detect(skip_comments(text)), Form::Pairs | Form::ExportLines) {
+    if purpose != Purpose::Seed
+        && matches!(Form::detect(skip_comments(text)), Form::Pairs | Form::ExportLines)
+    {
         let reason = "NDJSON has no comments; remove them, or start the file with a `---` line if \
                       it is a map";
         return Err(ReadError::Invalid { line: 1, reason: reason.into() });
     }
     let seed = match check_json(text) {
-        Err(error) if !is_seed => Err(error),
-        checked => document::parse(text, is_seed)
+        Err(error) if purpose != Purpose::Seed => Err(error),
+        checked => document::parse(text, purpose)
             .and_then(|root| Seed::from_document(&root))
             .map(|seed| Seed { warning: checked.err(), ..seed }),
     };

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::document::{Entry, Node, quoted};
+use super::document::{Entry, Node, Purpose, quoted};
 use super::form::Form;
 use super::{Error, KeyFile, Role, User, Verify, accounts};
 use crate::key_file::export::ReadError;
@@ -34,7 +34,7 @@ impl Seed {
     /// A seed may also be a YAML flow map that starts like JSON, because a server must still start
     /// with the seed file of an earlier release.
     pub(crate) fn parse(text: &str) -> Result<Self, Error> {
-        let file = KeyFile::read_with(&mut text.as_bytes(), None, Verify::IfHeader, true);
+        let file = KeyFile::read_with(&mut text.as_bytes(), None, Verify::IfHeader, Purpose::Seed);
         let seed = file.and_then(Self::from_file).map_err(|error| match error {
             ReadError::Empty => Error::new(None, "the file is empty; write {} for no keys"),
             ReadError::Invalid { line, reason } => Error::new(usize::try_from(line).ok(), reason),

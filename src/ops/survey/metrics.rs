@@ -47,6 +47,9 @@ impl Metrics {
         let metrics = Self::fetch(client, url).await?;
         match metrics.member_id() {
             Some(sender) if sender != id => Err(WRONG_SENDER.to_owned()),
+            None if !metrics.text.lines().any(|line| line.starts_with("etcd_")) => {
+                Err("/metrics has no metrics of etcd".to_owned())
+            }
             _ => Ok(metrics),
         }
     }

@@ -345,3 +345,11 @@ async fn a_signal_reports_what_was_applied() {
     got.warns("applied 1 of 8 changes; the next one is not confirmed: + role app\n")
         .warns("some users may have extra access");
 }
+
+#[tokio::test]
+async fn an_endless_or_wide_file_is_refused() {
+    let cluster = Cluster::ekd().await;
+    cluster.run("ekctl auth apply - < <(yes)").exits(3).warns("exceeds 16 MiB");
+    let wide = format!("users:\n{}", "-\n".repeat(1_000_000));
+    cluster.apply(wide, "").exits(3).warns("more than 1 million names and values\n");
+}

@@ -166,4 +166,10 @@ async fn metrics_page_must_be_complete() {
     assert!(matches!(fetch("200 OK\r\ncontent-length: 9\r\n\r\nx 1\n").await, Err(Cause::Lost(_))));
     let missing = Cause::Protocol("/metrics returned 404 Not Found".to_owned());
     assert_eq!(fetch("404 Not Found\r\n\r\n").await, Err(missing));
+    for (body, limit) in
+        [("x 1\n".repeat(100_001), "100000 lines"), ("x".repeat((8 << 20) + 1), "8 MiB")]
+    {
+        let refusal = Cause::Protocol(format!("/metrics response exceeds {limit}"));
+        assert_eq!(fetch(format!("200 OK\r\n\r\n{body}").leak()).await, Err(refusal));
+    }
 }

@@ -231,7 +231,7 @@ fn name(path: Option<&OsStr>) -> String {
 }
 
 /// Reads a key file, or stdin if there is no `path`.
-pub(super) fn open(path: Option<&OsStr>, verify: Verify) -> Result<KeyFile, ReadError> {
+fn open(path: Option<&OsStr>, verify: Verify) -> Result<KeyFile, ReadError> {
     let input: Box<dyn Read> = match path.map(File::open).transpose()? {
         Some(file) if KeyFile::starts_with_json(&file) => return KeyFile::open(file, verify),
         Some(file) => Box::new(file),

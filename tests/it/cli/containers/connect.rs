@@ -95,6 +95,11 @@ fn failures_of_kubectl_name_their_cause() {
             "no plugin",
         ),
         ("echo 'Enter the code AB12' >&2; exec sleep 600", "--dial-timeout 2s", "the code AB12"),
+        ("exec sleep 600 >&- 2>&-", "--dial-timeout 200ms", "did not respond within 200ms"),
+        ("exec yes >&2", "--dial-timeout 200ms", "did not respond within 200ms"),
+        // On a busy machine, the limit for silence can come first.
+        ("while echo; do sleep 0.02; done", "--dial-timeout 200ms", "it did not "),
+        ("exec cat /dev/zero", "", "its output exceeds 64 MiB"),
         ("exec sleep 600", "--dial-timeout 200ms", "did not respond within 200ms"),
         (&format!("{found}; echo 'portforward is forbidden' >&2"), "", "portforward is forbidden"),
         (&format!("{found}; sleep 600"), "--dial-timeout 1s", "did not respond within 1s"),

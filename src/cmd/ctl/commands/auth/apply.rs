@@ -1,6 +1,7 @@
 //! `auth apply`: makes users and roles match a file.
 
 use std::ffi::{OsStr, OsString};
+use std::fs::File;
 use std::io::{self, IsTerminal};
 use std::path::Path;
 use std::time::Duration;
@@ -10,14 +11,14 @@ use super::read_cluster;
 use super::report::{Report, describe};
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::args::Stop;
-use crate::cmd::ctl::commands::import;
 use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{warn, write_stderr_line};
 use crate::cmd::{Error, Exit, Progress, config};
 use crate::diagnostic::Diagnostic;
+use crate::input::decompress;
 use crate::key_file::export::ReadError;
-use crate::key_file::seed::{self, Accounts, KeyFile, PasswordReader, Seed, Verify};
+use crate::key_file::seed::{self, Accounts, KeyFile, PasswordReader, Seed};
 use crate::ops::auth::{
     AdminLogin, Change, Options, PasswordError, Passwords, find_admin_login,
     find_unwanted_passwords, plan,
@@ -104,7 +105,12 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
 }
 
 fn read_file(path: Option<&OsStr>) -> Result<Seed, seed::Error> {
-    let file = import::open(path, Verify::Never).map_err(|error| match error {
+    let input = match path {
+        Some(path) => File::open(path).and_then(decompress),
+        None => decompress(io::stdin()),
+    };
+    let file = input.map_err(ReadError::from).and_then(KeyFile::read_access);
+    let file = file.map_err(|error| match error {
         ReadError::Empty => seed::Error::new(None, "the file is empty"),
         ReadError::Invalid { line, reason } => seed::Error::new(usize::try_from(line).ok(), reason),
         error => seed::Error::new(None, error),
