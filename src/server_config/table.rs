@@ -53,6 +53,40 @@ pub(crate) fn flag(name: &str) -> Option<&'static Flag> {
     FLAGS.iter().find(|flag| flag.name == name)
 }
 
+/// The flags with free text that cannot hold a secret, apart from the login in a URL.
+const PUBLIC_TEXT: &[&str] = &[
+    "auto-compaction-mode",
+    "auto-compaction-retention",
+    "backend-bbolt-freelist-type",
+    "cipher-suites",
+    "client-cert-allowed-hostname",
+    "config-file",
+    "data-dir",
+    "host-whitelist",
+    "initial-cluster",
+    "log-format",
+    "log-level",
+    "log-outputs",
+    "logger",
+    "metrics",
+    "name",
+    "peer-cert-allowed-cn",
+    "peer-cert-allowed-hostname",
+    "tls-max-version",
+    "tls-min-version",
+    "wal-dir",
+];
+
+/// Returns whether a report may show the value of a current or old flag, without the logins in URLs.
+pub(crate) fn may_show_value(name: &str) -> bool {
+    let old_kind = || super::legacy::find(name).map(super::legacy::Legacy::kind);
+    match flag(name).map(|flag| flag.kind).or_else(old_kind) {
+        Some(Kind::Text | Kind::List) => PUBLIC_TEXT.contains(&name),
+        Some(_) => true,
+        None => false,
+    }
+}
+
 /// Returns the candidate that `name` is most likely a misspelling of.
 pub(crate) fn closest<'a>(
     name: &str,
@@ -255,3 +289,21 @@ pub(crate) const DEPRECATED: [(&str, &str); 2] = [
         "--v2-deprecation is deprecated and scheduled for removal in v3.8. The default value is enforced, ignoring user input.",
     ),
 ];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_harmless_values_are_shown() {
+        let typed = ["max-txn-ops", "client-cert-auth", "experimental-warning-apply-duration"];
+        for name in PUBLIC_TEXT.iter().chain(&typed) {
+            assert!(may_show_value(name), "{name}");
+        }
+        for name in
+            ["auth-token", "discovery", "discovery-password", "initial-cluster-token", "new"]
+        {
+            assert!(!may_show_value(name), "{name}");
+        }
+    }
+}

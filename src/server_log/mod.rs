@@ -25,7 +25,6 @@ mod report;
 mod time;
 
 pub(crate) use files::{Error, LogReader, Options, fuzz, is_server_log};
-pub(crate) use history::settings::may_show_setting;
 pub(crate) use parse::lines::MAX_LINE_BYTES;
 pub(crate) use report::{
     Activity, Event, EventKind, LeaderChange, Member, Phase, Problem, Report, SlowMethod, Span,

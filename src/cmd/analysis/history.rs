@@ -9,9 +9,9 @@ use super::{
     load_decoder,
 };
 use crate::analysis::{KeyHistory, Scope, Selector, SourceError};
-use crate::cmd::output::{Color, Format, OutputOptions, Show, diff, json, kv};
+use crate::cmd::output::{Color, Format, OutputOptions, Show, diff, json, kv, write_stderr_line};
 use crate::diagnostic::Diagnostic;
-use crate::kubernetes::Decoder;
+use crate::kubernetes::{Decoder, Root};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 #[derive(Debug, clap::Args)]
@@ -95,6 +95,7 @@ impl HistoryFlags {
             diff: self.diff,
             printer: printer
                 .map(|printer| printer.under(selector.root()).hiding_managed_fields(is_on_screen)),
+            root: selector.root().clone(),
             as_events: named.is_some(),
             names_keys: !matches!(selector.scopes(), [Scope::Key(_)]),
         })
@@ -106,6 +107,7 @@ pub(crate) struct HistoryStyle {
     diff: bool,
     /// Decodes the values. Without it, they are printed as stored.
     printer: Option<KubernetesPrinter>,
+    root: Root,
     /// Whether `-w` names a Kubernetes format.
     as_events: bool,
     /// Whether several keys can be selected.
@@ -191,10 +193,16 @@ impl Show for HistoryView<'_> {
             _ => {}
         }
         let mut previous: Option<KeyValue> = None;
+        let mut must_warn = self.style.printer.is_none();
         for item in 0..self.history.len {
             let event = self.load(item)?;
             let kind = event.r#type();
             let pair = event.kv.unwrap_or_default();
+            if must_warn && self.style.root.parse(&pair.key).is_some_and(|key| key.is_secret()) {
+                must_warn = false;
+                let warning = Diagnostic::warning("this prints Secrets as stored, without masking");
+                write_stderr_line(warning.hint("pass --decode to mask them"));
+            }
             if previous.is_some() || compacted > 0 {
                 writeln!(out)?;
             }

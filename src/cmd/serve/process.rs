@@ -24,6 +24,7 @@ use super::signals::{self, Event};
 use super::volumes::Volumes;
 use super::{child, data_dir, sockets};
 use crate::cmd::{Mode, Progress, config};
+use crate::excerpt::Url;
 use crate::input::Input;
 use crate::server::{
     self, Address, Data, GRACE, Launch, Listen, ListenerKind, Node, RequestSink, Running, Socket,
@@ -183,12 +184,13 @@ pub(super) fn private_temp_dir() -> Result<TempDir, Error> {
 
 fn log_start(settings: &Settings) {
     let options = &settings.options;
+    let client_urls = Vec::from_iter(options.client_urls.iter().map(Url::new));
     tracing::info!(
         etcd_version = VERSION,
         ekd_version = env!("CARGO_PKG_VERSION"),
         name = options.new.name,
         data_dir = %options.data_dir.display(),
-        advertise_client_urls = options.client_urls.join(","),
+        advertise_client_urls = Url::join(&client_urls, ","),
         member_initialized = options.data_dir.join("member").exists(),
         force_new_cluster = options.force_new_cluster || settings.backup.is_some(),
         quota_backend_bytes = options.quota.unwrap_or_default(),

@@ -50,11 +50,6 @@ fn names() -> impl Iterator<Item = &'static str> {
     SHARED.into_iter().chain(LOCAL)
 }
 
-/// Returns whether a report may show the value of this setting, after the usual redaction.
-pub(crate) fn may_show_setting(name: &str) -> bool {
-    names().any(|known| known == name)
-}
-
 /// The settings in one record. Each line has the position of a name, a space and a value.
 ///
 /// A crash loop stores thousands of these, so one string holds all values.

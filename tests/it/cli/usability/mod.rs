@@ -9,6 +9,7 @@ mod formats;
 mod harness;
 mod mistakes;
 mod ndjson;
+mod secrets;
 mod suggestions;
 mod tables;
 mod wait_for_ready;

@@ -11,7 +11,7 @@ use crate::cmd::output::{Color, fit, single_line};
 use crate::deployment::CommandLine;
 use crate::excerpt::{Excerpt, Origin};
 use crate::ops::survey::{MemberView, Overview, fetch_arguments};
-use crate::server_log::may_show_setting;
+use crate::server_config::may_show_value;
 
 const LEGEND: &str =
     "* marks a setting that differs. ETCD_* variables and configuration files are not visible.";
@@ -162,7 +162,7 @@ impl Setting<'_> {
     }
 
     fn redact(&self, value: &str) -> String {
-        match self.kind != Kind::Flag || self.name == "name" || may_show_setting(&self.name) {
+        match self.kind != Kind::Flag || may_show_value(&self.name) {
             true => Excerpt::new(value, Origin::Setting).to_string(),
             false => "(hidden)".to_owned(),
         }

@@ -18,6 +18,7 @@ use crate::cmd::analysis::escape;
 use crate::cmd::analysis::tables::{self, Cell, Table, shorten};
 use crate::cmd::output::escape_controls;
 use crate::cmd::utl::analysis::top::figures;
+use crate::excerpt::Url;
 use crate::inspect::analysis::{Overview, Top};
 use crate::inspect::verify::Finding;
 use crate::sha256::Sha256;
@@ -174,8 +175,8 @@ impl Page<'_> {
         let text = |text: &str| Cell::Text(shorten(escape(text.as_bytes()), MAX_MESSAGE_CHARS));
         let rows = members.iter().take(MAX_ROWS).map(|member| {
             let role = if member.is_learner { "learner" } else { "voter" };
-            let peer = member.peer_urls.join(", ");
-            let client = member.client_urls.join(", ");
+            let [peer, client] = [&member.peer_urls, &member.client_urls]
+                .map(|urls| Url::join(&Vec::from_iter(urls.iter().map(Url::new)), ", "));
             [format!("{:x}", member.id).as_str(), &member.name, role, &peer, &client].map(text)
         });
         let headings = ["ID", "name", "role", "peer URLs", "client URLs"];
