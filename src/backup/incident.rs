@@ -38,7 +38,7 @@ impl Incident {
         })
     }
 
-    fn is_gap_before(&self, chain: &str) -> bool {
+    pub(super) fn is_gap_before(&self, chain: &str) -> bool {
         self.kind == kind::GAP && self.chain == chain
     }
 

@@ -140,8 +140,7 @@ pub fn plan(
 ) -> Result<Plan, MigrateError> {
     let file = lock_database(&**storage, &directory.database(), Access::Read, wait)?;
     let image = file.window(file.length()?)?;
-    let current = storage_version(Reader::open(&*image)?.tx())?;
-    build_plan(&**storage, directory, current, target)
+    build_plan(&**storage, directory, Reader::open(&*image)?.tx(), target)
 }
 
 /// Migrates `directory` to `target`. With `force`, obstacles are ignored.
@@ -154,9 +153,8 @@ pub fn migrate(
 ) -> Result<Migrated, MigrateError> {
     let file = lock_database(&**storage, &directory.database(), Access::Write, wait)?;
     let image = file.window(file.length()?)?;
-    let current = storage_version(Reader::open(&*image)?.tx())?;
+    let plan = build_plan(&**storage, directory, Reader::open(&*image)?.tx(), target)?;
     drop(image);
-    let plan = build_plan(&**storage, directory, current, target)?;
     if plan.steps.is_empty() && plan.obstacles.is_empty() {
         return Ok(Migrated { plan, changed: false });
     }
@@ -197,16 +195,32 @@ fn storage_version(tx: Tx<'_>) -> Result<Version, MigrateError> {
     }
 }
 
+fn cluster_version(tx: Tx<'_>) -> Option<Version> {
+    let bucket = tx.bucket(Bucket::Cluster.name().as_bytes()).ok()??;
+    Version::parse(str::from_utf8(&bucket.get(keys::CLUSTER_VERSION).ok()??).ok()?)
+}
+
 fn build_plan(
     storage: &dyn Storage,
     directory: &DataDir,
-    current: Version,
+    tx: Tx<'_>,
     target: &Version,
 ) -> Result<Plan, MigrateError> {
+    let current = storage_version(tx)?;
     let target = target.clone();
     let (from, to) = ((current.major, current.minor), (target.major, target.minor));
     let mut plan =
         Plan { current, target, steps: Vec::new(), obstacles: Vec::new(), warnings: Vec::new() };
+    if let Some(cluster) = cluster_version(tx).filter(|it| (it.major, it.minor) > to) {
+        let Version { major, minor, .. } = cluster;
+        plan.warnings.push(format!(
+            "etcd {}.{} will not start, because the cluster version is still {major}.{minor}; \
+             start etcd {major}.{minor}, and run `ekctl downgrade enable {major}.{}` first",
+            to.0,
+            to.1,
+            minor - 1
+        ));
+    }
     if from == to {
         return Ok(plan);
     }

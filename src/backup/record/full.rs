@@ -13,9 +13,9 @@ use super::peers::compare_hashes;
 use super::recorder::Recorder;
 use super::source::{Cluster, Member};
 use super::status::Status;
-use crate::backup::Error;
 use crate::backup::format::{Hash, Header, Incident, Mark, Origin, State, kind};
 use crate::backup::format::{new_chain_name, reason};
+use crate::backup::{Error, IncidentSummary};
 use crate::disk;
 use crate::inspect::{Database, current_revision, oldest_revision};
 
@@ -126,6 +126,10 @@ impl Recorder {
             self.create_file(sealed.clone()).await
         })
         .await?;
+        let Header { origin, state, .. } = &sealed.head;
+        for gap in state.incidents.iter().filter(|it| it.is_gap_before(&origin.name)) {
+            self.status.warn(format_args!("the backup has a gap: {}", IncidentSummary::from(gap)));
+        }
         Ok(sealed.head.clone())
     }
 

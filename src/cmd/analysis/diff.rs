@@ -16,11 +16,14 @@ use crate::analysis::{
 };
 use crate::cmd::Exit;
 use crate::cmd::output::diff::{color_of, write_marked};
-use crate::cmd::output::{Color, warn, yaml};
+use crate::cmd::output::{Color, warn, write_stderr_line, yaml};
 use crate::inspect::analysis::Divergence;
 use crate::key_file::seed::Verify;
 use crate::kubernetes::Root;
 use crate::pb::mvccpb::KeyValue;
+
+/// How many of the differences that `--removed` ignores it names.
+const MAX_IGNORED_KEYS: usize = 10;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct DiffFlags {
@@ -218,18 +221,32 @@ impl DiffPrinter<'_> {
         write: &mut dyn FnMut(&Sides) -> io::Result<()>,
     ) -> Result<DiffTotals, SourceError> {
         let mut totals = DiffTotals::default();
+        let (mut ignored, mut examples) = (DiffTotals::default(), Vec::new());
         for sides in &mut found.changes {
             let sides = sides?;
             if self.flags.skip_leased && sides.iter().flatten().any(|pair| pair.lease != 0) {
                 continue;
             }
             if self.flags.removed && sides[1].is_some() {
+                ignored.count(&sides);
+                if examples.len() < MAX_IGNORED_KEYS && !self.flags.summary {
+                    let (sign, _, key) = label(&sides);
+                    examples.push(format!("  {sign} {}", escape(key)));
+                }
                 continue;
             }
             totals.count(&sides);
             if !self.flags.summary {
                 write(&sides)?;
             }
+        }
+        // Whoever goes back to A because of its extra keys loses these.
+        if totals.removed > 0 && !examples.is_empty() {
+            let DiffTotals { added, changed, .. } = ignored;
+            write_stderr_line(format!(
+                "note: --removed ignores {added} added and {changed} changed, such as:"
+            ));
+            examples.into_iter().for_each(write_stderr_line);
         }
         Ok(found.totals.unwrap_or(totals))
     }

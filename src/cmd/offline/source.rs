@@ -83,10 +83,12 @@ impl Source<'_> {
         let wait = reader.opening.timeout.filter(|_| purpose != Purpose::Restore);
         let opening = store::ReplayOptions { no_mmap: reader.opening.no_mmap, wait };
         let progress = Progress::start(reader.mode, "replaying the WAL");
+        let mut is_live = false;
         let replayed = match store::replay(self.path, self.wal_dir, opening) {
             Err(ReplayError::Disk(DiskError::Locked { file }))
                 if wait.is_none() && purpose != Purpose::Restore =>
             {
+                is_live = true;
                 self.replay_live(&file, opening, reader)?
             }
             Err(error) if purpose == Purpose::Restore => return Err(restore_error(error)),
@@ -102,7 +104,13 @@ impl Source<'_> {
         for warning in &replayed.warnings {
             reader.warn(format_args!("{path}: {warning}"));
         }
-        if replayed.to < replayed.last {
+        if replayed.to < replayed.last && is_live {
+            // A running member records the commit of its last entries only with its next write.
+            reader.note(format_args!(
+                "{path}: the member is running, so its newest entries, after {}, are omitted",
+                replayed.to
+            ));
+        } else if replayed.to < replayed.last {
             let text = format!(
                 "{path}: WAL entries after {} are omitted, because this member did not record \
                  them as committed",

@@ -69,7 +69,7 @@ pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Error
     let done = maintain::migrate(&storage, &place, &target, args.force, context.wait)?;
     if context.mode == Mode::Native {
         for warning in &done.plan.warnings {
-            context.note(format_args!("{}: {warning}", directory.display()));
+            context.warn(format_args!("{}: {warning}", directory.display()));
         }
         for obstacle in &done.plan.obstacles {
             context.warn(format_args!("ignored because of --force: {obstacle}"));

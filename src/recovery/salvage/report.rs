@@ -58,7 +58,7 @@ pub(crate) struct SalvageReport {
     /// Rows are lost or were replaced without proof, and no lost page suggests how many.
     #[serde(skip)]
     pub(super) lacks_rows: bool,
-    /// Clients may have seen revisions that the snapshot lacks or numbers differently.
+    /// Clients may have seen keys or revisions that the snapshot lacks or numbers differently.
     #[serde(skip)]
     pub(crate) needs_bump: bool,
     /// A backup that the WAL reaches back to would improve or confirm the result.
@@ -107,6 +107,11 @@ impl SalvageReport {
             || self.missing_keys.count > self.missing_keys.probably_deleted
             || self.uncertain_keys.count + self.possibly_outdated_keys + self.omitted_v2_keys > 0
             || self.weights.first().is_some_and(|worst| *worst <= Weight::Loss)
+    }
+
+    /// Returns whether a key may differ from what clients have seen.
+    pub(super) fn may_differ(&self) -> bool {
+        self.has_loss() || self.weights.first().is_some_and(|worst| *worst <= Weight::Keys)
     }
 
     pub(super) fn add_problem(&mut self, weight: Weight, text: impl Into<String>) {

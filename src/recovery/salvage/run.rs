@@ -180,6 +180,8 @@ fn salvage_sources(
         [Bucket::Lease, Bucket::AuthUsers, Bucket::AuthRoles]
             .map(|bucket| buckets.get(bucket).len());
     report.auth_enabled = buckets.auth_enabled();
+    // A client that resumes its watch would never learn that its cached keys differ.
+    report.needs_bump |= report.may_differ();
     output::write_snapshot(&sources.table, &buckets, out)?;
     Ok(Some(report))
 }

@@ -67,7 +67,7 @@ fn a_gap_ends_at_the_compaction() {
          ekctl lease revoke $lease; ekctl put a 8; ekctl compact 5 --physical",
     );
     let between = now();
-    setup.run("once");
+    setup.expect(0, "once", "the backup has a gap: revisions 3 to 4 were not recorded");
     setup.expect(0, "ekutl backup list b", "gap: revisions 3 to 4 cannot be restored");
     let by_time = format!("ekutl backup restore b --to-time {between} --out x");
     setup.expect(1, &by_time, "lacks revisions 3 to 4; the last restorable revision is 2");

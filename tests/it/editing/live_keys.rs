@@ -87,7 +87,8 @@ fn skip_leased_leaves_out_the_leased_keys_of_the_source() {
         assert!(cluster.exits(diff, 1, "").contains("1 added, 1 removed, 1 changed"));
         let listed = cluster.exits(&format!("{diff} --skip-leased"), 1, "");
         assert!(listed.starts_with("~ /app/timeout\n0 added, 0 removed, 1 changed"), "{listed}");
-        let removed = cluster.exits(&format!("{diff} --removed"), 1, "");
+        let removed =
+            cluster.exits(&format!("{diff} --removed"), 1, "ignores 1 added and 1 changed");
         assert!(removed.starts_with("- /app/staging\n1 removed ("), "{removed}");
         cluster.ok(&format!("{diff} --removed --skip-leased --summary"));
         let totals = cluster.exits(&format!("{diff} --skip-leased --summary"), 1, "");

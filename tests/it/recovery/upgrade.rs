@@ -110,3 +110,13 @@ fn exact_release_is_compared_with_the_production_minimum() {
         assert_eq!(diagnosis["warnings"].to_string().contains("production minimum"), is_below);
     }
 }
+
+#[test]
+fn migrate_warns_that_the_older_etcd_will_not_start() {
+    let work = Workspace::fixture("data-3.7");
+    let migrate = "ekutl migrate --data-dir data --force --target-version";
+    let warning = "etcd 3.6 will not start, because the cluster version is still 3.7";
+    assert!(work.expect(0, &format!("{migrate} 3.6 --dry-run")).stdout.contains(warning));
+    work.expect(0, &format!("{migrate} 3.6")).warns(warning);
+    assert!(!work.expect(0, &format!("{migrate} 3.7")).stderr.contains("will not start"));
+}

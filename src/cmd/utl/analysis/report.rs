@@ -11,6 +11,7 @@ use serde_json::json;
 
 use super::source::one_input;
 use crate::cmd::analysis::{OutFile, SummaryFormat, parse_delimiter};
+use crate::cmd::offline::{Source, describe_unapplied};
 use crate::cmd::output::escape_controls;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
@@ -46,8 +47,10 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
     let files =
         Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.reader.opening };
     let verified = assess(files, None, Depth::Full)?.report;
+    let mut unapplied = None;
     let overview =
         with_steady_database::<_, HistoryError>(&path, &context.reader.opening, |database| {
+            unapplied = Source { path: &path, wal_dir: files.wal_dir }.unapplied(database);
             Ok(overview(&Rows::open(database)?, delimiter, &|done, total| {
                 progress.update(done, total)
             }))
@@ -58,6 +61,11 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
         overview.unwrap_or_else(|error| Overview { errors: vec![error], ..Overview::default() });
     for error in &overview.errors {
         context.warn(format_args!("the report is incomplete: {error}"));
+    }
+    // The findings already cover a WAL that cannot be read.
+    let ahead = unapplied.filter(|it| it.ahead.is_ok()).as_ref().and_then(describe_unapplied);
+    if let Some(text) = ahead {
+        context.warn(format_args!("the report omits the newest changes: {text}"));
     }
     let verdict = match verified.verdict() {
         Severity::Note => "sound",
