@@ -127,6 +127,11 @@ impl Settings {
         settings
     }
 
+    #[cfg(test)]
+    pub(crate) fn set(&mut self, flag: &'static str, value: &str) {
+        self.values.insert(flag, value.to_owned());
+    }
+
     pub(crate) fn is_set(&self, flag: &str) -> bool {
         self.values.contains_key(flag)
     }

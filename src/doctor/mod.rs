@@ -17,6 +17,8 @@ pub(crate) mod data;
 mod diagnosis;
 mod elections;
 mod finding;
+#[cfg(test)]
+mod model;
 pub(crate) mod node;
 pub(crate) mod repair;
 pub(crate) mod upgrade;

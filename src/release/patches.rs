@@ -13,6 +13,9 @@ pub(crate) const STARTS_ON_NEXT_VERSION: Patches = Patches(&[(4, 32)]);
 /// A snapshot works after the database file was deleted. These are the oldest releases that were tested.
 pub(crate) const SNAPSHOT_OF_DELETED_FILE: Patches = Patches(&[(5, 33), (6, 14)]);
 
+/// `member update` no longer lists a learner as a voter.
+pub(crate) const UPDATE_KEEPS_LEARNER: Patches = Patches(&[(5, 31), (6, 12)]);
+
 /// A put in a transaction needs permission for its lease and for `prev_kv`.
 pub(crate) const TXN_PUT_PERMISSIONS: Patches = Patches(&[(4, 44), (5, 30), (6, 11)]);
 /// The operations of a nested transaction need permission.

@@ -150,7 +150,10 @@ async fn learn_hidden_leaders(
     if !responding.iter().any(is_hidden) {
         return Ok(tokens);
     }
-    let (shared, _) = log_in(client).await?;
+    let shared = match client.core.login.kept() {
+        Some(token) => token,
+        None => log_in(client).await?.0,
+    };
     let asked = responding.iter().map(|each| learn_leader(client.at(&each.endpoint), &shared));
     let learned = join_all(asked).await;
     for ((candidate, slot), (leader, token)) in responding.iter_mut().zip(&mut tokens).zip(learned)

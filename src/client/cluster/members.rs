@@ -280,6 +280,19 @@ impl Topology {
         })
     }
 
+    /// Returns the client's endpoints that belong to another cluster, including the slow ones.
+    pub(crate) async fn strays(&self, client: &Client) -> Vec<String> {
+        let slow = join_all(self.slow.iter().map(async |url| {
+            let view = client.at(url).view().await.ok()?;
+            let is_listed = self.members.iter().any(|member| member.id == view.member_id);
+            let is_stray =
+                view.cluster_id? != self.cluster_id || !is_listed && self.list_error.is_none();
+            is_stray.then(|| url.clone())
+        }));
+        let slow = slow.await.into_iter().flatten();
+        self.foreign.iter().chain(&self.split).cloned().chain(slow).collect()
+    }
+
     /// Returns the statuses of the seeds that belong to this cluster.
     pub(crate) fn statuses(&self) -> impl Iterator<Item = &StatusResponse> {
         let is_own =

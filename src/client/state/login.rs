@@ -1,5 +1,6 @@
 //! Obtains and renews the client's auth token. Concurrent callers share one login.
 
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -7,6 +8,7 @@ use http::HeaderValue;
 use tokio::time::Instant;
 
 use super::core::{Core, Options};
+use crate::client::Client;
 use crate::client::config::Identity;
 use crate::client::error::{ConfigError, Error};
 use crate::client::layers::auth::TokenSource;
@@ -43,7 +45,7 @@ impl Token {
     }
 }
 
-/// The result of [`Client::log_in`](crate::client::Client::log_in).
+/// The result of [`Client::log_in`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LoggedIn {
     /// The client holds a token.
@@ -61,6 +63,8 @@ pub(crate) struct Login {
     /// It holds the time and the error of the last wrong password, which they reuse too.
     gate: tokio::sync::Mutex<Option<(Instant, Error)>>,
     timeout: Option<Duration>,
+    /// See [`Client::keep_token`].
+    keeps_token: AtomicBool,
 }
 
 // The credentials include the password.
@@ -80,11 +84,17 @@ impl Login {
             token: Mutex::new(Token { value, ..Token::default() }),
             gate: tokio::sync::Mutex::new(None),
             timeout,
+            keeps_token: AtomicBool::new(false),
         })
     }
 
     pub(crate) fn can_log_in(&self) -> bool {
         self.credentials.is_some()
+    }
+
+    /// Returns the token, if only a rejection may replace it.
+    pub(in crate::client) fn kept(&self) -> Option<Token> {
+        self.keeps_token.load(Relaxed).then(|| self.held()).filter(|it| it.value.is_some())
     }
 
     fn held(&self) -> Token {
@@ -181,6 +191,14 @@ impl Login {
     }
 }
 
+impl Client {
+    /// Makes all clones log in again only if a member rejects the token. Otherwise, a lost
+    /// connection and each comparison of the endpoints also cause a login, which needs a quorum.
+    pub(crate) fn keep_token(&self, keep: bool) {
+        self.core.login.keeps_token.store(keep, Relaxed);
+    }
+}
+
 impl TokenSource for Arc<Core> {
     async fn token(
         &self,
@@ -212,6 +230,7 @@ impl Core {
     /// index. A restored cluster starts a new log, so it would block instead of rejecting the token.
     fn may_have_outlived_cluster(&self, token: &Token) -> bool {
         self.detects_restores
+            && !self.login.keeps_token.load(Relaxed)
             && token.value.is_some()
             && !token.is_jwt()
             && token

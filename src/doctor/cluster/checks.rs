@@ -13,13 +13,11 @@ use super::{
 };
 use crate::causes::CauseId;
 use crate::doctor::Severity;
+pub(super) use crate::ops::survey::METRICS_HINT;
 
 /// The lag check warns if a member has more than this many committed entries left to apply. At a
 /// lag of 5,000, a member rejects writes.
 pub(super) const MAX_LAG: u64 = 1000;
-
-pub(super) const METRICS_HINT: &str =
-    "if etcd has --listen-metrics-urls, pass those URLs with --metrics-urls";
 
 /// A check of a cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -108,6 +106,7 @@ pub(crate) fn diagnose(survey: &Survey, local: &LocalCertificates, now: i64) -> 
         survey.members.iter().filter(|member| member.is_learner || member.state.is_err()).collect();
     let mut findings = reachability::check(survey);
     findings.extend([leader(survey), membership::quorum(survey)]);
+    findings.extend(membership::mislisted(survey));
     findings.extend(peers::reads(survey));
     findings.extend([
         membership::zombies(survey).unwrap_or_else(|| peers::member_lists(survey)),
@@ -163,6 +162,11 @@ pub(super) fn note_unchecked(mut finding: Finding, members: &[&Member]) -> Findi
 fn leader(survey: &Survey) -> Finding {
     let finding = |severity, message| Finding::new(Check::Leader, severity, message);
     let Some((term, id)) = survey.leader() else {
+        if !survey.roles().has_answering_voter {
+            let message =
+                "no voter answers, and a learner does not notice a lost leader".to_owned();
+            return finding(Severity::Skipped, message).hint("add a voter to --endpoints");
+        }
         let message = "no reachable member has a leader, so writes to them fail".to_owned();
         return finding(Severity::Error, message);
     };

@@ -1,11 +1,10 @@
 //! Builds the findings of the cluster checks, with commands that name their members.
 
 use super::checks::Check;
-use super::survey::{Member, State};
+use super::survey::Member;
 use crate::causes::CauseId;
-use crate::doctor::repair::{self, Command, Fix, Identity, Plan, Presence, Process};
+use crate::doctor::repair::{Command, Fix, Plan};
 use crate::doctor::{self, Severity, Start};
-use crate::release::Version;
 
 /// A finding whose `ekctl` commands have no connection flags yet.
 pub(crate) type Finding = doctor::Finding<Command>;
@@ -56,31 +55,5 @@ impl Command {
 
     pub(super) fn backup(member: &Member) -> Self {
         Self::new(member.for_repair().backup(), &[member])
-    }
-}
-
-impl Member {
-    pub(super) fn for_repair(&self) -> repair::Member {
-        let state = self.state.as_ref().ok();
-        let version = state.and_then(|state| Version::parse(&state.status.version));
-        // A learner of etcd 3.4 serves neither a snapshot nor an export.
-        let is_unreadable = self.is_learner && version.as_ref().is_some_and(|it| it.minor < 5);
-        let answers = state.is_some() && !is_unreadable || self.other_cluster.is_some();
-        repair::Member {
-            identity: Identity::new(Some(&self.name), &self.peer_urls, self.is_learner),
-            site: if self.has_started {
-                self.site.clone()
-            } else {
-                repair::Site { manager: self.site.manager.clone(), ..Default::default() }
-            },
-            process: Process {
-                presence: if answers { Presence::Answers } else { Presence::Down },
-                id: self.id,
-                version,
-                revision: state.map(State::revision),
-                has_lost_file: false,
-                open_file: None,
-            },
-        }
     }
 }

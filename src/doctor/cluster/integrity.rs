@@ -80,6 +80,9 @@ fn undecided(survey: &Survey) -> Finding {
     if !comparison.hashes_requested {
         return finding.hint("run again without --skip-hash, to learn which members agree");
     }
+    if survey.needs_login() && survey.leader().is_none() {
+        return finding.hint("restore the quorum first, because a backup needs a password login");
+    }
     let voters = survey.responding_voters();
     let mut finding = finding.step(
         "no majority is known to agree, so remove no member yet; back up each one",

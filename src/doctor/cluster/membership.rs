@@ -8,6 +8,7 @@ use crate::client::Cause;
 use crate::doctor::Severity;
 use crate::doctor::repair::{self, Command, Fix, Kind, Plan, Repair, Replace, unique_name};
 use crate::excerpt::Url;
+use crate::ops::survey::Roles;
 use crate::schema::quorum as majority;
 use crate::text;
 
@@ -38,10 +39,12 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
             ),
             false => (
                 format!(
-                    "not seen from this machine: {count}, and {needed} are needed; the others may still serve"
+                    "not seen from this machine: {count}, and {needed} are needed; the others \
+                     may still serve"
                 ),
-                "run `ekctl doctor` on the node of another voter; if it serves, check the network \
-                 to it; otherwise, start or reconnect the voters, which recovers the cluster without loss",
+                "run `ekctl doctor` on the node of another voter; if it serves, check the \
+                 network to it; otherwise, start or reconnect the voters, which recovers the \
+                 cluster without loss",
             ),
         };
         let newest = survey.reachable().filter(|(member, _)| !member.is_learner);
@@ -49,6 +52,13 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
         if let Some(plan) = newest.and_then(|(it, _)| Some(repair::rescue(&it.site)?.via(&[it.id])))
         {
             return finding(Severity::Error, message).then(plan);
+        }
+        if survey.needs_login() {
+            return finding(Severity::Error, message).hint(hint).hint(
+                "only if they are lost for good, stop all members, and run `ekutl doctor \
+                 --quorum-lost DIR...`, which keeps the old files; a backup cannot work now, \
+                 because its password login needs a quorum",
+            );
         }
         return finding(Severity::Error, message)
             .hint(hint)
@@ -90,7 +100,8 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
     for learner in survey.members.iter().filter(|member| member.is_learner) {
         message += &format!("; {} is a learner, and does not vote", learner.name);
     }
-    let can_grow = active == voters && !survey.data_is_in_doubt();
+    let can_grow =
+        active == voters && !survey.data_is_in_doubt() && survey.roles().mislisted.is_empty();
     let wants_voter = can_grow && (voters == 1 || voters.is_multiple_of(2));
     if let Some(learner) = ready_learners(survey).first().filter(|_| wants_voter) {
         return finding(Severity::Warning, message).step(
@@ -111,6 +122,18 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
     }
 }
 
+/// Reports the members that the cluster lists as voters, but that raft keeps as learners.
+pub(super) fn mislisted(survey: &Survey) -> impl Iterator<Item = Finding> {
+    survey.roles().mislisted.into_iter().filter_map(|id| survey.member(id)).map(|member| {
+        let message = format!("{} {}", member.name, Roles::MISLISTED);
+        Finding::new(Check::Membership, Severity::Warning, message).hint(
+            "unless it was just promoted, remove it and add it anew, as the guide \
+             docs/guides/replace-member.md describes; `member update` does this to a learner on \
+             older releases",
+        )
+    })
+}
+
 /// Reports the members that the cluster lists, but raft does not know.
 pub(super) fn zombies(survey: &Survey) -> Option<Finding> {
     let zombies: Vec<_> = survey.zombies.iter().filter_map(|id| survey.member(*id)).collect();
@@ -121,9 +144,16 @@ pub(super) fn zombies(survey: &Survey) -> Option<Finding> {
         "do not remove them, because that can crash every member; instead, {}",
         repair::ZOMBIE_REPAIR
     );
-    let finding = Finding::new(Check::Membership, Severity::Error, message).hint(repair)
-.step("stop the clients' writes, and save the snapshot", survey.responding_voters().pop().map(Command::backup))
-.hint("restore it as the guide \"Back up and restore\" describes (docs/guides/backup-restore.md)");
+    let finding = Finding::new(Check::Membership, Severity::Error, message)
+        .hint(repair)
+        .step(
+            "stop the clients' writes, and save the snapshot",
+            survey.responding_voters().pop().map(Command::backup),
+        )
+        .hint(
+            "restore it as the guide \"Back up and restore\" describes \
+             (docs/guides/backup-restore.md)",
+        );
     Some(finding)
 }
 
@@ -148,12 +178,17 @@ pub(super) fn replace(
         finding = finding.step(format!("Make {} the leader.", staying[0].name), transfer);
     }
     finding.removes.extend(targets.iter().map(|member| member.id));
-    let plan =
-        Repair::Replace(replacement(survey, targets)).plan().expecting(lowest_revision(&staying));
+    let leader = match leader {
+        Some(_) => Some(staying[0]),
+        None => survey.leader().and_then(|(_, id)| survey.member(id)),
+    };
+    let plan = Repair::Replace(replacement(survey, targets, leader))
+        .plan()
+        .expecting(lowest_revision(&staying));
     finding.then(plan.via(&Vec::from_iter(staying.iter().map(|member| member.id))))
 }
 
-fn replacement(survey: &Survey, targets: &[&Member]) -> Replace {
+fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) -> Replace {
     let remaining = without(&survey.members, targets);
     let mut replace = Replace {
         staying: remaining.iter().map(|it| it.for_repair().identity).collect(),
@@ -173,6 +208,7 @@ fn replacement(survey: &Survey, targets: &[&Member]) -> Replace {
     let mut standby = without(learners, targets);
     for target in targets {
         let mut member = target.for_repair();
+        member.process.cluster = survey.facts(target, leader);
         let shares_name =
             survey.members.iter().filter(|other| other.name == target.name).count() > 1;
         if shares_name {

@@ -12,18 +12,10 @@ use crate::ops::survey::Metrics;
 /// Takes the first reading, from `urls` or else from the client ports. Returns an error for each
 /// of `urls` that is unusable.
 pub(super) async fn start(client: &Client, members: &mut [Member], urls: &[Url]) -> Vec<String> {
-    let mut errors = Vec::new();
-    let readings =
-        join_all(urls.iter().map(async |url| Metrics::fetch(client, &url.address()).await)).await;
-    for (url, reading) in urls.iter().zip(readings) {
-        let id = reading.as_ref().ok().and_then(Metrics::member_id);
-        match (reading, members.iter_mut().find(|member| Some(member.id) == id)) {
-            (Ok(metrics), Some(member)) => member.metrics = Some(metrics),
-            (Ok(_), None) => {
-                errors.push(format!("{url}: its metrics belong to no member of this cluster"))
-            }
-            (Err(reason), _) => errors.push(format!("{url}: {reason}")),
-        }
+    let ids: Vec<_> = members.iter().map(|member| member.id).collect();
+    let (mut readings, errors) = Metrics::fetch_all(client, urls, &ids).await;
+    for member in members.iter_mut() {
+        member.metrics = readings.remove(&member.id);
     }
     join_all(members.iter_mut().filter(|member| member.metrics.is_none()).map(async |member| {
         // A defragmentation blocks the status, but not the metrics.

@@ -18,6 +18,7 @@ mod client_urls;
 mod compare;
 mod disk;
 mod finding;
+mod for_repair;
 mod gateway;
 mod integrity;
 mod membership;
@@ -31,7 +32,7 @@ mod revision;
 mod space;
 mod survey;
 #[cfg(test)]
-mod tests;
+pub(super) mod tests;
 mod upgrade;
 mod versions;
 

@@ -174,7 +174,8 @@ pub(super) fn peer_urls(survey: &Survey) -> Finding {
             let list = closed.join(", ");
             finding(Severity::Warning, &format!("cannot connect to the peer URL of {list}")).hint(
                 "unless a firewall blocks only this machine, no member can reach it either; if it \
-                 listens elsewhere now, run `ekctl member update NAME --peer-urls URL`",
+                 listens elsewhere now, run `ekctl member update NAME --peer-urls URL` for a \
+                 voter, or add a learner anew",
             )
         }
     }

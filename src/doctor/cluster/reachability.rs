@@ -137,22 +137,28 @@ impl Trouble {
                 "wait until it has finished; if a backup of it has stalled, end that backup first"
             }
             Self::CannotCheckLogin => "check the network between the peer URLs",
+            Self::NotStarted if member.is_learner => {
+                "start it with the settings that `member add` printed; if you mistyped its peer \
+                 URL, remove it and add it anew, because an update breaks a learner on older \
+                 releases"
+            }
             Self::NotStarted => {
-                "start it with the settings that `member add` printed; if you mistyped its peer URL, \
-                 run `ekctl member update ID --peer-urls URL` first; if that update has no quorum, \
-                 follow the advice for voters that are lost for good"
+                "start it with the settings that `member add` printed; if you mistyped its peer \
+                 URL, run `ekctl member update ID --peer-urls URL` first; if that update has no \
+                 quorum, follow the advice for voters that are lost for good"
             }
             Self::NotJoined => {
-                "it may be loading its data, catching up with the leader or cut off from the voters; \
-                 its log tells these apart, so run `sudo ekutl doctor` on its node"
+                "it may be loading its data, catching up with the leader or cut off from the \
+                 voters; its log tells these apart, so run `sudo ekutl doctor` on its node"
             }
             Self::Silent => {
                 "it may be frozen, busy or waiting for a quorum; its log tells these apart, so run \
                  `sudo ekutl doctor` on its node"
             }
             Self::ServesOnlyPeers => {
-                "it may be at its limit of open files, or overloaded; compare process_open_fds with \
-                 process_max_fds in its metrics, because etcd accepts no client within 150 of the limit"
+                "it may be at its limit of open files, or overloaded; compare process_open_fds \
+                 with process_max_fds in its metrics, because etcd accepts no client within 150 \
+                 of the limit"
             }
             Self::UnknownServer => {
                 "either its TLS settings are wrong, or another process has its port; `sudo ekutl \
@@ -173,11 +179,12 @@ impl Trouble {
                  and the firewall"
             }
             Self::Refused | Self::Unknown => {
-                "run `sudo ekutl doctor` on its node, and start it; if it is running, add an address \
-                 for it to --endpoints"
+                "run `sudo ekutl doctor` on its node, and start it; if it is running, add an \
+                 address for it to --endpoints"
             }
             Self::NoRoute => {
-                "check that its host is up, and that DNS, routes and firewalls let this machine reach it"
+                "check that its host is up, and that DNS, routes and firewalls let this machine \
+                 reach it"
             }
         }
     }
@@ -227,8 +234,8 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     {
         let obstacle = match strays.is_empty() {
             true => {
-                "has lost its host or disk, or cannot be started after the repair that `ekutl doctor` \
-                 prints for it"
+                "has lost its host or disk, or cannot be started after the repair that `ekutl \
+                 doctor` prints for it"
             }
             false => "cannot be started on the data directory from this cluster",
         };

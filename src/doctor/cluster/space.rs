@@ -138,8 +138,16 @@ fn equal_quota_hint(survey: &Survey) -> Option<String> {
     let smaller =
         survey.reachable().filter(|(_, state)| state.quota.is_some_and(|it| it < largest));
     let smaller = names(&smaller.map(|(member, _)| member).collect::<Vec<_>>());
-    helps.then(|| format!("the quotas differ; set --quota-backend-bytes={largest} on {smaller}, restart one member \
-             at a time, and run `ekctl doctor` again"))
+    let restart = match survey.voter_ids().len() {
+        ..=2 => "restart it, which stops the whole cluster for a while",
+        _ => "restart one member at a time when `ekctl status --can-stop NAME` succeeds",
+    };
+    helps.then(|| {
+        format!(
+            "the quotas differ; set --quota-backend-bytes={largest} on {smaller}, {restart}, and \
+             run `ekctl doctor` again"
+        )
+    })
 }
 
 fn make_room(finding: Finding, survey: &Survey) -> Finding {
@@ -166,11 +174,13 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
         (Need::Nothing, _) => finding.hint("the voters have enough room under their quota"),
         (Need::Defragmentation, _) => finding.then(plan(Remedy::Defragment)),
         (Need::Unknown, true) => finding.then(plan(Remedy::Defragment)).hint(
-            "the quota is unknown; if the database is still full, repeat the defragmentation with --compact, which discards the old revisions",
+            "the quota is unknown; if the database is still full, repeat the defragmentation \
+             with --compact, which discards the old revisions",
         ),
         (Need::Compaction, true) => finding.then(plan(Remedy::Compact)),
         (_, false) => finding.then(plan(Remedy::Defragment)).hint(
-            "there are no old revisions; if that frees too little, raise --quota-backend-bytes on every member, or delete keys (see `ekctl top`)",
+            "there are no old revisions; if that frees too little, raise --quota-backend-bytes \
+             on every member, or delete keys (see `ekctl top`)",
         ),
     };
     let left_out = survey.members.iter().filter(|member| match &member.state {

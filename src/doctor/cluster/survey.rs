@@ -19,12 +19,12 @@ use crate::client::members::{
 };
 use crate::client::{Cause, Client, Endpoint, Error, prometheus};
 use crate::container::Workload;
-use crate::doctor::repair::Site;
+use crate::doctor::repair::{FreeBytes, Site};
 use crate::doctor::upgrade::Flags;
 use crate::excerpt::Url;
 use crate::host::is_loopback;
 use crate::ops::space::{lease_space, quota_of, quota_percent};
-use crate::ops::survey::{self, FSYNC, Metrics, Sample};
+use crate::ops::survey::{self, FSYNC, Metrics, Roles, Sample, Testimony};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 use crate::release::EtcdVersion;
 use crate::release::faults::authorization_fix;
@@ -113,6 +113,10 @@ pub(crate) struct State {
     pub(super) peers: PeerState,
     /// Authentication is on, and the release has known authorization bypasses.
     pub(super) has_auth_bypass: bool,
+    /// The member denies a read without a login.
+    pub(super) needs_login: bool,
+    /// The room for its backup on this machine.
+    pub(super) free: FreeBytes,
     /// `None` unless an upgrade is checked.
     pub(super) flags: Option<Result<Flags, String>>,
 }
@@ -134,25 +138,32 @@ impl Survey {
         self.members.iter().find(|member| member.id == id)
     }
 
-    /// Returns the term and leader ID from the newest term in which any member reports a leader.
+    pub(super) fn roles(&self) -> Roles {
+        let members = self.members.iter().filter(|it| !self.zombies.contains(&it.id));
+        Roles::decide(members.map(|member| Testimony {
+            id: member.id,
+            is_listed_as_learner: member.is_learner,
+            status: member.state.as_ref().ok().map(|state| &state.status),
+            metrics: member.metrics.as_ref(),
+        }))
+    }
+
+    /// Returns the term and the ID of the leader.
     pub(super) fn leader(&self) -> Option<(u64, u64)> {
-        survey::leader(self.reachable().map(|(_, state)| &state.status))
+        self.roles().leader
     }
 
     pub(super) fn voter_ids(&self) -> Vec<u64> {
-        self.members
-            .iter()
-            .filter(|it| !it.is_learner && !self.zombies.contains(&it.id))
-            .map(|member| member.id)
-            .collect()
+        self.roles().voters
     }
 
     /// Returns the reachable voters, with the leader last.
     pub(super) fn responding_voters(&self) -> Vec<&Member> {
+        let ids = self.voter_ids();
         let mut voters: Vec<_> = self
             .reachable()
             .map(|(member, _)| member)
-            .filter(|member| !member.is_learner)
+            .filter(|member| ids.contains(&member.id))
             .collect();
         voters.sort_by_key(|member| member.is_leader());
         voters
@@ -430,13 +441,12 @@ async fn examine(client: &Client, members: &mut [Member], upgrade: Option<EtcdVe
             &client.at(&member.endpoint.address()).with_deadline(ports::deadline(client)),
         )
         .await;
-        state.has_auth_bypass = Version::parse(&state.status.version)
-            .is_some_and(|it| authorization_fix(&it).is_some())
-            && client
-                .at(&member.endpoint.address())
-                .with_deadline(ports::deadline(client))
-                .denies_anonymous_reads()
-                .await;
+        state.free = FreeBytes::measure(None);
+        let endpoint = client.at(&member.endpoint.address()).with_deadline(ports::deadline(client));
+        state.needs_login = endpoint.denies_anonymous_reads().await;
+        state.has_auth_bypass = state.needs_login
+            && Version::parse(&state.status.version)
+                .is_some_and(|it| authorization_fix(&it).is_some());
         if let Some(target) = upgrade {
             state.flags = Some(fetch_flags(&client.at(&member.endpoint.address()), target).await);
         }

@@ -7,8 +7,8 @@ use super::evidence::Removal;
 use super::subject::Subject;
 use crate::doctor::Start;
 use crate::doctor::repair::{
-    Command, Effect, Files, Fix, FreeSpace, Identity, Member, Plan, RaiseQuota, Remedy, Repair,
-    Replace, Step, check, find_missing_keys, rename, unused,
+    Command, Effect, Files, Fix, FreeSpace, Identity, Member, Plan, Presence, RaiseQuota, Remedy,
+    Repair, Replace, Step, check, find_missing_keys, rename, unused,
 };
 use crate::inspect::verify::{Cause, Severity};
 use crate::ops::space::{fits, is_fragmented};
@@ -63,7 +63,8 @@ pub(super) fn choose(
         warnings.push("the database is fragmented: at least half of it is free space".to_owned());
         let is_in_place = evidence.directory.is_some() && subject.archive.is_none();
         steps.extend(
-            is_in_place.then(|| make_room(subject, "This is optional.", Remedy::Defragment, false)),
+            (is_in_place && space_obstacle(subject).is_none())
+                .then(|| make_room(subject, "This is optional.", Remedy::Defragment, false)),
         );
     }
     match first {
@@ -98,7 +99,8 @@ fn recover(subject: &Subject<'_>) -> Vec<Step> {
         if is_rescued || !subject.expects_loss() {
             return vec![salvage(introduction)];
         }
-        let backup = "The WAL cannot replace the damaged data, so combine your newest backup with the writes that are left.";
+        let backup = "The WAL cannot replace the damaged data, so combine your newest backup \
+             with the writes that are left.";
         return vec![
             rebuild(format!("{introduction} {backup}").trim_start(), true),
             salvage("Only if you have no backup, recover what these files still hold."),
@@ -124,8 +126,8 @@ pub(super) fn fill_empty(subject: &Subject<'_>) -> Vec<Step> {
     .then(rejoin(Some(subject), subject.member(), Some(subject.selector())));
     vec![
         Step::new(
-            "Check that this is the right directory, and pass --wal-dir if the WAL is elsewhere. If \
-             the member is new, `sudo ekutl doctor` on its node says why it did not join.",
+            "Check that this is the right directory, and pass --wal-dir if the WAL is elsewhere. \
+             If the member is new, `sudo ekutl doctor` on its node says why it did not join.",
             [],
         )
         .then(subject.connection().via_peers(replace)),
@@ -205,14 +207,15 @@ pub(crate) fn compare_first(member: &Member) -> Plan {
     let data = readable_data(member);
     let how = match data {
         Some(_) => {
-            "Compare them. This fails if they differ: keys with - exist only here, and those with ~ have another value."
+            "Compare them. This fails if they differ: keys with - exist only here, and those \
+             with ~ have another value."
         }
         None => "Run `ekctl diff DIR` against the others, with a copy of its data directory.",
     };
     Plan::note(text).then(Plan::ekctl(how, data.map(|data| Fix::Compare { data }))).then(
         Plan::note(
             "If the others lack data that you need, stop here: `ekutl doctor --quorum-lost DIR` \
-         rebuilds the cluster from this member.",
+         rebuilds the cluster from this member, but loses the keys that only the others have.",
         ),
     )
 }
@@ -245,7 +248,9 @@ fn replace(subject: &Subject<'_>, introduction: &str) -> Step {
         );
         return Step::new(text, []);
     }
-    if evidence.other_voters().len() < quorum(evidence.voters().len()) {
+    if evidence.voters_except(evidence.listed_id(&configured)).len()
+        < quorum(evidence.voters().len())
+    {
         let plan = Plan::note(
             "The other voter has no quorum without this member, so it cannot replace it.",
         )
@@ -288,10 +293,12 @@ fn check_index(subject: &Subject<'_>) -> Plan {
             ),
         ),
     };
-    Plan::ekctl("Show the status of the other members.", [Fix::ShowStatus]).then(Plan::manual(format!(
-            "Check that they have a raft index of at least {index}. If not, compare the members with \
-             `ekutl doctor DIR DIR...` instead.{doubt}"
-)))
+    let check = format!(
+        "Check that they have a raft index of at least {index}. If not, compare the members with \
+         `ekutl doctor DIR DIR...` instead.{doubt}"
+    );
+    Plan::ekctl("Show the status of the other members.", [Fix::ShowStatus])
+        .then(Plan::manual(check))
 }
 
 fn disarm() -> Plan {
@@ -334,7 +341,8 @@ fn resolve_corruption(subject: &Subject<'_>) -> Vec<Step> {
         false => "The alarm does not name this member, so keep its data.",
     };
     let compare = Plan::manual(format!(
-        "{reason} Start the members. If they cannot run, compare their files with `ekutl doctor DIR DIR...`."
+        "{reason} Start the members. If they cannot run, compare their files with `ekutl doctor \
+         DIR DIR...`."
     ))
     .then(Plan::ekctl("Follow the advice of this command, which compares them.", [Fix::Diagnose]));
     match names_this {
@@ -346,15 +354,31 @@ fn resolve_corruption(subject: &Subject<'_>) -> Vec<Step> {
     }
 }
 
-/// Sends a plan that needs a quorum to the voters.
+/// Sends a plan that needs all voters to them.
 fn via_voters(subject: &Subject<'_>, introduction: &str, plan: Plan) -> Step {
     let evidence = &subject.evidence;
-    let quorum = match is_running(subject) || evidence.other_voters().is_empty() {
-        true => "",
-        false => " This needs a quorum, so start the other members first.",
-    };
-    let text = Plan::note(format!("{introduction}{quorum}").trim_start());
+    let condition =
+        match evidence.other_voters().is_empty() || subject.process.cluster.view.is_some() {
+            true => "",
+            false => " This needs every voter. If one stays down, follow `ekctl doctor` instead.",
+        };
+    let text = Plan::note(format!("{introduction}{condition}").trim_start());
     subject.connection().via(&evidence.voters(), text.then(plan))
+}
+
+/// Says why this node has no plan that makes room.
+fn space_obstacle(subject: &Subject<'_>) -> Option<Step> {
+    let process = &subject.process;
+    let is_incomplete = process.cluster.view.is_some_and(|it| !it.all_voters_answer);
+    let text = if subject.evidence.own_facts.is_learner {
+        "This member is a learner. To make room, run `ekctl doctor` on a voter."
+    } else if is_incomplete || process.presence == Presence::Silent {
+        "To make room, every voter must answer. If one stays down, `ekctl doctor` prints steps \
+         that leave it out."
+    } else {
+        return None;
+    };
+    Some(subject.connection().via_member(Plan::refusal(text, "database-full")))
 }
 
 fn make_room(subject: &Subject<'_>, introduction: &str, remedy: Remedy, has_alarm: bool) -> Step {
@@ -368,6 +392,9 @@ fn make_room(subject: &Subject<'_>, introduction: &str, remedy: Remedy, has_alar
 /// Recommends how to clear a NOSPACE alarm. The files do not record the quota.
 fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Step> {
     let Some(facts) = &subject.evidence.report.database else { return Vec::new() };
+    if let Some(obstacle) = space_obstacle(subject) {
+        return vec![obstacle];
+    }
     let configured = subject.settings.text("quota-backend-bytes").and_then(|it| it.parse().ok());
     if configured.is_some_and(|quota| fits(size.cast_signed(), quota)) {
         let text = "Make sure that every member runs with the configured quota.";
@@ -385,6 +412,10 @@ fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Step> {
         let text =
             "This keeps the quota. If the alarm returns, delete keys and run `ekctl doctor`.";
         steps.push(make_room(subject, text, Remedy::Compact, true));
+    }
+    // Two options can be impossible for the same reason.
+    if steps.len() > 1 && steps.first() == steps.last() {
+        steps.pop();
     }
     steps
 }

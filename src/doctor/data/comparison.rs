@@ -141,9 +141,10 @@ pub(crate) fn compare_members(
             .to_owned();
     } else if !twins.is_empty() {
         result.differences = twins;
-        result.summary = "Cannot tell which to keep: these are separate clusters with equal IDs, as \
-            after restores without --initial-cluster, or copies of a member whose settings changed. \
-            Compare their keys with `ekutl diff`.".to_owned();
+        result.summary = "Cannot tell which to keep: these are separate clusters with equal IDs, \
+            as after restores without --initial-cluster, or copies of a member whose settings \
+            changed. Compare their keys with `ekutl diff`."
+            .to_owned();
     } else if result.members.iter().any(|member| member.state == State::Unreadable) {
         result.is_incomplete = true;
         let reason = match subjects.iter().any(|subject| subject.evidence.has_unread_file) {
@@ -350,7 +351,11 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
     result.differences = data.agreement.differences().map(|(_, text)| text.to_owned()).collect();
     result.is_incomplete = !data.gaps.is_empty();
     result.warnings.extend(data.gaps);
-    for subject in subjects.iter().filter(|subject| subject.evidence.report.live) {
+    let is_in_use = |subject: &Subject<'_>| subject.evidence.report.live;
+    let needs_nothing = !quorum_lost
+        && !result.has_problem()
+        && subjects.iter().all(|it| is_in_use(it) && it.evidence.alarms().is_empty());
+    for subject in subjects.iter().filter(|subject| is_in_use(subject) && !needs_nothing) {
         let path = subject.path().display();
         result.warnings.push(format!("{path} is in use, so it may get newer data"));
     }
@@ -401,6 +406,14 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
     }
     let newer = newer.clone().find(|(_, member)| member.state == State::Damaged);
     result.keep = (best.state != State::Damaged || ranked.len() == 1).then(|| best.path.clone());
+    if needs_nothing && !result.has_problem() {
+        let data = if result.is_incomplete { "are sound" } else { "are sound and agree" };
+        result.summary = format!(
+            "These members are running, and their files {data}. `ekctl doctor` checks the live \
+             cluster."
+        );
+        return;
+    }
     result.summary = match (best.state, newer) {
         (State::Damaged, _) if ranked.len() == 1 => {
             format!("Keep {}: it is damaged, but it is the only directory.", best.path)

@@ -134,11 +134,16 @@ impl<'a> Planner<'a> {
                 self.names(absent)
             ),
         };
-        let mut description = format!(
-            "Start {} with the existing data. A quorum of {} recovers the cluster{outcome}",
-            self.names(&running),
-            quorum(self.voters.len())
-        );
+        let mut stopped = running.clone();
+        stopped.retain(|id| self.input_of(*id).is_none_or(|(it, _)| !it.evidence.report.live));
+        let mut description = match stopped[..] {
+            [] => format!("Keep {} running.", self.names(&running)),
+            _ => format!(
+                "Start {} with the existing data. A quorum of {} recovers the cluster{outcome}",
+                self.names(&stopped),
+                quorum(self.voters.len())
+            ),
+        };
         let mut seen = BTreeSet::new();
         let mut faulty = Vec::new();
         let mut checks = Plan::empty();

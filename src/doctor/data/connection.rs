@@ -1,19 +1,24 @@
 //! Completes the `ekctl` commands of a plan with the endpoints and credentials that the files show.
 
+use std::cell::OnceCell;
+
 use super::evidence::Evidence;
 use super::subject::Subject;
 use crate::client::Endpoint;
 use crate::container::Workload;
 use crate::deployment::{Settings, local_endpoint, tls_flags};
-use crate::doctor::repair::{Fix, Identity, Plan, Presence, Route, Step};
+use crate::doctor::repair::{Fix, Identity, Plan, Presence, Process, Route, Step};
 use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
 use crate::shell::quote;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Connection<'a> {
-    pub(crate) settings: &'a Settings,
-    pub(crate) subject: Option<&'a Subject<'a>>,
+    settings: &'a Settings,
+    subject: Option<&'a Subject<'a>>,
+    process: &'a Process,
+    /// The addresses in the settings lead to the examined member from this machine.
+    is_local: bool,
 }
 
 /// Where the commands go.
@@ -26,6 +31,24 @@ enum Target {
 }
 
 impl<'a> Connection<'a> {
+    pub(crate) fn new(
+        settings: &'a Settings,
+        subject: Option<&'a Subject<'a>>,
+        process: &'a Process,
+    ) -> Self {
+        let is_local = match subject.map(|it| it.process.presence) {
+            Some(Presence::Displaced) => false,
+            Some(Presence::Answers) => true,
+            _ => {
+                !settings.files.is_empty()
+                    && !settings.is_wrapped
+                    && !settings.is_remote
+                    && subject.is_none_or(Subject::is_configured)
+            }
+        };
+        Self { settings, subject, process, is_local }
+    }
+
     fn evidence(self) -> Option<&'a Evidence> {
         self.subject.map(|subject| &subject.evidence)
     }
@@ -39,7 +62,20 @@ impl<'a> Connection<'a> {
 
     /// Sends the commands to the examined member.
     pub(crate) fn via_member(self, plan: Plan) -> Step {
-        self.complete(self.with_revision(plan), self.own_target())
+        // A repair of the settings can change the listener, so mere checks do not use it.
+        let target = if plan.only_reports() { self.own_target() } else { self.direct_target() };
+        self.complete(self.with_revision(plan), target)
+    }
+
+    /// Returns the examined member's own listener. Its advertised URL can lead to a load balancer,
+    /// or to the original of a clone.
+    fn listener(self) -> Option<Url> {
+        let is_direct = self.settings.workload.is_none() && self.is_local;
+        is_direct.then(|| local_endpoint(self.settings))?
+    }
+
+    fn direct_target(self) -> Target {
+        self.listener().map_or_else(|| self.own_target(), |url| Target::Urls(vec![url]))
     }
 
     fn own_target(self) -> Target {
@@ -57,10 +93,7 @@ impl<'a> Connection<'a> {
         let other = self.evidence().filter(|it| it.own_id.unwrap_or_default() != id);
         // The running peers come first, and the examined member may be stopped.
         match (other, self.settings.peers.first().or(self.settings.workload.as_ref())) {
-            // An advertised URL can lead to a load balancer.
-            (None, None) if self.is_local() => local_endpoint(self.settings)
-                .map_or_else(|| self.own_target(), |url| Target::Urls(vec![url])),
-            (None, _) => self.own_target(),
+            (None, _) => self.direct_target(),
             (Some(_), Some(any)) => {
                 Target::Flags(format!("{} --member {id:x}", any.quoted_flags()))
             }
@@ -68,24 +101,13 @@ impl<'a> Connection<'a> {
         }
     }
 
-    /// Returns whether the addresses in the settings lead to the examined member from this machine.
-    fn is_local(self) -> bool {
-        let settings = self.settings;
-        match self.subject {
-            Some(subject) if subject.process.presence == Presence::Displaced => false,
-            Some(subject) if subject.process.presence == Presence::Answers => true,
-            subject => {
-                !settings.files.is_empty()
-                    && !settings.is_wrapped
-                    && !settings.is_remote
-                    && subject.is_none_or(Subject::is_configured)
-            }
+    /// The data may come from a container or another machine, which has its own loopback. It may
+    /// also be that of a clone, which advertises the address of its original.
+    fn is_ambiguous(self, url: &Url) -> bool {
+        if Endpoint::of(url).is_local() {
+            return !self.is_confirmed(url);
         }
-    }
-
-    fn is_displaced(self, urls: &[Url]) -> bool {
-        self.subject.is_some_and(|it| it.process.presence == Presence::Displaced)
-            && matches!(self.own_target(), Target::Urls(own) if urls.iter().any(|it| it.is_among(&own)))
+        !self.is_local && matches!(self.own_target(), Target::Urls(own) if url.is_among(&own))
     }
 
     fn is_confirmed(self, url: &Url) -> bool {
@@ -95,7 +117,7 @@ impl<'a> Connection<'a> {
         if settings.is_complete && !settings.is_set("advertise-client-urls") {
             configured.push(Url::new("http://localhost:2379"));
         }
-        self.is_local() && url.is_among(&configured)
+        self.is_local && url.is_among(&configured)
     }
 
     /// Sends the commands to the other voters.
@@ -117,10 +139,17 @@ impl<'a> Connection<'a> {
     pub(crate) fn via(self, members: &[&MemberFacts], plan: Plan) -> Step {
         match self.settings.workload {
             Some(_) => self.via_member(plan),
-            None if self.is_local() && self.evidence().is_some_and(|it| it.members.len() == 1) => {
+            None if self.is_local && self.evidence().is_some_and(|it| it.members.len() == 1) => {
                 self.via_member(plan)
             }
-            None => self.complete(self.with_revision(plan), Target::Urls(self.urls(members))),
+            None => {
+                let own = self.evidence().and_then(|it| it.members.get(&it.own_id?));
+                let urls = members.iter().filter_map(|member| {
+                    let listener = (own == Some(*member)).then(|| self.listener()).flatten();
+                    listener.or_else(|| self.urls(&[member]).pop())
+                });
+                self.complete(self.with_revision(plan), Target::Urls(urls.collect()))
+            }
         }
     }
 
@@ -142,6 +171,7 @@ impl<'a> Connection<'a> {
     }
 
     fn complete(self, plan: Plan, target: Target) -> Step {
+        let usual = OnceCell::new();
         plan.finish(&|fix, via| {
             let target = match via.first().map_or_else(|| target.clone(), |id| self.target_of(*id))
             {
@@ -154,13 +184,22 @@ impl<'a> Connection<'a> {
                 },
                 target => target,
             };
-            self.route(fix, target)
+            // Most commands share one route, and finding its certificates reads files.
+            match via.is_empty() && !matches!(fix, Fix::Reclaim { .. } | Fix::Remove { .. }) {
+                true => usual.get_or_init(|| self.route(fix, target)).clone(),
+                false => self.route(fix, target),
+            }
         })
     }
 
     fn route(self, fix: &Fix, target: Target) -> Route {
         let (credentials, note) = self.credentials(&target);
         let mut route = Route { credentials, notes: Vec::from_iter(note), ..Route::default() };
+        let is_unseen = self.subject.is_none() && self.process.presence != Presence::Answers;
+        if is_unseen && !self.needs_login() && matches!(fix, Fix::Remove { .. }) {
+            let note = "If the cluster has passwords, add --user root to the ekctl commands.";
+            route.notes.push(note.to_owned());
+        }
         route.target = match target {
             Target::Flags(flags) if matches!(fix, Fix::Reclaim { .. }) => {
                 format!("--cluster {flags}")
@@ -173,17 +212,21 @@ impl<'a> Connection<'a> {
             }
             Target::Urls(urls) => {
                 if self.settings.files.is_empty() && urls.iter().any(may_be_container_name) {
-                    let note = "If the members run in containers, replace --endpoints with --container NAME.";
+                    let note = "If the members run in containers, replace --endpoints with \
+                         --container NAME.";
                     route.notes.push(note.to_owned());
                 }
-                if !urls.iter().all(|url| self.is_confirmed(url)) {
-                    route.stored_urls.clone_from(&urls);
-                    route.is_displaced = self.is_displaced(&urls);
-                }
+                route.is_ambiguous = urls.iter().any(|url| self.is_ambiguous(url));
+                route.urls.clone_from(&urls);
                 format!("--endpoints {}", quote(&Url::join(&urls, ",")))
             }
         };
         route
+    }
+
+    fn needs_login(self) -> bool {
+        self.process.cluster.needs_login
+            || self.evidence().is_some_and(|evidence| evidence.buckets.auth_enabled())
     }
 
     /// Returns the flags, and a sentence about those that the user must add.
@@ -198,7 +241,7 @@ impl<'a> Connection<'a> {
             Some(Some(flags)) => (flags.iter().map(|it| format!(" {}", quote(it))).collect(), None),
             Some(None) => (String::new(), Some("Add your TLS flags to the ekctl commands.")),
         };
-        if self.evidence().is_some_and(|evidence| evidence.buckets.auth_enabled()) {
+        if self.needs_login() {
             flags += " --user root";
         }
         (flags, note.map(str::to_owned))

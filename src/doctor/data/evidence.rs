@@ -19,7 +19,7 @@ use crate::schema::{Bucket, Row};
 
 pub(crate) struct Evidence {
     pub(crate) report: Report,
-    causes: Vec<Cause>,
+    pub(in crate::doctor) causes: Vec<Cause>,
     pub(crate) has_unread_file: bool,
     pub(crate) directory: Option<DataDir>,
     pub(crate) start_files: Option<StartFiles>,

@@ -5,7 +5,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::evidence::Evidence;
-use crate::doctor::repair::{Presence, Process};
+use crate::doctor::repair::{Disk, FreeBytes, Presence, Process};
 
 /// `data` is the data directory, if it is on this machine.
 pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> Process {
@@ -22,8 +22,12 @@ pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> Proce
     } else {
         Presence::Down
     };
+    let file = open_file.clone().or(data.map(|it| it.join("member/snap/db")));
+    let length = file.and_then(|it| it.metadata().ok()).map_or(0, |it| it.len());
+    let (size, unused) = evidence.map(Evidence::sizes).filter(|it| it.0 > 0).unwrap_or((length, 0));
     Process {
         presence,
+        disk: Disk { size, in_use: size - unused, free: FreeBytes::measure(data) },
         id: evidence.and_then(|it| it.own_id).unwrap_or_default(),
         has_lost_file: is_held || is_missing,
         open_file,

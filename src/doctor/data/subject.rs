@@ -8,8 +8,8 @@ use super::evidence::Evidence;
 use super::process::observe;
 use crate::deployment::{Settings, connection_settings, service};
 use crate::doctor::repair::{
-    Identity, Member, Plan, Presence, Process, REVISION_BUMP, Repair, Restore, Salvage, Step,
-    find_site, new_token, unique_name,
+    ClusterFacts, Identity, Member, Plan, Presence, Process, REVISION_BUMP, Repair, Restore,
+    Salvage, Step, find_site, new_token, unique_name,
 };
 use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
@@ -60,7 +60,22 @@ impl<'a> Subject<'a> {
         }
         let data = data_dir(evidence, self.archive);
         let site = find_site(self.settings, data.as_deref(), self.input.wal_dir);
-        Member { identity, site, process: self.process.clone() }
+        let mut process = Process { cluster: self.cluster(), ..self.process.clone() };
+        if !process.is_up() && !self.is_configured() {
+            // The disk of a copy says nothing about the member's own.
+            process.disk.free.data = None;
+        }
+        Member { identity, site, process }
+    }
+
+    fn cluster(&self) -> ClusterFacts {
+        let seen = self.process.cluster;
+        ClusterFacts {
+            voters: self.evidence.voters().len(),
+            needs_login: seen.needs_login || self.evidence.buckets.auth_enabled(),
+            hides_metrics: self.settings.is_set("listen-client-http-urls"),
+            ..seen
+        }
     }
 
     /// Returns the peer URLs in the settings, if the member has moved there.
@@ -103,7 +118,8 @@ impl<'a> Subject<'a> {
 
     /// Returns another member, whose files are elsewhere.
     pub(crate) fn peer(&self, id: u64, facts: &MemberFacts) -> Member {
-        let process = Process { presence: Presence::Unknown, id, ..Process::default() };
+        let cluster = ClusterFacts { view: None, ..self.cluster() };
+        let process = Process { presence: Presence::Unknown, id, cluster, ..Process::default() };
         Member { identity: self.identity(id, facts), site: self.member().site.of_peer(), process }
     }
 
@@ -124,7 +140,7 @@ impl<'a> Subject<'a> {
     }
 
     pub(crate) fn connection(&self) -> Connection<'_> {
-        Connection { settings: self.settings, subject: Some(self) }
+        Connection::new(self.settings, Some(self), &self.process)
     }
 
     /// Returns a sentence about another learner that would keep this member from joining.
@@ -167,7 +183,7 @@ impl<'a> Subject<'a> {
                 uses_backup,
             }),
             // A cluster that began with this member would get its old ID again.
-            token: has_peers.then(|| new_token(old_cluster)),
+            token: (has_peers || source.evidence.members.len() > 1).then(|| new_token(old_cluster)),
             bump: if needs_bump { REVISION_BUMP } else { 0 },
             // The bump alone tells the restored data from an empty store, and allows for an accepted loss.
             revision: if needs_bump { 1 } else { source.evidence.proven_revision() },

@@ -10,7 +10,7 @@ use super::member::Member;
 use super::supervisor;
 use crate::causes::CauseId;
 use crate::doctor::cluster::Check;
-use crate::doctor::repair::Step;
+use crate::doctor::repair::{Fix, Plan, QuorumView, Step};
 use crate::doctor::{Diagnosis, Finding, Start};
 
 /// What came of asking the member.
@@ -18,6 +18,10 @@ pub(crate) struct Answer {
     pub(crate) reply: Reply,
     /// The results of the cluster checks, the most urgent first.
     pub(crate) checks: Vec<Finding>,
+    /// The member rejects a client without a password.
+    pub(crate) needs_login: bool,
+    /// The alarm that such a member shows at `/health`.
+    pub(crate) alarm: Option<&'static str>,
 }
 
 pub(crate) enum Reply {
@@ -31,7 +35,7 @@ pub(crate) enum Reply {
     Status {
         id: u64,
         serves: bool,
-        has_quorum: bool,
+        quorum: QuorumView,
         members: Vec<String>,
         revision: i64,
         version: String,
@@ -58,17 +62,15 @@ pub(super) fn check(
 ) -> Request {
     let name = member.name;
     check_defragmentation(member, answer.map(|it| &it.reply), found);
-    let Some(Answer { reply, checks }) = answer else { return Request::NotTried };
+    let Some(Answer { reply, checks, alarm, .. }) = answer else { return Request::NotTried };
     let mut problems = checks.iter().filter_map(|check| Some((check.cause?, check)));
     let request = match reply {
         Reply::NoAccess(reason) => {
             found.skipped.extend(member.is_running().then(|| format!("the cluster: {reason}")));
             // The files of a running member show an alarm without a login.
-            if member.is_running() && data.alarms.contains(&"NOSPACE") {
-                let text = format!(
-                    "{name} has an active NOSPACE alarm, so it accepts only reads and deletes"
-                );
-                found.fault(CauseId::QuotaExceeded, Start::Starts, text, None);
+            let alarm = if data.alarms.contains(&"NOSPACE") { Some("NOSPACE") } else { *alarm };
+            if let Some(alarm) = alarm.filter(|_| member.is_running()) {
+                report_alarm(member, alarm, data, found);
             }
             Request::NoAccess
         }
@@ -102,7 +104,8 @@ pub(super) fn check(
         Reply::FailedHandshake(reason) => {
             found.is_inconclusive = true;
             found.warnings.push(format!(
-                "a TLS handshake with {name}'s own settings fails, so it may serve no client: {reason}"
+                "a TLS handshake with {name}'s own settings fails, so it may serve no client: \
+                 {reason}"
             ));
             Request::NoAccess
         }
@@ -141,6 +144,19 @@ pub(super) fn check(
         }
     }
     request
+}
+
+fn report_alarm(member: &Member<'_>, alarm: &str, data: &Diagnosis, found: &mut Findings) {
+    let (cause, effect) = match alarm {
+        "NOSPACE" => (CauseId::QuotaExceeded, "accepts only reads and deletes"),
+        _ => (CauseId::CorruptAlarm, "rejects writes"),
+    };
+    let repair = data.alarms.is_empty().then(|| {
+        let plan = Plan::ekctl("Log in, and follow the advice of this command.", [Fix::Diagnose]);
+        Step { is_complete: true, ..member.connection().via_member(plan) }
+    });
+    let text = format!("{} has an active {alarm} alarm, so it {effect}", member.name);
+    found.fault(cause, Start::Starts, text, repair);
 }
 
 fn check_defragmentation(member: &Member<'_>, reply: Option<&Reply>, found: &mut Findings) {
@@ -198,9 +214,9 @@ fn trust_again(member: &Member<'_>) -> Step {
 /// Silence has several causes, and the state of the process tells them apart.
 fn examine_process(member: &Member<'_>) -> Step {
     let text = format!(
-        "State T means that it is paused, D that it waits for the disk, and pipe_write that nothing \
-         reads its log. If none appears, look for a firewall on the client port, or for too many \
-         connections, and read {}.",
+        "State T means that it is paused, D that it waits for the disk, and pipe_write that \
+         nothing reads its log. If none appears, look for a firewall on the client port, or for \
+         too many connections, and read {}.",
         supervisor::log_of(member)
     );
     let list = "ps -L -C etcd,k3s-server -o pid,stat,wchan:20,pcpu".to_owned();

@@ -28,7 +28,7 @@ pub(super) fn check(member: &Member<'_>, answer: Option<&Answer>, found: &mut Fi
     let Some(url) = advertised.iter().find(|url| !Endpoint::of(url).is_local()) else { return };
     let text = format!("{name} advertises {url}, but --{flag} has only loopback addresses");
 
-    if let Some(Answer { reply: Reply::Status { .. }, checks }) = answer {
+    if let Some(Answer { reply: Reply::Status { .. }, checks, .. }) = answer {
         // A proxy can serve the advertised URL.
         if checks.iter().all(|check| check.cause != Some(CauseId::WrongClientUrl)) {
             return;

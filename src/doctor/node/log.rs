@@ -6,6 +6,7 @@ use super::Reply;
 use crate::calendar::utc_minute;
 use crate::causes::{CauseId, Group};
 use crate::doctor::data::evidence::Evidence;
+use crate::doctor::repair::QuorumView;
 use crate::server_log::{self, Phase, Problem, Report, Time};
 
 /// etcd repeats the record of a lasting problem every few seconds.
@@ -50,7 +51,7 @@ impl<'a> Log<'a> {
         let log = Self { report, member, is_running, has_joined: false, end };
         let has_joined = match reply {
             _ if !is_running => false,
-            Some(Reply::Status { id, has_quorum, .. }) => {
+            Some(Reply::Status { id, quorum: QuorumView { has_quorum, .. }, .. }) => {
                 *has_quorum && own_id.is_none_or(|own| own == *id)
             }
             _ => member.last_start.is_none() && log.has_stopped_waiting(data),

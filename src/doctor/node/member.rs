@@ -41,7 +41,7 @@ impl Member<'_> {
     }
 
     pub(super) fn connection(&self) -> Connection<'_> {
-        Connection { settings: self.settings, subject: self.subject }
+        Connection::new(self.settings, self.subject, &self.process)
     }
 
     /// Describes the member for a plan. Its settings come first, because its data may be another's.

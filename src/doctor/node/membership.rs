@@ -115,22 +115,20 @@ fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) 
         );
         found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, Step::new(repair, []));
     } else if has_moved && !is_served && !is_hidden {
-        let note = Plan::note(format!(
-            "If {name} has not moved, correct --listen-peer-urls and --data-dir in {} instead. The \
-             update needs a quorum of the other members. Without one, start each member with its \
-             stored peer URL, or run `ekutl doctor --quorum-lost DIR...`.",
+        let note = Step::note(format!(
+            "If {name} has not moved, correct --listen-peer-urls and --data-dir in {} instead.",
             settings.place()
         ));
         // The repair of the damage registers the member at its configured URL.
         let repair = (!is_damaged).then(|| {
             let update = Repair::Move { member: &member.for_repair(), id, peer_urls }.plan();
-            member.connection().via_peers(note.then(update))
+            note.then(member.connection().via_peers(update))
         });
         // A member learns of its own update only after it has joined.
         match found.prevent_start() {
             true => found.warnings.push(format!(
                 "{name}'s data has its old peer URL, {stored}; unless `ekctl member list` shows \
-                 {advertised}, run `ekctl member update`"
+                 {advertised}, run `ekctl member update`, or add it anew if it is a learner"
             )),
             false => found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, repair),
         }
@@ -209,18 +207,25 @@ pub(super) fn check_replaced(member: &Member<'_>, found: &mut Findings) {
 fn report_lost_file(member: &Member<'_>, text: String, found: &mut Findings) {
     let mut target = member.for_repair();
     target.process.presence = Presence::Runs;
+    let condition = match member.has_peers() {
+        true => {
+            let check = Fix::CanStop { member: target.identity.name.clone() };
+            format!(", but only when `ekctl {check}` succeeds")
+        }
+        false => String::new(),
+    };
     let repair = Plan::note("Do not stop etcd yet, because it still has its database open.")
         .then(target.declare(Effect::Restart))
-        .then(Plan::manual(
-            "If the files were moved, move them back. Otherwise, stop etcd. The saved file is \
-                 then your backup: restore a snapshot, or load an export with `ekctl import`.",
-        ));
+        .then(Plan::manual(format!(
+            "If the files were moved, move them back. Otherwise, stop etcd{condition}. The saved \
+             file is then your backup: restore a snapshot, or load an export with `ekctl import`."
+        )));
     found.fault(CauseId::LostEntries, Start::Unknown, text, member.connection().via_member(repair));
 }
 
 pub(super) fn recover_lost_data(member: &Member<'_>, found: &mut Findings) -> Step {
-    let find = "If the data is on a volume that is not mounted, or in another directory, correct that \
-        and skip the rest.";
+    let find = "If the data is on a volume that is not mounted, or in another directory, correct \
+        that and skip the rest.";
     // The settings of a cluster's first member often list no other.
     let otherwise = match member.has_peers() {
         true => "Restore a backup only if no member has data left. Otherwise, replace this one.",
@@ -268,7 +273,8 @@ pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Step {
         "Set --initial-cluster in {} to NAME=PEER_URL for every member, including this one with \
          its --name and --initial-advertise-peer-urls. A running cluster must list exactly those \
          peer URLs. If it lacks this member, run `ekctl member add` first. If it has a \
-         mistyped URL, run `ekctl member update ID --peer-urls URL`. Both need a quorum.",
+         mistyped URL, run `ekctl member update ID --peer-urls URL` for a voter, but remove a \
+         learner and add it again. These commands need a quorum.",
         member.settings.place()
     );
     member.connection().via_peers(

@@ -20,7 +20,7 @@ mod member;
 mod membership;
 mod peers;
 mod pod;
-mod presence;
+pub(super) mod presence;
 mod process;
 mod procfs;
 mod reissue;

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use super::{Node, Reply, runtime};
-use crate::doctor::repair::{Presence, Process};
+use crate::doctor::repair::{ClusterFacts, Presence, Process};
 use crate::release::Version;
 
 /// etcd warns about a long snapshot transfer every 30 seconds.
 const MAX_WARNING_AGE: Duration = Duration::from_secs(60);
 
 /// `seen` is what the files and `/proc` show.
-pub(super) fn refine(seen: Process, node: &Node<'_>) -> Process {
+pub(in crate::doctor) fn refine(seen: Process, node: &Node<'_>) -> Process {
     let runs = seen.runs() || runtime::is_up(node.settings, node.now);
     let mut version = match node.log.map(|log| &log.members[..]) {
         Some([only]) => only.version.as_deref(),
@@ -26,12 +26,27 @@ pub(super) fn refine(seen: Process, node: &Node<'_>) -> Process {
         }
         // Even a process that does not answer now may have the only copy.
         _ if seen.runs() && seen.has_lost_file => Presence::Runs,
-        Some(Reply::None(_) | Reply::Rejected(_) | Reply::FailedHandshake(_)) => Presence::Down,
+        Some(Reply::None(_) | Reply::Rejected(_) | Reply::FailedHandshake(_)) => {
+            if runs {
+                Presence::Silent
+            } else {
+                Presence::Down
+            }
+        }
         _ if runs => Presence::Runs,
         _ if node.settings.state.is_some() => Presence::Down,
         _ => seen.presence,
     };
-    Process { presence, version: version.and_then(Version::parse), ..seen }
+    let cluster = ClusterFacts {
+        needs_login: node.answer.is_some_and(|it| it.needs_login),
+        hides_metrics: node.settings.is_set("listen-client-http-urls"),
+        view: match node.answer.map(|it| &it.reply) {
+            Some(Reply::Status { quorum, .. }) if presence == Presence::Answers => Some(*quorum),
+            _ => None,
+        },
+        ..seen.cluster
+    };
+    Process { presence, cluster, version: version.and_then(Version::parse), ..seen }
 }
 
 /// Returns the names of the members that are sending a snapshot to a client.

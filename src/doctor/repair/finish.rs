@@ -1,36 +1,30 @@
 //! Turns a plan into lines for a shell. No doctor can print a plan in another way.
 
-use super::{Command, Fix, Kind, Plan, Step, safeguards};
-use crate::client::Endpoint;
+use super::{Command, Fix, Kind, Plan, Step, disk, safeguards};
 use crate::excerpt::Url;
 
 /// How an `ekctl` command reaches its members.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Route {
     /// The flags that select the members.
     pub(crate) target: String,
     /// The flags for TLS and the login, each after a space.
     pub(crate) credentials: String,
-    /// The URLs in `target`, unless the settings or an answer confirm all of them.
-    pub(crate) stored_urls: Vec<Url>,
-    /// Another etcd has answered at one of those URLs.
-    pub(crate) is_displaced: bool,
+    /// The URLs in `target`.
+    pub(crate) urls: Vec<Url>,
+    /// One of those URLs may lead to another etcd.
+    pub(crate) is_ambiguous: bool,
     /// What the user must add to the commands.
     pub(crate) notes: Vec<String>,
 }
 
 impl Route {
-    /// The data may come from a container or from another machine, which has its own loopback.
-    fn is_ambiguous(&self) -> bool {
-        self.is_displaced || self.stored_urls.iter().any(|url| Endpoint::of(url).is_local())
-    }
-
     fn use_placeholder(&mut self, word: &str) {
         self.target = format!("--endpoints {word}");
         self.notes.push(format!(
-            "Replace {word} with {} only if that is the same etcd on this machine. Otherwise, use \
-             the address that reaches it.",
-            Url::join(&self.stored_urls, ",")
+            "Replace {word} with {} only if that leads to the same etcd from this machine. \
+             Otherwise, use the address that reaches it.",
+            Url::join(&self.urls, ",")
         ));
     }
 }
@@ -40,11 +34,11 @@ impl Plan {
     pub(crate) fn finish(self, route: &dyn Fn(&Fix, &[u64]) -> Route) -> Step {
         let plan = safeguards::apply(self);
         // The checks and the backup must reach the same etcd as the change.
-        let needs_certainty = plan.parts().filter_map(Self::fix).any(|fix| !fix.only_reports());
+        let needs_certainty = !plan.only_reports();
         let mut result = Step { is_complete: plan.is_complete, ..Step::empty() };
         let mut noted = Vec::new();
         for part in plan.parts() {
-            let mut lines = Vec::new();
+            let (mut lines, mut connection) = (Vec::new(), String::new());
             for command in &part.commands {
                 let (fix, via) = match command {
                     Command::Ekctl { fix, via } => (fix, via),
@@ -54,20 +48,22 @@ impl Plan {
                     }
                 };
                 let mut found = route(fix, via);
-                if needs_certainty && found.is_ambiguous() {
+                if needs_certainty && found.is_ambiguous {
                     let is_usual = found.target == route(fix, &[]).target;
                     found.use_placeholder(if is_usual { "CLIENT_URLS" } else { "MEMBER_URL" });
                 }
+                found.notes.extend(fix.saved_file().and_then(disk::placeholder_note));
                 found.notes.retain(|note| !noted.contains(note));
                 result = result.then(Step::note(found.notes.join(" ")));
                 noted.extend(found.notes);
-                lines.push(format!("ekctl {fix} {}{}", found.target, found.credentials));
+                connection = format!(" {}{}", found.target, found.credentials);
+                lines.push(format!("ekctl {fix}{connection}"));
             }
             let kind = match part.fix() {
                 Some(Fix::Backup { .. } | Fix::Export { .. }) => Kind::Backup,
                 _ => part.kind.clone(),
             };
-            result = result.then(Step { kind, ..Step::new(&part.description, lines) });
+            result = result.then(Step { kind, connection, ..Step::new(&part.description, lines) });
         }
         result
     }

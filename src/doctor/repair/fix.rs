@@ -1,7 +1,7 @@
 //! The `ekctl` commands that `ekctl doctor` and `ekutl doctor` recommend.
 
 use std::fmt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use crate::excerpt::Url;
 use crate::shell::{quote, quote_path};
@@ -30,8 +30,11 @@ pub(crate) enum Fix {
     /// rerun of the command then cannot remove a replacement member that has the same name.
     Remove {
         member: String,
-        /// The member cannot be stopped first, so `--if-safe` would refuse.
-        is_running: bool,
+        if_safe: bool,
+    },
+    /// Fails unless the other voters have a quorum without the member with this ID or name.
+    CanStop {
+        member: String,
     },
     AddLearner {
         name: String,
@@ -88,6 +91,18 @@ impl Fix {
         )
     }
 
+    pub(super) fn saved_file(&self) -> Option<&Path> {
+        match self {
+            Self::Backup { file } | Self::Export { file } => Some(file),
+            _ => None,
+        }
+    }
+
+    /// Returns whether the command needs `--metrics-urls` if the client ports serve only gRPC.
+    pub(crate) fn reads_metrics(&self) -> bool {
+        matches!(self, Self::Remove { .. } | Self::CanStop { .. })
+    }
+
     pub(super) fn changes_membership(&self) -> bool {
         matches!(self, Self::Remove { .. } | Self::AddLearner { .. } | Self::UpdatePeerUrls { .. })
     }
@@ -117,6 +132,7 @@ impl fmt::Display for Fix {
                 write!(f, "member update {id:x} --peer-urls {urls} --if-safe")
             }
             Self::Identify { id } => write!(f, "endpoint status --member={id:x}"),
+            Self::CanStop { member } => write!(f, "status --can-stop {}", word(member)),
             Self::ListMembers => f.write_str("member list"),
             Self::ShowStatus => f.write_str("endpoint status -w table"),
             Self::Compare { data } => write!(f, "diff {}", quote_path(data)),
@@ -136,8 +152,8 @@ impl fmt::Display for Fix {
             Self::Export { file } => write!(f, "export --out {}", quote_path(file)),
             Self::FindMissing { data } => write!(f, "diff {} --removed", quote_path(data)),
             Self::MoveLeader { to } => write!(f, "move-leader {to:x}"),
-            Self::Remove { member, is_running } => {
-                let check = if *is_running { "" } else { " --if-safe" };
+            Self::Remove { member, if_safe } => {
+                let check = if *if_safe { " --if-safe" } else { "" };
                 write!(f, "member remove {} --wait=1m{check}", word(member))
             }
             Self::AddLearner { name, peer_urls } => {

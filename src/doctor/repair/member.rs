@@ -40,10 +40,6 @@ impl Member {
     pub(super) fn restart(&self, name: &str, has_new_settings: bool) -> Plan {
         self.declare(Effect::Restart).then(self.site.restart(name, has_new_settings))
     }
-
-    pub(super) fn replace_process(&self, name: &str) -> Plan {
-        self.declare(Effect::Restart).then(self.site.replace_process(name))
-    }
 }
 
 /// The name and peer URLs of a member. Placeholders stand for what is unknown.
@@ -94,8 +90,8 @@ impl Identity {
             true => "",
             // A member has no name until it has joined, which a mistyped URL prevents.
             false => {
-                "Fill in the capitalized words from the member's configuration. If the printed peer \
-                 URL differs from the configured one, use the configured one."
+                "Fill in the capitalized words from the member's configuration. If the printed \
+                 peer URL differs from the configured one, use the configured one."
             }
         })
     }
@@ -152,14 +148,15 @@ impl Site {
             }
             Storage::Unknown if has_new_settings && self.data_on_no_volume().is_none() => {
                 format!(
-                    "The doctor cannot tell whether the data of {name} is on a lasting volume, so a new container could be empty"
+                    "The doctor cannot tell whether the data of {name} is on a lasting volume, \
+                     so a new container could be empty"
                 )
             }
             _ => return None,
         };
         let text = format!(
-            "{reason}. Give it a lasting volume, and restore its backup there, as the guide \"Back up \
-             and restore\" describes (docs/guides/backup-restore.md)."
+            "{reason}. Give it a lasting volume, and restore its backup there, as the guide \
+             \"Back up and restore\" describes (docs/guides/backup-restore.md)."
         );
         Some(Plan { is_complete: true, ..Plan::manual(text) })
     }
@@ -204,7 +201,7 @@ impl Site {
     }
 
     /// Restarts a running member with new settings. No later command can reach the old process.
-    fn replace_process(&self, name: &str) -> Plan {
+    pub(super) fn replace_process(&self, name: &str) -> Plan {
         let (Deployment::Kubeadm(kubeadm), Files::Local { data, .. }) =
             (&self.deployment, &self.files)
         else {

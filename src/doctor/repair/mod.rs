@@ -12,10 +12,13 @@
 //!
 //! [`Plan::finish`] is the only way to print a plan. It adds the [`safeguards`], and hides an
 //! address that could lead to another etcd. A [`Deployment`] has commands only for a known supervisor.
+//! The tests in `doctor::model` follow every kind of plan on a model of the cluster.
 
+mod backup;
 mod compose;
 mod container;
 mod deployment;
+mod disk;
 mod finish;
 mod fix;
 mod kubeadm;
@@ -32,7 +35,9 @@ mod space;
 mod stateful_set;
 mod step;
 
+pub(super) use backup::find_missing_keys;
 pub(crate) use deployment::Deployment;
+pub(super) use disk::{Disk, FreeBytes};
 pub(crate) use finish::Route;
 pub(crate) use fix::Fix;
 pub(super) use kubeadm::Kubeadm;
@@ -40,12 +45,13 @@ pub(super) use member::{Files, Member, Storage, unique_name};
 pub(crate) use member::{Identity, Site};
 pub(super) use plan::{Plan, Repair, await_answer, check};
 pub(super) use process::{Presence, Process};
-pub(super) use quorum::{rescue, without_quorum};
+pub(crate) use quorum::QuorumView;
+pub(super) use quorum::{ClusterFacts, rescue, without_quorum};
 pub(crate) use rancher::Rancher;
 pub(super) use replace::Replace;
 pub(crate) use restore::{REVISION_BUMP, new_token, revision_bump};
 pub(super) use restore::{Restore, Salvage, ZOMBIE_REPAIR};
-pub(super) use safeguards::{Effect, find_missing_keys};
+pub(super) use safeguards::Effect;
 pub(crate) use site::find_site;
 pub(super) use space::{FreeSpace, RaiseQuota, Remedy};
 pub(crate) use step::{Command, Kind, Step};

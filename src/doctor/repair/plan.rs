@@ -34,21 +34,42 @@ impl Repair<'_> {
                     member.restart("etcd", has_new_settings).then(rest)
                 })
             }
-            Self::Move { member, id, peer_urls } => {
-                let name = &member.identity.name;
-                member.obstacle(name, false).unwrap_or_else(|| {
-let text = "Tell the other members its new peer URL. This refuses if the files are a copy of a running member's.";
-let update = Plan::ekctl(text, [Fix::UpdatePeerUrls { id, peer_urls }]);
-// The cluster lists its old client URL until it has joined.
-member.declare(Effect::Move).then(update).then(member.site.resume(name)).then(check().via(&[id]))
-})
-            }
+            Self::Move { member, id, peer_urls } => relocate(member, id, peer_urls),
             Self::FreeSpace(space) => space.plan(),
             Self::RaiseQuota(quota) => quota.plan(),
             Self::Replace(replace) => replace.plan(),
             Self::Restore(restore) => restore.plan(),
         }
     }
+}
+
+fn relocate(member: &Member, id: u64, peer_urls: Vec<Url>) -> Plan {
+    let name = &member.identity.name;
+    let mut moved = member.clone();
+    moved.identity.peer_urls.clone_from(&peer_urls);
+    if member.identity.is_learner {
+        let remove = vec![(member.clone(), format!("{id:x}"))];
+        return Plan::note("On older releases, an update breaks a learner, so add it anew.")
+            .then(Replace { remove, add: vec![moved], ..Replace::default() }.plan());
+    }
+    if let Some(obstacle) = member.obstacle(name, false) {
+        return obstacle;
+    }
+    let mut conditions = "The update needs a quorum of the other members. Without one, start each \
+        member with its stored peer URL, or run `ekutl doctor --quorum-lost DIR...`."
+        .to_owned();
+    if member.process.cluster.hides_metrics {
+        conditions += " Add the leader's metrics URL to the update with --metrics-urls, or it \
+            cannot tell whether it is safe.";
+    }
+    let text = "Tell the other members its new peer URL. This refuses if the files are a copy of a \
+        running member's.";
+    Plan::note(conditions)
+        .then(moved.declare(Effect::Move))
+        .then(Plan::ekctl(text, [Fix::UpdatePeerUrls { id, peer_urls }]))
+        .then(member.site.resume(name))
+        // The cluster lists its old client URL until it has joined.
+        .then(check().via(&[id]))
 }
 
 pub(crate) fn await_answer() -> Plan {

@@ -2,12 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{Files, Fix, Member, unused};
+use super::disk::{OTHER_DISK, SPARE_DIRECTORY};
+use super::{ClusterFacts, Disk, Files, Fix, Member, unused};
 use crate::release::Version;
 use crate::release::patches::SNAPSHOT_OF_DELETED_FILE;
-
-/// The place for a backup if the current directory is on the member's volume.
-const SPARE_DIRECTORY: &str = "/var/tmp";
 
 /// What the doctor has seen of a member's etcd.
 #[derive(Debug, Clone, Default)]
@@ -22,23 +20,37 @@ pub(crate) struct Process {
     pub(crate) has_lost_file: bool,
     /// The path in `/proc` at which that file can still be read.
     pub(crate) open_file: Option<PathBuf>,
+    pub(crate) cluster: ClusterFacts,
+    pub(crate) disk: Disk,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Presence {
-    /// It is stopped, or it did not answer.
+    /// It is stopped, or nothing shows that it runs.
     #[default]
     Down,
     /// It is stopped, and another etcd answers at its address.
     Displaced,
     /// The doctor cannot see whether it runs.
     Unknown,
+    /// It runs and may vote, but it cannot be saved.
+    Silent,
     /// It runs, but no request has reached it.
     Runs,
     Answers,
 }
 
 impl Process {
+    /// Returns whether it was seen to run, even without an answer.
+    pub(crate) fn is_up(&self) -> bool {
+        self.runs() || self.presence == Presence::Silent
+    }
+
+    pub(super) fn may_be_up(&self) -> bool {
+        self.is_up() || self.presence == Presence::Unknown
+    }
+
+    /// Returns whether it runs, and has not failed to answer.
     pub(crate) fn runs(&self) -> bool {
         matches!(self.presence, Presence::Runs | Presence::Answers)
     }
@@ -59,12 +71,16 @@ impl Member {
 
     /// Returns an unused path outside the member's volume.
     pub(super) fn backup_file(&self) -> PathBuf {
-        let Process { id, revision, .. } = self.process;
+        let Process { id, revision, disk, .. } = self.process;
         let name = self.identity.name.replace(|c: char| !c.is_ascii_alphanumeric(), "-");
         let mut stem = format!("backup-{name}");
         stem.extend((id != 0).then(|| format!("-{id:x}")));
         stem.extend(revision.map(|revision| format!("-{revision}")));
-        let directory = if self.holds(Path::new(".")) { SPARE_DIRECTORY } else { "" };
+        let (directory, free) = match self.holds(Path::new(".")) {
+            true => (SPARE_DIRECTORY, disk.free.spare),
+            false => ("", disk.free.current),
+        };
+        let directory = if disk.fits_backup(free) { directory } else { OTHER_DISK };
         let suffix = if self.process.needs_export() { ".ndjson" } else { ".db" };
         unused(&Path::new(directory).join(stem), suffix)
     }

@@ -1,6 +1,28 @@
-//! The ways out of a lost quorum, which depend on whether the data survives a stop.
+//! What a plan knows about the quorum, and the ways out of a lost one.
 
 use super::{Fix, Plan, Site, Storage, unused};
+
+/// What the doctor knows about a member's cluster.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct ClusterFacts {
+    /// The number of voters, or 0 if it is unknown.
+    pub(crate) voters: usize,
+    /// A client must log in with a password, which needs a quorum.
+    pub(crate) needs_login: bool,
+    /// The leader's metrics are out of reach, so `--if-safe` cannot prove that a member is down.
+    pub(crate) hides_metrics: bool,
+    /// `None` unless the member has answered.
+    pub(crate) view: Option<QuorumView>,
+}
+
+/// The state of the voters when a member answered.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct QuorumView {
+    pub(crate) has_quorum: bool,
+    /// The member is part of a quorum, and too many other voters are down for one without it.
+    pub(crate) is_needed: bool,
+    pub(crate) all_voters_answer: bool,
+}
 
 /// Says how to go on if a cluster has lost its quorum. Its members probably have the same storage.
 pub(crate) fn without_quorum<'a>(mut sites: impl Iterator<Item = &'a Site>) -> &'static str {
@@ -27,8 +49,8 @@ pub(crate) fn rescue(site: &Site) -> Option<Plan> {
         [Fix::Backup { file: unused("rescued".as_ref(), ".db") }],
     );
     Some(save.then(Plan::manual(
-        "If the others run, open the network between the peer URLs in both directions. If most have \
-         stopped and lost their data, restore the snapshot on lasting volumes, as the guide \"Back up \
-         and restore\" describes (docs/guides/backup-restore.md).",
+        "If the others run, open the network between the peer URLs in both directions. If most \
+         have stopped and lost their data, restore the snapshot on lasting volumes, as the guide \
+         \"Back up and restore\" describes (docs/guides/backup-restore.md).",
     )))
 }

@@ -4,8 +4,8 @@ use super::member::access_note;
 use super::plan::check_all;
 use super::step::or_fail;
 use super::{
-    Command, Deployment, Effect, Files, Fix, Identity, Member, Plan, Presence, Site, Storage,
-    check, set_aside, without_quorum,
+    Command, Deployment, Effect, Files, Fix, Identity, Member, Plan, Site, Storage, check,
+    set_aside, unused, without_quorum,
 };
 use crate::shell::quote_path;
 
@@ -27,17 +27,25 @@ impl Replace {
         if let Some(manager) = members.clone().find_map(|member| member.site.manager.as_ref()) {
             let backups =
                 members.map(|it| it.declare(Effect::Restart)).fold(Plan::empty(), Plan::then);
-            return backups.then(Plan::manual(format!(
-"{manager} manages the members, so do not remove or add one by hand. Follow its \
+            let text = format!(
+                "{manager} manages the members, so do not remove or add one by hand. Follow its \
                  procedure for a failed member, and keep the old volume. That needs a quorum of \
-                 the other members. Without one, follow its procedure for disaster recovery.")))
-            .then(check());
+                 the other members. Without one, follow its procedure for disaster recovery."
+            );
+            return backups.then(Plan::manual(text)).then(check());
         }
+        // With three voters, the quorum already needs both of the others.
+        let has_spare =
+            |it: &Member| it.process.cluster.voters + usize::from(it.identity.is_learner) > 3;
+        let limit = match self.add.iter().any(has_spare) {
+            true => " etcd can refuse a new member while another voter is down.",
+            false => "",
+        };
         let otherwise = without_quorum(members.map(|member| &member.site));
         let removals = self.remove.iter().map(|(member, selector)| remove(member, selector));
         let steps = removals.chain(self.between).chain(join_all(self.add, self.staying));
         let note = Plan::note(format!(
-            "This needs a quorum of the other members. Without one, {otherwise}."
+            "This needs a quorum of the other members. Without one, {otherwise}.{limit}"
         ));
         steps.fold(note, Plan::then).then(check_all())
     }
@@ -45,14 +53,25 @@ impl Replace {
 
 fn remove(member: &Member, selector: &str) -> Plan {
     let name = &member.identity.name;
-    let is_running = !member.site.can_stop_alone() && member.process.presence == Presence::Answers;
-    member.declare(Effect::Replace).then(match &member.site.deployment {
-        Deployment::Rancher(rancher) => rancher.remove(name),
-        _ => Plan::ekctl(
-            format!("Remove {name} from the cluster."),
-            [Fix::Remove { member: selector.to_owned(), is_running }],
-        ),
-    })
+    // `--if-safe` would always refuse a member that still runs, or whose stop it cannot see.
+    let keeps_running = !member.site.can_stop_alone() && member.process.is_up();
+    let if_safe = !keeps_running && !member.process.cluster.hides_metrics;
+    let declaration = member.declare(Effect::Remove(selector.to_owned()));
+    if let Deployment::Rancher(rancher) = &member.site.deployment {
+        return declaration.then(rancher.remove(name));
+    }
+    let could_hit_successor = selector == name && (member.process.is_up() || !if_safe);
+    let guard = if could_hit_successor { refuse_second_run(&member.site) } else { Plan::empty() };
+    let removal = Fix::Remove { member: selector.to_owned(), if_safe };
+    guard.then(declaration).then(Plan::ekctl(format!("Remove {name} from the cluster."), [removal]))
+}
+
+/// The new member has the name of the old one. Only the renamed data tells them apart.
+fn refuse_second_run(site: &Site) -> Plan {
+    let Files::Local { data, .. } = &site.files else { return Plan::empty() };
+    let check = format!("test ! -e {}", quote_path(&unused(&data.join("member"), ".old")));
+    let command = or_fail(check, "this plan is outdated; run the doctor again");
+    Plan::shell("Check that this plan has not run before.", [command])
 }
 
 /// Adds members that the cluster does not list, one at a time.
@@ -67,7 +86,7 @@ pub(super) fn join_all(
         cluster.push(member.identity.clone());
         let entries: Vec<_> = cluster.iter().map(Identity::cluster_entries).collect();
         let is_known = is_listed && cluster.iter().all(Identity::is_exact);
-        member.declare(Effect::Replace).then(join(&member, is_known.then(|| entries.join(","))))
+        member.declare(Effect::Join).then(join(&member, is_known.then(|| entries.join(","))))
     })
 }
 

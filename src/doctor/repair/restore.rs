@@ -3,12 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use super::container::Container;
+use super::disk::OTHER_DISK;
 use super::member::access_note;
 use super::plan::check_all;
 use super::replace::join_all;
 use super::{
-    Deployment, Files, Fix, Member, Plan, Storage, as_one, await_answer, check, rename, set_aside,
-    unused,
+    Deployment, Effect, Files, Fix, Member, Plan, Storage, as_one, await_answer, check, rename,
+    set_aside, unused,
 };
 use crate::disk::parent_of;
 use crate::shell::{quote, quote_path};
@@ -17,7 +18,8 @@ use crate::shell::{quote, quote_path};
 pub(crate) const REVISION_BUMP: u64 = 1_000_000_000;
 
 /// How to get rid of members that the database lists, but raft does not know.
-pub(crate) const ZOMBIE_REPAIR: &str = "save a snapshot and restore every member from it with `ekutl snapshot restore`, which drops them";
+pub(crate) const ZOMBIE_REPAIR: &str = "save a snapshot and restore every member from it with \
+     `ekutl snapshot restore`, which drops them";
 
 const BACKUP_NOTE: &str = "BACKUP is the full path of your newest snapshot.";
 
@@ -89,6 +91,7 @@ impl Restore<'_> {
         let plan = Plan::manual(pause.unwrap_or_default())
             .then(self.member.stop(name))
             .then(self.stop_others())
+            .then(self.member.declare(Effect::Restore))
             .then(repair)
             .then(site.start(name))
             .then(self.import());
@@ -117,7 +120,8 @@ impl Restore<'_> {
     fn stop_others(&self) -> Plan {
         if self.token.is_some() && self.others.is_empty() {
             return Plan::manual(
-                "Stop every other member, and whatever restarts it. First run `ekctl snapshot save` on each one that answers.",
+                "Stop every other member, and whatever restarts it. First run `ekctl snapshot \
+                 save` on each one that answers.",
             );
         }
         self.others.iter().map(|it| it.stop(&it.identity.name)).fold(Plan::empty(), Plan::then)
@@ -159,8 +163,8 @@ impl Restore<'_> {
             Some(wal) => self.swap_by_hand(&snapshot, data, wal),
             None => self.in_place("ekutl", &snapshot, data),
         };
-        let copy = "If this directory is a copy, restore the snapshot on the member's node instead, or \
-             mount the copy as the data directory of its container.";
+        let copy = "If this directory is a copy, restore the snapshot on the member's node \
+             instead, or mount the copy as the data directory of its container.";
         Plan::note(if may_be_copy { copy } else { "" })
             .then(access_note(data))
             .then(salvage)
@@ -194,11 +198,14 @@ impl Restore<'_> {
         let (salvage, snapshot) = self.snapshot(&unused(stem, ".salvaged.db"), "ekutl", None);
         let restored = unused(stem, ".restored");
         let restore = self.command("ekutl", &snapshot, &directories(&restored, None));
-        access_note(parent_of(stem)).then(salvage).then(Plan::shell("Restore it.", [restore])).then(Plan::manual(format!(
-            "In etcd's data directory, rename `member` to member.old. Put {} in its place, and \
-             give it to etcd's user. If etcd has a --wal-dir, do the same with the `wal` directory.",
-            restored.join("member").display()
-        )))
+        access_note(parent_of(stem)).then(salvage).then(Plan::shell("Restore it.", [restore])).then(
+            Plan::manual(format!(
+                "In etcd's data directory, rename `member` to member.old. Put {} in its place, and \
+             give it to etcd's user. If etcd has a --wal-dir, do the same with the `wal` \
+             directory.",
+                restored.join("member").display()
+            )),
+        )
     }
 
     /// Returns the step that provides the snapshot, and its path. `input` overrides the salvage's.
@@ -208,7 +215,9 @@ impl Restore<'_> {
         };
         if let Some(file) = self.only_copy() {
             // The program that restores it can have another working directory.
-            return (Plan::empty(), std::path::absolute(&file).unwrap_or(file));
+            let absolute =
+                std::path::absolute(&file).ok().filter(|_| !file.starts_with(OTHER_DISK));
+            return (Plan::empty(), absolute.unwrap_or(file));
         }
         let mut command = format!("{ekutl} salvage {}", quote_path(input.unwrap_or(salvage.input)));
         command.extend(salvage.wal_dir.map(|wal| format!(" --wal-dir {}", quote_path(wal))));
@@ -221,7 +230,8 @@ impl Restore<'_> {
         let backup = rescued.or(salvage.uses_backup.then(|| "BACKUP".into()));
         command.extend(backup.map(|file| format!(" --base {}", quote_path(&file))));
         command += &format!("{} --on-loss stop --out {}", self.wait_flag(), quote_path(out));
-        let text = "Salvage the data. This fails if keys are lost, and says how to use a backup or to accept the loss.";
+        let text = "Salvage the data. This fails if keys are lost, and says how to use a backup \
+             or to accept the loss.";
         (Plan::note(note).then(Plan::shell(text, [command])), out.to_owned())
     }
 

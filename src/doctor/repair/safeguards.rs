@@ -2,73 +2,263 @@
 //!
 //! A plan declares its [`Effect`] on each member, and has no steps of its own for these rules:
 //!
+//! - It has no commands if it would stop a voter that the quorum needs, or fill etcd's disk.
+//! - It says first if it stops the whole cluster. Otherwise, a live check precedes the stop of a
+//!   running voter.
 //! - Before its first effect, it saves every running member that it affects.
 //! - Before it replaces a running member, it checks that the others have all of its keys.
-//! - Before it changes a member's entry in the cluster, it stops that member. `--if-safe` then
-//!   refuses if the ID is still connected, because that is another process.
+//! - It changes the entry of a member only while that member is stopped. `--if-safe` refuses if the
+//!   ID is still connected, because that is another process.
+//! - Before it changes the data of a member that it has started, it checks who answers.
 
-use std::path::PathBuf;
+use super::disk::MAX_COPIES;
+use super::{Command, Fix, Kind, Member, Plan, backup};
+use crate::excerpt::Url;
+use crate::shell::quote;
 
-use super::{Command, Fix, Kind, Member, Plan, Presence, unused};
-use crate::shell::quote_path;
+/// Fewer voters than this have no quorum while one is stopped.
+const MIN_VOTERS_TO_SPARE_ONE: usize = 3;
 
 /// What the following instructions of a plan do to a member.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Effect {
-    /// They stop it, and leave it stopped.
+    /// They stop it together with its whole cluster.
     Stop,
-    /// They may restart it.
+    /// They replace the files of the stopped member with a restored snapshot.
+    Restore,
+    /// They start it, or the user may restart it.
     Restart,
-    /// They discard its history. It answers by then, even if the plan had to start it.
+    /// They restart it while its cluster serves.
+    Interrupt,
+    /// They clear its alarm. For this effect and the next two, it answers by then.
+    Disarm,
+    Defragment,
+    /// They discard its history, and defragment it.
     Compact,
     /// They change its peer URLs.
     Move,
-    /// They remove it or add it anew, so it gives up its data.
-    Replace,
+    /// They remove the member with this ID or name, so it gives up its data.
+    Remove(String),
+    /// They add it anew, so it gives up its data.
+    Join,
 }
 
 impl Member {
     pub(crate) fn declare(&self, effect: Effect) -> Plan {
         Plan { kind: Kind::Effect(effect, Box::new(self.clone())), ..Plan::empty() }
     }
+
+    /// Returns whether even a healthy cluster has no quorum without this member.
+    fn is_always_needed(&self) -> bool {
+        !self.identity.is_learner
+            && (1..MIN_VOTERS_TO_SPARE_ONE).contains(&self.process.cluster.voters)
+    }
+
+    fn is_needed_now(&self) -> bool {
+        self.process.cluster.view.is_some_and(|view| view.is_needed)
+    }
 }
 
 /// Replaces the declarations of `plan` with the steps that they require.
 pub(super) fn apply(plan: Plan) -> Plan {
+    if let Some(refusal) = effects(&plan).find_map(|(effect, member)| refuse(effect, member)) {
+        return refusal;
+    }
+    let stops_cluster = effects(&plan).any(|(effect, _)| *effect == Effect::Stop);
+    let mut guards = Guards { stops_cluster, ..Guards::default() };
     let mut result = Plan { is_complete: plan.is_complete, ..Plan::empty() };
-    let mut unsaved = affected(&plan);
-    let (mut stopped, mut compared) = (Vec::new(), Vec::new());
+    let mut is_prepared = false;
     for (at, part) in plan.parts().enumerate() {
         let Kind::Effect(effect, member) = &part.kind else {
             debug_assert!(
-                !stopped.is_empty() || !part.fix().is_some_and(Fix::changes_membership),
+                is_prepared || !part.fix().is_some_and(Fix::changes_membership),
                 "a membership change must declare its effect"
             );
-            result = result.then(part.alone());
+            let stop = guards.late_stop.take().unwrap_or_else(Plan::empty);
+            result = result.then(part.alone()).then(stop);
             continue;
         };
-        unsaved.retain(|it| !result.parts().any(|part| part.fix() == Some(&it.backup())));
-        result = result.then(save(&std::mem::take(&mut unsaved)));
-        if *effect == Effect::Replace && member.process.runs() && insert(&mut compared, member) {
-            let check = find_missing_keys(member, member.backup_file());
-            result = result.then(check.via(next_recipients(&plan, at)));
+        if !std::mem::replace(&mut is_prepared, true) {
+            let backups = save_all(&plan, &result, stops_cluster);
+            result = result.then(announce_outage(&plan)).then(make_room(&plan)).then(backups);
         }
-        match effect {
-            Effect::Compact if !member.process.runs() => {
-                let mut started = member.clone();
-                started.process.presence = Presence::Answers;
-                result = result.then(identify(member)).then(save(&[&started]));
-            }
-            Effect::Compact | Effect::Restart => {}
-            Effect::Stop => _ = insert(&mut stopped, member),
-            Effect::Move | Effect::Replace => {
-                if insert(&mut stopped, member) && member.site.can_stop_alone() {
-                    result = result.then(member.site.stop(&member.identity.name));
-                }
-            }
-        }
+        let next = plan.parts().nth(at + 1).and_then(Plan::fix);
+        result = result.then(guards.before(effect, member, next, next_recipients(&plan, at)));
     }
     result
+}
+
+fn effects(plan: &Plan) -> impl Iterator<Item = (&Effect, &Member)> {
+    plan.parts().filter_map(|part| match &part.kind {
+        Kind::Effect(effect, member) => Some((effect, &**member)),
+        _ => None,
+    })
+}
+
+/// Says what must be true first, if the effect would do harm in the state that the doctor has seen.
+fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
+    let name = &member.identity.name;
+    let (condition, guide) = match effect {
+        Effect::Defragment | Effect::Compact => {
+            let shortage = member.process.disk.shortage(name, 1)?;
+            (format!("{shortage} Then run the doctor again."), "database-full")
+        }
+        Effect::Move if member.is_always_needed() => {
+            let text = format!(
+                "The other members have no quorum without {name}. Run it at its stored peer URL, \
+                 and keep it running for `ekctl member update ID --peer-urls {}`. If the stored \
+                 address is gone, rebuild the cluster.",
+                quote(&Url::join(&member.identity.peer_urls, ","))
+            );
+            (text, "lost-quorum")
+        }
+        Effect::Move | Effect::Remove(_) if member.is_needed_now() => {
+            let text = format!(
+                "Do not stop {name}, because the quorum needs it. Save it with `ekctl snapshot \
+                 save`. Start, replace or add other voters until they have a quorum without it, \
+                 and run the doctor again."
+            );
+            (text, "replace-member")
+        }
+        _ => return None,
+    };
+    Some(Plan::refusal(&condition, guide))
+}
+
+fn announce_outage(plan: &Plan) -> Plan {
+    let stopped = effects(plan).filter(|(effect, _)| **effect == Effect::Stop).count();
+    let is_outage = effects(plan).any(|(effect, member)| match effect {
+        Effect::Stop => member.process.may_be_up() || member.process.cluster.voters > stopped,
+        Effect::Interrupt => member.is_always_needed(),
+        _ => false,
+    });
+    if is_outage {
+        return Plan::note("This stops the whole cluster for a while.");
+    }
+    let needed =
+        effects(plan).find(|(effect, it)| **effect == Effect::Restart && it.is_needed_now());
+    needed.map_or_else(Plan::empty, |(_, member)| {
+        let name = &member.identity.name;
+        Plan::note(format!("The quorum needs {name}, so its restart stops the whole cluster."))
+    })
+}
+
+/// The old files stay, so the new ones need room of their own.
+fn make_room(plan: &Plan) -> Plan {
+    let shortages = effects(plan).filter_map(|(effect, member)| {
+        let copies = match effect {
+            Effect::Restore => MAX_COPIES,
+            Effect::Join => 1,
+            _ => return None,
+        };
+        member.process.disk.shortage(&member.identity.name, copies)
+    });
+    shortages.map(Plan::manual).fold(Plan::empty(), Plan::then)
+}
+
+/// Saves the members that the plan may stop, unless the `earlier` steps do.
+fn save_all(plan: &Plan, earlier: &Plan, stops_cluster: bool) -> Plan {
+    let (mut members, mut backups) = (Vec::new(), Plan::empty());
+    for (effect, member) in effects(plan) {
+        let keeps_running = matches!(effect, Effect::Disarm | Effect::Defragment | Effect::Compact);
+        if !keeps_running
+            && insert(&mut members, member)
+            && earlier.parts().filter_map(Plan::fix).all(|fix| *fix != member.backup())
+        {
+            backups = backups.then(backup::save(member, stops_cluster));
+        }
+    }
+    backups
+}
+
+/// What the steps so far have done.
+#[derive(Default)]
+struct Guards<'p> {
+    stops_cluster: bool,
+    stopped: Vec<&'p Member>,
+    compared: Vec<&'p Member>,
+    /// A stop that follows the next instruction.
+    late_stop: Option<Plan>,
+}
+
+impl<'p> Guards<'p> {
+    /// Returns the steps before an effect, whose `next` command goes to the members `via`.
+    fn before(
+        &mut self,
+        effect: &Effect,
+        member: &'p Member,
+        next: Option<&Fix>,
+        via: &[u64],
+    ) -> Plan {
+        let id = match member.process.id {
+            0 => member.identity.name.clone(),
+            id => format!("{id:x}"),
+        };
+        match effect {
+            Effect::Restart | Effect::Restore => Plan::empty(),
+            Effect::Stop => {
+                insert(&mut self.stopped, member);
+                Plan::empty()
+            }
+            Effect::Disarm | Effect::Defragment => identify(member),
+            Effect::Compact => identify(member).then(backup::save_history(member)),
+            Effect::Interrupt if member.is_always_needed() => Plan::empty(),
+            Effect::Interrupt => check_quorum(member, &id).via(via),
+            Effect::Move => check_quorum(member, &id).via(via).then(self.stop(member)),
+            Effect::Remove(_) if is_removed_first(member, next) => {
+                self.late_stop = Some(self.stop(member));
+                Plan::empty()
+            }
+            Effect::Remove(selector) => {
+                let checks = self.compare(member).then(check_quorum(member, selector));
+                checks.via(via).then(self.stop(member))
+            }
+            Effect::Join => self.compare(member).via(via).then(self.stop(member)),
+        }
+    }
+
+    fn compare(&mut self, member: &'p Member) -> Plan {
+        match insert(&mut self.compared, member) {
+            true => backup::compare(member, self.stops_cluster),
+            false => Plan::empty(),
+        }
+    }
+
+    fn stop(&mut self, member: &'p Member) -> Plan {
+        match insert(&mut self.stopped, member) && member.site.can_stop_alone() {
+            true => member.site.stop(&member.identity.name),
+            false => Plan::empty(),
+        }
+    }
+}
+
+/// For a member that was not seen to run, the removal is the live check. It fails if the member has
+/// returned or has been replaced, so the plan then stops nothing.
+fn is_removed_first(member: &Member, removal: Option<&Fix>) -> bool {
+    match removal {
+        Some(Fix::Remove { if_safe: true, .. }) => !member.process.is_up(),
+        Some(_) => !member.process.may_be_up(),
+        None => false,
+    }
+}
+
+/// A voter can fail between the diagnosis and the stop.
+fn check_quorum(member: &Member, selector: &str) -> Plan {
+    if member.identity.is_learner || !member.process.may_be_up() {
+        return Plan::empty();
+    }
+    let text = format!("Check that the others have a quorum without {}.", member.identity.name);
+    Plan::ekctl(text, [Fix::CanStop { member: selector.to_owned() }])
+}
+
+/// Another etcd can have taken the address of a member that was down.
+fn identify(member: &Member) -> Plan {
+    let id = member.process.id;
+    if id == 0 || member.process.runs() {
+        return Plan::empty();
+    }
+    let text = format!("Check that {} answers, and not another etcd.", member.identity.name);
+    Plan::ekctl(text, [Fix::Identify { id }]).via(&[id])
 }
 
 /// Returns the members that receive the first `ekctl` command after instruction `at`.
@@ -81,77 +271,9 @@ fn next_recipients(plan: &Plan, at: usize) -> &[u64] {
     found.unwrap_or_default()
 }
 
-fn affected(plan: &Plan) -> Vec<&Member> {
-    let mut members = Vec::new();
-    for part in plan.parts() {
-        if let Kind::Effect(_, member) = &part.kind {
-            insert(&mut members, member);
-        }
-    }
-    members
-}
-
 /// Adds `member` to a set, and returns whether it is new there.
 fn insert<'m>(set: &mut Vec<&'m Member>, member: &'m Member) -> bool {
     let is_new = !set.contains(&member);
     set.extend(is_new.then_some(member));
     is_new
-}
-
-/// Another etcd can have taken the address of a member that was down.
-pub(super) fn identify(member: &Member) -> Plan {
-    let text = format!("Check that {} answers, and not another etcd.", member.identity.name);
-    match member.process.id {
-        0 => Plan::empty(),
-        id => Plan::ekctl(text, [Fix::Identify { id }]).via(&[id]),
-    }
-}
-
-/// An export needs a quorum. Without one, nothing changes the database, so a copy is consistent.
-fn copy_open_file(member: &Member) -> Plan {
-    let file = member.process.open_file.as_ref().filter(|_| member.process.needs_export());
-    file.map_or_else(Plan::empty, |file| {
-        Plan::note(format!(
-            "Run `cp {} {}` instead if that fails for lack of a quorum, and give the copy to \
-             `ekutl salvage` with --base.",
-            quote_path(file),
-            quote_path(&unused(&member.backup_file().with_extension(""), ".db"))
-        ))
-    })
-}
-
-fn save(members: &[&Member]) -> Plan {
-    let mut plan = Plan::empty();
-    for member in members {
-        let name = &member.identity.name;
-        let command = Command::Ekctl { fix: member.backup(), via: vec![member.process.id] };
-        plan = plan.then(match member.process.presence {
-            Presence::Down | Presence::Displaced => Plan::empty(),
-            Presence::Unknown => Plan::manual(format!(
-                "If {name} still answers, save its data with `ekctl {}` and its client URL in --endpoints.",
-                member.backup()
-            )),
-            _ if member.process.has_lost_file => Plan::new(
-                format!("Save the data of {name}. Do not stop it before that, because its database file is gone."),
-                [command],
-            )
-            .then(copy_open_file(member)),
-            Presence::Runs => Plan::new(
-                format!("Save the data of {name}. Skip this only if it answers no client."),
-                [command],
-            ),
-            Presence::Answers => Plan::new(format!("Save the data of {name}."), [command]),
-        });
-    }
-    plan
-}
-
-/// Fails if `data` has keys that the cluster lacks, and says how to go on.
-pub(crate) fn find_missing_keys(member: &Member, data: PathBuf) -> Plan {
-    let name = &member.identity.name;
-    let check = format!("Check that the other members have every key of {name}.");
-    Plan::ekctl(check, [Fix::FindMissing { data }]).then(Plan::note(format!(
-        "If that check lists only keys that clients have deleted, go on. Otherwise, rebuild the cluster from \
-         the data directory of {name} with `ekutl doctor --quorum-lost DIR`."
-    )))
 }

@@ -1,6 +1,7 @@
 //! Makes room in a database. Both doctors choose among these procedures.
 
-use super::{Effect, Fix, Member, Plan, check};
+use super::disk::megabytes;
+use super::{Deployment, Effect, Fix, Member, Plan, Presence, await_answer, check};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Remedy {
@@ -26,16 +27,24 @@ impl FreeSpace {
     pub(super) fn plan(self) -> Plan {
         let (move_leader, disarm) = (self.has_peers, self.has_alarm);
         let reclaim = |compact| Fix::Reclaim { compact, move_leader, disarm };
-        let (text, fix) = match self.remedy {
-            Remedy::Disarm => return clear_alarm(),
-            Remedy::Defragment => (
-                "Release the free space, which discards nothing. Each member pauses while it is defragmented.",
-                reclaim(false),
-            ),
-            Remedy::Compact => (
-                "Discard the old revisions, and release their space. To keep them, raise --quota-backend-bytes on every member instead.",
-                reclaim(true),
-            ),
+        let room = format!("up to {} free on its disk", megabytes(self.member.process.disk.in_use));
+        let (effect, text, fix) = match self.remedy {
+            Remedy::Disarm => return clear_alarm(&self.member),
+            Remedy::Defragment => {
+                let text = format!(
+                    "Release the free space, which discards nothing. Each member pauses while it \
+                     is defragmented, and needs {room}."
+                );
+                (Effect::Defragment, text, reclaim(false))
+            }
+            Remedy::Compact => {
+                let text = format!(
+                    "Discard the old revisions and release their space, for which each member \
+                     needs {room}. To keep them, raise --quota-backend-bytes on every member \
+                     instead."
+                );
+                (Effect::Compact, text, reclaim(true))
+            }
         };
         let mut plan = Plan::empty();
         if !self.senders.is_empty() {
@@ -45,16 +54,13 @@ impl FreeSpace {
                 self.senders.join(", ")
             ));
         }
-        if self.remedy == Remedy::Compact {
-            plan = plan.then(self.member.declare(Effect::Compact));
-        }
-        plan.then(Plan::ekctl(text, [fix])).then(check())
+        plan.then(self.member.declare(effect)).then(Plan::ekctl(text, [fix])).then(check())
     }
 }
 
-fn clear_alarm() -> Plan {
-    Plan::ekctl("The quota has room for the database, so clear the alarm.", [Fix::DisarmAlarms])
-        .then(check())
+fn clear_alarm(member: &Member) -> Plan {
+    let text = "The quota has room for the database, so clear the alarm.";
+    member.declare(Effect::Disarm).then(Plan::ekctl(text, [Fix::DisarmAlarms])).then(check())
 }
 
 /// Restarts every member with a larger quota. One that keeps the old quota raises the alarm again.
@@ -67,36 +73,52 @@ pub(crate) struct RaiseQuota {
 
 impl RaiseQuota {
     pub(super) fn plan(self) -> Plan {
-        let Self { bytes, members, is_running } = self;
+        let Self { bytes, mut members, is_running } = self;
+        let process = &mut members[0].1.process;
+        if is_running && !process.is_up() {
+            process.presence = Presence::Runs;
+        }
         let setting = format!("a --quota-backend-bytes of at least {bytes}");
         if let Some(obstacle) =
             members.iter().find_map(|(name, member)| member.obstacle(name, true))
         {
             return Plan::note(format!("Every member needs {setting}.")).then(obstacle);
         }
-        let place = members[0].1.site.config.as_deref().unwrap_or("the configuration");
+        let own = &members[0].1;
+        let place = own.site.config.as_deref().unwrap_or("the configuration");
+        let edit = |whom: &str| {
+            Plan::manual(format!(
+                "In {place}, give {whom} {setting}, so that you can clear the alarm."
+            ))
+        };
         // The kubelet restarts a static Pod as soon as its manifest changes.
-        let mut plan = members[0].1.declare(Effect::Restart).then(Plan::manual(format!(
-            "In {place}, give every member {setting}, so that you can clear the alarm."
-        )));
-        // Without a quorum, a member that has restarted does not answer.
-        let is_rolling = is_running && members.len() > 1;
-        for (name, member) in &members {
-            plan = plan.then(match is_running {
-                true => member.replace_process(name),
-                false => member.restart(name, true),
-            });
-            if is_rolling {
+        let edits_in_turn = matches!(own.site.deployment, Deployment::Kubeadm(_));
+        let edit_one = |name: &str| if edits_in_turn { edit(name) } else { Plan::empty() };
+        let wait = |name: &String| match members.len() {
+            1 => await_answer(),
+            _ => {
                 let wait = Fix::AwaitMember { name: name.clone() };
-                plan = plan.then(Plan::ekctl(format!("Wait until {name} answers."), [wait]));
+                Plan::ekctl(format!("Wait until {name} answers."), [wait])
             }
+        };
+        let mut plan = own.declare(Effect::Restart);
+        if !edits_in_turn {
+            plan = plan.then(edit("every member"));
         }
-        plan.then(if is_rolling { Plan::empty() } else { super::await_answer() })
-            .then(if is_running {
-                Plan::empty()
-            } else {
-                super::safeguards::identify(&members[0].1)
-            })
-            .then(clear_alarm())
+        // Without a quorum, a member that has started does not answer. So all start before any wait.
+        let (running, stopped): (Vec<_>, Vec<_>) =
+            members.iter().partition(|(_, member)| member.process.may_be_up());
+        for (name, member) in &stopped {
+            plan = plan.then(edit_one(name)).then(member.restart(name, true));
+        }
+        if !is_running && running.iter().any(|(_, member)| !member.process.is_up()) {
+            plan = plan.then(Plan::manual("Start any other member that is stopped."));
+        }
+        plan = stopped.iter().map(|(name, _)| wait(name)).fold(plan, Plan::then);
+        for (name, member) in running {
+            let restart = edit_one(name).then(member.site.replace_process(name));
+            plan = plan.then(member.declare(Effect::Interrupt)).then(restart).then(wait(name));
+        }
+        plan.then(clear_alarm(own))
     }
 }

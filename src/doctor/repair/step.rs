@@ -49,6 +49,9 @@ pub(crate) struct Step<C = String> {
     pub(crate) is_complete: bool,
     #[serde(skip)]
     pub(crate) kind: Kind,
+    /// The connection flags with which the command of a finished plan ends.
+    #[serde(skip)]
+    pub(crate) connection: String,
 }
 
 impl<C> Step<C> {
@@ -63,6 +66,7 @@ impl<C> Step<C> {
             then: Vec::new(),
             is_complete: false,
             kind: Kind::Action,
+            connection: String::new(),
         }
     }
 
@@ -88,7 +92,12 @@ impl<C> Step<C> {
     where
         C: Clone,
     {
-        Self { then: Vec::new(), ..self.clone() }
+        Self {
+            is_complete: self.is_complete,
+            kind: self.kind.clone(),
+            connection: self.connection.clone(),
+            ..Self::new(&self.description, self.commands.clone())
+        }
     }
 
     /// Repeats an instruction for several files or members.
@@ -104,15 +113,22 @@ impl<C> Step<C> {
     /// Appends the instructions of `next`. An empty instruction is dropped.
     pub(crate) fn then(mut self, mut next: Self) -> Self {
         let is_complete = self.is_complete || next.is_complete;
-        let (middle, rest) = (std::mem::take(&mut self.then), std::mem::take(&mut next.then));
-        let parts = [self].into_iter().chain(middle).chain([next]).chain(rest);
-        let mut parts = parts.filter(|it| {
-            !it.description.is_empty()
-                || !it.commands.is_empty()
-                || matches!(it.kind, Kind::Effect(..))
-        });
-        let first = parts.next().unwrap_or_else(Self::empty);
-        Self { then: parts.collect(), is_complete, ..first }
+        if self.is_blank() {
+            return Self { is_complete, ..next };
+        }
+        let rest = std::mem::take(&mut next.then);
+        if !next.is_blank() {
+            self.then.push(next);
+        }
+        self.then.extend(rest);
+        Self { is_complete, ..self }
+    }
+
+    fn is_blank(&self) -> bool {
+        self.description.is_empty()
+            && self.commands.is_empty()
+            && self.then.is_empty()
+            && !matches!(self.kind, Kind::Effect(..))
     }
 
     /// Puts this prerequisite before each of the alternatives, or returns it alone if there are none.
@@ -138,11 +154,31 @@ impl<C> Step<C> {
             then: self.then.into_iter().map(|step| step.map(convert)).collect(),
             is_complete: self.is_complete,
             kind: self.kind,
+            connection: self.connection,
         }
     }
 }
 
+impl Step {
+    /// Splits one of its commands into the action and the connection flags.
+    pub(crate) fn split<'c>(&self, command: &'c str) -> (&'c str, &'c str) {
+        command.split_at(command.strip_suffix(&self.connection).unwrap_or(command).len())
+    }
+}
+
 impl Step<Command> {
+    /// Returns whether the plan neither saves nor changes any data or member.
+    pub(crate) fn only_reports(&self) -> bool {
+        self.parts().filter_map(Self::fix).all(Fix::only_reports)
+            && !self.parts().any(|part| matches!(part.kind, Kind::Effect(Effect::Restore, _)))
+    }
+
+    /// Returns advice without commands, for a state in which no plan is safe.
+    pub(crate) fn refusal(condition: &str, guide: &str) -> Self {
+        let text = format!("{condition} The guide docs/guides/{guide}.md has the procedure.");
+        Self { is_complete: true, ..Self::manual(text) }
+    }
+
     /// Returns the `ekctl` command of this instruction.
     pub(super) fn fix(&self) -> Option<&Fix> {
         match self.commands.first()? {

@@ -3,13 +3,15 @@
 use super::observe::{Observation, Presence};
 use crate::client::members::display_name;
 use crate::pb::etcdserverpb::Member;
+use crate::release::patches::UPDATE_KEEPS_LEARNER;
 use crate::schema::quorum;
 
 /// A membership change that has not been sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Proposal<'a> {
-    AddVoter,
-    AddLearner,
+    /// The new member's peer URLs.
+    AddVoter(&'a [String]),
+    AddLearner(&'a [String]),
     Remove(u64),
     /// The member's ID and its new peer URLs.
     Update(u64, &'a [String]),
@@ -20,8 +22,17 @@ pub(crate) enum Proposal<'a> {
 pub(crate) enum Risk {
     NoLeader,
     LosesQuorum,
-    StillConnected(String),
+    StillConnected {
+        name: String,
+        can_stop: bool,
+    },
     Zombie(String),
+    /// A release in the cluster lists an updated learner as a voter, which then never votes.
+    BreaksLearner(String),
+    /// The member `owner` already has one of the new peer URLs.
+    DuplicateUrl {
+        owner: String,
+    },
 }
 
 #[derive(Debug)]
@@ -36,6 +47,8 @@ pub(crate) struct Voter {
 pub(crate) struct Forecast {
     pub(crate) voters: Vec<Voter>,
     pub(crate) risks: Vec<Risk>,
+    /// The names of the listed voters that report themselves as learners.
+    pub(crate) mislisted: Vec<String>,
     /// Why there may be other risks.
     pub(crate) doubt: Option<String>,
 }
@@ -49,14 +62,22 @@ impl Forecast {
         cluster: &Observation,
         proposal: Proposal<'_>,
     ) -> Result<Self, UnknownMember> {
-        let mut forecast =
-            Self { voters: voters_after(cluster, proposal), risks: Vec::new(), doubt: None };
+        let listed = || cluster.members.iter().map(|(member, _)| member);
+        let mislisted = listed().filter(|it| cluster.roles.mislisted.contains(&it.id));
+        let mut forecast = Self {
+            voters: voters_after(cluster, proposal),
+            risks: Vec::new(),
+            mislisted: mislisted.map(display_name).collect(),
+            doubt: None,
+        };
         if !cluster.has_leader {
             forecast.risks.push(Risk::NoLeader);
             return Ok(forecast);
         }
+        let owner = listed().find(|member| proposal.takes_url_of(member));
+        forecast.risks.extend(owner.map(|it| Risk::DuplicateUrl { owner: display_name(it) }));
         // The present voters have a quorum, so only a change of their number can lose it.
-        if forecast.voters.len() != cluster.members.iter().filter(|it| votes(it)).count() {
+        if forecast.voters.len() != cluster.voters().count() {
             forecast.check_quorum(cluster);
         }
         if let Proposal::Remove(id) | Proposal::Update(id, _) = proposal {
@@ -93,27 +114,45 @@ impl Forecast {
         (target, presence): &(Member, Presence),
         proposal: Proposal<'_>,
     ) {
-        let keeps_urls = matches!(proposal, Proposal::Update(_, urls) if target.peer_ur_ls.iter().all(|url| urls.contains(url)));
+        let mut keeps_urls = false;
+        if let Proposal::Update(_, urls) = proposal {
+            keeps_urls = target.peer_ur_ls.iter().all(|url| urls.contains(url));
+            let is_affected = |version| UPDATE_KEEPS_LEARNER.nearest_after(version).is_some();
+            if target.is_learner && cluster.versions.iter().any(is_affected) {
+                self.risks.push(Risk::BreaksLearner(display_name(target)));
+            }
+        }
         let has_peer = cluster.members.iter().any(|(member, presence)| {
             member.id != target.id && matches!(presence, Presence::Connected | Presence::Unknown)
         });
         match presence {
             Presence::Zombie => self.risks.push(Risk::Zombie(display_name(target))),
             Presence::Connected if keeps_urls || !has_peer => {}
-            Presence::Connected => self.risks.push(Risk::StillConnected(display_name(target))),
+            Presence::Connected => self.risks.push(Risk::StillConnected {
+                name: display_name(target),
+                can_stop: cluster.can_stop(target.id),
+            }),
             Presence::Disconnected | Presence::Unknown => self.doubt.clone_from(&cluster.obstacle),
         }
     }
 }
 
-fn votes((member, presence): &(Member, Presence)) -> bool {
-    !member.is_learner && *presence != Presence::Zombie
+impl Proposal<'_> {
+    /// Like etcd, this compares the text of the URLs.
+    fn takes_url_of(self, member: &Member) -> bool {
+        match self {
+            Self::Remove(_) => false,
+            Self::Update(id, _) if id == member.id => false,
+            Self::AddVoter(urls) | Self::AddLearner(urls) | Self::Update(_, urls) => {
+                urls.iter().any(|url| member.peer_ur_ls.iter().any(|own| own == url.trim()))
+            }
+        }
+    }
 }
 
 fn voters_after(cluster: &Observation, proposal: Proposal<'_>) -> Vec<Voter> {
-    let staying =
-        cluster.members.iter().filter(|it| votes(it) && proposal != Proposal::Remove(it.0.id));
-    let added = (proposal == Proposal::AddVoter)
+    let staying = cluster.voters().filter(|it| proposal != Proposal::Remove(it.0.id));
+    let added = matches!(proposal, Proposal::AddVoter(_))
         .then_some(Voter { member: None, presence: Presence::Disconnected });
     staying
         .map(|(member, presence)| Voter { member: Some(member.clone()), presence: *presence })

@@ -7,4 +7,4 @@ mod forecast;
 mod observe;
 
 pub(crate) use forecast::{Forecast, Proposal, Risk};
-pub(crate) use observe::{Presence, observe};
+pub(crate) use observe::{Presence, THOROUGH_SILENCE, observe};

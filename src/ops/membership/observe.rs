@@ -3,19 +3,25 @@
 //! The evidence is the messages that the leader receives after the check has begun. It does not
 //! depend on a member's client URL, and it shows at once that a member has stopped.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::future::{join, join_all};
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
-use crate::client::members::{Topology, display_name, reason};
+use crate::client::members::{Topology, display_name, header, reason};
 use crate::client::{Client, Error, reconfigure};
-use crate::ops::survey::{self, Metrics};
-use crate::pb::etcdserverpb::Member;
+use crate::excerpt::Url;
+use crate::ops::survey::{self, Metrics, Roles, Testimony};
+use crate::pb::etcdserverpb::{Member, StatusResponse};
+use crate::release::Version;
+use crate::schema::quorum;
 
 /// How long a member must be silent if the leader reports no connection to it. A member with a
 /// wrong peer URL has none, but it still works through the connections that it opens itself.
 const SILENCE_WITHOUT_LINK: Duration = Duration::from_millis(600);
+/// How long a member with an open connection must be silent in a check that the user asked for.
+pub(crate) const THOROUGH_SILENCE: Duration = Duration::from_secs(3);
 const MAX_POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Whether a member takes part in raft.
@@ -35,12 +41,46 @@ pub(crate) struct Observation {
     pub(crate) has_leader: bool,
     /// Why the leader's evidence is incomplete. Any member that is not connected may then be a zombie.
     pub(super) obstacle: Option<String>,
+    pub(super) roles: Roles,
+    /// The releases of the members that answered.
+    pub(super) versions: Vec<Version>,
+}
+
+impl Observation {
+    pub(crate) fn listed(&self) -> Vec<Member> {
+        self.members.iter().map(|(member, _)| member.clone()).collect()
+    }
+
+    pub(super) fn voters(&self) -> impl Iterator<Item = &(Member, Presence)> {
+        self.members.iter().filter(|(member, presence)| {
+            self.roles.voters.contains(&member.id) && *presence != Presence::Zombie
+        })
+    }
+
+    pub(crate) fn quorum(&self) -> usize {
+        quorum(self.voters().count())
+    }
+
+    pub(crate) fn connected_voters_except(&self, id: u64) -> usize {
+        self.voters()
+            .filter(|(it, presence)| it.id != id && *presence == Presence::Connected)
+            .count()
+    }
+
+    /// Returns whether the other voters are proven to have a quorum without this member.
+    pub(crate) fn can_stop(&self, id: u64) -> bool {
+        self.connected_voters_except(id) >= self.quorum()
+    }
 }
 
 /// Examines the cluster behind `client`, and changes nothing.
 ///
 /// A member whose connection to the leader is open counts as disconnected after `max_silence`.
-pub(crate) async fn observe(client: &Client, max_silence: Duration) -> Result<Observation, Error> {
+pub(crate) async fn observe(
+    client: &Client,
+    metrics_urls: &[Url],
+    max_silence: Duration,
+) -> Result<Observation, Error> {
     // This read waits for an election, which follows if the member that just stopped was the leader.
     let current = match client.confirm_current().await {
         Ok(member) => Some(member),
@@ -52,18 +92,49 @@ pub(crate) async fn observe(client: &Client, max_silence: Duration) -> Result<Ob
         return Err(error);
     }
     let Some(current) = current else {
+        let roles = roles_by_endpoints(&topology);
         let members = topology.members.into_iter().map(|it| (it, Presence::Unknown)).collect();
-        return Ok(Observation { members, has_leader: false, obstacle: None });
+        return Ok(Observation {
+            members,
+            has_leader: false,
+            obstacle: None,
+            roles,
+            versions: Vec::new(),
+        });
     };
-    let (presences, zombies) = match locate_leader(client, &topology).await {
-        Ok((id, endpoint)) => {
-            let presences = listen(client, &endpoint, id, &topology.members, max_silence);
-            join(presences, survey::find_zombies(&client.at(&endpoint), &current)).await
-        }
-        Err(why) => (Err(why.clone()), Err(why)),
+    let ids: Vec<_> = topology.members.iter().map(|member| member.id).collect();
+    let (mut readings, errors) =
+        Metrics::fetch_all(&client.within(max_silence), metrics_urls, &ids).await;
+    let urls: BTreeMap<_, _> = readings.iter().map(|(id, it)| (*id, it.url.clone())).collect();
+    let from_leader = async {
+        let (id, endpoint) = match locate_leader(client, &topology).await {
+            Ok(found) => found,
+            Err(why) => return (Err(why.clone()), Err(why)),
+        };
+        let leader = Leader {
+            client,
+            id,
+            endpoint: &endpoint,
+            metrics_url: urls.get(&id).unwrap_or(&endpoint),
+        };
+        join(leader.listen(&topology.members, max_silence), leader.find_zombies(&current, &ids))
+            .await
     };
-    let obstacle = presences.as_ref().err().or(zombies.as_ref().err());
-    let obstacle = obstacle.map(|why| format!("cannot ask the leader: {why}"));
+    let from_members = join_all(topology.members.iter().map(|member| {
+        timeout(max_silence, question(client, &topology, member, readings.remove(&member.id)))
+    }));
+    let ((presences, zombies), replies) = join(from_leader, from_members).await;
+    let replies: Vec<_> = replies.into_iter().map(Result::unwrap_or_default).collect();
+    let roles =
+        Roles::decide(topology.members.iter().zip(&replies).map(|(member, (status, metrics))| {
+            testimony(member, status.as_ref(), metrics.as_ref())
+        }));
+    let statuses = replies.iter().flat_map(|(status, _)| status).chain(topology.statuses());
+    let versions = statuses.filter_map(|status| Version::parse(&status.version)).collect();
+    let obstacle = presences.as_ref().err().or(zombies.as_ref().err()).map(|why| {
+        let reasons = Vec::from_iter([why.clone()].into_iter().chain(errors));
+        format!("cannot ask the leader: {}", reasons.join("; "))
+    });
     let presences = match presences {
         Ok(presences) => presences,
         Err(_) => join_all(topology.members.iter().map(|it| ask(client, &topology, it))).await,
@@ -73,11 +144,43 @@ pub(crate) async fn observe(client: &Client, max_silence: Duration) -> Result<Ob
         let presence = if zombies.contains(&member.id) { Presence::Zombie } else { presence };
         (member, presence)
     });
-    Ok(Observation { members: members.collect(), has_leader: true, obstacle })
+    Ok(Observation { members: members.collect(), has_leader: true, obstacle, roles, versions })
+}
+
+fn testimony<'a>(
+    member: &Member,
+    status: Option<&'a StatusResponse>,
+    metrics: Option<&'a Metrics>,
+) -> Testimony<'a> {
+    Testimony { id: member.id, is_listed_as_learner: member.is_learner, status, metrics }
+}
+
+/// Uses only the replies of the client's own endpoints.
+fn roles_by_endpoints(topology: &Topology) -> Roles {
+    Roles::decide(topology.members.iter().map(|member| {
+        testimony(member, topology.statuses().find(|it| header(it).member_id == member.id), None)
+    }))
+}
+
+/// Returns what a member says about itself. `reading` comes from a separate listener.
+async fn question(
+    client: &Client,
+    topology: &Topology,
+    member: &Member,
+    reading: Option<Metrics>,
+) -> (Option<StatusResponse>, Option<Metrics>) {
+    let location = topology.locate(client, member).await;
+    let metrics = match reading {
+        None if location.status.is_ok() => {
+            Metrics::fetch_from(client, &location.endpoint, member.id).await.ok()
+        }
+        reading => reading,
+    };
+    (location.status.ok(), metrics)
 }
 
 async fn locate_leader(client: &Client, topology: &Topology) -> Result<(u64, String), String> {
-    let id = survey::leader(topology.statuses()).map(|(_, id)| id);
+    let id = roles_by_endpoints(topology).leader.map(|(_, id)| id);
     let leader =
         topology.members.iter().find(|it| Some(it.id) == id).ok_or("an election has begun")?;
     let location = topology.locate(client, leader).await;
@@ -85,35 +188,60 @@ async fn locate_leader(client: &Client, topology: &Topology) -> Result<(u64, Str
     Ok((leader.id, location.endpoint))
 }
 
-/// Reads the leader's metrics until each member has sent a message, or has been silent for too long.
-async fn listen(
-    client: &Client,
-    endpoint: &str,
-    leader: u64,
-    members: &[Member],
-    max_silence: Duration,
-) -> Result<Vec<Presence>, String> {
-    let first = Metrics::fetch_from(client, endpoint, leader).await?;
-    let mut first_heartbeat = None;
-    loop {
-        // A linearizable read makes the leader send heartbeats, however long their usual interval is.
-        client.at(endpoint).confirm_current().await.map_err(|error| reason(&error))?;
-        let waited = first_heartbeat.get_or_insert_with(Instant::now).elapsed();
-        let latest = Metrics::fetch_from(client, endpoint, leader).await?;
-        // A follower receives no messages from the other followers.
-        let leads = latest.value("etcd_server_is_leader").is_some_and(|value| value > 0.0);
-        let sample = latest.since(&first).filter(|_| leads).ok_or("the leader has changed")?;
-        let presence = |member: &Member| {
-            let limit = if sample.link(member.id)[1] { max_silence } else { SILENCE_WITHOUT_LINK };
-            match member.id == leader || sample.has_heard(member.id) {
-                true => Some(Presence::Connected),
-                false => (waited >= limit).then_some(Presence::Disconnected),
-            }
-        };
-        if let Some(presences) = members.iter().map(presence).collect() {
-            return Ok(presences);
+#[derive(Clone, Copy)]
+struct Leader<'a> {
+    client: &'a Client,
+    id: u64,
+    endpoint: &'a str,
+    metrics_url: &'a str,
+}
+
+impl Leader<'_> {
+    async fn metrics(self) -> Result<Metrics, String> {
+        Metrics::fetch_from(self.client, self.metrics_url, self.id).await
+    }
+
+    /// A metrics listener has no raft status. But raft addresses only the members that it knows, so
+    /// the metrics can rule out a zombie.
+    async fn find_zombies(self, current: &Client, ids: &[u64]) -> Result<Vec<u64>, String> {
+        let found = survey::find_zombies(&self.client.at(self.endpoint), current).await;
+        let knows_all = |it: Metrics| ids.iter().all(|id| *id == self.id || it.has_addressed(*id));
+        match found {
+            Err(_) if self.metrics().await.is_ok_and(knows_all) => Ok(Vec::new()),
+            found => found,
         }
-        sleep(waited.min(MAX_POLL_INTERVAL)).await;
+    }
+
+    /// Reads the leader's metrics until each member has sent a message, or has been silent for too long.
+    async fn listen(
+        self,
+        members: &[Member],
+        max_silence: Duration,
+    ) -> Result<Vec<Presence>, String> {
+        let Self { client, id: leader, endpoint, .. } = self;
+        let first = self.metrics().await?;
+        let mut first_heartbeat = None;
+        loop {
+            // A linearizable read makes the leader send heartbeats, however long their usual interval is.
+            client.at(endpoint).confirm_current().await.map_err(|error| reason(&error))?;
+            let waited = first_heartbeat.get_or_insert_with(Instant::now).elapsed();
+            let latest = self.metrics().await?;
+            // A follower receives no messages from the other followers.
+            let leads = latest.value("etcd_server_is_leader").is_some_and(|value| value > 0.0);
+            let sample = latest.since(&first).filter(|_| leads).ok_or("the leader has changed")?;
+            let presence = |member: &Member| {
+                let limit =
+                    if sample.link(member.id)[1] { max_silence } else { SILENCE_WITHOUT_LINK };
+                match member.id == leader || sample.has_heard(member.id) {
+                    true => Some(Presence::Connected),
+                    false => (waited >= limit).then_some(Presence::Disconnected),
+                }
+            };
+            if let Some(presences) = members.iter().map(presence).collect() {
+                return Ok(presences);
+            }
+            sleep(waited.min(MAX_POLL_INTERVAL)).await;
+        }
     }
 }
 

@@ -1,23 +1,28 @@
 //! Readings of a member's metrics. Counters and histograms cover the whole uptime, so only the
 //! difference between two readings describes the present.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
+use futures_util::future::join_all;
 use tokio::time::{Instant, sleep_until};
 
 use super::status::WRONG_SENDER;
 use crate::client::Client;
 use crate::client::members::reason;
 use crate::client::prometheus::{self, Filter, Histogram, Page};
+use crate::excerpt::Url;
 use crate::text::count;
 
 pub(crate) const FSYNC: &str = "etcd_disk_wal_fsync_duration_seconds";
+pub(crate) const METRICS_HINT: &str =
+    "if etcd has --listen-metrics-urls, pass those URLs with --metrics-urls";
 const START_TIME: &str = "process_start_time_seconds";
 
 /// One member's metrics.
 #[derive(Debug)]
 pub(crate) struct Metrics {
-    url: String,
+    pub(crate) url: String,
     read_at: Instant,
     pub(crate) text: String,
     page: Page,
@@ -52,6 +57,36 @@ impl Metrics {
             }
             _ => Ok(metrics),
         }
+    }
+
+    /// Reads separate metrics listeners, which can be in any order. Returns the readings of the
+    /// members `ids`, and an error for each other URL.
+    pub(crate) async fn fetch_all(
+        client: &Client,
+        urls: &[Url],
+        ids: &[u64],
+    ) -> (BTreeMap<u64, Self>, Vec<String>) {
+        let readings = join_all(urls.iter().map(async |url| {
+            let metrics = Self::fetch(client, &url.address()).await?;
+            let id = metrics.member_id().filter(|id| ids.contains(id));
+            Ok::<_, String>((id.ok_or("its metrics belong to no member of this cluster")?, metrics))
+        }));
+        let (mut found, mut errors) = (BTreeMap::new(), Vec::new());
+        for (url, reading) in urls.iter().zip(readings.await) {
+            match reading {
+                Ok((id, metrics)) => _ = found.insert(id, metrics),
+                Err(reason) => errors.push(format!("{url}: {reason}")),
+            }
+        }
+        (found, errors)
+    }
+
+    /// Returns whether this member has ever tried to send a raft message to `peer`.
+    pub(crate) fn has_addressed(&self, peer: u64) -> bool {
+        let id = format!("{peer:x}");
+        ["etcd_network_peer_sent_bytes_total", "etcd_network_peer_sent_failures_total"]
+            .into_iter()
+            .any(|name| self.page.sum(name, &[("To", &id)]) > 0.0)
     }
 
     /// Takes the second reading, at least `interval` after the first.

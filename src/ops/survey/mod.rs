@@ -5,9 +5,11 @@
 mod debug_vars;
 mod metrics;
 mod overview;
+mod roles;
 mod status;
 
 pub(crate) use debug_vars::{fetch_arguments, find_zombies};
-pub(crate) use metrics::{FSYNC, Metrics, Sample};
+pub(crate) use metrics::{FSYNC, METRICS_HINT, Metrics, Sample};
 pub(crate) use overview::{Activity, MemberView, Overview};
-pub(crate) use status::{alarmed, check_sender, fetch_status, is_cut_off, lag, leader};
+pub(crate) use roles::{Roles, Testimony};
+pub(crate) use status::{alarmed, check_sender, fetch_status, is_cut_off, lag};

@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
-use futures_util::future::join_all;
+use futures_util::future::{join_all, join3};
 use tokio::time::Instant;
 
-use super::{FSYNC, Metrics, alarmed, fetch_status, is_cut_off, lag, leader};
+use super::{FSYNC, Metrics, Roles, Testimony, alarmed, fetch_status, is_cut_off, lag};
 use crate::calendar::Timestamp;
 use crate::client::members::{Location, Topology, display_name, header, is_outside, reason};
 use crate::client::{Client, Error};
+use crate::excerpt::Url;
 use crate::ops::space::quota_of;
 use crate::pb::etcdserverpb::{Member, StatusResponse};
 
@@ -23,6 +24,11 @@ pub(crate) struct Overview {
     pub(crate) list_error: Option<String>,
     /// See [`is_outside`].
     pub(crate) is_outside: bool,
+    /// The given endpoints that belong to another cluster.
+    pub(crate) foreign_endpoints: Vec<Url>,
+    /// One error per unusable metrics URL.
+    pub(crate) metrics_errors: Vec<String>,
+    pub(crate) roles: Roles,
 }
 
 #[derive(Debug)]
@@ -41,7 +47,7 @@ pub(crate) struct Answer {
     pub(crate) status: StatusResponse,
     /// The duration of one status request on an open connection.
     pub(crate) response_time: Duration,
-    /// `None` if the metrics were not needed.
+    /// `None` if the metrics are missing, and no column needs them.
     pub(crate) metrics: Option<Result<Metrics, String>>,
 }
 
@@ -57,8 +63,12 @@ pub(crate) struct Activity {
 impl Overview {
     /// Asks all members concurrently, so the silent ones cost one timeout of `client` in all.
     ///
-    /// Without `with_metrics`, this reads the metrics only of members whose status lacks the quota.
-    pub(crate) async fn take(client: &Client, with_metrics: bool) -> Result<Self, Error> {
+    /// Without `with_metrics`, missing metrics are an error only if the status lacks the quota.
+    pub(crate) async fn take(
+        client: &Client,
+        with_metrics: bool,
+        metrics_urls: &[Url],
+    ) -> Result<Self, Error> {
         let topology = Topology::discover_quickly(client).await?;
         let limited = client.limit().map_or_else(|| client.clone(), |at| client.with_deadline(at));
         let locations = join_all(topology.members.iter().map(async |member| {
@@ -67,22 +77,30 @@ impl Overview {
                 location.status = Err("it runs, but it has no leader".to_owned());
             }
             location
-        }))
-        .await;
+        }));
+        let ids: Vec<_> = topology.members.iter().map(|member| member.id).collect();
+        let readings = Metrics::fetch_all(&limited, metrics_urls, &ids);
+        let (locations, strays, (mut readings, metrics_errors)) =
+            join3(locations, topology.strays(&limited), readings).await;
         let is_outside = is_outside(&locations);
         // The first replies can be far apart in time, and the writes in between would look like lag.
         let located = topology.members.iter().zip(locations);
         let mut members = join_all(located.map(|(it, at)| MemberView::ask(client, it, at))).await;
         // This comes last, so that it does not affect the response times.
-        join_all(members.iter_mut().map(async |MemberView { id, endpoint, answer, .. }| {
-            if let Ok(answer) = answer
-                && (with_metrics || answer.status.db_size_quota == 0)
-            {
-                answer.metrics = Some(Metrics::fetch_from(client, endpoint, *id).await);
-            }
+        join_all(members.iter_mut().map(|member| {
+            let reading = readings.remove(&member.id);
+            member.add_metrics(client, reading, with_metrics)
         }))
         .await;
         Ok(Self {
+            roles: Roles::decide(members.iter().map(|member| Testimony {
+                id: member.id,
+                is_listed_as_learner: member.is_learner,
+                status: member.status(),
+                metrics: member.metrics(),
+            })),
+            foreign_endpoints: strays.iter().map(Url::new).collect(),
+            metrics_errors,
             time: Timestamp::now(),
             cluster_id: topology.cluster_id,
             members,
@@ -100,7 +118,7 @@ impl Overview {
     }
 
     pub(crate) fn leader(&self) -> Option<u64> {
-        leader(self.statuses()).map(|(_, id)| id)
+        self.roles.leader.map(|(_, id)| id)
     }
 
     pub(crate) fn revision(&self) -> Option<i64> {
@@ -117,7 +135,7 @@ impl Overview {
 
     /// Returns how many voters answer, and how many there are.
     pub(crate) fn voters(&self) -> Option<(usize, usize)> {
-        let voters = || self.members.iter().filter(|member| !member.is_learner);
+        let voters = || self.members.iter().filter(|member| self.roles.voters.contains(&member.id));
         self.list_error
             .is_none()
             .then(|| (voters().filter_map(MemberView::status).count(), voters().count()))
@@ -128,11 +146,13 @@ impl Overview {
         lag(member.status()?, self.member(self.leader()?)?.status()?.raft_index)
     }
 
-    /// Returns whether all members answer and follow one leader, and there is no alarm.
+    /// Returns whether all members answer and follow one leader, and nothing else is wrong.
     pub(crate) fn is_ok(&self) -> bool {
         let follows = |status: &StatusResponse| Some(status.leader) == self.leader();
         self.list_error.is_none()
             && self.alarms().is_empty()
+            && self.foreign_endpoints.is_empty()
+            && self.roles.mislisted.is_empty()
             && self.members.iter().all(|member| member.status().is_some_and(follows))
     }
 }
@@ -155,6 +175,17 @@ impl MemberView {
                 metrics: None,
             }),
         }
+    }
+
+    /// `reading` comes from a separate listener.
+    async fn add_metrics(&mut self, client: &Client, reading: Option<Metrics>, is_needed: bool) {
+        let Ok(answer) = &mut self.answer else { return };
+        let metrics = match reading {
+            Some(metrics) => Ok(metrics),
+            None => Metrics::fetch_from(client, &self.endpoint, self.id).await,
+        };
+        let is_needed = is_needed || answer.status.db_size_quota == 0;
+        answer.metrics = Some(metrics).filter(|it| is_needed || it.is_ok());
     }
 
     pub(crate) fn status(&self) -> Option<&StatusResponse> {

@@ -31,11 +31,6 @@ pub(crate) async fn is_cut_off(client: &Client, location: &Location) -> bool {
         && client.at(&location.endpoint).within(LEADER_PROBE_TIMEOUT).is_leaderless().await
 }
 
-/// Returns the term and leader ID from the newest term in which any member reports a leader.
-pub(crate) fn leader<'s>(statuses: impl Iterator<Item = &'s StatusResponse>) -> Option<(u64, u64)> {
-    statuses.filter(|it| it.leader != 0).map(|it| (it.raft_term, it.leader)).max()
-}
-
 /// Returns the IDs of the members that have this alarm. The set contains 0 if an alarm message has
 /// no member ID.
 ///

@@ -245,3 +245,37 @@ fn empty_member_is_replaced_and_never_kept_or_salvaged() {
         assert_eq!(work.json(1, "ekutl doctor --quorum-lost empty")["steps"], json!([]));
     }
 }
+
+#[test]
+fn healthy_running_members_get_no_advice() {
+    let work = three_voters([0; 3], "");
+    let _locks = ["a", "b", "c"].map(|name| {
+        let file = std::fs::File::open(work.path(name).join("member/snap/db")).unwrap();
+        file.lock().unwrap();
+        file
+    });
+    let report = work.json(0, "ekutl doctor a b c");
+    assert_eq!([&report["steps"], &report["warnings"]], [&json!([]); 2]);
+    assert!(report["summary"].to_string().contains("are sound and agree"), "{report}");
+}
+
+#[test]
+fn only_a_stopped_member_is_told_to_salvage_its_uncommitted_entries() {
+    let work = Workspace::fixture("data-3.5").rewritten(|records| {
+        let last = records.iter().rfind(|record| record.kind == 2).unwrap();
+        let Entry { term, index, .. } = Entry::decode(&last.data).unwrap();
+        let request =
+            InternalRaftRequest { put: Some(requests::put("k", "v")), ..Default::default() };
+        records.push(entry(0, term, index + 1, &request.encode_to_vec()));
+    });
+    assert!(work.expect(0, "ekutl status data").stderr.contains("ekutl salvage"));
+    let _running = work.lock_as_etcd();
+    let messages = work.expect(0, "ekutl status data").stderr;
+    assert!(!messages.contains("salvage") && !messages.contains("warning"), "{messages}");
+}
+
+#[test]
+fn report_warns_if_the_wal_is_ahead() {
+    let work = three_voters([7, 0, 0], "");
+    work.expect(0, "ekutl report a").warns("the report omits the newest changes");
+}

@@ -51,7 +51,7 @@ fn replaced_kubeadm_member_joins_the_existing_cluster() {
     let plan = first_plan(&work, 1, DOCTOR);
     assert_order(
         &plan,
-        &["etcd.yaml", "member remove", "member add", "member.old", "sed", "promote"],
+        &["member remove", "etcd.yaml", "member add", "member.old", "sed", "promote"],
     );
     for command in plan.iter().filter(|it| !it.starts_with("ekctl") && !it.starts_with("sleep")) {
         work.expect(0, command);
@@ -207,6 +207,38 @@ fn salvage_prints_the_restore_of_the_plan() {
     let plan = first_plan(&work, 1, "ekutl doctor data");
     let printed = work.expect(0, "ekutl salvage data --out data/salvaged.db").stdout;
     assert_eq!(printed.lines().last().unwrap().trim(), plan[1]);
+}
+
+#[test]
+fn restore_bumps_the_revision_after_a_loss_in_the_middle() {
+    let value = |at| if at == 20 { "DOOMED" } else { "intact" }.repeat(200);
+    let work = Workspace::serving([]);
+    let puts: String = (0..40).map(|at| format!("put k{at} {}\n", value(at))).collect();
+    write(&work, "puts", &format!("\n{puts}\n\n"));
+    work.expect(0, "ekd run --data-dir data -- sh -c 'ekctl txn <puts && ekctl put last 1'");
+    work.zero_pages_with(b"DOOMED");
+    let printed = work.run(&format!("cp {DB} damaged.db; ekutl salvage damaged.db --out saved.db"));
+    assert_has(&printed.stdout, "revision 3,");
+    assert_has(&printed.stdout, "--bump-revision 1000000000 --mark-compacted");
+}
+
+#[test]
+fn removal_of_a_running_member_by_name_runs_only_once() {
+    let work = Workspace::fixture("data-3.5");
+    let _running = work.lock_as_etcd();
+    let plan = first_plan(&work, 1, "rm data/member/wal/*.wal; ekutl doctor data");
+    assert_order(&plan[1..], &["snapshot save", "--can-stop NAME", "member remove NAME"]);
+    work.expect(0, &plan[0]);
+    work.expect(0, plan.iter().find(|it| it.starts_with("mv ")).unwrap());
+    work.expect(1, &plan[0]);
+}
+
+#[test]
+fn connection_flags_are_dim() {
+    let work = Workspace::fixture("data-3.5");
+    work.edit(DB, Vec::clear);
+    let report = work.expect(1, "ekutl doctor data --color always").stdout;
+    assert!(report.contains("--if-safe\x1b[2m --endpoints CLIENT_URLS\x1b[0m\n"), "{report:?}");
 }
 
 #[test]

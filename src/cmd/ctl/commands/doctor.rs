@@ -172,6 +172,7 @@ fn examine(
         output: setup.output,
         lists_all_checks: false,
         routes: setup.routes.clone(),
+        metrics_urls: metrics_urls.to_vec(),
         survey,
         findings,
         settings: setup.globals.clone(),

@@ -179,7 +179,11 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     check_urls(&peer_ur_ls)?;
-    let proposal = if args.learner { Proposal::AddLearner } else { Proposal::AddVoter };
+    let proposal = if args.learner {
+        Proposal::AddLearner(&peer_ur_ls)
+    } else {
+        Proposal::AddVoter(&peer_ur_ls)
+    };
     if args.checks.run(proposal, change.deadline(), &session, context)?.is_break() {
         return Ok(());
     }

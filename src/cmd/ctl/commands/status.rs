@@ -1,5 +1,6 @@
 //! `status`: shows every member of a cluster.
 
+mod can_stop;
 mod report;
 mod settings;
 
@@ -12,11 +13,13 @@ use serde_json::{Value, json};
 use settings::Settings;
 
 use crate::calendar::Timestamp;
+use crate::client::choice::ClusterPin;
 use crate::client::members::same_address;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{Color, Format, single_line};
 use crate::cmd::{Error, Exit, config, formats};
+use crate::excerpt::Url;
 use crate::ops::survey::Overview;
 
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(2);
@@ -25,7 +28,7 @@ const CLEAR_SCREEN: &[u8] = b"\x1b[H\x1b[J";
 const DETAILS: &str = "Finds all members from one endpoint. Needs no quorum, and changes nothing.
 
 Exit codes: 0 if all members answer and follow one leader, and there is no alarm; 2 if no endpoint
-can be queried; otherwise 1.";
+can be queried; otherwise 1. An endpoint of another cluster also gives 1.";
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -44,6 +47,12 @@ pub struct StatusArgs {
     /// Add each member's quota, feature gates and flags, and mark those that differ
     #[arg(long)]
     settings: bool,
+    /// Only check that the other voters have a quorum without this member
+    #[arg(long, value_name = "member")]
+    can_stop: Option<String>,
+    /// Read metrics from these URLs, for members whose client port does not serve them
+    #[arg(long, value_name = "strings")]
+    metrics_urls: Vec<String>,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
@@ -64,6 +73,9 @@ impl StatusArgs {
             _ if self.watch && self.settings => {
                 Err(Error::usage("--watch and --settings cannot be used together"))
             }
+            _ if self.can_stop.is_some() && (self.watch || self.settings) => {
+                Err(Error::usage("--can-stop cannot be used with --watch or --settings"))
+            }
             _ => Ok(()),
         }
     }
@@ -71,12 +83,21 @@ impl StatusArgs {
 
 pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut Context) -> Result<(), Error> {
     args.validate()?;
-    let session = context.connect()?;
+    let mut setup = context.configure()?;
+    if args.can_stop.is_none() {
+        // The report names the endpoints of another cluster.
+        setup.pin = ClusterPin::lenient();
+    }
+    let session = setup.connect(&setup.globals.endpoints)?;
     session.block_on(session.wait_until_ready()).map_err(|it| it.with_exit(Exit::BadConnection))?;
-    let overview = take(&session, args.watch || args.settings)?;
+    let metrics_urls = &Url::list(&args.metrics_urls.join(","));
+    if let Some(member) = &args.can_stop {
+        return can_stop::run(member, metrics_urls, &session, context);
+    }
+    let overview = take(&session, args.watch || args.settings, metrics_urls)?;
     if args.watch {
         let interval = args.interval.map_or(DEFAULT_INTERVAL, |time| time.wait());
-        return watch(overview, interval, &session, context);
+        return watch(overview, interval, metrics_urls, &session, context);
     }
     let client = session.client_with_timeout();
     let settings = args.settings.then(|| session.block_on(Settings::read(&client, &overview)));
@@ -84,9 +105,10 @@ pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut Context) -> Resu
     if overview.is_ok() { Ok(()) } else { Err(Error::reported(Exit::Error)) }
 }
 
-fn take(session: &Session, with_metrics: bool) -> Result<Overview, Error> {
+fn take(session: &Session, with_metrics: bool, metrics_urls: &[Url]) -> Result<Overview, Error> {
     let client = session.client_with_timeout().wait_for_ready(false);
-    let overview = session.call("Maintenance/Status", Overview::take(&client, with_metrics));
+    let overview = Overview::take(&client, with_metrics, metrics_urls);
+    let overview = session.call("Maintenance/Status", overview);
     session.block_on(overview).map_err(|error| error.with_exit(Exit::BadConnection))
 }
 
@@ -94,6 +116,7 @@ fn take(session: &Session, with_metrics: bool) -> Result<Overview, Error> {
 fn watch(
     first: Overview,
     interval: Duration,
+    metrics_urls: &[Url],
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Error> {
@@ -126,7 +149,9 @@ fn watch(
         }
         context.out.flush()?;
         session.block_on(async { tokio::time::sleep(interval).await });
-        earlier = std::mem::replace(&mut latest, take(session, true)).ok();
+        // A login needs a quorum. If no member accepts the token, the cluster may have been restored.
+        session.client.keep_token(latest.is_ok());
+        earlier = std::mem::replace(&mut latest, take(session, true, metrics_urls)).ok();
     }
 }
 

@@ -47,8 +47,14 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Erro
     let is_discovery = args.source.is_empty();
     if args.quorum_lost && args.source.is_empty() {
         return Err(Error::usage("--quorum-lost needs the data directories that are left")
-            .hint("for containers, pass the directories of their volumes on the host, with --container NAME for one of them")
-            .hint("copy data that is on no volume with `docker cp`, and pass the copy without --container"));
+            .hint(
+                "for containers, pass the directories of their volumes on the host, with \
+                 --container NAME for one of them",
+            )
+            .hint(
+                "copy data that is on no volume with `docker cp`, and pass the copy without \
+                 --container",
+            ));
     }
     let arguments = if is_discovery { Vec::new() } else { args.source.arguments()? };
     if arguments.len() > 1 || args.quorum_lost {
@@ -104,7 +110,10 @@ fn compare(
     let is_given = |settings: &Settings| paths.iter().any(|path| settings.has_data_dir(path));
     if !containers.is_empty() && !containers.iter().any(is_given) {
         return Err(Error::usage("no directory is on a volume of that container or its peers")
-            .hint("as root on the engine's host, pass the directories that `ekutl doctor --container NAME` shows, or leave out --container"));
+            .hint(
+                "as root on the engine's host, pass the directories that `ekutl doctor \
+                 --container NAME` shows, or leave out --container",
+            ));
     }
     let mut inputs = Vec::new();
     let wals: Vec<_> = paths.iter().map(|path| adjacent_wal(path)).collect();
@@ -282,7 +291,9 @@ fn write_procedure(out: &mut dyn Write, procedure: &Step) -> io::Result<()> {
         let label = if part.is_manual() && procedure.has_commands() { "By hand: " } else { "" };
         paragraph(out, &format!("{number:>3}. "), &format!("{label}{}", part.description))?;
         for command in &part.commands {
-            writeln!(out, "       {}", escape_controls(command))?;
+            let (action, flags) = part.split(command);
+            let flags = Color::Faint.paint(escape_controls(flags));
+            writeln!(out, "       {}{flags}", escape_controls(action))?;
         }
     }
     Ok(())

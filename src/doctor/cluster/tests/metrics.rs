@@ -225,7 +225,7 @@ fn snapshot_transfer_ends_before_a_defragmentation() {
         survey.members[2].state.as_mut().unwrap().status.db_size_in_use = 1;
         survey.members[2].metrics = Some(sampled(|m| m.other_lines = lines, |_| {}));
         let found = diagnose(&survey).into_iter().find(|it| it.check_name() == "fragmentation");
-        let first = found.unwrap().repair.unwrap().description;
+        let first = found.unwrap().repair.unwrap().finish(&|_, _| Default::default()).description;
         assert!(first.starts_with(expected), "{first}");
     }
 }

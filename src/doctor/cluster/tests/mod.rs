@@ -4,6 +4,7 @@ mod causes;
 mod certificates;
 mod metrics;
 mod reachability;
+pub(in crate::doctor) mod situation;
 
 use super::compare::shortfall;
 use super::gateway::Gateway;
@@ -15,6 +16,7 @@ use crate::doctor::agreement::Relation;
 use crate::doctor::repair::{Route, Step};
 use crate::doctor::upgrade::parse_target;
 use crate::excerpt::Url;
+use crate::ops::survey::Metrics;
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 
 const DAY: i64 = 86_400;
@@ -26,8 +28,12 @@ type Fault = fn(&mut State);
 /// Returns a cluster that m1 leads, with one member per character of `data`. Equal letters stand
 /// for equal data, `-` for a dead member, `?` for a failed hash and `L` for a learner.
 fn cluster(data: &str) -> Survey {
+    let running = Vec::from_iter((1..).zip(data.chars()).filter(|it| it.1 != '-').map(|it| it.0));
+    cluster_with(data, || metrics::sampled(|m| m.peers.clone_from(&running), |_| {}))
+}
+
+fn cluster_with(data: &str, metrics: impl Fn() -> Metrics) -> Survey {
     let members = (1..).zip(data.chars());
-    let running: Vec<_> = members.clone().filter(|it| it.1 != '-').map(|(id, _)| id).collect();
     let member = |(id, kind)| {
         let state = State {
             lag: Some(0),
@@ -58,8 +64,7 @@ fn cluster(data: &str) -> Survey {
             other_cluster: None,
             server_certificate: None,
             peer_port: PeerPort::default(),
-            metrics: (kind != '-')
-                .then(|| metrics::sampled(|m| m.peers.clone_from(&running), |_| {})),
+            metrics: (kind != '-').then(&metrics),
             peer_urls: vec![Url::new(format!("http://m{id}:2380"))],
             state: if kind == '-' { Err("refused".to_owned()) } else { Ok(state) },
         }
@@ -215,6 +220,27 @@ fn member_that_serves_no_read_does_not_count_toward_the_quorum() {
 }
 
 #[test]
+fn learner_that_names_a_dead_leader_hides_no_lost_quorum() {
+    let mut survey = cluster("-aL");
+    survey.members[1].state.as_mut().unwrap().status.leader = 0;
+    let found = problem_lines(&survey);
+    assert!(found.contains("error quorum: lost: 1 of 2 voters respond"), "{found}");
+}
+
+#[test]
+fn listed_voter_that_learns_is_named_and_not_counted() {
+    let mut survey = cluster("aaa");
+    let page = "etcd_server_is_learner 1\n".to_owned();
+    survey.members[2].metrics = Some(Metrics::new("", page, tokio::time::Instant::now()));
+    assert_eq!(
+        problem_lines(&survey),
+        "warning quorum: 2 of 2 voters are active; the cluster tolerates no failure\n\
+         warning membership: m3 is listed as a voter, but reports that it is a learner, so it \
+         does not vote"
+    );
+}
+
+#[test]
 fn closed_peer_urls_are_no_fault_if_the_voters_reach_each_other() {
     for (data, expected) in [("aaa", Severity::Skipped), ("a-", Severity::Warning)] {
         let mut survey = cluster(data);
@@ -307,11 +333,13 @@ fn members_are_removed_only_by_a_majority_that_agrees() {
         ("a--", ""),
         (
             "aaa--",
-            "remove 4 @231, remove 5 @231, add m4 @231, promote m4 @231, add m5 @231, promote m5 @231, endpoint health @231, doctor @231",
+            "remove 4 @231, remove 5 @231, add m4 @231, promote m4 @231, add m5 @231, promote \
+             m5 @231, endpoint health @231, doctor @231",
         ),
         (
             "baa",
-            "backup @2, move-leader 2 @1, backup @1, diff @23, remove 1 @23, add m1 @23, promote m1 @23, endpoint health @23, doctor @23",
+            "backup @2, move-leader 2 @1, backup @1, diff @23, status @23, remove 1 @23, add m1 \
+             @23, promote m1 @23, endpoint health @23, doctor @23",
         ),
         ("ab-", "backup @2, backup @1"),
         ("abc", "backup @2, backup @3, backup @1"),
@@ -330,17 +358,20 @@ fn corrupt_alarm_is_cleared_only_when_the_remaining_voters_agree() {
         (
             "aa-",
             3,
-            "remove 3 @21, alarm disarm @21, add m3 @21, promote m3 @21, endpoint health @21, doctor @21",
+            "remove 3 @21, alarm disarm @21, add m3 @21, promote m3 @21, endpoint health @21, \
+             doctor @21",
         ),
         (
             "aab",
             2,
-            "backup @2, backup @3, diff @21, remove 3 @21, alarm disarm @21, add m3 @21, promote m3 @21, endpoint health @21, doctor @21",
+            "backup @2, backup @3, diff @21, status @21, remove 3 @21, alarm disarm @21, add m3 \
+             @21, promote m3 @21, endpoint health @21, doctor @21",
         ),
         (
             "aaab-",
             4,
-            "backup @2, backup @4, diff @231, remove 4 @231, add m4 @231, promote m4 @231, endpoint health @231, doctor @231",
+            "backup @2, backup @4, diff @231, status @231, remove 4 @231, add m4 @231, promote \
+             m4 @231, endpoint health @231, doctor @231",
         ),
     ] {
         let alarm = format!("memberID:{named} alarm:CORRUPT ");

@@ -110,9 +110,10 @@ fn running_pod_is_saved_and_compared_instead_of_stopped() {
     let expected = [
         "ekctl snapshot save backup-etcd-1.db",
         "ekctl diff backup-etcd-1.db --removed",
+        "ekctl status --can-stop 1",
         "ekctl member remove 1 --wait=1m",
     ];
-    assert!(plan.lines().map(str::trim).take(3).eq(expected), "{plan}");
+    assert!(plan.lines().map(str::trim).take(4).eq(expected), "{plan}");
 }
 
 #[test]

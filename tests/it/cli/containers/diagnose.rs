@@ -88,3 +88,16 @@ fn logs_reports_a_denied_request_and_rejects_files() {
     scene.run("ekutl logs --pod etcd-0").exits(1).warns("Error: `kubectl logs etcd-0");
     scene.run("ekutl logs --pod etcd-0 etcd.log").exits(128).warns("cannot be used with files");
 }
+
+#[test]
+fn a_pod_with_a_password_still_shows_its_alarm() {
+    let scene = Scene::with_flags(&["--quota-backend-bytes=500000", "--bcrypt-cost=4"]);
+    let ekctl = format!("ekctl --endpoints 127.0.0.1:{}", scene.port());
+    scene.run(&format!("{ekctl} user add root:pw; {ekctl} auth enable")).exits(0);
+    scene.run("ekutl doctor --pod etcd-0").exits(0);
+    scene.run(&format!("head -c 600000 /dev/zero | {ekctl} --user root:pw put big")).exits(1);
+    let report = scene.run("ekutl doctor --pod etcd-0").exits(1).stdout;
+    assert!(report.contains("has an active NOSPACE alarm"), "{report}");
+    assert!(report.contains("ekctl doctor --pod shop/etcd-0"), "{report}");
+    assert!(report.contains(" --user root\n"), "{report}");
+}

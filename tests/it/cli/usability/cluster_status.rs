@@ -67,3 +67,14 @@ fn second_voter_is_a_risk() {
     home.run("ekctl member remove m0 --if-safe").exits(1).warns("leaves no voter");
     home.run("ekctl member remove 1234 --dry-run").exits(1).warns("no member has the ID 1234");
 }
+
+#[test]
+fn endpoint_of_another_cluster_fails_the_status() {
+    let (home, other) = (Home::with_server(&[]), Home::with_server(&["--initial-cluster-token=b"]));
+    let [own, foreign] =
+        [&home, &other].map(|it| it.ok("ekctl status -w json | jq -j '.members[0].endpoint'"));
+    let line = format!("unset ETCDCTL_ENDPOINTS; ekctl status -w json --endpoints {own},{foreign}");
+    let report = home.run(&line).exits(1).json_lines().remove(0);
+    assert_eq!(report["ok"], false);
+    assert_eq!(report["foreign_endpoints"], serde_json::json!([foreign]));
+}

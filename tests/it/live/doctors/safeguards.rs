@@ -29,7 +29,11 @@ fn plans_for_a_healthy_member_and_for_the_wrong_one_lose_no_key() {
     }
 
     // Replace the healthy member, and then rebuild the healthy cluster.
-    cluster.follow(&replace.replace("copy/", "m2/"));
+    let replace = replace.replace("copy/", "m2/");
+    cluster.kill(2);
+    cluster.follow(&replace);
+    // A second run stops at the removal, before it stops the new member.
+    assert_has(&cluster.try_follow(&replace).unwrap_err(), "member remove");
     cluster.assert_recovered();
     cluster.follow(&cluster.shell("ekutl doctor --quorum-lost m0 m1 m2 || :"));
     (0..3).for_each(|at| cluster.assert_saved(at));

@@ -8,6 +8,8 @@ elsewhere=--peer-urls=http://127.0.0.1:1
 peer=$(field m2 peer_url)
 
 risks '[]' add m3 $elsewhere
+risks '["duplicate-peer-url"]' add m3 --learner --peer-urls "$peer"
+exits 0 ekctl status --can-stop m0
 risks '[]' update m2 --peer-urls "$peer"
 risks '["still-connected"]' update m2 $elsewhere
 exits 1 ekctl member remove m0 --if-safe
@@ -36,10 +38,14 @@ ekd cluster resume m1
 ekd cluster kill m2 --no-wait
 risks '[]' remove m2 --wait 1m
 risks '["loses-quorum"]' add m3 $elsewhere
+exits 1 ekctl status --can-stop m1
+grep 'do not stop m1: found 1 other running voter, and a quorum needs 2' err
 
 # The guide's replacement gives no warning.
 exits 0 ekctl member remove m2 --wait 1m
 [ ! -s err ]
+exits 1 ekctl member remove m1 --if-safe
+grep 'keep it running, because the quorum needs it' err
 rm -r cluster/m2
 exits 0 ekctl member add m2 --peer-urls "$peer" --learner --wait 1m
 [ ! -s err ]
@@ -52,7 +58,7 @@ is '.quorum == 2 and [.voters[].name] == ["m0", "m1"]'
 exits 0 ekctl status -w json
 is '.voters == 2 and .members[2].role == "learner"'
 exits 1 ekctl status -w json --endpoints "$(field m2 endpoint)"
-is '.voters == null and [.members[].role] == ["learner"]'
+is '.leader == null and .voters == null and [.members[].role] == ["learner"]'
 ekd cluster stop m2 --no-wait
 exits 0 ekctl member remove m2 --if-safe
 

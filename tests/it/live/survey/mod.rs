@@ -5,6 +5,7 @@
 use std::path::Path;
 
 use crate::support::etcd;
+use crate::support::process::free_ports;
 use crate::support::sandbox::{self, EKD, Outcome};
 
 /// Runs a script and its arguments, with the etcd and the etcdctl of `version`.
@@ -53,6 +54,19 @@ fn manual_older_versions_give_the_same_results() {
         run(version, &[], "member.sh");
         run(version, &SECURE, "secure.sh");
     }
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn learner_neither_votes_nor_proves_a_leader() {
+    run("3.5.1", &["--strict-reconfig-check=false"], "learner.sh");
+}
+
+#[test]
+#[ignore = "needs etcd 3.6 in ETCDKIT_LIVE"]
+fn manual_checks_read_a_separate_metrics_listener() {
+    let ports = free_ports(2);
+    run("3.6", &[], &format!("only_grpc.sh {} {}", ports[0], ports[1]));
 }
 
 #[test]

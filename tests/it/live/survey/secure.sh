@@ -14,3 +14,12 @@ ekd cluster isolate m2
 exits 1 ekctl status -w json --command-timeout 3s
 is '.members | map(.error != null) == [false, false, true] and (.[2].error | test("no leader"))'
 exits 0 ekctl member remove m2 --dry-run --if-safe --endpoints "$ALL"
+
+# A watch logs in once, so it outlasts the quorum.
+ekd cluster kill m2 --no-wait
+ekctl status --watch --interval 200ms -w ndjson >samples &
+trap 'kill $!' EXIT
+has_samples() { [ "$(grep -c "$2" samples)" -ge "$1" ]; }
+eventually has_samples 3 '"answering_voters":2'
+ekd cluster kill m1 --no-wait
+eventually has_samples 3 '"leader":null.*"answering_voters":1\|"answering_voters":1.*"leader":null'

@@ -20,6 +20,9 @@ eventually has_version 3.6
 
 exits 0 ekctl member remove "$zombie" --dry-run -w json
 is '[.risks[].kind] == ["zombie"] and .quorum == 1'
+# Without /debug/vars, the checks rely on the leader never addressing a zombie.
+curl -s "$ETCD_ENDPOINT/metrics" >metrics
+exits 1 grep "^etcd_network_peer_sent_.*$zombie" metrics
 exits 1 ekctl member remove "$zombie"
 grep zombie err
 exits 1 ekctl member update "$zombie" --peer-urls http://127.0.0.1:1

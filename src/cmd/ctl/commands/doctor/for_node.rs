@@ -1,5 +1,7 @@
 //! Runs the cluster checks for `ekutl doctor`, and tells how one member fares in them.
 
+use http::Method;
+
 use super::report::Report;
 use super::{DEFAULT_SAMPLE, examine};
 use crate::client::{Cause, Failure};
@@ -7,6 +9,7 @@ use crate::cmd::ctl::session::Context;
 use crate::deployment::{Access, Settings, accepts};
 use crate::doctor::cluster::{Member, SurveyOptions, urgency};
 use crate::doctor::node::{Answer, Reply};
+use crate::pb::errors;
 
 /// What the doctor knows about its own connection, which decides what a failure proves.
 #[derive(Clone, Copy)]
@@ -41,9 +44,26 @@ pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> An
         Err(error) => {
             let text = error.diagnostic().reason();
             let cause = failures.first().map(|it: &Failure| &it.cause);
-            Answer { reply: failed(cause, text, connection), checks: Vec::new() }
+            let denials = [errors::USER_EMPTY, errors::PERMISSION_DENIED];
+            // The maintenance service of some releases has its own prefix.
+            let needs_login = denials
+                .iter()
+                .any(|it| error.is(it) || error.is(&it.replace("etcdserver", "auth")));
+            let reply = failed(cause, text, connection);
+            let alarm = needs_login.then(|| read_alarm(access)).flatten();
+            Answer { reply, checks: Vec::new(), needs_login, alarm }
         }
     }
+}
+
+/// `/health` names an active alarm, and needs no login.
+fn read_alarm(access: &Access<'_>) -> Option<&'static str> {
+    let session = Context::for_member(access).and_then(|mut it| it.connect()).ok()?;
+    let client = session.client.within(session.timeout());
+    let client = access.metrics_url.as_ref().map_or(client.clone(), |it| client.at(&it.address()));
+    let page =
+        session.block_on(client.http_request(Method::GET, "/health?serializable=true")).ok()?;
+    ["CORRUPT", "NOSPACE"].into_iter().find(|it| page.body().contains(&format!("ALARM {it}")))
 }
 
 fn failed(cause: Option<&Cause>, text: String, connection: Connection) -> Reply {
@@ -81,7 +101,7 @@ fn answer(report: &Report, connection: Connection) -> Answer {
             id: own.id,
             serves: state.serves()
                 && report.findings.iter().all(|it| !it.removes.contains(&own.id)),
-            has_quorum: state.has_quorum(),
+            quorum: report.survey.quorum_view(own),
             members: members.iter().map(|member| member.name.clone()).collect(),
             revision: state.revision(),
             version: state.status.version.clone(),
@@ -90,5 +110,6 @@ fn answer(report: &Report, connection: Connection) -> Answer {
     };
     let mut findings: Vec<_> = report.findings.iter().collect();
     findings.sort_by_key(|finding| urgency(finding));
-    Answer { reply, checks: findings.into_iter().map(|it| report.for_shell(it)).collect() }
+    let checks = findings.into_iter().map(|it| report.for_shell(it)).collect();
+    Answer { reply, checks, needs_login: report.survey.needs_login(), alarm: None }
 }

@@ -8,12 +8,14 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::output::{Color, Format, OutputOptions, Show, fit, humanize, single_line, table};
 use crate::container::Routes;
 use crate::doctor::cluster::{self, Finding, Member, Survey};
-use crate::doctor::repair::{Kind, Route, Step};
+use crate::doctor::repair::{Fix, Kind, Route, Step};
 use crate::doctor::{self, Severity};
+use crate::excerpt::Url;
 
 pub(super) struct Report {
     pub(super) survey: Survey,
     pub(super) routes: Routes,
+    pub(super) metrics_urls: Vec<Url>,
     pub(super) findings: Vec<Finding>,
     /// The connection settings from all sources.
     pub(super) settings: Globals,
@@ -31,7 +33,7 @@ impl Report {
     /// Returns `finding` with its commands formatted for a shell.
     pub(super) fn for_shell(&self, finding: &Finding) -> doctor::Finding {
         let use_context = self.can_use_context(finding);
-        let route = |_: &_, via: &[u64]| {
+        let route = |fix: &Fix, via: &[u64]| {
             let via = via.iter().filter_map(|id| self.survey.member(*id));
             // `--member` cannot select a member that has formed another cluster.
             let is_listed = via.clone().all(|member| member.state.is_ok());
@@ -48,6 +50,14 @@ impl Report {
                 vec![format!("--endpoints={}", endpoints.join(","))]
             };
             flags.extend(credential_flags(if use_context { &self.typed } else { &self.settings }));
+            let Globals { user, auth_jwt_token, .. } = &self.settings;
+            // Older releases report their status without a login.
+            if self.survey.needs_login() && user.is_empty() && auth_jwt_token.is_empty() {
+                flags.push("--user=root".to_owned());
+            }
+            if fix.reads_metrics() && !self.metrics_urls.is_empty() {
+                flags.push(format!("--metrics-urls={}", Url::join(&self.metrics_urls, ",")));
+            }
             let flags: Vec<_> = flags.iter().map(|flag| crate::shell::quote(flag)).collect();
             Route { target: flags.join(" "), ..Route::default() }
         };
@@ -149,7 +159,9 @@ impl Show for Report {
                 let label = format!("{:>14} ", Color::Name.paint(label));
                 fit::paragraph(out, &label, &single_line(&step.description), width)?;
                 for command in &step.commands {
-                    writeln!(out, "           {}", single_line(command))?;
+                    let (action, flags) = step.split(command);
+                    let flags = Color::Faint.paint(single_line(flags));
+                    writeln!(out, "           {}{flags}", single_line(action))?;
                 }
             }
         }

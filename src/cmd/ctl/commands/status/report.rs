@@ -8,7 +8,7 @@ use super::settings::Settings;
 use crate::client::members::header;
 use crate::cmd::output::{Color, fit, humanize, single_line, table};
 use crate::ops::space::{QUOTA_WARNING_PERCENT, quota_percent};
-use crate::ops::survey::{Activity, MemberView, Overview};
+use crate::ops::survey::{Activity, METRICS_HINT, MemberView, Overview, Roles};
 use crate::text::count;
 
 pub(super) struct Report<'o> {
@@ -63,7 +63,13 @@ impl Report<'_> {
         }];
         // Without any answer, the leader and the alarms are unknown too.
         let Some(revision) = overview.revision() else { return parts };
-        parts.extend(overview.leader().is_none().then(|| failure("no leader")));
+        let absence =
+            if overview.roles.has_answering_voter { "no leader" } else { "leader unknown" };
+        parts.extend(overview.leader().is_none().then(|| failure(absence)));
+        let foreign = overview.foreign_endpoints.len() as u64;
+        if foreign > 0 {
+            parts.push(failure(&format!("{} outside this cluster", count(foreign, "endpoint"))));
+        }
         parts.push(format!("revision {revision}"));
         let alarms = overview.alarms();
         parts.extend(alarms.is_empty().then(|| "no alarms".to_owned()));
@@ -91,7 +97,7 @@ impl Report<'_> {
         cells(
             member,
             [
-                Some(color.paint(role(member)).to_string()),
+                Some(color.paint(role(member, &self.overview.roles)).to_string()),
                 status.map(|status| status.version.clone()),
                 status.and_then(|status| size(status.db_size)),
                 status.and_then(|status| size(status.db_size_in_use)),
@@ -106,6 +112,9 @@ impl Report<'_> {
     fn problem(&self, member: &MemberView) -> Option<String> {
         match member.answer.as_ref().map(|answer| answer.status.leader) {
             Err(why) => Some(why.clone()),
+            Ok(_) if self.overview.roles.mislisted.contains(&member.id) => {
+                Some(format!("it {}", Roles::MISLISTED))
+            }
             Ok(0) => Some("it has no leader".to_owned()),
             Ok(own) => self.overview.leader().filter(|newest| *newest != own).map(|newest| {
                 format!(
@@ -118,7 +127,8 @@ impl Report<'_> {
     }
 
     fn notes(&self) -> Vec<String> {
-        let Overview { members, list_error, is_outside, .. } = self.overview;
+        let Overview { members, list_error, is_outside, foreign_endpoints, metrics_errors, .. } =
+            self.overview;
         let mut notes = Vec::from_iter(
             list_error.iter().map(|why| format!("Cannot list the other members: {why}")),
         );
@@ -135,8 +145,19 @@ impl Report<'_> {
                     .map(|why| format!("{subject}: cannot read its metrics: {why}")),
             );
         }
+        notes.extend(metrics_errors.iter().map(|it| format!("Cannot read the metrics at {it}")));
+        if members.iter().any(|member| member.metrics_error().is_some()) {
+            notes.push(format!("The client port may serve only gRPC; {METRICS_HINT}."));
+        }
+        notes.extend(
+            foreign_endpoints.iter().map(|url| format!("{url} belongs to another cluster.")),
+        );
         if *is_outside {
-            notes.push("This machine is outside the cluster's network, so the unreachable members may be healthy.".to_owned());
+            notes.push(
+                "This machine is outside the cluster's network, so the unreachable \
+                 members may be healthy."
+                    .to_owned(),
+            );
         }
         notes
     }
@@ -159,6 +180,8 @@ impl Report<'_> {
             "answering_voters": overview.voters().map(|(answering, _)| answering),
             "alarms": overview.alarms().into_iter().map(alarm).collect::<Value>(),
             "members": members,
+            "foreign_endpoints": overview.foreign_endpoints,
+            "metrics_errors": overview.metrics_errors,
         });
         if let Some(settings) = &self.settings {
             settings.add_to(&mut document);
@@ -172,7 +195,7 @@ impl Report<'_> {
             "id": hex(member.id),
             "name": member.name,
             "endpoint": Some(&member.endpoint).filter(|it| !it.is_empty()),
-            "role": role(member),
+            "role": role(member, &self.overview.roles),
             "is_learner": member.is_learner,
             "error": self.problem(member),
             "metrics_error": member.metrics_error(),
@@ -187,11 +210,11 @@ impl Report<'_> {
     }
 }
 
-fn role(member: &MemberView) -> &'static str {
+fn role(member: &MemberView, roles: &Roles) -> &'static str {
     match member.status() {
         None => "unreachable",
         Some(status) if status.leader == member.id => "leader",
-        Some(_) if member.is_learner => "learner",
+        Some(_) if !roles.voters.contains(&member.id) => "learner",
         Some(_) => "follower",
     }
 }

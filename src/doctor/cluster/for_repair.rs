@@ -1,0 +1,91 @@
+//! Describes the surveyed members for a repair.
+
+use super::survey::{Member, State, Survey};
+use crate::client::Cause;
+use crate::doctor::repair::{self, ClusterFacts, Disk, Identity, Presence, Process, QuorumView};
+use crate::release::Version;
+use crate::schema::quorum;
+
+impl Survey {
+    pub(crate) fn needs_login(&self) -> bool {
+        self.reachable().any(|(_, state)| state.needs_login)
+    }
+
+    pub(crate) fn quorum_view(&self, member: &Member) -> QuorumView {
+        let voters = self.voter_ids();
+        let others = self.members.iter().filter(|it| it.id != member.id && voters.contains(&it.id));
+        let has_quorum = self.is_active(member);
+        QuorumView {
+            has_quorum,
+            is_needed: has_quorum
+                && voters.len() > 1
+                && voters.contains(&member.id)
+                && others.filter(|it| self.may_vote(it)).count() < quorum(voters.len()),
+            all_voters_answer: self.responding_voters().len() == voters.len(),
+        }
+    }
+
+    /// A voter that does not answer this machine can still work with its peers.
+    fn may_vote(&self, member: &Member) -> bool {
+        let is_unlinked = self.samples().next().is_some()
+            && self.samples().all(|(_, sample)| sample.link(member.id) == [false; 2]);
+        self.is_connected(member) || member.state.is_err() && !member.is_down() && !is_unlinked
+    }
+
+    /// `leader` leads while the plan changes the membership.
+    pub(super) fn facts(&self, member: &Member, leader: Option<&Member>) -> ClusterFacts {
+        ClusterFacts {
+            voters: self.voter_ids().len(),
+            needs_login: self.needs_login(),
+            hides_metrics: leader.is_none_or(|it| it.state.is_err() || it.metrics.is_none()),
+            view: member.state.is_ok().then(|| self.quorum_view(member)),
+        }
+    }
+}
+
+impl Member {
+    pub(super) fn for_repair(&self) -> repair::Member {
+        let state = self.state.as_ref().ok();
+        let version = state.and_then(|state| Version::parse(&state.status.version));
+        // A learner of etcd 3.4 serves neither a snapshot nor an export.
+        let is_unreadable = self.is_learner && version.as_ref().is_some_and(|it| it.minor < 5);
+        let answers = state.is_some() && !is_unreadable || self.other_cluster.is_some();
+        let shows_life = self.is_cut_off
+            || self.metrics.is_some()
+            || self.peer_port.has_answered()
+            || matches!(
+                self.cause,
+                Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_))
+            );
+        let presence = match (answers, shows_life || state.is_some()) {
+            (true, _) => Presence::Answers,
+            (false, true) => Presence::Silent,
+            (false, false) => Presence::Down,
+        };
+        repair::Member {
+            identity: Identity::new(Some(&self.name), &self.peer_urls, self.is_learner),
+            site: if self.has_started {
+                self.site.clone()
+            } else {
+                repair::Site { manager: self.site.manager.clone(), ..Default::default() }
+            },
+            process: Process {
+                presence,
+                id: self.id,
+                version,
+                revision: state.map(State::revision),
+                disk: state.map(State::disk).unwrap_or_default(),
+                ..Process::default()
+            },
+        }
+    }
+}
+
+impl State {
+    fn disk(&self) -> Disk {
+        let [size, in_use] =
+            [self.status.db_size, self.status.db_size_in_use].map(i64::unsigned_abs);
+        // etcd 3.3 does not report the size in use.
+        Disk { size, in_use: if in_use == 0 { size } else { in_use }, free: self.free }
+    }
+}

@@ -1,0 +1,56 @@
+//! Shows a situation of the model to the cluster checks.
+
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+use super::{Metrics, Survey, Url, cluster_with};
+use crate::client::Cause;
+use crate::doctor::cluster::{Finding, integrity, membership, reachability, space};
+use crate::doctor::model::{Fault, IN_USE, Run, SIZE, Situation};
+use crate::doctor::repair::FreeBytes;
+
+pub(in crate::doctor) fn survey(situation: &Situation) -> Survey {
+    let letter = |(at, run): (usize, &Run)| match run {
+        Run::Answers if at == 0 && matches!(situation.fault, Fault::Diverged | Fault::Ahead) => 'b',
+        Run::Answers => 'a',
+        Run::Learns => 'L',
+        Run::Silent | Run::Down => '-',
+    };
+    let letters: String = situation.members.iter().enumerate().map(letter).collect();
+    let mut survey = cluster_with(&letters, || Metrics::new("", String::new(), Instant::now()));
+    let first = |wanted| situation.members.iter().position(|run| *run == wanted);
+    let leader = first(Run::Answers).or(first(Run::Silent)).filter(|_| situation.has_quorum());
+    let leader = leader.map_or(0, |at| at as u64 + 1);
+    for (member, run) in survey.members.iter_mut().zip(&situation.members) {
+        member.endpoint = Url::new("http://127.0.0.1:2379");
+        member.metrics.take_if(|_| situation.hides_metrics);
+        let Ok(state) = &mut member.state else {
+            let is_down = *run == Run::Down;
+            member.cause =
+                Some(if is_down { Cause::Refused } else { Cause::Silent(Duration::ZERO) });
+            continue;
+        };
+        // A learner holds no election, so it keeps naming a dead leader.
+        let dead = first(Run::Down).filter(|_| *run == Run::Learns && leader == 0);
+        state.status.leader = dead.map_or(leader, |at| at as u64 + 1);
+        state.peers.read.take_if(|_| leader == 0);
+        state.needs_login = situation.has_password;
+        state.free = FreeBytes { data: None, ..situation.free_bytes() };
+        [state.status.db_size, state.status.db_size_in_use] = [SIZE, IN_USE].map(u64::cast_signed);
+        if situation.fault == Fault::Full {
+            state.status.errors.push("alarm:NOSPACE".to_owned());
+            state.quota = Some(IN_USE.cast_signed());
+        }
+    }
+    survey
+}
+
+/// Runs the checks that print a repair for `fault`.
+pub(in crate::doctor) fn findings(survey: &Survey, fault: Fault) -> Vec<Finding> {
+    match fault {
+        Fault::Full => Vec::from_iter(space::nospace_alarm(survey)),
+        Fault::Diverged | Fault::Ahead => vec![integrity::hashes(survey)],
+        _ => [reachability::check(survey), vec![membership::quorum(survey)]].concat(),
+    }
+}

@@ -1,0 +1,240 @@
+//! Builds what each doctor would observe in a situation, and returns the plans that it prints.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, LazyLock};
+
+use serde_json::json;
+
+use super::situation::{Doctor, Fault, IN_USE, Run, SIZE, Situation, Supervisor};
+use crate::container::{Container, Pod, Workload, recorded};
+use crate::data_dir::DataDir;
+use crate::deployment::{Installer, Settings};
+use crate::doctor::cluster::tests::situation::{findings, survey};
+use crate::doctor::data::diagnosis::assess;
+use crate::doctor::data::evidence::Evidence;
+use crate::doctor::data::subject::Subject;
+use crate::doctor::node::{Answer, Node, Reply, presence};
+use crate::doctor::repair::{Disk, Presence, Process, Repair, Route, Step, find_site};
+use crate::excerpt::Url;
+use crate::inspect::verify::{Cause, DatabaseFacts, Finding, Kind, Report, Severity};
+use crate::inspect::{MemberFacts, Opening};
+use crate::pb::etcdserverpb::AlarmRequest;
+use crate::recovery::Input;
+use crate::server_log::Time;
+
+pub(super) const LISTENER: &str = "http://127.0.0.1:2379";
+const PAGE_SIZE: u64 = 4000;
+
+static OPENING: LazyLock<Opening> = LazyLock::new(Opening::default);
+/// The Pod has its owner's manifest, so nothing runs kubectl.
+static POD: LazyLock<Pod> = LazyLock::new(|| Pod {
+    owner_manifest: Arc::new(recorded::stateful_set().into()),
+    ..recorded::pod("etcd-1")
+});
+
+pub(super) fn plans(situation: &Situation) -> Vec<Step> {
+    let settings = settings(situation);
+    match situation.doctor {
+        Doctor::Cluster => of_cluster(situation, &settings),
+        Doctor::Files => of_node(situation, &subject(situation, &Settings::default())),
+        Doctor::Config | Doctor::Node => of_node(situation, &subject(situation, &settings)),
+    }
+}
+
+fn of_cluster(situation: &Situation, settings: &Settings) -> Vec<Step> {
+    let mut survey = survey(situation);
+    survey.members[0].site = find_site(settings, None, None);
+    let route = |_: &_, via: &[u64]| Route {
+        target: format!("--member {}", Vec::from_iter(via.iter().map(u64::to_string)).join(",")),
+        credentials: if situation.has_password { " --user root" } else { "" }.to_owned(),
+        ..Route::default()
+    };
+    let repairs = findings(&survey, situation.fault).into_iter().filter_map(|it| it.repair);
+    repairs.map(|plan| plan.finish(&route)).collect()
+}
+
+pub(super) fn of_node(situation: &Situation, subject: &Subject<'_>) -> Vec<Step> {
+    match situation.fault {
+        Fault::Outage => {
+            let others = subject.evidence.members.iter().skip(1);
+            let others = others.map(|(id, facts)| subject.peer(*id, facts)).collect();
+            vec![subject.rebuild("", subject, &[], others, false)]
+        }
+        Fault::Moved => {
+            let peer_urls = vec![Url::new("http://10.0.1.1:2380")];
+            let plan = Repair::Move { member: &subject.member(), id: 1, peer_urls }.plan();
+            vec![subject.connection().via_peers(plan)]
+        }
+        _ => assess(subject, None).steps,
+    }
+}
+
+/// No path of the model exists, so the plans do not depend on this machine.
+fn data_dir(situation: &Situation) -> &'static str {
+    match situation.supervisor {
+        Supervisor::K3s => "/model/var/lib/rancher/k3s/server/db/etcd",
+        _ => "/model/etcd",
+    }
+}
+
+pub(super) fn settings(situation: &Situation) -> Settings {
+    let mut settings = Settings::default();
+    settings.is_complete = true;
+    settings.set("name", "m1");
+    settings.set("data-dir", data_dir(situation));
+    settings.set("listen-client-urls", "http://0.0.0.0:2379");
+    settings.set("advertise-client-urls", "http://10.0.0.1:2379");
+    settings.set("initial-advertise-peer-urls", "http://10.0.0.1:2380");
+    if situation.hides_metrics {
+        settings.set("listen-client-http-urls", "http://127.0.0.1:2382");
+    }
+    match situation.supervisor {
+        Supervisor::Unknown => settings.files.push("/model/etcd.env".into()),
+        Supervisor::K3s => settings.files.push(Path::new(data_dir(situation)).join("config")),
+        Supervisor::Systemd => {
+            settings.files.push("/model/etcd.service".into());
+            settings.unit = Some("etcd".to_owned());
+        }
+        Supervisor::Kubeadm => {
+            settings.files.push("/model/manifests/etcd.yaml".into());
+            settings.installer = Some(Installer::Kubeadm);
+        }
+        Supervisor::Docker => settings.workload = Some(container(&json!({}))),
+        Supervisor::Compose => {
+            settings.workload = Some(container(&json!({
+                "com.docker.compose.project": "app",
+                "com.docker.compose.service": "m1",
+                "com.docker.compose.project.config_files": "/model/compose.yaml",
+            })));
+        }
+        Supervisor::StatefulSet => {
+            settings.set("data-dir", "/data");
+            settings.workload = Some(Workload::Pod(POD.clone()));
+        }
+    }
+    settings
+}
+
+/// The container has no named volume, so nothing runs the engine.
+fn container(labels: &serde_json::Value) -> Workload {
+    let mount = json!({"Type": "bind", "Source": "/model/etcd", "Destination": "/model/etcd"});
+    let inspect = json!({"Config": {"Labels": labels}, "Mounts": [mount]});
+    let inspect: crate::container::inspect::Inspect = serde_json::from_value(inspect).unwrap();
+    let (engine, inspect) = (Default::default(), inspect.into());
+    let mut found = Container { engine, name: "m1".into(), inspect, note: None };
+    found.engine.program = "docker";
+    Workload::Container(found)
+}
+
+pub(super) fn subject<'a>(situation: &Situation, settings: &'a Settings) -> Subject<'a> {
+    let has_lost_file = situation.fault == Fault::LostFile;
+    let seen = Process {
+        presence: if situation.members[0] == Run::Down { Presence::Down } else { Presence::Runs },
+        id: 1,
+        has_lost_file,
+        open_file: has_lost_file.then(|| "/proc/7/fd/9".into()),
+        disk: Disk { size: SIZE, in_use: IN_USE, free: situation.free_bytes() },
+        ..Process::default()
+    };
+    let answer = (situation.doctor == Doctor::Node).then(|| answer(situation));
+    let node = Node {
+        settings,
+        log: None,
+        starter_errors: &[],
+        answer: answer.as_ref(),
+        lists_all_checks: false,
+        data_dir: None,
+        archive: None,
+        wal_dir: None,
+        version: None,
+        opening: &OPENING,
+        now: Time::now(),
+    };
+    Subject {
+        evidence: evidence(situation),
+        input: Input { path: data_dir(situation).as_ref(), wal_dir: None, opening: &OPENING },
+        archive: None,
+        settings,
+        process: presence::refine(seen, &node),
+        snapshot_senders: Vec::new(),
+    }
+}
+
+/// Older releases report their status without a login. For newer ones, see [`Doctor::Config`].
+fn answer(situation: &Situation) -> Answer {
+    let reply = match situation.members[0] {
+        Run::Silent | Run::Down => Reply::None(String::new()),
+        Run::Answers | Run::Learns => {
+            let survey = survey(situation);
+            Reply::Status {
+                id: 1,
+                serves: false,
+                quorum: survey.quorum_view(&survey.members[0]),
+                members: Vec::new(),
+                revision: 9,
+                version: "3.7.1".to_owned(),
+                snapshot_senders: Vec::new(),
+            }
+        }
+    };
+    Answer { reply, checks: Vec::new(), needs_login: situation.has_password, alarm: None }
+}
+
+fn evidence(situation: &Situation) -> Evidence {
+    let path = PathBuf::from(data_dir(situation));
+    let facts = |id: u64| MemberFacts {
+        name: Some(format!("m{id}")),
+        peer_urls: Some(vec![format!("http://10.0.0.{id}:2380")]),
+        client_urls: Some(vec![format!("http://10.0.0.{id}:2379")]),
+        is_learner: situation.members[id as usize - 1] == Run::Learns,
+    };
+    let causes = match situation.fault {
+        Fault::Damaged => vec![Cause::NoHardState],
+        Fault::LostFile => vec![Cause::DatabaseMissing],
+        _ => Vec::new(),
+    };
+    let finding = |_| Finding {
+        severity: Severity::Damaged,
+        file: path.clone(),
+        place: None.into(),
+        what: String::new(),
+    };
+    let database = (situation.fault != Fault::LostFile).then(|| DatabaseFacts {
+        high_water_mark: SIZE / PAGE_SIZE,
+        pages_in_use: IN_USE / PAGE_SIZE,
+        revisions: 8,
+        last_revision: Some(9),
+        exact: true,
+        ..DatabaseFacts::default()
+    });
+    let mut evidence = Evidence {
+        directory: Some(DataDir::at(&path)),
+        report: Report {
+            findings: causes.iter().map(finding).collect(),
+            path,
+            kind: Kind::DataDir,
+            without_hash: false,
+            live: situation.members[0] != Run::Down && database.is_some(),
+            database,
+            log: None,
+        },
+        causes,
+        has_unread_file: false,
+        start_files: None,
+        buckets: Default::default(),
+        page_size: PAGE_SIZE,
+        wal: Default::default(),
+        members: (1..=situation.members.len() as u64).map(|id| (id, facts(id))).collect(),
+        members_index: 0,
+        removed: Default::default(),
+        own_id: Some(1),
+        own_facts: facts(1),
+        disagreements: Vec::new(),
+    };
+    evidence.buckets.set_auth_enabled(situation.has_password);
+    let wal = &mut evidence.wal;
+    (wal.last_index, wal.committed) = (20, 20);
+    let alarm = AlarmRequest { action: 1, member_id: 1, alarm: 1 };
+    wal.alarm_requests.extend((situation.fault == Fault::Full).then_some(alarm));
+    evidence
+}

@@ -1,0 +1,115 @@
+//! The steps that save a running member, and that compare its keys with the cluster's.
+
+use std::path::PathBuf;
+
+use super::disk::placeholder_note;
+use super::{Fix, Member, Plan, Presence, Storage, unused};
+use crate::shell::quote_path;
+
+/// Whether a plan can save a member.
+enum Chance {
+    None,
+    /// The doctor cannot see whether it runs.
+    IfRunning,
+    /// Its login needs a quorum, which is probably lost.
+    IfQuorum,
+    Good,
+}
+
+/// A plan that `stops_cluster` is also meant for a cluster without a quorum.
+fn chance(member: &Member, stops_cluster: bool) -> Chance {
+    let (process, cluster) = (&member.process, member.process.cluster);
+    let is_only_copy = process.has_lost_file || matches!(member.site.storage, Storage::Volatile(_));
+    let lacks_quorum =
+        cluster.view.map_or(stops_cluster && cluster.voters > 1, |it| !it.has_quorum);
+    match process.presence {
+        Presence::Down | Presence::Displaced | Presence::Silent => Chance::None,
+        // A learner rejects logins.
+        _ if cluster.needs_login && member.identity.is_learner => Chance::None,
+        _ if cluster.needs_login && lacks_quorum && !is_only_copy => Chance::IfQuorum,
+        Presence::Unknown => Chance::IfRunning,
+        Presence::Runs | Presence::Answers => Chance::Good,
+    }
+}
+
+pub(super) fn save(member: &Member, stops_cluster: bool) -> Plan {
+    let (name, process) = (&member.identity.name, &member.process);
+    let by_hand = |condition: &str, otherwise: &str| {
+        let text = format!(
+            "If {name} still {condition}, save its data with `ekctl {}` and its client URL in \
+             --endpoints.{otherwise}",
+            member.backup()
+        );
+        Plan::note(placeholder_note(&member.backup_file()).unwrap_or_default())
+            .then(Plan::manual(text))
+    };
+    let remark = match chance(member, stops_cluster) {
+        Chance::None => return Plan::empty(),
+        Chance::IfRunning => return by_hand("answers", ""),
+        Chance::IfQuorum => {
+            let otherwise = " Otherwise, no password login works, so go on: its files are kept.";
+            return by_hand("answers with a quorum", otherwise);
+        }
+        _ if process.has_lost_file => {
+            " Do not stop it before that, because its database file is gone."
+        }
+        _ if process.presence == Presence::Runs => " Skip this only if it answers no client.",
+        Chance::Good => "",
+    };
+    Plan::ekctl(format!("Save the data of {name}.{remark}"), [member.backup()])
+        .via(&[process.id])
+        .then(copy_open_file(member))
+}
+
+/// Saves a member that answers by now, even if the plan had to start it.
+pub(super) fn save_history(member: &Member) -> Plan {
+    let remark = match member.process.disk.free.data {
+        Some(_) => "",
+        None => " Use another disk than etcd's if you can, because the next step needs room there.",
+    };
+    let text = format!("Save the data of {}.{remark}", member.identity.name);
+    Plan::ekctl(text, [member.backup()]).via(&[member.process.id])
+}
+
+/// An export and a login need a quorum. Without one, nothing changes the database, so a copy is
+/// consistent.
+fn copy_open_file(member: &Member) -> Plan {
+    let process = &member.process;
+    let needs_quorum = process.needs_export() || process.cluster.needs_login;
+    process.open_file.as_ref().filter(|_| needs_quorum).map_or_else(Plan::empty, |file| {
+        Plan::note(format!(
+            "Run `cp {} {}` instead if that fails for lack of a quorum, and give the copy to \
+             `ekutl salvage` with --base.",
+            quote_path(file),
+            quote_path(&unused(&member.backup_file().with_extension(""), ".db"))
+        ))
+    })
+}
+
+/// Checks that the cluster has every key that [`save`] has saved.
+pub(super) fn compare(member: &Member, stops_cluster: bool) -> Plan {
+    let name = &member.identity.name;
+    match chance(member, stops_cluster) {
+        Chance::Good => find_missing_keys(member, member.backup_file()),
+        Chance::IfQuorum if member.process.runs() => Plan::manual(format!(
+            "If you saved {name}, check that the other members have its keys with `ekctl {}`.",
+            Fix::FindMissing { data: member.backup_file() }
+        )),
+        _ => Plan::empty(),
+    }
+}
+
+/// Fails if `data` has keys that the cluster lacks, and says how to go on.
+pub(crate) fn find_missing_keys(member: &Member, data: PathBuf) -> Plan {
+    let name = &member.identity.name;
+    let mut check = format!("Check that the other members have every key of {name}.");
+    if member.process.presence == Presence::Runs && !member.process.has_lost_file {
+        check += " Skip this if you had to skip its backup.";
+    }
+    Plan::ekctl(check, [Fix::FindMissing { data }]).then(Plan::note(format!(
+        "If that check fails, only {name} has the keys with -. Go on if clients have deleted them, \
+         or if their names are damaged. Otherwise, you can rebuild the cluster from {name} with \
+         `ekutl doctor --quorum-lost DIR`, but that loses the keys with + and the others' values \
+         of the keys with ~."
+    )))
+}

@@ -1,0 +1,55 @@
+//! Decides who leads and who votes.
+
+use super::Metrics;
+use crate::pb::etcdserverpb::StatusResponse;
+
+/// What is known about one listed member.
+pub(crate) struct Testimony<'a> {
+    pub(crate) id: u64,
+    pub(crate) is_listed_as_learner: bool,
+    pub(crate) status: Option<&'a StatusResponse>,
+    pub(crate) metrics: Option<&'a Metrics>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Roles {
+    /// The newest term in which a voter reports a leader, and that leader's ID.
+    pub(crate) leader: Option<(u64, u64)>,
+    pub(crate) voters: Vec<u64>,
+    /// The listed voters that report themselves as learners. They are not among `voters`.
+    pub(crate) mislisted: Vec<u64>,
+    /// If no voter answers, the cluster may have a leader although `leader` is `None`.
+    pub(crate) has_answering_voter: bool,
+}
+
+impl Roles {
+    /// Continues a sentence about a member in [`Roles::mislisted`].
+    pub(crate) const MISLISTED: &str =
+        "is listed as a voter, but reports that it is a learner, so it does not vote";
+
+    pub(crate) fn decide<'a>(members: impl IntoIterator<Item = Testimony<'a>>) -> Self {
+        let mut roles = Self::default();
+        // A learner holds no election, so it keeps naming a leader that has died.
+        for member in members.into_iter().filter(|it| !it.is_listed_as_learner) {
+            if member.claims_to_learn() {
+                roles.mislisted.push(member.id);
+                continue;
+            }
+            roles.voters.push(member.id);
+            roles.has_answering_voter |= member.status.is_some();
+            let status = member.status.filter(|it| it.leader != 0);
+            roles.leader = roles.leader.max(status.map(|it| (it.raft_term, it.leader)));
+        }
+        roles
+    }
+}
+
+impl Testimony<'_> {
+    /// On older releases, `member update` makes a learner a voter in every list, but not in raft.
+    /// Only its metrics then show its role. A member that leads is a voter, whatever they say.
+    fn claims_to_learn(&self) -> bool {
+        let metric = self.metrics.and_then(|it| it.value("etcd_server_is_learner"));
+        (metric > Some(0.0) || self.status.is_some_and(|it| it.is_learner))
+            && self.status.is_none_or(|it| it.leader != self.id)
+    }
+}
