@@ -248,9 +248,7 @@ fn replace(subject: &Subject<'_>, introduction: &str) -> Step {
         );
         return Step::new(text, []);
     }
-    if evidence.voters_except(evidence.listed_id(&configured)).len()
-        < quorum(evidence.voters().len())
-    {
+    if evidence.other_voters().len() < quorum(evidence.voters().len()) {
         let plan = Plan::note(
             "The other voter has no quorum without this member, so it cannot replace it.",
         )
@@ -297,8 +295,8 @@ fn check_index(subject: &Subject<'_>) -> Plan {
         "Check that they have a raft index of at least {index}. If not, compare the members with \
          `ekutl doctor DIR DIR...` instead.{doubt}"
     );
-    Plan::ekctl("Show the status of the other members.", [Fix::ShowStatus])
-        .then(Plan::manual(check))
+    let show = "Show the status of the other members. Go on if a quorum of them answers.";
+    Plan::ekctl(show, [Fix::ShowStatus]).then(Plan::manual(check))
 }
 
 fn disarm() -> Plan {

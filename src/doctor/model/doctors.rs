@@ -233,7 +233,7 @@ fn evidence(situation: &Situation) -> Evidence {
     };
     evidence.buckets.set_auth_enabled(situation.has_password);
     let wal = &mut evidence.wal;
-    (wal.last_index, wal.committed) = (20, 20);
+    [wal.last_index, wal.last_logged, wal.committed, wal.highest_committed] = [20; 4];
     let alarm = AlarmRequest { action: 1, member_id: 1, alarm: 1 };
     wal.alarm_requests.extend((situation.fault == Fault::Full).then_some(alarm));
     evidence

@@ -62,7 +62,7 @@ fn ordinary_faults_are_repaired() {
     for (doctor, fault, members) in [
         (Doctor::Cluster, Fault::Outage, "daa"),
         (Doctor::Cluster, Fault::Diverged, "aaa"),
-        (Doctor::Cluster, Fault::Full, "aad"),
+        (Doctor::Cluster, Fault::Full, "aaa"),
         (Doctor::Node, Fault::Damaged, "aaa"),
         (Doctor::Node, Fault::Damaged, "d"),
         (Doctor::Node, Fault::Full, "aaa"),

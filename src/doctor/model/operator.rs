@@ -221,12 +221,17 @@ impl Operator<'_> {
     fn ekctl(&mut self, words: &[&str], text: &str) -> Result<(), Failure> {
         let (targets, reaches_stranger) = self.resolve(words);
         match words {
-            // These only report, and they also fail for faults that the plan does not repair.
-            ["doctor", ..] | ["endpoint", "health", ..] => {
-                return require(self.cluster.has_quorum(), NoQuorum);
+            ["doctor", ..] => return self.check_health(true, false),
+            ["endpoint", "health", flag, ..] => {
+                return self.check_health(*flag == "--cluster", *flag == "--cluster");
             }
             ["endpoint", "status", "--member=1", ..] if self.surprise == Surprise::AddressTaken => {
                 return Err(Refused);
+            }
+            ["endpoint", "status", "-w", ..] => {
+                let all_answer = targets.iter().all(|at| self.cluster.members[*at].answers());
+                require(all_answer || text.contains("Go on if"), Impossible("one is down"))?;
+                return require(self.cluster.has_quorum(), Refused);
             }
             ["diff", ..] if !self.saved.contains(&self.subject) => {
                 return require(text.contains("Skip this"), Impossible("there is no backup"));
@@ -270,6 +275,15 @@ impl Operator<'_> {
             ["alarm" | "move-leader", ..] => Ok(()),
             _ => panic!("unknown command: {words:?}"),
         }
+    }
+
+    /// The last checks also report the members that the plan does not repair.
+    fn check_health(&self, asks_all: bool, reads_all: bool) -> Result<(), Failure> {
+        let mut listed = self.cluster.members.iter().filter(|it| it.is_listed);
+        let reads_learner = reads_all && listed.clone().any(|it| it.is_learner);
+        require(self.cluster.has_quorum(), NoQuorum)?;
+        require(!reads_learner, Impossible("a learner fails the health check"))?;
+        require(!asks_all || listed.all(|it| it.answers()), Refused)
     }
 
     fn change_member(&mut self, verb: &str, at: usize, if_safe: bool) -> Result<(), Failure> {

@@ -80,8 +80,13 @@ pub(crate) fn check() -> Plan {
     check_after("Wait until etcd is healthy.", false)
 }
 
-/// Also waits for the members that the commands do not connect to.
-pub(super) fn check_all() -> Plan {
+/// Also waits for the members that the commands do not connect to, after `added` have joined.
+pub(super) fn check_all(added: &[Member]) -> Plan {
+    // A learner fails every health check.
+    if let Some(learner) = added.iter().map(|it| &it.identity).find(|it| it.is_learner) {
+        let wait = format!("Wait until `ekctl member list` shows {} as started.", learner.name);
+        return Plan::manual(wait).then(check());
+    }
     check_after("Wait until all members are healthy.", true)
 }
 

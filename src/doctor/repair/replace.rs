@@ -42,12 +42,13 @@ impl Replace {
             false => "",
         };
         let otherwise = without_quorum(members.map(|member| &member.site));
+        let last_check = check_all(&self.add);
         let removals = self.remove.iter().map(|(member, selector)| remove(member, selector));
         let steps = removals.chain(self.between).chain(join_all(self.add, self.staying));
         let note = Plan::note(format!(
             "This needs a quorum of the other members. Without one, {otherwise}.{limit}"
         ));
-        steps.fold(note, Plan::then).then(check_all())
+        steps.fold(note, Plan::then).then(last_check)
     }
 }
 

@@ -106,11 +106,12 @@ impl Restore<'_> {
                 "{manager} manages the members, so follow its procedure to add the others."
             ))),
             None => {
+                let last_check = check_all(&self.others);
                 // The others must not give up their data for a member that started empty.
                 let joins = join_all(self.others, vec![identity.clone()]);
                 let verify =
                     Plan::ekctl("Check that it has the restored data.", [Fix::Verify { revision }]);
-                joins.fold(plan.then(await_answer()).then(verify), Plan::then).then(check_all())
+                joins.fold(plan.then(await_answer()).then(verify), Plan::then).then(last_check)
             }
         };
         plan.expecting(revision)

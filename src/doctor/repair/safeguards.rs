@@ -242,9 +242,9 @@ fn is_removed_first(member: &Member, removal: Option<&Fix>) -> bool {
     }
 }
 
-/// A voter can fail between the diagnosis and the stop.
+/// A voter can fail, or a learner can be promoted, between the diagnosis and the stop.
 fn check_quorum(member: &Member, selector: &str) -> Plan {
-    if member.identity.is_learner || !member.process.may_be_up() {
+    if !member.process.may_be_up() {
         return Plan::empty();
     }
     let text = format!("Check that the others have a quorum without {}.", member.identity.name);

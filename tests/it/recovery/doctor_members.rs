@@ -264,8 +264,12 @@ fn only_a_stopped_member_is_told_to_salvage_its_uncommitted_entries() {
     let work = Workspace::fixture("data-3.5").rewritten(|records| {
         let last = records.iter().rfind(|record| record.kind == 2).unwrap();
         let Entry { term, index, .. } = Entry::decode(&last.data).unwrap();
-        let request =
-            InternalRaftRequest { put: Some(requests::put("k", "v")), ..Default::default() };
+        let header = Some(RequestHeader { id: 1, ..Default::default() });
+        let request = InternalRaftRequest {
+            header,
+            put: Some(requests::put("k", "v")),
+            ..Default::default()
+        };
         records.push(entry(0, term, index + 1, &request.encode_to_vec()));
     });
     assert!(work.expect(0, "ekutl status data").stderr.contains("ekutl salvage"));

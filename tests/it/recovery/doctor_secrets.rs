@@ -1,7 +1,5 @@
 //! No report quotes a secret, wherever it comes from.
 
-use std::collections::BTreeSet;
-
 use serde_json::json;
 
 use super::doctor_node::{DOCTOR, MANIFEST, POD_LOG, START, fatal, kubeadm_node, write, write_log};
@@ -161,7 +159,7 @@ fn restore_in_place_keeps_the_login_of_a_stored_url() {
 /// etcd rejects a list that has a URL twice, or that lacks the login of a member's URL.
 #[test]
 fn member_without_its_wal_rejoins_with_a_list_that_etcd_accepts() {
-    let plain = "m1=https://10.0.0.2:2380,m2=https://10.0.0.3:2380,m0=https://10.0.0.1:2380";
+    let plain = "m1=https://10.0.0.2:2380,m0=https://10.0.0.1:2380";
     for (login, is_copy, list) in
         [("", false, plain), ("", true, plain), ("root:canary@", false, "ETCD_INITIAL_CLUSTER")]
     {
@@ -181,9 +179,7 @@ fn member_without_its_wal_rejoins_with_a_list_that_etcd_accepts() {
         );
         let report = work.expect(1, DOCTOR).stdout;
         assert_has(&report, "member remove m0 ");
-        // The other members are in the order of their IDs.
-        let printed = report.split_once(r"|\1=").unwrap().1.split_once(r"\n").unwrap().0;
-        assert_eq!(BTreeSet::from_iter(printed.split(',')), list.split(',').collect());
+        assert_has(&report, &format!(r"|\1={list}\n"));
         assert!(!report.contains("canary"), "{report}");
     }
 }
