@@ -65,8 +65,8 @@ fn learner_neither_votes_nor_proves_a_leader() {
 #[test]
 #[ignore = "needs etcd 3.6 in ETCDKIT_LIVE"]
 fn manual_checks_read_a_separate_metrics_listener() {
-    let ports = free_ports(2);
-    run("3.6", &[], &format!("only_grpc.sh {} {}", ports[0], ports[1]));
+    let ports: Vec<_> = free_ports(12).iter().map(u16::to_string).collect();
+    run("3.6", &["--size=1"], &format!("only_grpc.sh {}", ports.join(" ")));
 }
 
 #[test]
