@@ -16,8 +16,9 @@ const QUIT: u8 = 0x1c;
 
 /// Writes `prompt` to `out` and reads one line of stdin, trimmed as etcdctl trims it.
 ///
+/// With `warns`, it reports trimmed spaces, because a password file keeps them.
 /// Ctrl-C fails with [`io::ErrorKind::Interrupted`].
-pub(crate) fn ask(prompt: &str, out: &mut dyn Write) -> io::Result<Vec<u8>> {
+pub(crate) fn ask(prompt: &str, out: &mut dyn Write, warns: bool) -> io::Result<Vec<u8>> {
     let terminal = HiddenInput::begin();
     write!(out, "{prompt}")?;
     out.flush()?;
@@ -27,7 +28,13 @@ pub(crate) fn ask(prompt: &str, out: &mut dyn Write) -> io::Result<Vec<u8>> {
     };
     out.write_all(b"\n")?;
     out.flush()?;
-    Ok(answer)
+    let password = answer.trim_ascii();
+    if warns && !password.is_empty() && password != answer {
+        super::output::warn(
+            "the spaces around the password are ignored; --password-file keeps them",
+        );
+    }
+    Ok(password.to_vec())
 }
 
 /// Returns stdin without the buffer of [`io::stdin`], which would read past the password.
@@ -134,16 +141,17 @@ fn read_line(input: &mut impl Read) -> io::Result<Vec<u8>> {
             Err(error) => return Err(error),
         }
     }
-    Ok(super::config::strip_bom(&answer).trim_ascii().to_vec())
+    let line = super::config::strip_bom(&answer);
+    Ok(line.strip_suffix(b"\r").unwrap_or(line).to_vec())
 }
 
 #[cfg(test)]
 mod tests {
     #[test]
-    fn line_is_trimmed() {
+    fn line_has_no_bom_or_line_break() {
         for (input, answer) in [
             ("pw\nrest", "pw"),
-            (" a b \r\n", "a b"),
+            (" a b \r\n", " a b "),
             ("\u{feff}pw\r\n", "pw"),
             ("", ""),
             ("end", "end"),

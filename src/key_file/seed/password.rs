@@ -84,8 +84,9 @@ impl<'a> PasswordReader<'a> {
                 "an embedded server does not read the environment; use password-file".into()
             );
         };
-        let value = variable(name)
-            .ok_or("the variable in password-env is unset or empty; write its name without a $")?;
+        let value = variable(name).ok_or(
+            "the variable in password-env is unset or empty; the field takes NAME, not $NAME",
+        )?;
         if value.as_encoded_bytes().iter().any(|byte| matches!(byte, b'\r' | b'\n')) {
             return Err("the variable in password-env contains a line break".into());
         }

@@ -54,7 +54,7 @@ pub(crate) async fn find_admin_login(
         seed::Error::new(None, reason)
     })?;
     let Some((first, others)) = admins.split_first() else {
-        return Ok(find_stored_login(&stored, changes, client.certificate_name()));
+        return Ok(find_stored_login(file, &stored, changes, client.certificate_name()));
     };
     let check = |user: &User| {
         let Some(hash) = stored.user(&user.name).ok().and_then(|it| it.password_hash()) else {
@@ -78,6 +78,7 @@ pub(crate) async fn find_admin_login(
 }
 
 fn find_stored_login(
+    file: &Seed,
     stored: &AuthState,
     changes: &[Change<'_>],
     certificate: Option<String>,
@@ -93,8 +94,13 @@ fn find_stored_login(
         let hash = stored.user(user).ok().and_then(|it| it.password_hash());
         hash.is_some_and(|hash| !hash.is_empty() && !verify_password(b"", hash))
     };
-    let has_stored_password =
-        stored.user_names().iter().any(|user| will_be_admin(user) && has_password(user));
+    // The author of `no-password: true` does not expect to need that user's old password.
+    let is_disabled = |user: &str| {
+        file.users.iter().any(|it| it.name == user && matches!(it.password, Password::Disabled))
+    };
+    let can_log_in =
+        |user: &String| will_be_admin(user) && !is_disabled(user) && has_password(user);
+    let has_stored_password = stored.user_names().iter().any(can_log_in);
     match certificate {
         Some(user) if will_be_admin(&user) => AdminLogin::Certificate { has_stored_password },
         _ if has_stored_password => AdminLogin::StoredPassword,
@@ -104,7 +110,9 @@ fn find_stored_login(
 
 /// The snapshot has no name on disk, so it cannot outlive the process.
 pub(super) async fn read_stored_users(client: &Client) -> Result<AuthState, Box<dyn Error>> {
-    let (name, mut file) = (Path::new("snapshot"), tempfile::tempfile()?);
+    let file =
+        tempfile::tempfile().map_err(|error| format!("cannot save a snapshot in TMPDIR: {error}"));
+    let (name, mut file) = (Path::new("snapshot"), file?);
     client.stream_snapshot(&mut file, name, None, |_| {}).await?;
     let image = Positioned::new(name, file.into())?;
     let (users, _) = AuthState::load(Database::of(&image)?.tx())?;

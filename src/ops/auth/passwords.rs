@@ -8,6 +8,7 @@ use crate::client::{self, Client};
 use crate::key_file::seed::{self, Accounts, Password, PasswordReader, Seed, User};
 use crate::password::Flaw;
 use crate::pb::errors;
+use crate::store::auth::ROOT;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PasswordError {
@@ -109,8 +110,12 @@ pub(crate) async fn find_unwanted_passwords(
             },
         };
         if has_password {
+            let advice = match user.name == ROOT && cluster.auth_enabled {
+                true => "disable authentication and delete the user first",
+                false => "delete the user first",
+            };
             found.push(
-                user.error("has a password, and etcd cannot remove it; delete the user first"),
+                user.error(format_args!("has a password, and etcd cannot remove it; {advice}")),
             );
         }
     }

@@ -97,8 +97,34 @@ async fn check_unwanted_password(binary: &Path) {
     for step in ["true", "ekctl auth enable"] {
         assert_eq!(cluster.run(step).exits(0).stderr, "");
         cluster.apply(file("a"), "").warns("warning: f:1: user \"a\" has a password").ok();
-        cluster.apply(file("a"), "--dry-run --exit-code").exits(1);
+        let drift = cluster.apply(file("a"), "--dry-run --exit-code").exits(1);
+        assert_eq!(drift.stdout, "Cannot remove 1 unwanted password\n");
+        assert_eq!(cluster.apply(file("a"), "-w json").json()["unwanted_passwords"], 1);
         cluster.apply(file("b"), "--dry-run --exit-code").ok();
+    }
+    cluster.apply(file("root"), "").warns("disable authentication and delete the user").ok();
+    cluster.run("ekctl auth disable; ekctl user delete root; ekctl auth apply f").ok();
+    cluster.run("TMPDIR=absent ekctl auth apply f --dry-run --exit-code").warns("TMPDIR").ok();
+}
+
+#[tokio::test]
+async fn forgotten_password_is_no_login() {
+    let cluster = Cluster::ekd().await;
+    cluster.run("ekctl user add root:forgotten").ok();
+    let file = "auth: true\nusers: {root: {no-password: true}}";
+    cluster.apply(file, "").exits(3).warns("connect over TLS");
+    cluster.run("ekctl auth enable").warns("etcd rejects your user name or password").ok();
+}
+
+#[tokio::test]
+async fn trimmed_spaces_are_reported() {
+    let cluster = Cluster::ekd().await;
+    cluster.write("spaced", " pw \r\n");
+    for line in [
+        "ekctl user add root --interactive=false",
+        "ekctl auth enable; ekctl snapshot save s.db; ekutl auth reset-root s.db --out new.db",
+    ] {
+        cluster.run(&format!("{line} <spaced")).warns("the spaces around the password").ok();
     }
 }
 

@@ -17,6 +17,8 @@ use crate::shell::quote;
 /// The programs that would reach another cluster without their flag.
 const CLIENTS: [&str; 3] = ["ekctl", "etcdctl", "kubectl"];
 
+pub(super) const HINT: &str = "put the flags of lock first, and -- before the command";
+
 /// A flag with its value, or `--`.
 struct Taken {
     words: Range<usize>,
@@ -44,7 +46,7 @@ pub(super) fn check(
     let Some(cluster) = taken.iter().find(|flag| is_client && flag.selects_cluster) else {
         let warning = |flag| {
             let text = format!("lock takes {}, so {program} does not get it", flag_name(flag));
-            Diagnostic::warning(text).hint("put the flags of lock first, and -- before the command")
+            Diagnostic::warning(text).hint(HINT)
         };
         return Ok(taken.iter().map(warning).collect());
     };
@@ -55,7 +57,8 @@ pub(super) fn check(
     let flag = flag_name(cluster);
     Err(Diagnostic::new(format!("{flag} could select the cluster of the lock or of its command"))
         .hint(format!("to pass it to the command, run:\n{}", spell(own, command)))
-        .hint(format!("to use it only for the lock, run:\n{}", spell(&all_own, &parsed.args[1..]))))
+        .hint(format!("to use it only for the lock, run:\n{}", spell(&all_own, &parsed.args[1..])))
+        .hint("to use one cluster for both, pass the flag on each side of --"))
 }
 
 /// Returns the index of the command's first word and the flags after it, unless `--` precedes it.

@@ -117,7 +117,9 @@ impl<'c> Grammar<'c> {
         let may_be_argument = matches!(error, FlagError::Syntax(_))
             || (matches!(error, FlagError::UnknownShort { .. }) && hints.is_empty())
             || (unknown.is_some() && usage::usage_line(command).contains("[value]"));
-        if may_be_argument && !command.has_subcommands() {
+        if unknown.is_some() && command.get_name() == "lock" {
+            hints.push(super::lock_flags::HINT.to_owned());
+        } else if may_be_argument && !command.has_subcommands() {
             hints.push(DASH_HINT.to_owned());
         }
         hints

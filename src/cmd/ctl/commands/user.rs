@@ -180,7 +180,7 @@ fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result
             return first_word(&mut password::unbuffered_stdin().map_err(unreadable)?)
                 .map_err(unreadable);
         }
-        let line = password::ask("", &mut io::sink()).map_err(unreadable)?;
+        let line = password::ask("", &mut io::sink(), true).map_err(unreadable)?;
         let word = first_word(&mut &line[..]).map_err(unreadable)?;
         if word.len() < line.len() {
             write_stderr_line(

@@ -433,8 +433,8 @@ impl Context {
         }
         // etcdctl prompts on stdout, which would corrupt redirected output.
         let answer = match self.mode {
-            Mode::Native if !self.out.is_terminal() => password::ask(prompt, &mut stderr()),
-            _ => password::ask(prompt, &mut self.out),
+            Mode::Native if !self.out.is_terminal() => password::ask(prompt, &mut stderr(), true),
+            _ => password::ask(prompt, &mut self.out, self.behavior.warns),
         };
         let answer = answer.map_err(|error| {
             if error.kind() == io::ErrorKind::Interrupted {

@@ -145,11 +145,10 @@ fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Error
 
 fn new_password() -> io::Result<Vec<u8>> {
     if !io::stdin().is_terminal() {
-        let line = password::ask("", &mut io::sink())?;
-        return Ok(line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&line).to_vec());
+        return password::ask("", &mut io::sink(), true);
     }
-    let first = password::ask("New password for root: ", &mut stderr())?;
-    if first != password::ask("Repeat the password: ", &mut stderr())? {
+    let first = password::ask("New password for root: ", &mut stderr(), true)?;
+    if first != password::ask("Repeat the password: ", &mut stderr(), false)? {
         return Err(io::Error::other("the two passwords differ"));
     }
     Ok(first)

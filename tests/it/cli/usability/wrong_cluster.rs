@@ -68,9 +68,11 @@ fn lock_refuses_the_cluster_flag_of_a_client() {
         format!(
             "Error: --context could select the cluster of the lock or of its command\n\
              hint: to pass it to the command, run:\n  {for_command}\n\
-             hint: to use it only for the lock, run:\n  {for_lock}\n"
+             hint: to use it only for the lock, run:\n  {for_lock}\n\
+             hint: to use one cluster for both, pass the flag on each side of --\n"
         )
     );
+    run("ekctl lock job ekctl del /a/ --prefix").warns("and -- before the command");
     for (line, changed) in [(for_command, &staging), (for_lock, &home)] {
         assert_eq!(changed.ok("ekctl get k"), "");
         assert_eq!(run(line).exits(0).stderr, "");

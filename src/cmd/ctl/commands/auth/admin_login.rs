@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use crate::client;
+use crate::client::{self, Identity};
 use crate::cmd::Error;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::{warn, write_stderr_line};
@@ -47,7 +47,11 @@ pub(super) async fn predict(session: &Session) -> Result<Option<AdminLogin>, Err
 /// Tests `login` after authentication was enabled. Fails if nobody is known to have access.
 pub(super) fn confirm(login: AdminLogin, session: &Session) -> Result<(), Diagnostic> {
     let has_stored_password = match login {
-        AdminLogin::KnownPassword | AdminLogin::StoredPassword => return Ok(()),
+        AdminLogin::KnownPassword => return Ok(()),
+        AdminLogin::StoredPassword => {
+            warn_about_wrong_password(session);
+            return Ok(());
+        }
         AdminLogin::Certificate { has_stored_password } => has_stored_password,
         AdminLogin::Impossible => {
             return Err(Diagnostic::new(NO_PASSWORD)
@@ -67,5 +71,19 @@ pub(super) fn confirm(login: AdminLogin, session: &Session) -> Result<(), Diagno
         return Err(problem.map_text(|text| format!("authentication is on, but {text}")));
     }
     write_stderr_line(format_args!("note: {}; pass --user", problem.text));
+    warn_about_wrong_password(session);
     Ok(())
+}
+
+/// Tests the caller's password, which etcd ignored while authentication was off.
+fn warn_about_wrong_password(session: &Session) {
+    let client = session.client_with_timeout();
+    if let Identity::Password { user, password } = &client.config().identity
+        && let Ok(false) = session.block_on(client.is_password_valid(user, password))
+    {
+        warn(
+            Diagnostic::new("authentication is on, but etcd rejects your user name or password")
+                .hint("if nobody knows root's password, set one with `ekutl auth reset-root`"),
+        );
+    }
 }

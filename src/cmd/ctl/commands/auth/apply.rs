@@ -75,14 +75,19 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
     let caller = session.client.user_name();
     let options = Options { prune: args.prune, caller: caller.as_deref(), passwords: &passwords };
     let changes = plan(&file, &cluster, &options).map_err(|error| rejected(name, &error))?;
-    let unwanted = check_no_password(args, name, &file, &cluster, &session)?;
+    let unwanted_passwords = check_no_password(args, name, &file, &cluster, &session)?;
     let needs_login = changes.contains(&Change::EnableAuth) && !args.exit_code;
     let login = needs_login.then(|| check_login(name, &file, &changes, &session)).transpose()?;
     note_ignored_input(&file);
     note_auth_state(&file, &cluster, &changes);
 
-    let mut report =
-        Report { changes: &changes, dry_run: args.dry_run, complete: true, is_listed: false };
+    let mut report = Report {
+        changes: &changes,
+        unwanted_passwords,
+        dry_run: args.dry_run,
+        complete: true,
+        is_listed: false,
+    };
     let mut result = Ok(());
     if let Some(first) = changes.first().filter(|_| !args.dry_run) {
         session.client.check_writable(first.method()).map_err(|error| session.advise(&error))?;
@@ -101,7 +106,7 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
     }
     // The report follows the last call, so that a closed pipe cannot stop a plan halfway.
     let written = report.write(format, &mut context.out);
-    result.and(written).map(|()| changes.len() + unwanted)
+    result.and(written).map(|()| changes.len() + unwanted_passwords)
 }
 
 fn read_file(path: Option<&OsStr>) -> Result<Seed, seed::Error> {
@@ -207,7 +212,7 @@ fn check_no_password(
             users.iter().for_each(|user| warn(user.in_file(name)));
             Ok(users.len())
         }
-        Err(text) if must_match || args.exit_code => Err(Error::new(text)),
+        Err(text) if must_match => Err(Error::new(text)),
         Err(text) => {
             warn(text);
             Ok(0)

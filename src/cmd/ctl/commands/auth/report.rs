@@ -15,6 +15,8 @@ use crate::pb::authpb::Permission;
 pub(super) struct Report<'a> {
     /// The changes that were applied, or that a dry run found.
     pub(super) changes: &'a [Change<'a>],
+    /// The number of users who have a password despite `no-password: true`.
+    pub(super) unwanted_passwords: usize,
     pub(super) dry_run: bool,
     /// No change of the plan is missing from `changes`.
     pub(super) complete: bool,
@@ -28,8 +30,11 @@ impl Report<'_> {
         if format == Format::Ndjson {
             changes.iter().try_for_each(|change| writeln!(out, "{change}"))?;
         } else {
-            let report =
+            let mut report =
                 json!({"dry_run": self.dry_run, "complete": self.complete, "changes": changes});
+            if self.unwanted_passwords > 0 {
+                report["unwanted_passwords"] = self.unwanted_passwords.into();
+            }
             SummaryFormat::of(format).write(&report, out, |_, out| self.write_text(out))?;
         }
         Ok(out.flush()?)
@@ -41,6 +46,10 @@ impl Report<'_> {
         }
         match self.changes.len() as u64 {
             _ if !self.complete => Ok(()),
+            0 if self.unwanted_passwords > 0 => {
+                let passwords = count(self.unwanted_passwords as u64, "unwanted password");
+                writeln!(out, "Cannot remove {passwords}")
+            }
             0 => writeln!(out, "No changes"),
             total if self.dry_run => writeln!(out, "Dry run: {}", count(total, "change")),
             total => writeln!(out, "Applied {}", count(total, "change")),
