@@ -9,6 +9,9 @@ use crate::go::go_flags::quoted;
 
 const PREFIX: &str = "ETCD_";
 
+/// The value of an unknown variable is not logged if its name contains one of these.
+const SECRET_MARKERS: [&str; 7] = ["PASS", "PWD", "SECRET", "TOKEN", "KEY", "USER", "AUTH"];
+
 pub(crate) fn variable(flag: &str) -> String {
     format!("{PREFIX}{}", flag.to_uppercase().replace('-', "_"))
 }
@@ -58,7 +61,7 @@ pub(crate) fn read(
         } else if flag == ALLOWED_CN && !raw.is_empty() && !values.is_set(ALLOWED_CN) {
             return Err(format!("{name} is not supported; use --{ALLOWED_CN}"));
         } else {
-            values.unknown_variables.push(describe_unknown(name));
+            values.unknown_variables.push(describe_unknown(name, raw));
         }
     }
     Ok(())
@@ -81,12 +84,14 @@ fn set(values: &mut Values, name: &str, flag: &'static Flag, raw: &[u8]) -> Resu
     }
 }
 
-/// Returns the variable as it is logged, and etcd's message for it. Any value can be a secret.
-fn describe_unknown(name: &str) -> (String, &'static str) {
+/// Returns the variable as it is logged, and etcd's message for it.
+fn describe_unknown(name: &str, value: &[u8]) -> (String, &'static str) {
     if name == "ETCD_VERSION" || name == "ETCD_UNSUPPORTED_ARCH" {
         return (name.to_owned(), "cannot set special environment variable");
     }
-    (format!("{name}=<hidden>"), "unrecognized environment variable")
+    let is_secret = SECRET_MARKERS.iter().any(|marker| name.contains(marker));
+    let value = if is_secret { "<hidden>".into() } else { String::from_utf8_lossy(value) };
+    (format!("{name}={value}"), "unrecognized environment variable")
 }
 
 #[cfg(test)]
@@ -114,8 +119,8 @@ mod tests {
         assert_eq!(values.uint("max-wals"), 7);
         assert!(!values.is_set("data-dir") && !values.is_set("port"));
         let expected = [
-            ("ETCD_FOO=<hidden>", "unrecognized environment variable"),
-            ("ETCD_PORT=<hidden>", "unrecognized environment variable"),
+            ("ETCD_FOO=a", "unrecognized environment variable"),
+            ("ETCD_PORT=tcp://10.0.0.1:2379", "unrecognized environment variable"),
             ("ETCD_ROOT_PASSWORD=<hidden>", "unrecognized environment variable"),
             ("ETCD_VERSION", "cannot set special environment variable"),
         ];

@@ -113,7 +113,7 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
     });
     // This fails only if the calling program has its own subscriber.
     let _ = tracing::subscriber::set_global_default(Arc::clone(&log));
-    log_configuration(&values);
+    log_configuration(&values, as_etcd);
     if values.boolean("exit-with-parent") {
         parent::terminate_after(parent)
             .map_err(|error| reject(Error::Thread(error).to_string()))?;
@@ -163,8 +163,13 @@ fn split_command(args: &[OsString]) -> Result<(&[OsString], Option<&[OsString]>)
     Ok((flags, Some(command)))
 }
 
-fn log_configuration(values: &Values) {
+fn log_configuration(values: &Values, as_etcd: bool) {
     for (variable, message) in &values.unknown_variables {
+        // Any value can be a secret, but etcd logs them.
+        let variable = match variable.split_once('=') {
+            Some((name, _)) if !as_etcd => format!("{name}=<hidden>"),
+            _ => variable.clone(),
+        };
         tracing::warn!(environment_variable = variable, "{message}");
     }
     for (_, warning) in server_config::DEPRECATED.iter().filter(|(name, _)| values.is_set(name)) {

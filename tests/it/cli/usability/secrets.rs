@@ -8,6 +8,8 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 
 use super::harness::Home;
 use super::walk::{Case, FUNCTIONS, find_script, walk};
+use crate::support::process::start_command;
+use crate::support::sandbox;
 
 const SECRET: &str = "planted-secret";
 const PASSWORD: &str = "planted-password";
@@ -196,4 +198,13 @@ fn server_log_shows_no_secret() {
     ));
     assert!(log.contains("ETCD_ROOT_PWD=<hidden>"), "{log}");
     assert!(![SECRET, PASSWORD, URL_LOGIN].iter().any(|it| shows(&log, it)), "{log}");
+}
+
+#[test]
+fn etcd_logs_the_value_of_a_harmless_variable() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut etcd = sandbox::tool(directory.path(), "etcd");
+    etcd.env("ETCD_FOO", "bar").env("ETCD_ROOT_PWD", PASSWORD);
+    let log = start_command(etcd, directory.path(), &[]).read_log();
+    assert!(log.contains("ETCD_FOO=bar") && !log.contains(PASSWORD), "{log}");
 }
