@@ -138,7 +138,7 @@ impl Survey {
         self.members.iter().find(|member| member.id == id)
     }
 
-    pub(super) fn roles(&self) -> Roles {
+    pub(crate) fn roles(&self) -> Roles {
         let members = self.members.iter().filter(|it| !self.zombies.contains(&it.id));
         Roles::decide(members.map(|member| Testimony {
             id: member.id,

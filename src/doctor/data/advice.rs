@@ -381,7 +381,12 @@ fn space_obstacle(subject: &Subject<'_>) -> Option<Step> {
 
 fn make_room(subject: &Subject<'_>, introduction: &str, remedy: Remedy, has_alarm: bool) -> Step {
     let has_peers = !subject.evidence.other_voters().is_empty();
-    let (member, senders) = (subject.member(), subject.snapshot_senders.clone());
+    let (mut member, senders) = (subject.member(), subject.snapshot_senders.clone());
+    // The estimate reads the whole database, so it is made only if it can allow the repair.
+    let disk = &mut member.process.disk;
+    if matches!(remedy, Remedy::Compact) && disk.free.data.is_some_and(|free| free < disk.in_use) {
+        disk.in_use = subject.size_after_compaction().unwrap_or(disk.in_use);
+    }
     let space = FreeSpace { remedy, has_alarm, has_peers, member, senders };
     let plan = Repair::FreeSpace(Box::new(space)).plan();
     via_voters(subject, introduction, start_and(subject, Some(plan)))

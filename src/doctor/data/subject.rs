@@ -6,13 +6,16 @@ use std::path::{Path, PathBuf};
 use super::connection::Connection;
 use super::evidence::Evidence;
 use super::process::observe;
+use crate::analysis::{Grouping, NO_PROGRESS, Query, Selector};
 use crate::deployment::{Settings, connection_settings, service};
 use crate::doctor::repair::{
     ClusterFacts, Identity, Member, Plan, Presence, Process, REVISION_BUMP, Repair, Restore,
     Salvage, Step, find_site, new_token, unique_name,
 };
 use crate::excerpt::Url;
+use crate::inspect::Database;
 use crate::inspect::MemberFacts;
+use crate::inspect::analysis::{Rows, top};
 use crate::pb::etcdserverpb as pb;
 use crate::recovery::{Depth, Error, Input};
 
@@ -66,6 +69,16 @@ impl<'a> Subject<'a> {
             process.disk.free.data = None;
         }
         Member { identity, site, process }
+    }
+
+    /// Estimates what a defragmentation writes after a compaction.
+    pub(super) fn size_after_compaction(&self) -> Option<u64> {
+        let query = Query { selector: Selector::all(), grouping: Grouping::Resource, limit: 1 };
+        let estimate = |database: Database<'_>| {
+            let found = top(&Rows::open(&database).ok()?, &query, NO_PROGRESS).ok()?;
+            Some(found.size_after_compact_and_defrag)
+        };
+        self.input.open(|image, _| Ok(Database::of(image).ok().and_then(estimate))).ok()?
     }
 
     fn cluster(&self) -> ClusterFacts {

@@ -36,9 +36,7 @@ impl Surprise {
             Self::MemberReturns => {
                 (cluster.members[0].runs, cluster.members[0].can_start) = (true, true);
                 let mut commands = plan.parts().flat_map(|it| &it.commands);
-                is_down
-                    && !situation.hides_metrics
-                    && commands.any(|it| it.starts_with("ekctl member remove 1"))
+                is_down && commands.any(|it| it.starts_with("ekctl member remove 1"))
             }
             Self::AddressTaken => is_down && situation.fault == Fault::Full,
         }

@@ -25,6 +25,7 @@ use crate::doctor::{Diagnosis, Finding, Start};
 use crate::inspect::Opening;
 use crate::release::EtcdVersion;
 use crate::server_log::{Report, SlowMethod, StarterError, Time};
+use crate::shell::quote;
 
 /// The inputs of a diagnosis. The directories and the version override the settings.
 pub(crate) struct Node<'a> {
@@ -316,6 +317,14 @@ fn combine(member: &Member<'_>, faults: &[Finding], data: &Diagnosis) -> Option<
     repairs.sort_by_key(|repair| repair.is_complete);
     let mut repair = repairs.into_iter().reduce(Step::then)?;
     let target = &member.for_repair();
+    if !repair.is_complete && member.is_running() && member.has_peers() {
+        let name = quote(&target.identity.name);
+        let caution = Step::note(format!(
+            "Before any restart, run `ekctl status --can-stop {name}`. If that fails while the \
+             cluster serves, the restart stops the whole cluster."
+        ));
+        repair = caution.then(repair);
+    }
     // Advice in sentences declares no effect, but a change to a running member can restart it.
     if !repair.is_complete
         && member.is_running()

@@ -210,8 +210,12 @@ impl<'p> Guards<'p> {
                 Plan::empty()
             }
             Effect::Remove(selector) => {
-                let checks = self.compare(member).then(check_quorum(member, selector));
-                checks.via(via).then(self.stop(member))
+                let check = match next {
+                    // Nothing else would notice that the member has returned.
+                    Some(Fix::Remove { if_safe: false, .. }) => can_stop(member, selector),
+                    _ => check_quorum(member, selector),
+                };
+                self.compare(member).then(check).via(via).then(self.stop(member))
             }
             Effect::Join => self.compare(member).via(via).then(self.stop(member)),
         }
@@ -235,18 +239,15 @@ impl<'p> Guards<'p> {
 /// For a member that was not seen to run, the removal is the live check. It fails if the member has
 /// returned or has been replaced, so the plan then stops nothing.
 fn is_removed_first(member: &Member, removal: Option<&Fix>) -> bool {
-    match removal {
-        Some(Fix::Remove { if_safe: true, .. }) => !member.process.is_up(),
-        Some(_) => !member.process.may_be_up(),
-        None => false,
-    }
+    matches!(removal, Some(Fix::Remove { if_safe: true, .. })) && !member.process.is_up()
 }
 
 /// A voter can fail, or a learner can be promoted, between the diagnosis and the stop.
 fn check_quorum(member: &Member, selector: &str) -> Plan {
-    if !member.process.may_be_up() {
-        return Plan::empty();
-    }
+    if member.process.may_be_up() { can_stop(member, selector) } else { Plan::empty() }
+}
+
+fn can_stop(member: &Member, selector: &str) -> Plan {
     let text = format!("Check that the others have a quorum without {}.", member.identity.name);
     Plan::ekctl(text, [Fix::CanStop { member: selector.to_owned() }])
 }

@@ -67,6 +67,13 @@ impl Observation {
             .count()
     }
 
+    /// Says why it is unknown whether one of the other voters is connected.
+    pub(crate) fn doubt_about_others(&self, id: u64) -> Option<&str> {
+        let is_unknown =
+            self.voters().any(|(it, presence)| it.id != id && *presence == Presence::Unknown);
+        self.obstacle.as_deref().filter(|_| is_unknown)
+    }
+
     /// Returns whether the other voters are proven to have a quorum without this member.
     pub(crate) fn can_stop(&self, id: u64) -> bool {
         self.connected_voters_except(id) >= self.quorum()

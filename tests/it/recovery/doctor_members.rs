@@ -281,5 +281,5 @@ fn only_a_stopped_member_is_told_to_salvage_its_uncommitted_entries() {
 #[test]
 fn report_warns_if_the_wal_is_ahead() {
     let work = three_voters([7, 0, 0], "");
-    work.expect(0, "ekutl report a").warns("the report omits the newest changes");
+    work.expect(0, "ekutl report a").warns("the report may omit the newest changes");
 }

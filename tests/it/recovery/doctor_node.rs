@@ -506,6 +506,22 @@ fn manual_full_and_read_only_file_systems_are_causes() {
 }
 
 #[test]
+#[ignore = "needs the right to mount a file system"]
+fn manual_compaction_needs_room_only_for_the_live_keys() {
+    let work = Workspace::fixture("data-3.6");
+    let fill = "head -c 1000000 /dev/zero | tr -c x x >value; while ekctl put k <value; do :; done";
+    work.expect(
+        0,
+        &format!("ekd run --data-dir full --quota-backend-bytes 110000000 -- sh -c '{fill}'"),
+    );
+    write(&work, "etcd.env", &format!("ETCD_DATA_DIR={}\n", work.path("disk").display()));
+    let setup = "mkdir disk; mount -t tmpfs -o size=500M none disk; cp -R full/member disk; \
+        fallocate -l $(($(df -B1 --output=avail disk | tail -1) - 80000000)) disk/other";
+    let line = format!("unshare -m sh -ec '{setup}; \"$@\"' - ekutl doctor --config etcd.env");
+    assert_has(&work.json(1, &line), "defrag --compact");
+}
+
+#[test]
 fn config_file_replaces_flags_and_variables() {
     let work = bare_node();
     let unit = "[Service]\nEnvironment=ETCD_NAME=m0 ETCD_SNAPSHOT_COUNT=5\n\

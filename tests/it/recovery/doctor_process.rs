@@ -43,6 +43,15 @@ fn foreign_lock_names_its_holder() {
 }
 
 #[test]
+fn advice_for_a_running_voter_names_the_quorum_check() {
+    let work = workspace("ETCD_SNAPSHOT_COUNT=x");
+    let check = "ekctl status --can-stop m0";
+    assert!(!work.run(DOCTOR).stdout.contains(check));
+    let _running = work.lock_as_etcd();
+    assert_has(&work.run(DOCTOR).stdout, check);
+}
+
+#[test]
 fn proxy_is_named_only_if_it_catches_a_peer() {
     let work = workspace("");
     // The fixture's peers are on loopback, which Go never sends to a proxy.

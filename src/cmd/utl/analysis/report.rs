@@ -65,7 +65,7 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
     // The findings already cover a WAL that cannot be read.
     let ahead = unapplied.filter(|it| it.ahead.is_ok()).as_ref().and_then(describe_unapplied);
     if let Some(text) = ahead {
-        context.warn(format_args!("the report omits the newest changes: {text}"));
+        context.warn(format_args!("the report may omit the newest changes: {text}"));
     }
     let verdict = match verified.verdict() {
         Severity::Note => "sound",

@@ -27,6 +27,8 @@ ekctl move-leader m2 --endpoints "$ALL"
 ekd cluster kill m1
 exits 1 ekctl member remove m1 --if-safe
 grep 'cannot tell whether the change is safe: cannot ask the leader' err
+exits 1 ekctl status --can-stop m0
+grep 'cannot tell whether m0 can stop: cannot ask the leader' err
 risks '[]' remove m1 --endpoints "$ALL"
 ekd cluster start m1
 

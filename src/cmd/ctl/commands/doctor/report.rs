@@ -11,6 +11,7 @@ use crate::doctor::cluster::{self, Finding, Member, Survey};
 use crate::doctor::repair::{Fix, Kind, Route, Step};
 use crate::doctor::{self, Severity};
 use crate::excerpt::Url;
+use crate::ops::survey::Roles;
 
 pub(super) struct Report {
     pub(super) survey: Survey,
@@ -135,7 +136,7 @@ impl Show for Report {
         if is_terminal {
             verdict(out)?;
         }
-        write_members(&self.survey.members, out)?;
+        write_members(&self.survey.members, &self.survey.roles(), out)?;
         let folds = is_terminal && !self.lists_all_checks;
         let (folded, listed): (Vec<_>, Vec<_>) = self
             .findings
@@ -197,7 +198,7 @@ impl Show for Report {
             "status": self.severity().name(),
             "cluster": {
                 "id": format!("{:x}", self.survey.cluster_id),
-                "members": self.survey.members.iter().map(member_json).collect::<Value>(),
+                "members": self.survey.members.iter().map(|it| member_json(it, &self.survey.roles())).collect::<Value>(),
             },
             "findings": self.findings.iter().map(finding_json).collect::<Value>(),
             "fix_first": cluster::most_urgent(&self.findings).map(finding_json),
@@ -215,11 +216,11 @@ fn color_of(severity: Severity) -> Color {
     }
 }
 
-fn write_members(members: &[Member], out: &mut dyn Write) -> io::Result<()> {
+fn write_members(members: &[Member], roles: &Roles, out: &mut dyn Write) -> io::Result<()> {
     const ENDPOINT: usize = 1;
     let mut headings =
         vec!["member", "endpoint", "role", "version", "size", "in use", "quota", "lag"];
-    let mut rows: Vec<_> = members.iter().map(member_row).collect();
+    let mut rows: Vec<_> = members.iter().map(|it| member_row(it, roles)).collect();
     // The endpoints matter least while every member answers.
     if !table::fits(&headings, &rows) && members.iter().all(|member| member.state.is_ok()) {
         headings.remove(ENDPOINT);
@@ -230,16 +231,16 @@ fn write_members(members: &[Member], out: &mut dyn Write) -> io::Result<()> {
     table::list(out, &headings, &rows)
 }
 
-fn role(member: &Member) -> &'static str {
+fn role(member: &Member, roles: &Roles) -> &'static str {
     match &member.state {
         Err(_) => "unreachable",
         Ok(_) if member.is_leader() => "leader",
-        Ok(_) if member.is_learner => "learner",
+        Ok(_) if member.is_learner || roles.mislisted.contains(&member.id) => "learner",
         Ok(_) => "follower",
     }
 }
 
-fn member_row(member: &Member) -> Vec<String> {
+fn member_row(member: &Member, roles: &Roles) -> Vec<String> {
     let size = |bytes: i64| humanize(bytes.try_into().unwrap_or(0));
     let details = member.state.as_ref().map(|state| {
         [
@@ -252,18 +253,21 @@ fn member_row(member: &Member) -> Vec<String> {
         ]
     });
     let color = if member.state.is_ok() { Color::Plain } else { Color::Failure };
-    let identity =
-        [member.name.clone(), member.endpoint.to_string(), color.paint(role(member)).to_string()];
+    let identity = [
+        member.name.clone(),
+        member.endpoint.to_string(),
+        color.paint(role(member, roles)).to_string(),
+    ];
     identity.into_iter().chain(details.unwrap_or_default()).collect()
 }
 
-fn member_json(member: &Member) -> Value {
+fn member_json(member: &Member, roles: &Roles) -> Value {
     let state = member.state.as_ref().ok();
     json!({
         "id": format!("{:x}", member.id),
         "name": member.name,
         "endpoint": member.endpoint,
-        "role": role(member),
+        "role": role(member, roles),
         "error": member.state.as_ref().err(),
         "version": state.map(|state| &state.status.version),
         "revision": state.map(|state| state.revision()),

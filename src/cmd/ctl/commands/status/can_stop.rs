@@ -27,6 +27,7 @@ pub(super) fn run(
     let member = select(&members, wanted).map_err(|error| Error::with(Exit::BadArgs, error))?;
     let (others, quorum) = (cluster.connected_voters_except(member.id), cluster.quorum());
     let can_stop = cluster.can_stop(member.id);
+    let doubt = cluster.doubt_about_others(member.id).filter(|_| !can_stop);
     if !is_text(session) {
         let document = json!({
             "id": format!("{:x}", member.id),
@@ -34,11 +35,19 @@ pub(super) fn run(
             "can_stop": can_stop,
             "other_connected_voters": others,
             "quorum": quorum,
+            "not_checked": doubt,
         });
         print_document(&document, session, context)?;
         return if can_stop { Ok(()) } else { Err(Error::reported(Exit::Error)) };
     }
     let name = single_line(&display_name(member));
+    if let Some(doubt) = doubt {
+        return Err(Error::new(format!(
+            "cannot tell whether {name} can stop: {}",
+            single_line(doubt)
+        ))
+        .hint("add the client ports of the other voters to --endpoints"));
+    }
     let reason = match cluster.has_leader {
         true => format!(
             "found {}, and a quorum needs {quorum}",
@@ -48,7 +57,7 @@ pub(super) fn run(
     };
     if !can_stop {
         return Err(Error::new(format!("do not stop {name}: {reason}"))
-            .hint("`ekctl doctor` names any voter that is down, and prints its repair"));
+            .hint("add a voter, or repair one that is down; `ekctl doctor` shows their state"));
     }
     Ok(writeln!(context.out, "{name} can stop: {reason}.")?)
 }
