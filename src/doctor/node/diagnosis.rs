@@ -320,8 +320,9 @@ fn combine(member: &Member<'_>, faults: &[Finding], data: &Diagnosis) -> Option<
     if !repair.is_complete && member.is_running() && member.has_peers() {
         let name = quote(&target.identity.name);
         let caution = Step::note(format!(
-            "Before any restart, run `ekctl status --can-stop {name}`. If that fails while the \
-             cluster serves, the restart stops the whole cluster."
+            "Before any restart, run `ekctl status --can-stop {name}` with the endpoint and the \
+             credentials of a member that serves. If it says not to stop, the restart stops the \
+             whole cluster."
         ));
         repair = caution.then(repair);
     }

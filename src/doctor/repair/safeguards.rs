@@ -211,7 +211,7 @@ impl<'p> Guards<'p> {
             }
             Effect::Remove(selector) => {
                 let check = match next {
-                    // Nothing else would notice that the member has returned.
+                    // The member may have returned, and this removal would not refuse.
                     Some(Fix::Remove { if_safe: false, .. }) => can_stop(member, selector),
                     _ => check_quorum(member, selector),
                 };

@@ -57,7 +57,7 @@ pub(super) fn run(
     };
     if !can_stop {
         return Err(Error::new(format!("do not stop {name}: {reason}"))
-            .hint("add a voter, or repair one that is down; `ekctl doctor` shows their state"));
+            .hint("`ekctl doctor` names any voter that is down; if none is, add a voter first"));
     }
     Ok(writeln!(context.out, "{name} can stop: {reason}.")?)
 }
