@@ -14,8 +14,10 @@ pub(super) fn render(plan: &Step) -> String {
         text += &format!("{mark} {}\n", part.description);
         text.extend(part.commands.iter().map(|command| format!("    $ {command}\n")));
     }
-    // The restore of a rescued file has an absolute path.
-    text.replace(&format!(" {}/", std::env::current_dir().unwrap().display()), " $PWD/")
+    // The restore of a rescued file has an absolute path, which may need quotes.
+    let directory = regex::escape(&std::env::current_dir().unwrap().to_string_lossy());
+    let path = regex::Regex::new(&format!(" '?{directory}/([a-z0-9.-]+)'?")).unwrap();
+    path.replace_all(&text, " $$PWD/$1").into_owned()
 }
 
 /// Renders one option of each situation.
