@@ -35,7 +35,8 @@ async fn password_is_confirmed() {
         outcome("Password of u: \n", "Error: empty password\n", 128)
     );
     let args = ["user", "add", "u2", "--interactive=false"];
-    let warning = "warning: only the first word of stdin is used as the password\n\
+    let warning = "warning: the spaces around the password are ignored; --password-file keeps them\n\
+                   warning: only the first word of stdin is used as the password\n\
                    hint: omit --interactive=false to set a password that contains spaces\n";
     assert_eq!(
         call("ekctl", &fake, &args, "\u{feff} pw2 x\r\n").await,
