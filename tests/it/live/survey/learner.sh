@@ -15,7 +15,7 @@ ekctl member update m2 --peer-urls "$peer" --force
 exits 1 ekctl status -w json
 is '.voters == 2 and (.members[2] | .role == "learner" and (.error | test("listed as a voter")))'
 ekctl doctor --sample 0 -w json >out || :
-is '.members[] | select(.name == "m2") | .role == "learner"'
+is '.cluster.members[] | select(.name == "m2") | .role == "learner"'
 exits 1 ekctl status --can-stop m1 -w json
 is '.other_connected_voters == 1 and .quorum == 2'
 
