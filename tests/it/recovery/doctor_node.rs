@@ -518,7 +518,7 @@ fn manual_compaction_needs_room_only_for_the_live_keys() {
     let setup = "mkdir disk; mount -t tmpfs -o size=500M none disk; cp -R full/member disk; \
         fallocate -l $(($(df -B1 --output=avail disk | tail -1) - 80000000)) disk/other";
     let line = format!("unshare -m sh -ec '{setup}; \"$@\"' - ekutl doctor --config etcd.env");
-    assert_has(&work.json(1, &line), "defrag --compact");
+    assert_has(&work.json(0, &line), "defrag --compact");
 }
 
 #[test]
