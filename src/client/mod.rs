@@ -46,9 +46,9 @@
 //! # Logging
 //!
 //! The client emits [`tracing`] events with targets under `etcdkit::client`. A lost connection or
-//! a stray endpoint is a `WARN` event, and a reconnection is `INFO`. Each retry, failed connection
-//! attempt and interrupted stream is `DEBUG`. Events hold no keys or values, and nothing from
-//! the [`Identity`].
+//! a stray endpoint is a `WARN` event, and a reconnection is `INFO`. Each attempt, retry, login,
+//! failed connection and interrupted or resumed stream is `DEBUG`. Events hold no keys or values,
+//! and nothing from the [`Identity`].
 //!
 //! # Cancellation
 //!

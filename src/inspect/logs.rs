@@ -19,6 +19,7 @@
 //! ```
 
 mod blocks;
+mod frames;
 mod superseded;
 mod touches;
 
@@ -45,6 +46,7 @@ pub use crate::wal::{
 };
 pub use blocks::each_entry;
 pub(crate) use blocks::{try_each_entry, workers};
+pub(crate) use frames::{CrcCheck, FrameEvent, Remainder, StoredFrame};
 pub(crate) use superseded::Superseded;
 pub use touches::KeyFilter;
 pub(crate) use touches::each_put;

@@ -3,8 +3,10 @@
 use super::{Describe, Words, escaped};
 use crate::excerpt::Url;
 use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
+use crate::pb::fields::ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST;
+use crate::pb::wire::Wire;
 use crate::schema::LoggedChange;
-use crate::wal::{ConfChangeType, Entry, Payload};
+use crate::wal::{ConfChangeType, Entry, EntryKind, Payload};
 
 /// Most descriptions fit, so the text is allocated once.
 const USUAL_TEXT_BYTES: usize = 256;
@@ -19,6 +21,18 @@ pub(crate) struct EntryText {
 }
 
 impl EntryText {
+    /// Returns only the operation. A common request is recognized by its first tag, and not decoded.
+    pub(crate) fn operation(entry: &Entry<'_>) -> &'static str {
+        let tag = Wire::new(entry.data()).tag().ok().flatten();
+        let name = tag.and_then(|tag| REQUEST.field(tag.number)).map(|(_, field)| field.name);
+        match (entry.kind, name) {
+            (EntryKind::Normal, Some("put")) => "Put",
+            (EntryKind::Normal, Some("txn")) => "Txn",
+            (EntryKind::Normal, Some("delete_range")) => "DeleteRange",
+            _ => Self::of(entry).operation,
+        }
+    }
+
     pub(crate) fn of(entry: &Entry<'_>) -> Self {
         let mut words = Words { text: String::with_capacity(USUAL_TEXT_BYTES), keys: None };
         let mut user = String::new();

@@ -259,21 +259,33 @@ impl<'a> Cursor<'a> {
     /// Returns the next record or break, or `None` at the end of the log.
     #[expect(clippy::should_implement_trait, reason = "the result borrows from the cursor")]
     pub fn next(&mut self) -> Option<Event<'_>> {
+        self.next_with_frame().map(|(_, event)| event)
+    }
+
+    /// Like [`Cursor::next`], but also returns the length field if its frame is inside the file.
+    #[inline]
+    pub(crate) fn next_with_frame(&mut self) -> Option<(Option<Frame>, Event<'_>)> {
         if let Some(frame) = self.pending.take() {
-            return Some(self.emit(frame, false));
+            return Some((Some(frame), self.emit(frame, false)));
         }
         let frame = loop {
             let segment = self.segment()?;
             match self.frame(segment) {
                 Ok(Some(frame)) => break frame,
                 Ok(None) => self.next_segment(),
-                Err(stop) => return Some(Err(stop)),
+                Err(stop) => return Some((None, Err(stop))),
             }
         };
         match self.checksum(frame) {
-            Ok(checked) => Some(self.emit(frame, checked)),
-            Err(stop) => Some(Err(stop)),
+            Ok(checked) => Some((Some(frame), self.emit(frame, checked))),
+            Err(stop) => Some((Some(frame), Err(stop))),
         }
+    }
+
+    /// Returns whether the rest of the current segment is all zeros.
+    pub(crate) fn has_only_zeros_left(&mut self) -> Result<bool, disk::Error> {
+        let Some(segment) = self.segment() else { return Ok(true) };
+        Ok(self.first_data(segment, self.at.offset)?.is_none())
     }
 
     /// Decodes the next length field, and checks that the frame fits in the file. Returns `None` at

@@ -22,9 +22,9 @@ pub(super) const LENGTH_FIELD_BYTES: u64 = 8;
 
 /// A decoded length field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Frame {
-    pub(super) record: u64,
-    pub(super) padding: u64,
+pub(crate) struct Frame {
+    pub(crate) record: u64,
+    pub(crate) padding: u64,
 }
 
 impl Frame {
@@ -49,7 +49,7 @@ impl Frame {
     }
 
     /// Returns the frame's size, including the length field. It is at most 2^56 + 15.
-    pub(super) fn length(self) -> u64 {
+    pub(crate) fn length(self) -> u64 {
         LENGTH_FIELD_BYTES + self.record + self.padding
     }
 

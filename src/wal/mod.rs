@@ -64,6 +64,7 @@ mod writer;
 
 pub use check::{Change, Fault, Finding, Report, Severity, UnsupportedRequest, check};
 pub use cursor::{Break, BreakKind, Cursor, Event, Located, Position};
+pub(crate) use frame::Frame;
 pub use frame::{Record, RecordKind};
 pub use log::{
     Live, ReadAllError, Start, Summary, describe, first_metadata, read_across, read_all,

@@ -504,6 +504,9 @@ impl Task {
     }
 
     fn opened(&mut self, stream: Duplex<LeaseKeepAliveRequest>) {
+        if self.breaks > 0 || self.stalls > 0 {
+            stream.log_resumption(None);
+        }
         self.was_suspect = stream.stub.conn.health() == Health::Suspect;
         self.used = stream.stub.token.clone();
         self.log_in = false;

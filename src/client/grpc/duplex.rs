@@ -65,6 +65,16 @@ impl<R: DuplexRpc> Duplex<R> {
         );
     }
 
+    /// Logs that this stream continues an interrupted one. A watch gives its start revision.
+    pub(crate) fn log_resumption(&self, revision: Option<i64>) {
+        tracing::debug!(
+            method = R::METHOD.path,
+            endpoint = Url::new(&self.stub.channel.endpoint.text).to_string(),
+            revision,
+            "resuming stream"
+        );
+    }
+
     /// Converts a failure of this stream into a public error.
     pub(crate) fn error(&self, error: AttemptError) -> Error {
         error.into_error(&self.stub.channel.endpoint.text, Outcome::NotApplied)

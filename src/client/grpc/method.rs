@@ -18,6 +18,7 @@ use super::generated::lock_client::LockClient;
 use super::generated::maintenance_client::MaintenanceClient;
 use super::generated::watch_client::WatchClient;
 use super::stub::Stub;
+use super::trace::AttemptTrace;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
 use crate::pb::etcdserverpb::request_op::Request as Op;
@@ -133,12 +134,19 @@ const SETS_PASSWORD: Method = WRITE.needs(MinCluster::NewEncoding(5));
 
 /// Starts one call of a generated client.
 macro_rules! invoke {
-    ($client:ident :: $function:ident, $stub:expr, $message:expr) => {{
+    ($client:ident :: $function:ident, $method:expr, $stub:expr, $message:expr) => {{
+        let trace = AttemptTrace::start($stub, &|| $method);
         let mut client =
             $client::with_origin($stub.transport(), $stub.channel.endpoint.origin.clone())
                 .max_decoding_message_size($stub.max_reply);
         let request = $stub.request($message);
-        Box::pin(async move { client.$function(request).await })
+        Box::pin(async move {
+            let result = client.$function(request).await;
+            if let Some(mut trace) = trace {
+                trace.set_result(result.as_ref().err());
+            }
+            result
+        })
     }};
 }
 
@@ -156,7 +164,7 @@ macro_rules! rpcs {
             }
 
             fn invoke(stub: &Stub, request: Self) -> StubFuture<$output> {
-                invoke!($client::$function, stub, request)
+                invoke!($client::$function, <Self as $rpc>::method(&request), stub, request)
             }
         })*)*
     };
@@ -243,7 +251,7 @@ impl DuplexRpc for WatchRequest {
         stub: &Stub,
         requests: impl Stream<Item = Self> + Send + 'static,
     ) -> StubFuture<Streaming<Self::Reply>> {
-        invoke!(WatchClient::watch, stub, requests)
+        invoke!(WatchClient::watch, Self::METHOD, stub, requests)
     }
 }
 
@@ -256,7 +264,7 @@ impl DuplexRpc for LeaseKeepAliveRequest {
         stub: &Stub,
         requests: impl Stream<Item = Self> + Send + 'static,
     ) -> StubFuture<Streaming<Self::Reply>> {
-        invoke!(LeaseClient::lease_keep_alive, stub, requests)
+        invoke!(LeaseClient::lease_keep_alive, Self::METHOD, stub, requests)
     }
 }
 

@@ -9,3 +9,4 @@ mod generated;
 mod h2_transport;
 pub(crate) mod method;
 pub(crate) mod stub;
+pub(crate) mod trace;

@@ -8,6 +8,7 @@ use tower::Service;
 
 use super::call::Request;
 use crate::client::error::Error;
+use crate::client::grpc::trace::{DEADLINE_PASSED, not_retrying};
 
 /// Fails with [`Error::Deadline`] if all attempts together take too long.
 #[derive(Debug, Clone)]
@@ -32,7 +33,11 @@ where
         let response = self.inner.call(request);
         Box::pin(async move {
             let Some(deadline) = call.deadline else { return response.await };
-            timeout_at(deadline, response).await.unwrap_or_else(|_| Err(call.timed_out()))
+            let result = timeout_at(deadline, response).await;
+            result.unwrap_or_else(|_| {
+                not_retrying(call.method, DEADLINE_PASSED);
+                Err(call.timed_out())
+            })
         })
     }
 }

@@ -14,6 +14,7 @@ use crate::client::config::{Config, Retried};
 use crate::client::error::{Cause, Code, Error, Outcome, Status};
 use crate::client::grpc::error::AttemptError;
 use crate::client::grpc::method::Shape;
+use crate::client::grpc::trace::{DEADLINE_PASSED, not_retrying};
 use crate::client::rpc::rpc_errors;
 use crate::client::state::login::MAX_LOGIN_ATTEMPTS;
 use crate::client::transport::conn::Broken;
@@ -59,10 +60,14 @@ where
                 let failed = match inner.clone().oneshot(request.clone()).await {
                     Ok(response) => return Ok(response),
                     Err(LayerError::Attempt(failed)) => *failed,
-                    Err(LayerError::Unreachable(causes)) => return Err(call.unreachable(causes)),
+                    Err(LayerError::Unreachable(causes)) => {
+                        not_retrying(call.method, "no endpoint of this call is reachable");
+                        return Err(call.unreachable(causes));
+                    }
                     Err(LayerError::Aborted(error)) => return Err(call.aborted(error)),
                 };
                 if is_own_deadline(call.deadline, &failed.error) {
+                    not_retrying(call.method, DEADLINE_PASSED);
                     return Err(call.timed_out());
                 }
                 let outcome =
@@ -73,22 +78,43 @@ where
                     counts.report(&config, &call, &failed);
                 }
                 if !counts.admit(decision, &failed.endpoint, &config, facts.endpoints) {
+                    not_retrying(call.method, reason_to_stop(decision));
                     return Err(failed.error.into_error(&failed.endpoint, call.outcome(outcome)));
                 }
+                let delay = if decision == Decision::LogIn {
+                    None
+                } else {
+                    counts.delay(&failed.error, &config, facts.endpoints)
+                };
                 tracing::debug!(
                     method = call.method.path,
                     endpoint = Url::new(&failed.endpoint).to_string(),
+                    delay_seconds = delay.unwrap_or_default().as_secs_f64(),
                     attempt = counts.attempts + counts.logins,
                     cause = %failed.error,
                     "retrying call"
                 );
                 if decision == Decision::LogIn {
                     request.token = TokenChoice::NewerThan(failed.token);
-                } else if let Some(delay) = counts.delay(&failed.error, &config, facts.endpoints) {
+                } else if let Some(delay) = delay {
                     wait(&call, delay).await?;
                 }
             }
         })
+    }
+}
+
+/// Explains why [`Counts::admit`] allowed no further attempt.
+fn reason_to_stop(decision: Decision) -> &'static str {
+    match decision {
+        Decision::Return(Outcome::Unknown) => "the write may have been applied",
+        Decision::Return(Outcome::Applied) => "the write was applied",
+        Decision::Return(Outcome::NotApplied) => "this error is final for this request",
+        Decision::LogIn => "the limit on logins is reached",
+        Decision::Overloaded => "every endpoint that was tried is overloaded",
+        Decision::Resend | Decision::Retry | Decision::Learner => {
+            "the limit on attempts is reached"
+        }
     }
 }
 
@@ -167,6 +193,7 @@ async fn wait(call: &Call, delay: Duration) -> Result<(), Error> {
         && call.method.writes
         && deadline - Instant::now() < WRITE_MARGIN.min((deadline - call.started) / 10)
     {
+        not_retrying(call.method, "too little time is left for a write");
         sleep_until(deadline).await;
         return Err(call.timed_out());
     }

@@ -14,6 +14,7 @@ use crate::client::error::{ConfigError, Error};
 use crate::client::layers::auth::TokenSource;
 use crate::client::layers::call::TokenChoice;
 use crate::client::rpc::rpc_errors;
+use crate::excerpt::Url;
 use crate::pb::etcdserverpb::AuthenticateRequest;
 use crate::pb::redact::debug_only;
 
@@ -180,6 +181,9 @@ impl Login {
             Err(error @ Error::Login(_)) => return Err(error),
             Err(error) => return Err(Error::Login(Box::new(error))),
         };
+        if value.is_some() {
+            tracing::debug!(endpoint = Url::new(&issuer).to_string(), "logged in");
+        }
         Ok((Token { value, ..Token::default() }, Some(issuer)))
     }
 

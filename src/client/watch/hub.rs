@@ -328,6 +328,11 @@ impl Hub {
             self.last_requested_id += 1;
             let watch_id = self.last_requested_id;
             let request = WatchCreateRequest { watch_id, ..watch.track.create() };
+            if let Some(stream) = &self.stream
+                && watch.track.was_created()
+            {
+                stream.log_resumption(Some(request.start_revision));
+            }
             self.creating.push_back((watch_id, Some(id)));
             self.send(RequestUnion::CreateRequest(request));
         }

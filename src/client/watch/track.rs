@@ -58,6 +58,10 @@ impl Track {
         request
     }
 
+    pub(super) fn was_created(&self) -> bool {
+        self.created
+    }
+
     pub(super) fn key(&self) -> &bytes::Bytes {
         &self.request.key
     }

@@ -14,7 +14,7 @@ pub struct Globals {
     /// Comma-separated client addresses
     #[arg(long, global = true, value_name = "strings", default_value = "127.0.0.1:2379")]
     pub endpoints: Vec<String>,
-    /// Print the value of each global flag to stderr
+    /// Print the global flags to stderr; ekctl also traces each call
     #[arg(long, global = true, hide_short_help = true)]
     pub debug: bool,
     #[arg(

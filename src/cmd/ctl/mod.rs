@@ -18,6 +18,7 @@ mod log;
 pub(crate) mod parse;
 mod reader;
 mod session;
+mod trace;
 
 pub use cli::{Ctl, STYLE};
 pub(super) use commands::doctor::ask_member;

@@ -15,7 +15,21 @@ pub(super) const NATIVE: Style = Style {
             "Buckets and rows",
             &["list-bucket", "buckets", "inspect", "iterate-bucket", "keys", "get", "hash"],
         ),
-        ("Pages", &["check", "info", "stats", "pages", "page", "page-item", "dump", "scan-keys"]),
+        (
+            "Pages",
+            &[
+                "tree",
+                "locate",
+                "check",
+                "info",
+                "stats",
+                "pages",
+                "page",
+                "page-item",
+                "dump",
+                "scan-keys",
+            ],
+        ),
     ],
     exact_args: &[("completion", 1)],
     values: &[("completion", "", SHELLS)],
@@ -124,6 +138,9 @@ pub(super) struct PageArgs {
     /// Show every page
     #[arg(long)]
     pub(super) all: bool,
+    /// Decode the rows of etcd's buckets instead of printing their bytes
+    #[arg(long, help_heading = NATIVE_ONLY)]
+    pub(super) decode: bool,
     /// Encoding of leaf values: auto, ascii-encoded, hex, bytes or redacted
     #[arg(long, value_name = "string", default_value = "auto")]
     pub(super) format_value: String,
@@ -146,7 +163,16 @@ pub(super) struct PageItemArgs {
     pub(super) args: Vec<OsString>,
 }
 
-/// The commands of both upstream tools.
+#[derive(Debug, Clone, clap::Args)]
+pub(super) struct TreeArgs {
+    /// Draw every page of a large tree
+    #[arg(long)]
+    pub(super) all: bool,
+    #[arg(hide = true)]
+    pub(super) args: Vec<OsString>,
+}
+
+/// The commands of both upstream tools, and our own.
 #[derive(Debug, Clone, clap::Subcommand)]
 pub(super) enum Command {
     /// List the buckets
@@ -240,6 +266,18 @@ pub(super) enum Command {
         after_long_help = "  ek-dump-db stats backup.db key"
     )]
     Stats(Args),
+    /// Draw the B+tree of a bucket (default: key)
+    #[command(
+        override_usage = "tree <file|data-dir> [bucket]",
+        after_long_help = "  ek-dump-db tree backup.db\n  ek-dump-db tree backup.db lease --all"
+    )]
+    Tree(TreeArgs),
+    /// Show the pages and offsets of an etcd key's revisions
+    #[command(
+        override_usage = "locate <file|data-dir> <key>",
+        after_long_help = "  ek-dump-db locate backup.db /app/config"
+    )]
+    Locate(Args),
     /// Show the version
     #[command(override_usage = "version", after_long_help = "  ek-dump-db version")]
     Version(Args),
@@ -382,6 +420,8 @@ impl Command {
             Self::PageItem(_) => ("page-item", Arity::Exactly(3)),
             Self::Pages(_) => ("pages", Arity::Exactly(1)),
             Self::Stats(_) => ("stats", Arity::Between(1, 2)),
+            Self::Tree(_) => ("tree", Arity::Between(1, 2)),
+            Self::Locate(_) => ("locate", Arity::Exactly(2)),
             Self::Version(_) => ("version", Arity::AtLeast(0)),
             Self::Completion(_) => ("completion", Arity::Exactly(1)),
         }
@@ -398,6 +438,8 @@ impl Command {
             | Self::Inspect(Args { args })
             | Self::Pages(Args { args })
             | Self::Stats(Args { args })
+            | Self::Tree(TreeArgs { args, .. })
+            | Self::Locate(Args { args })
             | Self::Version(Args { args })
             | Self::Completion(Args { args })
             | Self::IterateBucket(IterateArgs { args, .. })

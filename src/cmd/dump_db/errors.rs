@@ -13,7 +13,7 @@ use crate::cmd::output::{escape_controls, write_stderr};
 use crate::cmd::{Error, Exit};
 use crate::input::{self, Input};
 use crate::inspect::OpenError;
-use crate::inspect::db::{BoltError, PageError};
+use crate::inspect::db::{BoltError, PageError, Problems};
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum DumpError {
@@ -42,6 +42,14 @@ impl From<io::Error> for DumpError {
 
 pub(super) fn failure(text: impl Into<String>) -> DumpError {
     DumpError::Message(text.into())
+}
+
+/// Fails if a walk that has printed its result found damage.
+pub(super) fn expect_no_problems(problems: &Problems) -> Result<(), DumpError> {
+    if problems.is_empty() {
+        return Ok(());
+    }
+    Err(DumpError::Found(format!("the database is damaged, so rows may be missing:\n{problems}")))
 }
 
 pub(super) fn report(

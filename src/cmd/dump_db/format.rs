@@ -2,6 +2,7 @@
 
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::quote::{printable, quote, quote_open};
+use crate::inspect::db::RowKey;
 use crate::sha256::Sha256;
 
 /// A value of `--format`.
@@ -63,6 +64,19 @@ pub(super) fn all_printable(bytes: &[u8]) -> bool {
 /// Appends a key: quoted if it is printable, and otherwise in hexadecimal.
 pub(super) fn key(out: &mut Vec<u8>, bytes: &[u8]) {
     if all_printable(bytes) { quote(out, bytes) } else { hex(out, bytes) }
+}
+
+/// Like [`key`], but a key of the bucket `key` appears as its revision.
+pub(super) fn key_in(out: &mut Vec<u8>, bucket: &[u8], bytes: &[u8]) {
+    match RowKey::decode(bytes) {
+        Ok(row) if bucket == b"key" => out.extend_from_slice(revision(row).as_bytes()),
+        _ => key(out, bytes),
+    }
+}
+
+/// Formats a revision as `main.sub`.
+pub(super) fn revision(row: RowKey) -> String {
+    format!("{}.{}", row.revision.main, row.revision.sub)
 }
 
 #[cfg(test)]

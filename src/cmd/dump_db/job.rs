@@ -34,6 +34,8 @@ pub(super) enum Form {
 pub(super) struct Job {
     pub(super) name: Name,
     pub(super) form: Form,
+    /// Whether the JSON is converted to NDJSON.
+    pub(super) is_ndjson: bool,
     /// Whether stdout is a terminal.
     pub(super) is_terminal: bool,
     pub(super) opening: Opening,
@@ -120,7 +122,8 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
     };
     let temporary = std::env::temp_dir();
     let opening = Opening { no_mmap: globals.no_mmap, timeout, temporary };
-    Ok(Job { name, form, is_terminal: io::stdout().is_terminal(), opening, path, input })
+    let is_ndjson = globals.write_out == "ndjson";
+    Ok(Job { name, form, is_ndjson, is_terminal: io::stdout().is_terminal(), opening, path, input })
 }
 
 fn etcd_arity(command: &Command, args: &[OsString]) -> Result<(), DumpError> {

@@ -9,10 +9,13 @@ mod errors;
 mod format;
 mod job;
 pub(super) mod kubernetes;
+mod locate;
 mod page;
+mod page_rows;
 mod record;
 mod row;
 mod run;
+mod tree;
 
 pub use cli::DumpDb;
 pub use run::main;

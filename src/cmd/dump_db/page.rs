@@ -5,9 +5,10 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use super::cli::{PageArgs, PageItemArgs};
-use super::format::{Format, key};
+use super::format::{Format, key, key_in};
+use super::page_rows::PageDecoder;
 use super::record::{json_bytes, json_name, json_number};
-use super::row::quoted;
+use super::row::{Undecoded, quoted};
 use super::{DumpError, Form, Job, failure};
 use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
@@ -122,17 +123,23 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut dyn Write) -> Result<()
     if job.is_native() {
         job.format("format-value", &args.format_value)?;
     }
+    if args.decode && args.format_value != "auto" {
+        return Err(failure("--decode cannot be used with --format-value"));
+    }
+    let undecoded = Undecoded::default();
     let mut failed = 0u64;
     let mut reached = None;
     let terminal = job.is_terminal;
     let mut text = Vec::new();
     with_steady_database(&job.path, &job.opening, |db| {
         let reader = db.reader();
+        let decoder = args.decode.then(|| PageDecoder::new(db.tx(), &undecoded, job.is_ndjson));
+        let decoder = decoder.as_ref();
         let mut one = |id: Pgid, text: &mut Vec<u8>| -> Result<u64, DumpError> {
             let before = text.len();
             let shown = match job.form {
-                Form::Text => page_text(reader, id, &args.format_value, terminal, text),
-                Form::Json => page_json(reader, id, text),
+                Form::Text => page_text(reader, id, &args.format_value, terminal, decoder, text),
+                Form::Json => page_json(reader, id, decoder, text),
             };
             let overflow = match (shown, job.form) {
                 (Ok(overflow), _) => overflow,
@@ -198,11 +205,12 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut dyn Write) -> Result<()
         }
         Ok::<_, DumpError>(())
     })?;
-    let pages = count(failed, "page");
-    match failed {
-        0 => Ok(()),
-        _ => Err(DumpError::Found(format!("{}: {pages} could not be shown", job.path.display()))),
+    let pages = (failed > 0).then(|| format!("{} could not be shown", count(failed, "page")));
+    let problems: Vec<_> = pages.into_iter().chain(undecoded.end()).collect();
+    if problems.is_empty() {
+        return Ok(());
     }
+    Err(DumpError::Found(format!("{}: {}", job.path.display(), problems.join(", and "))))
 }
 
 fn fault(reader: &Reader<'_>, page: &Page<'_>) -> impl Fn(Fault) -> DumpError {
@@ -226,6 +234,7 @@ fn page_text(
     id: Pgid,
     format: &str,
     terminal: bool,
+    decoder: Option<&PageDecoder<'_, '_>>,
     text: &mut Vec<u8>,
 ) -> Result<u64, DumpError> {
     let page = read_page(reader, id)?;
@@ -239,6 +248,10 @@ fn page_text(
         page.bytes().len(),
         header.overflow
     )?;
+    let bucket = decoder.and_then(|decoder| decoder.bucket_of(&page));
+    if let Some(name) = bucket {
+        writeln!(text, "Bucket:     {name}")?;
+    }
     match header.kind() {
         Some(Kind::Meta) => {
             let meta = page.meta().ok_or_else(|| failure("EOF"))?;
@@ -260,6 +273,11 @@ fn page_text(
             write!(text, "Item Count: {}\n\n", header.count)?;
             for index in 0..page.count() {
                 let element = page.leaf(index).map_err(&wrong)?;
+                if let Some(decoder) = decoder.filter(|_| bucket.is_some() && !element.is_bucket())
+                {
+                    decoder.text(&page, index, text)?;
+                    continue;
+                }
                 key(text, element.key);
                 text.extend_from_slice(b": ");
                 if element.is_bucket() {
@@ -270,6 +288,9 @@ fn page_text(
                     format.write(text, element.value, terminal);
                 }
                 text.push(b'\n');
+                if let Some(decoder) = decoder.filter(|_| element.is_bucket()) {
+                    decoder.text(&page, index, text)?;
+                }
             }
             text.push(b'\n');
         }
@@ -277,7 +298,7 @@ fn page_text(
             write!(text, "Item Count: {}\n\n", header.count)?;
             for index in 0..page.count() {
                 let element = page.branch(index).map_err(&wrong)?;
-                key(text, element.key);
+                key_in(text, bucket.unwrap_or_default().as_bytes(), element.key);
                 writeln!(text, ": <pgid={}>", element.child)?;
             }
             text.push(b'\n');
@@ -297,7 +318,12 @@ fn page_text(
 }
 
 /// Appends a page as one JSON object, and returns its number of overflow pages.
-fn page_json(reader: &Reader<'_>, id: Pgid, text: &mut Vec<u8>) -> Result<u64, DumpError> {
+fn page_json(
+    reader: &Reader<'_>,
+    id: Pgid,
+    decoder: Option<&PageDecoder<'_, '_>>,
+    text: &mut Vec<u8>,
+) -> Result<u64, DumpError> {
     let page = read_page(reader, id)?;
     let header = *page.header();
     let wrong = fault(reader, &page);
@@ -308,6 +334,9 @@ fn page_json(reader: &Reader<'_>, id: Pgid, text: &mut Vec<u8>) -> Result<u64, D
     json_number(text, "bytes", page.bytes().len() as u64);
     json_number(text, "overflow", header.overflow);
     json_number(text, "count", header.count);
+    if let Some(name) = decoder.and_then(|decoder| decoder.bucket_of(&page)) {
+        write!(text, r#","bucket":"{name}""#)?;
+    }
     match header.kind() {
         Some(Kind::Meta) => {
             let meta = page.meta().ok_or_else(|| failure("EOF"))?;
@@ -329,6 +358,9 @@ fn page_json(reader: &Reader<'_>, id: Pgid, text: &mut Vec<u8>) -> Result<u64, D
                     json_number(text, "sequence", sequence);
                 } else {
                     json_bytes(text, "value", element.value);
+                }
+                if let Some(decoder) = decoder {
+                    decoder.json(&page, index, text)?;
                 }
                 text.push(b'}');
             }

@@ -9,6 +9,7 @@ use super::cli::{IterateArgs, ScanArgs};
 use super::{DumpError, Form, Job, failure, kubernetes, record};
 use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
+use crate::cmd::output::ndjson::Fields;
 use crate::cmd::output::stderr;
 use crate::cmd::quote::quote;
 use crate::inspect::db::{
@@ -22,10 +23,10 @@ const MAX_REPORTED_ROWS: usize = 20;
 
 /// The number of undecodable rows, and the errors of the first few. Such rows are printed raw.
 #[derive(Default)]
-struct Undecoded(Mutex<(u64, Vec<String>)>);
+pub(super) struct Undecoded(Mutex<(u64, Vec<String>)>);
 
 impl Undecoded {
-    fn add(&self, place: RowPlace, error: &str) {
+    pub(super) fn add(&self, place: RowPlace, error: &str) {
         let mut errors = self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
         errors.0 += 1;
         if errors.1.len() < MAX_REPORTED_ROWS {
@@ -37,7 +38,7 @@ impl Undecoded {
     }
 
     /// Returns the error summary, or `None` if every row decoded.
-    fn end(self) -> Option<String> {
+    pub(super) fn end(self) -> Option<String> {
         let (count, errors) =
             self.0.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner);
         let more = count.saturating_sub(errors.len() as u64);
@@ -52,6 +53,24 @@ impl Undecoded {
     }
 }
 
+/// Opens a top-level bucket that must exist.
+pub(super) fn open_rows<'i>(job: &Job, tx: &Tx<'i>, name: &[u8]) -> Result<Rows<'i>, DumpError> {
+    Rows::of(tx, name)?.ok_or_else(|| {
+        let compat = format!("got nil bucket for {}", String::from_utf8_lossy(name));
+        job.fail_of_file(compat, || format!("the database has no bucket {}", quoted(name)))
+    })
+}
+
+/// Returns how `-w ndjson` converts the rows of a bucket.
+pub(super) fn ndjson_fields(bucket: &[u8]) -> Fields {
+    let bytes: &[&str] = match bucket {
+        // The name of a user or a role is bytes, whereas that of a member is text.
+        b"authUsers" | b"authRoles" => &["key", "value", "bucket", "name", "range_end"],
+        _ => &["key", "value", "bucket"],
+    };
+    Fields { bytes, ids: &["id", "lease"], verbatim: &["object"], secrets: &[] }
+}
+
 /// Lists the rows of a bucket, last key first.
 pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut dyn Write) -> Result<(), DumpError> {
     let name = args.args.get(1).map(|name| name.as_bytes()).unwrap_or_default();
@@ -61,11 +80,7 @@ pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut dyn Write) -> Res
     }
     let undecoded = Undecoded::default();
     let walked = with_steady_database(&job.path, &job.opening, |db| {
-        let Some(rows) = Rows::of(&db.tx(), name)? else {
-            let compat = format!("got nil bucket for {}", String::from_utf8_lossy(name));
-            let native = || format!("the database has no bucket {}", quoted(name));
-            return Err(job.fail_of_file(compat, native));
-        };
+        let rows = open_rows(job, &db.tx(), name)?;
         let line = |row: &Row<'_>, text: &mut Vec<u8>| {
             let split =
                 printer.as_ref().and_then(|printer| kubernetes::split_row(printer, row.value));

@@ -7,7 +7,7 @@ use std::process::ExitCode;
 
 use super::cli::{BBOLT, Bbolt, Command, DUMP_DB, DumpDb, EtcdDumpDb, Globals, NATIVE};
 use super::errors::report;
-use super::{DumpError, Form, Job, Name, bucket, job, page, row};
+use super::{DumpError, Form, Job, Name, bucket, job, locate, page, row, tree};
 use crate::cmd::compat::cobra::{self, Message, Rejection};
 use crate::cmd::exit::print_message;
 use crate::cmd::output::ndjson::{Fields, Lines};
@@ -68,7 +68,7 @@ fn run(name: Name, line: &[OsString]) -> Exit {
     mode.prepare_stderr();
     let mut out = Output::for_mode(mode);
     let progress = Progress::start_while_printing(mode, "reading");
-    let done = match ndjson_fields(&command).filter(|_| globals.write_out == "ndjson") {
+    let done = match ndjson_fields(&command).filter(|_| job.is_ndjson) {
         Some(fields) => job.run(&command, &mut Lines::new(&mut out, fields)),
         None => job.run(&command, &mut out),
     };
@@ -86,22 +86,17 @@ fn run(name: Name, line: &[OsString]) -> Exit {
 
 /// Returns how `-w ndjson` converts the JSON of a command, if it prints any.
 fn ndjson_fields(command: &Command) -> Option<Fields> {
-    const ROWS: Fields = Fields {
-        bytes: &["key", "value", "bucket"],
-        ids: &["id", "lease"],
-        verbatim: &["object"],
-        secrets: &[],
-    };
     Some(match (command, command.args()) {
         (Command::Completion(_), _) => return None,
-        // The name of a user or a role is bytes, whereas that of a member is text.
-        (Command::IterateBucket(_), [_, bucket])
-            if bucket == "authUsers" || bucket == "authRoles" =>
-        {
-            Fields { bytes: &["key", "value", "bucket", "name", "range_end"], ..ROWS }
-        }
-        (Command::IterateBucket(_) | Command::ScanKeys(_), _) => ROWS,
-        _ => Fields { bytes: &["key", "value"], ids: &["checksum"], ..Fields::NONE },
+        (Command::IterateBucket(_), [_, bucket]) => row::ndjson_fields(bucket.as_encoded_bytes()),
+        (Command::ScanKeys(_), _) => row::ndjson_fields(b"key"),
+        // `page --decode` converts its own `rows`.
+        _ => Fields {
+            bytes: &["key", "value", "first_key"],
+            ids: &["checksum"],
+            verbatim: &["rows"],
+            secrets: &[],
+        },
     })
 }
 
@@ -119,6 +114,8 @@ impl Job {
             Command::Inspect(_) => bucket::inspect(self, out),
             Command::Keys(args) => bucket::keys(self, args, out),
             Command::Stats(_) => bucket::stats(self, args, out),
+            Command::Tree(args) => tree::run(self, args, out),
+            Command::Locate(_) => locate::run(self, args, out),
             Command::Pages(_) => page::list(self, out),
             Command::Page(args) => page::show(self, args, out),
             Command::PageItem(args) => page::item(self, args, out),

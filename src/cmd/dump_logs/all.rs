@@ -1,21 +1,21 @@
 //! `--all`: prints every record with its position and state, and any damage between records.
 //!
-//! The output is tab-separated. `docs/reference/dump-tools.md` defines the states.
+//! The default output is tab-separated. `docs/reference/dump-tools.md` defines the states.
 
-use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::io::Write;
 
 use crate::cmd::{Exit, Mode};
-use crate::inspect::logs::{
-    Content, Entry, Finding, Located, Log, Position, Report, Severity, Superseded,
-};
+use crate::inspect::logs::{Content, Entry, Located, Log, Report, Superseded};
 
-use super::args::Options;
+use super::args::{Format, Options};
+use super::damage::{Damage, exit_for};
 use super::errors::DumpError;
 use super::normal::entry_types;
 use super::open::{Notes, conf_state_json};
 use super::row::{self, Shape, Types};
-use super::{Paths, base, json, kubernetes};
+use super::table::RecordTable;
+use super::{Paths, base, json, kubernetes, select};
 use crate::cmd::output::escape_for_terminal;
 
 /// The status of an entry in the log.
@@ -53,7 +53,8 @@ pub(super) fn dump(
     let mut all = All {
         log: &log,
         report: &report,
-        damage: Damage::of(&report),
+        table: None,
+        to_skip: 0,
         superseded: Superseded::find(&log),
         types,
         options,
@@ -67,44 +68,36 @@ pub(super) fn dump(
         ended: false,
         line: Vec::new(),
     };
-    if !all.json {
-        writeln!(out, "place\trecord\tterm\tindex\tstate\tdata")?;
+    all.measure();
+    match &all.table {
+        Some(table) => table.heading(out)?,
+        None if all.json => {}
+        None => writeln!(out, "place\trecord\tterm\tindex\tstate\tdata")?,
     }
+    let mut damage = Damage::of(&log, &report, options);
     log.each(|event| -> Result<(), DumpError> {
         match event {
             Ok(located) => {
-                all.damage_at(located.at, out)?;
+                damage.write_at(located.at, out)?;
                 all.record(&located, out)
             }
             Err(stop) => {
                 all.ended |= stop.ends_reading();
-                all.damage_at(stop.at, out)
+                damage.write_at(stop.at, out)?;
+                Ok(())
             }
         }
     })?;
-    all.remaining_damage(out)?;
-    let findings = report.findings.iter().filter(|f| f.severity == Severity::Damaged).count();
-    if findings > 0 { Err(DumpError::Damaged { findings }) } else { Ok(Exit::Success) }
-}
-
-/// Findings by file and offset. A finding about a whole file is at offset 0.
-struct Damage<'a>(BTreeMap<(&'a std::path::Path, u64), Vec<&'a Finding>>);
-
-impl<'a> Damage<'a> {
-    fn of(report: &'a Report) -> Self {
-        let mut places: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for finding in &report.findings {
-            let place = (&*finding.file, finding.offset.unwrap_or(0));
-            places.entry(place).or_default().push(finding);
-        }
-        Self(places)
-    }
+    damage.write_rest(out)?;
+    exit_for(&report)
 }
 
 struct All<'a> {
     log: &'a Log,
     report: &'a Report,
-    damage: Damage<'a>,
+    table: Option<RecordTable>,
+    /// How many more selected entries `--last` leaves out.
+    to_skip: u64,
     superseded: Superseded,
     types: Types,
     options: &'a Options,
@@ -118,40 +111,30 @@ struct All<'a> {
 }
 
 impl All<'_> {
-    fn damage_at(&mut self, at: Position, out: &mut dyn Write) -> Result<(), DumpError> {
-        if self.damage.0.is_empty() {
-            return Ok(());
-        }
-        let file = self.log.file(at);
-        for finding in self.damage.0.remove(&(file, at.offset)).into_iter().flatten() {
-            self.finding(finding, out)?;
-        }
-        Ok(())
+    fn is_selected(&self, entry: &Entry<'_>) -> bool {
+        self.start.is_none_or(|start| entry.index > start)
+            && select::matches(self.options, &self.types, &self.wanted, entry)
     }
 
-    /// Prints the findings whose position was never visited, such as those of an empty file.
-    fn remaining_damage(&mut self, out: &mut dyn Write) -> Result<(), DumpError> {
-        for finding in std::mem::take(&mut self.damage.0).into_values().flatten() {
-            self.finding(finding, out)?;
+    /// Reads the selected entries in advance, if `--last` or the table needs that.
+    fn measure(&mut self) {
+        let mut table = (self.options.format == Format::Table).then(RecordTable::new);
+        if table.is_none() && self.options.last.is_none() {
+            return;
         }
-        Ok(())
-    }
-
-    fn finding(&mut self, finding: &Finding, out: &mut dyn Write) -> Result<(), DumpError> {
-        let torn = finding.severity == Severity::Torn;
-        let file = base(&finding.file);
-        let offset = finding.offset;
-        if self.json {
-            self.line.clear();
-            json::damage(&mut self.line, &file, offset, torn, &finding.fault.to_string());
-            out.write_all(&self.line)?;
-            return Ok(());
-        }
-        let place = offset.map_or(file.clone(), |offset| format!("{file}:{offset}"));
-        let word = if torn { "torn" } else { "damage" };
-        let row = format!("{place}\t{word}\t\t\t\t{}\n", finding.fault);
-        let row = if self.options.terminal { escape_for_terminal(&row) } else { row };
-        Ok(out.write_all(row.as_bytes())?)
+        let mut selected = 0u64;
+        let Ok(()) = self.log.each::<Infallible>(|event| {
+            if let Ok(located) = event
+                && let Ok(Content::Entry(entry)) = Content::of(&located.record)
+                && self.is_selected(&entry)
+            {
+                selected += 1;
+                table.iter_mut().for_each(|table| table.measure(&entry));
+            }
+            Ok(())
+        });
+        self.table = table;
+        self.to_skip = self.options.last.map_or(0, |last| selected.saturating_sub(last));
     }
 
     fn state(&self, located: &Located<'_>, entry: &Entry<'_>) -> State {
@@ -176,15 +159,20 @@ impl All<'_> {
         let mut state = None;
         let mut shape = None;
         if let Content::Entry(entry) = &content {
-            shape = Shape::of(entry);
-            state = Some(self.state(located, entry));
-            let shown = row::shown(self.options, &self.types, shape, entry);
-            let before = self.start.is_some_and(|start| entry.index <= start);
-            if !shown || before || !self.wanted.has(entry) {
+            if !self.is_selected(entry) {
                 return Ok(());
             }
-        } else if self.only_entries {
+            if self.to_skip > 0 {
+                self.to_skip -= 1;
+                return Ok(());
+            }
+            shape = Shape::of(entry);
+            state = Some(self.state(located, entry));
+        } else if self.only_entries || self.to_skip > 0 {
             return Ok(());
+        }
+        if let Some(table) = &self.table {
+            return Ok(table.row(&content, state, out)?);
         }
         let file = base(self.log.file(located.at));
         self.line.clear();

@@ -59,7 +59,7 @@ pub struct Cli {
     /// Decode each entry with this program
     ///
     /// The program reads one line of hexadecimal per entry, and replies with `status|text`.
-    #[arg(long, value_name = "COMMAND")]
+    #[arg(long, value_name = "COMMAND", hide_short_help = true)]
     stream_decoder: Option<OsString>,
     /// Show records as written, including overwritten ones
     #[arg(long, value_parser = boolean, num_args = 0..=1, require_equals = true,
@@ -73,6 +73,13 @@ pub struct Cli {
     /// or killed server appears as uncommitted.
     #[arg(long, conflicts_with_all = ["raw", "start_snap", "stream_decoder"])]
     all: bool,
+    /// Show every frame with its length, padding and CRC
+    #[arg(long, conflicts_with_all = ["raw", "all", "start_snap", "start_index", "end_index",
+        "entry_type", "stream_decoder", "from", "to", "last", "key", "prefix"])]
+    frames: bool,
+    /// Show only the last N of the selected entries
+    #[arg(long, value_name = "N", value_parser = uint, conflicts_with = "raw")]
+    last: Option<u64>,
     /// Show entries from this index on
     #[arg(long, value_name = "INDEX", value_parser = uint, conflicts_with = "raw")]
     from: Option<u64>,
@@ -93,8 +100,12 @@ pub struct Cli {
         conflicts_with_all = ["raw", "stream_decoder"])]
     write_out: Format,
     /// Read files with pread instead of mapping them
-    #[arg(long)]
+    #[arg(long, hide_short_help = true)]
     no_mmap: bool,
+    /// When to use color (default: auto, which colors only a terminal)
+    #[arg(long, value_name = "auto|always|never", overrides_with = "color")]
+    #[arg(hide_possible_values = true, hide_short_help = true)]
+    color: Option<clap::ColorChoice>,
     #[command(flatten)]
     kubernetes: DecodeArgs,
     #[command(flatten)]
@@ -152,6 +163,8 @@ pub(super) struct Options {
     pub(super) stream_decoder: Option<OsString>,
     pub(super) raw: bool,
     pub(super) all: bool,
+    pub(super) frames: bool,
+    pub(super) last: Option<u64>,
     pub(super) from: Option<u64>,
     pub(super) to: Option<u64>,
     pub(super) key: Option<OsString>,
@@ -173,6 +186,7 @@ impl Options {
     pub(super) fn anywhere(&self) -> bool {
         let filtered = self.from.is_some()
             || self.to.is_some()
+            || self.last.is_some()
             || self.end_index.is_some()
             || self.key.is_some()
             || self.prefix.is_some();
@@ -235,6 +249,7 @@ fn parse_native(args: &[OsString]) -> Parsed {
             return Parsed::Message { stdout, stderr: String::new(), exit: Exit::Success };
         }
     };
+    Mode::Native.choose_color(cli.color);
     let kubernetes = match cli.kubernetes.printer() {
         Ok(Some(_)) if cli.raw || cli.stream_decoder.is_some() => {
             return usage_error("--k8s cannot be used with --raw or --stream-decoder");
@@ -254,6 +269,8 @@ fn parse_native(args: &[OsString]) -> Parsed {
         stream_decoder: cli.stream_decoder,
         raw: cli.raw,
         all: cli.all,
+        frames: cli.frames,
+        last: cli.last,
         from: cli.from,
         to: cli.to,
         key: cli.key,
@@ -270,8 +287,11 @@ fn parse_native(args: &[OsString]) -> Parsed {
     if options.start_snap.is_some() && options.start_index.is_some() {
         return usage_error("--start-snap and --start-index cannot be used together");
     }
-    if options.format == Format::Table && (options.all || options.kubernetes.is_some()) {
-        return usage_error("-w table cannot be used with --all or --k8s; omit it to use them");
+    if options.last == Some(0) {
+        return usage_error("--last must be at least 1");
+    }
+    if options.kubernetes.is_some() && (options.format == Format::Table || options.frames) {
+        return usage_error("--k8s cannot be used with -w table or --frames, which show no values");
     }
     if options.raw && conflicts_with_raw(&options) {
         return usage_error(

@@ -58,6 +58,8 @@ pub(super) enum DumpError {
     Damaged {
         findings: usize,
     },
+    /// `--frames` was given a `.snap` file.
+    NoFrames,
 }
 
 impl From<io::Error> for DumpError {
@@ -93,7 +95,7 @@ impl DumpError {
     fn compat(&self) -> String {
         match self {
             Self::Output(error) => fatal(&error.to_string()),
-            Self::Input(_) | Self::NoRecord(_) => fatal(&self.diagnostic().text),
+            Self::Input(_) | Self::NoRecord(_) | Self::NoFrames => fatal(&self.diagnostic().text),
             Self::What(error) => fatal(&error.to_string()),
             Self::SnapFolder { folder, source } => {
                 fatal(&format!("Failed loading snapshot: {}", go_directory_error(folder, source)))
@@ -177,6 +179,9 @@ impl DumpError {
                 }
             }
             Self::Decoder { ours, .. } => (ours.clone(), None),
+            Self::NoFrames => {
+                ("--frames needs a WAL, and the input is a .snap file".to_owned(), None)
+            }
             Self::Damaged { findings: 1 } => ("the log is damaged in 1 place".to_owned(), DOCTOR),
             Self::Damaged { findings } => {
                 (format!("the log is damaged in {findings} places"), DOCTOR)

@@ -25,7 +25,7 @@ use super::errors::DumpError;
 use super::normal::entry_types;
 use super::open::{Notes, conf_state_json, open};
 use super::row::{Shape, V2Request, method};
-use super::{Paths, base, kubernetes};
+use super::{Paths, base, kubernetes, select};
 
 /// How `-w ndjson` converts these objects.
 pub(super) const NDJSON: Fields = Fields {
@@ -73,7 +73,7 @@ pub(super) fn dump(
         summary.torn.is_some()
     )?;
     let types = entry_types(options, mode, errors)?;
-    let wanted = options.wanted().with_revocations_in(log);
+    let wanted = select::wanted(options, &types, &opened)?;
     let is_committed = opened.commit_test();
     let line = |entry: &Entry<'_>, at: crate::inspect::logs::Position, out: &mut Vec<u8>| {
         let shape = Shape::of(entry);

@@ -5,13 +5,16 @@
 //! | `normal` | One line per entry, in the format of etcd-dump-logs 3.6 |
 //! | `raw` | Every record as it was written, in the same tool's raw format |
 //! | `all` | Every record with its offset and state, and any damage |
+//! | `frames` | Every frame with its length, padding and CRC, and any damage |
 //! | `json` | The output of `normal` or `all` as one object per line |
 //! | `table` | One readable line per entry, without values |
 
 mod all;
 mod args;
+mod damage;
 mod decoder;
 mod errors;
+mod frames;
 mod json;
 mod kubernetes;
 mod normal;
@@ -20,6 +23,7 @@ mod paths;
 mod raw;
 mod row;
 mod run;
+mod select;
 mod table;
 
 pub use args::Cli;

@@ -8,7 +8,7 @@ use super::decoder::Decoder;
 use super::errors::DumpError;
 use super::open::{Notes, Opened, open};
 use super::row::{self, Shape, Types};
-use super::{Paths, kubernetes};
+use super::{Paths, kubernetes, select};
 use crate::cmd::compat::go_flags;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::{Exit, Mode};
@@ -44,7 +44,7 @@ pub(super) fn dump(
     }
     writeln!(out)?;
     let types = entry_types(options, mode, errors)?;
-    let wanted = options.wanted().with_revocations_in(log);
+    let wanted = select::wanted(options, &types, &opened)?;
     let escape = options.terminal;
     let shape = |entry: &Entry<'_>| {
         let shape = Shape::of(entry)?;

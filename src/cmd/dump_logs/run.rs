@@ -8,7 +8,7 @@ use clap::CommandFactory;
 
 use super::args::{self, Cli, Format, Options, Parsed};
 use super::errors::DumpError;
-use super::{Paths, all, json, normal, raw, table};
+use super::{Paths, all, frames, json, normal, raw, table};
 use crate::cmd::output::Escaping;
 use crate::cmd::output::ndjson::{Fields, Lines};
 use crate::cmd::output::{self, OutputOptions, Show};
@@ -25,7 +25,7 @@ pub fn run(args: &[OsString]) -> Exit {
     let name = args.first().cloned().unwrap_or_else(|| "ek-dump-logs".into());
     let mode = Mode::of(&name);
     mode.prepare_stderr();
-    mode.choose_color(None);
+    mode.choose_color(output::color::find_flag(args));
     let rest = args.get(1..).unwrap_or_default();
     if mode == Mode::Native
         && let Some(exit) = completion::intercept("ek-dump-logs", Cli::command, rest)
@@ -97,16 +97,18 @@ fn dump(
 ) -> Result<Exit, DumpError> {
     if let (Mode::Native, Some(path), None) = (mode, &options.data_dir, &options.wal_dir) {
         match PathKind::of(path).map_err(DumpError::What)? {
+            PathKind::Snap(_) if options.frames => return Err(DumpError::NoFrames),
             PathKind::Snap(file) => return dump_snap(&file, options, paths, out),
             PathKind::Segment(file) if options.start_snap.is_none() => paths.select_segment(file),
             _ => drop(expect_data_dir(path).map_err(DumpError::What)?),
         }
     }
-    if paths.is_segment && !options.all {
+    if paths.is_segment && !options.all && !options.frames {
         expect_records(paths, options)?;
     }
+    // The objects of `--frames` are the same in both JSON formats.
     let mut lines;
-    let out: &mut dyn Write = if options.format == Format::Ndjson {
+    let out: &mut dyn Write = if options.format == Format::Ndjson && !options.frames {
         lines = Lines::new(out, json::NDJSON);
         &mut lines
     } else {
@@ -114,6 +116,8 @@ fn dump(
     };
     if options.raw {
         raw::dump(options, mode, paths, out, errors)
+    } else if options.frames {
+        frames::dump(options, paths, out, errors)
     } else if options.all {
         all::dump(options, mode, paths, out, errors)
     } else if options.format.is_json() {

@@ -1,23 +1,24 @@
 //! `-w table`: prints one readable line per entry.
 //!
-//! The table is streamed, so the widths are fixed before the first row. A longer cell shifts the
-//! rest of its row.
+//! The table is streamed, so the widths are fixed before the first row. A long user name shifts
+//! the rest of its row.
 
-use std::io::Write;
+use std::io::{self, Write};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
-use super::Paths;
+use super::all::State;
 use super::args::Options;
 use super::errors::DumpError;
 use super::normal::entry_types;
 use super::open::{Notes, open};
-use super::row::{self, Shape};
-use crate::cmd::output::Color;
+use super::{Paths, row, select};
+use crate::cmd::output::{Color, fit};
 use crate::cmd::{Exit, Mode};
-use crate::inspect::logs::{Entry, Position, try_each_entry, workers};
+use crate::inspect::logs::{Content, Entry, Position, try_each_entry, workers};
 use crate::request_text::EntryText;
 
 const USER_WIDTH: usize = 8;
-/// Every operation on keys and members fits.
+/// The least width, which fits every operation on keys and members.
 const OPERATION_WIDTH: usize = 13;
 const GAP: usize = 2;
 
@@ -37,20 +38,28 @@ pub(super) fn dump(
     }
     let (log, summary) = (&opened.log, &opened.summary);
     let types = entry_types(options, Mode::Native, errors)?;
-    let wanted = options.wanted().with_revocations_in(log);
+    let wanted = select::wanted(options, &types, &opened)?;
     let index_width = summary.last_index.unwrap_or(0).to_string().len().max("INDEX".len());
     let term_width = summary.hard_state.term().to_string().len().max("TERM".len());
+    let is_selected = |entry: &Entry<'_>| select::matches(options, &types, &wanted, entry);
+    let widest = AtomicUsize::new(OPERATION_WIDTH);
+    let measure = |entry: &Entry<'_>, _: Position, _: &mut Vec<u8>| {
+        let width = EntryText::operation(entry).len();
+        if width > widest.load(Relaxed) && is_selected(entry) {
+            widest.fetch_max(width, Relaxed);
+        }
+        false
+    };
+    try_each_entry(log, summary, workers(), measure, |_| Ok::<_, DumpError>(()))?;
+    let operation_width = widest.into_inner();
     let heading = format!(
-        "{:>index_width$}  {:>term_width$}  {:USER_WIDTH$}  {:OPERATION_WIDTH$}  REQUEST",
+        "{:>index_width$}  {:>term_width$}  {:USER_WIDTH$}  {:operation_width$}  REQUEST",
         "INDEX", "TERM", "USER", "OPERATION"
     );
     writeln!(out, "{}", Color::Heading.paint(heading))?;
     let is_committed = opened.commit_test();
     let line = |entry: &Entry<'_>, at: Position, out: &mut Vec<u8>| {
-        // Finding the shape takes a pass over the entry, and only `--entry-type` needs it.
-        let has_type =
-            options.entry_type.is_none() || row::shown(options, &types, Shape::of(entry), entry);
-        if !has_type || !wanted.has(entry) {
+        if !is_selected(entry) {
             return false;
         }
         let EntryText { user, operation, details } = EntryText::of(entry);
@@ -59,7 +68,7 @@ pub(super) fn dump(
             out.extend_from_slice(&[b' '; GAP]);
         }
         cell(out, if user.is_empty() { "-" } else { &user }, USER_WIDTH);
-        cell(out, operation, OPERATION_WIDTH);
+        cell(out, operation, operation_width);
         out.extend_from_slice(details.as_bytes());
         out.truncate(out.trim_ascii_end().len());
         if !is_committed(entry.index, at) {
@@ -76,7 +85,87 @@ pub(super) fn dump(
     Ok(Exit::Success)
 }
 
-fn cell(out: &mut Vec<u8>, text: &str, width: usize) {
+pub(super) fn cell(out: &mut Vec<u8>, text: &str, width: usize) {
     out.extend_from_slice(text.as_bytes());
     out.resize(out.len() + width.saturating_sub(text.chars().count()) + GAP, b' ');
+}
+
+/// The table of `--all`, which has a row for every record. It holds the widths of its columns.
+pub(super) struct RecordTable {
+    index: usize,
+    term: usize,
+    operation: usize,
+    terminal: Option<usize>,
+}
+
+impl RecordTable {
+    const STATE_WIDTH: usize = "uncommitted".len();
+
+    pub(super) fn new() -> Self {
+        let (index, term) = ("INDEX".len(), "TERM".len());
+        Self { index, term, operation: OPERATION_WIDTH, terminal: fit::terminal_width() }
+    }
+
+    /// Widens the columns to fit `entry`.
+    pub(super) fn measure(&mut self, entry: &Entry<'_>) {
+        let digits = |number: u64| number.max(1).ilog10() as usize + 1;
+        self.index = self.index.max(digits(entry.index));
+        self.term = self.term.max(digits(entry.term));
+        self.operation = self.operation.max(EntryText::operation(entry).len());
+    }
+
+    fn columns(&self, [index, term, state, operation]: [&str; 4], color: Color) -> String {
+        let state = color.paint(state);
+        format!(
+            "{index:>0$}  {term:>1$}  {state:2$}  {operation:3$}  ",
+            self.index,
+            self.term,
+            Self::STATE_WIDTH,
+            self.operation
+        )
+    }
+
+    pub(super) fn heading(&self, out: &mut dyn Write) -> io::Result<()> {
+        let columns = self.columns(["INDEX", "TERM", "STATE", "OPERATION"], Color::Plain);
+        writeln!(out, "{}", Color::Heading.paint(columns + "DETAILS"))
+    }
+
+    pub(super) fn row(
+        &self,
+        content: &Content<'_>,
+        state: Option<State>,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
+        let (index, term, operation, details) = match content {
+            Content::Entry(entry) => {
+                let EntryText { user, operation, mut details } = EntryText::of(entry);
+                if !user.is_empty() {
+                    details += &format!(" (by {user})");
+                }
+                (Some(entry.index), Some(entry.term), operation, details)
+            }
+            Content::State(it) => {
+                let details = format!("commit={} vote={:x}", it.commit(), it.vote());
+                (None, Some(it.term()), "hard state", details)
+            }
+            Content::Snapshot(it) => (Some(it.index), Some(it.term), "snapshot", String::new()),
+            Content::Metadata(it) => (
+                None,
+                None,
+                "metadata",
+                format!("member={:x} cluster={:x}", it.node_id, it.cluster_id),
+            ),
+            Content::Crc(crc) => (None, None, "crc", format!("{crc:08x}")),
+            Content::Unknown(number) => (None, None, "unknown", format!("type={number}")),
+        };
+        let [index, term] = [index, term].map(|it| it.map_or("-".to_owned(), |it| it.to_string()));
+        let color = match state {
+            None | Some(State::Committed) => Color::Plain,
+            Some(State::Uncommitted) => Color::Warning,
+            Some(State::Overridden | State::Unread) => Color::Failure,
+        };
+        let columns =
+            self.columns([&index, &term, state.map_or("-", State::word), operation], color);
+        fit::hanging(out, &columns, details.trim(), self.terminal)
+    }
 }

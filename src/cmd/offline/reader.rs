@@ -96,6 +96,11 @@ impl Reader {
         Ok(path)
     }
 
+    /// Deletes the temporary copies of the inputs that were opened so far.
+    pub(crate) fn close_inputs(&mut self) {
+        self.inputs.get_mut().clear();
+    }
+
     /// Returns whether `path` is in the temporary copy of an input.
     pub(crate) fn is_unpacked(&self, path: &Path) -> bool {
         self.inputs.borrow().iter().any(|input| input.name_of(path).is_some())

@@ -144,7 +144,7 @@ impl Columns {
 }
 
 /// Splits `text` into lines of at most `width` columns, at spaces where it can.
-fn wrap(mut text: &str, width: usize) -> Vec<&str> {
+pub(super) fn wrap(mut text: &str, width: usize) -> Vec<&str> {
     if text.width() <= width {
         return vec![text];
     }

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use unicode_width::UnicodeWidthStr;
 
 use super::color;
-use super::columns::GAP;
+use super::columns::{GAP, wrap};
 use super::table::is_quantity;
 
 /// A longer word, such as a key or a value, may be split in a table. An address never is.
@@ -37,6 +37,26 @@ pub(crate) fn paragraph(
         line.push(' ');
     }
     writeln!(out, "{}", line.trim_end())
+}
+
+/// Like [`paragraph`], but also splits a long word. Only `prefix` can be painted.
+pub(crate) fn hanging(
+    out: &mut dyn Write,
+    prefix: &str,
+    text: &str,
+    width: Option<usize>,
+) -> io::Result<()> {
+    if text.is_empty() {
+        return writeln!(out, "{}", prefix.trim_end());
+    }
+    let Some(width) = width else { return writeln!(out, "{prefix}{text}") };
+    let indent = " ".repeat(color::strip(prefix).1.width());
+    for (at, line) in
+        wrap(text, width.saturating_sub(indent.len()).max(MAX_WORD)).iter().enumerate()
+    {
+        writeln!(out, "{}{line}", if at == 0 { prefix } else { &indent })?;
+    }
+    Ok(())
 }
 
 /// Returns the content width of each column in a table of at most `width` columns.

@@ -88,6 +88,8 @@ pub(super) enum Command {
     #[command(next_help_heading = cobra::NATIVE_ONLY)]
     Members(members::MembersArgs),
     #[command(next_help_heading = cobra::NATIVE_ONLY)]
+    Lease(super::lease::LeaseArgs),
+    #[command(next_help_heading = cobra::NATIVE_ONLY)]
     Snap(snap::SnapArgs),
     #[command(next_help_heading = cobra::NATIVE_ONLY)]
     Status(super::status::StatusArgs),
@@ -136,7 +138,7 @@ pub const STYLE: Style = Style {
     our_name: "ekutl",
     groups: &[
         ("Diagnose", &["doctor", "logs"]),
-        ("Inspect", &["status", "verify", "get", "hashkv", "members", "snap", "bbolt"]),
+        ("Inspect", &["status", "verify", "get", "hashkv", "members", "lease", "snap", "bbolt"]),
         (
             "Analyze",
             &["browse", "tree", "grep", "top", "churn", "history", "diff", "export", "report"],

@@ -12,6 +12,7 @@ mod defrag;
 mod etcd_log;
 mod get;
 mod hashkv;
+mod lease;
 mod logs;
 mod members;
 mod migrate;

@@ -84,6 +84,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
         Command::Get(args) => get::run(&args, &mut context).map(|()| Exit::Success),
         Command::Check(args) => super::check::run(&args, &mut context),
         Command::Logs(args) => super::logs::run(&args, &mut context),
+        Command::Lease(args) => super::lease::run(&args, &mut context).map(|()| Exit::Success),
         Command::Members(args) => members::run(&args, &mut context),
         Command::Snap(args) => snap::run(&args, &mut context),
         Command::Status(args) => super::status::run(&args, &mut context),

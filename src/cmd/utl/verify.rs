@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 use std::io::{self, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use super::super::output::{Color, Format, OutputOptions, Show, escape_controls, json};
 use super::Context;
@@ -18,12 +18,12 @@ use crate::text;
 /// Check a snapshot, data directory, .wal or .snap file for damage
 ///
 /// The exit code is 0 if the input is sound or only torn by a crash, 1 if it is damaged, and 2
-/// if it could not be checked.
+/// if it could not be checked. With several inputs, it is 1 if any of them is damaged.
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = cobra::NATIVE_ONLY)]
 #[command(
-    override_usage = "verify [options] <path>",
-    after_long_help = "  ekutl verify backup.db.gz\n  \
+    override_usage = "verify [options] <path>...",
+    after_long_help = "  ekutl verify backups/*.db.gz\n  \
         ekutl verify /var/lib/etcd -w json",
     arg = reader_timeout(),
     arg = formats::report()
@@ -43,11 +43,16 @@ pub(super) struct VerifyArgs {
 }
 
 pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Error> {
-    let [path] = &args.args[..] else {
+    if args.args.is_empty() {
         return Err(Error::usage(
-            "verify takes one data directory, database, snapshot, log segment or .snap",
+            "verify takes a data directory, database, snapshot, log segment or .snap",
         ));
-    };
+    }
+    if args.args.len() > 1 && args.wal_dir.is_some() {
+        return Err(Error::usage(
+            "--wal-dir is for one data directory, and there are several inputs",
+        ));
+    }
     let taken_for = match args.taken_for.as_deref() {
         None => None,
         Some("db") => Some(As::Database),
@@ -58,12 +63,43 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Erro
         }
     };
     let output = context.output()?;
-    let path = PathBuf::from(path);
-    if path.as_os_str().is_empty() {
+    if args.args.iter().any(|path| path.is_empty()) {
         return Err(Error::usage("verify takes a path, and the one given is empty"));
     }
-    let path =
-        context.reader.input(&path).map_err(|failure| failure.with_exit(Exit::CannotTell))?;
+    let mut worst = Severity::Note;
+    for (position, path) in args.args.iter().map(Path::new).enumerate() {
+        if position > 0 && output.format == Format::Simple {
+            writeln!(context.out)?;
+        }
+        match check(path, args, taken_for, context) {
+            Ok(answer) => {
+                worst = worst.max(answer.report.verdict());
+                context.show(&output, &answer)?;
+            }
+            Err(error) if args.args.len() == 1 => return Err(error),
+            Err(error) => {
+                worst = worst.max(Severity::Unread);
+                let reason = context.reader.explain(error).render(context.mode);
+                context.show(&output, &Unchecked { path, reason })?;
+            }
+        }
+        context.out.flush()?;
+        context.reader.close_inputs();
+    }
+    Ok(match worst {
+        Severity::Damaged => Exit::Error,
+        Severity::Unread => Exit::CannotTell,
+        Severity::Torn | Severity::Note => Exit::Success,
+    })
+}
+
+fn check(
+    path: &Path,
+    args: &VerifyArgs,
+    taken_for: Option<As>,
+    context: &Context,
+) -> Result<Answer, Error> {
+    let path = context.reader.input(path).map_err(|failure| failure.with_exit(Exit::CannotTell))?;
     let directory = path.is_dir();
     if let Some(named) = args.taken_for.as_ref().filter(|_| directory) {
         return Err(Error::usage(format!(
@@ -90,13 +126,30 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Erro
         finding.file = context.reader.name_of(&finding.file);
         finding.what = context.reader.display(&finding.what);
     }
-    let exit = match report.verdict() {
-        Severity::Damaged => Exit::Error,
-        Severity::Unread => Exit::CannotTell,
-        Severity::Torn | Severity::Note => Exit::Success,
-    };
-    context.show(&output, &Answer { report, unread, all: args.all })?;
-    Ok(exit)
+    Ok(Answer { report, unread, all: args.all })
+}
+
+/// One of several inputs, which could not be opened.
+struct Unchecked<'a> {
+    path: &'a Path,
+    reason: String,
+}
+
+impl Show for Unchecked<'_> {
+    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
+
+    fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        let text = format!("{}\n{}", self.reason, self.path.display());
+        writeln!(out, "{}: {}", escape_controls(&text), Color::Warning.paint("cannot tell"))
+    }
+
+    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        let mut object = json::Object::open(out)?;
+        json::text(object.member("path")?, self.path.as_os_str().as_encoded_bytes())?;
+        object.always_text("verdict", Severity::Unread.verdict_name())?;
+        object.always_text("error", &self.reason)?;
+        object.close()
+    }
 }
 
 /// A report, and whether to print all of its findings.

@@ -15,21 +15,28 @@
 //! ```
 
 mod hash;
+mod layout;
+mod locate;
 mod page;
 mod pages;
 mod rows;
 mod scan;
 mod stats;
 mod tree;
+mod walk;
 
 pub use hash::database_hash;
+pub(crate) use layout::{Layout, PageUsage, TreePage};
+pub(crate) use locate::{KeyRow, KeyRows};
 pub use page::{PageError, read_page};
 pub use pages::{PageRow, each_page};
 pub use rows::{Direction, Row, RowPlace, Rows, render};
 pub use scan::{ScanPlace, Scanned, scan_keys};
 pub use stats::{Stats, stats};
 pub use tree::{Node, bucket, buckets, structure, value};
+pub(crate) use walk::{Problems, walk_pages};
 
+pub(crate) use crate::bolt::Root;
 pub use crate::bolt::check::{
     Finding, Reached, Report as CheckReport, check, check_below, reachable,
 };

@@ -28,7 +28,7 @@ pub struct Rows<'i> {
     /// The bucket whose rows are read.
     pub bucket: Bucket<'i>,
     /// The leaf of the root bucket that holds this bucket's name.
-    home: Pgid,
+    pub(super) home: Pgid,
 }
 
 impl<'i> Rows<'i> {

@@ -57,7 +57,7 @@ impl Stats {
 }
 
 /// The limit on tree depth and on bucket nesting. bbolt never reaches it.
-const MAX_DEPTH: u64 = 64;
+pub(super) const MAX_DEPTH: u64 = 64;
 
 /// Counts the pages and keys of a bucket and its nested buckets.
 ///
@@ -136,7 +136,7 @@ fn of_bucket(
 }
 
 /// Returns the bytes in use as bbolt counts them: up to the end of the last element's data.
-fn used(tx: &Tx<'_>, page: &Page<'_>) -> Result<u64, Error> {
+pub(super) fn used(tx: &Tx<'_>, page: &Page<'_>) -> Result<u64, Error> {
     let Some(last) = page.count().checked_sub(1) else { return Ok(16) };
     let wrong = |fault: Fault| tx.reader().corrupt(page.offset(), page.id(), &fault);
     let start = page.bytes().as_ptr() as usize;

@@ -754,7 +754,7 @@ fn table_shows_both_branches_and_escapes_stored_bytes() {
     for filter in [&["--key", "k"][..], &["--entry-type", "IRRPut"], &["--from=2", "--to=2"]] {
         assert_eq!(table_rows(&case, filter), [r#"2 1 - Put "k" value_size=0"#]);
     }
-    assert_eq!(case.native(&["data", "-w", "table", "--all"]).0, 1);
+    assert_eq!(case.native(&["data", "-w", "table", "--k8s"]).0, 1);
     assert_eq!(case.compat(&["-w", "table", "data"]).0, 2);
 }
 

@@ -77,11 +77,16 @@ async fn retries_and_reconnections_are_logged() {
     let client = server.client().wait_for_ready(true);
     server.fail_next(Fault::new("timeout").method("Range")).unwrap();
     client.get("k").await.unwrap();
+    let mut watcher = client.watch(WatchCreateRequest::new("k")).await.unwrap();
     server.restart(Duration::ZERO).unwrap();
     client.get("k").await.unwrap();
+    client.set("k", "v").await.unwrap();
+    watcher.next().await.unwrap();
     let text = log.0.lock().unwrap().clone();
     for event in [
         r#"DEBUG retrying call "/etcdserverpb.KV/Range""#,
+        r#"DEBUG succeeded "/etcdserverpb.KV/Range""#,
+        r#"DEBUG resuming stream "/etcdserverpb.Watch/Watch""#,
         "WARN connection lost",
         "INFO reconnected",
     ] {

@@ -4,6 +4,7 @@ mod client;
 mod client_cluster;
 mod client_security;
 mod containers;
+mod debug_trace;
 mod differential;
 mod doctors;
 mod ekd_cluster;

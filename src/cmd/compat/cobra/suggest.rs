@@ -98,9 +98,14 @@ impl<'c> Grammar<'c> {
         path: &[&'c Command],
         typed: &str,
     ) -> Option<&'static str> {
-        let is_compact =
-            self.native_path(path) == "ekutl" && matches!(typed, "compact" | "compaction");
-        (self.is_native() && is_compact).then_some(COMPACT_HINT)
+        match (self.native_path(path).as_str(), typed) {
+            _ if !self.is_native() => None,
+            ("ekutl", "compact" | "compaction") => Some(COMPACT_HINT),
+            ("ekctl snapshot" | "ekutl snapshot", "verify") => {
+                Some("to check a snapshot for damage, run `ekutl verify FILE`")
+            }
+            _ => None,
+        }
     }
 
     pub(super) fn flag_hints(&self, path: &[&'c Command], error: &FlagError) -> Vec<String> {

@@ -32,7 +32,7 @@ pub enum LeaseCommand {
     /// Create a lease that expires after ttl seconds
     #[command(override_usage = "grant <ttl>")]
     #[command(after_long_help = "  ekctl lease grant 60\n  ekctl lease grant 12h")]
-    Grant(LeaseArgs),
+    Grant(GrantArgs),
     /// End a lease and delete its keys
     #[command(
         override_usage = "revoke <leaseID>",
@@ -61,6 +61,15 @@ pub enum LeaseCommand {
 
 #[derive(Debug, clap::Args)]
 pub struct LeaseArgs {
+    #[arg(hide = true)]
+    pub args: Vec<OsString>,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct GrantArgs {
+    /// Use this lease ID instead of one that the server chooses
+    #[arg(long, value_name = "hex", help_heading = NATIVE_ONLY)]
+    id: Option<OsString>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -128,15 +137,23 @@ pub(super) fn parse_ttl(text: &[u8], mode: Mode) -> Result<i64, Error> {
     })
 }
 
-fn grant(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
+/// Rejects 0, which asks the server to choose, and negative IDs, which look like flags.
+fn parse_chosen_id(text: &OsString) -> Result<i64, Error> {
+    go_flags::int(text.as_bytes(), 16).ok().filter(|id| *id > 0).ok_or_else(|| {
+        let found = go_flags::quoted(text.as_bytes());
+        Error::usage(format!("--id must be a hex number from 1 to {:x}, found {found}", i64::MAX))
+    })
+}
+
+fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
     let [ttl] = &args.args[..] else {
         return Err(Error::usage("lease grant command needs TTL argument"));
     };
     let ttl = parse_ttl(ttl.as_bytes(), context.mode)?;
+    let id = args.id.as_ref().map_or(Ok(0), parse_chosen_id)?;
     let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
-    let call =
-        session.call("Lease/LeaseGrant", client.lease_grant(LeaseGrantRequest { ttl, id: 0 }));
+    let call = session.call("Lease/LeaseGrant", client.lease_grant(LeaseGrantRequest { ttl, id }));
     let response =
         session.block_on(call).map_err(|failure| failure.under("failed to grant lease"))?;
     context.show(&session.output, &response)

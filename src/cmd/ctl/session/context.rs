@@ -222,6 +222,9 @@ impl Context {
         };
         if globals.debug {
             write_stderr(&debug_lines(&inherited, known, self.behavior.uses_saved_settings));
+            if self.behavior.traces_calls {
+                crate::cmd::ctl::trace::enable();
+            }
         }
         if self.behavior.inherits_timeout {
             self.globals.command_timeout = globals.command_timeout;

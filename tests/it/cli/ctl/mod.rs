@@ -4,6 +4,7 @@ mod arguments;
 mod cluster_changes;
 mod commands;
 mod connection;
+mod debug;
 mod errors;
 mod harness;
 mod help;

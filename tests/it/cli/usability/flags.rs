@@ -19,7 +19,7 @@ fn a_data_directory_is_an_argument_or_a_flag() {
         assert_eq!(home.ok(&format!("ekutl --data-dir d {command}")), expected, "{command}");
     }
     assert!(home.run("ekutl defrag d").stderr.starts_with("d: defragmented"));
-    assert_eq!(home.run("ekutl verify d --data-dir other").code, 128);
+    assert_eq!(home.run("ekutl members d --data-dir other").code, 128);
     assert!(home.run("ekctl defrag d").stderr.contains("run `ekutl defrag d`"));
 }
 

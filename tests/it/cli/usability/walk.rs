@@ -64,6 +64,7 @@ const SCRIPTS: &[(&str, &str)] = &[
     ("ekutl snap", "@ $REPO/tests/fixtures/snap/3.6.14-*"),
     ("ekutl logs", "@ $REPO/tests/fixtures/server-logs/3.5-disk"),
     ("ekutl churn", "@ $REPO/tests/fixtures/data-3.6"),
+    ("ekutl lease list", "quiet put leased v --ttl 600; ekctl snapshot save - | @ --keys -"),
     ("ekutl doctor", "@ a.db"),
     ("ekutl diff", "@ a.db a.db"),
     ("ekutl export", "@ a.db --out $F.export"),
@@ -78,7 +79,7 @@ const SCRIPTS: &[(&str, &str)] = &[
     ("ek-dump-db keys", "@ a.db key"),
     ("ek-dump-db page", "@ a.db --all"),
     ("ek-dump-db page-item", "@ a.db $(ek-dump-db pages a.db | awk '/leaf/ && !n++ {print $1}') 0"),
-    ("ek-dump-logs", "@ live; @ $REPO/tests/fixtures/snap/3.6.14-*"),
+    ("ek-dump-logs", "@ live; @ live --frames; @ $REPO/tests/fixtures/snap/3.6.14-*"),
 ];
 
 /// The commands whose script follows from their usage line, for each tool.
@@ -95,7 +96,10 @@ const WITHOUT_SETUP: &[(&str, &str)] = &[
         "auth export, auth show, get, grep, hashkv, history, members, snapshot status, status, top, \
          tree, verify",
     ),
-    ("ek-dump-db", "buckets, check, hash, info, inspect, list-bucket, pages, stats, version"),
+    (
+        "ek-dump-db",
+        "buckets, check, hash, info, inspect, list-bucket, locate, pages, stats, tree, version",
+    ),
 ];
 
 /// The commands that print no records. Only their help is run. `ekutl bbolt` runs `ek-dump-db`.

@@ -1,0 +1,152 @@
+//! `tree`: draws the B+tree of a bucket.
+
+use std::io::{self, Write};
+use std::os::unix::ffi::OsStrExt;
+
+use super::cli::TreeArgs;
+use super::errors::expect_no_problems;
+use super::record::{json_bytes, json_number};
+use super::row::{open_rows, quoted};
+use super::{DumpError, Form, Job, format};
+use crate::cmd::output::{Color, fit, table};
+use crate::inspect::db::{Layout, PageUsage, RowKey, TreePage};
+use crate::inspect::with_database;
+use crate::text::count;
+
+/// A tree with more pages is cut short.
+const MAX_PAGES: usize = 24;
+/// In such a tree, a branch shows this many children, and its last one.
+const FIRST_CHILDREN: usize = 2;
+
+pub(super) fn run(job: &Job, args: &TreeArgs, out: &mut dyn Write) -> Result<(), DumpError> {
+    let name = args.args.get(1).map_or(&b"key"[..], |name| name.as_bytes());
+    let tree = with_database(&job.path, &job.opening, |db| {
+        open_rows(job, &db.tx(), name).map(|rows| Layout::of(&rows))
+    })?;
+    let view = View { tree: &tree, name, is_short: !args.all && tree.pages.len() > MAX_PAGES };
+    match job.form {
+        Form::Text => view.text(out)?,
+        Form::Json => view.json(out)?,
+    }
+    expect_no_problems(&tree.problems)
+}
+
+struct View<'a> {
+    tree: &'a Layout,
+    name: &'a [u8],
+    is_short: bool,
+}
+
+impl View<'_> {
+    fn text(&self, out: &mut dyn Write) -> io::Result<()> {
+        let Layout { pages, levels, total, .. } = self.tree;
+        let shape = if self.tree.is_inline {
+            format!("stored inline in page {}", pages[0].id)
+        } else {
+            let PageUsage { branch_pages, leaf_pages, overflow_pages, .. } = total;
+            let levels = count(levels.len() as u64, "level");
+            format!(
+                "{levels}; pages: {branch_pages} branch, {leaf_pages} leaf, {overflow_pages} overflow"
+            )
+        };
+        let title =
+            format!("bucket {}: {}, {shape}", quoted(self.name), count(self.tree.rows, "row"));
+        fit::hanging(out, "", &title, fit::terminal_width())?;
+        writeln!(out)?;
+        if pages.len() > MAX_PAGES {
+            let row = |(at, usage): (usize, &PageUsage)| {
+                let pages = usage.branch_pages + usage.leaf_pages;
+                [vec![(at + 1).to_string(), pages.to_string()], usage_cells(usage)].concat()
+            };
+            let rows: Vec<_> = levels.iter().enumerate().map(row).collect();
+            table::borderless(out, &["level", "pages", "items", "fill", "overflow"], &rows)?;
+            writeln!(out)?;
+        }
+        let mut rows = Vec::new();
+        self.add_rows(&pages[0], "", "", &mut rows);
+        table::borderless(out, &["page", "type", "items", "fill", "overflow", "first key"], &rows)?;
+        if rows.len() < pages.len() {
+            writeln!(out, "\nPass --all to draw every page.")?;
+        }
+        Ok(())
+    }
+
+    /// Adds the rows of a subtree. `lead` precedes its root, and `indent` precedes the other rows.
+    fn add_rows(&self, page: &TreePage, lead: &str, indent: &str, rows: &mut Vec<Vec<String>>) {
+        let color = if page.kind.is_some() { Color::Plain } else { Color::Failure };
+        let mut row = vec![format!("{lead}{}", page.id), color.paint(self.kind(page)).to_string()];
+        if page.kind.is_some() {
+            row.extend(usage_cells(&page.usage));
+            let mut text = Vec::new();
+            page.first_key.iter().for_each(|key| format::key_in(&mut text, self.name, key));
+            row.push(String::from_utf8_lossy(&text).into_owned());
+        }
+        rows.push(row);
+        let Some((last, others)) = page.children.split_last() else { return };
+        let is_cut = self.is_short && others.len() > FIRST_CHILDREN + 1;
+        let (lead, below) = (format!("{indent}├─ "), format!("{indent}│  "));
+        for child in if is_cut { &others[..FIRST_CHILDREN] } else { others } {
+            self.add_rows(&self.tree.pages[*child], &lead, &below, rows);
+        }
+        if is_cut {
+            let text = format!("{lead}({} more)", others.len() - FIRST_CHILDREN);
+            rows.push(vec![Color::Faint.paint(text).to_string()]);
+        }
+        let (lead, below) = (format!("{indent}└─ "), format!("{indent}   "));
+        self.add_rows(&self.tree.pages[*last], &lead, &below, rows);
+    }
+
+    fn kind(&self, page: &TreePage) -> String {
+        match page.kind {
+            None => "damaged".to_owned(),
+            Some(_) if self.tree.is_inline => "inline".to_owned(),
+            Some(kind) => kind.to_string(),
+        }
+    }
+
+    fn json(&self, out: &mut dyn Write) -> io::Result<()> {
+        let tree = self.tree;
+        let summary = serde_json::json!({
+            "type": "summary", "bucket": String::from_utf8_lossy(self.name), "rows": tree.rows,
+            "levels": tree.levels.len(), "branch_pages": tree.total.branch_pages,
+            "leaf_pages": tree.total.leaf_pages, "overflow_pages": tree.total.overflow_pages,
+            "inline": tree.is_inline, "complete": tree.problems.is_empty(),
+        });
+        writeln!(out, "{summary}")?;
+        let mut line = Vec::new();
+        for page in &tree.pages {
+            line.clear();
+            write!(
+                line,
+                r#"{{"type":"{}","page":{},"level":{}"#,
+                self.kind(page),
+                page.id,
+                page.level
+            )?;
+            if let Some(parent) = page.parent {
+                json_number(&mut line, "parent", parent.0);
+            }
+            if page.kind.is_some() {
+                json_number(&mut line, "items", page.usage.items);
+                json_number(&mut line, "used_bytes", page.usage.used_bytes);
+                json_number(&mut line, "size_bytes", page.usage.size_bytes);
+                json_number(&mut line, "overflow_pages", page.usage.overflow_pages);
+            }
+            match page.first_key.as_deref().map(|key| (key, RowKey::decode(key))) {
+                Some((_, Ok(row))) if self.name == b"key" => {
+                    write!(line, r#","first_revision":"{}""#, format::revision(row))?;
+                }
+                Some((key, _)) => json_bytes(&mut line, "first_key", key),
+                None => {}
+            }
+            line.extend_from_slice(b"}\n");
+            out.write_all(&line)?;
+        }
+        Ok(())
+    }
+}
+
+fn usage_cells(usage: &PageUsage) -> Vec<String> {
+    let fill = usage.used_bytes * 100 / usage.size_bytes.max(1);
+    vec![usage.items.to_string(), format!("{fill}%"), usage.overflow_pages.to_string()]
+}
