@@ -186,7 +186,7 @@ fn remove_abandoned(path: &Path) -> io::Result<()> {
 }
 
 /// Returns whether `path` still refers to the open `file`.
-fn is_at(file: &File, path: &Path) -> bool {
+pub(crate) fn is_at(file: &File, path: &Path) -> bool {
     match (file.metadata(), path.symlink_metadata()) {
         (Ok(open), Ok(named)) => (open.dev(), open.ino()) == (named.dev(), named.ino()),
         _ => false,

@@ -30,7 +30,7 @@ mod sync;
 mod unsynced;
 mod zeros;
 
-pub(crate) use atomic_file::AtomicFile;
+pub(crate) use atomic_file::{AtomicFile, is_at};
 pub use error::{Corrupt, Error};
 pub(crate) use exchange::Exchange;
 pub use fields::{Fields, Short};

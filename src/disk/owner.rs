@@ -31,7 +31,7 @@ impl Owner {
     }
 
     /// Changes the owner of a file that this process created.
-    pub(super) fn take_file(self, file: &File) -> io::Result<()> {
+    pub(crate) fn take_file(self, file: &File) -> io::Result<()> {
         if_allowed(fchown(file, Some(self.user), Some(self.group)))
     }
 

@@ -51,7 +51,7 @@ mod migrate;
 mod peer_url;
 mod restore;
 
-pub(crate) use crate::disk::{AtomicFile, unused_path};
+pub(crate) use crate::disk::{AtomicFile, Owner, is_at, unused_path};
 pub use crate::disk::{Error as DiskError, OnDisk, Storage};
 pub use crate::pb::write::Release;
 pub use crate::schema::Version;

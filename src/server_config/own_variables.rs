@@ -29,6 +29,7 @@ pub(crate) fn read(values: &mut Values, variables: &[(OsString, OsString)]) -> R
             Some(rival) => values.warn(format!("ignoring {variable}: --{rival} is set")),
             None => values.set(flag(name).expect("a flag of the table"), value).map_err(invalid)?,
         }
+        values.is_seed_from_variable |= variable == SEED && values.is_set(name);
     }
     Ok(())
 }

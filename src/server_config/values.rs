@@ -21,6 +21,8 @@ pub(crate) struct Values {
     pub(crate) default_host: Option<IpAddr>,
     /// Whether the server belongs to `ekd run`.
     pub(crate) for_command: bool,
+    /// Whether `EKD_SEED` has set `--seed`.
+    pub(crate) is_seed_from_variable: bool,
     /// The flags whose variable is present but empty. Such a variable does not set its flag.
     pub(crate) empty_variables: Vec<&'static str>,
     pub(crate) warnings: Vec<String>,

@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from etcdkit.testing import Ekd, EkdError
+from etcdkit.testing import Ekd, EkdError, EkdFactory
 
 HERE = Path(__file__).parent
 KEY = b64encode(b"color").decode()
@@ -125,3 +125,59 @@ def test_own_fixture_with_the_same_name_wins(tmp_path: Path) -> None:
     (tmp_path / "conftest.py").write_text("import pytest\n@pytest.fixture(scope='session')\ndef ekd(): return 'own'")
     tests = "def test_own(ekd): assert ekd == 'own' and not os.listdir('tmp')"
     assert "1 passed" in run_pytest(tmp_path, tests).stdout
+
+
+@pytest.fixture(scope="module")
+def shared(ekd_session: Ekd) -> Ekd:
+    call(ekd_session, "kv/put", key=KEY)
+    return ekd_session
+
+
+@pytest.mark.parametrize("turn", [1, 2])
+def test_session_server_keeps_its_data(shared: Ekd, ekd: Ekd, turn: int) -> None:
+    assert has_color(shared) and not has_color(ekd)
+
+
+def test_factory_starts_separate_servers(ekd_factory: EkdFactory, tmp_path: Path) -> None:
+    (tmp_path / "seed.yaml").write_text("color: blue")
+    seeded, empty = ekd_factory(seed=tmp_path / "seed.yaml"), ekd_factory(flags=["--name=second"])
+    assert has_color(seeded) and not has_color(empty)
+    call(seeded, "kv/deleterange", key=KEY)
+    seeded.reset()
+    assert has_color(seeded)
+
+
+def test_only_a_marker_with_env_sets_variables(tmp_path: Path) -> None:
+    tests = """
+@pytest.fixture
+def app(): return os.environ["ETCD_ENDPOINTS"]
+@pytest.mark.ekd(env=True)
+def test_marker_alone(app):
+    assert app.startswith("http://127.0.0.1:") and os.listdir("tmp") and "ETCDCTL_POD" not in os.environ
+def test_fixture(ekd, app): assert app == os.environ["ETCDCTL_POD"] == "own"
+@pytest.mark.ekd(seed={"color": "blue"})
+def test_dict(): pass
+"""
+    output = run_pytest(tmp_path, tests, ETCD_ENDPOINTS="own", ETCDCTL_POD="own").stdout
+    assert "2 passed, 1 error" in output and "must be the path of a file, found dict" in output
+
+
+def test_conftest_may_name_the_plugin(tmp_path: Path) -> None:
+    (tmp_path / "conftest.py").write_text('pytest_plugins = ["etcdkit.pytest_plugin"]')
+    assert "1 passed" in run_pytest(tmp_path, "def test_server(ekd): assert ekd.port").stdout
+
+
+def test_new_grpc_client_works_beside_an_unclosed_one(tmp_path: Path) -> None:
+    tests = r"""
+import grpc
+channels = {}
+@pytest.mark.parametrize("restarts", [False, False, True, False, False])
+def test_put(ekd, restarts):
+    # On a used address, the call would fail only sometimes.
+    assert ekd.port not in channels and not has_color(ekd)
+    channels[ekd.port] = grpc.insecure_channel(f"{ekd.host}:{ekd.port}", [("grpc.enable_http_proxy", 0)])
+    channels[ekd.port].unary_unary("/etcdserverpb.KV/Put")(b"\n\x05color", timeout=60)
+    if restarts: ekd.restart()
+"""
+    pytest.importorskip("grpc")
+    assert "5 passed" in run_pytest(tmp_path, tests).stdout

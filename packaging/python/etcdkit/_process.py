@@ -1,4 +1,4 @@
-"""Starts, reuses and stops the server process of one pytest process."""
+"""Starts, reuses and stops a server process."""
 
 from __future__ import annotations
 
@@ -47,6 +47,7 @@ class Runner:
         self.log = tempfile.TemporaryFile("a+b")
         self.log_offset = 0
         self.flags: list[str] = []
+        self.used_ports: set[int] = set()
         self.process: subprocess.Popen[bytes] | None = None
         self.server: Ekd | None = None
 
@@ -55,8 +56,18 @@ class Runner:
         if self.server and self.process and self.process.poll() is None and flags == self.flags:
             # If an earlier test has left an outage, a new server is quicker than waiting.
             with suppress(EkdError):
-                self.server.reset()
-                return self.server
+                # grpcio gives a new client the connection of any unclosed client of the same address, even if
+                # a restart has broken it. Only a new address avoids that.
+                _, headers = self.server._request("reset")
+                if "ekd-disrupted-clients" not in headers:
+                    return self.server
+        server = self.replace(flags)
+        if server.port in self.used_ports:
+            server = self.replace(flags)
+        self.used_ports.add(server.port)
+        return server
+
+    def replace(self, flags: list[str]) -> Ekd:
         self.stop()
         self.take_log()
         self.server, self.flags = self.start(flags), flags

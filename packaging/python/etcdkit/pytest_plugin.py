@@ -1,4 +1,4 @@
-"""The pytest fixture `ekd`, with its marker and its options.
+"""The pytest fixtures `ekd`, `ekd_session` and `ekd_factory`, with their marker and options.
 
 pytest loads this module in every run, so the fixtures import the rest of the package.
 """
@@ -7,17 +7,17 @@ from __future__ import annotations
 
 import os
 import shlex
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 import pytest
 
 if TYPE_CHECKING:
     from etcdkit._process import Runner
-    from etcdkit.testing import Ekd
+    from etcdkit.testing import Ekd, EkdFactory
 
-SEED_HELP = "file with the initial keys, users and roles of the ekd fixture"
-FLAGS_HELP = "server flags of the ekd fixture"
+SEED_HELP = "file with the initial keys, users and roles of the fixtures ekd and ekd_session"
+FLAGS_HELP = "server flags of the fixtures ekd and ekd_session"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -29,7 +29,30 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    config.addinivalue_line("markers", "ekd(seed=FILE, flags=[...]): set the seed and the flags of the ekd fixture")
+    config.addinivalue_line(
+        "markers", "ekd(seed=FILE, flags=[...], env=False): use the ekd fixture with these settings"
+    )
+
+
+def _split(flags: str | Sequence[object]) -> list[str]:
+    return shlex.split(flags) if isinstance(flags, str) else [str(flag) for flag in flags]
+
+
+def _seed_flags(seed: object) -> list[str]:
+    if not seed:
+        return []
+    if not isinstance(seed, (str, os.PathLike)):
+        pytest.fail(f"the seed of ekd must be the path of a file, found {type(seed).__name__}", pytrace=False)
+    return [f"--seed={os.fspath(seed)}"]
+
+
+def _provide(runner: Runner, flags: list[str]) -> Ekd:
+    from etcdkit.testing import EkdError
+
+    try:
+        return runner.provide(flags)
+    except EkdError as error:
+        raise pytest.fail.Exception(str(error), pytrace=False) from None
 
 
 def _server_flags(request: pytest.FixtureRequest) -> list[str]:
@@ -41,12 +64,11 @@ def _server_flags(request: pytest.FixtureRequest) -> list[str]:
     for option in config.getoption("ekd_flags"):
         flags += shlex.split(option)
     for marker in reversed(list(request.node.iter_markers("ekd"))):
-        if marker.args or marker.kwargs.keys() - {"seed", "flags"}:
-            pytest.fail("the ekd marker takes only seed=FILE and flags=[...]", pytrace=False)
+        if marker.args or marker.kwargs.keys() - {"seed", "flags", "env"}:
+            pytest.fail("the ekd marker takes only seed=FILE, flags=[...] and env=True", pytrace=False)
         seed = marker.kwargs.get("seed", seed)
-        added = marker.kwargs.get("flags", [])
-        flags += shlex.split(added) if isinstance(added, str) else map(str, added)
-    return [f"--seed={os.fspath(seed)}", *flags] if seed else flags
+        flags += _split(marker.kwargs.get("flags", []))
+    return _seed_flags(seed) + flags
 
 
 @pytest.fixture(scope="session")
@@ -61,11 +83,54 @@ def _ekd_runner(pytestconfig: pytest.Config) -> Iterator[Runner]:
 @pytest.fixture
 def ekd(request: pytest.FixtureRequest, _ekd_runner: Runner) -> Iterator[Ekd]:
     """An etcd server that is reset for each test. It has a url, a host, a port and a method for each test control."""
-    from etcdkit.testing import EkdError
-
-    try:
-        server = _ekd_runner.provide(_server_flags(request))
-    except EkdError as error:
-        raise pytest.fail.Exception(str(error), pytrace=False) from None
-    yield server
+    yield _provide(_ekd_runner, _server_flags(request))
     request.node.add_report_section("teardown", "ekd log", _ekd_runner.take_log())
+
+
+@pytest.fixture(scope="session")
+def _ekd_shared_runners() -> Iterator[list[Runner]]:
+    runners: list[Runner] = []
+    yield runners
+    for runner in runners:
+        runner.close()
+
+
+@pytest.fixture(scope="session")
+def ekd_factory(pytestconfig: pytest.Config, _ekd_shared_runners: list[Runner]) -> EkdFactory:
+    """A function that starts another etcd server for the rest of the session. It takes seed=FILE and flags=[...]."""
+    from etcdkit._process import Runner
+
+    def start(*, seed: str | os.PathLike[str] | None = None, flags: str | Sequence[str] = ()) -> Ekd:
+        runner = Runner(pytestconfig.rootpath)
+        _ekd_shared_runners.append(runner)
+        return _provide(runner, _seed_flags(seed) + _split(flags))
+
+    return start
+
+
+@pytest.fixture(scope="session")
+def ekd_session(request: pytest.FixtureRequest, ekd_factory: EkdFactory) -> Ekd:
+    """An etcd server that keeps its address and its data for the whole session. Only its reset() method resets it."""
+    return ekd_factory(flags=_server_flags(request))
+
+
+@pytest.fixture(autouse=True)
+def _ekd_each_test(request: pytest.FixtureRequest) -> Iterator[None]:
+    """Applies the marker before the test's own fixtures run, and reports the logs of the shared servers."""
+    if markers := list(request.node.iter_markers("ekd")):
+        server = request.getfixturevalue("ekd")
+        if next((marker.kwargs["env"] for marker in markers if "env" in marker.kwargs), False):
+            _set_variables(request.getfixturevalue("monkeypatch"), server)
+    shared = "_ekd_shared_runners"
+    runners = request.getfixturevalue(shared) if shared in request.fixturenames else []
+    yield
+    for number, runner in enumerate(runners, 1):
+        request.node.add_report_section("teardown", f"log of shared ekd {number}", runner.take_log())
+
+
+def _set_variables(monkeypatch: pytest.MonkeyPatch, server: Ekd) -> None:
+    # These could lead a client to another cluster.
+    for name in [name for name in os.environ if name.startswith("ETCDCTL_")]:
+        monkeypatch.delenv(name)
+    for name, value in server.env.items():
+        monkeypatch.setenv(name, value)

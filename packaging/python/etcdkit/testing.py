@@ -1,22 +1,31 @@
-"""The server that a test receives from the pytest fixture `ekd`."""
+"""The server that a test receives from the pytest plugin."""
 
 from __future__ import annotations
 
 import json
+import os
 import ssl
+from collections.abc import Sequence
 from contextlib import closing
 from dataclasses import dataclass, field
-from http.client import HTTPConnection, HTTPException, HTTPSConnection
-from typing import Literal
+from http.client import HTTPConnection, HTTPException, HTTPMessage, HTTPSConnection
+from typing import Literal, Protocol
 from urllib.parse import urlencode
 
-__all__ = ["Ekd", "EkdError"]
+__all__ = ["Ekd", "EkdError", "EkdFactory"]
 
 _TIMEOUT_SECONDS = 60
 
 
 class EkdError(Exception):
     """The server did not start, or a test control failed."""
+
+
+class EkdFactory(Protocol):
+    """The type of the fixture `ekd_factory`."""
+
+    def __call__(self, *, seed: str | os.PathLike[str] | None = None, flags: str | Sequence[str] = ()) -> Ekd:
+        """Starts a server that runs until the session ends."""
 
 
 @dataclass(frozen=True)
@@ -34,6 +43,20 @@ class Ekd:
     """The key of `cert_file`."""
     root_password: str | None = field(repr=False)
     """The password of root, with --auto-auth or a seed that has users."""
+
+    @property
+    def env(self) -> dict[str, str]:
+        """The variables that `ekd run` would set for this server."""
+        variables = {
+            **dict.fromkeys(["ETCDCTL_ENDPOINTS", "ETCD_ENDPOINTS", "ETCD_ENDPOINT", "EKD_ENDPOINT"], self.url),
+            "EKD_HOST": self.host,
+            "EKD_PORT": str(self.port),
+            "ETCDCTL_CACERT": self.ca_file,
+            "ETCDCTL_CERT": self.cert_file,
+            "ETCDCTL_KEY": self.key_file,
+            "ETCDCTL_USER": self.root_password and f"root:{self.root_password}",
+        }
+        return {name: value for name, value in variables.items() if value}
 
     def reset(self) -> None:
         """Closes every connection, and restores the seed, the backup or the empty store."""
@@ -68,6 +91,9 @@ class Ekd:
         return self._post("clear-faults")["cleared"]
 
     def _post(self, control: str, **parameters: str | float | None) -> dict[str, int]:
+        return self._request(control, **parameters)[0]
+
+    def _request(self, control: str, **parameters: str | float | None) -> tuple[dict[str, int], HTTPMessage]:
         query = urlencode({name: value for name, value in parameters.items() if value is not None})
         try:
             with closing(self._connect()) as connection:
@@ -78,7 +104,7 @@ class Ekd:
             raise EkdError(f"{control}: no reply from the test controls at {self.url}: {error}") from error
         if response.status != 200:
             raise EkdError(f"{control}: {reply['error']}")
-        return reply
+        return reply, response.headers
 
     def _connect(self) -> HTTPConnection:
         # Unlike urllib, http.client ignores the proxy variables.

@@ -26,11 +26,20 @@ pub(in crate::cmd) fn intercept(
 ) -> Option<Exit> {
     let style = Style::plain(tool);
     if cobra::is_completion_request(args) {
-        // The flags of `ekd` also apply to `ekd run`, but `ekd cluster` has its own.
-        let is_inherited = args.get(1).is_none_or(|command| command != "cluster");
+        // The flags of `ekd` also apply to `ekd run` and `ekd start`. These commands have their own.
+        let separate = ["cluster", "stop", "status", "env"];
+        let is_inherited =
+            args.get(1).is_none_or(|command| separate.iter().all(|name| command != *name));
         let root = definition().mut_args(|arg| {
             let arg = arg.global(is_inherited);
             if arg.is_require_equals_set() { arg.value_name("bool") } else { arg }
+        });
+        // The help of those two repeats some inherited flags, which must be offered only once.
+        let root = root.mut_subcommands(|command| {
+            let name = ["run", "start"].into_iter().find(|name| *name == command.get_name());
+            let Some(name) = name else { return command };
+            let about = command.get_about().cloned().unwrap_or_default();
+            Command::new(name).about(about).args(command.get_positionals().cloned())
         });
         return Some(print_message(&cobra::complete(&root, &style, args, &|_| None)));
     }

@@ -46,8 +46,7 @@ pub(super) fn command(
     let all = endpoints.join(",");
     let first = endpoints.first().copied().unwrap_or_default();
     command.envs(ENDPOINT_VARIABLES.into_iter().zip([&all, &all, first, first]));
-    let address = first.strip_prefix("http://").or_else(|| first.strip_prefix("https://"));
-    match address.and_then(|address| address.parse::<SocketAddr>().ok()) {
+    match tcp_address(first) {
         Some(address) => command
             .env("EKD_HOST", address.ip().to_string())
             .env("EKD_PORT", address.port().to_string()),
@@ -60,6 +59,11 @@ pub(super) fn command(
     // The seed belongs to this server, and not to those that the command starts.
     command.env_remove(own_variables::SEED);
     command
+}
+
+/// Returns `None` for a Unix socket.
+pub(super) fn tcp_address(endpoint: &str) -> Option<SocketAddr> {
+    endpoint.strip_prefix("http://").or_else(|| endpoint.strip_prefix("https://"))?.parse().ok()
 }
 
 /// Starts the command and returns its PID. Its exit is sent to `events`.

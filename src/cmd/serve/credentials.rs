@@ -8,6 +8,7 @@ use crate::server::PASSWORD_FILE;
 use crate::shell::quote_path;
 use crate::tls::MutualTlsFiles;
 
+#[derive(Default)]
 pub(super) struct Credentials {
     /// Variables that name TLS files.
     files: Vec<(&'static str, PathBuf)>,

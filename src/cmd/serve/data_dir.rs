@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use rustix::fs::Access;
 use rustix::io::Errno;
 
+use super::background::{LOCK_FILE, LOG_FILE};
 use crate::server::STAGING_DIR;
 use crate::server_config::image::DATABASE;
 use crate::shell::quote_path;
@@ -51,7 +52,9 @@ pub(super) fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<
         return Some("seeding was interrupted, so a new database is created".to_owned());
     }
     let is_expected = |path: &PathBuf| {
-        ["member", "fixtures", "lost+found"].iter().any(|name| path.ends_with(name))
+        ["member", "fixtures", "lost+found", LOCK_FILE, LOG_FILE]
+            .iter()
+            .any(|name| path.ends_with(name))
             || wal_dir.is_some_and(|wal| wal.starts_with(path))
             || path.metadata().is_ok_and(|it| it.file_type().is_socket())
     };

@@ -6,12 +6,12 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use super::detach::{self, Detached};
+use super::background::detach::{self, Detached, Prepared};
 use super::error::Error;
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
-use super::{cluster, file_limit, help, load, parent, signals};
+use super::{background, cluster, file_limit, help, load, parent, signals};
 use crate::cmd::compat::go_error;
 use crate::cmd::output::color;
 use crate::cmd::{Exit, Mode, Output, completion};
@@ -52,18 +52,25 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
     if !as_etcd && args.first().is_some_and(|first| first == "cluster") {
         return Ok(cluster::main(&args[1..]));
     }
-    let (args, command) = split_command(args).map_err(usage_error)?;
-    let reject = |error| reject(error, command.is_some() || detach::is_server());
-    let values = match server_config::parse(args) {
+    if !as_etcd && let Some(exit) = background::control::intercept(args) {
+        return Ok(exit);
+    }
+    let is_start = !as_etcd && args.first().is_some_and(|first| first == "start");
+    let (flags, command) =
+        if is_start { (&args[1..], None) } else { split_command(args).map_err(usage_error)? };
+    let has_subcommand = is_start || command.is_some();
+    let reject = |error| reject(error, has_subcommand || detach::is_server());
+    let subcommand = if is_start { background::help::start_command } else { help::run_command };
+    let mut values = match server_config::parse(flags) {
         Parsed::Values(values) => values,
-        Parsed::Help | Parsed::ShortHelp if command.is_some() => {
-            return Ok(print_help(help::run_command().render_long_help()));
-        }
+        Parsed::ShortHelp if has_subcommand => return Ok(print_help(subcommand().render_help())),
+        Parsed::Help if has_subcommand => return Ok(print_help(subcommand().render_long_help())),
         Parsed::ShortHelp if !as_etcd => return Ok(print_help(help::command().render_help())),
         Parsed::Help | Parsed::ShortHelp => {
-            let mut help = help::command()
-                .mut_subcommand("cluster", |it| it.hide(as_etcd))
-                .mut_subcommand("completion", |it| it.hide(as_etcd));
+            let mut help = help::command().mut_subcommands(|it| {
+                let is_hidden = as_etcd && it.get_name() != "run";
+                it.hide(is_hidden)
+            });
             return Ok(print_help(help.render_long_help()));
         }
         Parsed::Version => return Ok(print(help::version(as_etcd))),
@@ -73,6 +80,9 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
         }
         Parsed::Stray(arg) => return Err(reject(super::error::stray_argument(&arg))),
     };
+    if is_start {
+        values.put("detach", "true");
+    }
     let detaches = values.boolean("detach");
     if detaches && command.is_some() {
         return Err(usage_error(
@@ -92,11 +102,22 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
             .then_some("set it to the URL that clients use, or replace both flags with --port");
         reject(Diagnostic::new(error).hints(hint).to_string())
     })?;
-    let detached = detaches.then(|| Detached::new(&mut values)).transpose().map_err(reject)?;
-    let log = Log::new(&values, as_etcd).map_err(|error| match error {
+    let prepared = detaches.then(|| Detached::prepare(&mut values, is_start));
+    let mut detached = match prepared.transpose().map_err(reject)? {
+        Some(Prepared::Running { endpoint, pid }) => {
+            print_error(&format!("the server is already running as process {pid}"));
+            return Ok(print(format_args!("{endpoint}\n")));
+        }
+        Some(Prepared::New(detached)) => Some(detached),
+        None => None,
+    };
+    let mut log = Log::new(&values, as_etcd).map_err(|error| match error {
         LogError::Level(_) => usage_error(&error.to_string()),
         LogError::Other(text) => reject(text),
     })?;
+    if let Some(detached) = &mut detached {
+        detached.attach(&mut log);
+    }
     let signals = signals::block(settings.is_temporary() || command.is_some())
         .map_err(|error| reject(format!("cannot block signals: {error}")))?;
     crate::signals::discard_nonfatal_signals();

@@ -88,6 +88,7 @@ impl Error {
                     | Refused::Newer { .. }
                     | Refused::NewerCluster { .. }
             ),
+            Self::Server(error) if error.is_locked() => false,
             Self::Server(error) => matches!(error, Database(_) | Store(_) | Open(_) | Snap(_)),
             Self::Backup(error) => {
                 !matches!(error, FromError::InUse { .. } | FromError::Cluster(_))
@@ -131,12 +132,10 @@ impl Error {
 pub(super) fn stray_argument(arg: &OsStr) -> String {
     let text = format!("{} is not a valid flag", quoted(arg.as_encoded_bytes()));
     let hint = match arg.to_str() {
-        Some("start") => Some(
-            "run `ekd` to serve in the foreground, or `ekd --detach --pid-file ekd.pid` for the background".to_owned(),
-        ),
-        Some("stop") => Some(
-            "send SIGTERM to the server; if it has `--pid-file ekd.pid`, run `kill $(cat ekd.pid)`".to_owned(),
-        ),
+        Some(name @ ("start" | "stop" | "status" | "env")) => {
+            Some(format!("the command comes first: ekd {name} [OPTIONS]"))
+        }
+        Some("restart") => Some("run `ekd stop && ekd start`".to_owned()),
         _ => suggest_flag(arg.as_ref()),
     };
     Diagnostic::new(text).hints(hint).to_string()

@@ -1,32 +1,19 @@
 //! The help, usage and version texts.
 
 use crate::server::VERSION;
-use crate::server_config::{FLAGS, Flag, Kind, Support};
+use crate::server_config::{FLAGS, Flag, Kind, Support, flag};
 
-pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd run [OPTIONS] -- COMMAND...\n       \
+pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd start|stop|status|env [OPTIONS]\n       \
+                                ekd run [OPTIONS] -- COMMAND...\n       \
                                 ekd cluster [OPTIONS] [-- COMMAND...]";
 
-/// The flags that `-h` shows.
-const COMMON: [&str; 18] = [
-    "data-dir",
-    "ephemeral",
-    "seed",
-    "from",
-    "port",
-    "listen-client-urls",
-    "advertise-client-urls",
-    "cert-file",
-    "key-file",
-    "trusted-ca-file",
-    "auto-tls",
-    "config-file",
-    "ready-file",
-    "detach",
-    "pid-file",
-    "log-level",
-    "log-requests",
-    "test-controls",
-];
+/// The flags that `-h` shows for `ekd`, `ekd start` and `ekd run`.
+const DEVELOPMENT: [&str; 7] =
+    ["port", "seed", "from", "auto-auth", "auto-mtls", "log-requests", "test-controls"];
+
+/// The other flags that `ekd -h` shows.
+const COMMON: [&str; 5] =
+    ["data-dir", "ephemeral", "listen-client-urls", "advertise-client-urls", "config-file"];
 
 const ABOUT: &str = "Run a single-node etcd server
 
@@ -38,7 +25,7 @@ EKD_SEED, EKD_LOG_REQUESTS and EKD_EXIT_WITH_PARENT set the flags with those nam
 EKD_DEFAULT_HOST replaces 127.0.0.1 as the default listen address. The container image sets it.";
 
 const EXAMPLES: &str = "Examples:
-  ekd --data-dir /var/lib/etcd
+  ekd start && eval \"$(ekd env)\"
   ekd --from backup.db.gz --port 23790
   ekd run -- cargo test";
 
@@ -51,11 +38,14 @@ EKD_HOST and EKD_PORT. When the command exits, ekd stops the server and exits wi
 Generated certificates are passed in ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY. With --seed or \
 --auto-auth, root's login is passed in ETCDCTL_USER.
 
-All options of `ekd --help` apply. Variables that describe another server are ignored: its \
+Variables that describe another server are ignored: its \
 directories, addresses, cluster, keys, log files and config file. The TLS variables apply only with \
 --listen-client-urls or --cert-file.";
 
-const RUN_EXAMPLES: &str = "Examples:
+const RUN_EXAMPLES: &str = "The command finds the server in ETCDCTL_ENDPOINTS and ETCD_ENDPOINTS.
+All options of `ekd --help` apply.
+
+Examples:
   ekd run -- go test ./...
   ekd run --seed dev.yaml --auto-mtls -- pytest
   ekd run --log-requests -- ./my-service
@@ -68,6 +58,8 @@ pub fn command() -> clap::Command {
         .override_usage(USAGE)
         .after_help(EXAMPLES)
         .args(FLAGS.iter().map(argument))
+        .subcommand(super::background::help::start_command())
+        .subcommands(super::background::help::control_commands())
         .subcommand(run_command())
         .subcommand(super::cluster::command())
         .subcommand(crate::cmd::completion::command("ekd"))
@@ -76,13 +68,19 @@ pub fn command() -> clap::Command {
 
 pub(super) fn run_command() -> clap::Command {
     let command = clap::Arg::new("command").last(true).num_args(1..).required(true);
-    let help = clap::Arg::new("help").short('h').long("help").action(clap::ArgAction::HelpLong);
     described("run", RUN_ABOUT)
-        .disable_help_flag(true)
-        .arg(help.help("Print help"))
+        .args(development_flags(&["data-dir"]))
+        .mut_arg("data-dir", |arg| arg.help("Keep the data here [default: a temporary directory]"))
+        .mut_arg("port", |arg| arg.default_value("0"))
         .override_usage("ekd run [OPTIONS] -- COMMAND...")
         .after_help(RUN_EXAMPLES)
         .arg(command.help("Program to run, and its arguments"))
+}
+
+/// Returns the flags `first`, and then those that a development server usually needs.
+pub(super) fn development_flags(first: &[&'static str]) -> Vec<clap::Arg> {
+    let flags = first.iter().chain(&DEVELOPMENT).filter_map(|name| flag(name));
+    flags.map(|flag| argument(flag).help_heading(None).hide_short_help(false)).collect()
 }
 
 pub(super) fn described(name: &'static str, about: &'static str) -> clap::Command {
@@ -96,7 +94,14 @@ pub(super) fn argument(flag: &'static Flag) -> clap::Arg {
         .help_heading(flag.heading)
         .value_name(value_name(flag))
         .hide(flag.support == Support::Obsolete)
-        .hide_short_help(!COMMON.contains(&flag.name));
+        .hide_short_help(!COMMON.contains(&flag.name) && !DEVELOPMENT.contains(&flag.name));
+    let arg = match flag.name {
+        "test-controls" => {
+            arg.help("Let tests inject faults and reset the data").long_help(flag.help)
+        }
+        "log-requests" => arg.help("Log one line for each call").long_help(flag.help),
+        _ => arg,
+    };
     let arg =
         if matches!(flag.default, "" | "false") { arg } else { arg.default_value(flag.default) };
     match flag.kind {

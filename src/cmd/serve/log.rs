@@ -100,6 +100,11 @@ impl Log {
         }
     }
 
+    /// Replaces the outputs with `file`.
+    pub(super) fn redirect(&mut self, file: File) {
+        self.outputs = vec![Output::File(Mutex::new(file))];
+    }
+
     /// Sets whether warnings also go to stderr, as text.
     pub(super) fn echo_warnings(&self, is_enabled: bool) {
         self.echoes_warnings.store(is_enabled, Ordering::Relaxed);

@@ -7,15 +7,16 @@
 //!   -> process    binds sockets, opens the data, and serves until a signal or a failure
 //! ```
 //!
+//! `background` has `ekd start`, `stop`, `status` and `env`.
 //! `ekd cluster` runs real etcd processes instead. It has its own arguments, in `cluster`.
 
+mod background;
 mod backup;
 mod child;
 mod cluster;
 mod context_note;
 mod credentials;
 mod data_dir;
-mod detach;
 mod drop_in;
 mod entry;
 mod error;
@@ -27,6 +28,7 @@ mod network;
 mod parent;
 mod process;
 mod ready;
+mod seed;
 mod settings;
 mod signals;
 mod sockets;

@@ -13,8 +13,8 @@ use std::time::Instant;
 use nix::sys::signal::{SigSet, Signal};
 use tempfile::TempDir;
 
+use super::background::detach::Detached;
 use super::credentials::Credentials;
-use super::detach::Detached;
 use super::error::Error;
 use super::load::own_image;
 use super::log::Log;
@@ -23,7 +23,7 @@ use super::settings::Settings;
 use super::signals::{self, Event};
 use super::volumes::Volumes;
 use super::{child, data_dir, sockets};
-use crate::cmd::{Mode, Progress, config};
+use crate::cmd::{Mode, Progress};
 use crate::excerpt::Url;
 use crate::input::Input;
 use crate::server::{
@@ -124,18 +124,21 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
             ready::note_discarded_writes();
         }
         if let Some(detached) = &mut detached {
-            detached.release(&log, &endpoint, &exports).map_err(Error::Detach)?;
+            detached.release(&log, &endpoint, &credentials).map_err(Error::Detach)?;
         }
         on_ready();
         let Some(command) = command else { return Ok(wait_for_signal(&events)) };
         let pid = child::spawn(child::command(command, &[&endpoint], &credentials), sender)?;
         Ok(child::supervise(pid, &events, child::KILL_TIMEOUT).map(Ended::Child))
     });
+    if let Some(detached) = &detached {
+        detached.begin_shutdown();
+    }
     drop(ready_file);
     let name = &settings.options.new.name;
     let data_dir = settings.options.data_dir.display();
     tracing::info!(name, %data_dir, "closing etcd server");
-    let stopped = supervisor.stop(GRACE);
+    let stopped = supervisor.stop(detached.as_ref().map_or(GRACE, |detached| detached.grace));
     drop(input);
     if let Some(Err(error)) = temporary.map(TempDir::close) {
         tracing::warn!(%error, "cannot remove the temporary directory");
@@ -202,15 +205,14 @@ fn log_start(settings: &Settings) {
 
 /// Applies `--seed` and `--auto-auth`. Returns root's password, if it is known.
 fn seed(settings: &Settings, mode: Mode) -> Result<Option<String>, Error> {
-    let file = settings.seed.as_deref();
-    let seed = server::read_seed(file, settings.auto_auth, Some(config::variable));
-    let Some(seed) = seed.map_err(Error::Seed)? else {
+    let (file, has_store) = (&settings.seed, data_dir::has_store(&settings.options.data_dir));
+    let Some(seed) = file.read(settings.auto_auth, has_store)? else {
         return Ok(None);
     };
     let _progress = Progress::start(mode, "loading the seed");
     let storage = server::on_disk(settings.fsync, false);
     server::create_seeded(&storage, &settings.options, &settings.auth, seed)
-        .map_err(|error| Error::Seed(error.describe(file)))
+        .map_err(|error| file.error(error.describe(file.path.as_deref())))
 }
 
 /// Opens the data. Also returns the unpacked backup, which must outlive the server.
@@ -288,7 +290,7 @@ fn open(
 ) -> Result<(Data, Node, Running), Error> {
     let _progress = Progress::start(mode, "loading the database");
     let (mut options, auth) = (settings.options.clone(), settings.auth.clone());
-    let data = match settings.backup.as_ref().zip(backup) {
+    let mut data = match settings.backup.as_ref().zip(backup) {
         Some((backup, input)) => {
             if backup.default_quota {
                 options.fit_quota_to(input.path());
@@ -297,6 +299,7 @@ fn open(
         }
         None => Data::new(server::on_disk(settings.fsync, settings.mlock), options, auth),
     };
+    data.lock_timeout = settings.lock_timeout;
     if settings.test_controls {
         data.save_initial().map_err(|error| Error::Seed(error.to_string()))?;
     }

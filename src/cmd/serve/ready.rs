@@ -5,9 +5,12 @@ use std::io::{self, IsTerminal as _, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use super::background::lock;
 use super::error::Error;
 use crate::cmd::{Output, systemd};
-use crate::maintain::AtomicFile;
+use crate::maintain::{AtomicFile, is_at};
+
+const IN_USE: &str = "a running server uses it; stop that server, or choose another path";
 
 /// What the only line of a [`ReadyFile`] holds.
 #[derive(Clone, Copy)]
@@ -67,9 +70,20 @@ impl ReadyFile {
         // The mode lets another user wait for the file. It need not survive a power loss.
         let file = AtomicFile::create_named(&self.path, 0o666).and_then(|(mut file, _)| {
             // Not every file system has locks.
+            if matches!(self.kind, Kind::Pid) {
+                // This lock proves the PID to `ekd stop`. On macOS, it also acts as the next one.
+                let _ = lock::try_lock(file.file());
+                // Of two simultaneous starts, only one may succeed.
+                file = file.keep_existing();
+            }
             let _ = file.file().try_lock();
             file.write_all(text.as_bytes())?;
-            file.rename().map(|()| file)
+            match file.rename() {
+                Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
+                    Err(io::Error::other(IN_USE))
+                }
+                renamed => renamed.map(|()| file),
+            }
         });
         let file = file.map_err(|source| Error::ReadyFile {
             kind: self.kind.name(),
@@ -83,9 +97,11 @@ impl ReadyFile {
 
 impl Drop for ReadyFile {
     fn drop(&mut self) {
-        // Another server may have replaced the file.
+        // Another server may have replaced the file. Closing `file` releases the lock that
+        // `ekd stop` waits for, so it stays open until the removal.
         if let Some((written, _)) = &self.written
-            && fs::read_to_string(&self.path).is_ok_and(|text| text == *written)
+            && let Ok(file) = File::open(&self.path)
+            && io::read_to_string(&file).is_ok_and(|text| text == *written)
             && let Err(error) = fs::remove_file(&self.path)
         {
             tracing::warn!(path = %self.path.display(), %error, "cannot remove the {}", self.kind.name());
@@ -111,8 +127,10 @@ fn remove_stale(kind: Kind, path: &Path) -> io::Result<()> {
     if !text.is_empty() && !is_ours {
         return Err(foreign());
     }
-    if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
-        return Err(io::Error::other("a running server uses it; choose another path"));
+    if matches!(file.try_lock(), Err(TryLockError::WouldBlock))
+        || !is_at(&file, path) && path.exists()
+    {
+        return Err(io::Error::other(IN_USE));
     }
     fs::remove_file(path)
 }

@@ -66,6 +66,10 @@ fn add_image_defaults(
     for &(name, value) in own {
         environment.entry(name.to_owned()).or_insert_with(|| value.to_owned());
     }
+    if super::words::own_image(environment).is_some() {
+        let name = OwnImage::POD_VARIABLE.to_owned();
+        environment.entry(name).or_insert_with(|| UNKNOWN.to_owned());
+    }
     if words.is_empty() && !own.is_empty() {
         words.push("ekd".to_owned());
     }

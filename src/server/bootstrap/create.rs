@@ -55,29 +55,33 @@ const LOCK_RETRY_DELAY: Duration = Duration::from_millis(50);
 /// How long to wait for the lock before logging a warning.
 const WARN_AFTER: Duration = Duration::from_secs(2);
 
-/// Opens the database if it exists. As in etcd, this waits indefinitely for the file lock.
+/// Opens the database if it exists. Without a timeout, this waits for its lock forever, like etcd.
 pub(crate) fn open(
     storage: &dyn Storage,
     path: &Path,
     options: &bolt::Options,
+    lock_timeout: Option<Duration>,
 ) -> Result<Option<Db>, bolt::WriteError> {
     // Like bbolt, treat an empty file as absent. An interrupted creation can leave one.
     if !storage.exists(path)? || storage.open(path, disk::Open::Read)?.length()? == 0 {
         return Ok(None);
     }
-    open_locked(storage, path, options).map(Some)
+    open_locked(storage, path, options, lock_timeout).map(Some)
 }
 
 fn open_locked(
     storage: &dyn Storage,
     path: &Path,
     options: &bolt::Options,
+    lock_timeout: Option<Duration>,
 ) -> Result<Db, bolt::WriteError> {
     let begun = Instant::now();
     let mut warned = false;
     loop {
         match Db::open(storage, path, options) {
-            Err(bolt::WriteError::Disk(disk::Error::Locked { .. })) => {
+            Err(bolt::WriteError::Disk(disk::Error::Locked { .. }))
+                if lock_timeout.is_none_or(|timeout| begun.elapsed() < timeout) =>
+            {
                 if !warned && begun.elapsed() >= WARN_AFTER {
                     tracing::warn!(
                         path = %path.display(),
@@ -98,8 +102,14 @@ pub(crate) fn database(
     storage: &dyn Storage,
     path: &Path,
     options: &bolt::Options,
+    lock_timeout: Option<Duration>,
 ) -> Result<Db, bolt::WriteError> {
-    let mut db = open_locked(storage, path, &bolt::Options { create: Some(DB_MODE), ..*options })?;
+    let mut db = open_locked(
+        storage,
+        path,
+        &bolt::Options { create: Some(DB_MODE), ..*options },
+        lock_timeout,
+    )?;
     create_buckets(&mut db)?;
     Ok(db)
 }
@@ -136,10 +146,11 @@ pub(crate) fn create(
     storage: &Arc<dyn Storage>,
     options: &Options,
     paths: &Paths,
+    lock_timeout: Option<Duration>,
 ) -> Result<OpenedDir, Error> {
     let release = options.new.release;
     let Identity { member, cluster_id } = Identity::new(&options.new);
-    let db = database(&**storage, &paths.db, &options.bolt)?;
+    let db = database(&**storage, &paths.db, &options.bolt, lock_timeout)?;
     let Loaded { mut writer, mut committer, .. } = store::load(db, options.bolt)?;
     writer.set_least_ttl(options.least_ttl);
     committer.set_stores_term(release >= Release::V3_5);

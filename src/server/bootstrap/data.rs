@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 use super::create::DIR_MODE;
 use super::error::Error;
@@ -21,6 +22,8 @@ const INITIAL_DIR: &str = "member.initial";
 pub(crate) struct Data {
     pub(crate) storage: Arc<dyn Storage>,
     pub(crate) options: Options,
+    /// How long to wait for another process to unlock the database, or `None` for no limit.
+    pub(crate) lock_timeout: Option<Duration>,
     auth: AuthOptions,
     /// The unpacked backup that `storage` presents, if any.
     backup: Option<PathBuf>,
@@ -29,7 +32,7 @@ pub(crate) struct Data {
 impl Data {
     /// Uses the data directory of `options`.
     pub(crate) fn new(storage: Arc<dyn Storage>, options: Options, auth: AuthOptions) -> Self {
-        Self { storage, options, auth, backup: None }
+        Self { storage, options, auth, backup: None, lock_timeout: None }
     }
 
     /// Presents `backup` as the data directory of `options`, which must be empty.
@@ -40,14 +43,26 @@ impl Data {
     ) -> Result<Self, from_backup::Error> {
         // A backup may come from a cluster with several members.
         options.force_new_cluster = true;
-        Ok(Self { storage: on_backup(&backup, &options)?, options, auth, backup: Some(backup) })
+        Ok(Self {
+            storage: on_backup(&backup, &options)?,
+            options,
+            auth,
+            backup: Some(backup),
+            lock_timeout: None,
+        })
     }
 
     /// Opens or creates the data directory.
     pub(crate) fn open(&self) -> Result<Parts, Error> {
         // The format of an unreleased etcd is not final, so only a temporary copy may be modified.
         let versions = if self.backup.is_some() { READABLE } else { WRITABLE };
-        start_with_auth(&self.storage, &self.options, self.auth.clone(), versions)
+        start_with_auth(
+            &self.storage,
+            &self.options,
+            self.auth.clone(),
+            versions,
+            self.lock_timeout,
+        )
     }
 
     /// Copies a seeded store for [`Data::reset`]. Must run before the first [`Data::open`].

@@ -40,3 +40,10 @@ pub enum Error {
     #[error("the server has stopped: {reason}")]
     Failed { reason: String },
 }
+
+impl Error {
+    /// Returns whether another process has locked the database.
+    pub(crate) fn is_locked(&self) -> bool {
+        matches!(self, Self::Database(bolt::WriteError::Disk(disk::Error::Locked { .. })))
+    }
+}

@@ -14,6 +14,7 @@ mod release;
 mod replay;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use crate::bolt::Db;
 use crate::disk::Storage;
@@ -85,8 +86,9 @@ pub(crate) fn recover(
     options: &Options,
     paths: &Paths,
     versions: Minors,
+    lock_timeout: Option<Duration>,
 ) -> Result<Option<OpenedDir>, Error> {
-    let found = create::open(&**storage, &paths.db, &options.bolt)?;
+    let found = create::open(&**storage, &paths.db, &options.bolt, lock_timeout)?;
     let wal = wal::open_read_only_if_exists(&**storage, &paths.wal)?;
     match (found, wal) {
         (None, None) => Ok(None),
@@ -98,7 +100,7 @@ pub(crate) fn recover(
                 let db = paths.db.clone();
                 return Err(Refused::NoDatabase { db, snapshot: newest, wanted }.into());
             }
-            let db = create::database(&**storage, &paths.db, &options.bolt)?;
+            let db = create::database(&**storage, &paths.db, &options.bolt, lock_timeout)?;
             open_existing(storage, options, paths, db, &wal, versions).map(Some)
         }
         (Some(mut db), None) => {
@@ -144,7 +146,7 @@ fn open_existing(
     let wanted = paths.received_db(newest);
     let mut received = None;
     if database.index() < newest
-        && let Some(mut newer) = create::open(&**storage, &wanted, &options.bolt)?
+        && let Some(mut newer) = create::open(&**storage, &wanted, &options.bolt, None)?
     {
         database = Database::read(&mut newer)?;
         db_path.clone_from(&wanted);
@@ -180,7 +182,7 @@ fn open_existing(
         drop((db, newer));
         storage.rename(&wanted, &paths.db)?;
         storage.sync_dir(&paths.snap)?;
-        db = create::database(&**storage, &paths.db, &options.bolt)?;
+        db = create::database(&**storage, &paths.db, &options.bolt, None)?;
     }
     create::create_buckets(&mut db)?;
     recovery.run(db, database.auth, plan)

@@ -153,7 +153,7 @@ fn build(
     auth: &AuthOptions,
     seed: &Seed,
 ) -> Result<(), SeedError> {
-    let parts = start_with_auth(storage, options, auth.clone(), WRITABLE)?;
+    let parts = start_with_auth(storage, options, auth.clone(), WRITABLE, None)?;
     let (node, running) = parts.run(Arc::clone(storage))?;
     let applied = block_on(apply(&node, seed));
     drop(node);

@@ -9,7 +9,7 @@
 //! Crash simulations drive [`Parts`] directly, without the threads.
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use crate::disk::Storage;
 use crate::pb::write::Release;
@@ -48,7 +48,7 @@ pub struct Parts {
 /// On success, the member is the leader and every previously acknowledged write is visible. Fails
 /// if the directory cannot be read, written or served.
 pub fn start(storage: &Arc<dyn Storage>, options: &Options) -> Result<Parts, Error> {
-    start_with_auth(storage, options, AuthOptions::default(), WRITABLE)
+    start_with_auth(storage, options, AuthOptions::default(), WRITABLE, None)
 }
 
 /// Like [`start`], with explicit token and password settings. It rejects data after `versions`.
@@ -57,17 +57,20 @@ pub(crate) fn start_with_auth(
     options: &Options,
     auth: AuthOptions,
     versions: Minors,
+    lock_timeout: Option<Duration>,
 ) -> Result<Parts, Error> {
     let member = options.data_dir.join("member");
     let snap = member.join("snap");
     let wal = options.wal_dir.clone().unwrap_or_else(|| member.join("wal"));
     let paths = Paths { db: snap.join("db"), snap, wal };
     storage.create_dir_all(&paths.snap, DIR_MODE)?;
-    let opened = match (recover::recover(storage, options, &paths, versions)?, &options.new.refused)
-    {
+    let opened = match (
+        recover::recover(storage, options, &paths, versions, lock_timeout)?,
+        &options.new.refused,
+    ) {
         (Some(opened), _) => opened,
         (None, Some(reason)) => return Err(Error::NotMade { reason: reason.clone() }),
-        (None, None) => create::create(storage, options, &paths)?,
+        (None, None) => create::create(storage, options, &paths, lock_timeout)?,
     };
     // The database lock is held, so no other server can be writing these files.
     snap::remove_leftovers(&**storage, &paths.snap)?;

@@ -37,6 +37,9 @@ pub(crate) async fn respond(
     let kind = HeaderValue::from_static("application/json");
     let mut response = with_body(status, kind, format!("{body}\n"));
     response.headers_mut().insert(ALLOW, HeaderValue::from_static("POST"));
+    if controls.is_some_and(|(controls, _)| controls.has_disrupted_clients()) {
+        response.headers_mut().insert("ekd-disrupted-clients", HeaderValue::from_static("true"));
+    }
     response
 }
 

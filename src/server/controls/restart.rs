@@ -6,6 +6,8 @@
 use std::cell::RefCell;
 use std::fmt;
 use std::future::pending;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use tokio::sync::{Notify, watch};
@@ -28,6 +30,7 @@ pub(super) struct Restarts {
     /// The restart in progress. Its receivers are the open connections and the runtimes.
     current: watch::Sender<Option<Restart>>,
     begin: Box<dyn Fn(Restart) + Send + Sync>,
+    has_disrupted: Arc<AtomicBool>,
 }
 
 impl fmt::Debug for Restarts {
@@ -39,7 +42,15 @@ impl fmt::Debug for Restarts {
 impl Restarts {
     /// `begin` must shut the server down without blocking, and start it again.
     pub(super) fn new(begin: impl Fn(Restart) + Send + Sync + 'static) -> Self {
-        Self { current: watch::Sender::new(None), begin: Box::new(begin) }
+        Self {
+            current: watch::Sender::new(None),
+            begin: Box::new(begin),
+            has_disrupted: Arc::default(),
+        }
+    }
+
+    pub(super) fn has_disrupted(&self) -> bool {
+        self.has_disrupted.load(Ordering::Relaxed)
     }
 
     pub(super) fn finish(&self) {
@@ -50,6 +61,7 @@ impl Restarts {
         OpenConnection {
             current: RefCell::new(Some(self.current.subscribe())),
             spared: Notify::new(),
+            has_disrupted: Arc::clone(&self.has_disrupted),
         }
     }
 
@@ -62,6 +74,9 @@ impl Restarts {
                 return false;
             }
             *current = Some(restart);
+            if matches!(restart, Restart::SameData { away } if !away.is_zero()) {
+                self.has_disrupted.store(true, Ordering::Relaxed);
+            }
             (self.begin)(restart);
             true
         });
@@ -80,6 +95,7 @@ impl Restarts {
 pub(crate) struct OpenConnection {
     current: RefCell<Option<watch::Receiver<Option<Restart>>>>,
     spared: Notify,
+    has_disrupted: Arc<AtomicBool>,
 }
 
 impl OpenConnection {
@@ -88,6 +104,7 @@ impl OpenConnection {
         if let Some(mut current) = self.current.take() {
             let timeout = async {
                 let _ = current.wait_for(Option::is_some).await;
+                self.has_disrupted.store(true, Ordering::Relaxed);
                 tokio::time::sleep(CLOSE_TIMEOUT).await;
             };
             tokio::select! {

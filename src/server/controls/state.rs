@@ -72,6 +72,11 @@ impl Controls {
         Ok(())
     }
 
+    /// Returns whether any restart so far has closed another client's connection, or the port.
+    pub(super) fn has_disrupted_clients(&self) -> bool {
+        self.restarts.has_disrupted()
+    }
+
     /// Ages every lease. Returns how many expired, once their keys are deleted.
     pub(crate) async fn advance_leases(&self, node: &Node, by: Duration) -> Result<usize, Refused> {
         let expired = node.lessor().advance(Instant::now(), by);

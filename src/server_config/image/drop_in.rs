@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::cfg_variables::{CfgVariables, PREFIX};
 use super::{OwnImage, bitnami};
+use crate::server_config::rules::is_tls_requested;
 use crate::server_config::{Files, Support, Values};
 
 /// Only that image sets this variable. Without it, `ekd` obeys none of Bitnami's variables or paths.
@@ -28,14 +29,19 @@ pub(crate) fn choose_sources(
     Ok(())
 }
 
-/// On the host's network, listens on all interfaces only if the replaced image did.
+/// In a Pod and on the host's network, listens on all interfaces only if the replaced image did.
 pub(crate) fn limit_default_host(
     values: &mut Values,
     image: &OwnImage,
     cfg_variables: &CfgVariables,
     files: &dyn Files,
 ) {
-    if !image.uses_host_network || !values.default_host.is_some_and(|it| it.is_unspecified()) {
+    let place = match (image.is_in_pod, image.uses_host_network) {
+        (true, _) => "runs in a Pod",
+        (false, true) => "appears to share the host's network",
+        (false, false) => return,
+    };
+    if !values.default_host.is_some_and(|it| it.is_unspecified()) {
         return;
     }
     let was_bitnami = image.has_bitnami_login || files.is_on_volume(bitnami::DATA_DIR.as_ref());
@@ -43,8 +49,9 @@ pub(crate) fn limit_default_host(
     if !was_bitnami || !cfg_variables.is_empty() {
         values.default_host = None;
         let prefix = if cfg_variables.is_empty() { "ETCD_" } else { PREFIX };
+        let scheme = if is_tls_requested(values) { "https" } else { "http" };
         values.warn(format!(
-            "listening on 127.0.0.1 only, because the container appears to share the host's network; to serve other machines, set {prefix}LISTEN_CLIENT_URLS"
+            "listening on 127.0.0.1 only, because the container {place}; to serve other machines, set {prefix}LISTEN_CLIENT_URLS={scheme}://0.0.0.0:2379"
         ));
     }
 }

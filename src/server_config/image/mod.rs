@@ -27,11 +27,14 @@ pub(crate) struct OwnImage {
     pub(crate) is_drop_in: bool,
     /// Whether the container sets one of Bitnami's login variables.
     has_bitnami_login: bool,
+    is_in_pod: bool,
     pub(super) uses_host_network: bool,
 }
 
 impl OwnImage {
     pub(crate) const WORKING_DIR: &str = "/var/lib/etcd";
+    /// The kubelet sets this variable in every container.
+    pub(crate) const POD_VARIABLE: &str = "KUBERNETES_SERVICE_HOST";
 
     /// Reads the variables that the Containerfile sets. Returns `None` for any other image.
     pub(crate) fn from_variables(variable: impl Fn(&str) -> Option<String>) -> Option<Self> {
@@ -42,6 +45,7 @@ impl OwnImage {
             default_host: host.filter(|host| !host.is_empty()),
             is_drop_in: drop_in.is_some_and(|value| !["", "0", "false"].contains(&&*value)),
             has_bitnami_login: logins.iter().any(|name| has(name) || has(&format!("{name}_FILE"))),
+            is_in_pod: variable(Self::POD_VARIABLE).is_some(),
             uses_host_network: false,
         })
     }

@@ -8,7 +8,8 @@ use super::args::RunArgs;
 use crate::backup::split_location;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::error::Error;
-use crate::cmd::{Mode, Progress, config};
+use crate::cmd::serve::seed::SeedFile;
+use crate::cmd::{Mode, Progress};
 use crate::local_cluster::{self, Directory, Etcd, flags};
 use crate::maintain::AtomicFile;
 use crate::server::auth::AuthOptions;
@@ -85,10 +86,9 @@ pub(super) fn seed(
     etcd: &Etcd,
     scratch: &Path,
 ) -> Result<Option<String>, Error> {
-    let file = args.values.path("seed");
+    let file = SeedFile::new(&args.values);
     let auto_auth = args.values.boolean("auto-auth");
-    let seed = server::read_seed(file.as_deref(), auto_auth, Some(config::variable))
-        .map_err(Error::Seed)?;
+    let seed = file.read(auto_auth, !directory.is_new())?;
     let password = match seed {
         _ if !directory.is_new() => {
             server::existing_root_password(directory.root(), &seed.unwrap_or_default())
@@ -99,7 +99,7 @@ pub(super) fn seed(
             let options = seed_options(&scratch.join("seed"), etcd, &args.etcd_flags);
             let storage = server::on_disk(false, false);
             let password = server::create_seeded(&storage, &options, &AuthOptions::default(), seed)
-                .map_err(|error| Error::Seed(error.describe(file.as_deref())))?;
+                .map_err(|error| file.error(error.describe(file.path.as_deref())))?;
             let is_generated = options.data_dir.join(PASSWORD_FILE).exists();
             save_password(directory.root(), password.as_deref().filter(|_| is_generated))?;
             directory.load(&options.data_dir, etcd, &args.etcd_flags)?;

@@ -6,8 +6,10 @@ use std::time::Duration;
 use super::listeners::{Listener, listeners};
 use super::tls::TlsSettings;
 use super::{auth, cluster, development, storage};
+use crate::cmd::serve::background::DATABASE_TIMEOUT;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::data_dir;
+use crate::cmd::serve::seed::SeedFile;
 use crate::server::auth::AuthOptions;
 use crate::server::grpc::Limits;
 use crate::server::{self, FEATURES, GRPC_OVERHEAD_BYTES, LocalRules, Options, Retention};
@@ -29,10 +31,12 @@ pub(crate) struct Settings {
     pub(crate) data_dir_mistake: Option<String>,
     pub(crate) fsync: bool,
     pub(crate) mlock: bool,
+    /// A background start must end, even if etcd takes the directory at the same moment.
+    pub(crate) lock_timeout: Option<Duration>,
     pub(crate) retention: Option<Retention>,
     pub(crate) backup: Option<Backup>,
     pub(crate) ephemeral: bool,
-    pub(crate) seed: Option<PathBuf>,
+    pub(crate) seed: SeedFile,
     pub(crate) auto_auth: bool,
     pub(crate) test_controls: bool,
     pub(crate) ready_file: Option<PathBuf>,
@@ -79,10 +83,11 @@ impl Settings {
             data_dir_mistake,
             fsync: !values.boolean("unsafe-no-fsync") && !ephemeral,
             mlock: values.boolean("memory-mlock"),
+            lock_timeout: values.boolean("detach").then_some(DATABASE_TIMEOUT),
             retention: retention(values)?,
             backup: Backup::new(values)?,
             ephemeral,
-            seed: values.path("seed"),
+            seed: SeedFile::new(values),
             auto_auth: values.boolean("auto-auth"),
             test_controls: values.boolean("test-controls"),
             ready_file: values.path("ready-file"),

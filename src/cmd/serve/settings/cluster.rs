@@ -25,7 +25,7 @@ pub(super) fn new_member(values: &Values) -> Result<NewMember, String> {
     let cluster = InitialCluster::parse(&cluster).map_err(invalid)?;
     let own = cluster.urls(name);
     if own.is_some() && cluster.names().count() > 1 {
-        return Err("--initial-cluster lists other members, but ekd runs a single node; list only this member".to_owned());
+        return Err("--initial-cluster lists other members, but ekd runs a single node; list only this member, or run real etcd members with `ekd cluster` or etcdkit's packaging/compose-cluster.yaml".to_owned());
     }
     // etcd stores the URLs of --initial-cluster, and derives the member ID from them.
     let peer_urls = texts(own.unwrap_or(&advertised));

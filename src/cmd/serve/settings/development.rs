@@ -3,7 +3,7 @@
 use super::listeners::Listener;
 use crate::diagnostic::Diagnostic;
 use crate::server::{Address, ListenerKind};
-use crate::server_config::Values;
+use crate::server_config::{Values, own_variables};
 
 /// Sets the flags that `--auto-mtls` implies.
 pub(super) fn expand_auto_mtls(values: &mut Values) -> Result<(), String> {
@@ -31,7 +31,11 @@ pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), Strin
         return Err("--seed is empty; give it a file or remove it".to_owned());
     }
     if seed || values.boolean("auto-auth") {
-        let flag = if seed { "--seed" } else { "--auto-auth" };
+        let flag = match seed {
+            true if values.is_seed_from_variable => own_variables::SEED,
+            true => "--seed",
+            false => "--auto-auth",
+        };
         if from {
             let text = format!("{flag} applies only to a new store; remove it or --from");
             let hint = "if you lack the backup's password, start from the copy that \
@@ -43,8 +47,7 @@ pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), Strin
         }
     }
     if values.boolean("detach") && values.boolean("exit-with-parent") {
-        return Err("a detached server outlives its parent; remove --detach or --exit-with-parent"
-            .to_owned());
+        return Err("a background server outlives its parent; remove --exit-with-parent".to_owned());
     }
     let controls = values.boolean("test-controls");
     if controls && !from && !values.boolean("ephemeral") {

@@ -60,7 +60,7 @@ fn invalid_configurations_are_rejected() {
         ),
         (
             "--initial-cluster=default=http://localhost:2380,b=http://x:1",
-            "--initial-cluster lists other members, but ekd runs a single node; list only this member",
+            "--initial-cluster lists other members, but ekd runs a single node; list only this member, or run real etcd members with `ekd cluster` or etcdkit's packaging/compose-cluster.yaml",
         ),
         (
             "--initial-cluster=b=x:1",

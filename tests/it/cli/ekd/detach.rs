@@ -57,6 +57,5 @@ fn failed_start_has_its_error_and_its_exit_code() {
         assert_eq!(dir.path().join("tmp").read_dir().unwrap().count(), 0, "{flag}");
     }
     assert!(rejected(dir.path(), &["run", "--detach", "--", "true"], 2).contains("--detach"));
-    assert!(rejected(dir.path(), &["start"], 1).contains("ekd --detach --pid-file"));
-    assert!(rejected(dir.path(), &["stop"], 1).contains("kill $(cat ekd.pid)"));
+    assert!(rejected(dir.path(), &["--port=0", "start"], 1).contains("ekd start [OPTIONS]"));
 }

@@ -72,6 +72,7 @@ fn server_does_not_start_if_it_would_be_open_by_mistake() {
         (PASSWORD, &["--auth-token=jwt,sign-method=RS256,priv-key=missing"], "--auth-token"),
         (PASSWORD, &["--test-controls"], "would disable authentication"),
         (("ETCD_INITIAL_CLUSTER", members), &[], "lists other members"),
+        (("ETCD_INITIAL_CLUSTER", members), &[], "packaging/compose-cluster.yaml"),
         (("ETCD_CFG_CA_FILE", "ca.pem"), &[], "ETCD_CFG_CA_FILE may restrict access"),
         (("ETCD_CFG_CLIENT_CERT_AUTH", "true"), &["--name=a"], "is started with --name"),
         (("ETCD_CFG_CLIENT_CERT_AUTH", "yes"), &[], "for ETCD_CFG_CLIENT_CERT_AUTH: parse error"),
@@ -144,4 +145,16 @@ fn cfg_variables_keep_a_service_that_ignored_them_working() {
     start(("ETCD_CFG_CLIENT_CERT_AUTH", "false"), &["--name=default"][..])
         .stdout(&["put", "a", "b"]);
     assert_eq!(start(("ETCD_CFG_NAME", "n1"), &[]).stdout(&["get", "a"]), "a\nb\n");
+}
+
+#[test]
+fn server_stays_on_loopback_in_a_pod() {
+    let dir = tempfile::tempdir().unwrap();
+    let variables = [("EKD_DEFAULT_HOST", "0.0.0.0"), ("KUBERNETES_SERVICE_HOST", "192.0.2.1")];
+    let mut command = in_image(dir.path(), &variables);
+    Outcome::from(command.args(["start", "--port=0"]).output().unwrap()).ok();
+    let log = bash(dir.path(), "ekd stop; cat default.etcd/ekd.log");
+    let advice =
+        "in a Pod; to serve other machines, set ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379";
+    assert!(log.contains(advice) && log.contains(r#""address":"127.0.0.1:"#), "{log}");
 }

@@ -1,5 +1,6 @@
 //! `ekd` as a process.
 
+mod background;
 mod backup;
 mod cluster;
 mod config;

@@ -38,6 +38,7 @@ fn every_tool_completes_from_its_definition() {
             ("ek-dump-db iterate-bucket backup.db le", "lease :4"),
             ("ek-dump-logs data --raw --wal", "--wal-dir :4"),
             ("ek-dump-logs -w ''", "simple json ndjson table :0"),
+            ("ekd start --por", "--port :4"),
             ("ekd ru", "run :4"),
             ("ekd run --ephemeral --log-level w", "warn :4"),
             ("ekd --data-dir ''", ":16"),

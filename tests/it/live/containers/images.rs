@@ -196,3 +196,17 @@ fn docker_images_find_or_name_the_data_in_a_volume() {
         host.bash("curl -fsS http://127.0.0.1:2379/health");
     });
 }
+
+#[test]
+#[ignore = "needs root and Docker's packages"]
+fn manual_docker_compose_cluster_survives_down_and_up() {
+    host::docker(|host| {
+        let compose = r#"docker-compose --file "$HOSTS"/../../packaging/compose-cluster.yaml"#;
+        let ekctl = "ekctl --dial-timeout 30s --command-timeout 30s --endpoints 127.0.0.1";
+        host.bash(&format!("{compose} up --wait; {ekctl}:2379 put color blue"));
+        host.bash(&format!("{compose} down; {compose} up --wait"));
+        for port in [2379, 22379, 32379] {
+            assert_eq!(host.bash(&format!("{ekctl}:{port} get color")), "color\nblue\n");
+        }
+    });
+}

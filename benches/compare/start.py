@@ -1,0 +1,33 @@
+"""Measures `ekd start` on a new directory, and the time until a new etcd answers."""
+
+import argparse
+import tempfile
+from pathlib import Path
+from statistics import median
+
+from processes import output, seconds, serve
+
+CHECKOUT = Path(__file__).resolve().parents[2]
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("etcd", type=Path, help="directory with etcd")
+    parser.add_argument("--etcdkit", type=Path, default=CHECKOUT / "target/release", help="default: target/release")
+    parser.add_argument("--runs", type=int, default=21, help="default: 21")
+    args = parser.parse_args()
+    ekd, ours, theirs = args.etcdkit.resolve() / "ekd", [], []
+    for _ in range(args.runs):
+        with tempfile.TemporaryDirectory() as scratch:
+            try:
+                ours.append(seconds(ekd, "start", "--port=0", f"--data-dir={scratch}/ekd"))
+            finally:
+                output(ekd, "stop", f"--data-dir={scratch}/ekd")
+            with serve(args.etcd.resolve() / "etcd", Path(scratch, "etcd")) as server:
+                theirs.append(server.startup_seconds)
+    start, etcd = median(ours) * 1000, median(theirs) * 1000
+    print(f"a new server: etcd {etcd:.0f} ms, ekd start {start:.1f} ms, ratio {start / etcd:.3f}")
+
+
+if __name__ == "__main__":
+    main()

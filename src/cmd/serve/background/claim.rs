@@ -1,0 +1,157 @@
+//! Makes this process the only background server of a directory.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Write as _};
+use std::mem::ManuallyDrop;
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::{Path, PathBuf};
+
+use super::env::Variables;
+use super::error::{Error, at};
+use super::find::{SHORT_TIMEOUT, Server, TIMEOUT, attempts, check_database};
+use super::lock::try_lock;
+use super::record::{Flags, Record, absolute};
+use crate::maintain::{AtomicFile, Owner, is_at};
+use crate::server;
+use crate::server_config::Values;
+
+pub(in crate::cmd::serve) const LOCK_FILE: &str = "ekd.lock";
+pub(in crate::cmd::serve) const LOG_FILE: &str = "ekd.log";
+
+pub(super) enum Claimed {
+    New(Claim),
+    /// A server with the same settings is ready.
+    Running(Record),
+}
+
+/// The locked file. Dropping this removes it, and also the log if the directory has no data.
+pub(super) struct Claim {
+    directory: PathBuf,
+    /// Only the end of the process releases the lock, because `ekd stop` waits for that.
+    file: ManuallyDrop<File>,
+    flags: Flags,
+    is_temporary: bool,
+    is_new_directory: bool,
+    pub(super) keeps_log: bool,
+}
+
+impl Claim {
+    /// Waits for a server that is starting or stopping. A ready one is an error unless `may_reuse`.
+    pub(super) fn acquire(values: &Values, may_reuse: bool) -> Result<Claimed, Error> {
+        let (directory, is_temporary) = (values.data_dir(), values.is_temporary());
+        let (flags, is_new_directory) = (Flags::new(values), !directory.exists());
+        check_backup(values, &directory)?;
+        for () in attempts(if may_reuse { TIMEOUT } else { SHORT_TIMEOUT }) {
+            if let Some(file) = lock_directory(&directory, !is_temporary)? {
+                let (file, keeps_log) = (ManuallyDrop::new(file), false);
+                let claim =
+                    Self { directory, file, flags, is_temporary, is_new_directory, keeps_log };
+                claim.withdraw().map_err(at(&claim.directory))?;
+                if !is_temporary {
+                    check_database(&claim.directory, File::try_lock)?;
+                }
+                return Ok(Claimed::New(claim));
+            }
+            let Some(server) = Server::in_directory(&directory)? else { continue };
+            let Some(record) = server.into_record()? else { continue };
+            if !may_reuse {
+                return Err(Error::InUse { directory, pid: record.pid });
+            }
+            let differences = record.flags.differences(&flags);
+            if !differences.is_empty() {
+                return Err(Error::OtherSettings { directory, differences });
+            }
+            return Ok(Claimed::Running(record));
+        }
+        Err(Error::Unsettled(directory))
+    }
+
+    pub(super) fn open_log(&self) -> Result<(PathBuf, File), Error> {
+        let path = self.directory.join(LOG_FILE);
+        let file = open_private(&self.directory, LOG_FILE).map_err(at(&path))?;
+        Ok((path, file))
+    }
+
+    /// Marks the server as ready.
+    pub(super) fn publish(
+        &self,
+        endpoint: &str,
+        log: &str,
+        variables: Variables,
+    ) -> io::Result<()> {
+        let record = Record {
+            pid: std::process::id().cast_signed(),
+            endpoint: endpoint.to_owned(),
+            log: absolute(log),
+            is_temporary: self.is_temporary,
+            flags: self.flags.clone(),
+            variables,
+        };
+        // A file that was copied here may have another mode.
+        rustix::fs::fchmod(&*self.file, rustix::fs::Mode::RUSR | rustix::fs::Mode::WUSR)?;
+        (&*self.file).write_all(&serde_json::to_vec(&record)?)
+    }
+
+    /// Marks the server as not ready.
+    pub(super) fn withdraw(&self) -> io::Result<()> {
+        self.file.set_len(0)
+    }
+}
+
+impl Drop for Claim {
+    fn drop(&mut self) {
+        let path = self.directory.join(LOCK_FILE);
+        // The user may have replaced the directory. Files that stay behind are harmless.
+        if !is_at(&self.file, &path) {
+            return;
+        }
+        if !self.keeps_log && !self.directory.join("member").exists() {
+            let _ = fs::remove_file(self.directory.join(LOG_FILE));
+        }
+        let _ = fs::remove_file(path);
+        if self.is_new_directory || self.is_temporary {
+            let _ = fs::remove_dir(&self.directory);
+        }
+    }
+}
+
+/// `--from` must not modify its input.
+fn check_backup(values: &Values, directory: &Path) -> Result<(), Error> {
+    let backup = values.path("from").and_then(|path| path.canonicalize().ok());
+    let own = directory.canonicalize().or_else(|_| std::path::absolute(directory));
+    if backup.zip(own.ok()).is_some_and(|(backup, own)| own.starts_with(backup)) {
+        return Err(Error::Flags(format!(
+            "the log in {} would modify the backup; choose another --name or working directory",
+            directory.display()
+        )));
+    }
+    Ok(())
+}
+
+/// Returns `None` if another server has the lock, or has just removed the file or the directory.
+fn lock_directory(directory: &Path, fsync: bool) -> Result<Option<File>, Error> {
+    if let Err(error) = server::on_disk(fsync, false).create_dir_all(directory, 0o700)
+        && !directory.is_dir()
+    {
+        return Err(Error::Server(error.into()));
+    }
+    let path = directory.join(LOCK_FILE);
+    let file = match open_private(directory, LOCK_FILE) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
+        file => file.map_err(at(&path))?,
+    };
+    let is_locked = try_lock(&file).map_err(at(&path))? && is_at(&file, &path);
+    Ok(is_locked.then_some(file))
+}
+
+/// Opens a file for appending. If root creates it, it belongs to the owner of the directory.
+fn open_private(directory: &Path, name: &str) -> io::Result<File> {
+    let (path, mut options) = (directory.join(name), File::options());
+    options.append(true).mode(AtomicFile::PRIVATE).custom_flags(nix::libc::O_NOFOLLOW);
+    let file = match options.clone().create_new(true).open(&path) {
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => return options.open(&path),
+        file => file?,
+    };
+    Owner::of_target(directory).map_or(Ok(()), |owner| owner.take_file(&file))?;
+    Ok(file)
+}

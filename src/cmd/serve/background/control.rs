@@ -1,0 +1,124 @@
+//! `ekd stop`, `ekd status` and `ekd env`.
+
+use std::ffi::OsString;
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+use clap::ArgMatches;
+use clap::error::ErrorKind;
+use serde_json::json;
+
+use super::env::{Syntax, render_failure};
+use super::error::Error;
+use super::find::{Server, check_database, ready_server};
+use super::help;
+use super::record::{Record, absolute};
+use crate::cmd::Exit;
+use crate::cmd::serve::entry::{print, print_error, print_help, usage_error};
+use crate::cmd::serve::load::load;
+use crate::cmd::serve::log::escape_log_line;
+use crate::server_config::Values;
+
+/// The exit code of `pg_ctl status` and of init scripts for a stopped server.
+const NOT_RUNNING: Exit = Exit::Status(3);
+
+/// Returns `None` if the first argument is none of these commands.
+pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
+    let name = args.first()?.to_str()?;
+    let command = help::control_commands().into_iter().find(|it| it.get_name() == name)?;
+    let matches = match command.try_get_matches_from(args) {
+        Ok(matches) => matches,
+        Err(error) if error.kind() == ErrorKind::DisplayHelp => return Some(print_help(error)),
+        Err(error) => {
+            if name == "env" {
+                // fish has `export` too.
+                print("export ETCDCTL_ENDPOINTS=''; false\n");
+            }
+            return Some(usage_error(error.to_string().trim_start_matches("error: ")));
+        }
+    };
+    let result = match name {
+        "stop" => stop(&matches),
+        "status" => status(&matches),
+        _ => env(&matches),
+    };
+    Some(result.unwrap_or_else(|error| {
+        print_error(&error.diagnostic().to_string());
+        Exit::Error
+    }))
+}
+
+/// Chooses the directory as the server does.
+fn directory(matches: &ArgMatches) -> Result<PathBuf, Error> {
+    if let Some(directory) = matches.get_one::<String>("data-dir") {
+        return Ok(directory.into());
+    }
+    let mut values = Values::default();
+    for flag in ["name", "config-file"] {
+        if let Some(value) = matches.get_one::<String>(flag) {
+            values.put(flag, value);
+        }
+    }
+    Ok(load(values, false).map_err(Error::Flags)?.0.data_dir())
+}
+
+fn stop(matches: &ArgMatches) -> Result<Exit, Error> {
+    let (server, place) = if let Some(path) = matches.get_one::<String>("pid-file") {
+        (Server::of_pid_file(path.as_ref())?, format!("with the PID file {path}"))
+    } else {
+        let directory = directory(matches)?;
+        let server = Server::in_directory(&directory)?;
+        if server.is_none() {
+            check_database(&directory, File::try_lock_shared)?;
+        }
+        (server, format!("in {}", directory.display()))
+    };
+    print_error(&match server {
+        Some(server) => server.stop().map(|()| format!("stopped process {}", server.pid))?,
+        None => format!("no server is running {place}"),
+    });
+    Ok(Exit::Success)
+}
+
+fn status(matches: &ArgMatches) -> Result<Exit, Error> {
+    let directory = directory(matches)?;
+    let record = ready_server(&directory)?;
+    let is_json = matches.get_one::<String>("write-out").is_some_and(|format| format != "simple");
+    let render = if is_json { status_json } else { status_text };
+    Ok(match print(render(&directory, record.as_ref())) {
+        Exit::Success if record.is_none() => NOT_RUNNING,
+        exit => exit,
+    })
+}
+
+fn status_json(directory: &Path, record: Option<&Record>) -> String {
+    let status = json!({
+        "running": record.is_some(),
+        "endpoint": record.map(|it| &it.endpoint),
+        "pid": record.map(|it| it.pid),
+        "data_dir": absolute(directory),
+        "temporary": record.map(|it| it.is_temporary),
+        "log": record.map(|it| &it.log),
+    });
+    format!("{status}\n")
+}
+
+fn status_text(directory: &Path, record: Option<&Record>) -> String {
+    let directory = escape_log_line(&absolute(directory));
+    let Some(record) = record else { return format!("no server is running in {directory}\n") };
+    format!(
+        "running{}\nendpoint   {}\npid        {}\ndirectory  {directory}\nlog        {}\n",
+        if record.is_temporary { ", with temporary data" } else { "" },
+        escape_log_line(&record.endpoint),
+        record.pid,
+        escape_log_line(&record.log),
+    )
+}
+
+fn env(matches: &ArgMatches) -> Result<Exit, Error> {
+    let syntax = matches.get_one("write-out").copied().unwrap_or(Syntax::Sh);
+    let text = directory(matches).and_then(|directory| {
+        ready_server(&directory)?.ok_or(Error::NotRunning(directory))?.variables.render(syntax)
+    });
+    text.map(print).inspect_err(|_| _ = print(render_failure(syntax)))
+}

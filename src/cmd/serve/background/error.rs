@@ -1,0 +1,70 @@
+//! Why a background server cannot be started, found or stopped.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use nix::unistd::Pid;
+
+use crate::cmd::compat::go_error;
+use crate::diagnostic::Diagnostic;
+use crate::shell::quote_path;
+
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Error {
+    #[error("{}: {}", path.display(), go_error(source))]
+    Io { path: PathBuf, source: io::Error },
+    #[error(transparent)]
+    Server(crate::server::Error),
+    #[error("{0}")]
+    Flags(String),
+    #[error("no server is running in {}", .0.display())]
+    NotRunning(PathBuf),
+    #[error("{} is in use by process {pid}", directory.display())]
+    InUse { directory: PathBuf, pid: i32 },
+    #[error(
+        "the server in {} runs with other settings:\n  {}",
+        directory.display(),
+        differences.join("\n  ")
+    )]
+    OtherSettings { directory: PathBuf, differences: Vec<String> },
+    #[error("{} is in use by a process that `ekd start` did not start here", .0.display())]
+    Foreign(PathBuf),
+    #[error("the server in {} is still starting or stopping", .0.display())]
+    Unsettled(PathBuf),
+    #[error("the server is process {0}, but it does not answer")]
+    Unresponsive(Pid),
+    #[error("cannot signal process {pid}: {}", source.desc())]
+    Signal { pid: Pid, source: nix::Error },
+    #[error("process {0} has not stopped yet")]
+    StillRunning(Pid),
+    #[error("{} is not a PID file", .0.display())]
+    NotPidFile(PathBuf),
+    #[error("the value of {0} has a line break; use `-w sh`")]
+    LineBreak(String),
+}
+
+pub(super) fn at(path: &Path) -> impl FnOnce(io::Error) -> Error {
+    move |source| Error::Io { path: path.to_owned(), source }
+}
+
+impl Error {
+    /// Returns the message, with what the user can do next.
+    pub(super) fn diagnostic(&self) -> Diagnostic {
+        let diagnostic = Diagnostic::new(self);
+        match self {
+            Self::NotRunning(_) => {
+                diagnostic.hint("run `ekd start`, or select a server with --data-dir or --name")
+            }
+            Self::InUse { directory, .. } | Self::OtherSettings { directory, .. } => diagnostic
+                .hint(format!("to replace it, run `ekd stop --data-dir {}`", quote_path(directory)))
+                .hint("a second server needs its own --port, and its own --name or --data-dir"),
+            Self::Foreign(_) => {
+                diagnostic.hint("look for etcd, an ekd in the foreground, or a container")
+            }
+            Self::StillRunning(pid) => {
+                diagnostic.hint(format!("read its log, or end it with `kill -9 {pid}`"))
+            }
+            _ => diagnostic,
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! Finds the server of a data directory or a PID file, and stops it.
+
+use std::fs::{File, TryLockError};
+use std::io::{self, ErrorKind, Read as _};
+use std::net::{Shutdown, TcpStream};
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+
+use super::claim::LOCK_FILE;
+use super::error::{Error, at};
+use super::lock::{Holder, holder};
+use super::record::Record;
+use crate::server_config::image::DATABASE;
+
+/// How long a server may take to start or to stop.
+pub(super) const TIMEOUT: Duration = Duration::from_secs(60);
+/// How long a server may take to answer. This also covers the grace period of a shutdown.
+pub(super) const SHORT_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a process that is ending may still lock the database.
+pub(in crate::cmd::serve) const DATABASE_TIMEOUT: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+
+/// Yields at once, and then after each short pause until `timeout` has passed.
+pub(super) fn attempts(timeout: Duration) -> impl Iterator<Item = ()> {
+    let begun = Instant::now();
+    let pause = move || (begun.elapsed() < timeout).then(|| std::thread::sleep(POLL_INTERVAL));
+    std::iter::once(()).chain(std::iter::from_fn(pause))
+}
+
+fn open(path: &Path) -> Result<Option<File>, Error> {
+    match File::open(path) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        file => file.map(Some).map_err(at(path)),
+    }
+}
+
+/// A process that held the lock of `file` when it was found.
+pub(super) struct Server {
+    file: File,
+    pub(super) pid: Pid,
+}
+
+impl Server {
+    pub(super) fn in_directory(directory: &Path) -> Result<Option<Self>, Error> {
+        let path = directory.join(LOCK_FILE);
+        let Some(file) = open(&path)? else { return Ok(None) };
+        match holder(&file).map_err(at(&path))? {
+            Some(Holder::Process(pid)) => Ok(Some(Self { file, pid })),
+            Some(Holder::Unknown) => Err(Error::Foreign(directory.to_owned())),
+            None => Ok(None),
+        }
+    }
+
+    pub(super) fn of_pid_file(path: &Path) -> Result<Option<Self>, Error> {
+        let Some(file) = open(path)? else { return Ok(None) };
+        let text = io::read_to_string((&file).take(64)).unwrap_or_default();
+        let pid = text.trim().parse().map_err(|_| Error::NotPidFile(path.to_owned()))?;
+        let server = Self { file, pid: Pid::from_raw(pid) };
+        let is_proven = server.is_running().map_err(at(path))?;
+        // Every release holds this lock, but those before 0.9.0 hold no other.
+        match server.file.try_lock_shared() {
+            Ok(()) => Ok(None),
+            Err(TryLockError::WouldBlock) if is_proven => Ok(Some(server)),
+            Err(TryLockError::WouldBlock) => Err(Error::Foreign(path.to_owned())),
+            Err(TryLockError::Error(error)) => Err(at(path)(error)),
+        }
+    }
+
+    fn is_running(&self) -> io::Result<bool> {
+        Ok(holder(&self.file)? == Some(Holder::Process(self.pid)))
+    }
+
+    /// Returns `None` while the server starts or stops.
+    pub(super) fn into_record(self) -> Result<Option<Record>, Error> {
+        let record = serde_json::from_reader::<_, Record>(io::BufReader::new(&self.file)).ok();
+        let Some(record) = record.filter(|record| record.pid == self.pid.as_raw()) else {
+            return Ok(None);
+        };
+        // A server keeps its lock for a moment after `kill` returns, so wait for a reaction first.
+        if let Err(error) = probe(&record.endpoint)
+            && matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut)
+        {
+            return Err(Error::Unresponsive(self.pid));
+        }
+        let is_ready = self.file.metadata().is_ok_and(|metadata| metadata.len() > 0);
+        Ok((is_ready && self.is_running().unwrap_or(false)).then_some(record))
+    }
+
+    /// Returns when the server has released its lock, which it does last.
+    pub(super) fn stop(&self) -> Result<(), Error> {
+        // A paused process handles SIGTERM only after SIGCONT.
+        for signal in [Signal::SIGCONT, Signal::SIGTERM] {
+            match kill(self.pid, signal) {
+                Ok(()) | Err(nix::Error::ESRCH) => {}
+                Err(source) => return Err(Error::Signal { pid: self.pid, source }),
+            }
+        }
+        let has_stopped = attempts(TIMEOUT).any(|()| matches!(self.is_running(), Ok(false)));
+        if has_stopped { Ok(()) } else { Err(Error::StillRunning(self.pid)) }
+    }
+}
+
+/// Waits until the server closes an empty TCP connection. This needs no credentials.
+fn probe(endpoint: &str) -> io::Result<()> {
+    let Some(address) = crate::cmd::serve::child::tcp_address(endpoint) else { return Ok(()) };
+    let mut stream = TcpStream::connect_timeout(&address, SHORT_TIMEOUT)?;
+    stream.set_read_timeout(Some(SHORT_TIMEOUT))?;
+    stream.shutdown(Shutdown::Write)?;
+    io::copy(&mut stream, &mut io::sink()).map(drop)
+}
+
+/// Returns `None` if no server uses the directory. Waits for one that is starting or stopping.
+pub(super) fn ready_server(directory: &Path) -> Result<Option<Record>, Error> {
+    for () in attempts(SHORT_TIMEOUT) {
+        let Some(server) = Server::in_directory(directory)? else {
+            return check_database(directory, File::try_lock_shared).map(|()| None);
+        };
+        if let Some(record) = server.into_record()? {
+            return Ok(Some(record));
+        }
+    }
+    Err(Error::Unsettled(directory.to_owned()))
+}
+
+/// Fails if another process keeps `try_lock` from locking the database.
+pub(super) fn check_database(
+    directory: &Path,
+    try_lock: fn(&File) -> Result<(), TryLockError>,
+) -> Result<(), Error> {
+    let Some(file) = open(&directory.join(DATABASE))? else { return Ok(()) };
+    let is_free = |()| !matches!(try_lock(&file), Err(TryLockError::WouldBlock));
+    if attempts(DATABASE_TIMEOUT).any(is_free) {
+        return Ok(());
+    }
+    Err(Error::Foreign(directory.to_owned()))
+}

@@ -1,0 +1,85 @@
+//! The definitions of `ekd start`, `stop`, `status` and `env`.
+
+use clap::builder::NonEmptyStringValueParser;
+use clap::{Arg, Command, value_parser};
+
+use super::env::Syntax;
+use crate::cmd::serve::help::{described, development_flags};
+
+const START_ABOUT: &str = "Start a server in the background, and print its endpoint
+
+The command returns when the server is ready. The data directory identifies the server, and holds \
+its log, ekd.log. With --ephemeral or --from, <name>.etcd does both, but receives no data.
+
+If the server already runs with the same settings, the command prints its endpoint and succeeds. \
+If it runs with other settings, the command fails.";
+
+const START_EXAMPLES: &str = "All options of `ekd --help` apply.
+
+Examples:
+  ekd start && eval \"$(ekd env)\"
+  ekd start --ephemeral --port 0 --seed dev.yaml";
+
+const STOP_ABOUT: &str = "Stop the background server
+
+The command returns when the port and the directory are free. It also succeeds if no server runs.";
+
+const STATUS_ABOUT: &str = "Show whether the background server runs, and where
+
+The exit code is 0 if it runs, and 3 if it does not. It is 1 if the server does not answer, or if \
+another program uses the directory.";
+
+const ENV_ABOUT: &str = "Print the variables that point a shell at the background server
+
+They are those of `ekd run`, and can include root's password. If no server runs, the text empties \
+ETCDCTL_ENDPOINTS and fails.";
+
+const ENV_EXAMPLES: &str = "Examples:
+  eval \"$(ekd env)\"
+  ekd env -w fish | source
+  ekd env -w plain >> \"$GITHUB_ENV\"";
+
+pub(in crate::cmd::serve) fn start_command() -> Command {
+    described("start", START_ABOUT)
+        .override_usage("ekd start [OPTIONS]")
+        .args(development_flags(&["data-dir", "name", "ephemeral"]))
+        .after_help(START_EXAMPLES)
+}
+
+pub(in crate::cmd::serve) fn control_commands() -> [Command; 3] {
+    let format = Arg::new("write-out").short('w').long("write-out").value_name("FORMAT");
+    let format = format.help("Output format");
+    [
+        control("stop", STOP_ABOUT)
+            .override_usage("ekd stop [OPTIONS]")
+            .arg(selector("pid-file", "FILE", "The server's PID file").conflicts_with_all([
+                "data-dir",
+                "name",
+                "config-file",
+            ]))
+            .after_help("Examples:\n  ekd stop && ekd start\n  ekd stop --pid-file ekd.pid"),
+        control("status", STATUS_ABOUT)
+            .override_usage("ekd status [OPTIONS]")
+            .arg(format.clone().value_parser(["simple", "json", "ndjson"]).default_value("simple"))
+            .after_help("Examples:\n  tail -f \"$(ekd status -w json | jq -r .log)\""),
+        control("env", ENV_ABOUT)
+            .override_usage("ekd env [OPTIONS]")
+            .arg(format.value_parser(value_parser!(Syntax)).default_value("sh"))
+            .after_help(ENV_EXAMPLES),
+    ]
+}
+
+fn control(name: &'static str, about: &'static str) -> Command {
+    described(name, about).args([
+        selector("data-dir", "DIR", "The server's data directory [default: <name>.etcd]"),
+        selector("name", "TEXT", "The server's name [default: default]"),
+        selector("config-file", "FILE", "The server's config file")
+            .conflicts_with_all(["data-dir", "name"]),
+    ])
+}
+
+/// An empty value, as from an unset variable, must not select the default server.
+fn selector(name: &'static str, value: &'static str, help: &'static str) -> Arg {
+    let arg = Arg::new(name).long(name).value_name(value).help(help);
+    arg.value_parser(NonEmptyStringValueParser::new())
+}

@@ -1,0 +1,162 @@
+//! `ekd start`, `stop`, `status` and `env`.
+
+use std::fs;
+use std::path::Path;
+
+use crate::support::etcd;
+use crate::support::process::{Server, free_ports};
+use crate::support::sandbox::Outcome;
+use crate::support::shell::bash_command;
+
+const PRELUDE: &str = r#"export TMPDIR=$PWD/tmp ETCDCTL_ENDPOINTS=unix:///nonexistent; mkdir -p tmp
+    trap 'for lock in */ekd.lock; do ekd stop --data-dir "${lock%/*}"; done; ekd stop --pid-file p' EXIT
+    field() { ekd status -w json | jq -r ".$1"; }
+    code() { "$@" >&2 && echo 0 || echo $?; }
+"#;
+
+fn run_in(dir: &Path, script: &str) -> Outcome {
+    bash_command(dir, &format!("{PRELUDE}{script}")).output().unwrap().into()
+}
+
+/// Runs a script in a directory whose name needs quotes, and stops the servers that it leaves.
+fn run(script: &str) -> Outcome {
+    run_in(tempfile::Builder::new().prefix("it's a, $b").tempdir().unwrap().path(), script)
+}
+
+#[test]
+fn start_and_stop_can_be_repeated() {
+    let script = r#"code ekd status; code ekd stop
+        url=$(ekd start --port 0 --data-dir "$PWD/default.etcd")
+        test "$(ekd start --port=0 --log-requests=false)" = "$url"
+        test "$(field endpoint)" = "$url"
+        test "$(field data_dir)" -ef default.etcd
+        grep -c 'ready to serve' "$(field log)"
+        code ekd start --port 0 --ephemeral --max-txn-ops 5
+        code ekd --detach --port 0
+        code ekd stop --data-dir ''
+        code ekd start --port 0 --from default.etcd
+        code ekd start --name other --port "${url##*:}"
+        kill -STOP $(field pid)
+        ekd stop; field running || true; echo *.etcd default.etcd/*"#;
+    let outcome = run(script)
+        .warns("settings:\n  --ephemeral is false, not true\n  --max-txn-ops is 128, not 5\nhint")
+        .warns("default.etcd is in use by process")
+        .warns("would modify the backup");
+    let files = "default.etcd default.etcd/ekd.log default.etcd/member";
+    assert_eq!(outcome.ok(), format!("3\n0\n1\n1\n1\n2\n1\n1\nfalse\n{files}\n"));
+}
+
+#[test]
+fn simultaneous_starts_give_one_server() {
+    let script = r#"for n in 1 2 3 4; do ekd start --ephemeral --port 0 >>urls & done; wait
+        grep -cx "$(field endpoint)" urls; field temporary; ekd stop
+        for n in 1 2 3 4; do ekd --detach --ephemeral --port 0 --pid-file p >>won & done; wait
+        grep -c http won; ekd stop --pid-file p; ls; ls tmp"#;
+    assert_eq!(run(script).ok(), "4\ntrue\n1\ntmp\nurls\nwon\n");
+}
+
+#[test]
+fn stop_trusts_no_stale_or_copied_file() {
+    let script = r#"ekd start --port 0 --pid-file p >&2; eval "$(ekd env)"
+        cp -R default.etcd copy.etcd; cp p q
+        code ekd status --name copy; ekd stop --name copy; ekd stop --pid-file q
+        ekctl put color blue
+        kill -9 $(field pid); code ekd status
+        jq ".pid = $$" copy.etcd/ekd.lock >default.etcd/ekd.lock; echo $$ >p
+        ekd stop; ekd stop --pid-file p
+        ekd start --port 0 --pid-file p >&2; eval "$(ekd env)"; ekctl get color"#;
+    assert_eq!(run(script).ok(), "3\nOK\n3\ncolor\nblue\n");
+}
+
+#[test]
+fn start_fails_if_another_server_takes_the_directory_meanwhile() {
+    // The server reads its seed after it has claimed the directory, and before it opens the data.
+    let script = r#"mkfifo seed; code ekd start --port 0 --seed seed >result & exec 7>seed
+        ekd --port 0 --pid-file p >log 2>&1 7>&- &
+        until [ -e p ]; do kill -0 $!; sleep 0.05; done
+        echo 'color: blue' >&7; exec 7>&-; wait %1; cat result"#;
+    let outcome = run(script).warns("locked by another process");
+    assert!(!outcome.stderr.contains("doctor"), "{}", outcome.stderr);
+    assert_eq!(outcome.ok(), "1\n");
+}
+
+#[test]
+fn env_passes_the_credentials_and_fails_without_a_server() {
+    let script = r#"ekd start --port 0 --auto-mtls --auto-auth >&2
+        export ETCDCTL_POD=other ETCDCTL_PASSWORD=other
+        eval "$(ekd env)"; ekctl user list
+        ekd env -w plain | grep -cFx "ETCDCTL_KEY=$ETCDCTL_KEY"
+        ekd env -w fish | grep -cF "it\\'s a"
+        grep -rlF -e "${ETCDCTL_USER#root:}" default.etcd | xargs ls -l | cut -c-10
+        ekd stop
+        for flag in --name=default --typo; do
+            ETCDCTL_ENDPOINTS=old; code eval "$(ekd env $flag)"; env | grep ^ETCDCTL_ENDPOINTS
+        done"#;
+    let failed = "1\nETCDCTL_ENDPOINTS=\n".repeat(2);
+    assert_eq!(run(script).ok(), format!("root\n1\n3\n-rw-------\n-rw-------\n{failed}"));
+}
+
+#[test]
+fn missing_seed_names_its_variable_and_spares_an_existing_store() {
+    let script = r#"export EKD_SEED=seed.yaml; code ekd start --port 0
+        echo 'color: blue' >seed.yaml; ekd start --port 0 >&2; ekd stop; rm seed.yaml
+        ekd start --port 0 >&2; eval "$(ekd env)"; ekctl get color; echo $EKD_SEED"#;
+    let outcome = run(script).warns("ekd: EKD_SEED: seed.yaml").warns("ignoring EKD_SEED");
+    assert_eq!(outcome.ok(), "1\ncolor\nblue\nseed.yaml\n");
+}
+
+#[test]
+fn short_help_shows_the_flags_for_credentials() {
+    let script =
+        "for name in '' run start; do ekd $name -h | grep -cE '^ +--auto-(auth|mtls)'; done";
+    assert_eq!(run(script).ok(), "2\n2\n2\n");
+}
+
+/// The client opens an HTTP/2 connection and never reads it, as an idle grpcio 1.62 does.
+fn restart_beside_an_idle_client(rounds: usize) {
+    let port = free_ports(1)[0];
+    let script = format!(
+        r#"ekd start --port {port} >&2; eval "$(ekd env)"
+        for n in $(seq {rounds}); do
+            exec 7<>/dev/tcp/127.0.0.1/{port}
+            printf 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0' >&7
+            ekctl put key$n value >&2; ekd stop; ekd start --port {port} >&2
+        done
+        ekctl get --prefix key | grep -c value"#
+    );
+    assert_eq!(run(&script).ok(), format!("{rounds}\n"));
+}
+
+#[test]
+fn restart_keeps_the_port_and_the_data() {
+    restart_beside_an_idle_client(2);
+}
+
+#[test]
+#[ignore = "waits for two minutes"]
+fn manual_hundred_restarts_keep_the_port_and_the_data() {
+    restart_beside_an_idle_client(100);
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn etcd_opens_the_directory_and_is_left_alone() {
+    let dir = tempfile::tempdir().unwrap();
+    let data = dir.path().join("default.etcd");
+    let start_etcd = || {
+        let mut server = Server::start(&etcd::newest(), &data, &[]);
+        server
+            .wait_until("etcd answers", |it| it.ctl(&["get", "a"]).status.success().then_some(()));
+        server
+    };
+    start_etcd().stop();
+    let script =
+        r#"ekd start --port 0; eval "$(ekd env)"; ekctl put color blue; kill -9 $(field pid)"#;
+    run_in(dir.path(), script).ok();
+    assert!(fs::exists(data.join("ekd.lock")).unwrap());
+    let server = start_etcd();
+    let script =
+        "for words in stop status 'start --port 0' '--detach --port 0'; do code ekd $words; done";
+    assert_eq!(run_in(dir.path(), script).warns("did not start here").ok(), "1\n1\n1\n1\n");
+    assert_eq!(server.stdout(&["get", "color"]), "color\nblue\n");
+}
