@@ -9,6 +9,7 @@ use tracing::Level;
 use super::error::AttemptError;
 use super::method::{Method, Shape};
 use super::stub::Stub;
+use crate::client::error::Failure;
 use crate::excerpt::Url;
 
 pub(crate) const DEADLINE_PASSED: &str = "the deadline has passed";
@@ -55,4 +56,14 @@ impl Drop for AttemptTrace {
 
 pub(crate) fn not_retrying(method: Method, reason: &str) {
     tracing::debug!(method = method.path, reason, "not retrying");
+}
+
+/// Names the endpoints, because a call can be limited to some of the client's.
+pub(crate) fn log_unreachable(method: Method, failures: &[Failure]) {
+    let endpoints = failures.iter().map(|it| Url::new(&it.endpoint).to_string());
+    tracing::debug!(
+        method = method.path,
+        reason = format!("cannot reach {}", endpoints.collect::<Vec<_>>().join(", ")),
+        "not retrying"
+    );
 }

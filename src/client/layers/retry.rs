@@ -14,7 +14,7 @@ use crate::client::config::{Config, Retried};
 use crate::client::error::{Cause, Code, Error, Outcome, Status};
 use crate::client::grpc::error::AttemptError;
 use crate::client::grpc::method::Shape;
-use crate::client::grpc::trace::{DEADLINE_PASSED, not_retrying};
+use crate::client::grpc::trace::{DEADLINE_PASSED, log_unreachable, not_retrying};
 use crate::client::rpc::rpc_errors;
 use crate::client::state::login::MAX_LOGIN_ATTEMPTS;
 use crate::client::transport::conn::Broken;
@@ -61,7 +61,7 @@ where
                     Ok(response) => return Ok(response),
                     Err(LayerError::Attempt(failed)) => *failed,
                     Err(LayerError::Unreachable(causes)) => {
-                        not_retrying(call.method, "no endpoint of this call is reachable");
+                        log_unreachable(call.method, &causes);
                         return Err(call.unreachable(causes));
                     }
                     Err(LayerError::Aborted(error)) => return Err(call.aborted(error)),

@@ -205,6 +205,10 @@ impl Core {
         rejected: Option<Token>,
         options: Options,
     ) -> Opening<R> {
+        if !delay.is_zero() {
+            let delay_seconds = delay.as_secs_f64();
+            tracing::debug!(method = R::METHOD.path, delay_seconds, "reopening stream");
+        }
         Box::pin(async move {
             sleep(delay).await;
             let call = self.new_call(&options, R::METHOD);

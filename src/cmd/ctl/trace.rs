@@ -32,6 +32,8 @@ impl Subscriber for Trace {
         let mut line = Line::default();
         event.record(&mut line);
         let Line { subject, message, details, cause } = line;
+        // The cause of a lost connection repeats the message.
+        let cause = cause.strip_prefix(&format!(": {message}")).unwrap_or(&cause);
         let text = single_line(&format!("{subject}{message}{details}{cause}"));
         write_stderr(&format!("debug: {:.3}s {text}\n", self.started.elapsed().as_secs_f64()));
     }

@@ -249,8 +249,9 @@ fn page_text(
         header.overflow
     )?;
     let bucket = decoder.and_then(|decoder| decoder.bucket_of(&page));
-    if let Some(name) = bucket {
-        writeln!(text, "Bucket:     {name}")?;
+    if let Some((decoder, name)) = decoder.zip(bucket) {
+        let note = if decoder.is_reachable(&page) { "" } else { " (freed or unreachable page)" };
+        writeln!(text, "Bucket:     {name}{note}")?;
     }
     match header.kind() {
         Some(Kind::Meta) => {
@@ -334,8 +335,10 @@ fn page_json(
     json_number(text, "bytes", page.bytes().len() as u64);
     json_number(text, "overflow", header.overflow);
     json_number(text, "count", header.count);
-    if let Some(name) = decoder.and_then(|decoder| decoder.bucket_of(&page)) {
-        write!(text, r#","bucket":"{name}""#)?;
+    if let Some(decoder) = decoder
+        && let Some(name) = decoder.bucket_of(&page)
+    {
+        write!(text, r#","bucket":"{name}","reachable":{}"#, decoder.is_reachable(&page))?;
     }
     match header.kind() {
         Some(Kind::Meta) => {

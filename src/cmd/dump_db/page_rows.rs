@@ -39,6 +39,10 @@ impl<'a, 'i> PageDecoder<'a, 'i> {
         owner.or(has_revision.then_some(KnownBucket::Key)).map(|bucket| bucket.name())
     }
 
+    pub(super) fn is_reachable(&self, page: &Page<'_>) -> bool {
+        self.owners.contains_key(&page.id())
+    }
+
     /// Calls `write` for the row in an item of a leaf, or for each row of an inline bucket there.
     fn each_row(
         &self,

@@ -85,15 +85,24 @@ impl View<'_> {
         let Some((last, others)) = page.children.split_last() else { return };
         let is_cut = self.is_short && others.len() > FIRST_CHILDREN + 1;
         let (lead, below) = (format!("{indent}├─ "), format!("{indent}│  "));
-        for child in if is_cut { &others[..FIRST_CHILDREN] } else { others } {
+        let (first, middle) = others.split_at(if is_cut { FIRST_CHILDREN } else { others.len() });
+        for child in first {
             self.add_rows(&self.tree.pages[*child], &lead, &below, rows);
         }
-        if is_cut {
-            let text = format!("{lead}({} more)", others.len() - FIRST_CHILDREN);
-            rows.push(vec![Color::Faint.paint(text).to_string()]);
+        if let Some(at) = middle.iter().position(|child| self.leads_to_damage(*child)) {
+            rows.extend(omission(&lead, at));
+            self.add_rows(&self.tree.pages[middle[at]], &lead, &below, rows);
+            rows.extend(omission(&lead, middle.len() - at - 1));
+        } else {
+            rows.extend(omission(&lead, middle.len()));
         }
         let (lead, below) = (format!("{indent}└─ "), format!("{indent}   "));
         self.add_rows(&self.tree.pages[*last], &lead, &below, rows);
+    }
+
+    fn leads_to_damage(&self, position: usize) -> bool {
+        let page = &self.tree.pages[position];
+        page.kind.is_none() || page.children.iter().any(|child| self.leads_to_damage(*child))
     }
 
     fn kind(&self, page: &TreePage) -> String {
@@ -146,7 +155,14 @@ impl View<'_> {
     }
 }
 
+/// Returns the row that stands for children that are not drawn.
+fn omission(lead: &str, children: usize) -> Option<Vec<String>> {
+    (children > 0).then(|| vec![Color::Faint.paint(format!("{lead}({children} more)")).to_string()])
+}
+
 fn usage_cells(usage: &PageUsage) -> Vec<String> {
     let fill = usage.used_bytes * 100 / usage.size_bytes.max(1);
-    vec![usage.items.to_string(), format!("{fill}%"), usage.overflow_pages.to_string()]
+    let has_pages = usage.branch_pages + usage.leaf_pages > 0;
+    let fill = if has_pages { format!("{fill}%") } else { "-".to_owned() };
+    vec![usage.items.to_string(), fill, usage.overflow_pages.to_string()]
 }

@@ -39,17 +39,17 @@ pub(super) fn dump(
         frames: 0,
         segments: 0,
     };
-    let mut last_gap = None;
+    let mut last_finding = None;
     log.each_frame(|event| match event {
         FrameEvent::SegmentStart(at) => printer.start(at, out),
         FrameEvent::Frame(frame) => {
             printer.frame(&frame, out)?;
-            damage.write_at(frame.at, out).map(drop)
+            damage.write_at(frame.at, out).map(|severity| last_finding = severity.or(last_finding))
         }
-        FrameEvent::Gap(at) => damage.write_at(at, out).map(|severity| last_gap = severity),
+        FrameEvent::Gap(at) => damage.write_at(at, out).map(|severity| last_finding = severity),
         FrameEvent::SegmentEnd(at, rest) => {
             damage.write_at(at, out)?;
-            printer.end(at, rest, last_gap.take() == Some(Severity::Torn), out)
+            printer.end(at, rest, last_finding.take() == Some(Severity::Torn), out)
         }
     })?;
     damage.write_rest(out)?;
@@ -108,6 +108,7 @@ impl Printer<'_> {
         let (offset, bytes) = (at.offset, self.log.file_length(at).saturating_sub(at.offset));
         let (name, text) = match rest {
             Remainder::Nothing => ("nothing", "end of the file"),
+            Remainder::Zeros if is_torn => ("torn", "a torn write that ends in zeros"),
             Remainder::Zeros => ("zeros", "preallocated zeros"),
             Remainder::Ignored => ("ignored", "a length of 0, then data that etcd ignores"),
             Remainder::Broken if is_torn => ("torn", "a torn write"),

@@ -78,6 +78,7 @@ fn frames_report_damage_as_all_does() {
         (with(middle + 8, &[0xff; 4]), "zeros", "damaged"),
         (with(last, &[0x7f; 8]), "damage", "damaged"),
         (sound[..last + 12].to_vec(), "torn", "torn"),
+        (with(last + 8, &vec![0; end - last - 8]), "torn", "torn"),
         (sound[..end].to_vec(), "nothing", "sound"),
         ([&sound[..], b"leftover"].concat(), "ignored", "sound"),
         (Vec::new(), "nothing", "damaged"),

@@ -36,7 +36,8 @@ fn tree_agrees_with_bbolt_stats() {
         let fields = ["branch_pages", "leaf_pages", "overflow_pages", "rows", "levels"];
         assert_eq!(fields.map(|field| number(&tree[0][field])), expected, "{name}");
         assert_eq!(tree.len(), 1 + expected[0] + expected[1]);
-        assert!(dump(&fixture(name), "tree . meta").ok().contains("stored inline in page"));
+        let inline = dump(&fixture(name), "tree . meta").ok();
+        assert!(inline.contains("stored inline in page") && !inline.contains('%'), "{inline}");
     }
 }
 
@@ -103,6 +104,29 @@ fn a_damaged_branch_leaves_the_other_pages_readable() {
         let rows = dump(scratch.path(), "locate db s/05").exits(1).warns(error).stdout;
         assert!(rows.contains(&format!("{root} > {}", first["page"])), "{rows}");
     }
+}
+
+#[test]
+fn short_tree_shows_a_damaged_page_and_its_lost_leaf_is_marked() {
+    let scratch = tempfile::tempdir().unwrap();
+    let dir = scratch.path();
+    let seed: String = (0..150).map(|n| format!("k{n}: {}\n", "v".repeat(900))).collect();
+    fs::write(dir.join("seed.yaml"), seed).unwrap();
+    bash(dir, "ekd run -- sh -ec 'ekctl import seed.yaml; ekctl snapshot save db'");
+    let tree = objects(dir, "tree db");
+    let decode = format!("page db {} --decode", tree[12]["page"]);
+    assert!(dump(dir, &decode).ok().contains("Bucket:     key\n"));
+    let mut bytes = fs::read(dir.join("db")).unwrap();
+    // The snapshot's hash would not match any more.
+    bytes.truncate(bytes.len() - 32);
+    // This is the child of the root's eleventh element.
+    bytes[number(&tree[1]["page"]) * number(&tree[1]["size_bytes"]) + 184..][..4].fill(0xff);
+    fs::write(dir.join("db"), bytes).unwrap();
+    let text = dump(dir, "tree db").exits(1).stdout;
+    let rows: Vec<_> = text.lines().filter(|row| row.starts_with('├')).collect();
+    assert!(rows[2].contains("(8 more)") && rows[3].contains("damaged"), "{text}");
+    assert!(rows[4].contains(&format!("({} more)", number(&tree[1]["items"]) - 12)), "{text}");
+    assert!(dump(dir, &decode).ok().contains("key (freed or unreachable page)\n"));
 }
 
 #[test]

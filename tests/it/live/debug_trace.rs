@@ -38,6 +38,9 @@ fn trace_agrees_with_the_members_when_one_is_dead() {
         .exits(0)
         .warns(&format!("{} cannot connect", cluster.endpoint(dead)))
         .stderr;
+    for line in trace.lines().filter(|line| line.contains("not retrying")) {
+        assert!(line.ends_with(&cluster.endpoint(dead)), "{line}");
+    }
     let mut puts = 0;
     for (member, before) in alive.into_iter().zip(before) {
         let (endpoint, after) = (cluster.endpoint(member), successes(&cluster, member));

@@ -40,3 +40,18 @@ fn trace_explains_retries_and_holds_no_secret() {
         &[r"Authenticate \S+ succeeded", r"\S+ logged in"],
     );
 }
+
+#[test]
+fn trace_shows_that_a_lost_stream_is_reopened() {
+    let dir = tempfile::tempdir().unwrap();
+    let script = r#"
+        ETCDCTL_ENDPOINTS=$(ekd --detach --ephemeral --port 0 --pid-file pid)
+        export ETCDCTL_ENDPOINTS
+        ekctl lease grant 600 --id 1
+        timeout 60 ekctl lease keep-alive 1 --debug >trace 2>&1 &
+        await() { until grep -qs "$1" trace || ! kill -0 $!; do sleep 0.05; done; }
+        await keepalived; kill "$(cat pid)"; await reopening; kill $!; cat trace"#;
+    let trace = Outcome::from(bash_command(dir.path(), script).output().unwrap()).exits(0).stdout;
+    assert!(trace.contains("LeaseKeepAlive reopening stream in "), "{trace}");
+    assert!(!trace.contains("connection lost: connection lost"), "{trace}");
+}
