@@ -32,7 +32,8 @@ impl Grouping {
     /// Returns the name of the key's group.
     pub(crate) fn group_of<'k>(self, key: &'k [u8], selector: &Selector) -> Cow<'k, [u8]> {
         if let Self::Prefix { depth, delimiter } = self {
-            let skip = selector.scope_of(key).map_or(0, |scope| scope.start().len());
+            let skip =
+                selector.without_patterns().scope_of(key).map_or(0, |scope| scope.start().len());
             let (head, tail) = key.split_at(skip);
             let length = prefixes(tail, delimiter).take(depth).last().map_or(0, <[u8]>::len);
             return key[..head.len() + length].into();

@@ -9,6 +9,7 @@ pub(crate) mod browse;
 mod churn;
 mod decode;
 mod diff;
+mod glob;
 mod grep;
 mod grouping;
 mod hash_index;
@@ -18,6 +19,7 @@ pub(crate) mod kubernetes_client;
 mod lease_space;
 pub(crate) mod manifests;
 mod ranking;
+mod scope;
 mod search_budget;
 mod selection;
 mod source;
@@ -30,15 +32,18 @@ pub(crate) use crate::mvcc::range_order::sort_and_limit;
 pub(crate) use churn::{Churn, ChurnCounter, Writes};
 pub(crate) use decode::decode_under;
 pub(crate) use diff::{DiffTotals, Unmatched, differences, is_unchanged, join};
+pub(crate) use glob::{Glob, GlobError, Patterns};
 pub(crate) use grep::{Found, MatchOptions, Matcher};
 pub(crate) use grouping::{Group, Grouping};
 pub(crate) use hash_index::HashIndex;
 pub(crate) use key_map::{KeyList, KeyMap};
 pub(crate) use lease_space::LeaseSpace;
 pub(crate) use ranking::Ranking;
-pub(crate) use selection::{ObjectFilter, Query, Scope, Selector};
+pub(crate) use scope::Scope;
+pub(crate) use selection::{ObjectFilter, Query, Selector};
 pub(crate) use source::{
-    Deletion, Deletions, Fetch, KeyHistory, PastValue, Predicate, Source, SourceError, Stream,
+    Deletion, Deletions, Fetch, KeyHistory, PastValue, Predicate, Recent, Source, SourceError,
+    Stream,
 };
 pub(crate) use tree::KeyTree;
 pub(crate) use treemap::{TreeNode, prefix_tree};

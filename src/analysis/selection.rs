@@ -2,46 +2,8 @@
 
 use std::fmt;
 
-use super::Grouping;
+use super::{Glob, Grouping, Patterns, Scope};
 use crate::kubernetes::{ObjectKey, ResourceName, Root};
-
-/// A contiguous set of keys.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Scope {
-    Key(Vec<u8>),
-    /// The empty prefix matches every key.
-    Prefix(Vec<u8>),
-}
-
-impl Scope {
-    pub(crate) fn start(&self) -> &[u8] {
-        let (Self::Key(start) | Self::Prefix(start)) = self;
-        start
-    }
-
-    pub(crate) fn contains(&self, key: &[u8]) -> bool {
-        match self {
-            Self::Key(only) => key == only,
-            Self::Prefix(prefix) => prefix.is_empty() || key.starts_with(prefix),
-        }
-    }
-
-    /// Returns the part of the scope that starts with `prefix`.
-    pub(crate) fn within(&self, prefix: &[u8]) -> Option<Self> {
-        if self.start().starts_with(prefix) {
-            return Some(self.clone());
-        }
-        self.contains(prefix).then(|| Self::Prefix(prefix.to_vec()))
-    }
-
-    /// Sorts scopes, and drops those that another one contains.
-    pub(crate) fn disjoint(mut scopes: Vec<Self>) -> Vec<Self> {
-        let is_key = |scope: &Self| matches!(scope, Self::Key(_));
-        scopes.sort_by(|a, b| (a.start(), is_key(a)).cmp(&(b.start(), is_key(b))));
-        scopes.dedup_by(|later, earlier| earlier.contains(later.start()));
-        scopes
-    }
-}
 
 /// Selects Kubernetes objects by their keys. An empty list accepts everything.
 #[derive(Debug, Clone, Default)]
@@ -86,6 +48,7 @@ impl ObjectFilter {
 }
 
 /// The exact keys, plus the keys that have one of the prefixes and pass the object filter.
+/// Patterns narrow all of them.
 #[derive(Debug, Clone)]
 pub(crate) struct Selector {
     prefixes: Vec<Vec<u8>>,
@@ -93,6 +56,9 @@ pub(crate) struct Selector {
     keys: Vec<Vec<u8>>,
     objects: ObjectFilter,
     scopes: Vec<Scope>,
+    patterns: Patterns,
+    /// The selector before the patterns narrowed it, if there are any.
+    base: Option<Box<Self>>,
 }
 
 impl Selector {
@@ -116,7 +82,51 @@ impl Selector {
                 .collect();
         }
         scopes.extend(keys.iter().cloned().map(Scope::Key));
-        Self { prefixes, keys, objects, scopes: Scope::disjoint(scopes) }
+        let scopes = Scope::disjoint(scopes);
+        Self { prefixes, keys, objects, scopes, patterns: Patterns::default(), base: None }
+    }
+
+    /// Selects the keys from `start` up to `end`, or to the end of the key space.
+    pub(crate) fn range(start: &[u8], end: Option<Vec<u8>>) -> Self {
+        let scopes = Vec::from_iter(Scope::range(start, end));
+        Self { prefixes: Vec::new(), scopes, ..Self::all() }
+    }
+
+    /// Sets the Kubernetes root of a selector that has no object filter.
+    pub(crate) fn under(mut self, root: Root) -> Self {
+        self.objects.root = root;
+        self
+    }
+
+    /// Narrows a selector that has no patterns yet.
+    pub(crate) fn matching(mut self, patterns: Patterns) -> Self {
+        if patterns.is_empty() {
+            return self;
+        }
+        let base = Some(Box::new(self.clone()));
+        self.keys.retain(|key| patterns.accepts(key));
+        Self { scopes: patterns.narrow(self.scopes), patterns, base, ..self }
+    }
+
+    pub(crate) fn patterns(&self) -> &Patterns {
+        &self.patterns
+    }
+
+    pub(crate) fn without_patterns(&self) -> &Self {
+        self.base.as_deref().unwrap_or(self)
+    }
+
+    /// Returns a selector that includes every key that `exclusion` removes from this one.
+    pub(crate) fn candidates_for(&self, exclusion: &Glob) -> Self {
+        let globs = Patterns { globs: self.patterns.globs.clone(), exclusions: Vec::new() };
+        let all = self.without_patterns().clone().matching(globs);
+        let scopes = Scope::intersect_all(&all.scopes, std::slice::from_ref(&exclusion.scope));
+        Self { scopes, ..all }
+    }
+
+    /// Returns whether the scopes can hold keys that are not selected.
+    pub(crate) fn has_filter(&self) -> bool {
+        self.objects.is_set() || self.base.is_some()
     }
 
     pub(crate) fn all() -> Self {
@@ -134,6 +144,7 @@ impl Selector {
     pub(crate) fn contains(&self, key: &[u8]) -> bool {
         self.scope_of(key).is_some()
             && (!self.objects.is_set() || self.objects.accepts(key) || self.names(key))
+            && (self.base.is_none() || self.patterns.accepts(key))
     }
 
     /// Returns whether `key` is one of the exact keys.
@@ -142,14 +153,15 @@ impl Selector {
     }
 
     pub(crate) fn is_all(&self) -> bool {
-        matches!(&self.scopes[..], [Scope::Prefix(prefix)] if prefix.is_empty())
+        self.base.is_none()
+            && matches!(&self.scopes[..], [Scope::Prefix(prefix)] if prefix.is_empty())
     }
 
     pub(crate) fn exact_keys(&self) -> &[Vec<u8>] {
         &self.keys
     }
 
-    /// Returns one selector for each prefix, namespace and resource.
+    /// Returns one selector for each prefix, namespace, resource and glob.
     pub(crate) fn terms(&self) -> Vec<Self> {
         let ObjectFilter { root, namespaces, resources } = &self.objects;
         let objects = |namespaces, resources| {
@@ -159,11 +171,14 @@ impl Selector {
         let mut terms: Vec<_> = self.prefixes.iter().map(|prefix| Self::prefix(prefix)).collect();
         terms.extend(namespaces.iter().map(|name| objects(vec![name.clone()], Vec::new())));
         terms.extend(resources.iter().map(|name| objects(Vec::new(), vec![name.clone()])));
+        terms.extend(self.patterns.globs.iter().map(|glob| {
+            Self::all().matching(Patterns { globs: vec![glob.clone()], exclusions: Vec::new() })
+        }));
         terms
     }
 
     /// Returns sorted, disjoint scopes that hold all selected keys. The scopes may also hold keys
-    /// that the object filter rejects.
+    /// that the object filter or a pattern rejects.
     pub(crate) fn scopes(&self) -> &[Scope] {
         &self.scopes
     }
@@ -182,10 +197,14 @@ impl Selector {
         candidate.contains(key).then_some(candidate)
     }
 
-    /// Returns a scope that holds the selected key `key`, and only selected keys.
+    /// Returns a scope that holds the selected key `key`, and only selected keys. The selector
+    /// must have no patterns.
     pub(crate) fn exact_scope_of(&self, key: &[u8]) -> Scope {
         let widest = || {
             let outer = self.scope_of(key)?;
+            if !self.objects.is_set() {
+                return Some(outer.clone());
+            }
             let object = self.root().parse(key).filter(|object| self.root().is_certain(object))?;
             let mut scopes = self.objects.scopes_of_resource(&object).into_iter();
             outer.within(
@@ -203,12 +222,14 @@ impl Selector {
         let objects = ObjectFilter { resources: vec![name], ..self.objects.clone() };
         let within = |root| self.scopes.iter().filter_map(move |scope| scope.within(root));
         let scopes = Scope::disjoint(self.root().prefixes().flat_map(within).collect());
-        Self { prefixes: self.prefixes.clone(), keys: Vec::new(), objects, scopes }
+        Self { keys: Vec::new(), objects, scopes, ..self.clone() }
     }
 
     /// Returns whether a scope is included only because the cluster might be OpenShift.
     pub(crate) fn is_speculative(&self, scope: &Scope) -> bool {
-        self.prefixes.is_empty()
+        let scope = self.without_patterns().scope_of(scope.start()).unwrap_or(scope);
+        self.objects.is_set()
+            && self.prefixes.is_empty()
             && self.objects.root.is_fallback(scope.start())
             && !self.keys.iter().any(|key| scope.contains(key))
     }
@@ -224,15 +245,30 @@ impl Selector {
 
 impl fmt::Display for Selector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(base) = &self.base {
+            let Patterns { globs, exclusions } = &self.patterns;
+            let mut parts = Vec::from_iter((!base.is_all()).then(|| base.to_string()));
+            parts.extend(globs.iter().map(|glob| format!("glob {glob}")));
+            f.write_str(&if parts.is_empty() { "keys".to_owned() } else { parts.join(", ") })?;
+            let excluded = Vec::from_iter(exclusions.iter().map(Glob::to_string)).join(" and ");
+            return if excluded.is_empty() { Ok(()) } else { write!(f, " except {excluded}") };
+        }
         if self.is_all() {
             return f.write_str("all keys");
         }
         let part = |label: &str, text: &[u8]| format!("{label} \"{}\"", text.escape_ascii());
+        if let [Scope::Range(start, end)] = &self.scopes[..] {
+            let end = end.as_ref().map(|end| part(" up to", end)).unwrap_or_default();
+            return write!(f, "{}{end}", part("range from", start));
+        }
         let ObjectFilter { namespaces, resources, .. } = &self.objects;
         let mut parts: Vec<_> = self.prefixes.iter().map(|prefix| part("prefix", prefix)).collect();
         parts.extend(namespaces.iter().map(|name| part("namespace", name.as_bytes())));
         parts.extend(resources.iter().map(|name| part("resource", name.to_string().as_bytes())));
         parts.extend(self.keys.iter().map(|key| part("key", key)));
+        if parts.is_empty() {
+            return f.write_str("empty range");
+        }
         f.write_str(&parts.join(", "))
     }
 }

@@ -53,7 +53,20 @@ impl Fetch<'_> {
     }
 }
 
-/// The retained changes of some keys, ordered by key and then by revision.
+/// Asks for the latest changes, in the order in which they were made.
+///
+/// Only changes after the compact revision count, because the earlier ones are incomplete. The
+/// result has a compact revision only if that cuts the list short.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Recent {
+    /// Only later revisions count. This is at least 1, the revision of an empty store.
+    pub(crate) after: i64,
+    pub(crate) limit: usize,
+    /// Whether each event needs its `prev_kv`.
+    pub(crate) needs_previous: bool,
+}
+
+/// The retained changes of some keys.
 pub(crate) struct KeyHistory<'a> {
     /// 0 if nothing was compacted.
     pub(crate) compact_revision: i64,
@@ -105,7 +118,8 @@ pub(crate) trait Source {
         progress: OnProgress<'a>,
     ) -> Result<Stream<'a, KeyValue>, SourceError>;
 
-    /// Returns the changes of the selected keys up to the source's revision.
+    /// Returns the changes of the selected keys up to the source's revision, ordered by key and
+    /// then by revision.
     fn changes(
         &self,
         selector: &Selector,

@@ -10,3 +10,4 @@ pub(crate) mod membership;
 pub(crate) mod mirror;
 pub(crate) mod space;
 pub(crate) mod survey;
+pub(crate) mod wait;

@@ -88,6 +88,8 @@ impl<'a> LoggedRequests<'a> {
         let filters = selector.scopes().iter().map(|scope| match scope {
             Scope::Key(key) => KeyFilter::key(key),
             Scope::Prefix(prefix) => KeyFilter::prefix(prefix),
+            // The filters only save work. The selector decides below.
+            Scope::Range(..) => KeyFilter::prefix(b""),
         });
         let filters: Vec<_> = filters.collect();
         let mut found = Vec::new();
@@ -172,11 +174,12 @@ fn overlaps_prefix(selector: &Selector, range: KeyRange<'_>) -> bool {
         let first = scope.start().max(range.start);
         scope.contains(first) && range.holds(first)
     };
+    let is_named = |scope: &Scope| matches!(scope, Scope::Key(key) if selector.names(key));
     // Only a range within one resource can be compared with the namespaces and resources.
     let object = selector.root().parse(range.start).filter(|object| {
         selector.objects().is_set()
             && prefix_end(object.collection).is_some_and(|end| !range.holds(&end))
     });
-    selector.scopes().iter().any(|scope| matches!(scope, Scope::Prefix(_)) && overlaps(scope))
+    selector.scopes().iter().any(|scope| !is_named(scope) && overlaps(scope))
         && object.is_none_or(|it| selector.objects().scopes_of_resource(&it).iter().any(overlaps))
 }

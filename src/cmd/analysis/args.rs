@@ -68,7 +68,11 @@ impl QueryArgs {
         let (selector, files) = self.keys.needing_root(by != "prefix").with_inputs(args, inputs)?;
         let grouping = match by {
             "prefix" => Grouping::Prefix {
-                depth: self.depth.unwrap_or(if selector.is_all() { 2 } else { 1 }),
+                depth: self.depth.unwrap_or(if selector.without_patterns().is_all() {
+                    2
+                } else {
+                    1
+                }),
                 delimiter: parse_delimiter(&self.delimiter)?,
             },
             "resource" | "namespace" if self.depth.is_some() || self.delimiter != "/" => {

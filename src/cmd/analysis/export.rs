@@ -19,7 +19,9 @@ use crate::cmd::output::{warn, write_hint};
 use crate::cmd::{Mode, Progress};
 use crate::diagnostic::Diagnostic;
 use crate::key_file::export::{ExportSummary, LeaseTtl, SIGNATURE, Writer};
+use crate::key_file::seed::MapWriter;
 use crate::kubernetes::Decoder;
+use crate::pb::mvccpb::KeyValue;
 
 /// How many missing keys are looked up in the history for a hint.
 const MAX_HINTED_KEYS: usize = 5;
@@ -40,6 +42,9 @@ pub(crate) struct ExportFlags {
     /// Fail if the export is empty, or if a selecting flag matches no key
     #[arg(long)]
     strict: bool,
+    /// File format; yaml is a map of keys to values, without leases
+    #[arg(long, value_name = "ndjson|yaml", hide_possible_values = true)]
+    format: Option<FileFormat>,
     /// Write to this file instead of stdout
     #[arg(long, value_name = "file")]
     out: Option<PathBuf>,
@@ -47,6 +52,15 @@ pub(crate) struct ExportFlags {
     #[arg(long, value_name = "string")]
     compress: Option<String>,
 }
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum FileFormat {
+    Ndjson,
+    Yaml,
+}
+
+/// Writes a key. It also takes the revision that deleted the key, and whether the value is unproven.
+type WriteKey<'a> = &'a mut dyn FnMut(&KeyValue, Option<i64>, bool) -> Result<(), SourceError>;
 
 impl ExportFlags {
     /// Checks the flags. Also returns up to `inputs` files from the arguments.
@@ -118,18 +132,18 @@ impl Export<'_> {
         format: SummaryFormat,
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, SourceError> {
-        let fill = |writer: &mut Writer<'_>, findings: &mut Findings| {
+        let fill = |write_key: WriteKey<'_>, findings: &mut Findings| {
             let progress = match self.flags.path() {
                 Some(_) => Progress::start(Mode::Native, "exporting"),
                 None => Progress::start_while_printing(Mode::Native, "exporting"),
             };
             let update = |done, total| progress.update(done, total);
             if self.flags.deleted {
-                self.write_deleted(source.deleted(&self.selector, &update)?, writer, findings)?;
+                self.write_deleted(source.deleted(&self.selector, &update)?, write_key, findings)?;
             } else {
                 for pair in source.scan(&self.selector, Fetch::Values, &update)? {
                     let pair = pair?;
-                    writer.key(&pair, None, false)?;
+                    write_key(&pair, None, false)?;
                     findings.written(&pair.key);
                 }
             }
@@ -149,8 +163,8 @@ impl Export<'_> {
         format: SummaryFormat,
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, SourceError> {
-        let fill = |writer: &mut Writer<'_>, findings: &mut Findings| {
-            self.write_deleted(deletions, writer, findings)
+        let fill = |write_key: WriteKey<'_>, findings: &mut Findings| {
+            self.write_deleted(deletions, write_key, findings)
         };
         self.write(revision, lease_ttl, fill, format, stdout)
     }
@@ -160,16 +174,37 @@ impl Export<'_> {
         &self,
         revision: i64,
         lease_ttl: LeaseTtl<'_>,
-        fill: impl FnOnce(&mut Writer<'_>, &mut Findings) -> Result<(), SourceError>,
+        fill: impl FnOnce(WriteKey<'_>, &mut Findings) -> Result<(), SourceError>,
         format: SummaryFormat,
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, SourceError> {
+        let is_map = self.flags.format == Some(FileFormat::Yaml);
         let write_plain = |out: &mut dyn Write| {
             let missing = self.selector.exact_keys().iter().cloned().collect();
             let mut findings =
                 Findings { missing, unmatched: self.selector.terms(), ..Findings::default() };
+            if is_map {
+                let mut map = MapWriter::default();
+                let mut add = |pair: &KeyValue, _, _| {
+                    map.add(pair);
+                    Ok(())
+                };
+                fill(&mut add, &mut findings)?;
+                self.report(&findings)?;
+                if let leases @ 1.. = map.finish(out)? {
+                    let leases = count(leases, "lease");
+                    warn(format_args!(
+                        "left out {leases}; keys that are imported from a map never expire"
+                    ));
+                }
+                let Findings { keys, compacted: compacted_keys, .. } = findings;
+                return Ok(ExportSummary { revision, keys, leases: 0, compacted_keys });
+            }
             let mut writer = Writer::begin(out, revision, lease_ttl)?;
-            fill(&mut writer, &mut findings)?;
+            fill(
+                &mut |pair, deleted, unproven| writer.key(pair, deleted, unproven),
+                &mut findings,
+            )?;
             // A failure leaves out the end record, so that an import in the same pipe fails too.
             self.report(&findings)?;
             Ok(ExportSummary { compacted_keys: findings.compacted, ..writer.finish()? })
@@ -182,13 +217,14 @@ impl Export<'_> {
             Ok(summary)
         };
         let Some(path) = self.flags.path() else {
-            if format == SummaryFormat::Yaml {
-                warn("an export is always NDJSON; -w yaml applies to the summary of --out");
+            if format == SummaryFormat::Yaml && !is_map {
+                warn("-w yaml applies to the summary of --out; --format yaml exports a map");
             }
             return write_to(stdout);
         };
+        let signature = if is_map { MapWriter::SIGNATURE } else { SIGNATURE };
         let mut file =
-            OutFile::create(path, SIGNATURE).map_err(|error| SourceError::Read(error.into()))?;
+            OutFile::create(path, signature).map_err(|error| SourceError::Read(error.into()))?;
         let summary = write_to(file.writer()).map_err(|error| match error {
             SourceError::Output(error) => SourceError::other(file.describe(&error)),
             other => other,
@@ -210,7 +246,7 @@ impl Export<'_> {
     fn write_deleted(
         &self,
         deletions: Deletions<'_>,
-        writer: &mut Writer<'_>,
+        write_key: WriteKey<'_>,
         findings: &mut Findings,
     ) -> Result<(), SourceError> {
         findings.compacted = deletions.compacted;
@@ -229,7 +265,7 @@ impl Export<'_> {
                 Choice::Unchecked(error) => findings.unchecked.add(error, key),
             }
             findings.unproven.extend(value.outcome_unknown.then(|| unknown_outcome(key)));
-            writer.key(&value.pair, deleted_revision, value.outcome_unknown)?;
+            write_key(&value.pair, deleted_revision, value.outcome_unknown)?;
             findings.written(key);
         }
         Ok(())

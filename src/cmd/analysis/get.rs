@@ -1,6 +1,6 @@
 //! Answers a `get` from a [`Source`], for a selection that one range request cannot express.
 
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 use std::slice;
 
 use bytes::Bytes;
@@ -93,7 +93,8 @@ impl Get<'_> {
             write_count(count, Some(&self.header), &self.output, out)?;
         }
         out.flush()?;
-        if self.selector.objects().is_set() {
+        // As with etcdctl, a script gets no message about a missing key.
+        if self.selector.objects().is_set() || io::stdout().is_terminal() {
             coverage.warn();
         }
         Ok(if request.count_only { count > 0 } else { passed > 0 })

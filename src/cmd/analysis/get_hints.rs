@@ -2,6 +2,7 @@
 
 use std::ffi::OsStr;
 use std::io::{self, Write};
+use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
 use super::{RangeArgs, escape};
@@ -48,16 +49,27 @@ pub(crate) fn empty_key(error: Error) -> Error {
     error.hint("add --prefix to get all keys, or list them with `tree`")
 }
 
+/// Returns a hint for a key that was not found, if it looks like a glob.
+pub(crate) fn glob_hint(key: &[u8]) -> Option<String> {
+    key.contains(&b'*').then(|| format!("to match a pattern, use --glob {}", quote_key(key)))
+}
+
+fn quote_key(key: &[u8]) -> String {
+    quote_path(Path::new(OsStr::from_bytes(key)))
+}
+
+/// Explains an empty result of two arguments, which may have been meant as two keys.
+pub(crate) fn empty_range(start: &[u8], end: &[u8]) {
+    super::note("note: no keys match; two arguments are the start and the end of a range");
+    let [start, end] = [start, end].map(quote_key);
+    write_hint(format_args!("to read both keys, use --exact-key {start} --exact-key {end}"));
+}
+
 /// Explains an empty result. `key` is the single key, or else the start of the range.
 pub(crate) fn not_found(key: &[u8], is_single: bool) {
-    if let Some(star) = key.iter().position(|byte| *byte == b'*') {
+    if let Some(hint) = glob_hint(key) {
         super::note("note: no keys match, and * is not a wildcard");
-        return match str::from_utf8(&key[..star]) {
-            Ok(prefix) if star + 1 == key.len() => {
-                write_hint(format_args!("use `get {} --prefix`", quote_path(Path::new(prefix))))
-            }
-            _ => write_hint("`grep --in keys REGEX` finds keys by a pattern"),
-        };
+        return write_hint(hint);
     }
     if !is_single {
         return super::note("note: no keys match");

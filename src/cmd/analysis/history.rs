@@ -5,17 +5,25 @@ use std::io::{self, IsTerminal, Write};
 
 use super::who::{write_unproven_json, write_unproven_text};
 use super::{
-    FindWho, KubernetesArgs, KubernetesFormat, KubernetesPrinter, Positional, SelectorArgs, escape,
-    load_decoder,
+    ChangeTable, FindWho, KubernetesArgs, KubernetesFormat, KubernetesPrinter, Positional,
+    SelectorArgs, escape, get_hints, load_decoder, note,
 };
-use crate::analysis::{KeyHistory, Scope, Selector, SourceError};
-use crate::cmd::output::{Color, Format, OutputOptions, Show, diff, json, kv, write_stderr_line};
+use crate::analysis::{KeyHistory, Recent, Scope, Selector, SourceError};
+use crate::cmd::output::{
+    Color, Format, OutputOptions, Show, diff, json, kv, write_hint, write_stderr_line,
+};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{Decoder, Root};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct HistoryFlags {
+    /// List the latest changes, at most this many, oldest first
+    #[arg(long, value_name = "uint")]
+    last: Option<usize>,
+    /// List the changes from this revision onward, oldest first
+    #[arg(long, value_name = "int")]
+    since_rev: Option<i64>,
     /// Show what changed from each revision to the next
     #[arg(long)]
     diff: bool,
@@ -35,13 +43,31 @@ impl HistoryFlags {
         &self.args
     }
 
+    pub(crate) fn is_by_revision(&self) -> bool {
+        self.last.is_some() || self.since_rev.is_some()
+    }
+
+    /// Returns what `--last` and `--since-rev` ask for, if either is set.
+    pub(crate) fn recent(&self, style: &HistoryStyle) -> Option<Recent> {
+        self.is_by_revision().then(|| Recent {
+            after: self.since_rev.map_or(1, |first| (first - 1).max(1)),
+            limit: self.last.unwrap_or(usize::MAX),
+            needs_previous: self.diff || style.as_events,
+        })
+    }
+
     /// Also returns the `inputs` files from the arguments.
     pub(crate) fn selector(&self, inputs: usize) -> Result<(Selector, Vec<OsString>), Diagnostic> {
-        if self.keys.is_set() || self.args.len() == inputs + 1 {
+        if self.last == Some(0) || self.since_rev.is_some_and(|first| first < 1) {
+            return Err("--last and --since-rev must be at least 1".into());
+        }
+        let is_whole_store = self.is_by_revision() && self.args.len() == inputs;
+        if is_whole_store || self.keys.is_set() || self.args.len() == inputs + 1 {
             return Ok(self.keys.parse(&self.args, inputs, Positional::Key)?);
         }
         let input = if inputs > 0 { ", and a file or data directory" } else { "" };
-        Err(format!("history takes one key or a flag such as --prefix{input}").into())
+        Err(Diagnostic::new(format!("history takes one key or a flag such as --prefix{input}"))
+            .hint("--last 20 lists the latest changes of all keys"))
     }
 
     /// Chooses how to print. `decodes` is the default for values.
@@ -65,7 +91,7 @@ impl HistoryFlags {
         write_out: &str,
         output: &OutputOptions,
     ) -> Result<(HistoryStyle, Decoder), String> {
-        if KubernetesFormat::named(write_out).is_some() {
+        if KubernetesFormat::named(write_out).is_some() || is_table(output) {
             return Err("--who needs the default format or -w json".into());
         }
         let decoder = load_decoder(self.kubernetes.encryption_config.as_deref())?;
@@ -84,6 +110,12 @@ impl HistoryFlags {
                 "--decode applies to the default format; use -w k8s-json for decoded JSON".into()
             );
         }
+        if is_table(output) && self.diff {
+            return Err("--diff cannot be used with -w table".into());
+        }
+        if is_table(output) && output.hex {
+            return Err(ChangeTable::NO_HEX.into());
+        }
         let named = KubernetesFormat::named(write_out);
         let decodes =
             (decodes && (self.diff || !output.hex)) || self.decode || self.kubernetes.is_set();
@@ -98,8 +130,14 @@ impl HistoryFlags {
             root: selector.root().clone(),
             as_events: named.is_some(),
             names_keys: !matches!(selector.scopes(), [Scope::Key(_)]),
+            is_by_revision: self.is_by_revision(),
+            glob_hint: selector.exact_keys().iter().find_map(|key| get_hints::glob_hint(key)),
         })
     }
+}
+
+fn is_table(output: &OutputOptions) -> bool {
+    matches!(output.format, Format::Table | Format::Grid)
 }
 
 #[derive(Debug)]
@@ -112,6 +150,10 @@ pub(crate) struct HistoryStyle {
     as_events: bool,
     /// Whether several keys can be selected.
     names_keys: bool,
+    /// Whether the events are in revision order. They then carry their previous values.
+    is_by_revision: bool,
+    /// The hint for an empty result.
+    glob_hint: Option<String>,
 }
 
 /// A change that only the WAL has.
@@ -137,7 +179,33 @@ impl HistoryView<'_> {
         })
     }
 
+    /// Says what the list lacks because of a compaction.
+    fn compaction_notice(&self) -> Option<String> {
+        let revision = self.history.compact_revision;
+        (revision > 0).then(|| {
+            if self.logged.is_some() {
+                format!("changes up to revision {revision} may be missing from the WAL")
+            } else if self.style.is_by_revision {
+                format!("compacted at revision {revision}: only later changes are listed")
+            } else {
+                format!("compacted at revision {revision}: earlier changes are not available")
+            }
+        })
+    }
+
+    /// Prints that notice on stderr, for the formats that have no place for it.
+    fn note_compaction(&self) {
+        if let Some(notice) = self.compaction_notice() {
+            note(format_args!("note: {notice}"));
+        }
+    }
+
     fn write_events(&self, printer: &KubernetesPrinter, out: &mut dyn Write) -> io::Result<()> {
+        if self.style.is_by_revision {
+            self.note_compaction();
+            return (0..self.history.len)
+                .try_for_each(|item| printer.write_event(&self.load(item)?, out));
+        }
         let mut previous: Option<KeyValue> = None;
         for item in 0..self.history.len {
             let mut event = self.load(item)?;
@@ -167,7 +235,19 @@ impl HistoryView<'_> {
 }
 
 impl Show for HistoryView<'_> {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
+    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
+
+    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.note_compaction();
+        if self.history.len == 0 {
+            note("note: no changes match");
+        }
+        let mut table = ChangeTable::new(&self.style.root);
+        for item in 0..self.history.len {
+            table.measure(&self.load(item)?);
+        }
+        (0..self.history.len).try_for_each(|item| table.write(&self.load(item)?, out))
+    }
 
     fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         if let Some(printer) =
@@ -176,21 +256,24 @@ impl Show for HistoryView<'_> {
             return self.write_events(printer, out);
         }
         let compacted = self.history.compact_revision;
-        if compacted > 0 && self.logged.is_some() {
-            writeln!(out, "changes up to revision {compacted} may be missing from the WAL")?;
-        } else if compacted > 0 {
-            writeln!(out, "compacted at revision {compacted}: earlier changes are not available")?;
+        if let Some(notice) = self.compaction_notice() {
+            writeln!(out, "{notice}")?;
         }
         match (self.history.len, compacted) {
             (0, _) if self.who.is_some_and(|find| find.unproven().next().is_some()) => {
                 writeln!(out, "no revision was found")?
             }
+            (0, _) if self.style.is_by_revision => writeln!(out, "no changes match")?,
             (0, _) if self.style.names_keys => writeln!(out, "no keys match")?,
             (0, 0) => writeln!(out, "the key was never put")?,
             (0, _) => {
                 writeln!(out, "key not found: it never existed, or its deletion was compacted")?
             }
             _ => {}
+        }
+        if let (0, Some(hint)) = (self.history.len, &self.style.glob_hint) {
+            out.flush()?;
+            write_hint(hint);
         }
         let mut previous: Option<KeyValue> = None;
         let mut must_warn = self.style.printer.is_none();
@@ -230,6 +313,9 @@ impl Show for HistoryView<'_> {
             if let Some(find) = self.who {
                 find.of_event(item, &pair, kind == EventType::Delete)?.write_text(out)?;
             }
+            if self.style.is_by_revision {
+                previous = event.prev_kv;
+            }
             match (
                 previous.filter(|old| self.style.diff && old.key == pair.key),
                 self.style.printer.as_ref(),
@@ -247,6 +333,9 @@ impl Show for HistoryView<'_> {
     }
 
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        if self.style.is_by_revision {
+            self.note_compaction();
+        }
         json::object(out, |object| {
             object.int("compactRevision", self.history.compact_revision)?;
             object.list("events", &Vec::from_iter(0..self.history.len), |out, &item| {

@@ -39,15 +39,19 @@ pub(crate) struct RangeArgs {
     pub(crate) print_value_only: bool,
     /// Skip keys created before this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
+    #[arg(hide_short_help = true)]
     min_create_rev: i64,
     /// Skip keys created after this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
+    #[arg(hide_short_help = true)]
     max_create_rev: i64,
     /// Skip keys last modified before this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
+    #[arg(hide_short_help = true)]
     min_mod_rev: i64,
     /// Skip keys last modified after this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
+    #[arg(hide_short_help = true)]
     max_mod_rev: i64,
 }
 

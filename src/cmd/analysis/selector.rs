@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
-use super::{escape, note};
+use super::{PatternArgs, escape, note};
 use crate::analysis::{ObjectFilter, Selector};
 use crate::backup;
 use crate::client::prefix_end;
@@ -35,9 +35,11 @@ pub(crate) struct SelectorArgs {
     prefix: Vec<OsString>,
     /// Select this key (repeatable)
     ///
-    /// The key is selected in addition to whatever the other flags select.
+    /// The key is selected in addition to the prefixes, namespaces and resources.
     #[arg(long, value_name = "string")]
     exact_key: Vec<OsString>,
+    #[command(flatten)]
+    patterns: PatternArgs,
     #[command(flatten)]
     objects: ObjectArgs,
     /// The command parses keys as Kubernetes objects even without a filter.
@@ -57,7 +59,13 @@ pub(crate) enum Positional {
 
 impl SelectorArgs {
     pub(crate) fn is_set(&self) -> bool {
-        self.prefix.len() + self.exact_key.len() > 0 || self.objects.is_set()
+        self.selects() || self.patterns.is_set()
+    }
+
+    /// Returns whether a flag other than `--exclude` is set.
+    pub(crate) fn selects(&self) -> bool {
+        self.prefix.len() + self.exact_key.len() + self.patterns.glob.len() > 0
+            || self.objects.is_set()
     }
 
     /// Makes the selector guess the Kubernetes root from the prefixes, as a filter does.
@@ -152,7 +160,8 @@ impl SelectorArgs {
         let prefixes = bytes(&prefixes);
         let objects =
             self.objects.filter(&prefixes, self.needs_root).map_err(SelectionError::Invalid)?;
-        Ok((Selector::new(prefixes, bytes(&keys), objects), files))
+        let patterns = self.patterns.parse().map_err(SelectionError::Invalid)?;
+        Ok((Selector::new(prefixes, bytes(&keys), objects).matching(patterns), files))
     }
 }
 
@@ -171,6 +180,7 @@ pub(crate) struct ObjectArgs {
     resource: Vec<String>,
     /// The API server's --etcd-prefix, if it is not /registry (repeatable)
     #[arg(long, value_name = "string", help_heading = NATIVE_ONLY)]
+    #[arg(hide_short_help = true)]
     k8s_root: Vec<OsString>,
 }
 
@@ -188,26 +198,8 @@ impl ObjectArgs {
         namespaces.chain(resources).chain(roots).collect()
     }
 
-    /// Returns the selection of a command that takes etcdctl's key arguments, or `None` if neither
-    /// `--namespace` nor `--resource` was given.
-    pub(crate) fn selector(
-        &self,
-        keys: &[OsString],
-        prefix: bool,
-        from_key: bool,
-    ) -> Result<Option<Selector>, String> {
-        if !self.is_set() && self.k8s_root.is_empty() {
-            return Ok(None);
-        }
-        if !self.is_set() {
-            return Err("--k8s-root needs --namespace or --resource".into());
-        }
-        if from_key || keys.len() != usize::from(prefix) {
-            return Err("--namespace and --resource take no key, or one key with --prefix".into());
-        }
-        let prefixes = bytes(keys);
-        let filter = self.filter(&prefixes, true)?;
-        Ok(Some(Selector::new(prefixes, Vec::new(), filter)))
+    pub(super) fn has_root(&self) -> bool {
+        !self.k8s_root.is_empty()
     }
 
     /// Returns the roots for a key or a range. `end` has the meaning of etcd's `range_end`.
@@ -233,7 +225,11 @@ impl ObjectArgs {
         Ok(Root::new(bytes(&self.k8s_root)))
     }
 
-    fn filter(&self, prefixes: &[Vec<u8>], needs_root: bool) -> Result<ObjectFilter, String> {
+    pub(super) fn filter(
+        &self,
+        prefixes: &[Vec<u8>],
+        needs_root: bool,
+    ) -> Result<ObjectFilter, String> {
         let resources = names("--resource", &self.resource)?;
         let mut filter = ObjectFilter {
             root: self.root()?,
@@ -271,7 +267,7 @@ fn describe_guess(prefix: &[u8]) -> Option<String> {
     })
 }
 
-fn bytes(words: &[OsString]) -> Vec<Vec<u8>> {
+pub(super) fn bytes(words: &[OsString]) -> Vec<Vec<u8>> {
     words.iter().map(|word| word.as_bytes().to_vec()).collect()
 }
 

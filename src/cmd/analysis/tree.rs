@@ -59,7 +59,7 @@ impl TreeFlags {
         source: &dyn Source,
         selector: &Selector,
     ) -> Result<Tree, SourceError> {
-        let name = match selector.scopes() {
+        let name = match selector.without_patterns().scopes() {
             [Scope::Prefix(prefix)] => prefix.clone(),
             _ => Vec::new(),
         };

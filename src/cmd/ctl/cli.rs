@@ -10,7 +10,7 @@ use super::commands::{
     alarm, auth, backup, bench, browse, check, compaction, context, copy, defrag, del, diff,
     doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, k8s, lease, lock,
     make_mirror, member, move_leader, put, revert, role, snapshot, status, top, tree, txn, user,
-    watch,
+    wait, watch,
 };
 use super::globals::Globals;
 use crate::cmd::compat::cobra::{Here, NATIVE_ONLY, Style, Tree, commands};
@@ -104,8 +104,11 @@ commands! {
         /// Show keys as a directory tree
         "tree" Tree(tree::TreeArgs)
             .next_help_heading(NATIVE_ONLY);
-        /// Show every retained revision of a key
+        /// Show the revisions of a key, or the latest changes
         "history" History(history::HistoryArgs)
+            .next_help_heading(NATIVE_ONLY);
+        /// Wait until a key exists, has a value, or is gone
+        "wait" Wait(wait::WaitArgs)
             .next_help_heading(NATIVE_ONLY);
         /// Search keys and decoded values
         "grep" Grep(grep::GrepArgs)
@@ -203,6 +206,7 @@ pub const STYLE: Style = Style {
                 "revert",
                 "txn",
                 "watch",
+                "wait",
                 "lease",
                 "compaction",
             ],

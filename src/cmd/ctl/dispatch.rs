@@ -9,7 +9,7 @@ use super::commands::{
     alarm, auth, backup, bench, browse, check, compaction, context, copy, defrag, del, diff,
     doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, k8s, lease, lock,
     make_mirror, member, move_leader, put, revert, role, snapshot, status, top, tree, txn, user,
-    watch,
+    wait, watch,
 };
 use super::session::{Context, Reach};
 use super::{complete, log};
@@ -103,6 +103,7 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Error> {
         Command::Member(args) => member::run(args, context),
         Command::Snapshot(args) => snapshot::run(args, context),
         Command::Backup(args) => backup::run(args, context),
+        Command::Wait(args) => wait::run(args, context),
         Command::Watch(args) => watch::run(args, context),
         Command::Auth(args) => auth::run(&args.command, context),
         Command::User(args) => user::run(&args.command, context),

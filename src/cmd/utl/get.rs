@@ -9,9 +9,7 @@ use std::path::PathBuf;
 use super::Context;
 use super::analysis::{SourceArgs, explain_order};
 use crate::analysis::Selector;
-use crate::cmd::analysis::{
-    ChecksumArgs, KubernetesArgs, NO_KEY, ObjectArgs, RangeArgs, get_hints,
-};
+use crate::cmd::analysis::{ChecksumArgs, KeyArgs, KubernetesArgs, NO_KEY, RangeArgs, get_hints};
 use crate::cmd::compat::cobra;
 use crate::cmd::offline::{KeyInput, Purpose, Source};
 use crate::cmd::utl::cli::reader_timeout;
@@ -58,7 +56,7 @@ pub(super) struct GetArgs {
     #[arg(long, help_heading = cobra::NATIVE_ONLY)]
     strict: bool,
     #[command(flatten)]
-    objects: ObjectArgs,
+    keys: KeyArgs,
     #[command(flatten)]
     checksum: ChecksumArgs,
     #[command(flatten)]
@@ -79,7 +77,7 @@ pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
 
 fn selector(args: &GetArgs) -> Result<Option<Selector>, Error> {
     let keys = args.args.split_last().map_or(&[][..], |(_, keys)| keys);
-    args.objects.selector(keys, args.range.prefix, args.range.from_key).map_err(Error::usage)
+    args.keys.selector(keys, args.range.prefix, args.range.from_key)
 }
 
 /// Prints the keys, and returns whether any was found.
@@ -129,7 +127,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
         printer.print(database, &request, origin, out).map(|found| (found, beyond))
     };
     let is_small = request.count_only || matches!(request.keys, Keys::One(_));
-    let (found, beyond) = if is_small && !args.objects.is_set() {
+    let (found, beyond) = if is_small && !args.keys.is_set() {
         // A small result is buffered, which avoids copying a database that is in use.
         let mut buffer = Vec::new();
         let result = inspect::with_database(&path, &context.reader.opening, |database| {
@@ -152,12 +150,13 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
 fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Error> {
     let bad = |text: &str| Err(Error::usage(text));
     let Some((file, keys)) =
-        args.args.split_last().filter(|(_, keys)| !keys.is_empty() || args.objects.is_set())
+        args.args.split_last().filter(|(_, keys)| !keys.is_empty() || args.keys.is_set())
     else {
         let text = "get command needs a key, an optional range_end, and a file or data directory";
         return Err(get_hints::missing_key(Error::usage(text), &args.range));
     };
-    let request = args.range.request(keys)?;
+    // A selector includes the arguments, so its request covers all keys.
+    let request = args.range.request(if args.keys.is_set() { &[] } else { keys })?;
     if keys.len() > 2 {
         return bad("get command takes at most a key, a range_end and a file");
     }

@@ -11,6 +11,7 @@ mod diff;
 mod divergence;
 mod key_table;
 mod leases;
+mod recent;
 mod report;
 mod row_sizes;
 mod rows;

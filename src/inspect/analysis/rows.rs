@@ -94,6 +94,16 @@ impl<'i> Rows<'i> {
     pub(super) fn scan_pages(
         &self,
         progress: OnProgress<'_>,
+        visit: impl FnMut(&[Row<'_>]) -> Result<(), HistoryError>,
+    ) -> Result<(), HistoryError> {
+        self.scan_pages_until(progress, || false, visit)
+    }
+
+    /// Like [`Self::scan_pages`], but stops soon after `is_done` returns true.
+    pub(super) fn scan_pages_until(
+        &self,
+        progress: OnProgress<'_>,
+        is_done: impl Fn() -> bool,
         mut visit: impl FnMut(&[Row<'_>]) -> Result<(), HistoryError>,
     ) -> Result<(), HistoryError> {
         let mut newer = None;
@@ -113,7 +123,7 @@ impl<'i> Rows<'i> {
             visit(&rows)
         };
         let Some(leaves) = &self.history.leaves else { return Ok(()) };
-        for (part, done) in (0..leaves.len()).rev().zip(1..) {
+        for (part, done) in (0..leaves.len()).rev().zip(1..).take_while(|_| !is_done()) {
             leaves.pages_back(part, &mut visit_page)?;
             progress(done, leaves.len() as u64);
         }

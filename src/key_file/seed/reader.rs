@@ -112,6 +112,9 @@ impl Seed {
     }
 }
 
+/// Each map of scalars that [`reject_other_output`] rejects has one of these keys.
+pub(super) const SUSPECT_KEYS: [&str; 5] = ["type", "ClusterID", "Error", "code", "caller"];
+
 /// Rejects output of etcd and its tools, such as an error message, that happens to parse as a map.
 fn reject_other_output(entries: &[Entry]) -> Result<(), Error> {
     let find = |name: &str| entries.iter().find(|entry| entry.name == name).map(|it| &it.value);

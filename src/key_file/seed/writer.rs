@@ -43,19 +43,23 @@ impl Accounts {
     pub(crate) fn write_json(&self, out: &mut dyn Write) -> io::Result<()> {
         let mut roles = Map::new();
         for (name, permissions) in &self.roles {
-            let mut grants = Vec::new();
-            for (range, access) in access_by_range(exported(name, permissions)) {
-                let access = access.as_str_name().to_lowercase();
-                let fields =
-                    [("access", access.as_bytes())].into_iter().chain(range_fields(&range));
-                grants.push(Value::from_iter(fields.map(|(name, bytes)| member(name, bytes))));
-            }
-            roles.insert(name.clone(), grants.into());
+            roles.insert(name.clone(), permissions_json(exported(name, permissions)));
         }
         let users = self.users.iter().map(|(name, roles)| (name, json!({ "roles": roles })));
         let users = Value::from_iter(users);
         writeln!(out, "{}", json!({ "auth": self.auth_enabled, "roles": roles, "users": users }))
     }
+}
+
+/// Returns the permissions of one role, as a seed file lists them.
+pub(crate) fn permissions_json(permissions: &[Permission]) -> Value {
+    let mut grants = Vec::new();
+    for (range, access) in access_by_range(permissions) {
+        let access = access.as_str_name().to_lowercase();
+        let fields = [("access", access.as_bytes())].into_iter().chain(range_fields(&range));
+        grants.push(Value::from_iter(fields.map(|(name, bytes)| member(name, bytes))));
+    }
+    grants.into()
 }
 
 /// The root role permits everything, and newer releases hide what is stored for it.
@@ -80,12 +84,16 @@ fn scalar(bytes: impl AsRef<[u8]>) -> io::Result<String> {
     let Ok(text) = str::from_utf8(bytes.as_ref()) else {
         return Ok(format!("!!binary {}", BASE64_STANDARD.encode(bytes)));
     };
-    let is_plain = text.starts_with(|it: char| it.is_ascii_alphabetic() || it == '/')
-        && text.chars().all(|it| it.is_ascii_alphanumeric() || "/_-.".contains(it))
-        && !KEYWORDS.iter().any(|word| text.eq_ignore_ascii_case(word));
-    if is_plain {
+    if is_plain(text) {
         return Ok(text.to_owned());
     }
     let quoted = serde_saphyr::to_string(&serde_saphyr::DoubleQuoted(text));
     Ok(quoted.map_err(io::Error::other)?.trim_end().to_owned())
+}
+
+/// Returns whether every YAML parser reads `text` as that string without quotes.
+pub(super) fn is_plain(text: &str) -> bool {
+    text.starts_with(|it: char| it.is_ascii_alphabetic() || it == '/')
+        && text.chars().all(|it| it.is_ascii_alphanumeric() || "/_-.".contains(it))
+        && !KEYWORDS.iter().any(|word| text.eq_ignore_ascii_case(word))
 }

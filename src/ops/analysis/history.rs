@@ -17,10 +17,10 @@ use crate::release::patches::ORDERED_PROGRESS;
 use crate::schema::Version;
 
 /// How often the server is asked whether the watch has caught up.
-const PROGRESS_INTERVAL: Duration = Duration::from_millis(40);
+pub(super) const PROGRESS_INTERVAL: Duration = Duration::from_millis(40);
 /// A watch that is silent for this long is assumed to have caught up, because etcd sends a batch of
 /// past events every 100 ms to a watch that is behind.
-const QUIET_PERIOD: Duration = Duration::from_secs(1);
+pub(super) const QUIET_PERIOD: Duration = Duration::from_secs(1);
 
 /// Returns the compact revision, and the events up to `revision`, sorted by key and then revision.
 ///
@@ -41,7 +41,8 @@ pub(super) async fn changes(
         let options = RangeRequest { revision: compacted.min(revision), ..RangeRequest::default() };
         let mut scan = Scan::begin(client, selector, &options, NO_PROGRESS).await?;
         while let Some(page) = scan.next_page().await? {
-            events.extend(page.into_iter().map(|pair| (EventType::Put, pair)));
+            let selected = page.into_iter().filter(|pair| selector.contains(&pair.key));
+            events.extend(selected.map(|pair| (EventType::Put, pair)));
         }
     }
     events.sort_by(|(_, a), (_, b)| (&a.key, a.mod_revision).cmp(&(&b.key, b.mod_revision)));
@@ -100,7 +101,7 @@ pub(crate) async fn visit_deletions(
                 visit(&pair.key, pair.mod_revision);
             }
         };
-        replay(client, &scope, End::Revision(last), record, Some(after)).await?;
+        replay(client, &scope, after, End::Revision(last), Some(FilterType::Noput), record).await?;
     }
     Ok(())
 }
@@ -120,7 +121,7 @@ async fn replay_selected(
             Scope::Key(_) => {
                 client.range(RangeRequest { revision, ..range_of(&scope) }).await?.kvs.pop()
             }
-            Scope::Prefix(_) => None,
+            Scope::Prefix(_) | Scope::Range(..) => None,
         };
         let end = newest.map_or(End::Revision(revision), |pair| End::Event(pair.mod_revision));
         let selected = |kind, pair: KeyValue| {
@@ -128,7 +129,7 @@ async fn replay_selected(
                 visit(kind, pair);
             }
         };
-        compacted = replay(client, &scope, end, selected, None).await?.max(compacted);
+        compacted = replay(client, &scope, 0, end, None, selected).await?.max(compacted);
     }
     Ok(compacted)
 }
@@ -151,16 +152,15 @@ pub(super) fn watch_of(scope: &Scope, start_revision: i64) -> WatchCreateRequest
     WatchCreateRequest { key, range_end, start_revision, ..WatchCreateRequest::default() }
 }
 
-/// Visits the events after the last compaction, in order. Returns the compact revision.
-///
-/// If `deletions_after` is set, puts may be omitted. The replay then starts after the later of
-/// `deletions_after` and the compact revision, and returns that later revision.
+/// Visits the events after the later of `after` and the compact revision, in order. Returns that
+/// later revision. The events that `filter` names may be omitted.
 pub(super) async fn replay(
     client: &Client,
     scope: &Scope,
+    after: i64,
     mut end: End,
+    filter: Option<FilterType>,
     mut visit: impl FnMut(EventType, KeyValue),
-    deletions_after: Option<i64>,
 ) -> Result<i64, AnalysisError> {
     let everything = Scope::Prefix(Vec::new());
     // If progress notifications are unreliable, try to watch all keys instead of only `scope`.
@@ -173,12 +173,12 @@ pub(super) async fn replay(
         }
         _ => None,
     };
-    let mut compact_revision = deletions_after.unwrap_or(0);
+    let mut compact_revision = after;
     loop {
         let mut request = watch_of(widened.map_or(scope, |_| &everything), compact_revision + 1);
-        // Filter out puts only for `End::Revision`. The other variants rely on seeing all events.
-        if deletions_after.is_some() && matches!(widened.unwrap_or(end), End::Revision(_)) {
-            request.filters.push(FilterType::Noput.into());
+        // Filter only for `End::Revision`. The other variants rely on seeing all events.
+        if matches!(widened.unwrap_or(end), End::Revision(_)) {
+            request.filters.extend(filter.map(i32::from));
         }
         let mut started = false;
         let watched = watch_until(client, request, widened.unwrap_or(end), |kind, pair| {
@@ -207,7 +207,7 @@ pub(super) async fn replay(
 
 /// Returns whether the server's progress notifications are unreliable. In old releases, they can
 /// overtake earlier events or fail to arrive.
-async fn notifies_early(client: &Client) -> bool {
+pub(super) async fn notifies_early(client: &Client) -> bool {
     let version = client.status().await.ok().and_then(|status| Version::parse(&status.version));
     version.is_some_and(|it| ORDERED_PROGRESS.after(&it).is_some())
 }

@@ -8,6 +8,8 @@ pub(crate) mod browse;
 mod churn;
 mod error;
 mod history;
+mod merged_watch;
+mod recent;
 mod scan;
 mod source;
 
@@ -15,5 +17,6 @@ pub(crate) use access::readable_keys;
 pub(crate) use churn::watch_writes;
 pub(crate) use error::AnalysisError;
 pub(crate) use history::{deleted_between, visit_deletions};
-pub(crate) use scan::enclosing_range;
+pub(crate) use merged_watch::MergedWatch;
+pub(crate) use scan::{range_of, readable_scopes, scopes_to_watch};
 pub(crate) use source::ClusterSource;

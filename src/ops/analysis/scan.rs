@@ -4,7 +4,7 @@ use prost::Message;
 
 use crate::analysis::{OnProgress, Scope, Selector};
 use crate::client::{Client, Code, Error, RangeCursor};
-use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::etcdserverpb::{RangeRequest, TxnRequest};
 use crate::pb::mvccpb::KeyValue;
 
 const PAGE_BYTES: usize = 4 << 20;
@@ -17,10 +17,14 @@ const MAX_PAGE_KEYS: usize = 10_000;
 /// cover many resources that have few keys.
 const DISCOVERY_KEYS: i64 = 250;
 
-pub(super) fn range_of(scope: &Scope) -> RangeRequest {
+pub(crate) fn range_of(scope: &Scope) -> RangeRequest {
     match scope {
         Scope::Key(key) => RangeRequest::new(key),
         Scope::Prefix(prefix) => RangeRequest::prefix(prefix),
+        Scope::Range(start, end) => RangeRequest {
+            range_end: end.clone().unwrap_or_else(|| vec![0]).into(),
+            ..RangeRequest::prefix(start)
+        },
     }
 }
 
@@ -36,7 +40,7 @@ pub(super) fn probe(scope: &Scope) -> RangeRequest {
 
 /// Returns the selector's scopes, except for speculative ones that the user may not read. A
 /// speculative scope is one that was added only because the cluster might be OpenShift.
-pub(super) async fn readable_scopes(
+pub(crate) async fn readable_scopes(
     client: &Client,
     selector: &Selector,
 ) -> Result<Vec<Scope>, Error> {
@@ -53,17 +57,24 @@ pub(super) async fn readable_scopes(
     Ok(scopes)
 }
 
-/// Returns the smallest range that holds all readable scopes, so that one watch can follow them.
-pub(crate) async fn enclosing_range(
+/// Returns the scopes to watch for the events of `scopes`.
+///
+/// That is one enclosing range if the user may read it, because only a single watch shows the
+/// order of the changes within a transaction.
+pub(crate) async fn scopes_to_watch(
     client: &Client,
-    selector: &Selector,
-) -> Result<RangeRequest, Error> {
-    let scopes = readable_scopes(client, selector).await?;
-    let range = |scope: Option<&Scope>| scope.map_or_else(|| RangeRequest::prefix(b""), range_of);
-    Ok(RangeRequest { range_end: range(scopes.last()).range_end, ..range(scopes.first()) })
+    scopes: &[Scope],
+) -> Result<Vec<Scope>, Error> {
+    let [first, .., last] = scopes else { return Ok(scopes.to_vec()) };
+    let enclosing = Scope::Range(first.start().to_vec(), last.end());
+    // etcd checks the permissions of this branch, but does not run it.
+    match client.txn(TxnRequest::new().otherwise(range_of(&enclosing))).await {
+        Err(error) if error.code() == Code::PermissionDenied => Ok(scopes.to_vec()),
+        reply => reply.map(|_| vec![enclosing]),
+    }
 }
 
-/// Returns scopes that hold only selected keys. If the selector has an object filter, this first
+/// Returns the scopes that a scan must read. If the selector has an object filter, this first
 /// lists keys to discover which Kubernetes resources exist.
 async fn exact_scopes(
     client: &Client,
@@ -74,10 +85,14 @@ async fn exact_scopes(
         return Ok(selector.scopes().to_vec());
     }
     let mut found: Vec<_> = selector.exact_keys().iter().cloned().map(Scope::Key).collect();
-    for scope in readable_scopes(client, selector).await? {
-        let Scope::Prefix(prefix) = &scope else { continue };
+    let readable = readable_scopes(client, selector).await?;
+    for scope in &readable {
+        if matches!(scope, Scope::Key(_)) {
+            found.push(scope.clone());
+            continue;
+        }
         let mut cursor =
-            RangeCursor::new(RangeRequest { keys_only: true, ..read_of(&scope, options) });
+            RangeCursor::new(RangeRequest { keys_only: true, ..read_of(scope, options) });
         while let Some(request) = cursor.request(DISCOVERY_KEYS) {
             let page = client.range(request).await?;
             cursor.advance(&page);
@@ -85,8 +100,7 @@ async fn exact_scopes(
                 page.kvs.iter().map(|pair| selector.root().parse(&pair.key)).collect();
             objects.dedup_by_key(|object| object.map(|object| object.collection));
             for object in objects.iter().flatten() {
-                let scopes = selector.objects().scopes_of_resource(object);
-                found.extend(scopes.iter().filter_map(|scope| scope.within(prefix)));
+                found.extend(selector.objects().scopes_of_resource(object));
             }
             if let Some(Some(last)) = objects.last()
                 && selector.root().is_certain(last)
@@ -95,7 +109,7 @@ async fn exact_scopes(
             }
         }
     }
-    Ok(Scope::disjoint(found))
+    Ok(Scope::intersect_all(&Scope::disjoint(found), &readable))
 }
 
 /// Reads keys one page at a time. No request is pending between pages, so a slow caller causes no

@@ -6,17 +6,18 @@ use tokio::runtime::Runtime;
 
 use super::AnalysisError;
 use super::history::{changes, deletions};
+use super::recent::recent_changes;
 use super::scan::{Scan, probe};
 use crate::analysis::{
-    Deletion, Deletions, Fetch, KeyHistory, OnProgress, PastValue, Scope, Selector, Source,
+    Deletion, Deletions, Fetch, KeyHistory, OnProgress, PastValue, Recent, Scope, Selector, Source,
     SourceError, Stream,
 };
 use crate::client::{Client, Error};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest, ResponseHeader};
-use crate::pb::mvccpb::KeyValue;
+use crate::pb::mvccpb::{Event, KeyValue};
 
-/// The number of concurrent requests for the last values of deleted keys.
+/// The number of concurrent requests for earlier values.
 const CONCURRENT_READS: usize = 32;
 
 impl From<AnalysisError> for SourceError {
@@ -60,7 +61,9 @@ impl<'r> ClusterSource<'r> {
         revision: i64,
         serializable: bool,
     ) -> Result<Self, SourceError> {
-        let scope = selector.scopes().iter().find(|scope| !selector.is_speculative(scope));
+        // The patterns may have left no scope.
+        let mut scopes = selector.scopes().iter().chain(selector.without_patterns().scopes());
+        let scope = scopes.find(|scope| !selector.is_speculative(scope));
         let request = RangeRequest {
             revision,
             serializable,
@@ -75,6 +78,35 @@ impl<'r> ClusterSource<'r> {
     /// Returns the header of the first response, which has the cluster's revision at that time.
     pub(crate) fn header(&self) -> ResponseHeader {
         self.header
+    }
+
+    /// Returns the latest changes of the selected keys, oldest first.
+    pub(crate) fn recent(
+        &self,
+        selector: &Selector,
+        recent: Recent,
+    ) -> Result<KeyHistory<'_>, SourceError> {
+        let (compact_revision, mut events) =
+            self.runtime.block_on(recent_changes(&self.client, selector, recent, self.revision))?;
+        if recent.needs_previous {
+            for batch in events.chunks_mut(CONCURRENT_READS) {
+                let reads = batch.iter_mut().map(|event| self.add_previous(event));
+                self.runtime.block_on(try_join_all(reads))?;
+            }
+        }
+        Ok(KeyHistory {
+            compact_revision,
+            len: events.len(),
+            event: Box::new(move |index| Ok(events[index].clone())),
+        })
+    }
+
+    async fn add_previous(&self, event: &mut Event) -> Result<(), Error> {
+        if let Some(pair) = event.kv.as_ref().filter(|pair| pair.version != 1) {
+            let previous = self.value_before(pair.key.clone(), pair.mod_revision).await?;
+            event.prev_kv = previous.map(|value| value.pair);
+        }
+        Ok(())
     }
 
     async fn value_before(&self, key: Bytes, revision: i64) -> Result<Option<PastValue>, Error> {
@@ -131,10 +163,9 @@ impl Source for ClusterSource<'_> {
         let scan = Scan::begin(&self.client, selector, &options, progress);
         let mut scan = self.runtime.block_on(scan)?;
         let pairs = batches(move || self.runtime.block_on(scan.next_page()));
-        let has_filter = selector.objects().is_set();
+        let has_filter = selector.has_filter();
         Ok(Box::new(pairs.filter_map(move |pair| match pair {
             Err(error) => Some(Err(error)),
-            // Under a guessed root, the range of a resource can hold other keys.
             Ok(pair) if has_filter && !selector.contains(&pair.key) => None,
             Ok(pair) => fetch.apply(pair).map(Ok),
         })))

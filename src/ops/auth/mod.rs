@@ -5,6 +5,7 @@
 //! the access that both states allow, and leaves a state from which a new plan can finish.
 
 mod admin_login;
+mod caller;
 mod change;
 mod cluster;
 mod passwords;
@@ -12,6 +13,7 @@ mod permissions;
 mod plan;
 
 pub(crate) use admin_login::{AdminLogin, find_admin_login};
+pub(crate) use caller::Caller;
 pub(crate) use change::Change;
 pub(crate) use cluster::{is_auth_enabled, read_accounts};
 pub(crate) use passwords::{PasswordError, Passwords, find_unwanted_passwords};

@@ -1,7 +1,7 @@
 //! Plans the changes that copy or move a key, or all keys under a prefix.
 
 use super::{Action, Change, EditError, Plan, Review, Risk};
-use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
+use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Patterns, Selector, Source, join};
 use crate::kubernetes::{json_object, opaque_format};
 use crate::pb::mvccpb::KeyValue;
 
@@ -11,6 +11,8 @@ pub(crate) struct CopyOptions<'a> {
     pub(crate) to: &'a [u8],
     /// Whether `from` and `to` are prefixes instead of keys.
     pub(crate) prefix: bool,
+    /// The globs apply to the sources. The exclusions also apply to the destinations.
+    pub(crate) patterns: &'a Patterns,
     pub(crate) delete_sources: bool,
     pub(crate) overwrite: bool,
     pub(crate) allow_kubernetes: bool,
@@ -21,8 +23,13 @@ pub(crate) struct CopyOptions<'a> {
 impl CopyOptions<'_> {
     /// Returns the selectors for `from` and `to`, in that order.
     pub(crate) fn selectors(&self) -> [Selector; 2] {
-        [self.from, self.to]
-            .map(|name| if self.prefix { Selector::prefix(name) } else { Selector::key(name) })
+        let select = if self.prefix { Selector::prefix } else { Selector::key };
+        let exclusions = Patterns { globs: Vec::new(), ..self.patterns.clone() };
+        [select(self.from).matching(self.patterns.clone()), select(self.to).matching(exclusions)]
+    }
+
+    pub(crate) fn destination_of(&self, source: &[u8]) -> Vec<u8> {
+        [self.to, &source[self.from.len()..]].concat()
     }
 }
 
@@ -36,7 +43,7 @@ pub(crate) fn plan_copy(
     let [sources, destinations] = options.selectors();
     // Replacing a prefix keeps the keys sorted, as `join` requires.
     let rename = |pair: KeyValue| KeyValue {
-        key: [to, &pair.key[from.len()..]].concat().into(),
+        key: options.destination_of(&pair.key).into(),
         create_revision: 0,
         ..pair
     };
@@ -44,6 +51,9 @@ pub(crate) fn plan_copy(
     let existing = cluster.scan(&destinations, Fetch::Values, NO_PROGRESS)?;
     for pairs in join(Box::new(copies), existing) {
         let [Some(copy), current] = pairs? else { continue };
+        if options.patterns.excludes(&copy.key) {
+            continue;
+        }
         let source = KeyValue {
             key: [from, &copy.key[to.len()..]].concat().into(),
             mod_revision: copy.mod_revision,

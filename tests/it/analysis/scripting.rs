@@ -105,7 +105,7 @@ fn export_is_compressed_on_request() {
     sandbox.script("snapshot save s.gz --compress auto");
     sandbox.ctl("export --compress auto --out s.gz").exits(1).warns("not written by this command");
     sandbox.on_terminal("ekctl export --compress gzip").exits(128).warns("to a terminal");
-    assert_eq!(sandbox.ctl("export -w yaml").warns("always NDJSON").ok(), plain);
+    assert_eq!(sandbox.ctl("export -w yaml").warns("--format yaml").ok(), plain);
 }
 
 #[test]

@@ -296,7 +296,7 @@ fn a_selection_without_keys_is_reported() {
     assert_eq!(sandbox.ctl("del --namespace shpo").warns("no keys match").ok(), "0\n");
     sandbox.ctl("grep pods /registy/").exits(1).warns(r#"the prefix "/registy/""#);
     sandbox.utl("churn /registy/ data").exits(0).warns("no keys match");
-    sandbox.on_terminal("ekctl get /app/*").exits(0).warns("`get /app/ --prefix`");
+    sandbox.on_terminal("ekctl get /app/*").exits(0).warns("--glob '/app/*'");
     sandbox.on_terminal("ekctl get /registy/ --prefix").exits(0).warns("no keys match");
     assert_eq!(sandbox.ctl("get /registy/ --prefix").stderr, "");
 }

@@ -8,6 +8,9 @@ use etcdkit::server::embedded::{Fault, Server};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
+use crate::support::cluster::Cluster;
+use crate::support::etcd;
+use crate::support::sandbox::Outcome;
 use crate::support::shell::bash_command;
 
 pub(super) fn shell(directory: &Path, endpoints: &str, script: &str) -> Command {
@@ -15,6 +18,27 @@ pub(super) fn shell(directory: &Path, endpoints: &str, script: &str) -> Command 
     command.env("TMPDIR", directory).env("ETCDCTL_ENDPOINTS", endpoints);
     command.env("ETCDCTL_DIAL_TIMEOUT", "60s").env("ETCDCTL_COMMAND_TIMEOUT", "60s");
     command
+}
+
+/// Runs a script in a directory of its own, against one server.
+pub(super) type Run<'a> = &'a dyn Fn(&str) -> Outcome;
+
+pub(super) fn on_ekd(test: impl Fn(Run<'_>)) {
+    let server = Server::builder().bcrypt_cost(4).start().unwrap();
+    let directory = TempDir::new().unwrap();
+    test(&|script| shell(directory.path(), server.endpoint(), script).output().unwrap().into());
+}
+
+/// Runs `test` on an empty member of each etcd version. `$REAL_CTL` is that version's etcdctl.
+pub(super) fn on_each_etcd(test: impl Fn(Run<'_>)) {
+    for (version, binary) in etcd::servers() {
+        println!("etcd {version}");
+        let cluster = Cluster::launch(&binary, 1, &["--unsafe-no-fsync"]);
+        test(&|script| {
+            let mut command = shell(cluster.directory(), &cluster.url(0), script);
+            command.env("REAL_CTL", etcd::binary(version, "etcdctl")).output().unwrap().into()
+        });
+    }
 }
 
 /// A server in the test process, and a working directory for scripts.

@@ -1,14 +1,26 @@
-//! Lets the selector's `--prefix` stand without a value, so that `P --prefix` works as in `get`.
+//! Lets every command take both `P --prefix` and `--prefix=P`.
+//!
+//! The flag is a switch in etcdctl's commands, and has a value in the others.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use super::pflag::{Flag, Flags};
+use crate::cmd::compat::go_flags;
 
 /// The value of a `--prefix` that has none. No real argument contains NUL.
 pub(crate) const BARE_PREFIX: &[u8] = b"\0";
 
-impl Flags<'_> {
+/// The hidden flag that receives the `P` of `--prefix=P` if `--prefix` is a switch.
+pub(crate) const PREFIX_VALUE: &str = "prefix-value";
+
+impl<'c> Flags<'c> {
+    /// Returns the flag that takes `value` instead of `flag`. A boolean stays with the switch.
+    pub(super) fn prefix_receiver(&self, flag: &Flag<'_>, value: &[u8]) -> Option<&Flag<'c>> {
+        let is_prefix = flag.name == "prefix" && go_flags::boolean(value).is_err();
+        is_prefix.then(|| self.find(PREFIX_VALUE.as_bytes())).flatten()
+    }
+
     /// Returns whether `flag` is the selector's `--prefix`, and only flags or nothing follow it.
     pub(super) fn is_bare_prefix(&self, flag: &Flag<'_>, rest: &[OsString]) -> bool {
         let is_flag = |word: &OsString| match word.as_bytes() {

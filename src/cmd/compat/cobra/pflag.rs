@@ -405,7 +405,7 @@ impl<'c> Flags<'c> {
                 words.next().ok_or_else(|| format!("flag needs an argument: --{shown}"))?.as_bytes()
             }
         };
-        set(flag, value, parsed)
+        set(self.prefix_receiver(flag, value).unwrap_or(flag), value, parsed)
     }
 
     fn shorts(

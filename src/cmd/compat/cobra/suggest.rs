@@ -17,6 +17,7 @@ const COMMAND_SYNONYMS: &[&[&str]] = &[
     &["grep", "find", "search"],
     &["revert", "rollback", "undo", "undelete"],
     &["history", "log"],
+    &["whoami", "can-i"],
     &["top", "du"],
     &["diff", "compare"],
     &["export", "dump"],
@@ -104,6 +105,7 @@ impl<'c> Grammar<'c> {
             ("ekctl snapshot" | "ekutl snapshot", "verify") => {
                 Some("to check a snapshot for damage, run `ekutl verify FILE`")
             }
+            ("ekctl", "log") => Some("`ekctl history --last 20 -w table` lists the latest changes"),
             _ => None,
         }
     }

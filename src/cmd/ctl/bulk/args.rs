@@ -1,7 +1,7 @@
 //! The flags that control a plan.
 
 use super::report::explain;
-use crate::analysis::{Scope, Selector};
+use crate::analysis::Selector;
 use crate::cmd::Error;
 use crate::cmd::analysis::KubernetesArgs;
 use crate::cmd::ctl::session::Session;
@@ -40,7 +40,7 @@ pub(crate) fn is_compacted(
 ) -> Result<bool, Error> {
     // The user may have permission only for the selected keys.
     let key = match selector.scopes().iter().find(|scope| !selector.is_speculative(scope)) {
-        Some(Scope::Key(key) | Scope::Prefix(key)) if !key.is_empty() => key.clone(),
+        Some(scope) if !scope.start().is_empty() => scope.start().to_vec(),
         _ => vec![0],
     };
     let reply = session.block_on(read_at(&session.client_with_timeout(), key.into(), revision));

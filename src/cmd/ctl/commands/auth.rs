@@ -3,6 +3,7 @@
 mod admin_login;
 mod apply;
 mod report;
+mod whoami;
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -39,6 +40,14 @@ pub enum AuthCommand {
     #[command(override_usage = "disable")]
     #[command(after_long_help = "  ekctl auth disable --user root")]
     Disable(AuthArgs),
+    /// Show your user, roles and permissions
+    #[command(
+        override_usage = "whoami",
+        next_help_heading = NATIVE_ONLY,
+        after_long_help = "  ekctl auth whoami",
+        arg = formats::report()
+    )]
+    Whoami(AuthArgs),
     /// Print all users, roles and permissions as YAML, without passwords
     #[command(
         override_usage = "export",
@@ -75,6 +84,7 @@ pub(crate) fn run(command: &AuthCommand, context: &mut Context) -> Result<(), Er
         AuthCommand::Status(args) => status(args, context),
         AuthCommand::Enable(args) => enable(args, context),
         AuthCommand::Disable(args) => disable(args, context),
+        AuthCommand::Whoami(args) => no_args(args, "whoami").and_then(|()| whoami::run(context)),
         AuthCommand::Export(args) => export(args, context),
         AuthCommand::Apply(args) => apply::run(args, context),
     }

@@ -3,8 +3,8 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
-use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
-use crate::cmd::analysis::escape;
+use crate::analysis::{Fetch, NO_PROGRESS, Patterns, Selector, Source};
+use crate::cmd::analysis::{PatternArgs, escape, get_hints, may_have_key, warn_unused_exclusion};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, name_permission};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{warn, write_hint};
@@ -23,6 +23,8 @@ pub struct CopyArgs {
     /// Treat the source and the destination as prefixes
     #[arg(long)]
     prefix: bool,
+    #[command(flatten)]
+    patterns: PatternArgs,
     /// Replace destinations that exist with another value or lease
     #[arg(long)]
     overwrite: bool,
@@ -45,7 +47,11 @@ pub(crate) enum Operation {
 }
 
 impl CopyArgs {
-    fn options(&self, operation: Operation) -> Result<CopyOptions<'_>, Error> {
+    fn options<'a>(
+        &'a self,
+        operation: Operation,
+        patterns: &'a Patterns,
+    ) -> Result<CopyOptions<'a>, Error> {
         let [from, to] = &self.args[..] else {
             return Err(Error::usage("give one source and one destination"));
         };
@@ -59,6 +65,7 @@ impl CopyArgs {
             from: from.as_bytes(),
             to: to.as_bytes(),
             prefix: self.prefix,
+            patterns,
             delete_sources: operation == Operation::Move,
             overwrite: self.overwrite,
             allow_kubernetes: self.force,
@@ -72,7 +79,8 @@ pub(crate) fn run(
     operation: Operation,
     context: &mut Context,
 ) -> Result<(), Error> {
-    let options = args.options(operation)?;
+    let patterns = args.patterns.parse().map_err(Error::usage)?;
+    let options = args.options(operation, &patterns)?;
     args.bulk.check()?;
     let [from, to] = options.selectors();
     let needed = match operation {
@@ -129,17 +137,23 @@ fn copy(
         plan_copy(&cluster, options, bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
     let plan = plan.map_err(|error| bulk.explain(error))?;
+    check_exclusions(options, &cluster);
     if plan.summary.is_empty() {
         let is_moved = operation == Operation::Move
             && cluster.scan(&to, Fetch::Keys, NO_PROGRESS)?.next().transpose()?.is_some();
         let hint = match (is_moved, args.prefix) {
+            (_, true) if args.patterns.is_set() => {
+                "a glob must match the whole source key, and --exclude also applies to destinations"
+            }
             (true, _) => "the destination exists, so an earlier move may have finished",
             (false, true) => "`ekctl tree` lists the prefixes",
             (false, false) => "pass --prefix to select every key that starts with it",
         };
         // An interrupted move may have written its last transaction.
         if !is_moved || args.bulk.keep_after.is_none() {
-            return Err(Error::new(format!("nothing matches {from}")).hint(hint));
+            return Err(Error::new(format!("nothing matches {from}"))
+                .hint(hint)
+                .hints(get_hints::glob_hint(options.from)));
         }
     }
     let (verb, title) =
@@ -149,15 +163,32 @@ fn copy(
     bulk.run(title, &plan, cluster.revision(), &mut context.out)?;
     // The source of a skipped key also remains.
     if operation == Operation::Move && !args.bulk.dry_run && plan.summary.skipped() == 0 {
-        warn_if_not_empty(&from, &session);
+        warn_if_not_empty(options, &from, &session);
     }
     Ok(())
 }
 
+/// Warns about each exclusion that matches neither a source nor its destination.
+fn check_exclusions(options: CopyOptions<'_>, cluster: &dyn Source) {
+    let [from, _] = options.selectors();
+    for glob in &options.patterns.exclusions {
+        if !may_have_key(cluster, &from.candidates_for(glob), |key| glob.matches(key))
+            && !may_have_key(cluster, &from, |key| glob.matches(&options.destination_of(key)))
+        {
+            warn_unused_exclusion(glob);
+        }
+    }
+}
+
 /// Reports the sources that were created during a move, so that nobody deletes them as leftovers.
-fn warn_if_not_empty(from: &Selector, session: &Session) {
+fn warn_if_not_empty(options: CopyOptions<'_>, from: &Selector, session: &Session) {
     let has_keys = session.source(from, 0).and_then(|cluster| {
-        Ok(cluster.scan(from, Fetch::Keys, NO_PROGRESS)?.next().transpose()?.is_some())
+        for pair in cluster.scan(from, Fetch::Keys, NO_PROGRESS)? {
+            if !options.patterns.excludes(&options.destination_of(&pair?.key)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     });
     match has_keys {
         Ok(false) => {}

@@ -11,9 +11,9 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::time::Duration;
 
-use crate::analysis::{ObjectFilter, Selector};
+use crate::analysis::Selector;
 use crate::client::Client;
-use crate::cmd::analysis::{ObjectArgs, escape};
+use crate::cmd::analysis::{KeyArgs, escape, get_hints};
 use crate::cmd::analysis::{exclude, range_of};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags::quoted;
@@ -23,6 +23,7 @@ use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interacti
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
 use crate::cmd::{Error, Exit, Mode, formats};
+use crate::ops::analysis;
 use crate::ops::edit::{VolumesAtRisk, Written};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
@@ -41,6 +42,7 @@ use undo::Undo;
         "  ekctl del /app/port\n",
         "  ekctl del /app/ --prefix --dry-run\n",
         "  ekctl del /app/ --prefix --match '[.]tmp$'\n",
+        "  ekctl del --glob 'session:*:tmp' --exclude session:admin:\n",
         "  ekctl del --namespace shop --resource events",
     ),
     arg = formats::with_variant(
@@ -75,7 +77,7 @@ pub struct DelArgs {
     #[arg(long, value_name = "int", help_heading = NATIVE_ONLY)]
     pub if_rev: Option<i64>,
     #[command(flatten)]
-    objects: ObjectArgs,
+    keys: KeyArgs,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -85,7 +87,7 @@ pub(super) const GRACE: Duration = Duration::from_secs(2);
 
 const SEVERAL_KEYS: &str = "to delete several keys, pipe their names to \
                             `tr -s '\\n' '\\0' | xargs -0 -r -n 1 ekctl del`, or select them with \
-                            --prefix and --match";
+                            --exact-key or --glob";
 
 impl DelArgs {
     /// Builds the request. Like etcdctl, it warns and waits if it gets two keys without `--range`.
@@ -134,28 +136,43 @@ impl DelArgs {
 
     /// Returns the keys to scan, or `None` if the arguments name a plain key or range.
     fn selector(&self) -> Result<Option<Selector>, Error> {
-        if self.objects.is_set() {
-            return self
-                .objects
-                .selector(&self.args, self.prefix, self.from_key)
-                .map_err(Error::usage);
-        }
-        if self.pattern.is_empty() {
+        if !self.keys.is_set() && self.pattern.is_empty() {
             return Ok(None);
         }
-        let ([prefix], true) = (&self.args[..], self.prefix) else {
+        self.check_selection()?;
+        let mut selector = self.keys.combine(&self.args, self.prefix, self.from_key)?;
+        if !self.keys.objects.is_set() {
+            let ranges = Vec::from_iter(selector.scopes().iter().map(analysis::range_of));
+            for range in ranges {
+                let root = self.keys.objects.root_of([&range.key[..], &range.range_end]);
+                selector = selector.under(root.map_err(Error::usage)?);
+            }
+        }
+        Ok(Some(selector))
+    }
+
+    /// Rejects the selections that an unset variable or a forgotten argument would widen.
+    fn check_selection(&self) -> Result<(), Error> {
+        const ALL_KEYS: &str = "to select all keys, use '' --prefix";
+        if self.keys.prefixes.iter().any(|prefix| prefix.is_empty()) {
+            return Err(Error::usage("--prefix= must not be empty").hint(ALL_KEYS));
+        }
+        if self.keys.selects() {
+            return Ok(());
+        }
+        if self.keys.is_set() && self.args.is_empty() {
+            return Err(Error::usage("--exclude needs a selection, such as --prefix=P or --glob")
+                .hint(ALL_KEYS));
+        }
+        if !self.pattern.is_empty() && (self.args.len() != 1 || !self.prefix) {
             let hint = match self.args.len() {
                 0 => "name a prefix, as in --prefix /app/; --prefix '' selects all keys",
                 1 => "use --prefix to match against the keys that start with this key",
                 _ => "pass one prefix, and quote the pattern so that the shell does not expand it",
             };
             return Err(Error::usage("--match needs one key with --prefix").hint(hint));
-        };
-        let range = self.request_without_delay()?;
-        let root =
-            self.objects.root_of([&range.key[..], &range.range_end]).map_err(Error::usage)?;
-        let objects = ObjectFilter { root, ..ObjectFilter::default() };
-        Ok(Some(Selector::new(vec![prefix.as_bytes().to_vec()], Vec::new(), objects)))
+        }
+        Ok(())
     }
 }
 
@@ -187,7 +204,7 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     }
     let request = args.request_without_delay()?;
     let range = [&request.key[..], &request.range_end];
-    let root = args.objects.root_of(range).map_err(Error::usage)?;
+    let root = args.keys.objects.root_of(range).map_err(Error::usage)?;
     let condition = Condition::of(args.if_rev, false, None)?;
     if condition.is_some() && !request.range_end.is_empty() {
         return Err(Error::usage(NOT_A_KEY));
@@ -237,6 +254,10 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     };
     context.show(&session.output, &response)?;
     context.out.flush()?;
+    let key = args.args[0].as_bytes();
+    if response.deleted == 0 && key.contains(&b'*') && context.out.is_terminal() {
+        get_hints::not_found(key, false);
+    }
     if let Some(undo) = undo.filter(|_| response.deleted > 0) {
         let mut written = Written::default();
         written.add(response.header.unwrap_or_default().revision);

@@ -1,4 +1,4 @@
-//! `export`: writes keys and their leases as NDJSON.
+//! `export`: writes keys and their leases as NDJSON, or keys as a YAML map.
 
 use std::ffi::OsString;
 
@@ -14,6 +14,7 @@ use crate::ops::analysis::AnalysisError;
                   Secrets. `ekctl import` reads the result. If you edit the file, import it with \
                   --skip-checksum, which does not notice missing lines.",
     after_long_help = "  ekctl export --prefix /app/ --out app.ndjson\n  \
+                       ekctl export --prefix /app/ --format yaml --out app.yaml\n  \
                        ekctl export --deleted --exact-key /app/config | ekctl import",
     arg = formats::summary()
 )]
@@ -44,7 +45,7 @@ pub(in crate::cmd::ctl) fn explain(error: AnalysisError, session: &Session) -> E
             return failure;
         }
         AnalysisError::Output(error) => return error.into(),
-        AnalysisError::Watch(error) => return Error::from(&error),
+        AnalysisError::Watch(error) => return session.advise_watch(&error),
         AnalysisError::WatchClosed => "run the command again",
         AnalysisError::WatchTimeout => "raise --command-timeout, or run ekutl on a snapshot",
     };

@@ -8,7 +8,7 @@ use std::io::Write;
 
 use crate::analysis::Selector;
 use crate::client::{self, Client, Code, RangeReader};
-use crate::cmd::analysis::{KubernetesArgs, NO_KEY, ObjectArgs, RangeArgs, get_hints};
+use crate::cmd::analysis::{KeyArgs, KubernetesArgs, NO_KEY, RangeArgs, get_hints};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{Format, OutputOptions, write_count, write_stderr};
@@ -23,6 +23,7 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
     after_long_help = concat!(
         "  ekctl get /app/port\n",
         "  ekctl get /app/ --prefix --keys-only\n",
+        "  ekctl get --glob '/app/*/port' --exclude /app/test/\n",
         "  ekctl get --namespace shop --resource pods -w k8s-yaml",
     ),
     arg = formats::keys()
@@ -35,12 +36,15 @@ pub struct GetArgs {
     range: RangeArgs,
     /// Receive the range as one stream (etcd 3.7 or later)
     #[arg(long)]
+    #[arg(hide_short_help = true)]
     pub stream: bool,
     /// Keys per request; 0 adapts to their size
     #[arg(long, value_name = "uint", default_value = "0", help_heading = NATIVE_ONLY)]
+    #[arg(hide_short_help = true)]
     pub page_size: u64,
     /// Read the whole range in one request
     #[arg(long, help_heading = NATIVE_ONLY)]
+    #[arg(hide_short_help = true)]
     pub no_paging: bool,
     /// Show deleted keys with their last value
     #[arg(long, help_heading = NATIVE_ONLY)]
@@ -49,7 +53,7 @@ pub struct GetArgs {
     #[arg(long, help_heading = NATIVE_ONLY)]
     strict: bool,
     #[command(flatten)]
-    objects: ObjectArgs,
+    keys: KeyArgs,
     #[command(flatten)]
     kubernetes: KubernetesArgs,
     #[arg(hide = true)]
@@ -74,13 +78,14 @@ pub(crate) fn serializable(consistency: &str, shown: &str) -> Result<bool, Error
 
 impl GetArgs {
     pub(crate) fn request(&self) -> Result<RangeRequest, Error> {
-        if self.args.is_empty() && !self.objects.is_set() {
+        if self.args.is_empty() && !self.keys.is_set() {
             let error = Error::usage(
                 "get command needs one argument as key and an optional argument as range_end",
             );
             return Err(get_hints::missing_key(error, &self.range));
         }
-        let request = self.range.request(&self.args)?;
+        // A selector includes the arguments, so its request covers all keys.
+        let request = self.range.request(if self.keys.is_set() { &[] } else { &self.args })?;
         let serializable = serializable(&self.consistency, &self.consistency)?;
         Ok(RangeRequest { serializable, ..request })
     }
@@ -139,6 +144,9 @@ impl GetArgs {
     /// Explains an empty result to a person. A script gets no message, as with etcdctl.
     fn note_empty(&self, context: &Context) {
         if context.behavior.warns && context.out.is_terminal() {
+            if let [start, end, ..] = &self.args[..] {
+                return get_hints::empty_range(start.as_encoded_bytes(), end.as_encoded_bytes());
+            }
             let is_single = self.args.len() == 1 && !self.range.prefix && !self.range.from_key;
             let key = self.args.first().map_or(&[][..], |key| key.as_encoded_bytes());
             get_hints::not_found(key, is_single);
@@ -166,10 +174,7 @@ pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
 
 /// Prints the keys, and returns whether any was found.
 fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
-    let selector = args
-        .objects
-        .selector(&args.args, args.range.prefix, args.range.from_key)
-        .map_err(Error::usage)?;
+    let selector = args.keys.selector(&args.args, args.range.prefix, args.range.from_key)?;
     let request = args.request()?;
     let setup = context.configure()?;
     context.select_kubernetes_printer(&args.kubernetes, &setup)?;

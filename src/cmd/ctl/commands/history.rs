@@ -8,8 +8,8 @@ use crate::cmd::{Error, formats};
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "history [options] <key | prefix... --prefix>",
-    after_long_help = "  ekctl history /app/config --diff",
-    arg = formats::of(&["json", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml"])
+    after_long_help = "  ekctl history /app/config --diff\n  ekctl history --last 20 -w table",
+    arg = formats::of(&["json", "simple", "table", "ndjson", "yaml", "k8s-json", "k8s-yaml"])
 )]
 pub struct HistoryArgs {
     #[command(flatten)]
@@ -24,6 +24,10 @@ pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Res
     let style = args.flags.style(&selector, &session.globals.write_out, &session.output, decodes);
     let style = &style.map_err(Error::usage)?;
     let source = session.source(&selector, 0)?;
-    let history = source.changes(&selector, NO_PROGRESS).map_err(|error| session.explain(error))?;
+    let history = match args.flags.recent(style) {
+        Some(recent) => source.recent(&selector, recent),
+        None => source.changes(&selector, NO_PROGRESS),
+    };
+    let history = history.map_err(|error| session.explain(error))?;
     context.show(&session.output, &HistoryView { history, logged: None, who: None, style })
 }

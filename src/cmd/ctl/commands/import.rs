@@ -6,8 +6,8 @@ use std::io::{self, BufWriter, IsTerminal, Read, Write};
 
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{
-    ChecksumArgs, Positional, SelectorArgs, SummaryFormat, count, escape, key_file_hint,
-    misnamed_map,
+    ChecksumArgs, Positional, SelectorArgs, SummaryFormat, check_exclusions, count, escape,
+    key_file_hint, misnamed_map,
 };
 use crate::cmd::ctl::bulk::{
     Ask, Bulk, BulkArgs, Report, list_protected, list_skipped, name_permission,
@@ -74,7 +74,7 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
         _ => return Err(Error::usage(USAGE)),
     };
     args.bulk.check()?;
-    if args.prune && !args.selector.is_set() {
+    if args.prune && !args.selector.selects() {
         return Err(Error::usage(
             "--prune needs --prefix or --namespace; --prefix '' selects every key",
         ));
@@ -137,6 +137,7 @@ fn prune(
         import.plan_prune(&cluster, bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
     let Prune { plan, coverage } = plan.map_err(|error| bulk.explain(error))?;
+    check_exclusions(selector, &[import.file, &cluster]);
     let unmatched = if coverage.selected == 0 { Some(selector) } else { coverage.emptied() };
     if let Some(part) = unmatched.filter(|_| !args.force) {
         let reason =
@@ -164,6 +165,7 @@ fn merge(
     let plan = import.plan(bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
     let plan = plan.map_err(|error| bulk.explain(error))?;
+    check_exclusions(import.selector, &[import.file]);
     let selected = plan.summary.written() + plan.summary.skipped() + plan.summary.unchanged;
     warn_about_unselected(import.file.key_count().saturating_sub(selected), import.selector);
     bulk.confirm(&format!("Import {}", name(path)), &plan, Ask::IfRisky)?;

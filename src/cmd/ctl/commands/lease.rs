@@ -120,9 +120,17 @@ fn id_of(args: &[OsString], arity: &str) -> Result<OsString, Error> {
     }
 }
 
+/// Returns a hint for a rejected lease ID that is decimal, as `-w json` prints it.
+pub(super) fn decimal_hint(id: &[u8]) -> Option<String> {
+    let id = go_flags::int(id, 10).ok()?;
+    Some(format!("this ID looks decimal; in hex, it is {}", lease_hex(id)))
+}
+
 fn parse_id(id: &OsString) -> Result<i64, Error> {
-    go_flags::int(id.as_bytes(), 16)
-        .map_err(|error| Error::usage(format!("bad lease ID arg ({error}), expecting ID in Hex")))
+    go_flags::int(id.as_bytes(), 16).map_err(|error| {
+        Error::usage(format!("bad lease ID arg ({error}), expecting ID in Hex"))
+            .hints(decimal_hint(id.as_bytes()))
+    })
 }
 
 /// Parses a number of seconds. Native mode also accepts a duration, such as `90s` or `7d`.
@@ -204,7 +212,7 @@ fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Error> {
         failure.under(&format!("failed to read key {name}")).with_exit(Exit::BadConnection)
     })?;
     match reply.kvs.first().map(|pair| pair.lease) {
-        None => Err(Error::usage(unknown)),
+        None => Err(Error::usage(unknown).hints(decimal_hint(key))),
         Some(0) => Err(Error::new(format!("key {name} has no lease, so it does not expire"))),
         Some(id) => Ok(id),
     }

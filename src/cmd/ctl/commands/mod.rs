@@ -37,4 +37,5 @@ pub(crate) mod top;
 pub(crate) mod tree;
 pub(crate) mod txn;
 pub(crate) mod user;
+pub(crate) mod wait;
 pub(crate) mod watch;

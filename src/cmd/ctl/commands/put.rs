@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::{self, IsTerminal, Read};
 use std::os::unix::ffi::OsStringExt;
 
-use super::lease::parse_ttl;
+use super::lease::{decimal_hint, parse_ttl};
 use crate::client::{Client, Outcome};
 use crate::cmd::analysis::k8s::warn_of_defects;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
@@ -68,8 +68,10 @@ const ARITY: &str = "put command needs 1 argument and input from stdin or 2 argu
 
 /// Parses a hexadecimal lease ID.
 pub(crate) fn lease_id(text: &[u8]) -> Result<i64, Error> {
-    go_flags::int(text, 16)
-        .map_err(|error| Error::usage(format!("bad lease ID ({error}), expecting ID in Hex")))
+    go_flags::int(text, 16).map_err(|error| {
+        Error::usage(format!("bad lease ID ({error}), expecting ID in Hex"))
+            .hints(decimal_hint(text))
+    })
 }
 
 impl PutArgs {

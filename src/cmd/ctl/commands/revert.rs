@@ -5,7 +5,9 @@ use std::os::unix::ffi::OsStrExt;
 
 use super::import::warn_about_unselected;
 use crate::analysis::{Selector, Source};
-use crate::cmd::analysis::{ChecksumArgs, Positional, SelectorArgs, count, escape};
+use crate::cmd::analysis::{
+    ChecksumArgs, Positional, SelectorArgs, check_exclusions, count, escape,
+};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, explain, is_compacted, name_permission};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::input::InputArgs;
@@ -59,7 +61,7 @@ pub struct RevertArgs {
 
 impl RevertArgs {
     fn selector(&self) -> Result<Selector, Error> {
-        if self.args.is_empty() && !self.selector.is_set() {
+        if self.args.is_empty() && !self.selector.selects() {
             return Err(Error::usage(
                 "name the keys to revert, or select them with --prefix or --namespace",
             ));
@@ -130,6 +132,10 @@ fn undelete(
     let plan = deleted.plan(&bulk.client, &session.runtime, args.restore_expired, bulk.review());
     let plan = plan.map_err(|error| bulk.explain(error))?;
     drop(progress);
+    if !selector.patterns().exclusions.is_empty() {
+        let before = |revision: i64| session.source(selector, (revision - 1).max(1));
+        check_exclusions(selector, &[&before(first)?, &before(last)?]);
+    }
     bulk.confirm(&format!("Recreate the deleted keys of {selector}"), &plan, Ask::Always)?;
     bulk.run("Reverted", &plan, current, &mut context.out)
 }
@@ -144,6 +150,7 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
     bulk.reads_stdin = args.from.as_ref().is_some_and(|path| path == "-");
     let mut ask = Ask::Always;
     let compare = |past: &dyn Source| {
+        check_exclusions(selector, &[&cluster, past]);
         let progress = Progress::start(session.mode, "comparing");
         let update = |done, total| progress.update(done, total);
         plan_revert(&cluster, past, selector, args.restore_expired, bulk.review(), &update)

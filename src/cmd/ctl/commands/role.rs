@@ -8,6 +8,7 @@ use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::Note;
 pub(super) use crate::cmd::output::permission::RoleView;
 use crate::cmd::output::permission::prefix_end;
+use crate::cmd::output::{warn, write_hint};
 use crate::cmd::{Error, formats};
 use crate::pb::authpb::Permission;
 use crate::pb::authpb::permission::Type;
@@ -175,6 +176,10 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
     let request = AuthRoleGrantPermissionRequest { name: role.clone(), perm: Some(perm) };
     let answer = client.role_grant_permission(request);
     let answer = session.block_on(session.call("Auth/RoleGrantPermission", answer))?;
+    if context.behavior.warns && keys[0].as_bytes().contains(&b'*') {
+        warn("* is not a wildcard in a permission, so it matches only that character");
+        write_hint("to grant every key that starts with P, pass P --prefix, without the *");
+    }
     let line = format!("Role {role} updated");
     context.show(&session.output, &Note { line, message: &answer })
 }

@@ -1,5 +1,6 @@
 //! `watch`: prints events as they happen, and optionally runs a command for each.
 
+mod target;
 mod task;
 
 use std::ffi::OsString;
@@ -10,9 +11,9 @@ use std::sync::Arc;
 use tokio::sync::{Notify, mpsc};
 use tokio::task::JoinSet;
 
-use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
+use crate::analysis::Selector;
 use crate::client::{self, Client, WatchError};
-use crate::cmd::analysis::{KubernetesArgs, ObjectArgs, warn_empty};
+use crate::cmd::analysis::{ChangeTable, KeyArgs, KubernetesArgs};
 use crate::cmd::compat::cobra::{self, NATIVE_ONLY};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::args::warn_ignored;
@@ -24,9 +25,11 @@ use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::{Format, write_stderr};
 use crate::cmd::{Error, config, formats};
 use crate::cmd::{Exit, Mode};
-use crate::ops::analysis::enclosing_range;
+use crate::kubernetes::Root;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{ResponseHeader, WatchCreateRequest, WatchResponse};
+use crate::pb::mvccpb::event::EventType;
+use target::Target;
 use task::{Message, Stop, Task};
 
 #[derive(Debug, clap::Args)]
@@ -39,16 +42,17 @@ use task::{Message, Stop, Task};
     ),
     after_long_help = concat!(
         "  ekctl watch /app/ --prefix\n",
-        "  ekctl watch /jobs/done --initial --count 1\n",
+        "  ekctl watch --prefix=/app/ --prefix=/jobs/ --only delete -w table\n",
         "  ekctl watch /app/config -- ./reload.sh",
     ),
     arg = formats::of(&[
-        "fields", "json", "protobuf", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml",
+        "fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "k8s-json", "k8s-yaml",
     ])
 )]
 pub struct WatchArgs {
     /// Read watch and progress commands from stdin
     #[arg(long, short = 'i')]
+    #[arg(hide_short_help = true)]
     pub interactive: bool,
     /// Watch every key that starts with the given key
     #[arg(long)]
@@ -61,9 +65,11 @@ pub struct WatchArgs {
     pub prev_kv: bool,
     /// Print the current revision periodically while idle
     #[arg(long)]
+    #[arg(hide_short_help = true)]
     pub progress_notify: bool,
     /// After a restore, or if missed changes were compacted, print the current keys and continue
     #[arg(long, help_heading = NATIVE_ONLY)]
+    #[arg(hide_short_help = true)]
     pub resync: bool,
     /// First print the current keys as PUT events
     #[arg(long, help_heading = NATIVE_ONLY)]
@@ -71,12 +77,24 @@ pub struct WatchArgs {
     /// Exit after this many events
     #[arg(long, value_name = "uint", help_heading = NATIVE_ONLY)]
     count: Option<usize>,
+    /// Watch from the given key to the end of the key space
+    #[arg(long, help_heading = NATIVE_ONLY)]
+    from_key: bool,
+    /// Print only this kind of change
+    #[arg(long, value_name = "put|delete", hide_possible_values = true, help_heading = NATIVE_ONLY)]
+    only: Option<Operation>,
     #[command(flatten)]
-    objects: ObjectArgs,
+    selection: KeyArgs,
     #[command(flatten)]
     kubernetes: KubernetesArgs,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
+}
+
+#[derive(Debug, Clone, Copy, clap::ValueEnum)]
+enum Operation {
+    Put,
+    Delete,
 }
 
 const KEY: &str = "ETCDCTL_WATCH_KEY";
@@ -99,18 +117,17 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
     let (keys, command) =
         watch_args::of_command(&argv, &args.args, &named).map_err(Error::usage)?;
     let keys = args.keys(keys, &command, &named, context.behavior);
-    let selector = args.objects.selector(&keys, args.prefix, false).map_err(Error::usage)?;
+    let selector = args.selection.selector(&keys, args.prefix, args.from_key)?;
     let session = connect(args, context)?;
-    let request = match &selector {
-        Some(selector) => {
-            context.kubernetes = context.kubernetes.take().map(|it| it.under(selector.root()));
-            args.request_for(selector, &session)?
-        }
-        None => args.request(&keys).map_err(Error::usage)?,
+    let root = selector.as_ref().map(Selector::root).cloned().unwrap_or_default();
+    context.kubernetes = context.kubernetes.take().map(|it| it.under(&root));
+    let target = match selector {
+        Some(selector) => Target::selected(selector, &session)?,
+        None => args.target(&keys).map_err(Error::usage)?,
     };
     let end = session.block_on(async {
-        let mut watches = Watches::new(context.kubernetes.is_some());
-        watches.start(&session.client, request, selector, command, args);
+        let mut watches = Watches::new(&root, &session, context);
+        watches.start(&session.client, target, command, args);
         let mut monitor = std::pin::pin!(monitor_leader(&session, "the watch"));
         loop {
             let printed = tokio::select! {
@@ -134,14 +151,18 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
 fn connect(args: &WatchArgs, context: &mut Context) -> Result<Session, Error> {
     let setup = context.configure_knowing(&[KEY, RANGE_END])?;
     context.select_kubernetes_printer(&args.kubernetes, &setup)?;
+    if setup.output.format == Format::Grid && setup.output.hex {
+        return Err(Error::usage(ChangeTable::NO_HEX));
+    }
     setup.connect(&setup.globals.endpoints)
 }
 
 impl WatchArgs {
     fn check(&self) -> Result<(), Error> {
-        if self.interactive && (self.initial || self.count.is_some() || self.objects.is_set()) {
+        let is_narrowed = self.selection.is_set() || self.from_key || self.only.is_some();
+        if self.interactive && (self.initial || self.count.is_some() || is_narrowed) {
             return Err(Error::usage(
-                "--initial, --count, --namespace and --resource cannot be used with --interactive",
+                "--initial, --count, --only and selection flags cannot be used with --interactive",
             ));
         }
         if self.initial && self.rev != 0 {
@@ -151,32 +172,6 @@ impl WatchArgs {
             return Err(Error::usage("--count must be at least 1"));
         }
         Ok(())
-    }
-
-    /// Builds one request for a whole selection, so that its events stay in revision order.
-    fn request_for(
-        &self,
-        selector: &Selector,
-        session: &Session,
-    ) -> Result<WatchCreateRequest, Error> {
-        let source = session.source(selector, 0)?;
-        let first = source
-            .scan(selector, Fetch::Keys, NO_PROGRESS)
-            .and_then(|mut it| it.next().transpose());
-        if first.map_err(|error| session.explain_read(error, selector))?.is_none() {
-            warn_empty(selector);
-        }
-        let client = session.client_with_timeout();
-        let range =
-            session.block_on(session.call("KV/Range", enclosing_range(&client, selector)))?;
-        Ok(WatchCreateRequest {
-            key: range.key,
-            range_end: range.range_end,
-            start_revision: if self.rev == 0 { source.revision() + 1 } else { self.rev },
-            prev_kv: self.prev_kv,
-            progress_notify: self.progress_notify,
-            ..WatchCreateRequest::default()
-        })
     }
 
     /// Returns the keys to watch. `compatible` is etcdctl's choice, which can include words of the
@@ -192,37 +187,33 @@ impl WatchArgs {
             return compatible;
         }
         let keys = named.before(&self.args[..self.args.len().saturating_sub(command.len())]);
-        if keys.len() > 2 {
+        if keys.len() > 2 && !self.selection.is_set() {
             warn_ignored(&keys[1..], behavior);
         }
         keys
     }
 
-    /// Builds the request. As in etcdctl, only the first key is used if there are more than two.
-    fn request(&self, keys: &[OsString]) -> Result<WatchCreateRequest, &'static str> {
+    /// Returns the range. As in etcdctl, only the first key is used if there are more than two.
+    fn target(&self, keys: &[OsString]) -> Result<Target, &'static str> {
         let mut key = keys.first().ok_or("bad number of arguments")?.clone().into_vec();
         let mut range_end = Vec::new();
+        if self.from_key && (self.prefix || keys.len() > 1) {
+            return Err("--from-key takes one key, and no --prefix");
+        }
         if let [_, end] = keys {
             if self.prefix {
                 return Err("`range_end` and `--prefix` are mutually exclusive");
             }
             range_end = end.clone().into_vec();
         }
-        if self.prefix {
+        if self.prefix || self.from_key {
             if key.is_empty() {
                 (key, range_end) = (vec![0], vec![0]);
             } else {
-                range_end = prefix_end(&key);
+                range_end = if self.prefix { prefix_end(&key) } else { vec![0] };
             }
         }
-        Ok(WatchCreateRequest {
-            key: key.into(),
-            range_end: range_end.into(),
-            start_revision: self.rev,
-            prev_kv: self.prev_kv,
-            progress_notify: self.progress_notify,
-            ..WatchCreateRequest::default()
-        })
+        Ok(Target::range(key, range_end))
     }
 }
 
@@ -246,10 +237,11 @@ struct Watches {
     reader: Arc<Reader>,
     /// Kubernetes formats print a deleted object, which only the previous pair holds.
     needs_prev_kv: bool,
+    table: Option<ChangeTable>,
 }
 
 impl Watches {
-    fn new(needs_prev_kv: bool) -> Self {
+    fn new(root: &Root, session: &Session, context: &Context) -> Self {
         let (sender, messages) = mpsc::channel(1);
         Self {
             tasks: JoinSet::new(),
@@ -257,23 +249,26 @@ impl Watches {
             messages,
             progress: Arc::new(Notify::new()),
             reader: Arc::new(Reader::of_stdout()),
-            needs_prev_kv,
+            needs_prev_kv: context.kubernetes.is_some(),
+            table: (session.output.format == Format::Grid).then(|| ChangeTable::streaming(root)),
         }
     }
 
-    fn start(
-        &mut self,
-        client: &Client,
-        mut request: WatchCreateRequest,
-        selector: Option<Selector>,
-        command: Vec<OsString>,
-        args: &WatchArgs,
-    ) {
-        request.prev_kv |= self.needs_prev_kv;
+    fn start(&mut self, client: &Client, target: Target, command: Vec<OsString>, args: &WatchArgs) {
+        let request = WatchCreateRequest {
+            start_revision: if args.rev == 0 { target.next_revision } else { args.rev },
+            prev_kv: args.prev_kv || self.needs_prev_kv,
+            progress_notify: args.progress_notify,
+            ..WatchCreateRequest::default()
+        };
         let task = Task {
             client: client.clone(),
             request,
-            selector,
+            target,
+            only: args.only.map(|only| match only {
+                Operation::Put => EventType::Put,
+                Operation::Delete => EventType::Delete,
+            }),
             command,
             resync: args.resync,
             initial: args.initial,
@@ -299,7 +294,7 @@ impl Watches {
                     WatchError::Failed(_) => End::Failed,
                     _ => End::CanceledByServer,
                 });
-                print(response, session, context)?;
+                print(response, self.table.as_mut(), session, context)?;
                 context.out.flush()?;
                 // The task may have been aborted.
                 let _ = printed.send(());
@@ -321,6 +316,7 @@ impl Watches {
 
 fn print(
     response: Result<WatchResponse, WatchError>,
+    table: Option<&mut ChangeTable>,
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Error> {
@@ -328,7 +324,10 @@ fn print(
         Ok(response) => response,
         Err(error) => {
             context.out.flush()?;
-            let why = reason(&error);
+            let mut why = reason(&error);
+            if Error::from(&error).is(errors::PERMISSION_DENIED) {
+                why = session.name_user(why);
+            }
             if let (WatchError::Failed(_), Mode::Native) = (&error, session.mode) {
                 why.under("watch failed").report(session.mode);
                 return Ok(());
@@ -362,11 +361,18 @@ fn print(
             .iter()
             .try_for_each(|event| printer.write_event(event, &mut context.out))?);
     }
-    if notice && matches!(session.output.format, Format::Ndjson | Format::Yaml) {
+    if notice && matches!(session.output.format, Format::Ndjson | Format::Yaml | Format::Grid) {
         // The line is not a record of these formats.
         write_stderr(&format!("progress notify: {revision}\n"));
     } else if notice {
         writeln!(context.out, "progress notify: {revision}")?;
+    }
+    if let Some(table) = table {
+        response.events.iter().for_each(|event| table.measure(event));
+        return Ok(response
+            .events
+            .iter()
+            .try_for_each(|event| table.write(event, &mut context.out))?);
     }
     context.show(&session.output, &response)
 }
@@ -390,7 +396,7 @@ fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result
     let session = connect(args, context)?;
     let mut lines = lines()?;
     session.block_on(async {
-        let mut watches = Watches::new(context.kubernetes.is_some());
+        let mut watches = Watches::new(&Root::default(), &session, context);
         let mut monitor = std::pin::pin!(monitor_leader(&session, "the watch"));
         loop {
             tokio::select! {
@@ -448,8 +454,8 @@ fn run_line(
         }
         Some(b"watch") => {
             let (args, (keys, command)) = typed(&words[1..], named).map_err(Error::usage)?;
-            match args.request(&args.keys(keys, &command, named, session.behavior)) {
-                Ok(request) => watches.start(&session.client, request, None, command, &args),
+            match args.target(&args.keys(keys, &command, named, session.behavior)) {
+                Ok(target) => watches.start(&session.client, target, command, &args),
                 Err(error) => write_stderr(&format!("Invalid command {shown} ({error})\n")),
             }
         }

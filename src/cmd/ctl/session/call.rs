@@ -198,6 +198,9 @@ impl Session {
         };
         let failure = failure.hints(self.found_no_etcd(error).then_some(CONTAINER_HINT));
         let failure = failure.hints(self.import_hint(error));
+        if error.is(errors::PERMISSION_DENIED) {
+            return self.name_user(failure);
+        }
         match self.endpoint_origin(error) {
             Some(note) => failure.map_diagnostic(|it| it.note(note)),
             None => failure,

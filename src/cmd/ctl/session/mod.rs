@@ -12,6 +12,7 @@ mod attempt_log;
 mod behavior;
 mod call;
 mod context;
+mod denied;
 mod empty_target;
 mod leader;
 mod member;

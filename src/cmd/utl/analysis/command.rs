@@ -72,9 +72,10 @@ pub(in crate::cmd::utl) enum Command {
     #[command(
         override_usage = "history [options] <key> <file|data-dir>",
         next_help_heading = cobra::NATIVE_ONLY,
-        after_long_help = "  ekutl history --diff /registry/deployments/shop/web backup.db",
+        after_long_help = "  ekutl history --diff /registry/deployments/shop/web backup.db\n  \
+                           ekutl history --last 20 -w table backup.db",
         arg = reader_timeout(),
-        arg = formats::of(&["json", "k8s-json", "k8s-yaml", "ndjson", "simple", "yaml"])
+        arg = formats::of(&["json", "k8s-json", "k8s-yaml", "ndjson", "simple", "table", "yaml"])
     )]
     History(history::HistoryArgs),
     /// Compare two snapshots, members or revisions

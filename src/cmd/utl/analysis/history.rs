@@ -35,6 +35,11 @@ pub(in crate::cmd::utl) struct HistoryArgs {
 
 pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Error> {
     let (selector, files) = args.flags.selector(1).map_err(Error::usage)?;
+    if args.flags.is_by_revision() && (args.who || args.from_wal) {
+        return Err(Error::usage("--last and --since-rev cannot be used with --who or --from-wal")
+            .hint("list the changes first, and then pass one of their keys"));
+    }
+    let is_table = context.format_name()? == "table";
     let as_events = KubernetesFormat::named(context.format_name()?).is_some();
     let output = if as_events { OutputOptions::of(Format::Simple) } else { context.output()? };
     let (style, decoder) = if args.who {
@@ -61,7 +66,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
         return args.source.at(&path).read_wal_for(usage, context, |wal, context| {
             let changes = wal.changes(&selector)?;
             for (change, number) in changes.iter().zip(1..) {
-                if as_events && !change.is_proven {
+                if (as_events || is_table) && !change.is_proven {
                     let text = format_args!("the outcome of event {number} is unknown");
                     context.note(Diagnostic::warning(text));
                 }
@@ -80,6 +85,12 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
     args.source.open(&path, Purpose::Inspect, context, |rows, context| {
         let source = file_source(rows, 0)?;
         let progress = Progress::start(context.mode, "scanning");
+        if let Some(recent) = args.flags.recent(&printer.style) {
+            let history =
+                rows.recent(&selector, recent, &|done, total| progress.update(done, total))?;
+            drop(progress);
+            return printer.show(history, None, None, context);
+        }
         let history = source.changes(&selector, &|done, total| progress.update(done, total))?;
         drop(progress);
         let first = if history.len > 0 { (history.event)(0)?.kv } else { None };

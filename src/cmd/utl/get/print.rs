@@ -29,7 +29,8 @@ pub(super) struct Printer {
     /// Whether a person reads the output.
     terminal: bool,
     deleted: bool,
-    /// Set by `--namespace` and `--resource`.
+    has_range_end: bool,
+    /// Set by the selection flags.
     selector: Option<Selector>,
 }
 
@@ -85,6 +86,7 @@ impl Printer {
             },
             kubernetes,
             deleted: args.deleted,
+            has_range_end: args.args.len() > 2,
             selector,
             terminal: context.out.is_terminal(),
         })
@@ -168,8 +170,11 @@ impl Printer {
             return Ok(found.count > 0);
         }
         if self.terminal && found.count == 0 {
-            let (Keys::One(key) | Keys::Range(key, _) | Keys::From(key)) = &request.keys;
-            get_hints::not_found(key, matches!(request.keys, Keys::One(_)));
+            match &request.keys {
+                Keys::Range(start, end) if self.has_range_end => get_hints::empty_range(start, end),
+                Keys::Range(key, _) | Keys::From(key) => get_hints::not_found(key, false),
+                Keys::One(key) => get_hints::not_found(key, true),
+            }
         }
         let mut has_keys = false;
         let mut writer = RangeWriter::begin(self.output, Some(&header), out)?;

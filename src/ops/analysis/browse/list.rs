@@ -199,7 +199,7 @@ fn next_candidate(selector: &Selector, key: &[u8]) -> Option<Vec<u8>> {
     let following = Some(next_key(key).to_vec());
     let Some(object) = selector.root().parse(key) else { return following };
     let scopes = selector.objects().scopes_of_resource(&object);
-    if scopes.iter().any(|scope| scope.contains(key)) {
+    if !selector.objects().is_set() || scopes.iter().any(|scope| scope.contains(key)) {
         return following;
     }
     let starts =
@@ -218,12 +218,8 @@ fn next_range(
     from: &[u8],
 ) -> Option<(Vec<u8>, Option<Vec<u8>>)> {
     selector.scopes().iter().find_map(|scope| {
-        let (start, end) = match scope {
-            Scope::Key(key) => (key, Some(next_key(key).to_vec())),
-            Scope::Prefix(prefix) => (prefix, prefix_end(prefix)),
-        };
-        let start = from.max(&start[..]).max(&b"\0"[..]);
-        let end = end.into_iter().chain(prefix_end(prefix)).min();
+        let start = from.max(scope.start()).max(&b"\0"[..]);
+        let end = scope.end().into_iter().chain(prefix_end(prefix)).min();
         end.as_deref().is_none_or(|end| start < end).then(|| (start.to_vec(), end))
     })
 }

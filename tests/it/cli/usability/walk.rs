@@ -89,7 +89,7 @@ const WITHOUT_SETUP: &[(&str, &str)] = &[
         "alarm disarm, alarm list, auth export, auth status, context list, context show, defrag, \
          downgrade cancel, downgrade enable, downgrade validate, endpoint hashkv, endpoint health, \
          endpoint status, get, grep, history, lease list, member list, member promote, role get, \
-         role list, status, top, tree, user get, user grant-role, user list",
+         role list, status, top, tree, user get, user grant-role, user list, auth whoami, wait",
     ),
     (
         "ekutl",

@@ -1,4 +1,4 @@
-//! `del --match`: deletes each matching key unless another client has changed it.
+//! `del` with a pattern: deletes each matching key unless another client has changed it.
 
 use bytes::Bytes;
 
@@ -31,7 +31,7 @@ pub(super) fn delete(
     let client = session.client_with_timeout();
     let mut writer = Writer::new(&client);
     let mut skipped = 0;
-    for batch in pairs.chunks(BATCH_KEYS) {
+    let result: Result<(), Error> = pairs.chunks(BATCH_KEYS).try_for_each(|batch| {
         let changes = batch.iter().map(|pair| Change {
             action: Action::Delete.into(),
             key: pair.key.clone(),
@@ -58,7 +58,9 @@ pub(super) fn delete(
         };
         session.block_on(session.call("KV/Txn", writer.write(changes.collect(), &mut done)))?;
         all.header.get_or_insert_default().revision = writer.revision();
-    }
+        Ok(())
+    });
+    // The undo also needs the transactions before a failure.
     *written = writer.written;
-    Ok(skipped)
+    result.map(|()| skipped)
 }

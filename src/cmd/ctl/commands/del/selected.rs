@@ -1,23 +1,26 @@
-//! `del` with `--namespace`, `--resource` or `--match`.
+//! `del` with a selection flag or `--match`.
 //!
-//! The command deletes one range per resource. With a pattern, it deletes single keys instead.
+//! The command deletes one range per prefix or resource. With `--match`, `--glob` or `--exclude`,
+//! it deletes single keys instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
 use super::{DelArgs, KeyList, Pattern, Undo, matching};
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Scope, Selector, Source, SourceError};
-use crate::client::prefix_end;
-use crate::cmd::analysis::{Coverage, count, escape};
+use crate::cmd::analysis::{Coverage, check_exclusions, count, escape};
 use crate::cmd::ctl::bulk::{Group, warn_about_volumes};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::warn;
 use crate::cmd::{Error, Exit};
+use crate::ops::analysis::range_of;
 use crate::ops::edit::{Exposure, Written};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
-use crate::pb::etcdserverpb::{DeleteRangeRequest, DeleteRangeResponse, RequestOp, TxnRequest};
+use crate::pb::etcdserverpb::{
+    DeleteRangeRequest, DeleteRangeResponse, RangeRequest, RequestOp, TxnRequest,
+};
 
 /// etcd's default `--max-txn-ops`.
 const MAX_RANGES: usize = 128;
@@ -41,24 +44,25 @@ pub(super) fn run(
     let mut list = KeyList::new(session.output.format);
     let mut exposure = Exposure::default();
     let mut matches = Vec::new();
-    let needs_values = pattern.is_some() && args.prev_kv && !args.dry_run;
+    let is_filtered = pattern.is_some() || !selector.patterns().is_empty();
+    let has_objects = selector.objects().is_set();
+    let needs_values = is_filtered && args.prev_kv && !args.dry_run;
     let fetch = if needs_values { Fetch::Values } else { Fetch::Keys };
     for pair in source.scan(selector, fetch, NO_PROGRESS).map_err(explain)? {
         let pair = pair.map_err(explain)?;
         coverage.add(&pair.key);
-        if let Some(pattern) = pattern {
-            if !pattern.selects(&pair.key) {
-                continue;
-            }
-            if !args.dry_run {
-                matches.push(matching::detach(&pair));
-            }
+        if pattern.is_some_and(|pattern| !pattern.selects(&pair.key)) {
+            continue;
+        }
+        if is_filtered && !args.dry_run {
+            matches.push(matching::detach(&pair));
         }
         let key = pair.key;
         exposure.add(selector.root(), &key);
         keys += 1;
-        if args.objects.is_set() && !scopes.last().is_some_and(|scope| scope.contains(&key)) {
-            scopes.push(selector.exact_scope_of(&key));
+        if (has_objects || !is_filtered) && !scopes.last().is_some_and(|scope| scope.contains(&key))
+        {
+            scopes.push(selector.without_patterns().exact_scope_of(&key));
             samples.push(key.to_vec());
         }
         if args.dry_run {
@@ -69,10 +73,12 @@ pub(super) fn run(
     }
     context.out.flush()?;
     coverage.warn();
+    check_exclusions(selector, &[&source]);
     warn_shared_names(selector, &samples);
     // Only a prefix makes the selector guess a root. Only a range can delete too much.
-    if args.prefix
-        && pattern.is_none()
+    if has_objects
+        && (args.prefix || !args.keys.prefixes.is_empty())
+        && !is_filtered
         && let Some(key) = find_unselected(&source, selector, &scopes).map_err(explain)?
     {
         let text =
@@ -88,7 +94,7 @@ pub(super) fn run(
     if (keys > 1 || !volumes.is_empty()) && !args.yes && is_interactive() {
         let scope = if selector.is_all() { String::new() } else { format!(" of the {selector}") };
         let filter = pattern.map(|it| format!(" that match '{}'", it.text)).unwrap_or_default();
-        let caution = if args.objects.is_set() {
+        let caution = if has_objects {
             "This skips finalizers. Deleting a claim can make Kubernetes erase its volume.\n"
         } else {
             ""
@@ -102,10 +108,12 @@ pub(super) fn run(
         if !confirm(&question)? {
             return Err(Error::with(Exit::Interrupted, "nothing was deleted"));
         }
+    } else {
+        args.warn_and_wait();
     }
     let mut written = Written::default();
     let mut all = DeleteRangeResponse { header: Some(source.header()), ..Default::default() };
-    let skipped = if pattern.is_some() {
+    let skipped = if is_filtered {
         matching::delete(&matches, args.prev_kv, &mut all, &mut written, session)
     } else {
         let mut batches = scopes.chunks(MAX_RANGES);
@@ -113,6 +121,9 @@ pub(super) fn run(
             .try_for_each(|batch| delete(batch, args.prev_kv, &mut all, &mut written, session))
             .map(|()| 0)
     };
+    if let Some(undo) = undo.filter(|_| skipped.is_err()) {
+        undo.print_partial(&written);
+    }
     let skipped = skipped.map_err(|failure| match all.deleted {
         0 => failure,
         done => failure.hint(format!(
@@ -180,12 +191,8 @@ fn delete(
     session: &Session,
 ) -> Result<(), Error> {
     let operation = |scope: &Scope| {
-        let range_end = match scope {
-            Scope::Key(_) => Vec::new(),
-            Scope::Prefix(prefix) => prefix_end(prefix).to_vec(),
-        };
-        let key = scope.start().to_vec().into();
-        let range = DeleteRangeRequest { key, range_end: range_end.into(), prev_kv };
+        let RangeRequest { key, range_end, .. } = range_of(scope);
+        let range = DeleteRangeRequest { key, range_end, prev_kv };
         RequestOp { request: Some(Request::RequestDeleteRange(range)) }
     };
     let txn = TxnRequest { success: scopes.iter().map(operation).collect(), ..Default::default() };

@@ -3,6 +3,7 @@
 //! `revert` selects a prefix, which can be wider than the range. `--undelete` limits it to the
 //! transactions of the deletion, so it leaves the writes of other clients as they are.
 
+use std::ffi::OsString;
 use std::io::{self, IsTerminal};
 use std::os::unix::ffi::OsStrExt;
 
@@ -25,18 +26,18 @@ impl Undo {
         if !context.out.is_terminal() || !io::stderr().is_terminal() {
             return None;
         }
-        let prefix = match &args.args[..] {
-            [] => None,
-            [prefix] if args.prefix => Some(prefix.as_bytes()),
-            [_] if args.from_key => Some(&[][..]),
-            [start, end] => Some(common_prefix(start.as_bytes(), end.as_bytes())),
-            _ => return None,
-        };
-        let prefix = prefix.map(|prefix| format!("--prefix={}", quote(typable_prefix(prefix))));
         Some(Self {
-            selection: prefix.into_iter().chain(args.objects.quoted_flags()).collect(),
+            selection: selection(args)?,
             connection: setup.quoted_connection_flags(&context.inherited),
         })
+    }
+
+    /// Prints the undo of the transactions that succeeded before a failure.
+    pub(super) fn print_partial(&self, written: &Written) {
+        if written.revisions.bounds().is_some() {
+            self.print(written);
+            write_stderr_line("note: that leaves out the failed request, in case it was applied");
+        }
     }
 
     pub(super) fn print(&self, written: &Written) {
@@ -51,6 +52,41 @@ impl Undo {
             );
         }
     }
+}
+
+/// Returns flags that select at least the deleted keys. What cannot be typed is widened.
+fn selection(args: &DelArgs) -> Option<Vec<String>> {
+    let flags = &args.keys;
+    let mut prefixes = Vec::from_iter(flags.prefixes.iter().map(|prefix| prefix.as_bytes()));
+    let mut keys = Vec::from_iter(&flags.exact_key);
+    match &args.args[..] {
+        [] => {}
+        [prefix] if args.prefix => prefixes.push(prefix.as_bytes()),
+        [_] if args.from_key => prefixes.push(b""),
+        [key] if flags.is_set() => keys.push(key),
+        [start, end] => prefixes.push(common_prefix(start.as_bytes(), end.as_bytes())),
+        _ => return None,
+    }
+    let prefix_flag = |prefix: &[u8]| format!("--prefix={}", quote(typable_prefix(prefix)));
+    let key_flag = |key: &OsString| {
+        typable_flag("exact-key", key).unwrap_or_else(|| prefix_flag(key.as_bytes()))
+    };
+    let mut words = Vec::from_iter(prefixes.into_iter().map(prefix_flag));
+    words.extend(keys.into_iter().map(key_flag));
+    let globs: Option<Vec<_>> =
+        flags.patterns.glob.iter().map(|glob| typable_flag("glob", glob)).collect();
+    words.extend(globs.unwrap_or_default());
+    if words.is_empty() && !flags.objects.is_set() {
+        words.push(prefix_flag(b""));
+    }
+    words.extend(flags.patterns.exclude.iter().filter_map(|glob| typable_flag("exclude", glob)));
+    words.extend(flags.objects.quoted_flags());
+    Some(words)
+}
+
+fn typable_flag(name: &str, value: &OsString) -> Option<String> {
+    let text = typable_prefix(value.as_bytes());
+    (text.len() == value.len()).then(|| format!("--{name}={}", quote(text)))
 }
 
 fn common_prefix<'a>(start: &'a [u8], end: &[u8]) -> &'a [u8] {

@@ -1,4 +1,4 @@
-//! `get` with `--deleted`, `--namespace` or `--resource`, which takes more than one range request.
+//! `get` with `--deleted` or a selection flag, which takes more than one range request.
 
 use crate::analysis::Selector;
 use crate::client::prefix_end;

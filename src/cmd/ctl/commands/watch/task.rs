@@ -6,13 +6,14 @@ use std::sync::Arc;
 
 use tokio::sync::{Notify, mpsc, oneshot};
 
-use crate::analysis::Selector;
-use crate::client::{Client, WatchError, Watcher};
+use super::Target;
+use crate::client::{Client, WatchError};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::reader::Reader;
 use crate::cmd::output::kv::event_name;
 use crate::cmd::output::write_stderr;
+use crate::ops::analysis::MergedWatch;
 use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::{Event, event::EventType};
 
@@ -36,9 +37,10 @@ pub(super) enum Stop {
 
 pub(super) struct Task {
     pub(super) client: Client,
+    /// The settings of the watch. `target` has its keys.
     pub(super) request: WatchCreateRequest,
-    /// Narrows the watched range.
-    pub(super) selector: Option<Selector>,
+    pub(super) target: Target,
+    pub(super) only: Option<EventType>,
     pub(super) command: Vec<OsString>,
     pub(super) resync: bool,
     pub(super) initial: bool,
@@ -89,28 +91,32 @@ impl Task {
         }
     }
 
-    async fn watch(&self, start_revision: i64) -> Result<Watcher, Stop> {
+    async fn watch(&self, start_revision: i64) -> Result<MergedWatch, Stop> {
         let request = WatchCreateRequest { start_revision, ..self.request.clone() };
-        match self.client.watch(request).await {
+        match MergedWatch::start(&self.client, &self.target.watches, &request).await {
             Ok(watcher) => Ok(watcher),
             Err(error) => Err(self.fail(error).await),
         }
     }
 
     /// Delivers every current key as a put, and watches from that revision.
-    async fn deliver_current(&mut self) -> Result<Watcher, Stop> {
-        let range = RangeRequest {
-            key: self.request.key.clone(),
-            range_end: self.request.range_end.clone(),
-            ..RangeRequest::default()
-        };
+    async fn deliver_current(&mut self) -> Result<MergedWatch, Stop> {
+        let mut revision = 0;
+        for range in self.target.reads.clone() {
+            revision = self.deliver_range(RangeRequest { revision, ..range }).await?;
+        }
+        self.watch(revision + 1).await
+    }
+
+    /// Returns the revision at which the range was read.
+    async fn deliver_range(&mut self, range: RangeRequest) -> Result<i64, Stop> {
+        let mut revision = range.revision;
         let client = self.client.clone();
         let mut pages = client.pages(range, None).expect("the range is in ascending key order");
-        let mut revision = 0;
         loop {
             let page = match pages.next().await {
                 Ok(Some(page)) => page,
-                Ok(None) => return self.watch(revision + 1).await,
+                Ok(None) => return Ok(revision),
                 Err(error) => return Err(self.fail(WatchError::Failed(error)).await),
             };
             if revision == 0 {
@@ -127,10 +133,8 @@ impl Task {
 
     /// Prints the selected events of a response, and runs the command for each.
     async fn deliver(&mut self, mut response: WatchResponse) -> Result<(), Stop> {
-        if let Some(selector) = self.selector.as_ref().filter(|_| !response.events.is_empty()) {
-            response
-                .events
-                .retain(|event| event.kv.as_ref().is_some_and(|pair| selector.contains(&pair.key)));
+        if !response.events.is_empty() {
+            response.events.retain(|event| self.selects(event));
             // An empty response would pass for a progress notification.
             if response.events.is_empty() {
                 return Ok(());
@@ -146,6 +150,12 @@ impl Task {
             run_command(&self.command, response).await?;
         }
         if self.remaining == Some(0) { Err(Stop::Counted) } else { Ok(()) }
+    }
+
+    fn selects(&self, event: &Event) -> bool {
+        let key = event.kv.as_ref().map_or(&[][..], |pair| &pair.key[..]);
+        self.only.is_none_or(|only| event.r#type() == only)
+            && self.target.selector.as_ref().is_none_or(|selector| selector.contains(key))
     }
 
     async fn fail(&self, error: WatchError) -> Stop {

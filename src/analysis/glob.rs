@@ -1,0 +1,119 @@
+//! The patterns of `--glob` and `--exclude`.
+
+use std::fmt;
+
+use globset::GlobBuilder;
+use regex::bytes::{Regex, RegexBuilder};
+
+use super::Scope;
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum GlobError {
+    #[error("the pattern is empty")]
+    Empty,
+    #[error("a pattern with wildcards must be UTF-8; ? matches any byte")]
+    NotUtf8,
+    #[error("{}", .0.kind())]
+    Syntax(#[from] globset::Error),
+    #[error(transparent)]
+    Regex(#[from] regex::Error),
+}
+
+/// A pattern that matches the bytes of a whole key.
+#[derive(Debug, Clone)]
+pub(crate) struct Glob {
+    text: Vec<u8>,
+    /// The keys that the literal start allows.
+    pub(super) scope: Scope,
+    /// `None` if every key of the scope matches.
+    regex: Option<Regex>,
+}
+
+impl Glob {
+    pub(crate) fn new(text: &[u8]) -> Result<Self, GlobError> {
+        Self::parse(text, Scope::Key)
+    }
+
+    /// Like [`Glob::new`], but a pattern without a wildcard is a prefix.
+    pub(crate) fn exclusion(text: &[u8]) -> Result<Self, GlobError> {
+        Self::parse(text, Scope::Prefix)
+    }
+
+    fn parse(text: &[u8], without_wildcard: fn(Vec<u8>) -> Scope) -> Result<Self, GlobError> {
+        if text.is_empty() {
+            return Err(GlobError::Empty);
+        }
+        let (scope, regex) = match split_literal(text) {
+            (literal, b"") => (without_wildcard(literal), None),
+            (literal, b"*" | b"**") => (Scope::Prefix(literal), None),
+            (literal, _) => (Scope::Prefix(literal), Some(compile(text)?)),
+        };
+        Ok(Self { text: text.to_vec(), scope, regex })
+    }
+
+    pub(crate) fn matches(&self, key: &[u8]) -> bool {
+        self.scope.contains(key) && self.regex.as_ref().is_none_or(|regex| regex.is_match(key))
+    }
+}
+
+impl fmt::Display for Glob {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "\"{}\"", self.text.escape_ascii())
+    }
+}
+
+/// Returns the unescaped bytes before the first wildcard, and the rest of the pattern.
+fn split_literal(mut rest: &[u8]) -> (Vec<u8>, &[u8]) {
+    let mut literal = Vec::new();
+    loop {
+        match rest {
+            [] | [b'\\'] | [b'*' | b'?' | b'[' | b'{', ..] => return (literal, rest),
+            [b'\\', byte, tail @ ..] | [byte, tail @ ..] => {
+                literal.push(*byte);
+                rest = tail;
+            }
+        }
+    }
+}
+
+/// globset's own matcher takes paths, so only its translation is used.
+fn compile(text: &[u8]) -> Result<Regex, GlobError> {
+    let text = str::from_utf8(text).map_err(|_| GlobError::NotUtf8)?;
+    let glob = GlobBuilder::new(text).backslash_escape(true).empty_alternates(true).build()?;
+    Ok(RegexBuilder::new(glob.regex()).dot_matches_new_line(true).build()?)
+}
+
+/// Accepts the keys that match no exclusion, and one of the globs if there are any.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Patterns {
+    pub(crate) globs: Vec<Glob>,
+    pub(crate) exclusions: Vec<Glob>,
+}
+
+impl Patterns {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.globs.is_empty() && self.exclusions.is_empty()
+    }
+
+    pub(crate) fn excludes(&self, key: &[u8]) -> bool {
+        self.exclusions.iter().any(|glob| glob.matches(key))
+    }
+
+    pub(super) fn accepts(&self, key: &[u8]) -> bool {
+        !self.excludes(key)
+            && (self.globs.is_empty() || self.globs.iter().any(|glob| glob.matches(key)))
+    }
+
+    /// Limits sorted, disjoint scopes to the starts of the globs, and cuts out excluded prefixes.
+    pub(super) fn narrow(&self, mut scopes: Vec<Scope>) -> Vec<Scope> {
+        if !self.globs.is_empty() {
+            let starts = self.globs.iter().map(|glob| glob.scope.clone()).collect();
+            scopes = Scope::intersect_all(&scopes, &Scope::disjoint(starts));
+        }
+        for prefix in self.exclusions.iter().filter(|glob| glob.regex.is_none()) {
+            scopes = Scope::intersect_all(&scopes, &prefix.scope.complement());
+        }
+        scopes.retain(|scope| !matches!(scope, Scope::Key(key) if !self.accepts(key)));
+        scopes
+    }
+}

@@ -1,0 +1,94 @@
+//! The selection flags of `get`, `del` and `watch`, which also take etcdctl's key arguments.
+
+use std::ffi::OsString;
+use std::os::unix::ffi::OsStrExt;
+
+use super::selector::bytes;
+use super::{ObjectArgs, PatternArgs, exclude};
+use crate::analysis::Selector;
+use crate::cmd::Error;
+use crate::cmd::compat::cobra::{NATIVE_ONLY, PREFIX_VALUE};
+
+// A doc comment here would replace the description of each command that flattens these flags.
+#[derive(Debug, Clone, Default, clap::Args)]
+pub(crate) struct KeyArgs {
+    /// The values of --prefix=P
+    #[arg(long = PREFIX_VALUE, value_name = "string", hide = true, help_heading = NATIVE_ONLY)]
+    pub(crate) prefixes: Vec<OsString>,
+    /// Select this key (repeatable, as is --prefix=P)
+    #[arg(long, value_name = "string", help_heading = NATIVE_ONLY)]
+    pub(crate) exact_key: Vec<OsString>,
+    #[command(flatten)]
+    pub(crate) patterns: PatternArgs,
+    #[command(flatten)]
+    pub(crate) objects: ObjectArgs,
+}
+
+impl KeyArgs {
+    pub(crate) fn is_set(&self) -> bool {
+        self.selects() || self.patterns.is_set()
+    }
+
+    /// Returns whether a flag other than `--exclude` is set.
+    pub(crate) fn selects(&self) -> bool {
+        self.adds_keys() || !self.patterns.glob.is_empty() || self.objects.is_set()
+    }
+
+    fn adds_keys(&self) -> bool {
+        !self.prefixes.is_empty() || !self.exact_key.is_empty()
+    }
+
+    /// Combines the flags with etcdctl's arguments and its switches `--prefix` and `--from-key`.
+    /// Returns `None` if no flag is set.
+    pub(crate) fn selector(
+        &self,
+        args: &[OsString],
+        prefix: bool,
+        from_key: bool,
+    ) -> Result<Option<Selector>, Error> {
+        if self.objects.has_root() && !self.objects.is_set() {
+            return Err(Error::usage("--k8s-root needs --namespace or --resource"));
+        }
+        self.is_set().then(|| self.combine(args, prefix, from_key)).transpose()
+    }
+
+    /// Like [`Self::selector`], but accepts `--k8s-root` without a filter.
+    pub(crate) fn combine(
+        &self,
+        args: &[OsString],
+        prefix: bool,
+        from_key: bool,
+    ) -> Result<Selector, Error> {
+        if self.objects.is_set() && (from_key || args.len() != usize::from(prefix)) {
+            return Err(Error::usage(
+                "--namespace and --resource take no key, or one key with --prefix",
+            ));
+        }
+        exclude(prefix, from_key)?;
+        let patterns = self.patterns.parse().map_err(Error::usage)?;
+        let mut prefixes = bytes(&self.prefixes);
+        let mut keys = bytes(&self.exact_key);
+        match (args, prefix, from_key) {
+            ([], false, false) => {}
+            ([], ..) => return Err(Error::usage("--prefix and --from-key need a key")),
+            ([_], true, _) => prefixes.extend(bytes(args)),
+            // In `KEY --prefix=yes`, the value is a mistyped boolean.
+            ([_], _, false) if prefixes.is_empty() => keys.extend(bytes(args)),
+            ([start], _, true) | ([start, _], false, false) if !self.adds_keys() => {
+                let end = args.get(1).map(|end| end.as_bytes().to_vec());
+                return Ok(Selector::range(start.as_bytes(), end).matching(patterns));
+            }
+            _ => {
+                return Err(Error::usage(
+                    "these arguments cannot be combined with the selection flags",
+                )
+                .hint("write --prefix=P or --exact-key KEY for each, and put globs in quotes"));
+            }
+        }
+        if keys.iter().any(Vec::is_empty) {
+            return Err(Error::usage("the key must not be empty"));
+        }
+        let objects = self.objects.filter(&prefixes, false).map_err(Error::usage)?;
+        Ok(Selector::new(prefixes, keys, objects).matching(patterns))
+    }
+}

@@ -1,0 +1,80 @@
+//! Finds out who the client is to the cluster. etcd lets every user read its own roles.
+
+use std::collections::BTreeMap;
+
+use super::is_auth_enabled;
+use crate::client::{Client, Error, Identity};
+use crate::pb::authpb::{Permission, permission::Type};
+use crate::pb::errors;
+use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest, RangeRequest};
+use crate::store::auth::ROOT;
+
+#[derive(Default)]
+pub(crate) struct Caller {
+    pub(crate) cluster_id: Option<u64>,
+    pub(crate) auth_enabled: bool,
+    /// `None` if authentication is off, or if a token does not name its user.
+    pub(crate) user: Option<String>,
+    /// `None` if the user is unknown or does not exist.
+    pub(crate) roles: Option<BTreeMap<String, Vec<Permission>>>,
+}
+
+impl Caller {
+    /// Fails if the cluster needs a login, and does not accept the client's.
+    pub(crate) async fn read(client: &Client) -> Result<Self, Error> {
+        let auth_enabled = match is_auth_enabled(client).await {
+            // Some releases answer only a user with the root role.
+            Err(error)
+                if error.is(errors::PERMISSION_DENIED) || error.is(errors::USER_NOT_FOUND) =>
+            {
+                true
+            }
+            result => result?,
+        };
+        let mut caller = Self {
+            auth_enabled,
+            user: client.user_name().filter(|_| auth_enabled),
+            ..Self::default()
+        };
+        let header = match caller.user.clone() {
+            Some(name) => match client.user_get(AuthUserGetRequest { name }).await {
+                Ok(user) => {
+                    caller.roles = Some(read_roles(client, user.roles).await?);
+                    user.header
+                }
+                Err(error) if error.is(errors::USER_NOT_FOUND) => None,
+                Err(error) => return Err(error),
+            },
+            // Any read shows whether the cluster accepts the client.
+            None => match client.range(RangeRequest::new(b"\0")).await {
+                Err(error)
+                    if error.is(errors::PERMISSION_DENIED)
+                        && matches!(client.config().identity, Identity::Token(_)) =>
+                {
+                    None
+                }
+                reply => reply?.header,
+            },
+        };
+        caller.cluster_id = header.map(|header| header.cluster_id);
+        Ok(caller)
+    }
+}
+
+async fn read_roles(
+    client: &Client,
+    names: Vec<String>,
+) -> Result<BTreeMap<String, Vec<Permission>>, Error> {
+    let mut roles = BTreeMap::new();
+    for role in names {
+        // The root role permits everything, even if it was never created.
+        let permissions = if role == ROOT {
+            let RangeRequest { key, range_end, .. } = RangeRequest::prefix(b"");
+            vec![Permission { perm_type: Type::Readwrite.into(), key, range_end }]
+        } else {
+            client.role_get(AuthRoleGetRequest { role: role.clone() }).await?.perm
+        };
+        roles.insert(role, permissions);
+    }
+    Ok(roles)
+}

@@ -1,0 +1,83 @@
+//! Waits until a key exists, has a value, or is absent.
+
+use std::time::Duration;
+
+use crate::client::{Client, Code, Error, WatchError};
+use crate::pb::etcdserverpb::{RangeRequest, RangeResponse, WatchCreateRequest};
+use crate::pb::mvccpb::{KeyValue, event::EventType};
+
+const RETRY_PAUSE: Duration = Duration::from_millis(200);
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Condition<'a> {
+    Exists,
+    Equals(&'a [u8]),
+    Absent,
+}
+
+impl Condition<'_> {
+    fn holds(self, pair: Option<&KeyValue>) -> bool {
+        match self {
+            Self::Exists => pair.is_some(),
+            Self::Equals(value) => pair.is_some_and(|pair| pair.value == value),
+            Self::Absent => pair.is_none(),
+        }
+    }
+}
+
+/// Returns the first state of `key` that meets the condition, beginning with the read `state`.
+///
+/// It outlasts an unavailable cluster. After a compaction or a restore, it reads the key again.
+pub(crate) async fn wait_for(
+    client: &Client,
+    key: &[u8],
+    condition: Condition<'_>,
+    mut state: RangeResponse,
+) -> Result<RangeResponse, WatchError> {
+    while !condition.holds(state.kvs.first()) {
+        let after = state.header.unwrap_or_default().revision;
+        let next = match follow(client, key, condition, after).await {
+            Err(error) if error.needs_new_read() => {
+                client.range(RangeRequest::new(key)).await.map_err(WatchError::Failed)
+            }
+            result => result,
+        };
+        match next {
+            Err(WatchError::Failed(error)) if is_transient(&error) => {
+                tokio::time::sleep(RETRY_PAUSE).await
+            }
+            next => state = next?,
+        }
+    }
+    Ok(state)
+}
+
+async fn follow(
+    client: &Client,
+    key: &[u8],
+    condition: Condition<'_>,
+    after: i64,
+) -> Result<RangeResponse, WatchError> {
+    let request = WatchCreateRequest { start_revision: after + 1, ..WatchCreateRequest::new(key) };
+    let mut watcher = client.watch(request).await?;
+    while let Some(response) = watcher.next().await? {
+        for event in response.events {
+            let exists = event.r#type() == EventType::Put;
+            let pair = event.kv.filter(|_| exists);
+            if condition.holds(pair.as_ref()) {
+                let kvs = Vec::from_iter(pair);
+                return Ok(RangeResponse {
+                    header: response.header,
+                    kvs,
+                    more: false,
+                    count: exists.into(),
+                });
+            }
+        }
+    }
+    Err(Error::Closed.into())
+}
+
+fn is_transient(error: &Error) -> bool {
+    matches!(error.code(), Code::Unavailable | Code::DeadlineExceeded)
+}
