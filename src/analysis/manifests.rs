@@ -82,8 +82,11 @@ impl Collector<'_> {
         let root = self.selector.root();
         let keys: BTreeSet<_> =
             result.manifests.iter().flat_map(|manifest| manifest.dependencies(root)).collect();
-        let missing: Vec<_> =
-            keys.iter().filter(|key| !self.selector.contains(key)).cloned().collect();
+        let missing: Vec<_> = keys
+            .iter()
+            .filter(|key| !self.selector.contains(key) && !self.selector.patterns().excludes(key))
+            .cloned()
+            .collect();
         if !missing.is_empty() {
             let missing = Selector::new(Vec::new(), missing, ObjectFilter::default());
             for pair in self.source.scan(&missing, Fetch::Values, self.progress)? {

@@ -71,6 +71,15 @@ fn excluded_destination_is_not_written() {
 }
 
 #[test]
+fn excluded_dependency_is_left_out_of_manifests() {
+    let etcd = EmbeddedServer::with_kubernetes();
+    let manifests = "ekctl k8s manifests --namespace shop-gudido --resource configmaps";
+    assert_has(&etcd.ok(manifests), "kind: Namespace");
+    let text = etcd.ok(&format!("{manifests} --exclude /registry/namespaces/"));
+    assert!(text.contains("kind: ConfigMap") && !text.contains("kind: Namespace"), "{text}");
+}
+
+#[test]
 fn failed_deletion_prints_the_undo_of_its_finished_part() {
     let keys =
         Vec::from_iter((0..128).map(|number| format!("/a/{number:03}=v"))).join(" ") + " /b=v";
@@ -117,7 +126,7 @@ fn check_limited_user(run: Run<'_>) {
     let caller = as_user("auth whoami -w json").json();
     assert_eq!([&caller["user"], &caller["login"]], ["u", "password"]);
     assert_eq!(caller["roles"]["r"][2], json!({"access": "readwrite", "prefix": "/c/"}));
-    assert_has(&run("ekctl --user root:pw auth whoami").ok(), "root  readwrite  all keys");
+    assert_has(&run("ekctl --user root:pw auth whoami").ok(), "root readwrite all keys");
     run("ekctl auth whoami").exits(1).warns("pass --user");
 }
 
