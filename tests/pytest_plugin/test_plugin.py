@@ -162,9 +162,41 @@ def test_dict(): pass
     assert "2 passed, 1 error" in output and "must be the path of a file, found dict" in output
 
 
-def test_conftest_may_name_the_plugin(tmp_path: Path) -> None:
-    (tmp_path / "conftest.py").write_text('pytest_plugins = ["etcdkit.pytest_plugin"]')
-    assert "1 passed" in run_pytest(tmp_path, "def test_server(ekd): assert ekd.port").stdout
+def test_marker_works_beside_other_fixtures(tmp_path: Path) -> None:
+    tests = """
+@pytest.fixture
+def seed():
+    with open("generated.yaml", "w") as file: file.write("color: blue")
+@pytest.mark.ekd(seed="generated.yaml")
+def test_generated_seed(seed, ekd): assert has_color(ekd)
+@pytest.mark.ekd(env=True)
+def test_undo(ekd, monkeypatch):
+    monkeypatch.undo()
+    assert os.environ["ETCDCTL_ENDPOINTS"] == ekd.url
+@pytest.mark.ekd(env=True)
+def test_shared(ekd_session): pass
+"""
+    output = run_pytest(tmp_path, tests).stdout
+    assert "2 passed, 1 error" in output and "applies only to the fixture ekd" in output
+
+
+@pytest.mark.parametrize(
+    ("conftest", "arguments", "result"),
+    [
+        ('pytest_plugins = ["etcdkit.pytest_plugin"]', [], "1 passed"),
+        ("", ["-p", "etcdkit"], "1 passed"),
+        ("", ["-p", "no:etcdkit"], "'ekd' not found"),
+    ],
+)
+def test_plugin_can_be_named(tmp_path: Path, conftest: str, arguments: list[str], result: str) -> None:
+    if "PYTEST_PLUGINS" in os.environ:
+        # No wheel is installed, so these files register its entry point.
+        entry_point = (HERE / "../../pyproject.toml").read_text().split("pytest11]")[1].splitlines()[1]
+        (info := tmp_path / "etcdkit-0.dist-info").mkdir()
+        (info / "METADATA").write_text("Name: etcdkit\nVersion: 0\n")
+        (info / "entry_points.txt").write_text("[pytest11]\n" + entry_point.replace('"', ""))
+    (tmp_path / "conftest.py").write_text(conftest)
+    assert result in run_pytest(tmp_path, "def test_server(ekd): assert ekd.port", *arguments, PYTEST_PLUGINS="").stdout
 
 
 def test_new_grpc_client_works_beside_an_unclosed_one(tmp_path: Path) -> None:

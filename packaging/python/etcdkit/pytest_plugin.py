@@ -116,13 +116,20 @@ def ekd_session(request: pytest.FixtureRequest, ekd_factory: EkdFactory) -> Ekd:
 
 @pytest.fixture(autouse=True)
 def _ekd_each_test(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Applies the marker before the test's own fixtures run, and reports the logs of the shared servers."""
-    if markers := list(request.node.iter_markers("ekd")):
-        server = request.getfixturevalue("ekd")
-        if next((marker.kwargs["env"] for marker in markers if "env" in marker.kwargs), False):
-            _set_variables(request.getfixturevalue("monkeypatch"), server)
+    """Applies the marker, and reports the logs of the shared servers."""
+    markers = list(request.node.iter_markers("ekd"))
     shared = "_ekd_shared_runners"
     runners = request.getfixturevalue(shared) if shared in request.fixturenames else []
+    # A test that names `ekd` decides when it starts, because an earlier fixture may write the seed.
+    if markers and "ekd" not in request.fixturenames:
+        if runners:
+            pytest.fail("the ekd marker applies only to the fixture ekd, not to shared servers", pytrace=False)
+        request.getfixturevalue("ekd")
+    if next((marker.kwargs["env"] for marker in markers if "env" in marker.kwargs), False):
+        # The test may undo its own `monkeypatch`.
+        patch = pytest.MonkeyPatch()
+        request.addfinalizer(patch.undo)
+        _set_variables(patch, request.getfixturevalue("ekd"))
     yield
     for number, runner in enumerate(runners, 1):
         request.node.add_report_section("teardown", f"log of shared ekd {number}", runner.take_log())
