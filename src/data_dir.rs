@@ -9,8 +9,8 @@
 //!                        0.tmp, 1.tmp               preallocated segments
 //! ```
 //!
-//! Numbers have 16 hexadecimal digits. `--wal-dir` can place the WAL elsewhere. There is no lock
-//! file, because a server locks the database itself.
+//! Numbers have 16 hexadecimal digits. `--wal-dir` can place the WAL elsewhere. A server locks the
+//! database itself.
 
 use std::fmt;
 use std::io;
@@ -19,6 +19,11 @@ use std::path::{Path, PathBuf};
 use crate::bolt::{MetaFault, Metas, trailer};
 use crate::disk::{self, Image, Positioned};
 use crate::{snap, wal};
+
+/// The file beside `member` that identifies an `ekd` in the background.
+pub(crate) const LOCK_FILE: &str = "ekd.lock";
+/// The log of `ekd start`, beside `member`.
+pub(crate) const LOG_FILE: &str = "ekd.log";
 
 /// The kind of file or directory at a path.
 #[derive(Debug, Clone, PartialEq, Eq)]

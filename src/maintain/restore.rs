@@ -72,8 +72,8 @@ pub(crate) struct RestoreOptions {
     /// A database image to restore in place of the file [`Restore::snapshot`]. It has no SHA-256.
     pub(crate) image: Option<Arc<dyn Image>>,
     /// Whether to treat an existing data directory as a mounted volume. The directory then counts
-    /// as empty if it holds only `lost+found`. A restore that runs as root also chowns the new
-    /// files to the directory's owner.
+    /// as empty if it holds only `lost+found` and the files of `ekd start`. A restore that runs as
+    /// root also chowns the new files to the directory's owner.
     pub(crate) adopt_directory: bool,
 }
 

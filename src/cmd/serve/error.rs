@@ -109,7 +109,7 @@ impl Error {
         match self {
             Self::Bind { source, .. } if source.kind() == io::ErrorKind::AddrInUse => Some(
                 "stop the other server, or choose another address with --port or --listen-client-urls; \
-                 a second server also needs --ephemeral or its own --data-dir"
+                 a second server also needs its own --name or --data-dir"
                     .to_owned(),
             ),
             Self::TempDir(_) => Some("set TMPDIR to a writable directory".to_owned()),

@@ -18,6 +18,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{Restore, RestoreError};
+use crate::data_dir::{LOCK_FILE, LOG_FILE};
 use crate::disk::{self, Handle, Lock, Open, Owner, Storage, clean, parent_of, with_suffix};
 
 const DIR_MODE: u32 = 0o700;
@@ -112,7 +113,11 @@ impl<'s> Target<'s> {
             owner: if adopt { Owner::of_target(plan.data_dir) } else { None },
             ..Self::new(storage, &data_dir)
         };
-        let is_ignored = |entry: &disk::Name| adopt && entry.is_dir && entry.name == "lost+found";
+        let is_ignored = |entry: &disk::Name| {
+            let names: &[&str] =
+                if entry.is_dir { &["lost+found"] } else { &[LOCK_FILE, LOG_FILE] };
+            adopt && names.iter().any(|name| entry.name == *name)
+        };
         let empty = match storage.kind(&target.data_dir)? {
             Some(true) => plan.placed || storage.list(&target.data_dir)?.iter().all(is_ignored),
             Some(false) => false,

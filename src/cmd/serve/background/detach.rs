@@ -73,7 +73,7 @@ pub(in crate::cmd::serve) struct Detached {
     inherited: Vec<OwnedFd>,
     /// Never empty.
     log_files: Vec<String>,
-    /// The log of a server without a claim, unless the user has named one. Dropping this removes it.
+    /// The log of `--detach`, unless the user has named one. Dropping this removes it.
     temporary_log: Option<TempPath>,
     /// The open log, unless the user has named one.
     own_log: Option<File>,
@@ -108,7 +108,7 @@ impl Detached {
         let files = log_outputs(values).into_iter().filter(|output| !STREAMS.contains(output));
         let mut log_files: Vec<_> = files.map(str::to_owned).collect();
         let (mut temporary_log, mut own_log) = (None, None);
-        if let Some(claim) = claim.as_ref().filter(|_| log_files.is_empty()) {
+        if let Some(claim) = claim.as_ref().filter(|_| is_start && log_files.is_empty()) {
             let (path, file) = claim.open_log().map_err(|error| error.to_string())?;
             log_files.push(path.display().to_string());
             own_log = Some(file);

@@ -9,10 +9,10 @@ use std::time::{Duration, Instant};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-use super::claim::LOCK_FILE;
 use super::error::{Error, at};
 use super::lock::{Holder, holder};
 use super::record::Record;
+use crate::data_dir::LOCK_FILE;
 use crate::server_config::image::DATABASE;
 
 /// How long a server may take to start or to stop.

@@ -13,5 +13,4 @@ pub(super) mod help;
 pub(super) mod lock;
 mod record;
 
-pub(super) use claim::{LOCK_FILE, LOG_FILE};
 pub(super) use find::DATABASE_TIMEOUT;

@@ -41,9 +41,19 @@ fn start_and_stop_can_be_repeated() {
     let outcome = run(script)
         .warns("settings:\n  --ephemeral is false, not true\n  --max-txn-ops is 128, not 5\nhint")
         .warns("default.etcd is in use by process")
+        .warns("also needs its own --name")
         .warns("would modify the backup");
     let files = "default.etcd default.etcd/ekd.log default.etcd/member";
     assert_eq!(outcome.ok(), format!("3\n0\n1\n1\n1\n2\n1\n1\nfalse\n{files}\n"));
+}
+
+#[test]
+fn no_log_blocks_a_restore() {
+    let script = r#"ekd --detach --port 0 >&2; eval "$(ekd env)"; ekctl snapshot save backup.db >&2
+        ekd stop; ls default.etcd
+        ekd start --port 0 >&2; ekd stop; mv default.etcd/member old
+        ekutl snapshot restore backup.db --data-dir default.etcd >&2; ls default.etcd"#;
+    assert_eq!(run(script).ok(), "member\nekd.log\nmember\n");
 }
 
 #[test]
