@@ -51,6 +51,11 @@ impl Glob {
         Ok(Self { text: text.to_vec(), scope, regex })
     }
 
+    /// Returns whether the pattern looks like a subtree, but matches only the subtree's own key.
+    pub(crate) fn misses_subtree(&self) -> bool {
+        self.regex.is_some() && self.text.ends_with(b"/")
+    }
+
     pub(crate) fn matches(&self, key: &[u8]) -> bool {
         self.scope.contains(key) && self.regex.as_ref().is_none_or(|regex| regex.is_match(key))
     }
@@ -79,6 +84,8 @@ fn split_literal(mut rest: &[u8]) -> (Vec<u8>, &[u8]) {
 /// globset's own matcher takes paths, so only its translation is used.
 fn compile(text: &[u8]) -> Result<Regex, GlobError> {
     let text = str::from_utf8(text).map_err(|_| GlobError::NotUtf8)?;
+    // In globset, this one pattern matches everything.
+    let text = if text == "**/" { "*/" } else { text };
     let glob = GlobBuilder::new(text).backslash_escape(true).empty_alternates(true).build()?;
     Ok(RegexBuilder::new(glob.regex()).dot_matches_new_line(true).build()?)
 }

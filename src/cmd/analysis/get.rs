@@ -93,8 +93,9 @@ impl Get<'_> {
             write_count(count, Some(&self.header), &self.output, out)?;
         }
         out.flush()?;
-        // As with etcdctl, a script gets no message about a missing key.
-        if self.selector.objects().is_set() || io::stdout().is_terminal() {
+        // As with etcdctl, a script gets no message about a single missing key.
+        let names_several = self.selector.exact_keys().len() > 1;
+        if names_several || self.selector.objects().is_set() || io::stdout().is_terminal() {
             coverage.warn();
         }
         Ok(if request.count_only { count > 0 } else { passed > 0 })

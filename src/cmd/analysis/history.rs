@@ -10,7 +10,7 @@ use super::{
 };
 use crate::analysis::{KeyHistory, Recent, Scope, Selector, SourceError};
 use crate::cmd::output::{
-    Color, Format, OutputOptions, Show, diff, json, kv, write_hint, write_stderr_line,
+    Color, Format, OutputOptions, Show, diff, json, kv, warn, write_hint, write_stderr_line,
 };
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{Decoder, Root};
@@ -47,8 +47,11 @@ impl HistoryFlags {
         self.last.is_some() || self.since_rev.is_some()
     }
 
-    /// Returns what `--last` and `--since-rev` ask for, if either is set.
-    pub(crate) fn recent(&self, style: &HistoryStyle) -> Option<Recent> {
+    /// Returns what `--last` and `--since-rev` ask of a store at `revision`, if either is set.
+    pub(crate) fn recent(&self, style: &HistoryStyle, revision: i64) -> Option<Recent> {
+        if let Some(first) = self.since_rev.filter(|first| first - 1 > revision) {
+            warn(format_args!("revision {first} is in the future; the store is at {revision}"));
+        }
         self.is_by_revision().then(|| Recent {
             after: self.since_rev.map_or(1, |first| (first - 1).max(1)),
             limit: self.last.unwrap_or(usize::MAX),

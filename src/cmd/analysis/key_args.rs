@@ -7,7 +7,7 @@ use super::selector::bytes;
 use super::{ObjectArgs, PatternArgs, exclude};
 use crate::analysis::Selector;
 use crate::cmd::Error;
-use crate::cmd::compat::cobra::{NATIVE_ONLY, PREFIX_VALUE};
+use crate::cmd::compat::cobra::{NATIVE_ONLY, PREFIX_BOOLEAN, PREFIX_VALUE};
 
 // A doc comment here would replace the description of each command that flattens these flags.
 #[derive(Debug, Clone, Default, clap::Args)]
@@ -15,6 +15,9 @@ pub(crate) struct KeyArgs {
     /// The values of --prefix=P
     #[arg(long = PREFIX_VALUE, value_name = "string", hide = true, help_heading = NATIVE_ONLY)]
     pub(crate) prefixes: Vec<OsString>,
+    /// The last boolean after --prefix=
+    #[arg(long = PREFIX_BOOLEAN, value_name = "string", hide = true, help_heading = NATIVE_ONLY)]
+    prefix_boolean: Option<String>,
     /// Select this key (repeatable, as is --prefix=P)
     #[arg(long, value_name = "string", help_heading = NATIVE_ONLY)]
     pub(crate) exact_key: Vec<OsString>,
@@ -36,6 +39,17 @@ impl KeyArgs {
 
     fn adds_keys(&self) -> bool {
         !self.prefixes.is_empty() || !self.exact_key.is_empty()
+    }
+
+    /// Rejects a prefix such as `0` or `f`. As a boolean, it would change the selection silently.
+    fn check_boolean(&self, args: &[OsString]) -> Result<(), Error> {
+        let Some(value) = &self.prefix_boolean else { return Ok(()) };
+        let has_no_key = args.is_empty() && (self.adds_keys() || self.patterns.is_set());
+        if has_no_key || !self.prefixes.is_empty() {
+            return Err(Error::usage(format!("--prefix={value} is a boolean, not a prefix"))
+                .hint(format!("to select that prefix, write `{value} --prefix`")));
+        }
+        Ok(())
     }
 
     /// Combines the flags with etcdctl's arguments and its switches `--prefix` and `--from-key`.
@@ -65,6 +79,7 @@ impl KeyArgs {
             ));
         }
         exclude(prefix, from_key)?;
+        self.check_boolean(args)?;
         let patterns = self.patterns.parse().map_err(Error::usage)?;
         let mut prefixes = bytes(&self.prefixes);
         let mut keys = bytes(&self.exact_key);

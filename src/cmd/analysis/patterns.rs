@@ -29,10 +29,13 @@ impl PatternArgs {
     }
 
     pub(crate) fn parse(&self) -> Result<Patterns, String> {
-        Ok(Patterns {
-            globs: parse_all("--glob", &self.glob, Glob::new)?,
-            exclusions: parse_all("--exclude", &self.exclude, Glob::exclusion)?,
-        })
+        let globs = parse_all("--glob", &self.glob, Glob::new)?;
+        let exclusions = parse_all("--exclude", &self.exclude, Glob::exclusion)?;
+        for glob in exclusions.iter().filter(|glob| glob.misses_subtree()) {
+            warn(format_args!("--exclude {glob} matches only keys that end in a slash"));
+            write_hint("to leave out the keys below them, end the pattern with /*");
+        }
+        Ok(Patterns { globs, exclusions })
     }
 }
 

@@ -30,6 +30,7 @@ pub(super) fn on_ekd(test: impl Fn(Run<'_>)) {
 }
 
 /// Runs `test` on an empty member of each etcd version. `$REAL_CTL` is that version's etcdctl.
+#[expect(clippy::print_stdout, reason = "a failure shows its version")]
 pub(super) fn on_each_etcd(test: impl Fn(Run<'_>)) {
     for (version, binary) in etcd::servers() {
         println!("etcd {version}");

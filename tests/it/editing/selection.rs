@@ -41,6 +41,9 @@ fn doubtful_selections_change_nothing() {
         ("del --prefix=", "must not be empty"),
         ("del --prefix --glob '*'", "need a key"),
         ("del /b --prefix=yes", "cannot be combined"),
+        ("del --prefix=0 --glob '*tmp'", "write `0 --prefix`"),
+        ("del --prefix=/a --prefix=f", "--prefix=f is a boolean"),
+        ("del --exact-key /b --if-rev 2", "write `del KEY --if-rev N`"),
         ("del --glob ''", "the pattern is empty"),
         ("del --prefix=/a --exclude ''", "the pattern is empty"),
         ("del --prefix=/a --exclude '/a/[k'", "unclosed character class"),
@@ -60,6 +63,22 @@ fn doubtful_selections_change_nothing() {
         assert_eq!(text.matches("matches no").count(), 1, "{text}");
     }
     assert_eq!(etcd.state(), KEYS);
+}
+
+#[test]
+fn likely_mistakes_get_one_warning() {
+    let etcd = EmbeddedServer::with("/a/=dir /a/1=x 0a=y");
+    for (line, warning) in [
+        ("del --prefix=/ --exclude '/{a,b}/' --dry-run", "only keys that end in a slash"),
+        ("get --exact-key /a/1 --exact-key /none", "/none"),
+        ("history --since-rev 9", "revision 9 is in the future"),
+    ] {
+        let text = etcd.ok(&format!("ekctl {line} 2>&1"));
+        assert_eq!(text.matches(warning).count(), 1, "{text}");
+    }
+    etcd.ok("ekctl del --glob '**/'; ekctl del 0 --prefix --glob '*a'");
+    assert_eq!(etcd.state(), "/a/1=x");
+    assert_has(&etcd.ok(r"printf '\nget /a --prefix=true\n\n\n' | ekctl txn"), "/a/1");
 }
 
 #[test]

@@ -141,6 +141,7 @@ fn check_write(run: Run<'_>, script: &str, expected: &[Key]) {
     assert_eq!(listed(run, &all), expected, "{script}");
 }
 
+#[expect(clippy::print_stdout, reason = "a failure shows its selection")]
 fn compare_with_model(run: Run<'_>, rounds: u64) {
     let mut random = Rng::with_seed(1);
     let named = Vec::from_iter((0..100).map(|_| random_key(&mut random, 4)));

@@ -14,7 +14,16 @@ pub(crate) const BARE_PREFIX: &[u8] = b"\0";
 /// The hidden flag that receives the `P` of `--prefix=P` if `--prefix` is a switch.
 pub(crate) const PREFIX_VALUE: &str = "prefix-value";
 
+/// The hidden flag that also receives the `P` of such a `--prefix=P` if it is a boolean.
+pub(crate) const PREFIX_BOOLEAN: &str = "prefix-boolean";
+
 impl<'c> Flags<'c> {
+    /// Returns the flag that records a boolean after `--prefix=`, which may be meant as a prefix.
+    pub(super) fn prefix_recorder(&self, flag: &Flag<'_>, value: &[u8]) -> Option<&Flag<'c>> {
+        let is_boolean = flag.name == "prefix" && go_flags::boolean(value).is_ok();
+        is_boolean.then(|| self.find(PREFIX_BOOLEAN.as_bytes())).flatten()
+    }
+
     /// Returns the flag that takes `value` instead of `flag`. A boolean stays with the switch.
     pub(super) fn prefix_receiver(&self, flag: &Flag<'_>, value: &[u8]) -> Option<&Flag<'c>> {
         let is_prefix = flag.name == "prefix" && go_flags::boolean(value).is_err();

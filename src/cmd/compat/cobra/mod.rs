@@ -29,7 +29,7 @@ mod usage;
 mod verdict;
 
 pub(in crate::cmd) use annotation::{formats, timeout_help, with_variant};
-pub(crate) use bare_prefix::{BARE_PREFIX, PREFIX_VALUE};
+pub(crate) use bare_prefix::{BARE_PREFIX, PREFIX_BOOLEAN, PREFIX_VALUE};
 pub(in crate::cmd) use complete::{Slot, complete, is_completion_request};
 pub(in crate::cmd) use data_dir::with_data_dir_flag;
 pub use deferred::Tree;

@@ -397,6 +397,11 @@ impl<'c> Flags<'c> {
             b"help" => HELP.to_owned().into(),
             _ => FlagError::UnknownLong(shown.to_string()),
         })?;
+        if let Some(value) = value
+            && let Some(recorder) = self.prefix_recorder(flag, value)
+        {
+            set(recorder, value, parsed)?;
+        }
         let value = match value {
             Some(value) => value,
             None if flag.kind == Kind::Bool => b"true",

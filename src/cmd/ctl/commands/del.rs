@@ -197,7 +197,9 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     let pattern = Pattern::parse(&args.pattern)?;
     if let Some(selector) = args.selector()? {
         if args.if_rev.is_some() {
-            return Err(Error::usage(NOT_A_KEY));
+            return Err(
+                Error::usage(NOT_A_KEY).hint("write `del KEY --if-rev N`, with no selection flag")
+            );
         }
         let (session, undo) = connect(args, context)?;
         return selected::run(args, &selector, pattern.as_ref(), undo.as_ref(), &session, context);

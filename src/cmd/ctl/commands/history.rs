@@ -24,7 +24,7 @@ pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Res
     let style = args.flags.style(&selector, &session.globals.write_out, &session.output, decodes);
     let style = &style.map_err(Error::usage)?;
     let source = session.source(&selector, 0)?;
-    let history = match args.flags.recent(style) {
+    let history = match args.flags.recent(style, source.revision()) {
         Some(recent) => source.recent(&selector, recent),
         None => source.changes(&selector, NO_PROGRESS),
     };

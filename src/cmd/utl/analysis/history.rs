@@ -85,7 +85,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
     args.source.open(&path, Purpose::Inspect, context, |rows, context| {
         let source = file_source(rows, 0)?;
         let progress = Progress::start(context.mode, "scanning");
-        if let Some(recent) = args.flags.recent(&printer.style) {
+        if let Some(recent) = args.flags.recent(&printer.style, source.revision()) {
             let history =
                 rows.recent(&selector, recent, &|done, total| progress.update(done, total))?;
             drop(progress);
