@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 BINARY_PREFIX = "target/release/"
-UNITS = ["ekd.service", "etcdkit-backup.service"]
+UNITS = ["ekd.service", "etcdkit-backup.service", "etcdkit-defrag.service", "etcdkit-defrag.timer"]
 
 
 def assets(rows: list[list[str]], binaries: Path) -> Iterator[tuple[Path, bytes, int]]:

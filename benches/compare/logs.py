@@ -4,7 +4,7 @@ import argparse
 import re
 import tempfile
 from collections.abc import Iterator
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
 from itertools import count
 from pathlib import Path
 from statistics import median
@@ -35,6 +35,19 @@ def distinct_keys() -> Iterator[str]:
         yield line.replace("/pods", f"/pods/{number}")
 
 
+def requests(prefixes: int) -> Iterator[str]:
+    """Yields the records of etcd's debug level for 50 reads a second, from 10 clients."""
+    start = datetime.fromisoformat("2026-01-02T00:00:00+00:00")
+    for number in count():
+        time = f"{start + timedelta(milliseconds=20 * number):%Y-%m-%dT%H:%M:%S.%fZ}"
+        yield (
+            f'{{"level":"debug","ts":"{time}","caller":"v3rpc/interceptor.go:182","msg":"request stats",'
+            f'"start time":"{time}","time spent":"{100 + number % 900}.776µs","remote":"10.0.0.{number % 10}:35884",'
+            '"response type":"/etcdserverpb.KV/Range","request count":0,"request size":40,"response count":1,'
+            f'"response size":540,"request content":"key:\\"/registry/pods/team-{number % prefixes}/web\\" "}}\n'
+        )
+
+
 def distinct_warnings(total: int) -> Iterator[str]:
     """Yields warnings without a rule. They differ in letters, because the reader ignores numbers."""
     letters = str.maketrans("0123456789", "abcdefghij")
@@ -49,11 +62,20 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=3, help="default: 3")
     parser.add_argument("--megabytes", type=int, nargs="+", default=[100, 1000], help="default: 100 1000")
     parser.add_argument("--warnings", type=int, default=10**6, help="default: 1000000")
+    parser.add_argument("--requests", action="store_true", help="measure only `logs --requests`")
     args = parser.parse_args()
     ekutl = args.etcdkit.resolve() / "ekutl"
     TARGET.mkdir(exist_ok=True)
     print("| Input | `ekutl logs` CPU | Memory | Ratio |\n|---|--:|--:|---|")
-    for name, chunks in ("Incidents", incidents()), ("Distinct keys", distinct_keys()):
+    inputs: list[tuple[str, Iterator[str], list[str]]] = [
+        ("Incidents", incidents(), []),
+        ("Distinct keys", distinct_keys(), []),
+        ("`--requests`, 101 prefixes", requests(101), ["--requests"]),
+        ("`--requests`, distinct prefixes", requests(10**9), ["--requests"]),
+    ]
+    for name, chunks, flags in inputs:
+        if args.requests and not flags:
+            continue
         with tempfile.NamedTemporaryFile(dir=TARGET) as log:
             base = 0.0
             for megabytes in args.megabytes:
@@ -63,7 +85,7 @@ def main() -> None:
                 runs = []
                 for _ in range(args.rounds):
                     before = child_cpu_seconds()
-                    _, mib = measure(ekutl, "logs", log.name, cwd=TARGET)
+                    _, mib = measure(ekutl, "logs", *flags, log.name, cwd=TARGET)
                     runs.append((child_cpu_seconds() - before, mib))
                 cpu, peak = median(run[0] for run in runs), max(run[1] for run in runs)
                 if base:
@@ -72,6 +94,8 @@ def main() -> None:
                     jq = median(times("jq", "-c", ".msg", log.name)[1] for _ in range(args.rounds))
                     base, ratio = cpu, f"{cpu / jq:.3f} of jq's {jq:.2f} s"
                 print(f"| {name}, {megabytes} MB | {cpu:.2f} s | {peak:.0f} MiB | {ratio} |", flush=True)
+    if args.requests:
+        return
     with tempfile.NamedTemporaryFile("w", dir=TARGET) as flood:
         flood.writelines(distinct_warnings(args.warnings))
         flood.flush()

@@ -28,6 +28,14 @@ pub(crate) enum Error {
         String::from_iter(.0.iter().map(|file| format!("\n  {}", file.display())))
     )]
     NotFound(Vec<PathBuf>),
+    #[error("found no process {0} in /proc")]
+    NoProcess(u32),
+    #[error("process {0} is not an etcd server")]
+    NotEtcd(u32),
+    #[error("process {0} is in another network namespace")]
+    OtherNetwork(u32),
+    #[error("cannot read the configuration of process {0}")]
+    UnknownSettings(u32),
 }
 
 impl Error {
@@ -57,6 +65,16 @@ impl Error {
             Self::MissingManifest(_) => {
                 "the kubelet does not run etcd without it; if you moved it, pass it with --config, and \
                  when a step says to start etcd, move it and kube-apiserver.yaml back"
+            }
+            Self::NoProcess(_) if !cfg!(target_os = "linux") => "--pid needs Linux",
+            Self::NoProcess(_) | Self::NotEtcd(_) => {
+                "`pgrep -x etcd` lists the IDs of etcd's processes"
+            }
+            Self::OtherNetwork(_) => {
+                "its addresses do not apply here; use --container NAME or --pod NAME"
+            }
+            Self::UnknownSettings(_) => {
+                "if its --config-file has moved, pass that file with --config"
             }
             Self::NotFound(_) => "pass --config FILE, or a data directory, database or snapshot",
         })

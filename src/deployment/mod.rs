@@ -6,6 +6,7 @@
 //! ```text
 //!  discover, installer  find the configuration on a node, below a `Root`
 //!  config               read a unit, a manifest, a container or a YAML file into `Settings`
+//!  process              find a running etcd, and translate its paths
 //!  command_line         split etcd's arguments, once
 //!  logged_settings      fill the gaps from the log's record of the last start
 //!  access               choose the endpoint and the certificates for a client
@@ -20,19 +21,22 @@ mod error;
 mod installer;
 mod logged_settings;
 mod peers;
+mod process;
 mod root;
 mod settings;
 
 pub(crate) use access::{Access, Target, accepts, credentials, local_endpoint, tls_flags};
 pub(crate) use command_line::CommandLine;
 pub(crate) use config::{
-    connection_settings, identity, load, load_for_client, load_workload, service, target_service,
+    connection_settings, identity, load, load_for_client, load_process, load_workload, service,
+    target_service,
 };
 pub(crate) use discover::discover;
 pub(crate) use error::Error;
 pub(crate) use installer::Installer;
 pub(crate) use logged_settings::{add_logged_settings, logged_wal_dir};
 pub(crate) use peers::{PATIENCE, PeerSearch, peers};
+pub(crate) use process::Process;
 pub(crate) use root::Root;
 use settings::Mount;
 pub(crate) use settings::{NEXT_VERSION_FLAG, Rejection, Settings, UNKNOWN};

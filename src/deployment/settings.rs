@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use super::discover::OtherConfiguration;
-use super::{CommandLine, Installer, Root};
+use super::{CommandLine, Installer, Process, Root};
 use crate::container::{State, Workload};
 use crate::disk::{OnDisk, Storage as _};
 use crate::excerpt::{Url, is_key_data};
@@ -26,6 +26,8 @@ pub(crate) struct Settings {
     pub(crate) installer: Option<Installer>,
     /// The container or Pod that `--container` or `--pod` named.
     pub(crate) workload: Option<Workload>,
+    /// The process that `--pid` named.
+    pub(crate) process: Option<Process>,
     /// The workloads of the other members, the running ones first.
     pub(crate) peers: Vec<Workload>,
     /// What the container runtime says about etcd.
@@ -215,6 +217,14 @@ impl Settings {
         let path = self.working_directory.as_deref().unwrap_or(Path::new("")).join(value);
         if path.is_relative() {
             return Err(format!("is {value}, and etcd's working directory is unknown"));
+        }
+        if let Some(process) = &self.process {
+            return process.lasting_path(&path).ok_or_else(|| {
+                match process.current_path(&path).metadata() {
+                    Ok(_) => format!("is {value}, which has no path that outlives the process"),
+                    Err(error) => format!("is {value}, which cannot be read: {error}"),
+                }
+            });
         }
         if self.is_wrapped && !self.root.locate(&path).exists() {
             return Err(format!("is {value}, which may be a path inside a container"));

@@ -10,6 +10,7 @@ use super::absence::{Absence, Clues};
 use super::attribute::members;
 use super::classify::scan;
 use super::collect::collector::Collector;
+use super::collect::requests::{RequestReport, Requests};
 use super::history::replay;
 use super::report::Member;
 use super::{Report, Time};
@@ -20,6 +21,7 @@ use crate::text::count;
 
 /// A read of this size bypasses the buffer of the input layer, which saves a copy.
 const BUFFER_BYTES: usize = 256 << 10;
+const NO_ZONE: &str = "some times have no zone, and are read as UTC";
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Options {
@@ -209,12 +211,32 @@ impl LogReader {
         Ok(())
     }
 
+    /// Prepares for [`Self::finish_requests`]. Call this before reading.
+    pub(crate) fn count_requests(&mut self) {
+        self.collector.requests = Some(Requests::default());
+    }
+
+    pub(crate) fn finish_requests(mut self) -> Result<RequestReport, Error> {
+        let requests = self.collector.requests.take().unwrap_or_default();
+        let mut notes = Vec::from_iter(self.skipped.iter().map(Diagnostic::to_line));
+        notes.extend(self.collector.lacks_zone.then(|| NO_ZONE.to_owned()));
+        if let lines @ 1.. = self.collector.lines.too_long {
+            notes.push(format!("skipped {} of over 1 MiB", count(lines, "line")));
+        }
+        if self.collector.lines.etcd == 0 {
+            // This fails, and says what the input is instead.
+            self.finish()?;
+        }
+        Ok(requests.finish(notes))
+    }
+
     pub(crate) fn finish(self) -> Result<Report, Error> {
         let Collector {
             mut options,
             writers,
             marks,
             slow,
+            requests: _,
             copies,
             warnings,
             mut starters,
@@ -275,7 +297,7 @@ impl LogReader {
             (roster.has_copies && !may_count_twice, "some records appear twice, and count once"),
             (may_count_twice, "there are too many records to find all copies, so some count twice"),
             (slow.dropped_prefixes, "there are too many prefixes, so the smallest are omitted"),
-            (lacks_zone || lacks_year, "some times have no zone, and are read as UTC"),
+            (lacks_zone || lacks_year, NO_ZONE),
             (lacks_year, "some times have no year, and are read as within the last year"),
         ];
         notes.extend(limits.iter().filter(|limit| limit.0).map(|limit| limit.1.to_owned()));

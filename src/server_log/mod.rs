@@ -24,6 +24,7 @@ mod parse;
 mod report;
 mod time;
 
+pub(crate) use collect::requests::{Coverage, RequestReport, RequestRow};
 pub(crate) use files::{Error, LogReader, Options, fuzz, is_server_log};
 pub(crate) use parse::lines::MAX_LINE_BYTES;
 pub(crate) use report::{

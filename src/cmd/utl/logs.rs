@@ -3,6 +3,7 @@
 mod clock;
 mod evidence;
 mod layout;
+mod requests;
 mod strips;
 mod text;
 
@@ -42,6 +43,12 @@ pub(super) struct LogsArgs {
     /// End at this time
     #[arg(long, value_name = "time", value_parser = parse_time)]
     until: Option<Time>,
+    /// Count the logged requests by client, method and key prefix
+    ///
+    /// By default, etcd logs only slow requests. With --log-level debug, it logs all of them, up to
+    /// 100 per second. It does not log watches.
+    #[arg(long)]
+    requests: bool,
     /// Print every row
     #[arg(long)]
     all: bool,
@@ -81,6 +88,9 @@ pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error>
     let options = Options { since: args.since, until, now: Time::now() };
     let mut reader = LogReader::new(options);
     reader.unpack_archives(context.reader.options.clone());
+    if args.requests {
+        reader.count_requests();
+    }
     let _cleanup = TerminationHook::install(crate::input::remove_all_before_exit);
     if let Some(workload) = workload {
         read_cluster_logs(workload, &mut reader)?;
@@ -91,6 +101,11 @@ pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error>
         progress.set_total_bytes(total);
         progress.set_position(done);
     })?;
+    if args.requests {
+        drop(progress);
+        requests::write(&reader.finish_requests()?, &output, args.all, &mut context.out)?;
+        return Ok(Exit::Success);
+    }
     let report = reader.finish()?;
     drop(progress);
     if format != Format::Simple {

@@ -11,7 +11,7 @@ use super::{checks, env_file, pod, unit};
 use crate::container::manifest::Manifest;
 use crate::container::{State, Workload};
 use crate::deployment::error::unreadable;
-use crate::deployment::{Error, Installer, Root, Settings};
+use crate::deployment::{Error, Installer, Process, Root, Settings};
 use crate::input::decode_text;
 use crate::server_config::config_file::{document, etcd_settings};
 
@@ -48,6 +48,27 @@ pub(crate) fn load_for_client(file: &Path, root: &Root) -> Result<Settings, Erro
     match Manifest::from_document(&document) {
         Some(manifest) => pod::read(&manifest, &mut settings).guess(&mut settings),
         None => apply_yaml(&document, &mut settings),
+    }
+    Ok(settings)
+}
+
+/// Reads the arguments, the variables and the config file of a running etcd.
+pub(crate) fn load_process(pid: u32) -> Result<Settings, Error> {
+    let process = Process::open(pid)?;
+    let launch = Launch {
+        command: process.command.clone(),
+        arguments: Some(process.command[1..].to_vec()),
+        environment: process.variables()?,
+        has_all_variables: true,
+        uses_host_network: true,
+    };
+    let working_directory = Some(process.directory.clone());
+    let mut settings =
+        Settings { working_directory, process: Some(process), ..Settings::default() };
+    launch.apply(&mut settings)?;
+    // A config file replaces all other values, even if it cannot be read.
+    if !settings.is_complete && settings.values.is_empty() {
+        return Err(Error::UnknownSettings(pid));
     }
     Ok(settings)
 }
@@ -111,8 +132,11 @@ pub(super) fn read_named(file: &Path) -> io::Result<String> {
 
 /// Reads the file of `--config-file` out of a container. Returns its path there, and its text.
 pub(super) fn copy_config_file(settings: &Settings) -> Option<(PathBuf, String)> {
-    let Some(Workload::Container(container)) = &settings.workload else { return None };
     let path = settings.working_directory.as_ref()?.join(settings.text("config-file")?);
+    if let Some(process) = &settings.process {
+        return read_named(&process.current_path(&path)).ok().map(|text| (path, text));
+    }
+    let Some(Workload::Container(container)) = &settings.workload else { return None };
     container.read_text(&path, MAX_FILE_BYTES).map(|text| (path, text))
 }
 

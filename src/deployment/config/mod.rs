@@ -17,5 +17,5 @@ pub(super) mod unit;
 mod words;
 mod workload;
 
-pub(crate) use load::{load, load_for_client};
+pub(crate) use load::{load, load_for_client, load_process};
 pub(crate) use workload::{connection_settings, identity, load_workload, service, target_service};

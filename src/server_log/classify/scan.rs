@@ -11,6 +11,8 @@ use crate::excerpt::{Excerpt, Origin};
 use crate::server_log::Time;
 use crate::server_log::collect::collector::{Collector, Stream};
 use crate::server_log::collect::fact::{Exit, ExitSource, Fact};
+use crate::server_log::collect::requests::Rate;
+use crate::server_log::parse::call::Call;
 use crate::server_log::parse::lines::{Line, for_each_line};
 use crate::server_log::parse::record::{Format, Level, Record};
 use crate::server_log::parse::wrapper::{Content, Prefix, Unwrapper};
@@ -74,6 +76,7 @@ struct Program {
     name: String,
     stream: Stream,
     clock: Clock,
+    request_rate: Rate,
     /// The number of the latest line of etcd.
     line: u64,
     has_records: bool,
@@ -179,6 +182,7 @@ impl Scanner<'_> {
                 name: prefix.program.to_owned(),
                 stream: self.collector.open_stream(&self.file, prefix.source),
                 clock: self.first_clock,
+                request_rate: Rate::default(),
                 line: prefix.line,
                 has_records: false,
                 follows_etcd: false,
@@ -194,6 +198,10 @@ impl Scanner<'_> {
 
     /// Returns whether the record is etcd's.
     fn record(&mut self, prefix: Prefix<'_>, record: &Record<'_>) -> bool {
+        if self.collector.requests.is_some() && Call::is_in(record) {
+            self.request(prefix, record);
+            return true;
+        }
         if record.has_proxy_caller() {
             let index = self.find_or_add(prefix);
             self.collector.writers.parts[self.programs[index].stream.cursor.part].is_proxy = true;
@@ -231,6 +239,19 @@ impl Scanner<'_> {
             self.collector.starters.foreign_record(prefix.source, record.fields.0, &span);
         }
         is_etcds
+    }
+
+    fn request(&mut self, prefix: Prefix<'_>, record: &Record<'_>) {
+        let index = self.find_or_add(prefix);
+        let (program, options) = (&mut self.programs[index], self.collector.options);
+        let time = program.clock.time_of(record, prefix.stamp, options.now);
+        let is_sampled = program.request_rate.reaches_limit(record, time);
+        self.collector.lines.etcd += 1;
+        self.collector.lacks_zone |= record.format == Format::Capnslog;
+        if let Some(requests) = self.collector.requests.as_mut().filter(|_| options.contains(time))
+        {
+            requests.add(record, time, is_sampled);
+        }
     }
 
     /// Reads a line without a header. Returns whether it needs no counting as another program's.

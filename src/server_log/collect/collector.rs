@@ -8,6 +8,7 @@ use super::fact::{
     Exit, ExitSource, Fact, Proof, Sighting, StartStep, Subject, Symptom, add_address, host_of,
 };
 use super::marks::{Marks, Place};
+use super::requests::Requests;
 use super::slow::Slow;
 use super::warnings::Warnings;
 use crate::causes::CauseId;
@@ -48,6 +49,8 @@ pub(crate) struct Collector {
     pub(crate) writers: Writers,
     pub(crate) marks: Marks,
     pub(crate) slow: Slow,
+    /// If present, this takes all `request stats` records.
+    pub(crate) requests: Option<Requests>,
     pub(crate) copies: Copies,
     pub(crate) warnings: Warnings,
     pub(crate) starters: Starters,
@@ -65,6 +68,7 @@ impl Collector {
             writers: Writers::default(),
             marks: Marks::new(options.until),
             slow: Slow::default(),
+            requests: None,
             copies: Copies::default(),
             warnings: Warnings::default(),
             starters: Starters::default(),

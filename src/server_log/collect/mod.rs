@@ -5,5 +5,7 @@ pub(super) mod copies;
 pub(super) mod fact;
 pub(super) mod marks;
 mod methods;
+mod prefix;
+pub(super) mod requests;
 mod slow;
 mod warnings;

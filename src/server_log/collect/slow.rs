@@ -12,6 +12,7 @@ use foldhash::fast::FixedState;
 use super::fact::{add_address, host_of};
 use super::marks::Place;
 use super::methods::{Methods, method_of};
+use super::prefix::prefix_of;
 use crate::excerpt::truncate;
 use crate::server_log::Time;
 use crate::server_log::attribute::roster::Roster;
@@ -308,21 +309,4 @@ impl Slow {
         });
         SlowRequests { expensive, members: members.collect(), methods: self.methods.finish(roster) }
     }
-}
-
-/// Returns the prefix of a request's first range, or the directory of its single key.
-fn prefix_of(request: &str) -> Option<&str> {
-    const QUOTE: &str = r#"\""#;
-    let (key, rest) = split_at(split_at(request, r#"key:\""#)?.1, QUOTE)?;
-    let Some(rest) = rest.trim_ascii_start().strip_prefix(r#"range_end:\""#) else {
-        return Some(key.rfind('/').filter(|at| *at > 0).map_or(key, |at| &key[..=at]));
-    };
-    let end = split_at(rest, QUOTE)?.0;
-    if matches!(end, r"\\000" | r"\\x00") {
-        return Some("");
-    }
-    // The later pages of a list start inside the prefix, but keep its end.
-    let common = key.bytes().zip(end.bytes()).take_while(|(a, b)| a == b).count();
-    let is_prefix = matches!((&key.as_bytes()[common..], &end.as_bytes()[common..]), ([a, ..], [b]) if a.wrapping_add(1) == *b);
-    Some(truncate(key, common + usize::from(is_prefix)))
 }

@@ -9,6 +9,7 @@ mod differential;
 mod doctors;
 mod ekd_cluster;
 mod faults;
+mod import_process;
 mod interchange;
 mod listing;
 mod offline_status;

@@ -10,3 +10,4 @@ mod inputs;
 mod live;
 mod members;
 mod messages;
+mod requests;

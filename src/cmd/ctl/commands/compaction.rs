@@ -7,10 +7,10 @@ use std::os::unix::ffi::OsStrExt;
 use crate::client::choice::revision_read;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::{Error, formats};
 use crate::pb::errors;
-use crate::pb::etcdserverpb::CompactionRequest;
+use crate::pb::etcdserverpb::{CompactionRequest, RangeRequest};
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -29,6 +29,9 @@ pub struct CompactionArgs {
     /// Instead of a revision, keep this many revisions before the current one
     #[arg(long, value_name = "uint", help_heading = NATIVE_ONLY)]
     keep: Option<u64>,
+    /// Print which revisions would become unreadable, and change nothing
+    #[arg(long, help_heading = NATIVE_ONLY)]
+    dry_run: bool,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -42,6 +45,9 @@ pub(crate) fn run(args: &CompactionArgs, context: &mut Context) -> Result<(), Er
     };
     let revision = go_flags::int(revision.as_bytes(), 10).map_err(Error::new)?;
     let session = context.connect()?;
+    if args.dry_run {
+        return preview(revision, current_revision(&session)?, args, &session, &mut context.out);
+    }
     let client = session.client.within(session.timeout());
     let request = CompactionRequest { revision, physical: args.physical };
     session.block_on(session.call("KV/Compact", client.compact(request)))?;
@@ -56,9 +62,11 @@ fn keep(kept: u64, args: &CompactionArgs, context: &mut Context) -> Result<(), E
     }
     let session = context.connect()?;
     let client = session.client_with_timeout();
-    let reply = session.block_on(session.call("KV/Range", client.range(revision_read())))?;
-    let current = reply.header.unwrap_or_default().revision;
+    let current = current_revision(&session)?;
     let revision = current.saturating_sub_unsigned(kept);
+    if args.dry_run {
+        return preview(revision, current, args, &session, &mut context.out);
+    }
     let compact = async {
         match client.compact(CompactionRequest { revision, physical: args.physical }).await {
             Err(error) if error.is(errors::COMPACTED) => Ok(false),
@@ -71,4 +79,62 @@ fn keep(kept: u64, args: &CompactionArgs, context: &mut Context) -> Result<(), E
         writeln!(context.out, "nothing to compact at revision {current}")?;
     }
     Ok(())
+}
+
+/// Fails if etcd would reject the revision.
+fn preview(
+    revision: i64,
+    current: i64,
+    args: &CompactionArgs,
+    session: &Session,
+    out: &mut dyn Write,
+) -> Result<(), Error> {
+    if revision > current {
+        return Err(Error::new(format!(
+            "revision {revision} is in the future: the current one is {current}"
+        )));
+    }
+    let oldest = oldest_revision(current, session)?;
+    if revision > oldest {
+        writeln!(out, "would compact revision {revision}")?;
+        writeln!(out, "{} would become unreadable", span(oldest, revision - 1))?;
+        writeln!(out, "{} would stay readable", span(revision, current))?;
+    } else if args.keep.is_some() || oldest == 1 && revision >= 0 {
+        writeln!(out, "nothing to compact at revision {current}")?;
+    } else {
+        return Err(Error::new(format!(
+            "cannot compact revision {revision}: the history already starts at {oldest}"
+        )));
+    }
+    Ok(())
+}
+
+fn span(first: i64, last: i64) -> String {
+    if first == last { format!("revision {first}") } else { format!("revisions {first} to {last}") }
+}
+
+fn current_revision(session: &Session) -> Result<i64, Error> {
+    let client = session.client_with_timeout();
+    let reply = session.block_on(session.call("KV/Range", client.range(revision_read())))?;
+    Ok(reply.header.unwrap_or_default().revision)
+}
+
+/// No cheap call reports the oldest readable revision, so this bisects with reads of one key.
+fn oldest_revision(current: i64, session: &Session) -> Result<i64, Error> {
+    let (mut low, mut high) = (1, current);
+    while low < high {
+        let (revision, client) = (i64::midpoint(low, high), session.client_with_timeout());
+        let is_readable = async {
+            match client.range(RangeRequest { revision, ..revision_read() }).await {
+                Err(error) if error.is(errors::COMPACTED) => Ok(false),
+                result => result.map(|_| true),
+            }
+        };
+        if session.block_on(session.call("KV/Range", is_readable))? {
+            high = revision;
+        } else {
+            low = revision + 1;
+        }
+    }
+    Ok(low)
 }

@@ -57,8 +57,8 @@ pub enum ContextCommand {
     /// Create a context from the configuration of the etcd on this node
     ///
     /// The endpoint and the certificates come from the Pod manifest, systemd unit or file that
-    /// `ekutl doctor` finds, or from --config or --container. Connection flags override them. The
-    /// command tries the connection. It stores paths, and copies no key.
+    /// `ekutl doctor` finds, or from --config, --pid or --container. Connection flags override
+    /// them. The command tries the connection. It stores paths, and copies no key.
     #[command(override_usage = "import [kubeadm|k3s|rke2]")]
     #[command(
         after_long_help = "  sudo ekctl context import --use\n  sudo ekctl context import --container etcd --name store"
@@ -104,6 +104,9 @@ pub struct ImportArgs {
     /// etcd's Pod manifest, systemd unit, environment file or YAML file
     #[arg(long, value_name = "file")]
     pub(crate) config: Option<PathBuf>,
+    /// Read the configuration of the running etcd with this process ID
+    #[arg(long, value_name = "uint")]
+    pub(crate) pid: Option<u64>,
     /// Directory where the node's file system is mounted
     #[arg(long, value_name = "string", default_value = "/")]
     pub root: PathBuf,

@@ -63,3 +63,45 @@ fn leadership_does_not_move_to_a_dead_member() {
     assert_eq!(cluster.leader(), Some(alive), "{done}");
     assert_eq!(roles_when_defragmented(&cluster.log(leader)), ["became follower at term"]);
 }
+
+/// Returns the command of the systemd unit, with a condition.
+fn scheduled(condition: &str) -> String {
+    let unit = include_str!("../../../../packaging/etcdkit-defrag.service");
+    let command = unit.lines().find_map(|line| line.strip_prefix("ExecStart=")).unwrap();
+    command.replace("/usr/bin/", "").replace("${DEFRAG_IF}", &format!("'{condition}'"))
+}
+
+/// Returns the starts (`true`) and ends of all defragmentations, in the order of their times.
+fn defragmentations(cluster: &Cluster) -> Vec<bool> {
+    let logs = String::from_iter((0..3).map(|at| cluster.log(at)));
+    let mut events = Vec::from_iter(logs.lines().filter_map(|line| {
+        let record: serde_json::Value = serde_json::from_str(line).ok()?;
+        let is_start = record["msg"] == "starting defragment";
+        (is_start || record["msg"] == "finished defragment")
+            .then(|| (record["ts"].to_string(), is_start))
+    }));
+    events.sort();
+    events.into_iter().map(|event| event.1).collect()
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn scheduled_runs_take_turns_and_spare_an_unhealthy_cluster() {
+    let cluster = start(&crate::support::etcd::newest());
+    let run = |at: usize, script: &str| run_at(&cluster, &cluster.url(at), script);
+    assert_eq!(run(0, &scheduled("free>100MiB")).ok().matches("Skipped").count(), 3);
+    let always = scheduled("size>1");
+    let runs =
+        (0..3).map(|at| format!("ETCDCTL_ENDPOINTS={} {always} & p{at}=$!\n", cluster.url(at)));
+    run(0, &format!("{}wait $p0; wait $p1; wait $p2", String::from_iter(runs))).ok();
+    let expected = [true, false].repeat(9);
+    assert_eq!(defragmentations(&cluster), expected);
+
+    let leader = cluster.leader().unwrap();
+    cluster.kill((leader + 1) % 3);
+    let impatient = format!("ETCDCTL_DIAL_TIMEOUT=5s ETCDCTL_COMMAND_TIMEOUT=5s {always}");
+    assert_ne!(run(leader, &impatient).warns("nothing was defragmented").code, 0);
+    run(leader, FILL).ok();
+    assert_ne!(run(leader, &always).warns("space exceeded").code, 0);
+    assert_eq!(defragmentations(&cluster), expected);
+}

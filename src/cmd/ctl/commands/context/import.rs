@@ -13,7 +13,7 @@ use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{warn, write_stderr};
 use crate::cmd::workload::{CONTAINER_HINT, runner};
 use crate::container::Origin;
-use crate::deployment::{self, Installer, Root, Settings};
+use crate::deployment::{self, Installer, Process, Root, Settings};
 use crate::excerpt::Url;
 
 /// Returns the default name and the settings of the context.
@@ -26,18 +26,32 @@ pub(super) fn import(
     let is_guessed = !cluster.selects_cluster();
     let root = std::path::absolute(&args.root);
     let root = Root::at(&root.map_err(|error| Error::usage(format!("--root: {error}")))?);
-    let settings = match (installer, &args.config, context.globals.selector()?) {
-        (Some(_), Some(_), _) => {
+    let settings = match (args.pid, installer, &args.config, context.globals.selector()?) {
+        (Some(pid), None, None, None) if root.directory().is_none() => {
+            let pid = u32::try_from(pid).map_err(|_| Error::usage("--pid is too large"))?;
+            deployment::load_process(pid).map_err(explain)?
+        }
+        (Some(_), ..) => {
+            return Err(Error::usage(
+                "--pid cannot be used with a distribution, --config, --root, --container or --pod",
+            ));
+        }
+        (_, Some(_), Some(_), _) => {
             return Err(Error::usage("pass a distribution or --config, not both"));
         }
-        (Some(installer), ..) => read_installed(installer, &root, is_guessed)?,
-        (_, Some(file), _) => deployment::load(file, &root).map_err(explain)?,
+        (_, Some(installer), ..) => read_installed(installer, &root, is_guessed)?,
+        (_, _, Some(file), _) => deployment::load(file, &root).map_err(explain)?,
         (.., Some(selector)) => {
             let workload =
                 selector.find(&Origin::default(), false, runner()).map_err(Error::usage)?;
             deployment::load_workload(&workload).map_err(explain)?
         }
-        _ => deployment::discover(&root).map_err(explain)?,
+        _ => deployment::discover(&root).map_err(|error| {
+            let is_absent =
+                matches!(error, deployment::Error::NotFound(_)) && root.directory().is_none();
+            let running = if is_absent { Process::list() } else { Vec::new() };
+            explain(error).hints(running.into_iter().map(process_hint))
+        })?,
     };
     for other in &settings.other_configurations {
         write_stderr(&format!("note: skipped {other}\n"));
@@ -82,7 +96,27 @@ pub(super) fn import(
     Ok((name.unwrap_or("etcd").to_owned(), cluster))
 }
 
+/// Describes a running etcd without its arguments, which can hold passwords.
+fn process_hint(pid: u32) -> String {
+    let command = format!("ekctl context import --pid {pid}");
+    match deployment::load_process(pid) {
+        Ok(settings) => {
+            let name = settings.text("name").unwrap_or("default");
+            let url =
+                deployment::local_endpoint(&settings).map(|url| format!(" at {}", url.address()));
+            format!("for the running etcd {name:?}{}, run `{command}`", url.unwrap_or_default())
+        }
+        Err(deployment::Error::Unreadable { .. }) => {
+            format!("for another user's running etcd, run `sudo {command}`")
+        }
+        Err(error) => format!("an etcd is running, but {error}"),
+    }
+}
+
 fn source(settings: &Settings) -> String {
+    if let Some(process) = &settings.process {
+        return format!("process {}", process.pid);
+    }
     match (settings.files.first(), &settings.workload) {
         (_, Some(workload)) => workload.to_string(),
         (Some(file), _) => file.display().to_string(),

@@ -2,6 +2,7 @@
 
 mod auth;
 mod bench;
+mod compaction;
 mod context;
 mod context_import;
 mod del;

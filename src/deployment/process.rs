@@ -1,0 +1,139 @@
+//! Finds a running etcd and its files through Linux's `/proc`.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
+
+use super::error::unreadable;
+use super::{Error, Root};
+
+/// The files below these directories go away with a process, its unit or its Pod.
+const TRANSIENT: [&str; 4] = ["/proc", "/dev/fd", "/run/credentials", "/var/lib/kubelet/pods"];
+
+/// An etcd server in this network namespace. Its arguments can hold passwords.
+pub(crate) struct Process {
+    pub(crate) pid: u32,
+    pub(super) command: Vec<String>,
+    /// The target of `chroot`, or `/`.
+    root: PathBuf,
+    /// The working directory, as the process sees it.
+    pub(super) directory: PathBuf,
+}
+
+impl Process {
+    /// Returns the IDs of the etcd servers on this machine, in order.
+    pub(crate) fn list() -> Vec<u32> {
+        let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
+        let pids = entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
+        let mut pids: Vec<u32> =
+            pids.filter(|pid| words(*pid, "cmdline").is_ok_and(|it| is_server(&it))).collect();
+        pids.sort_unstable();
+        pids
+    }
+
+    pub(super) fn open(pid: u32) -> Result<Self, Error> {
+        let command = words(pid, "cmdline").map_err(|error| match error.kind() {
+            ErrorKind::NotFound => Error::NoProcess(pid),
+            _ => unreadable(&entry(pid, "cmdline"), error),
+        })?;
+        if !is_server(&command) {
+            return Err(Error::NotEtcd(pid));
+        }
+        let link = |path: PathBuf| fs::read_link(&path).map_err(|error| unreadable(&path, error));
+        let (root, directory) = (link(entry(pid, "root"))?, link(entry(pid, "cwd"))?);
+        if link(entry(pid, "ns/net"))? != link("/proc/self/ns/net".into())? {
+            return Err(Error::OtherNetwork(pid));
+        }
+        let directory = Path::new("/").join(directory.strip_prefix(&root).unwrap_or(&directory));
+        Ok(Self { pid, command, root, directory })
+    }
+
+    pub(super) fn variables(&self) -> Result<BTreeMap<String, String>, Error> {
+        let words = words(self.pid, "environ")
+            .map_err(|error| unreadable(&entry(self.pid, "environ"), error))?;
+        let pairs = words.iter().filter_map(|word| word.split_once('='));
+        Ok(pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect())
+    }
+
+    /// Translates an absolute path of the process into one that works while the process runs.
+    pub(super) fn current_path(&self, path: &Path) -> PathBuf {
+        Root::at(&entry(self.pid, "root")).locate(path)
+    }
+
+    /// Translates an absolute path of the process into one that outlives the process.
+    pub(super) fn lasting_path(&self, path: &Path) -> Option<PathBuf> {
+        let id = |path: &Path| path.metadata().ok().map(|it| (it.dev(), it.ino()));
+        let current = self.current_path(path);
+        let wanted = id(&current)?;
+        let resolved = Path::new("/").join(current.strip_prefix(entry(self.pid, "root")).ok()?);
+        // A path with its links comes first, because a renewal can point them to other files.
+        let mut candidates = vec![rebase(path, Path::new("/"), &self.root)?];
+        candidates.extend([path, &resolved].into_iter().flat_map(|it| self.mount_sources(it)));
+        candidates.into_iter().find(|it| id(it) == Some(wanted) && !is_transient(it))
+    }
+
+    /// Returns the local paths that a file on a volume of the process may have.
+    fn mount_sources(&self, path: &Path) -> Vec<PathBuf> {
+        let local = mounts(Path::new("/proc/self/mountinfo"));
+        let mut sources = Vec::new();
+        // A container's root file system is removed with the container.
+        for volume in
+            mounts(&entry(self.pid, "mountinfo")).iter().filter(|it| it.point.parent().is_some())
+        {
+            let Some(on_device) = rebase(path, &volume.point, &volume.root) else { continue };
+            let same = local.iter().filter(|it| it.device == volume.device);
+            sources.extend(same.filter_map(|it| rebase(&on_device, &it.root, &it.point)));
+        }
+        sources
+    }
+}
+
+fn entry(pid: u32, name: &str) -> PathBuf {
+    format!("/proc/{pid}/{name}").into()
+}
+
+fn words(pid: u32, name: &str) -> io::Result<Vec<String>> {
+    let bytes = fs::read(entry(pid, name))?;
+    Ok(String::from_utf8_lossy(&bytes).split_terminator('\0').map(str::to_owned).collect())
+}
+
+/// The program's name can end in a version, as in `etcd-v3.6.1`.
+fn is_server(command: &[String]) -> bool {
+    let suffix = command.first().and_then(|path| path.rsplit('/').next()?.strip_prefix("etcd"));
+    suffix.is_some_and(|it| it.bytes().all(|byte| byte.is_ascii_digit() || b"-_.v".contains(&byte)))
+        // The subcommands start proxies.
+        && command.get(1).is_none_or(|word| word.starts_with('-'))
+}
+
+fn is_transient(path: &Path) -> bool {
+    TRANSIENT.iter().any(|directory| path.starts_with(directory))
+        || path.to_string_lossy().contains("/tmp/systemd-private-")
+}
+
+fn rebase(path: &Path, from: &Path, to: &Path) -> Option<PathBuf> {
+    Some(to.iter().chain(path.strip_prefix(from).ok()?).collect())
+}
+
+/// The directory `root` of a device, mounted at `point`.
+struct MountEntry {
+    device: String,
+    root: PathBuf,
+    point: PathBuf,
+}
+
+fn mounts(table: &Path) -> Vec<MountEntry> {
+    let parse = |line: &str| {
+        let mut fields = line.split(' ').skip(2).map(|field| field.replace(r"\040", " "));
+        Some(MountEntry {
+            device: fields.next()?,
+            root: fields.next()?.into(),
+            point: fields.next()?.into(),
+        })
+    };
+    String::from_utf8_lossy(&fs::read(table).unwrap_or_default())
+        .lines()
+        .filter_map(parse)
+        .collect()
+}

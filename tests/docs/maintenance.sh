@@ -1,0 +1,1 @@
+for n in $(seq 14); do ekctl put /app/counter "$n"; done
