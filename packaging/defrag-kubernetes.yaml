@@ -33,7 +33,8 @@ spec:
               image: etcdkit
               # The lock also excludes manual Jobs and the systemd timer. If its holder dies, it stays
               # for at least 20 minutes, which is twice the timeout for one member's defragmentation.
-              command: [ekctl, lock, /etcdkit/defrag, --ttl=30m, --wait=1h, --on-loss=stop, --]
+              # The lock's requests get that timeout too, because another run may be defragmenting their member.
+              command: [ekctl, lock, /etcdkit/defrag, --ttl=30m, --wait=1h, --command-timeout=10m, --on-loss=stop, --]
               args: [ekctl, defrag, --cluster, --move-leader, "--if=free>100MiB"]
               env:
                 - name: ETCDCTL_ENDPOINTS

@@ -44,7 +44,7 @@ fn start(directory: &Path, form: &str) -> Server {
             command.args(["--config-file=etcd.yaml", "--name=ignored"])
         }
     };
-    Server::spawn(&mut command, url, directory.join("log"))
+    Server::spawn(&mut command, url.clone(), directory.join("log"))
 }
 
 #[test]

@@ -94,7 +94,7 @@ fn known_load_from_three_addresses_is_counted_exactly() {
             let directory = tempfile::tempdir().unwrap();
             let flags = Vec::from_iter(flags.split(' '));
             let server = Server::start(&program, &directory.path().join("data"), &flags);
-            eventually("etcd serves", || server.read_log().contains("ready to serve client"));
+            eventually("etcd serves", || server.try_http("/version").is_ok());
             bash(directory.path(), &format!("endpoint={}{LOAD}", server.endpoint));
             let report = count(&server.read_log(), &["-w", "json"]).json();
             let rows = report["requests"].as_array().unwrap().iter();

@@ -14,7 +14,7 @@ fn compaction_dry_run_names_the_lost_revisions_through_a_read_only_context() {
     run(&format!("for n in 2 3 4 5 6 7; do {ekctl} put k $n; done; {ekctl} context add view --read-only --use")).ok();
     let preview = |args: &str| run(&format!("ekctl compaction --dry-run {args}"));
     assert!(preview("2").ok().contains("\nrevision 1 would become unreadable"));
-    run(&format!("{ekctl} compaction 3")).ok();
+    run(&format!("ekctl context deselect; {ekctl} compaction 3; ekctl context use view")).ok();
     let plan = "would compact revision 6\nrevisions 3 to 5 would become unreadable\n\
                 revisions 6 to 7 would stay readable\n";
     assert_eq!(preview("6").ok(), plan);
