@@ -90,6 +90,10 @@ pub(crate) struct RequestReport {
 pub(crate) struct Rate(VecDeque<Time>);
 
 impl Rate {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     /// Returns whether etcd may have dropped the records that follow this one.
     pub(crate) fn reaches_limit(&mut self, record: &Record<'_>, time: Time) -> bool {
         self.0.push_back(time);
@@ -117,6 +121,8 @@ pub(crate) struct Requests {
     has_debug_records: bool,
     shortest_warning: Option<Duration>,
     is_sampled: bool,
+    /// The logs of etcd that have no request so far. Their members may lack the setting.
+    pub(crate) silent_logs: u64,
 }
 
 impl Requests {
@@ -177,7 +183,7 @@ impl Requests {
     fn coverage(&self) -> Coverage {
         match (self.has_debug_records, self.shortest_warning) {
             _ if self.is_sampled => Coverage::Sampled,
-            (true, None) if self.truncated == 0 => Coverage::All,
+            (true, None) if self.truncated == 0 && self.silent_logs == 0 => Coverage::All,
             (false, Some(shortest)) if shortest >= SLOW => Coverage::Slow,
             _ => Coverage::Unknown,
         }
@@ -189,6 +195,9 @@ impl Requests {
                 "there are over {MAX_ROWS} rows, so rare ones are merged; a merged row can include \
                  earlier requests of a listed prefix"
             ));
+        }
+        if self.silent_logs > 0 && self.period.is_some() {
+            notes.push(format!("found no request in {} of the logs", self.silent_logs));
         }
         if self.truncated > 0 {
             notes.push(format!("skipped {}", count(self.truncated, "truncated record")));

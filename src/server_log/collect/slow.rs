@@ -200,10 +200,14 @@ impl Slow {
     }
 
     fn add(&mut self, place: Place<'_>, source: Source, mut class: Class, request: &Request<'_>) {
+        // With a lower threshold or the debug level, etcd also logs fast requests.
+        if request.took.is_some_and(|took| took < SLOW) {
+            return;
+        }
         if request.bytes >= EXPENSIVE_BYTES || request.keys >= EXPENSIVE_KEYS {
             class = Class::Expensive;
             self.add_expensive(place, source, request);
-        } else if request.took < Some(SLOW) {
+        } else if request.took.is_none() {
             return;
         }
         self.methods.add(place, source, request.method, request.took, host_of(request.client));

@@ -57,6 +57,35 @@ fn coverage_follows_the_level_the_durations_and_the_rate() {
 }
 
 #[test]
+fn member_without_the_setting_makes_the_coverage_unknown() {
+    let directory = tempfile::tempdir().unwrap();
+    let start = json!({
+        "level": "info", "ts": "2026-01-02T03:00:00.000Z", "caller": "embed/serve.go:103",
+        "msg": "ready to serve client requests",
+    });
+    fs::write(directory.path().join("a"), format!("{start}\n{}", put("debug", 0, "1ms", "k")))
+        .unwrap();
+    fs::write(directory.path().join("b"), format!("{start}\n")).unwrap();
+    let run = |logs| bash(directory.path(), &format!("ekutl logs --requests {logs} 2>&1"));
+    assert!(run("a").contains("logged every request"));
+    for text in ["cannot tell", "no request in 1 of the logs", "password hashes"] {
+        assert!(run("a b").contains(text), "{text}");
+    }
+    assert!(!count(&put("warn", 0, "90µs", "k"), &[]).ok().contains("1ns"));
+}
+
+#[test]
+fn fast_request_with_a_large_response_is_not_slow() {
+    let directory = tempfile::tempdir().unwrap();
+    for (took, expected) in [("2ms", false), ("400ms", true)] {
+        let log = put("warn", 0, took, "k").replace(":28,", ":2000000,").replace("/Put", "/Range");
+        fs::write(directory.path().join("log"), log).unwrap();
+        let text = sandbox::run(directory.path(), "ekutl", &["logs", "log"]).stdout;
+        assert_eq!(text.contains("Slow requests"), expected, "{text}");
+    }
+}
+
+#[test]
 fn rare_rows_are_merged_without_losing_a_request() {
     let key = |n: u32| if n < 50 { "/hot/k".to_owned() } else { format!("/{n}/k") };
     let log = String::from_iter((0..20_100).map(|n| put("debug", n, "1ms", &key(n))));

@@ -112,10 +112,12 @@ fn notes(report: &RequestReport) -> Vec<String> {
         }
         (Coverage::Unknown, None) => UNKNOWN.into(),
     }];
-    if matches!(report.coverage, Coverage::Slow | Coverage::Unknown) {
+    let has_low_threshold = report.shortest_warning.is_some_and(|it| it.as_millis() < 10);
+    if matches!(report.coverage, Coverage::Slow | Coverage::Unknown) && !has_low_threshold {
         notes.push(
-            "etcd logs every request with --log-level debug (3.4: --debug), or since 3.6 with \
-             --warning-unary-request-duration 1ns"
+            "to log every request, give each member --warning-unary-request-duration 1ns; before \
+             3.6, use --log-level debug (3.4's default format: --debug), which can also log \
+             values and password hashes"
                 .into(),
         );
     }
