@@ -34,9 +34,11 @@ impl Glob {
         Self::parse(text, Scope::Key)
     }
 
-    /// Like [`Glob::new`], but a pattern without a wildcard is a prefix.
+    /// Like [`Glob::new`], but a pattern without `*`, `?` or `[` is a prefix.
     pub(crate) fn exclusion(text: &[u8]) -> Result<Self, GlobError> {
-        Self::parse(text, Scope::Prefix)
+        let glob = Self::parse(text, Scope::Prefix)?;
+        let has_only_braces = glob.regex.is_some() && !text.iter().any(|it| b"*?[".contains(it));
+        if has_only_braces { Self::new(&[text, b"*"].concat()) } else { Ok(glob) }
     }
 
     fn parse(text: &[u8], without_wildcard: fn(Vec<u8>) -> Scope) -> Result<Self, GlobError> {

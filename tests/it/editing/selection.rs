@@ -69,13 +69,14 @@ fn doubtful_selections_change_nothing() {
 fn likely_mistakes_get_one_warning() {
     let etcd = EmbeddedServer::with("/a/=dir /a/1=x 0a=y");
     for (line, warning) in [
-        ("del --prefix=/ --exclude '/{a,b}/' --dry-run", "only keys that end in a slash"),
+        ("del --prefix=/ --exclude '/*/' --dry-run", "only keys that end in a slash"),
         ("get --exact-key /a/1 --exact-key /none", "/none"),
         ("history --since-rev 9", "revision 9 is in the future"),
     ] {
         let text = etcd.ok(&format!("ekctl {line} 2>&1"));
         assert_eq!(text.matches(warning).count(), 1, "{text}");
     }
+    assert_eq!(etcd.ok("ekctl del --prefix=/ --exclude '/{a,b}/'"), "0\n");
     etcd.ok("ekctl del --glob '**/'; ekctl del 0 --prefix --glob '*a'");
     assert_eq!(etcd.state(), "/a/1=x");
     assert_has(&etcd.ok(r"printf '\nget /a --prefix=true\n\n\n' | ekctl txn"), "/a/1");
