@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use rustix::fs::Access;
 use rustix::io::Errno;
 
-use crate::data_dir::{LOCK_FILE, LOG_FILE};
+use crate::inspect::{LOCK_FILE, LOG_FILE};
 use crate::server::STAGING_DIR;
 use crate::server_config::image::DATABASE;
 use crate::shell::quote_path;

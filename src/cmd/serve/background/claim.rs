@@ -11,7 +11,7 @@ use super::error::{Error, at};
 use super::find::{SHORT_TIMEOUT, Server, TIMEOUT, attempts, check_database};
 use super::lock::try_lock;
 use super::record::{Flags, Record, absolute};
-use crate::data_dir::{LOCK_FILE, LOG_FILE};
+use crate::inspect::{LOCK_FILE, LOG_FILE};
 use crate::maintain::{AtomicFile, Owner, is_at};
 use crate::server;
 use crate::server_config::Values;

@@ -71,7 +71,7 @@ fn stop(matches: &ArgMatches) -> Result<Exit, Error> {
         if server.is_none() {
             check_database(&directory, File::try_lock_shared)?;
         }
-        (server, format!("in {}", directory.display()))
+        (server, format!("in {}", absolute(&directory)))
     };
     print_error(&match server {
         Some(server) => server.stop().map(|()| format!("stopped process {}", server.pid))?,

@@ -12,7 +12,7 @@ use nix::unistd::Pid;
 use super::error::{Error, at};
 use super::lock::{Holder, holder};
 use super::record::Record;
-use crate::data_dir::LOCK_FILE;
+use crate::inspect::LOCK_FILE;
 use crate::server_config::image::DATABASE;
 
 /// How long a server may take to start or to stop.

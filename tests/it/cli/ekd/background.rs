@@ -41,6 +41,7 @@ fn start_and_stop_can_be_repeated() {
     let outcome = run(script)
         .warns("settings:\n  --ephemeral is false, not true\n  --max-txn-ops is 128, not 5\nhint")
         .warns("default.etcd is in use by process")
+        .warns("ekd: no server is running in /")
         .warns("also needs its own --name")
         .warns("would modify the backup");
     let files = "default.etcd default.etcd/ekd.log default.etcd/member";
