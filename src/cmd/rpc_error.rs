@@ -87,13 +87,15 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         }
         client::Error::ClusterTooOld { .. } => {
             return Some(
-                "start every member and finish the upgrade; the cluster version follows within a few seconds",
+                "start every member and finish the upgrade; the cluster version follows \
+                 within a few seconds",
             );
         }
         client::Error::GrpcProxy { .. } => return Some(LIST_MEMBERS),
         client::Error::RequestTooLarge { .. } => {
             return Some(
-                "this is the client's limit; raise it with --max-request-bytes, and the server's limit too",
+                "this is the client's limit; raise it with --max-request-bytes, and the \
+                 server's limit too",
             );
         }
         error if error.is_request_too_large() => {
@@ -111,17 +113,20 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         }
         errors::NO_SPACE => {
             return Some(
-                "the write may still have been applied; `ekctl doctor` prints the `defrag` command that frees space and clears the alarm",
+                "the write may still have been applied; `ekctl doctor` prints the `defrag` \
+                 command that frees space and clears the alarm",
             );
         }
         errors::NOT_FOR_LEARNER if matches!(error, client::Error::Login(_)) => {
             return Some(
-                "a learner rejects password logins; to see its state, run `endpoint status --cluster` with a voter in --endpoints",
+                "a learner rejects password logins; to see its state, run `endpoint status \
+                 --cluster` with a voter in --endpoints",
             );
         }
         errors::NOT_FOR_LEARNER => {
             return Some(
-                "a learner serves only `get --consistency=s` and `endpoint status`; use another endpoint, or run `member promote`",
+                "a learner serves only `get --consistency=s` and `endpoint status`; use \
+                 another endpoint, or run `member promote`",
             );
         }
         errors::ROOT_USER_MISSING => {
@@ -142,7 +147,8 @@ fn hint(error: &client::Error) -> Option<&'static str> {
     match (error.outcome(), has_leaderless_member(error)) {
         (Outcome::Unknown, true) => {
             return Some(
-                "it may have been applied; run `ekctl doctor`, and check the result before you retry",
+                "it may have been applied; run `ekctl doctor`, and check the result before \
+                 you retry",
             );
         }
         (Outcome::Unknown, false) => {
@@ -150,7 +156,8 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         }
         (_, true) if matches!(error, client::Error::Login(_)) => {
             return Some(
-                "a password login needs a leader; list every member in --endpoints, use a client certificate, or read a data directory with `ekutl`",
+                "a password login needs a leader; list every member in --endpoints, use a \
+                 client certificate, or read a data directory with `ekutl`",
             );
         }
         _ => {}
@@ -163,7 +170,10 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         }
         Cause::SpeaksPlaintext => Some("use an http:// endpoint"),
         Cause::UnknownAuthority => Some("pass the server's CA certificate with --cacert FILE"),
-        Cause::WrongName { .. } => Some("use one of the certificate's names in --endpoints, or pass it with --tls-server-name"),
+        Cause::WrongName { .. } => Some(
+            "use one of the certificate's names in --endpoints, or pass it with \
+             --tls-server-name",
+        ),
         Cause::ClientCertificate(text) if text == NO_CLIENT_CERTIFICATE => {
             Some("pass a client certificate with --cert and --key")
         }
@@ -171,7 +181,8 @@ fn hint(error: &client::Error) -> Option<&'static str> {
             "--cert must allow clientAuth and be signed by a CA in the server's --trusted-ca-file",
         ),
         Cause::NotHttp2(_) => Some(
-            "this may be a peer port, which is 2380 by default; use the member's client port, which is 2379 by default",
+            "this may be a peer port, which is 2380 by default; use the member's client port, \
+             which is 2379 by default",
         ),
         Cause::BadAddress(_) => Some("endpoints look like 127.0.0.1:2379 or https://host:2379"),
         Cause::ConnectTimedOut(_) if all_timed_out => {

@@ -295,7 +295,8 @@ fn of_snap(
             let (a, b) = (role(members.get(&id)), role(configured.get(&id)));
             if a != b {
                 conflicts.push(format!(
-                    "member {id:x}: role: the .snap file has {a} in its store but {b} in its conf state"
+                    "member {id:x}: role: the .snap file has {a} in its store but {b} in its \
+                     conf state"
                 ));
             }
         }

@@ -97,7 +97,8 @@ impl Source {
         let Some(replayed) = &self.replayed else { return Vec::new() };
         let omitted = (replayed.to < replayed.last).then(|| {
             format!(
-                "WAL entries after {} are omitted, because this member did not record them as committed",
+                "WAL entries after {} are omitted, because this member did not record them as \
+                 committed",
                 replayed.to
             )
         });

@@ -48,7 +48,9 @@ pub(crate) fn check_unused(values: &Values) -> Result<(), String> {
         other => return Err(format!("unknown logger option {}", quoted(other.as_bytes()))),
     }
     if values.gate("LeaseCheckpointPersist") && !values.gate("LeaseCheckpoint") {
-        return Err("enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint".to_owned());
+        return Err("enabling feature gate LeaseCheckpointPersist requires enabling feature gate \
+                    LeaseCheckpoint"
+            .to_owned());
     }
     let check = values.text("compact-hash-check-time");
     if let Ok(time) = check.parse::<GoDuration>()
@@ -67,7 +69,11 @@ pub(crate) fn check_unused(values: &Values) -> Result<(), String> {
         let outputs = log_outputs(values);
         let files = outputs.iter().filter(|to| !["default", "stderr", "stdout"].contains(to));
         if files.count() != 1 {
-            return Err("--log-outputs requires a single file path when --log-rotate-config-json is defined".to_owned());
+            return Err(
+                "--log-outputs requires a single file path when --log-rotate-config-json is \
+                 defined"
+                    .to_owned(),
+            );
         }
         serde_json::from_str::<Rotation>(values.text("log-rotation-config-json")).map_err(
             |error| match error.classify() {
@@ -101,7 +107,8 @@ pub(crate) fn election_timeout(values: &Values) -> Result<u64, String> {
     }
     if election < heartbeat.saturating_mul(5) {
         return Err(format!(
-            "--election-timeout[{election}ms] should be at least as 5 times as --heartbeat-interval[{heartbeat}ms]"
+            "--election-timeout[{election}ms] should be at least as 5 times as \
+             --heartbeat-interval[{heartbeat}ms]"
         ));
     }
     if election > 50_000 {
@@ -195,7 +202,8 @@ pub(crate) fn check_advertised_hosts(values: &Values) -> Result<(), String> {
         ("initial-advertise-peer-urls", "must be \"host:port\""),
         (
             "advertise-client-urls",
-            "must be in the format \"host:port\", \"unix:/path/to/socket\" or \"unixs:/path/to/socket\"",
+            "must be in the format \"host:port\", \"unix:/path/to/socket\" or \
+             \"unixs:/path/to/socket\"",
         ),
     ] {
         let urls = values.list(flag);

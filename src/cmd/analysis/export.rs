@@ -257,9 +257,12 @@ impl Export<'_> {
             let key = &value.pair.key;
             match choice {
                 Choice::Last => {}
-                Choice::Earlier => findings.rewound.add("the last one has a deletionTimestamp", key),
+                Choice::Earlier => {
+                    findings.rewound.add("the last one has a deletionTimestamp", key);
+                }
                 Choice::Terminating => findings.terminating.add(
-                    "no readable revision without a deletionTimestamp remains; use an older snapshot",
+                    "no readable revision without a deletionTimestamp remains; use an older \
+                     snapshot",
                     key,
                 ),
                 Choice::Unchecked(error) => findings.unchecked.add(error, key),

@@ -307,9 +307,15 @@ pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut dyn Write) -> Result<
             let tx = db.tx();
             let hwm = tx.meta().hwm;
             if from.0 < 2 || from >= hwm {
-                return Err(job.fail_of_file(format!("page ID ({from}) out of range [2, {hwm})"), || {
-                    format!("--from-page {from}: the page must be at least 2 and below the high-water mark {hwm}")
-                }));
+                return Err(job.fail_of_file(
+                    format!("page ID ({from}) out of range [2, {hwm})"),
+                    || {
+                        format!(
+                            "--from-page {from}: the page must be at least 2 and below the \
+                             high-water mark {hwm}"
+                        )
+                    },
+                ));
             }
             Ok(db::check_below(&tx, from).map_err(crate::inspect::OpenError::from)?)
         });
@@ -400,8 +406,9 @@ mod tests {
         node(&mut text, &root, 0, true).unwrap();
         assert_eq!(
             String::from_utf8(text).unwrap(),
-            "{\n    \"name\": \"root\",\n    \"keyN\": 0,\n    \"buckets\": [\n        {\n            \
-             \"name\": \"a\\u003c\",\n            \"keyN\": 3\n        }\n    ]\n}"
+            "{\n    \"name\": \"root\",\n    \"keyN\": 0,\n    \"buckets\": [\n        \
+             {\n            \"name\": \"a\\u003c\",\n            \"keyN\": 3\n        }\n    \
+             ]\n}"
         );
     }
 }

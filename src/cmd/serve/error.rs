@@ -19,7 +19,8 @@ pub(super) enum Error {
     #[error("listen {} {address}: bind: {}", address.network(), go_error(source))]
     Bind { address: Address, source: io::Error },
     #[error(
-        "the open file limit is {limit}, and the server needs more than {}; raise it with `ulimit -n`",
+        "the open file limit is {limit}, and the server needs more than {}; raise it with \
+         `ulimit -n`",
         server::RESERVED_FILES
     )]
     FileLimit { limit: u64 },
@@ -46,7 +47,8 @@ pub(super) enum Error {
     #[error("{0}")]
     Seed(String),
     #[error(
-        "--auto-auth applies only to a new store, and this one has authentication disabled; remove the flag and run `ekctl auth enable`"
+        "--auto-auth applies only to a new store, and this one has authentication disabled; \
+         remove the flag and run `ekctl auth enable`"
     )]
     AuthDisabled,
     #[error("cannot enable authentication with {ROOT_PASSWORD}: {0}")]
@@ -108,8 +110,8 @@ impl Error {
     fn hint(&self) -> Option<String> {
         match self {
             Self::Bind { source, .. } if source.kind() == io::ErrorKind::AddrInUse => Some(
-                "stop the other server, or choose another address with --port or --listen-client-urls; \
-                 a second server also needs its own --name or --data-dir"
+                "stop the other server, or choose another address with --port or \
+                 --listen-client-urls; a second server also needs its own --name or --data-dir"
                     .to_owned(),
             ),
             Self::TempDir(_) => Some("set TMPDIR to a writable directory".to_owned()),

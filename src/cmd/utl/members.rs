@@ -47,7 +47,10 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Err
         let report = with_names(MembersReport::of_file(&path, &context.reader.opening)?, context);
         context.show(&output, &FileMembers(&report))?;
         if report.database.iter().flat_map(|it| it.members.values()).any(|it| it.is_learner) {
-            context.note("note: some etcd releases do not record a promotion in the database, so a learner may be a voter");
+            context.note(
+                "note: some etcd releases do not record a promotion in the database, so a \
+                 learner may be a voter",
+            );
         }
         report
     } else {

@@ -88,7 +88,8 @@ pub(super) fn transfer(survey: &Survey, peer: &Member, check: Check) -> Option<F
         let message =
             format!("{name} receives a snapshot, but {failures} earlier transfers to it failed");
         Finding::new(check, Severity::Error, message).caused_by(CauseId::NotJoined).hint(
-            "wait for this transfer; if it also fails, check the member's free disk space and its link to the leader",
+            "wait for this transfer; if it also fails, check the member's free disk space and \
+             its link to the leader",
         )
     })
 }

@@ -122,8 +122,14 @@ pub(super) fn fsync(survey: &Survey, now: i64) -> Vec<Finding> {
     let mut findings: Vec<_> = slow.map(|message| warning(message).hint(DISK_HINT)).collect();
     let hung = describe(survey, |it, state| is_hung(survey, it, state).then(|| it.name.clone()));
     findings.extend(hung.map(|names| {
-        let message = format!("the disk of {names} may be stuck: no fsync ended there, while the cluster went on");
-        Finding::new(Check::Fsync, Severity::Error, message).hint("check its volume and the kernel's log for I/O errors; if they are fine, check the network")
+        let message = format!(
+            "the disk of {names} may be stuck: no fsync ended there, while the cluster went \
+             on"
+        );
+        Finding::new(Check::Fsync, Severity::Error, message).hint(
+            "check its volume and the kernel's log for I/O errors; if they are fine, check \
+             the network",
+        )
     }));
     let stuck =
         describe(survey, |it, _| it.sample().is_some_and(is_stuck).then(|| it.name.clone()));

@@ -9,9 +9,16 @@ use crate::doctor::Severity;
 pub(crate) fn check_revision(survey: &Survey, expected: i64) -> Finding {
     let finding = |severity, message| Finding::new(Check::Revision, severity, message);
     match survey.reachable().map(|(_, state)| state.revision()).max().unwrap_or(0) {
-        found if found >= expected => finding(Severity::Ok, format!("{found}, which is at least {expected}")),
-        found => finding(Severity::Error, format!("the revision is {found}, but should be at least {expected}")).hint(
-            "etcd does not serve the expected data; stop it before clients write to it, and check its --data-dir and its volume",
+        found if found >= expected => {
+            finding(Severity::Ok, format!("{found}, which is at least {expected}"))
+        }
+        found => finding(
+            Severity::Error,
+            format!("the revision is {found}, but should be at least {expected}"),
+        )
+        .hint(
+            "etcd does not serve the expected data; stop it before clients write to it, and \
+             check its --data-dir and its volume",
         ),
     }
 }

@@ -69,7 +69,8 @@ fn flags(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
             }
             Ok(_) => {
                 let message = format!(
-                    "no removed flag is on the command line of {members} (not checked: ETCD_* variables)"
+                    "no removed flag is on the command line of {members} (not checked: ETCD_* \
+                     variables)"
                 );
                 Finding::new(Check::Upgrade, Severity::Ok, message)
             }

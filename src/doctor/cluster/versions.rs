@@ -26,8 +26,8 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
         let message =
             format!("a minor version was skipped: {new} runs on {ahead}, and {old} on {behind}");
         findings.push(finding(Severity::Error, message).hint(format!(
-            "etcd upgrades by one minor version at a time, and {new} can panic when an older member \
-             restarts; run 3.{next} on {ahead} first, and then on {behind}"
+            "etcd upgrades by one minor version at a time, and {new} can panic when an older \
+             member restarts; run 3.{next} on {ahead} first, and then on {behind}"
         )));
     } else if groups.len() > 1 {
         let found = finding(Severity::Warning, format!("members run different versions: {list}"));

@@ -43,7 +43,8 @@ pub(super) fn check(member: &Member<'_>, summary: &ClusterSummary, found: &mut F
     let is_kubernetes = settings.installer.is_some_and(|it| !it.client_certificates().is_empty());
     if is_kubernetes && summary.keys == Some(0) {
         found.warnings.push(format!(
-            "{name} has no keys; unless this Kubernetes cluster is new, check --data-dir and its volume"
+            "{name} has no keys; unless this Kubernetes cluster is new, check --data-dir and \
+             its volume"
         ));
     }
     let listed: BTreeSet<_> =

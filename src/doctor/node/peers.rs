@@ -79,9 +79,9 @@ fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: 
             cite(problem)
         );
         let compare = Step::new(
-            "Compare --initial-cluster and --initial-cluster-token on all members. If the cluster \
-             is new, make them equal, rename this member's `member` directory, restart it, and skip \
-             the rest. If the others have served without it, replace it.",
+            "Compare --initial-cluster and --initial-cluster-token on all members. If the \
+             cluster is new, make them equal, rename this member's `member` directory, restart \
+             it, and skip the rest. If the others have served without it, replace it.",
             [],
         );
         return found.fault(
@@ -131,10 +131,15 @@ fn failed_tls(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
                  under {}, but handshakes with {peer} fail",
                 ca.display()
             ),
-            Step::new("Compare this checksum on all nodes.", [format!("sha256sum {}", quote_path(&ca))]).then(Step::new(
-                "Give the node that differs the cluster's CA certificate, reissue its peer and server \
-                 certificates from that CA, and restart it. Keep its data. If none differs, restart the \
-                 members one at a time, because etcd reads its CA files only at its start.",
+            Step::new(
+                "Compare this checksum on all nodes.",
+                [format!("sha256sum {}", quote_path(&ca))],
+            )
+            .then(Step::new(
+                "Give the node that differs the cluster's CA certificate, reissue its peer \
+                 and server certificates from that CA, and restart it. Keep its data. If none \
+                 differs, restart the members one at a time, because etcd reads its CA files \
+                 only at its start.",
                 [],
             )),
         ),
@@ -158,8 +163,14 @@ fn not_joined(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
         member.name,
         cite(problem)
     );
-    let repair = Plan::note("Keep this member's data. If it was just added or was down for long, it may still be catching up.")
-        .then(Plan::ekctl("Ask the other members whether they have a quorum and reach its peer URL.", [Fix::Diagnose]));
+    let repair = Plan::note(
+        "Keep this member's data. If it was just added or was down for long, it may still be \
+         catching up.",
+    )
+    .then(Plan::ekctl(
+        "Ask the other members whether they have a quorum and reach its peer URL.",
+        [Fix::Diagnose],
+    ));
     let repair = Step { is_complete: true, ..member.connection().via_peers(repair) };
     found.fault(CauseId::NotJoined, Start::Unknown, text, repair);
 }
@@ -193,8 +204,9 @@ fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
         [],
     );
     if member.data().is_some() {
-        repair.description += " Only if no majority can ever start, because data is lost or an added \
-            peer URL is wrong, run `ekutl doctor --quorum-lost DIR...` on all data directories that are left.";
+        repair.description += " Only if no majority can ever start, because data is lost or an added peer URL \
+                               is wrong, run `ekutl doctor --quorum-lost DIR...` on all data directories that \
+                               are left.";
     }
     found.fault(CauseId::LostQuorum, Start::Unknown, text, repair);
 }

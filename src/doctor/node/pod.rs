@@ -67,7 +67,10 @@ fn check_mounts(member: &Member<'_>, found: &mut Findings) {
         // Docker keeps a container's files at a restart, and a Pod without volumes is disposable.
         if !has_volumes || matches!(settings.workload, Some(Workload::Container(_))) {
             found.warnings.extend(flag.ends_with("-dir").then(|| {
-                format!("--{flag} is {path}, which is on no volume, so a new container starts without it")
+                format!(
+                    "--{flag} is {path}, which is on no volume, so a new container starts \
+                     without it"
+                )
             }));
         } else if flag.ends_with("-dir") {
             let text = format!("{text}, so etcd loses that directory at every restart");

@@ -79,7 +79,8 @@ pub(super) fn check_down(member: &Member<'_>, found: &mut Findings) {
         }
         Some((Some(time), _)) => {
             return found.warnings.push(format!(
-                "{name} was stopped{}, and its log shows no later start; if you did not stop it, read {next}",
+                "{name} was stopped{}, and its log shows no later start; if you did not stop \
+                 it, read {next}",
                 on(time)
             ));
         }

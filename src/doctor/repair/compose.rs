@@ -93,10 +93,15 @@ impl Compose {
         let checks = self.directory.iter().map(|setting| {
             let whole = quote(&format!("{setting} "));
             let message = format!(
-                "the new container lacks {setting}; unless you changed that, {ADVICE}, and create it again"
+                "the new container lacks {setting}; unless you changed that, {ADVICE}, and \
+                 create it again"
             );
-            let check = or_fail(format!("{inspect} | tr ']\\n' '  ' | grep -qF -e {whole}"), &message);
-            Plan::shell(format!("Check that it still has {setting}, which gives its data directory."), [check])
+            let check =
+                or_fail(format!("{inspect} | tr ']\\n' '  ' | grep -qF -e {whole}"), &message);
+            Plan::shell(
+                format!("Check that it still has {setting}, which gives its data directory."),
+                [check],
+            )
         });
         checks.fold(plan, Plan::then).then(Plan::shell("Start it.", [container.command("start")]))
     }

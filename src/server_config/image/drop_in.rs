@@ -51,7 +51,8 @@ pub(crate) fn limit_default_host(
         let prefix = if cfg_variables.is_empty() { "ETCD_" } else { PREFIX };
         let scheme = if is_tls_requested(values) { "https" } else { "http" };
         values.warn(format!(
-            "listening on 127.0.0.1 only, because the container {place}; to serve other machines, set {prefix}LISTEN_CLIENT_URLS={scheme}://0.0.0.0:2379"
+            "listening on 127.0.0.1 only, because the container {place}; to serve other \
+             machines, set {prefix}LISTEN_CLIENT_URLS={scheme}://0.0.0.0:2379"
         ));
     }
 }

@@ -29,9 +29,12 @@ impl Grammar<'_> {
         match path[path.len() - 1].get_name() {
             _ if is_strict => message.exit = Exit::BadArgs,
             "diff" | "grep" => message.exit = Exit::CannotTell,
-            "verify" | "doctor" | "salvage" | "members" | "snap" if has_flag => message.stderr.push_str(
-                "note: nothing was checked; with --strict-exit, a usage error exits with 128 instead of 1\n",
-            ),
+            "verify" | "doctor" | "salvage" | "members" | "snap" if has_flag => {
+                message.stderr.push_str(
+                    "note: nothing was checked; with --strict-exit, a usage error exits with 128 \
+                     instead of 1\n",
+                );
+            }
             _ => {}
         }
         message

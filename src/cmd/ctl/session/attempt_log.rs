@@ -116,8 +116,8 @@ pub(super) fn balancer_text(endpoint: &str, cause: &Cause) -> String {
         Cause::BadAddress(text) => format!("dial tcp: {text}"),
         Cause::Resolve { host, .. } => format!("dial tcp: lookup {host}: no such host"),
         Cause::SpeaksTls => {
-            return "latest balancer error: connection error: desc = \"error reading server preface: \
-                    EOF\""
+            return "latest balancer error: connection error: desc = \"error reading server \
+                    preface: EOF\""
                 .to_owned();
         }
         Cause::SpeaksPlaintext => return TLS_HANDSHAKE_EOF.to_owned(),
@@ -132,7 +132,8 @@ pub(super) fn balancer_text(endpoint: &str, cause: &Cause) -> String {
         }
     };
     format!(
-        "latest balancer error: connection error: desc = \"transport: Error while dialing: {dialing}\""
+        "latest balancer error: connection error: desc = \"transport: Error while dialing: \
+         {dialing}\""
     )
 }
 

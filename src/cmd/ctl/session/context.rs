@@ -376,7 +376,10 @@ impl Context {
             },
             _ => Error::usage("--key requires --cert"),
         };
-        Err(error.hint("--key is the private key for TLS; commands such as import select one key with --exact-key"))
+        Err(error.hint(
+            "--key is the private key for TLS; commands such as import select one key with \
+             --exact-key",
+        ))
     }
 
     pub(super) fn identity(&mut self, globals: &Globals) -> Result<Identity, Error> {

@@ -25,12 +25,21 @@ pub(super) fn new_member(values: &Values) -> Result<NewMember, String> {
     let cluster = InitialCluster::parse(&cluster).map_err(invalid)?;
     let own = cluster.urls(name);
     if own.is_some() && cluster.names().count() > 1 {
-        return Err("--initial-cluster lists other members, but ekd runs a single node; list only this member, or run real etcd members with `ekd cluster` or etcdkit's packaging/compose-cluster.yaml".to_owned());
+        return Err(
+            "--initial-cluster lists other members, but ekd runs a single node; list only \
+             this member, or run real etcd members with `ekd cluster` or etcdkit's \
+             packaging/compose-cluster.yaml"
+                .to_owned(),
+        );
     }
     // etcd stores the URLs of --initial-cluster, and derives the member ID from them.
     let peer_urls = texts(own.unwrap_or(&advertised));
     let refused = if values.text("initial-cluster-state") == "existing" {
-        Some("cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs: ekd cannot join a cluster; use --initial-cluster-state=new".to_owned())
+        Some(
+            "cannot fetch cluster info from peer urls: could not retrieve cluster information \
+             from the given URLs: ekd cannot join a cluster; use --initial-cluster-state=new"
+                .to_owned(),
+        )
     } else if own.is_none() {
         let name = quoted(name.as_bytes());
         Some(format!("couldn't find local name {name} in the initial cluster configuration"))
@@ -71,7 +80,9 @@ fn check_no_discovery(values: &Values) -> Result<(), String> {
     }
     let bootstraps = ["initial-cluster", "discovery-srv", "discovery-endpoints"];
     if bootstraps.iter().filter(|flag| values.is_set(flag)).count() > 1 {
-        return Err("multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\", \"discovery-endpoints\" or \"discovery-srv\"".to_owned());
+        return Err("multiple discovery or bootstrap flags are set. Choose one of \
+                    \"initial-cluster\", \"discovery-endpoints\" or \"discovery-srv\""
+            .to_owned());
     }
     if values.text("discovery-fallback") == "proxy" {
         return Err(

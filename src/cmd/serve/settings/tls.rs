@@ -45,16 +45,22 @@ impl TlsSettings {
                 listeners.iter().filter(|it| it.plaintext && it.kind != ListenerKind::Metrics)
             {
                 values.warn(format!(
-                    "{} accepts plaintext clients without certificates; the TLS flags apply only to https:// and unixs:// URLs",
+                    "{} accepts plaintext clients without certificates; the TLS flags apply \
+                     only to https:// and unixs:// URLs",
                     listener.address
                 ));
             }
         }
         let Some(secure) = listeners.iter().find(|listener| listener.tls) else { return Ok(None) };
         let identity = identity.ok_or_else(|| match secure.kind {
-            ListenerKind::Metrics => "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url".to_owned(),
+            ListenerKind::Metrics => {
+                "client TLS key/cert (--cert-file, --key-file) must be provided for metrics \
+                 secure url"
+                    .to_owned()
+            }
             _ => format!(
-                "TLS key/cert (--cert-file, --key-file) must be provided for client url {}://{} with HTTPS scheme",
+                "TLS key/cert (--cert-file, --key-file) must be provided for client url \
+                 {}://{} with HTTPS scheme",
                 secure.scheme(),
                 secure.address
             ),

@@ -93,7 +93,10 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Err
     context.show(&output, &written)?;
     if stops {
         return Err(Error::new(format!("keys may be lost, so {} was not kept", out.display()))
-            .hint("if you have a backup or another member's data, add it with --base, or restore that backup instead")
+            .hint(
+                "if you have a backup or another member's data, add it with --base, or \
+                 restore that backup instead",
+            )
             .hint("to accept the loss, repeat the command with --on-loss continue"));
     }
     Ok(if written.complete || args.on_loss.is_some() { Exit::Success } else { Exit::Error })

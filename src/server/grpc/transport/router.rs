@@ -150,12 +150,14 @@ impl<S: Admit> Table<S> {
             streaming(started, move |state, call, mut messages, outgoing| async move {
                 // Unlike a unary call, a server stream in grpc-go requires exactly one request.
                 let Some(bytes) = messages.next().await? else {
-                    let text = "cardinality violation: received no request message from non-client-streaming RPC";
+                    let text = "cardinality violation: received no request message from \
+                                non-client-streaming RPC";
                     return Err(Refused::new(Code::Internal, text));
                 };
                 let request = frame::decode(bytes, Undecodable::Stream)?;
                 if messages.next().await?.is_some() {
-                    let text = "cardinality violation: received multiple request messages for non-client-streaming RPC";
+                    let text = "cardinality violation: received multiple request messages for \
+                                non-client-streaming RPC";
                     return Err(Refused::new(Code::Internal, text));
                 }
                 handler(state, call, request, outgoing).await

@@ -38,7 +38,8 @@ pub(super) fn connect(
         Some(expected) if expected.is_same(&found) == Some(false) => {
             let endpoint = cluster.endpoints.join(",");
             Err(Error::new(format!(
-                "{endpoint} leads to another etcd: {found} answers there, but the configuration describes {expected}"
+                "{endpoint} leads to another etcd: {found} answers there, but the \
+                 configuration describes {expected}"
             ))
             .hint("pass that etcd's file with --config, or confirm the address with --endpoints"))
         }
