@@ -11,20 +11,10 @@
 //!
 //! The description of a workload can hold passwords, so no message and no `Debug` output quotes it.
 
-mod address;
-mod choice;
-mod compose;
-mod docker;
-mod engine;
+mod engines;
 mod error;
-mod forward;
 mod identity;
-pub(crate) mod inspect;
-mod kubectl;
-pub(crate) mod manifest;
-mod pod_status;
-mod podman;
-mod process;
+mod pods;
 #[cfg(test)]
 pub(crate) mod recorded;
 mod reply;
@@ -36,22 +26,23 @@ mod service;
 mod state;
 #[cfg(test)]
 mod tests;
-mod volume;
 mod workload;
 
-pub(crate) use address::Address;
-pub(crate) use compose::ComposeFile;
-pub(crate) use docker::Container;
-use engine::Engine;
+pub(crate) use engines::address::Address;
+pub(crate) use engines::compose::ComposeFile;
+pub(crate) use engines::docker::Container;
+use engines::engine::Engine;
+pub(crate) use engines::inspect;
+pub(crate) use engines::volume::Volume;
 pub(crate) use error::Error;
-pub(crate) use forward::forwarding_processes;
 pub(crate) use identity::Identity;
-pub(crate) use kubectl::{Pod, api_server};
+pub(crate) use pods::forward::forwarding_processes;
+pub(crate) use pods::kubectl::{Pod, api_server};
+pub(crate) use pods::manifest;
 pub(crate) use route::{Guess, Route};
 pub(crate) use routes::Routes;
 pub(crate) use runner::Runner;
 pub(crate) use selector::{Origin, Selector};
 pub(crate) use service::Service;
 pub(crate) use state::State;
-pub(crate) use volume::Volume;
 pub(crate) use workload::Workload;

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde::de::DeserializeOwned;
 
-use super::manifest::StatefulSet;
+use super::pods::manifest::StatefulSet;
 use super::{Container, Engine, Pod, reply};
 
 pub(crate) const ENGINES: [&str; 4] = ["docker-20", "docker-28", "podman-4", "podman-5"];

@@ -7,9 +7,9 @@ use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use super::address::Basis;
-use super::forward::Forward;
-use super::process::Process;
+use super::engines::address::Basis;
+use super::engines::process::Process;
+use super::pods::forward::Forward;
 use super::{Address, Error, Identity, Service, Workload};
 use crate::calendar::Timestamp;
 use crate::host::{is_loopback, is_wildcard};

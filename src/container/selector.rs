@@ -1,7 +1,8 @@
 //! The flags that select a container or a Pod, and what a saved context adds to them.
 
 use super::error::Runtime;
-use super::{Container, Engine, Error, Pod, Runner, Workload, kubectl};
+use super::pods::kubectl;
+use super::{Container, Engine, Error, Pod, Runner, Workload};
 
 /// What `kubectl` calls the objects that people put before a slash.
 const OBJECT_KINDS: [&str; 9] =

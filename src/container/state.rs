@@ -1,8 +1,8 @@
 //! The runtime's own verdict on etcd's container.
 
-use super::inspect::Inspect;
-use super::manifest::Manifest;
-use super::pod_status::{
+use super::engines::inspect::Inspect;
+use super::pods::manifest::Manifest;
+use super::pods::pod_status::{
     ContainerState, ContainerStatus, Event, Explanation, PodStatus, Terminated,
 };
 use crate::calendar::{Timestamp, utc_minute};

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use serde_json::json;
 
-use super::address::{Basis, Placement};
-use super::choice::Candidates;
-use super::compose::Project;
-use super::inspect::{Inspect, NamedVolume};
-use super::manifest::{List, Manifest};
-use super::pod_status::Event;
+use super::engines::address::{Basis, Placement};
+use super::engines::choice::Candidates;
+use super::engines::compose::Project;
+use super::engines::inspect::{Inspect, NamedVolume};
+use super::pods::manifest::{List, Manifest};
+use super::pods::pod_status::Event;
 use super::recorded::{ENGINES, container, pod, replies};
 use super::{ComposeFile, Container, Error, State, Volume, reply};
 

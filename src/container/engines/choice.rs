@@ -1,27 +1,27 @@
 //! Chooses the container that the value of `--container` means.
 
 use super::compose::Project;
-use super::{Container, Error};
+use crate::container::{Container, Error};
 
 /// Everything that a name can refer to.
-pub(super) struct Candidates<'a> {
-    pub(super) name: &'a str,
+pub(in crate::container) struct Candidates<'a> {
+    pub(in crate::container) name: &'a str,
     /// The container with that name, or whose ID starts with it.
-    pub(super) inspected: Option<Container>,
+    pub(in crate::container) inspected: Option<Container>,
     /// The containers of the Compose services with that name, in any project.
-    pub(super) services: Vec<Container>,
+    pub(in crate::container) services: Vec<Container>,
     /// The project of the working directory.
-    pub(super) project: Option<Project>,
+    pub(in crate::container) project: Option<Project>,
 }
 
 impl Candidates<'_> {
     /// Returns whether the services cannot matter, which saves two runs of the engine's program.
-    pub(super) fn is_settled(&self) -> bool {
+    pub(in crate::container) fn is_settled(&self) -> bool {
         self.named().is_some_and(|named| self.project.as_ref().is_none_or(|it| it.owns(named)))
     }
 
     /// Chooses by name, by Compose service or by ID, in that order.
-    pub(super) fn choose(&self) -> Result<Option<Container>, Error> {
+    pub(in crate::container) fn choose(&self) -> Result<Option<Container>, Error> {
         let chosen = match self.named() {
             Some(named) => Some(named.clone()),
             // A service such as `db` can also be the start of an ID.

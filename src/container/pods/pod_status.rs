@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use super::reply::non_empty;
+use crate::container::reply::non_empty;
 
 #[derive(Clone, Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
@@ -32,11 +32,11 @@ pub(crate) struct Explanation {
 }
 
 impl Explanation {
-    pub(super) fn is(&self, reason: &str) -> bool {
+    pub(in crate::container) fn is(&self, reason: &str) -> bool {
         self.reason.as_deref() == Some(reason)
     }
 
-    pub(super) fn text(&self) -> Option<String> {
+    pub(in crate::container) fn text(&self) -> Option<String> {
         let reason = self.reason.as_ref()?;
         Some(match &self.message {
             Some(message) => format!("{reason}: {message}"),
@@ -67,7 +67,7 @@ pub(crate) struct ContainerStatus {
 }
 
 impl ContainerStatus {
-    pub(super) fn waiting(&self) -> Option<&Explanation> {
+    pub(in crate::container) fn waiting(&self) -> Option<&Explanation> {
         self.state.as_ref()?.waiting.as_ref()
     }
 }

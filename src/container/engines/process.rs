@@ -4,8 +4,8 @@ use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 
 use super::inspect::Inspect;
-use super::{Container, State};
 use crate::calendar::Timestamp;
+use crate::container::{Container, State};
 use crate::host::process_age;
 
 /// How far the engine's record of a start can be from the kernel's, in seconds.
@@ -26,11 +26,11 @@ impl Container {
 }
 
 /// The main process of a container.
-pub(super) struct Process(u64);
+pub(in crate::container) struct Process(u64);
 
 impl Process {
     /// Returns `None` if this machine has no such process, as with a remote engine.
-    pub(super) fn of(inspect: &Inspect) -> Option<Self> {
+    pub(in crate::container) fn of(inspect: &Inspect) -> Option<Self> {
         let process = Self(inspect.state.pid?);
         process.read("cgroup").contains(inspect.id.as_ref()?).then_some(process)
     }
@@ -40,7 +40,7 @@ impl Process {
     }
 
     /// Returns whether the engine's process that started this one is in our network namespace.
-    pub(super) fn has_engine_in_our_network(&self) -> bool {
+    pub(in crate::container) fn has_engine_in_our_network(&self) -> bool {
         // Each network namespace has its own inodes under /proc/PID/net.
         let network = |pid: &str| Some(fs::metadata(format!("/proc/{pid}/net/dev")).ok()?.ino());
         let status = self.read("status");
@@ -51,7 +51,7 @@ impl Process {
     /// Returns whether the process's network has a connection from our port `client`.
     ///
     /// Returns `None` if that network has no socket on `port`, as under a sandboxing runtime.
-    pub(super) fn is_connected(&self, port: u16, client: u16) -> Option<bool> {
+    pub(in crate::container) fn is_connected(&self, port: u16, client: u16) -> Option<bool> {
         let mut has_port = false;
         for table in ["net/tcp6", "net/tcp"] {
             let table = self.read(table);

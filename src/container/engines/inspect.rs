@@ -7,7 +7,7 @@ use std::path::Path;
 
 use serde::{Deserialize, Deserializer};
 
-use super::reply::non_empty;
+use crate::container::reply::non_empty;
 
 /// An engine's description of a container.
 #[derive(Clone, Default, Deserialize)]
@@ -59,7 +59,7 @@ impl Inspect {
     }
 
     /// Returns the directory of a volume that `mount` shows, unless it shows the whole volume.
-    pub(super) fn subpath<'a>(&'a self, mount: &'a Mount) -> Option<&'a str> {
+    pub(in crate::container) fn subpath<'a>(&'a self, mount: &'a Mount) -> Option<&'a str> {
         // Podman reports it with the mount, and Docker only with the request.
         let destination = Path::new(mount.destination.as_ref()?);
         let request =
@@ -74,7 +74,7 @@ impl Inspect {
     }
 
     /// Returns the container whose network this one shares.
-    pub(super) fn network_owner(&self) -> Option<&str> {
+    pub(in crate::container) fn network_owner(&self) -> Option<&str> {
         self.host_config.network_mode.strip_prefix("container:")
     }
 }

@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-use super::reply::{or_default, valid_items};
-use super::{Container, Runner};
+use crate::container::reply::{or_default, valid_items};
+use crate::container::{Container, Runner};
 use crate::shell::{ASSIGNMENT, split};
 
 /// The names that Compose looks for, in its order.
@@ -44,18 +44,18 @@ impl ComposeFile {
     }
 }
 
-pub(super) struct Project {
+pub(in crate::container) struct Project {
     /// The main file.
-    pub(super) file: PathBuf,
+    pub(in crate::container) file: PathBuf,
     /// The content of all files.
-    pub(super) documents: Vec<ComposeFile>,
+    pub(in crate::container) documents: Vec<ComposeFile>,
     /// The value of `COMPOSE_PROJECT_NAME`, which overrides the name in the files.
-    pub(super) name: Option<String>,
+    pub(in crate::container) name: Option<String>,
 }
 
 impl Project {
     /// Like Compose, looks at `COMPOSE_FILE`, and then at this directory and its parents.
-    pub(super) fn find(runner: Runner) -> Option<Self> {
+    pub(in crate::container) fn find(runner: Runner) -> Option<Self> {
         let variable = |name| {
             let exported = (runner.variable)(name).and_then(|it| it.into_string().ok());
             exported.or_else(|| value_in_env_file(Path::new(".env"), name))
@@ -82,7 +82,7 @@ impl Project {
     /// Returns the containers of this project.
     ///
     /// The variable decides, or else the directory in which they were started, or else the name in the files.
-    pub(super) fn select(&self, containers: &[Container]) -> Vec<Container> {
+    pub(in crate::container) fn select(&self, containers: &[Container]) -> Vec<Container> {
         let with = |label: &str, is_wanted: &dyn Fn(&str) -> bool| -> Vec<_> {
             let has_label =
                 |it: &&Container| it.inspect.compose_label(label).is_some_and(is_wanted);
@@ -100,16 +100,16 @@ impl Project {
         if here.is_empty() { with("project", &|it| Some(it) == name) } else { here }
     }
 
-    pub(super) fn owns(&self, container: &Container) -> bool {
+    pub(in crate::container) fn owns(&self, container: &Container) -> bool {
         !self.select(std::slice::from_ref(container)).is_empty()
     }
 
-    pub(super) fn defines(&self, service: &str) -> bool {
+    pub(in crate::container) fn defines(&self, service: &str) -> bool {
         self.documents.iter().any(|it| it.services.contains_key(service))
     }
 
     /// An included file can define any service.
-    pub(super) fn may_define(&self, service: &str) -> bool {
+    pub(in crate::container) fn may_define(&self, service: &str) -> bool {
         self.defines(service) || self.documents.iter().any(|it| it.include.is_some())
     }
 }

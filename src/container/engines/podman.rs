@@ -2,23 +2,23 @@
 
 use serde::Deserialize;
 
-use super::{Engine, Error};
+use crate::container::{Engine, Error};
 
-pub(super) const CONNECTION_VARIABLE: &str = "CONTAINER_CONNECTION";
-pub(super) const HOST_VARIABLE: &str = "CONTAINER_HOST";
+pub(in crate::container) const CONNECTION_VARIABLE: &str = "CONTAINER_CONNECTION";
+pub(in crate::container) const HOST_VARIABLE: &str = "CONTAINER_HOST";
 
 /// An item of `system connection list`.
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
-pub(super) struct Connection {
-    pub(super) name: String,
+pub(in crate::container) struct Connection {
+    pub(in crate::container) name: String,
     #[serde(rename = "URI")]
-    pub(super) url: String,
+    pub(in crate::container) url: String,
     #[serde(default, rename = "Default")]
     is_default: bool,
 }
 
-pub(super) enum Destination {
+pub(in crate::container) enum Destination {
     /// Podman runs the containers itself.
     Local,
     Url(String),
@@ -27,7 +27,7 @@ pub(super) enum Destination {
 
 impl Destination {
     /// Returns `None` if the program is not Podman, or does not know the selected connection.
-    pub(super) fn of(engine: &Engine) -> Result<Option<Self>, Error> {
+    pub(in crate::container) fn of(engine: &Engine) -> Result<Option<Self>, Error> {
         let list = engine.call(&["system", "connection", "list", "--format", "json"]);
         let mut connections = match list.json::<Vec<Connection>>() {
             Err(Error::Failed { .. }) => return Ok(None),

@@ -3,11 +3,11 @@
 use std::fs::File;
 use std::sync::{Arc, OnceLock};
 
-use super::error::Runtime;
 use super::manifest::{List, Manifest, Owner, PodContainer, StatefulSet};
 use super::pod_status::Event;
-use super::runner::Call;
-use super::{Error, Runner, State};
+use crate::container::error::Runtime;
+use crate::container::runner::Call;
+use crate::container::{Error, Runner, State};
 use crate::excerpt::Url;
 
 /// The labels that name an application. The Pods of one StatefulSet agree on them.
@@ -29,7 +29,7 @@ pub(crate) struct Pod {
 
 impl Pod {
     /// Reads the Pod with this name. If it has ended, returns the only Pod of `deployment`.
-    pub(super) fn find(&self, deployment: Option<&str>) -> Result<Self, Error> {
+    pub(in crate::container) fn find(&self, deployment: Option<&str>) -> Result<Self, Error> {
         let found = self.read();
         let has_ended = found.as_ref().map_or_else(Error::is_not_found, Self::has_ended);
         let Some(deployment) = deployment.filter(|_| has_ended) else { return found };
@@ -58,7 +58,7 @@ impl Pod {
     }
 
     /// Describes another Pod of the same Kubernetes cluster.
-    pub(super) fn with(&self, manifest: Manifest) -> Option<Self> {
+    pub(in crate::container) fn with(&self, manifest: Manifest) -> Option<Self> {
         Some(Self {
             context: self.context.clone(),
             server: self.server.clone(),
@@ -74,7 +74,7 @@ impl Pod {
         self.manifest.etcd_container()
     }
 
-    pub(super) fn call(&self, words: &[&str]) -> Call {
+    pub(in crate::container) fn call(&self, words: &[&str]) -> Call {
         // Only a Pod that has not been read yet can lack a namespace.
         let namespace = Some(&*self.namespace).filter(|name| !name.is_empty());
         kubectl(words, self.context.as_deref(), namespace, self.runner)
@@ -94,7 +94,7 @@ impl Pod {
     }
 
     /// Returns whether the Pods have one owner, or are the same static Pod on two nodes.
-    pub(super) fn is_sibling(&self, other: &Self) -> bool {
+    pub(in crate::container) fn is_sibling(&self, other: &Self) -> bool {
         match self.static_name() {
             Some(name) => other.static_name() == Some(name),
             None => self.owner().is_some() && self.owner() == other.owner(),
@@ -108,7 +108,7 @@ impl Pod {
     }
 
     /// Lists the other Pods of the namespace that may run etcd.
-    pub(super) fn neighbors(&self) -> Result<Vec<Self>, Error> {
+    pub(in crate::container) fn neighbors(&self) -> Result<Vec<Self>, Error> {
         let selector = self.neighbor_selector();
         let call = self.call(&["get", "pods", "-o", "json"]).option("-l", selector.as_deref());
         let list: List<Manifest> = call.json()?;
@@ -117,7 +117,7 @@ impl Pod {
     }
 
     /// A selector only shortens the reply. Other owners can give each member its own labels.
-    pub(super) fn neighbor_selector(&self) -> Option<String> {
+    pub(in crate::container) fn neighbor_selector(&self) -> Option<String> {
         if !matches!(self.owner()?.kind.as_str(), "StatefulSet" | "Node") {
             return None;
         }
@@ -126,7 +126,7 @@ impl Pod {
     }
 
     /// Reads the Pod again. A Deployment gives the successor of a Pod another name.
-    pub(super) fn refresh(&self) -> Result<Self, Error> {
+    pub(in crate::container) fn refresh(&self) -> Result<Self, Error> {
         // Another kubeconfig with the same context name can have replaced the file.
         if let Some((context, saved)) = self.context.as_deref().zip(self.server.as_deref()) {
             let found = api_server(context, self.runner)?;
@@ -157,7 +157,7 @@ impl Pod {
     }
 
     /// A Deployment names its ReplicaSet after itself and the hash of the template.
-    pub(super) fn deployment(&self) -> Option<&str> {
+    pub(in crate::container) fn deployment(&self) -> Option<&str> {
         let hash = self.manifest.metadata.label("pod-template-hash")?;
         self.owner()?.name.strip_suffix(hash)?.strip_suffix('-')
     }
@@ -167,12 +167,15 @@ impl Pod {
     }
 
     /// Returns the call that prints the log since the container's last start.
-    pub(super) fn current_log(&self) -> Call {
+    pub(in crate::container) fn current_log(&self) -> Call {
         let container = self.etcd_container().map(|it| &*it.name);
         self.call(&["logs", &self.name, "--timestamps"]).option("-c", container)
     }
 
-    pub(super) fn logs(&self, tail: Option<&str>) -> Result<Vec<(String, File)>, Error> {
+    pub(in crate::container) fn logs(
+        &self,
+        tail: Option<&str>,
+    ) -> Result<Vec<(String, File)>, Error> {
         let call = self.current_log().option("--tail", tail);
         let mut logs = vec![(self.name.clone(), call.spool(false)?)];
         // Between two restarts, both requests return the same run. The kubelet may also have
@@ -204,7 +207,7 @@ fn kubectl(words: &[&str], context: Option<&str>, namespace: Option<&str>, runne
 }
 
 /// Returns `None` if kubectl has no context, as inside a Pod.
-pub(super) fn current_context(runner: Runner) -> Result<Option<String>, Error> {
+pub(in crate::container) fn current_context(runner: Runner) -> Result<Option<String>, Error> {
     match kubectl(&["config", "current-context"], None, None, runner).text() {
         Err(Error::Failed { .. }) => Ok(None),
         name => Ok(Some(name?).filter(|name| !name.is_empty())),
@@ -217,7 +220,10 @@ pub(crate) fn api_server(context: &str, runner: Runner) -> Result<String, Error>
     Ok(Url::new(kubectl(&words, Some(context), None, runner).text()?).to_string())
 }
 
-pub(super) fn default_namespace(context: &str, runner: Runner) -> Result<String, Error> {
+pub(in crate::container) fn default_namespace(
+    context: &str,
+    runner: Runner,
+) -> Result<String, Error> {
     let words = ["config", "view", "--minify", "-o", "jsonpath={.contexts[0].context.namespace}"];
     let name = kubectl(&words, Some(context), None, runner).text()?;
     Ok(if name.is_empty() { "default".to_owned() } else { name })

@@ -1,18 +1,18 @@
 //! Where this machine reaches the port of a container, and how sure that is.
 
 use super::process::Process;
-use super::{Container, Error};
+use crate::container::{Container, Error};
 use crate::host::{is_loopback, is_wildcard};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Address {
     pub(crate) host: String,
     pub(crate) port: u16,
-    pub(super) basis: Basis,
+    pub(in crate::container) basis: Basis,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Basis {
+pub(in crate::container) enum Basis {
     /// A port that the engine publishes on this machine, or a forward into a Pod's own network.
     Vouched,
     /// The container's own IP address, which another engine can also have assigned.
@@ -23,7 +23,7 @@ pub(super) enum Basis {
 
 /// Where an engine runs, as seen from this machine.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Placement {
+pub(in crate::container) enum Placement {
     /// The engine uses this machine's network.
     Local,
     /// The engine's URL names this other host.
@@ -34,12 +34,16 @@ pub(super) enum Placement {
 
 impl Container {
     /// Returns whether the engine is known to use this machine's network.
-    pub(super) fn has_local_engine(&self) -> bool {
+    pub(in crate::container) fn has_local_engine(&self) -> bool {
         Process::of(&self.inspect).is_some_and(|it| it.has_engine_in_our_network())
     }
 
     /// Returns where this machine reaches a port that etcd has bound on the address `listener`.
-    pub(super) fn address(&self, listener: &str, port: u16) -> Result<Address, Error> {
+    pub(in crate::container) fn address(
+        &self,
+        listener: &str,
+        port: u16,
+    ) -> Result<Address, Error> {
         if let Some(owner) = self.inspect.network_owner() {
             return Self::inspect_one(&self.engine, owner)?.address(listener, port);
         }
@@ -52,7 +56,7 @@ impl Container {
     }
 
     /// Prefers a port of the engine's host, because only that host can reach a private address.
-    pub(super) fn choose_address(
+    pub(in crate::container) fn choose_address(
         &self,
         listener: &str,
         port: u16,

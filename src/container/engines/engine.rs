@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use super::error::Runtime;
 use super::podman::{CONNECTION_VARIABLE, Destination, HOST_VARIABLE};
-use super::runner::Call;
-use super::{Error, Runner};
+use crate::container::error::Runtime;
+use crate::container::runner::Call;
+use crate::container::{Error, Runner};
 use crate::excerpt::Url;
 use crate::host::is_loopback;
 
@@ -24,12 +24,12 @@ pub(crate) struct Engine {
     pub(crate) address: Option<String>,
     /// What a context from etcdkit 0.7 has instead, because it did not ask Podman.
     older_address: Option<String>,
-    pub(super) runner: Runner,
+    pub(in crate::container) runner: Runner,
 }
 
 impl Engine {
     /// Uses `docker`, or else `podman`.
-    pub(super) fn find(runner: Runner) -> Result<Self, Error> {
+    pub(in crate::container) fn find(runner: Runner) -> Result<Self, Error> {
         let path = (runner.variable)("PATH").unwrap_or("/usr/bin:/bin".into());
         let is_installed =
             |name: &&str| std::env::split_paths(&path).any(|it| it.join(name).is_file());
@@ -39,17 +39,17 @@ impl Engine {
         }
     }
 
-    pub(super) fn call(&self, words: &[&str]) -> Call {
+    pub(in crate::container) fn call(&self, words: &[&str]) -> Call {
         self.runner.call(&[self.program]).args(words).variable(self.selection.clone())
     }
 
-    pub(super) fn variable(&self, name: &str) -> Option<String> {
+    pub(in crate::container) fn variable(&self, name: &str) -> Option<String> {
         (self.runner.variable)(name).map(|value| value.to_string_lossy().into_owned())
     }
 
     /// Keeps the current engine, so that a later `docker context use` or `podman system connection
     /// default` has no effect.
-    pub(super) fn pin(mut self) -> Result<Self, Error> {
+    pub(in crate::container) fn pin(mut self) -> Result<Self, Error> {
         let address = match self.address_in_variables() {
             None if self.program == "docker" => self.pin_docker_context()?,
             address => address,
@@ -98,7 +98,7 @@ impl Engine {
     }
 
     /// Fails unless this pinned engine is the `saved` one. Returns a note if that cannot be known.
-    pub(super) fn expect(&self, saved: &str) -> Result<Option<String>, Error> {
+    pub(in crate::container) fn expect(&self, saved: &str) -> Result<Option<String>, Error> {
         if self.older_address.as_deref() != Some(saved) {
             Error::expect_runtime(Runtime::Engine, Some(saved), self.address.as_deref())?;
             return Ok(None);
@@ -113,7 +113,7 @@ impl Engine {
     }
 
     /// Returns the host of an engine whose URL names another machine.
-    pub(super) fn remote_host(&self) -> Result<Option<String>, Error> {
+    pub(in crate::container) fn remote_host(&self) -> Result<Option<String>, Error> {
         let Some(address) = &self.address else { return self.clone().pin()?.remote_host() };
         let url = address.parse::<http::Uri>().ok();
         let url = url.filter(|url| url.scheme_str().is_some_and(|scheme| scheme != "unix"));

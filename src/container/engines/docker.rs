@@ -10,8 +10,8 @@ use super::choice::Candidates;
 use super::compose::Project;
 use super::inspect::Inspect;
 use super::process::Process;
-use super::runner::Call;
-use super::{Engine, Error};
+use crate::container::runner::Call;
+use crate::container::{Engine, Error};
 
 const SERVICE_LABEL: &str = "com.docker.compose.service";
 
@@ -27,13 +27,13 @@ pub(crate) struct Container {
 
 impl Container {
     /// Returns `None` if the description has no name.
-    pub(super) fn new(engine: &Engine, inspect: Inspect) -> Option<Self> {
+    pub(in crate::container) fn new(engine: &Engine, inspect: Inspect) -> Option<Self> {
         let name = inspect.name.as_ref()?.trim_start_matches('/').to_owned();
         Some(Self { engine: engine.clone(), name, inspect: inspect.into(), note: None })
     }
 
     /// Finds a container by its name, its Compose service or its ID.
-    pub(super) fn find(engine: &Engine, name: &str) -> Result<Self, Error> {
+    pub(in crate::container) fn find(engine: &Engine, name: &str) -> Result<Self, Error> {
         let inspected = match Self::inspect_one(engine, name) {
             Err(error) if error.is_not_found() => None,
             result => Some(result?),
@@ -48,7 +48,7 @@ impl Container {
     }
 
     /// Finds a container by its name only. `inspect` would also take the start of an ID.
-    pub(super) fn find_exact(engine: &Engine, name: &str) -> Result<Self, Error> {
+    pub(in crate::container) fn find_exact(engine: &Engine, name: &str) -> Result<Self, Error> {
         match Self::inspect_one(engine, name) {
             Ok(found) if found.name == name => Ok(found),
             Err(error) if !error.is_not_found() => Err(error),
@@ -76,7 +76,7 @@ impl Container {
         if found.is_empty() { Err(call.failure("it describes no container")) } else { Ok(found) }
     }
 
-    pub(super) fn inspect_one(engine: &Engine, name: &str) -> Result<Self, Error> {
+    pub(in crate::container) fn inspect_one(engine: &Engine, name: &str) -> Result<Self, Error> {
         Ok(Self::inspect_all(engine, &[name.to_owned()])?.swap_remove(0))
     }
 
@@ -85,7 +85,7 @@ impl Container {
     }
 
     /// Returns whether two containers are in one Compose project. Without one, their networks decide.
-    pub(super) fn is_deployed_with(&self, other: &Self) -> bool {
+    pub(in crate::container) fn is_deployed_with(&self, other: &Self) -> bool {
         let both = [self, other];
         match both.map(|it| it.inspect.compose_label("project")) {
             [Some(one), Some(other)] => one == other,
@@ -94,20 +94,20 @@ impl Container {
     }
 
     /// Lists the other containers on this container's networks.
-    pub(super) fn neighbors(&self) -> Result<Vec<Self>, Error> {
+    pub(in crate::container) fn neighbors(&self) -> Result<Vec<Self>, Error> {
         let filters: Vec<_> = self.networks().map(|name| format!("network={name}")).collect();
         let mut names = if filters.is_empty() { Vec::new() } else { list(&self.engine, &filters)? };
         names.retain(|name| *name != self.name);
         Self::inspect_all(&self.engine, &names)
     }
 
-    pub(super) fn log(&self, tail: Option<&str>) -> Result<File, Error> {
+    pub(in crate::container) fn log(&self, tail: Option<&str>) -> Result<File, Error> {
         let call = self.engine.call(&["logs", "--timestamps"]).option("--tail", tail);
         call.args(&[&self.name]).spool(true)
     }
 
     /// Returns the call that prints the log since the container's last start.
-    pub(super) fn current_log(&self) -> Call {
+    pub(in crate::container) fn current_log(&self) -> Call {
         // The engine can record the start after the process has logged its first lines.
         let finished =
             self.inspect.state.finished_at.as_deref().filter(|it| !it.starts_with("0001"));
@@ -153,7 +153,7 @@ impl Container {
     }
 
     /// Returns the host of an engine that runs on another machine.
-    pub(super) fn remote_host(&self) -> Result<Option<String>, Error> {
+    pub(in crate::container) fn remote_host(&self) -> Result<Option<String>, Error> {
         if Process::of(&self.inspect).is_some() { Ok(None) } else { self.engine.remote_host() }
     }
 }

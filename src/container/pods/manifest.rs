@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::pod_status::PodStatus;
-use super::reply::{self, or_default, valid_items};
+use crate::container::reply::{self, or_default, valid_items};
 
 /// A Pod, or the template for one.
 #[derive(Clone, Default, Deserialize)]
@@ -106,7 +106,7 @@ impl Metadata {
         self.owner_references.first()
     }
 
-    pub(super) fn label(&self, name: &str) -> Option<&str> {
+    pub(in crate::container) fn label(&self, name: &str) -> Option<&str> {
         self.labels.get(name).map(String::as_str).filter(|value| !value.is_empty())
     }
 }
@@ -319,7 +319,7 @@ pub(crate) struct ClaimRetention {
 
 /// The reply to a `kubectl get` without a name.
 #[derive(Deserialize)]
-pub(super) struct List<T> {
+pub(in crate::container) struct List<T> {
     #[serde(default = "Vec::new")]
-    pub(super) items: Vec<T>,
+    pub(in crate::container) items: Vec<T>,
 }

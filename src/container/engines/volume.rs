@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use super::Container;
 use super::inspect::{Inspect, Mount, MountKind, NamedVolume};
+use crate::container::Container;
 
 #[derive(Debug, Clone)]
 pub(crate) struct Volume {

@@ -14,8 +14,8 @@ use std::thread;
 
 use rustix::process::{Pid, Signal, kill_process_group};
 
-use super::runner::{Call, Running, Tail};
-use super::{Error, Pod};
+use crate::container::runner::{Call, Running, Tail};
+use crate::container::{Error, Pod};
 
 const WATCHDOG: &str = "read -r line; kill -s KILL 0";
 
@@ -31,8 +31,8 @@ const MAX_LINE_BYTES: u64 = 64 << 10;
 
 /// A forwarded port on 127.0.0.1. Dropping it ends kubectl.
 #[derive(Debug)]
-pub(super) struct Forward {
-    pub(super) port: u16,
+pub(in crate::container) struct Forward {
+    pub(in crate::container) port: u16,
     events: Receiver<Event>,
     _group: Option<Group>,
 }
@@ -44,7 +44,7 @@ enum Event {
 }
 
 impl Forward {
-    pub(super) fn start(pod: &Pod, port: u16) -> Result<Self, Error> {
+    pub(in crate::container) fn start(pod: &Pod, port: u16) -> Result<Self, Error> {
         let (name, port) = (format!("pod/{}", pod.name), format!(":{port}"));
         let call = pod.call(&["port-forward", &name, &port, "--address", "127.0.0.1"]);
         let (sender, events) = mpsc::channel();
@@ -65,7 +65,7 @@ impl Forward {
     }
 
     /// kubectl exits after the Pod has refused a connection, and it never reconnects.
-    pub(super) fn is_alive(&self) -> bool {
+    pub(in crate::container) fn is_alive(&self) -> bool {
         matches!(self.events.try_recv(), Err(TryRecvError::Empty))
     }
 }
