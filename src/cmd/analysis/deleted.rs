@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use bytes::Bytes;
 
 use super::{KubernetesPrinter, count};
-use crate::cmd::output::{Format, OutputOptions, Show, json, kv, stderr, table, warn};
+use crate::cmd::output::{Format, OutputOptions, Show, json, kv, stderr, warn};
 use crate::inspect::GetRequest;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
 use crate::pb::mvccpb::KeyValue;
@@ -84,7 +84,7 @@ impl<R> Show for DeletedView<'_, R> {
             Ok(row)
         };
         let rows = self.keys().iter().map(row).collect::<io::Result<Vec<_>>>()?;
-        table::draw(out, &[kv::PAIR_HEADINGS, &["deleted revision"]].concat(), &rows)
+        kv::draw_pairs(out, &[kv::PAIR_HEADINGS, &["deleted revision"]].concat(), &rows)
     }
 
     fn raw(&self, out: &mut dyn Write) -> io::Result<()> {

@@ -45,7 +45,7 @@ pub(crate) use kubernetes::{KubernetesArgs, KubernetesFormat, KubernetesPrinter}
 pub(crate) use live_top::LiveTop;
 pub(crate) use out_file::OutFile;
 pub(crate) use patterns::{PatternArgs, check_exclusions, may_have_key, warn_unused_exclusion};
-pub(crate) use range_args::{RangeArgs, exclude, range_of};
+pub(crate) use range_args::{RangeArgs, exclude, prefixes_hint, range_of};
 pub(crate) use selector::{ObjectArgs, Positional, SelectorArgs, is_clearly_prefix};
 pub(crate) use tally::note;
 pub(crate) use tree::TreeFlags;

@@ -122,6 +122,11 @@ impl RangeArgs {
     }
 }
 
+/// Returns the hint for `--prefix A --prefix B`, where the flag is a switch and has no value.
+pub(crate) fn prefixes_hint(args: &[OsString], prefix: bool) -> Option<&'static str> {
+    (prefix && args.len() > 1).then_some("to select several prefixes, write --prefix=P for each")
+}
+
 /// Returns the key and range end that the arguments, `--prefix` and `--from-key` select.
 pub(crate) fn range_of(
     args: &[OsString],
@@ -133,7 +138,7 @@ pub(crate) fn range_of(
         if prefix || from_key {
             return Err(Error::usage(
                 "too many arguments, only accept one argument when `--prefix` or `--from-key` is set",
-            ));
+            ).hints(prefixes_hint(args, prefix)));
         }
         return Ok((key, args[1].clone().into_vec()));
     }

@@ -16,6 +16,7 @@ use crate::cmd::compat::go_flags;
 use crate::cmd::compat::go_flags::NumError;
 use crate::cmd::dump_db::kubernetes::DecodeArgs;
 use crate::cmd::input::InputArgs;
+use crate::cmd::output::help;
 use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{KeyFilter, Wanted};
 
@@ -238,6 +239,8 @@ fn parse_native(args: &[OsString]) -> Parsed {
         let flag = OsString::from("--");
         *word = [flag.as_os_str(), word.as_os_str()].into_iter().collect();
     }
+    let is_short_help =
+        args.iter().any(|word| word == "-h") && !args.iter().any(|word| word == "--help");
     let with_two_dashes = std::iter::once(name).chain(args);
     let cli = match Cli::try_parse_from(with_two_dashes) {
         Ok(cli) => cli,
@@ -245,7 +248,8 @@ fn parse_native(args: &[OsString]) -> Parsed {
             if message.use_stderr() {
                 return usage_error(&describe_problem(&message));
             }
-            let stdout = message.render().to_string();
+            let page = message.render().to_string();
+            let stdout = if is_short_help { help::short(&page) } else { page };
             return Parsed::Message { stdout, stderr: String::new(), exit: Exit::Success };
         }
     };

@@ -92,9 +92,13 @@ impl Columns {
         Ok(())
     }
 
-    /// Spreads the columns over several tables that fit. Each table repeats the first column.
+    /// Spreads the columns over several tables that fit. Each table repeats the first column
+    /// that names every row, which a column of marks such as `*` does not.
     fn split(&self, width: usize) -> Option<Vec<Self>> {
-        let (first, rest) = self.0.split_first()?;
+        let is_name = |cell: &Cell| cell.text.contains(char::is_alphanumeric);
+        let at = self.0.iter().position(|it| it.cells[1..].iter().all(is_name)).unwrap_or(0);
+        let first = self.0.get(at)?;
+        let rest = self.0[..at].iter().chain(&self.0[at + 1..]);
         let mut parts = vec![Self(vec![first.clone()])];
         for column in rest {
             match parts.last_mut().filter(|part| part.width() + GAP + column.width <= width) {

@@ -3,9 +3,11 @@
 use std::io::{self, Write};
 
 use prost::Message;
+use unicode_width::UnicodeWidthStr;
 
 use super::super::quote::quote;
-use super::{OutputOptions, Show, ShowError, WITH_FIELDS, fields, json};
+use super::columns::GAP;
+use super::{OutputOptions, Show, ShowError, WITH_FIELDS, fields, fit, json, table};
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{
     DeleteRangeResponse, PutResponse, RangeResponse, TxnResponse, WatchResponse,
@@ -81,6 +83,9 @@ pub fn fields_pair(
     fields::lease(out, &format!("{prefix}Lease"), pair.lease, output)
 }
 
+/// A table truncates a key or a value after this many characters.
+const MAX_CELL: usize = 64;
+
 pub(crate) const PAIR_HEADINGS: &[&str] =
     &["key", "value", "create revision", "mod revision", "version", "lease"];
 
@@ -96,17 +101,64 @@ pub(crate) fn pair_row(pair: &KeyValue) -> Vec<String> {
     ]
 }
 
+/// Draws rows of [`pair_row`]. On a terminal, a truncated value takes one line. If the other
+/// columns leave too little room for the values, those columns get a second table.
+pub(crate) fn draw_pairs(
+    out: &mut dyn Write,
+    headings: &[&str],
+    rows: &[Vec<String>],
+) -> io::Result<()> {
+    const KEY: usize = 0;
+    const VALUE: usize = 1;
+    const MIN_ROOM: usize = 24;
+    let Some(width) = fit::terminal_width().filter(|_| !table::fits(headings, rows)) else {
+        return table::draw(out, headings, rows);
+    };
+    let widest = |at: usize| rows.iter().map(|row| row[at].width()).max().unwrap_or(0);
+    // A narrow table drops its empty columns, and wraps its headings.
+    let needed = |at: usize| match widest(at) {
+        0 => 0,
+        cells => headings[at].split(' ').map(str::len).fold(cells, usize::max) + GAP,
+    };
+    let beside_key = width.saturating_sub(needed(KEY));
+    let beside_all = beside_key.saturating_sub((VALUE + 1..headings.len()).map(needed).sum());
+    let splits = beside_all < widest(VALUE).min(MIN_ROOM);
+    let room = if splits { beside_key.max(MIN_ROOM) } else { beside_all };
+    let (mut headings, mut rows) = (headings.to_vec(), rows.to_vec());
+    for row in &mut rows {
+        shorten(&mut row[VALUE], room);
+    }
+    if splits {
+        table::draw(out, &headings[..=VALUE], &rows)?;
+        writeln!(out)?;
+        headings.remove(VALUE);
+        for row in &mut rows {
+            row.remove(VALUE);
+        }
+    }
+    table::draw(out, &headings, &rows)
+}
+
+/// Shortens a truncated cell to `width`, and keeps the size at its end.
+fn shorten(cell: &mut String, width: usize) {
+    let Some((end, _)) = cell.char_indices().nth(MAX_CELL) else { return };
+    let size = cell.split_off(end);
+    while cell.width() > width.saturating_sub(size.width()) {
+        cell.pop();
+    }
+    cell.push_str(&size);
+}
+
 /// Escapes and truncates bytes for a table cell.
 fn cell(bytes: &[u8]) -> String {
-    const WIDTH: usize = 64;
     let mut quoted = Vec::new();
-    let shown = &bytes[..bytes.len().min(4 * WIDTH)];
+    let shown = &bytes[..bytes.len().min(4 * MAX_CELL)];
     super::super::quote::quote_open(&mut quoted, shown);
     let text = String::from_utf8_lossy(&quoted).replace("\\\"", "\"");
-    if text.chars().count() <= WIDTH && shown.len() == bytes.len() {
+    if text.chars().count() <= MAX_CELL && shown.len() == bytes.len() {
         return text;
     }
-    let cut: String = text.chars().take(WIDTH).collect();
+    let cut: String = text.chars().take(MAX_CELL).collect();
     format!("{cut}… ({} bytes)", bytes.len())
 }
 
@@ -117,7 +169,7 @@ impl Show for RangeResponse {
 
     fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
         let rows: Vec<_> = self.kvs.iter().map(pair_row).collect();
-        super::table::draw(out, PAIR_HEADINGS, &rows)
+        draw_pairs(out, PAIR_HEADINGS, &rows)
     }
 
     fn raw(&self, out: &mut dyn Write) -> io::Result<()> {

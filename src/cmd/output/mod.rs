@@ -11,6 +11,7 @@ pub mod endpoint;
 pub mod fields;
 pub(crate) mod fit;
 mod format;
+pub(crate) mod help;
 pub mod json;
 pub mod kv;
 pub mod lease;

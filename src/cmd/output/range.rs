@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use prost::Message;
 
 use super::kv::{fields_pair, json_pair, pair_row, simple_pair};
-use super::{Format, OutputOptions, fields, json, plain, table};
+use super::{Format, OutputOptions, fields, json, plain};
 use crate::pb::etcdserverpb::{RangeResponse, ResponseHeader};
 use crate::pb::mvccpb::KeyValue;
 
@@ -118,7 +118,9 @@ impl RangeWriter {
                 let tail = RangeResponse { more, count, ..Default::default() };
                 out.write_all(&tail.encode_to_vec())
             }
-            Format::Table | Format::Grid => table::draw(out, super::kv::PAIR_HEADINGS, &self.rows),
+            Format::Table | Format::Grid => {
+                super::kv::draw_pairs(out, super::kv::PAIR_HEADINGS, &self.rows)
+            }
             Format::Simple | Format::Ndjson | Format::Raw => Ok(()),
         }
     }

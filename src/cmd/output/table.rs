@@ -75,6 +75,20 @@ pub(crate) fn fits(headings: &[&str], rows: &[Vec<String>]) -> bool {
     fit::terminal_width().is_none_or(|width| Columns::new(headings, rows).width() <= width)
 }
 
+/// Removes the `optional` columns, in that order, until the table [`fits`].
+pub(crate) fn omit_to_fit(headings: &mut Vec<&str>, rows: &mut [Vec<String>], optional: &[&str]) {
+    for name in optional {
+        if !fits(headings, rows)
+            && let Some(at) = headings.iter().position(|it| it == name)
+        {
+            headings.remove(at);
+            for row in &mut *rows {
+                row.remove(at);
+            }
+        }
+    }
+}
+
 /// Like [`borderless`], but a pipe gets a box without color.
 pub(crate) fn list(out: &mut dyn Write, headings: &[&str], rows: &[Vec<String>]) -> io::Result<()> {
     if io::stdout().is_terminal() {

@@ -65,7 +65,7 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
         Parsed::Values(values) => values,
         Parsed::ShortHelp if has_subcommand => return Ok(print_help(subcommand().render_help())),
         Parsed::Help if has_subcommand => return Ok(print_help(subcommand().render_long_help())),
-        Parsed::ShortHelp if !as_etcd => return Ok(print_help(help::command().render_help())),
+        Parsed::ShortHelp if !as_etcd => return Ok(print_short_help(help::command())),
         Parsed::Help | Parsed::ShortHelp => {
             let mut help = help::command().mut_subcommands(|it| {
                 let is_hidden = as_etcd && it.get_name() != "run";
@@ -257,6 +257,10 @@ fn reject(error: String, is_plain: bool) -> Exit {
 
 pub(super) fn print_help(page: impl std::fmt::Display) -> Exit {
     print(color::paint_help(&page.to_string()))
+}
+
+pub(super) fn print_short_help(mut command: clap::Command) -> Exit {
+    print_help(crate::cmd::output::help::short(&command.render_help().to_string()))
 }
 
 pub(super) fn print(text: impl std::fmt::Display) -> Exit {

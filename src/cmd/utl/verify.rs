@@ -214,11 +214,11 @@ fn database(facts: &DatabaseFacts) -> String {
         None => "storage version not recorded".into(),
     };
     format!(
-        "{version}, revision {}, {} keys in {} rows, compacted at {}, consistent index {}, term \
+        "{version}, revision {}, {} in {}, compacted at {}, consistent index {}, term \
          {}, {} of {} pages in use",
         or_dash(facts.last_revision),
-        facts.keys,
-        facts.revisions,
+        text::count(facts.keys, "key"),
+        text::count(facts.revisions, "row"),
         or_dash(facts.compacted),
         or_dash(facts.consistent_index),
         or_dash(facts.term),

@@ -38,6 +38,9 @@ fn doubtful_selections_change_nothing() {
     let etcd = EmbeddedServer::with(KEYS);
     for (line, message) in [
         ("del --exclude /b", "needs a selection"),
+        ("get --prefix /a --prefix /b", "write --prefix=P for each"),
+        ("del --prefix /a --prefix /b", "write --prefix=P for each"),
+        ("watch --prefix /a --prefix /b", "write --prefix=P for each"),
         ("del --prefix=", "must not be empty"),
         ("del --prefix --glob '*'", "need a key"),
         ("del /b --prefix=yes", "cannot be combined"),

@@ -13,6 +13,7 @@ use super::annotation::{Annotation, target};
 use super::pflag::NATIVE_ONLY;
 use super::{Grammar, Style, usage};
 use crate::cmd::output::color::paint_help;
+use crate::cmd::output::help;
 
 const TEMPLATE: &str =
     "{about-with-newline}\nUsage: {usage}\n\n{before-help}{all-args}{after-help}";
@@ -20,7 +21,7 @@ const COMMANDS_MARKER: &str = "%COMMANDS%";
 const GLOBAL_HEADING: &str = "Global options";
 const EXTENSION_HEADING: &str = "Options added by etcdkit";
 /// `-h` describes the leading groups that fit in this many commands, and only names the others.
-const MAX_DESCRIBED_COMMANDS: usize = 30;
+const MAX_DESCRIBED_COMMANDS: usize = 17;
 
 /// Selects between the pages of `-h` and `--help`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,6 +56,9 @@ impl<'c> Grammar<'c> {
             page = page.version(env!("CARGO_PKG_VERSION"));
         }
         page = match detail {
+            Detail::Short if path.len() == 1 => {
+                page.after_help(None).mut_args(|arg| self.with_native_values(arg))
+            }
             Detail::Short => page.after_help(None),
             Detail::Long => with_long_texts(page),
         };
@@ -67,7 +71,10 @@ impl<'c> Grammar<'c> {
         if let Some(examples) = examples(command) {
             text.push_str(&format!("\nExamples:\n{examples}\n"));
         }
-        paint_help(&text)
+        paint_help(&match detail {
+            Detail::Short => help::short(&text),
+            Detail::Long => help::long(&text),
+        })
     }
 
     /// Returns the command with its own flags first and the tool's global flags last.
@@ -108,6 +115,14 @@ impl<'c> Grammar<'c> {
         page.disable_help_flag(true).arg(help)
     }
 
+    /// Lists all formats of the tool. A flag's own summary has only those of etcd's tool.
+    fn with_native_values(&self, arg: Arg) -> Arg {
+        match arg.get_long().and_then(|flag| Annotation::find(&[], "", flag, self.style)) {
+            Some(annotation) => annotation.apply(arg),
+            None => arg,
+        }
+    }
+
     /// Lists the subcommands. Those of the root are grouped by [`Style::groups`].
     fn command_list(&self, path: &[&'c Command], detail: Detail) -> String {
         let children = path[path.len() - 1].get_subcommands();
@@ -126,7 +141,7 @@ impl<'c> Grammar<'c> {
         let (mut text, mut named, mut listed) = (String::new(), Vec::new(), 0);
         for (title, members) in sections.iter().filter(|(_, members)| !members.is_empty()) {
             listed += members.len();
-            if detail == Detail::Short && listed > MAX_DESCRIBED_COMMANDS {
+            if detail == Detail::Short && !groups.is_empty() && listed > MAX_DESCRIBED_COMMANDS {
                 let names: Vec<_> = members.iter().map(|child| child.get_name()).collect();
                 named.push(format!("{title}: {}", names.join(", ")));
                 continue;

@@ -24,6 +24,9 @@ use crate::ops::survey::Overview;
 
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(2);
 const CLEAR_SCREEN: &[u8] = b"\x1b[H\x1b[J";
+/// Clears the first line apart from the rest, because tmux adds a screen that is cleared at once to
+/// its history.
+const CLEAR_SAMPLE: &[u8] = b"\x1b[H\x1b[K\x1b[B\x1b[J\x1b[H";
 
 const DETAILS: &str = "Finds all members from one endpoint. Needs no quorum, and changes nothing.
 
@@ -125,10 +128,12 @@ fn watch(
         && config::variable("TERM").is_none_or(|name| name != "dumb");
     let configured = session.client.endpoints();
     let (mut latest, mut earlier) = (Ok::<_, Error>(first), None);
+    let mut clear = CLEAR_SCREEN;
     loop {
         if redraws {
             // `context.out` would escape this.
-            io::stdout().write_all(CLEAR_SCREEN)?;
+            io::stdout().write_all(clear)?;
+            clear = CLEAR_SAMPLE;
         }
         match &latest {
             Ok(overview) => {

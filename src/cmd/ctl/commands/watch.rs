@@ -13,7 +13,7 @@ use tokio::task::JoinSet;
 
 use crate::analysis::Selector;
 use crate::client::{self, Client, WatchError};
-use crate::cmd::analysis::{ChangeTable, KeyArgs, KubernetesArgs};
+use crate::cmd::analysis::{ChangeTable, KeyArgs, KubernetesArgs, prefixes_hint};
 use crate::cmd::compat::cobra::{self, NATIVE_ONLY};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::args::warn_ignored;
@@ -123,7 +123,9 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
     context.kubernetes = context.kubernetes.take().map(|it| it.under(&root));
     let target = match selector {
         Some(selector) => Target::selected(selector, &session)?,
-        None => args.target(&keys).map_err(Error::usage)?,
+        None => args
+            .target(&keys)
+            .map_err(|text| Error::usage(text).hints(prefixes_hint(&keys, args.prefix)))?,
     };
     let end = session.block_on(async {
         let mut watches = Watches::new(&root, &session, context);

@@ -229,7 +229,10 @@ impl<R: Read> TxnReader<R> {
                 return Err(reject("put needs a key and a value").with_exit(Exit::BadArgs));
             }
             LineRequest::Put(args) => Request::RequestPut(args.request(&mut io::empty())?),
-            LineRequest::Get(args) => Request::RequestRange(args.request()?),
+            // The hints of `get` and `del` name flags that a transaction does not have.
+            LineRequest::Get(args) => {
+                Request::RequestRange(args.request().map_err(Error::without_hints)?)
+            }
             LineRequest::Del(args) => {
                 if args.args.len() == 2 && !args.range {
                     self.has_unconfirmed_range = true;
@@ -238,7 +241,9 @@ impl<R: Read> TxnReader<R> {
                         format!("line {number}: del with two keys deletes the range between them");
                     self.warnings.push(Diagnostic::new(text).hint(hint).to_string());
                 }
-                Request::RequestDeleteRange(args.request_without_delay()?)
+                Request::RequestDeleteRange(
+                    args.request_without_delay().map_err(Error::without_hints)?,
+                )
             }
         })
     }

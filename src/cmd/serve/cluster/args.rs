@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use super::help::{self, SHARED_FLAGS};
 use super::{control, run};
 use crate::cmd::Exit;
-use crate::cmd::serve::entry::{print_help, usage_error};
+use crate::cmd::serve::entry::{print_help, print_short_help, usage_error};
 use crate::cmd::serve::error::stray_argument;
 use crate::diagnostic::Diagnostic;
 use crate::local_cluster;
@@ -45,7 +45,7 @@ pub(in crate::cmd::serve) fn main(args: &[OsString]) -> Exit {
             control::main(&args[at], [&args[..at], &args[at + 1..]].concat())
         }
         Ok(Invocation::Help { long: true }) => print_help(help::command().render_long_help()),
-        Ok(Invocation::Help { long: false }) => print_help(help::command().render_help()),
+        Ok(Invocation::Help { long: false }) => print_short_help(help::command()),
         Err(error) => usage_error(&format!("{error}\n\nSee `ekd cluster --help`.")),
     }
 }

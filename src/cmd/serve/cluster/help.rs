@@ -36,7 +36,8 @@ member has reacted, for example by electing a leader or by noticing that it has 
 const EXAMPLES: &str = "Examples:
   ekd cluster -- cargo test
   ekd cluster --etcd ~/etcd-3.7/etcd --from default.etcd --data-dir rehearsal
-  ekd cluster --quota-backend-bytes 8000000 -- sh -c 'ekd cluster isolate leader && ekctl doctor'";
+  ekd cluster --quota-backend-bytes 8000000
+  ekd cluster -- sh -c 'ekd cluster isolate leader && ekctl doctor'";
 
 const START_ABOUT: &str = "Start a member that is not running
 

@@ -186,6 +186,9 @@ impl Show for AuthListing {
                 }),
             );
         }
+        if io::stdout().is_terminal() {
+            writeln!(out)?;
+        }
         table::list(out, &["role", "access", "keys"], &rows)
     }
 

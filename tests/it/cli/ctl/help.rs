@@ -32,7 +32,7 @@ fn help(line: &str) -> String {
 }
 
 #[test]
-fn every_command_has_short_help_and_valid_examples() {
+fn every_command_has_valid_examples() {
     use etcdkit::cmd::{Voice, cobra, ctl};
 
     let mut pending = vec![(String::new(), <ctl::Ctl as clap::CommandFactory>::command())];
@@ -46,8 +46,7 @@ fn every_command_has_short_help_and_valid_examples() {
         if matches!(&*path, " snapshot status" | " snapshot restore") {
             continue;
         }
-        let page = help(&format!("{path} -h"));
-        assert!(page.lines().count() <= 60, "{page}");
+        let page = help(&format!("{path} -h")).replace("\\\n", "");
         let (_, examples) = page.split_once("\nExamples:\n").unwrap_or_else(|| panic!("{page}"));
         for example in examples.lines().filter_map(|line| line.strip_prefix("  ekctl ")) {
             let words =
@@ -70,7 +69,7 @@ fn sections_come_in_order() {
             "-h",
             &[
                 "\nKeys:\n",
-                "\nAnalyze and copy:\n  browse ",
+                "\nAnalyze and copy: browse, ",
                 "\nTools: context, ",
                 "--cacert",
                 "--user",

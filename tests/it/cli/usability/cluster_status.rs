@@ -21,6 +21,9 @@ fn status_shows_ekd() {
     }
     let screen = home.on_terminal_until("TERM=xterm exec ekctl status --watch", "FSYNC");
     assert!(screen.starts_with("\x1b[H\x1b[J"), "{screen:?}");
+    let watch = "TERM=xterm exec ekctl status --watch --interval 10ms";
+    let screen = home.on_terminal_until(watch, "\x1b[J\x1b[H");
+    assert_eq!(screen.matches("\x1b[H\x1b[J").count(), 1, "{screen:?}");
     let piped = home.run("ekctl status --watch --interval 10ms | head -18").exits(141).stdout;
     assert!(piped.matches("WRITES/S").count() == 2 && !piped.contains('\x1b'), "{piped}");
     for flags in ["--watch 1s", "--interval 1s", "--watch --interval 0s", "--watch --settings"] {

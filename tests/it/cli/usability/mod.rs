@@ -7,6 +7,7 @@ mod control_characters;
 mod flags;
 mod formats;
 mod harness;
+mod help;
 mod mistakes;
 mod ndjson;
 mod secrets;

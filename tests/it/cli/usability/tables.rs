@@ -56,3 +56,38 @@ fn three_healthy_members_fit_one_screen() {
         assert!(screen.lines().count() <= 8 || screen.contains("\nwarning "), "{screen}");
     }
 }
+
+#[test]
+fn long_values_take_one_line() {
+    let home = Home::with_server(&[]);
+    // The longer key leaves no room for the revisions, which get a second table.
+    for (key, height) in [("/short".to_owned(), 3), ("/long".repeat(7), 5)] {
+        home.ok(&format!("ekctl put {key} {}", "x".repeat(300)));
+        let get = format!("ekctl get {key} -w table");
+        let screen = home.on_terminal(80, &get, "");
+        assert_eq!(screen.lines().count(), height, "{screen}");
+        assert!(screen.contains("x… (300 bytes)") && screen.contains("VERSION"), "{screen}");
+        assert!(home.ok(&get).contains(&"x".repeat(64)));
+    }
+}
+
+#[test]
+fn split_table_repeats_the_names() {
+    let home = Home::new();
+    let url = format!("https://{}.test:2379", "h".repeat(50));
+    home.ok(&format!(
+        "for n in one two; do ekctl context add $n --endpoints {url} --user operator; done"
+    ));
+    home.ok("ekctl context use one");
+    let screen = home.on_terminal(80, "unset ETCDCTL_ENDPOINTS; ekctl context list -w table", "");
+    let tables: Vec<_> = screen.split("\n\n").collect();
+    assert!(tables.len() > 1 && tables.iter().all(|it| it.starts_with("NAME")), "{screen}");
+}
+
+#[test]
+fn status_keeps_a_long_name_on_one_line() {
+    let name = "ip-10-20-30-40.eu-west-1.compute.internal";
+    let line = format!("unset ETCDCTL_ENDPOINTS; ekd run --name {name} -- ekctl status");
+    let screen = Home::new().on_terminal(80, &line, "");
+    assert!(screen.contains(&format!("{name}  leader")), "{screen}");
+}

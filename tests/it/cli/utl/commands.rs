@@ -276,7 +276,8 @@ fn get_has_the_errors_of_etcdctl() {
     assert_eq!(error(&["a", "-w", "xml"], 4).lines().next(), Some("unsupported output format"));
     assert_eq!(
         error(&["a", "b", "--prefix"], 128),
-        "too many arguments, only accept one argument when `--prefix` or `--from-key` is set"
+        "too many arguments, only accept one argument when `--prefix` or `--from-key` is set\n\
+         hint: to select several prefixes, write --prefix=P for each"
     );
     assert_eq!(
         error(&["a", "--prefix", "--from-key"], 128),

@@ -61,7 +61,15 @@ impl Show for List<'_> {
     }
 
     fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        table::draw(out, &["current", "name", "endpoints", "user"], &self.rows())
+        const ENDPOINTS: usize = 2;
+        let (headings, mut rows) = (["current", "name", "endpoints", "user"], self.rows());
+        if !table::fits(&headings, &rows) {
+            // A cell wraps at spaces.
+            for row in &mut rows {
+                row[ENDPOINTS] = row[ENDPOINTS].replace(',', " ");
+            }
+        }
+        table::draw(out, &headings, &rows)
     }
 }
 

@@ -120,7 +120,11 @@ impl Show for Report {
         let (is_terminal, width) =
             (io::stdout().is_terminal(), fit::terminal_width().unwrap_or(usize::MAX));
         let urgent = cluster::most_urgent(&self.findings);
+        let problems = self.findings.iter().filter(|it| it.severity > Severity::Ok).count();
         let verdict = |out: &mut dyn Write| match urgent {
+            Some(only) if is_terminal && problems == 1 => {
+                writeln!(out, "{}", color_of(only.severity).paint("One check found a problem."))
+            }
             Some(first) => fit::paragraph(
                 out,
                 &format!(
@@ -135,14 +139,18 @@ impl Show for Report {
         };
         if is_terminal {
             verdict(out)?;
+            writeln!(out)?;
         }
         write_members(&self.survey.members, &self.survey.roles(), out)?;
+        if is_terminal {
+            writeln!(out)?;
+        }
         let folds = is_terminal && !self.lists_all_checks;
         let (folded, listed): (Vec<_>, Vec<_>) = self
             .findings
             .iter()
             .partition(|it| folds && it.severity <= Severity::Ok && it.repair.is_none());
-        for finding in listed {
+        for finding in &listed {
             let severity = color_of(finding.severity).paint(finding.severity.name());
             let message = single_line(&finding.message);
             let check = finding.check_name();
@@ -167,6 +175,9 @@ impl Show for Report {
             }
         }
         if !folded.is_empty() {
+            if !listed.is_empty() {
+                writeln!(out)?;
+            }
             let passed = folded.iter().filter(|it| it.severity == Severity::Ok).count();
             let skipped = folded.len() - passed;
             let text = format!("{passed} passed, {skipped} skipped. --all lists them.");
@@ -217,16 +228,12 @@ fn color_of(severity: Severity) -> Color {
 }
 
 fn write_members(members: &[Member], roles: &Roles, out: &mut dyn Write) -> io::Result<()> {
-    const ENDPOINT: usize = 1;
     let mut headings =
         vec!["member", "endpoint", "role", "version", "size", "in use", "quota", "lag"];
     let mut rows: Vec<_> = members.iter().map(|it| member_row(it, roles)).collect();
     // The endpoints matter least while every member answers.
-    if !table::fits(&headings, &rows) && members.iter().all(|member| member.state.is_ok()) {
-        headings.remove(ENDPOINT);
-        for row in &mut rows {
-            row.remove(ENDPOINT);
-        }
+    if members.iter().all(|member| member.state.is_ok()) {
+        table::omit_to_fit(&mut headings, &mut rows, &["endpoint"]);
     }
     table::list(out, &headings, &rows)
 }

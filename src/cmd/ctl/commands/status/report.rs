@@ -29,12 +29,11 @@ impl Report<'_> {
         }
         fit::paragraph(out, "", &self.summary().join(", "), width)?;
         writeln!(out)?;
-        let rows: Vec<_> = members.iter().map(|member| self.row(member)).collect();
-        table::borderless(
-            out,
-            &["member", "role", "version", "size", "in use", "quota", "lag", "time"],
-            &rows,
-        )?;
+        let mut rows: Vec<_> = members.iter().map(|member| self.row(member)).collect();
+        let mut headings =
+            vec!["member", "role", "version", "size", "in use", "quota", "lag", "time"];
+        table::omit_to_fit(&mut headings, &mut rows, &["time", "in use", "version"]);
+        table::borderless(out, &headings, &rows)?;
         if let Some(activity) = &self.activity {
             writeln!(out)?;
             let rows: Vec<_> = members.iter().zip(activity).map(activity_row).collect();
