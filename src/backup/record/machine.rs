@@ -129,7 +129,8 @@ impl<C: Cluster> Machine<C> {
             Decision::Record(member, start) => {
                 if !self.has_checked_auth && member.hides_password_changes().await? {
                     recorder.status.warn(
-                        "etcd 3.4 does not report password changes; only the next snapshot has them",
+                        "etcd 3.4 does not report password changes; only the next snapshot \
+                         has them",
                     );
                 }
                 self.has_checked_auth = true;

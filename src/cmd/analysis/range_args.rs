@@ -137,8 +137,10 @@ pub(crate) fn range_of(
     if args.len() > 1 {
         if prefix || from_key {
             return Err(Error::usage(
-                "too many arguments, only accept one argument when `--prefix` or `--from-key` is set",
-            ).hints(prefixes_hint(args, prefix)));
+                "too many arguments, only accept one argument when `--prefix` or `--from-key` \
+                 is set",
+            )
+            .hints(prefixes_hint(args, prefix)));
         }
         return Ok((key, args[1].clone().into_vec()));
     }
