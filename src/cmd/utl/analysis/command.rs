@@ -70,7 +70,7 @@ pub(in crate::cmd::utl) enum Command {
     /// The default output decodes Kubernetes objects and masks Secrets. Use -w json for the stored
     /// bytes.
     #[command(
-        override_usage = "history [options] <key> <file|data-dir>",
+        override_usage = "history [options] <key | --last N> <file|data-dir>",
         next_help_heading = cobra::NATIVE_ONLY,
         after_long_help = "  ekutl history --diff /registry/deployments/shop/web backup.db\n  \
                            ekutl history --last 20 -w table backup.db",
