@@ -45,8 +45,8 @@ pub(super) struct LogsArgs {
     until: Option<Time>,
     /// Count the logged requests by client, method and key prefix
     ///
-    /// By default, etcd logs only slow requests. With --log-level debug, it logs all of them, up to
-    /// 100 per second. It does not log watches.
+    /// By default, etcd logs only slow requests. The report names the settings that log all of
+    /// them, up to 100 per second. No setting logs watches.
     #[arg(long)]
     requests: bool,
     /// Print every row

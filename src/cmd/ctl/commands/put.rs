@@ -31,6 +31,7 @@ use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest,
         "  ekctl put /app/port 8080\n",
         "  ekctl put /app/config < config.json\n",
         "  ekctl put /app/maintenance on --ttl 30m\n",
+        "  ekctl lease timetolive /app/maintenance\n",
         "  ekctl put /app/owner web-1 --if-absent",
     ),
     arg = formats::response()

@@ -19,8 +19,8 @@ use crate::key_file::seed::check_json;
     override_usage = "txn [options]",
     long_about = concat!(
         "Compare keys, then run requests atomically\n\n",
-        "The transaction is read from stdin. It has three sections, each ended by a blank line:\n",
-        "the comparisons, the requests to run if all are true, and the requests to run otherwise.\n",
+        "The transaction is read from stdin. It has three sections, each ended by a blank line: ",
+        "the comparisons, the requests to run if all are true, and the requests to run otherwise. ",
         "A comparison tests value, version, create, mod or lease with =, !=, < or >.\n",
         "A request is a get, put or del command line.",
     ),
