@@ -35,7 +35,7 @@ fn common_mistakes_get_advice() {
         ("touch a.db; ekutl grep a.db text", "`ekutl grep PATTERN FILE`"),
         ("touch a.db; ekutl history a.db key", "`ekutl history KEY FILE`"),
         ("ekd --from a.db --auto-auth", "ekutl auth reset-root"),
-        ("ekd run --port $EKD_PORT -- true", "also needs --ephemeral"),
+        ("ekd run --port $EKD_PORT -- true", "also needs its own --name"),
         ("ekctl lock list true", "run `ekctl lock ls`"),
         ("ekctl --endpoints unix:none --user a:b doctor", "a password login needs a quorum"),
     ] {
