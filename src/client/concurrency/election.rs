@@ -99,6 +99,11 @@ impl Election {
         self.session.clone().loss(self.key.clone(), self.is_held.then_some(self.revision))
     }
 
+    /// Waits until the leader's key no longer exists, which lets the next candidate lead.
+    pub(crate) async fn wait_for_deletion(&self) {
+        self.session.wait_for_deletion(&self.key, self.revision).await;
+    }
+
     /// Steps down, or leaves the queue.
     pub async fn resign(&mut self) -> Result<(), RecipeError> {
         self.is_held = false;

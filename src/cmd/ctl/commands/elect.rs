@@ -127,5 +127,8 @@ async fn lead(
             let error = Error::new(format_args!("lost leadership: {gone}"));
             Err(error.with_compat_text("elect: session expired".to_owned()))
         }
+        () = election.wait_for_deletion(), if session.mode == Mode::Native => {
+            Err(Error::new("lost leadership: its key was deleted"))
+        }
     }
 }

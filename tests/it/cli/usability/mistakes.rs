@@ -155,3 +155,17 @@ fn new_server_says_how_to_bypass_the_current_context() {
     home.ok("ekctl context deselect");
     assert!(!home.on_terminal(80, serve, "").contains("saved context"));
 }
+
+#[test]
+fn deposed_leader_exits() {
+    let home = Home::with_server(&[]);
+    for depose in ["del $key", "lease revoke ${key#race/}"] {
+        let got = home.run(&format!(
+            ": >elected; timeout 60 ekctl elect race me >elected &
+             until [ -s elected ]; do kill -0 $!; sleep 0.01; done
+             key=$(head -1 elected); ekctl {depose}; wait $!"
+        ));
+        assert_eq!(got.code, 1, "{got:?}");
+        assert!(got.stderr.starts_with("Error: lost leadership: "), "{got:?}");
+    }
+}
