@@ -10,11 +10,12 @@ use crate::client::{Client, KeepAliveError};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::Format;
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::lease::{Revoked, TimeToLive};
+use crate::cmd::output::{Format, write_stderr_line};
 use crate::cmd::period::{TTL_HINT, parse_seconds};
 use crate::cmd::{Error, Exit, Mode, formats};
+use crate::diagnostic::Diagnostic;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     LeaseGrantRequest, LeaseRevokeRequest, LeaseTimeToLiveRequest, RangeRequest,
@@ -182,12 +183,12 @@ fn revoke(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
 }
 
 fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Error> {
-    let id = id_of(&args.args, "lease timetolive command needs lease ID as argument")?;
+    let word = id_of(&args.args, "lease timetolive command needs lease ID as argument")?;
     let session = context.connect()?;
     // etcdctl parses the ID after it connects, which decides the error that is reported.
-    let id = match parse_id(&id) {
-        Err(_) if session.mode == Mode::Native && !id.is_empty() => {
-            lease_of_key(id.as_bytes(), &session)?
+    let id = match parse_id(&word) {
+        Err(_) if session.mode == Mode::Native && !word.is_empty() => {
+            lease_of_key(word.as_bytes(), &session)?
         }
         parsed => parsed?,
     };
@@ -198,7 +199,18 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Erro
     });
     let response =
         session.block_on(call).map_err(|failure| failure.with_exit(Exit::BadConnection))?;
+    if session.behavior.warns && response.granted_ttl == 0 && parse_id(&word).is_ok() {
+        warn_if_leased_key(word.as_bytes(), &session);
+    }
     context.show(&session.output, &TimeToLive { response, keys: args.keys })
+}
+
+/// A key such as `1001` is also a valid ID, of a lease that would seem to have expired.
+fn warn_if_leased_key(word: &[u8], session: &Session) {
+    let Ok(lease) = lease_of_key(word, session) else { return };
+    let text = format!("{} was read as a lease ID, but is also a key", go_flags::quoted(word));
+    let hint = format!("for that key, pass its lease {}", lease_hex(lease));
+    write_stderr_line(Diagnostic::warning(text).hint(hint));
 }
 
 fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Error> {

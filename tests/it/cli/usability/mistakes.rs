@@ -169,3 +169,15 @@ fn deposed_leader_exits() {
         assert!(got.stderr.starts_with("Error: lost leadership: "), "{got:?}");
     }
 }
+
+#[test]
+fn key_that_looks_like_a_lease_id_gets_a_warning() {
+    let home = Home::with_server(&[]);
+    home.ok("ekctl lease grant 600 --id abc; ekctl put 1001 v --lease abc");
+    let got = home.run("ekctl lease timetolive 1001").exits(0);
+    assert_eq!(got.stdout, "lease 0000000000001001 already expired\n");
+    let warning = "warning: \"1001\" was read as a lease ID, but is also a key\n\
+                   hint: for that key, pass its lease 0000000000000abc\n";
+    assert_eq!(got.stderr, warning);
+    assert_eq!(home.run("ekctl lease timetolive 1002").exits(0).stderr, "");
+}
