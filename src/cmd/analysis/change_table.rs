@@ -14,6 +14,7 @@ use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 const MAX_KEY_WIDTH: usize = 40;
 /// The width of a value in a pipe. On a terminal, it gets the rest of the line.
 const VALUE_WIDTH: usize = 40;
+/// If a key leaves less room on a terminal, the value goes below it.
 const MIN_VALUE_WIDTH: usize = 8;
 
 pub(crate) struct ChangeTable {
@@ -71,8 +72,14 @@ impl ChangeTable {
         if pair.value.is_empty() {
             return writeln!(out);
         }
-        let gap = key_width.saturating_sub(key.width()) + 2;
-        let used = revision_width + "  OPERATION  ".len() + key.width() + gap;
+        let key_start = revision_width + "  OPERATION  ".len();
+        let mut gap = key_width.saturating_sub(key.width()) + 2;
+        let mut used = key_start + key.width() + gap;
+        if self.terminal_width.is_some_and(|width| used + MIN_VALUE_WIDTH > width) {
+            writeln!(out)?;
+            gap = key_start + 2;
+            used = gap;
+        }
         let room = self.terminal_width.map_or(VALUE_WIDTH, |width| width.saturating_sub(used));
         writeln!(out, "{:gap$}{}", "", shorten(self.describe(pair), room.max(MIN_VALUE_WIDTH)))
     }

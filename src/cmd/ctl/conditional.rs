@@ -82,11 +82,12 @@ fn conflict(key: &[u8], condition: &Condition, reply: &TxnResponse) -> String {
         Some(Response::ResponseRange(range)) => range.kvs.first(),
         _ => None,
     };
+    let verb = if matches!(condition, Condition::Value(_)) { "has another value" } else { "is" };
     let found = match found {
-        Some(pair) => format!("at revision {}, version {}", pair.mod_revision, pair.version),
-        None => "absent".to_owned(),
+        Some(pair) => format!("{verb} at revision {}, version {}", pair.mod_revision, pair.version),
+        None => "is absent".to_owned(),
     };
-    format!("conflict: expected {} to be {}, but it is {found}", quoted(key), condition.wanted())
+    format!("conflict: expected {} to be {}, but it {found}", quoted(key), condition.wanted())
 }
 
 #[cfg(test)]
@@ -123,6 +124,11 @@ mod tests {
         assert_eq!(
             conflict(b"k", &Condition::Revision(0), &reply(vec![pair.clone()])),
             "conflict: expected \"k\" to be absent, but it is at revision 7, version 3"
+        );
+        assert_eq!(
+            conflict(b"k", &Condition::Value("v".into()), &reply(vec![pair.clone()])),
+            "conflict: expected \"k\" to be equal to \"v\", but it has another value at \
+             revision 7, version 3"
         );
         assert_eq!(
             conflict(b"k", &Condition::Revision(5), &reply(vec![pair])),

@@ -167,6 +167,8 @@ impl Show for AuthListing {
             let password = if user.has_password { "set" } else { "none" };
             vec![user.name.clone(), password.to_owned(), user.roles.join(", ")]
         });
+        let gap = if io::stdout().is_terminal() { "\n" } else { "" };
+        write!(out, "{gap}")?;
         table::list(out, &["user", "password", "roles"], &users.collect::<Vec<_>>())?;
         let escape = |key: &[u8]| key.escape_ascii().to_string();
         let mut rows = Vec::new();
@@ -186,9 +188,7 @@ impl Show for AuthListing {
                 }),
             );
         }
-        if io::stdout().is_terminal() {
-            writeln!(out)?;
-        }
+        write!(out, "{gap}")?;
         table::list(out, &["role", "access", "keys"], &rows)
     }
 

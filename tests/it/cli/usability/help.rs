@@ -32,6 +32,7 @@ fn short_help_keeps_what_a_newcomer_needs() {
         ("ekctl get", "--glob <"),
         ("ekctl get", "--cacert"),
         ("ekctl revert", "--dry-run  "),
+        ("ekutl bbolt", "(json, simple, ndjson)"),
         ("ek-dump-logs", "--key <"),
     ] {
         let page = home.ok(&format!("{name} -h"));

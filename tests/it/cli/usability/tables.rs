@@ -91,3 +91,22 @@ fn status_keeps_a_long_name_on_one_line() {
     let screen = Home::new().on_terminal(80, &line, "");
     assert!(screen.contains(&format!("{name}  leader")), "{screen}");
 }
+
+#[test]
+fn value_of_a_change_goes_below_a_long_key() {
+    let (home, key) = (Home::with_server(&[]), "/long".repeat(11));
+    home.ok(&format!("ekctl put {key} {}", "x".repeat(300)));
+    let screen = home.on_terminal(80, "NO_COLOR=1 ekctl history --last 1 -w table", "");
+    assert!(screen.ends_with(&format!("{key}\n{:23}{}…\n", "", "x".repeat(56))), "{screen}");
+    assert_eq!(home.ok("ekctl history --last 1 -w table").lines().count(), 2);
+}
+
+#[test]
+fn auth_show_separates_its_tables_only_on_a_terminal() {
+    let home = Home::with_server(&[]);
+    home.ok("ekctl user add web --no-password; ekctl role add app; ekctl snapshot save a.db");
+    let screen = home.on_terminal(80, "NO_COLOR=1 ekutl auth show a.db", "");
+    let starts: Vec<_> = screen.split("\n\n").map(|section| &section[..4]).collect();
+    assert_eq!(starts, ["Auth", "USER", "ROLE"], "{screen}");
+    assert!(!home.ok("ekutl auth show a.db").contains("\n\n"));
+}
