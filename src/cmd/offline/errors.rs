@@ -146,17 +146,20 @@ impl From<RestoreError> for Error {
             }
             RestoreError::Disk(error) => converted.with_compat_text(go_disk_error(error)),
             RestoreError::Hash { expected, found, .. } => {
-                let text = format!("expected sha256 {}, got {}", go_bytes(expected), go_bytes(found));
+                let text =
+                    format!("expected sha256 {}, got {}", go_bytes(expected), go_bytes(found));
                 converted.with_kind(ErrorKind::Damage).with_compat_text(text)
             }
             RestoreError::NoBucket { .. } | RestoreError::RowKey { .. } => {
                 converted.with_kind(ErrorKind::Damage)
             }
             RestoreError::Db(error) => converted.with_kind(damage_if(error.disk().is_none())),
-            RestoreError::Cluster(ClusterError::NoLocalName { name }) => converted.hint(format_args!(
-                "list this member with --initial-cluster {name}=PEER_URL, and pass the same URL \
-                 to --initial-advertise-peer-urls"
-            )),
+            RestoreError::Cluster(ClusterError::NoLocalName { name }) => {
+                converted.hint(format_args!(
+                    "list this member with --initial-cluster {name}=PEER_URL, and pass the same \
+                     URL to --initial-advertise-peer-urls"
+                ))
+            }
             _ => converted,
         }
     }

@@ -12,7 +12,7 @@ use crate::pb::raftpb;
 use crate::pb::write::Release;
 use crate::schema::{
     Bucket, ChangeRequest, Downgrade, MAX_LEARNERS, Member, Membership, Refusal, Version, keys,
-    validate_change,
+    quorum, validate_change,
 };
 use crate::store::Writer;
 use crate::wal::ConfChangeType;
@@ -191,7 +191,7 @@ impl Cluster {
                     left.fold((0, 0), |(n, s), m| (n + 1, s + usize::from(started(m))));
                 // Removing the last voter is rejected even without the strict check. etcd allows
                 // it, and then crashes at every start.
-                if voter && (count == 0 || rules.strict && running < count / 2 + 1) {
+                if voter && (count == 0 || rules.strict && running < quorum(count)) {
                     return Err(Refused::NotEnoughStarted);
                 }
                 let kind = ConfChangeType::RemoveNode;

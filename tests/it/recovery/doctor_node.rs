@@ -60,7 +60,10 @@ pub(super) fn write_pair(work: &Workspace, role: &str, pair: &Pair) {
 pub(super) fn write_log(work: &Workspace, records: &[&str]) {
     let lines = records.iter().enumerate().map(|(second, fields)| {
         let (level, rest) = fields.split_once(',').unwrap();
-        format!("{{{level},\"ts\":\"2024-01-02T03:04:{second:02}.5Z\",\"caller\":\"etcdmain/etcd.go:1\",{rest}}}\n")
+        format!(
+            "{{{level},\"ts\":\"2024-01-02T03:04:{second:02}.5Z\",\
+             \"caller\":\"etcdmain/etcd.go:1\",{rest}}}\n"
+        )
     });
     write(work, POD_LOG, &lines.collect::<String>());
 }
@@ -361,7 +364,8 @@ fn rejected_handshakes_are_a_cause_only_without_a_quorum() {
 fn repeated_elections_are_a_warning() {
     let (work, _) = kubeadm_node();
     let changes = (2..8).map(|term| {
-        format!(r#""level":"info","msg":"raft.node: 15309eb48fb80c71 elected leader 4cb81874f399421{term} at term {term}""#)
+        let elected = format!("15309eb48fb80c71 elected leader 4cb81874f399421{term}");
+        format!(r#""level":"info","msg":"raft.node: {elected} at term {term}""#)
     });
     let changes: Vec<_> = changes.collect();
     write_log(

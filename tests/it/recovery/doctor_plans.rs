@@ -121,7 +121,11 @@ fn unit_that_wraps_etcd_gets_sentences() {
 fn moved_and_damaged_member_gets_its_configured_url() {
     let work = Workspace::fixture("data-3.5");
     work.edit(DB, Vec::clear);
-    work.expect(0, "printf 'ETCD_%s\n' NAME=m0 DATA_DIR=$PWD/data {LISTEN,INITIAL_ADVERTISE}_PEER_URLS=http://127.0.0.1:1 >etcd.env");
+    work.expect(
+        0,
+        "printf 'ETCD_%s\n' NAME=m0 DATA_DIR=$PWD/data \
+         {LISTEN,INITIAL_ADVERTISE}_PEER_URLS=http://127.0.0.1:1 >etcd.env",
+    );
     let report = work.expect(1, "ekutl doctor --config etcd.env").stdout;
     let (replace, rebuild) = report.split_once("Option 2 of 2:").unwrap();
     assert_has(replace, "member add m0 --peer-urls http://127.0.0.1:1 --learner");
@@ -163,7 +167,11 @@ fn plan_stops_before_it_installs_a_loss_and_offers_the_backup_first() {
 fn empty_database_of_a_failed_start_does_not_hide_a_loss() {
     for (version, binary) in etcd::servers() {
         let work = Workspace::fixture("data-3.4");
-        work.expect(0, "ekutl salvage data --out BACKUP; rm -r data; ekutl snapshot restore BACKUP --data-dir data");
+        work.expect(
+            0,
+            "ekutl salvage data --out BACKUP; rm -r data; \
+             ekutl snapshot restore BACKUP --data-dir data",
+        );
         let server = Server::start(&binary, &work.path("data"), &[]);
         server.stdout(&["put", "after", "restore", "--wait-for-ready", "--command-timeout=1m"]);
         server.stop();
@@ -194,7 +202,13 @@ fn plan_continues_after_a_salvage_without_loss_and_checks_the_revision() {
         assert_eq!(work.keys("data"), keys);
         let (_, check) = plan.last().unwrap().split_once(" doctor ").unwrap();
         let (check, _) = check.split_once(" --endpoints ").unwrap();
-        work.expect(0, &format!("ekd run --data-dir data -- ekctl doctor --sample 0 {check} -w json | jq -e '.findings[-1].status == \"ok\"'"));
+        work.expect(
+            0,
+            &format!(
+                "ekd run --data-dir data -- ekctl doctor --sample 0 {check} -w json | \
+                 jq -e '.findings[-1].status == \"ok\"'"
+            ),
+        );
         let empty = work.expect(1, &format!("ekd run -- ekctl doctor --sample 0 {check}"));
         assert_has(&empty.stdout, "the revision is 1, but should be at least");
     }

@@ -188,7 +188,9 @@ fn aged(script: &str) -> Workspace {
     let work =
         Workspace::serving([put("/services/web", "up"), put("/config", "good"), put(KEY, "")]);
     let script = format!(
-        "for user in root cleaner; do ekctl user add $user:pw; ekctl user grant-role $user root; done
+        "for user in root cleaner; do
+            ekctl user add $user:pw; ekctl user grant-role $user root
+        done
         ekctl auth enable; export ETCDCTL_USER=cleaner:pw; ekctl put /start here
         {script}"
     );
