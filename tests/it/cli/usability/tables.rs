@@ -110,3 +110,19 @@ fn auth_show_separates_its_tables_only_on_a_terminal() {
     assert_eq!(starts, ["Auth", "USER", "ROLE"], "{screen}");
     assert!(!home.ok("ekutl auth show a.db").contains("\n\n"));
 }
+
+#[test]
+fn doctor_shows_a_single_problem_once() {
+    let home = Home::with_server(&["--unsafe-no-fsync"]);
+    let doctor = "NO_COLOR=1 ekctl doctor --sample 0 --min-revision 1000 || true";
+    let screen = home.on_terminal(80, doctor, "");
+    let starts: Vec<_> = screen.split("\n\n").filter_map(|it| it.split(' ').next()).collect();
+    assert_eq!(starts, ["One", "MEMBER", "error", "Other"], "{screen}");
+}
+
+#[test]
+fn verify_counts_one_key_in_the_singular() {
+    let line = "unset ETCDCTL_ENDPOINTS; ekd run --data-dir d -- ekctl put a b; ekutl verify d";
+    let report = Home::new().ok(line);
+    assert!(report.contains("revision 2, 1 key in 1 row, "), "{report}");
+}
