@@ -370,9 +370,8 @@ fn describe(symptom: &mut Symptom, error: Value<'_>) {
 
 fn exit_of(record: &Record<'_>, source: ExitSource) -> Exit {
     let mut text = record.error_text();
-    if let [Value(variable)] = record.fields.get(["environment-variable"])
-        && let Some(name) = variable.split('=').next().filter(|name| !name.is_empty())
-    {
+    let [Value(variable)] = record.fields.get(["environment-variable"]);
+    if let Some(name) = variable.split('=').next().filter(|name| !name.is_empty()) {
         text = format!("{name}: {text}");
     }
     // etcd says "discovery failed" for any failed start.
