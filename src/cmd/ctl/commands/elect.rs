@@ -128,7 +128,7 @@ async fn lead(
             Err(error.with_compat_text("elect: session expired".to_owned()))
         }
         () = election.wait_for_deletion(), if session.mode == Mode::Native => {
-            Err(Error::new("lost leadership: its key was deleted"))
+            Err(Error::new("lost leadership: its key was deleted or its lease ended"))
         }
     }
 }

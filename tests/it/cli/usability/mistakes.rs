@@ -166,7 +166,9 @@ fn deposed_leader_exits() {
              key=$(head -1 elected); ekctl {depose}; wait $!"
         ));
         assert_eq!(got.code, 1, "{got:?}");
-        assert!(got.stderr.starts_with("Error: lost leadership: "), "{got:?}");
+        // A renewal can notice the revocation before the watch does.
+        let reason = got.stderr.strip_prefix("Error: lost leadership: ");
+        assert!(reason.is_some_and(|it| it.contains("lease")), "{got:?}");
     }
 }
 
