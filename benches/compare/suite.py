@@ -7,6 +7,7 @@ containers.py, library.py, logs.py, node_doctor.py and pytest_fixture.py need ot
 import argparse
 import os
 import platform
+import shutil
 import subprocess
 import sys
 import time
@@ -18,6 +19,7 @@ from workloads import NAMES
 HERE = Path(__file__).resolve().parent
 TARGET = HERE.parents[1] / "target"
 ETCD_PROGRAMS = [*NAMES, "benchmark", "etcd-dump-logs"]
+OTHER_PROGRAMS = {"compare": "openssl", "backup": "age-keygen"}
 # "compare" is __main__.py.
 SCRIPTS = [
     "compare",
@@ -58,7 +60,9 @@ def arguments() -> argparse.Namespace:
         parser.error("--chart needs the script compare")
     needed = [args.etcd / name for name in ETCD_PROGRAMS]
     needed += [args.etcdkit / name for name in (*NAMES.values(), "ek-dump-logs")]
-    if missing := [str(path) for path in needed if not path.is_file()]:
+    missing = [str(path) for path in needed if not path.is_file()]
+    missing += [program for name, program in OTHER_PROGRAMS.items() if name in args.only and not shutil.which(program)]
+    if missing:
         parser.error(f"missing {', '.join(missing)}; see docs/measured.md")
     return args
 
