@@ -310,8 +310,8 @@ impl Channel {
     async fn diagnose_early_close(&self, cause: Cause, wants_client_certificate: bool) -> Cause {
         if self.endpoint.tls {
             // If the server requested a client certificate, assume that the certificate was missing
-            // or rejected. The server's TLS alert would confirm this, but the alert is lost if the
-            // client sent more data before the server closed the socket.
+            // or rejected. The server's TLS alert would confirm this, but a connection reset can
+            // discard the alert.
             let given = self.shared.trust.has_certificate();
             let text = if given { CLOSED_AFTER_CERTIFICATE } else { NO_CLIENT_CERTIFICATE };
             return if wants_client_certificate {

@@ -20,7 +20,7 @@ use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -491,6 +491,32 @@ struct MonitoredStream {
     shared: Arc<Shared>,
 }
 
+impl MonitoredStream {
+    /// Runs a write. If it fails before the first read, records why the server rejected the client.
+    ///
+    /// Such a server sends an HTTP/1 error or a TLS alert, and closes the socket. A write can fail
+    /// while that reply is still unread, and `h2` reads nothing after a failed write.
+    fn poll_writing<T>(
+        &mut self,
+        cx: &mut Context<'_>,
+        write: impl FnOnce(Pin<&mut Stream>, &mut Context<'_>) -> Poll<io::Result<T>>,
+    ) -> Poll<io::Result<T>> {
+        let written = ready!(write(Pin::new(&mut self.stream), cx));
+        if written.is_err() && self.shared.last_read().is_none() {
+            let mut bytes = [0; 64];
+            let mut reply = ReadBuf::new(&mut bytes);
+            let rejection = match ready!(Pin::new(&mut self.stream).poll_read(cx, &mut reply)) {
+                Ok(()) => not_settings(reply.filled()),
+                Err(error) => tls::cause(&error),
+            };
+            if let Some(cause) = rejection {
+                let _ = self.shared.end.set(cause);
+            }
+        }
+        Poll::Ready(written)
+    }
+}
+
 impl AsyncRead for MonitoredStream {
     fn poll_read(
         self: Pin<&mut Self>,
@@ -525,7 +551,7 @@ impl AsyncWrite for MonitoredStream {
         cx: &mut Context<'_>,
         buf: &[u8],
     ) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.get_mut().stream).poll_write(cx, buf)
+        self.get_mut().poll_writing(cx, |stream, cx| stream.poll_write(cx, buf))
     }
 
     fn poll_write_vectored(
@@ -533,7 +559,7 @@ impl AsyncWrite for MonitoredStream {
         cx: &mut Context<'_>,
         bufs: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.get_mut().stream).poll_write_vectored(cx, bufs)
+        self.get_mut().poll_writing(cx, |stream, cx| stream.poll_write_vectored(cx, bufs))
     }
 
     fn is_write_vectored(&self) -> bool {
@@ -541,10 +567,72 @@ impl AsyncWrite for MonitoredStream {
     }
 
     fn poll_flush(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.get_mut().stream).poll_flush(cx)
+        self.get_mut().poll_writing(cx, AsyncWrite::poll_flush)
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         Pin::new(&mut self.get_mut().stream).poll_shutdown(cx)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::AsyncWriteExt;
+    use tokio::net::UnixStream;
+    use tokio_rustls::rustls::server::WebPkiClientVerifier;
+    use tokio_rustls::rustls::{RootCertStore, ServerConfig};
+    use tokio_rustls::{TlsAcceptor, TlsConnector};
+
+    use super::*;
+
+    /// Returns why `open` fails. The first write to a Unix socket fails if the peer has closed it.
+    async fn failure(stream: Stream) -> Cause {
+        let minute = Duration::from_secs(60);
+        let times = Times { connect: minute, patience: minute, keepalive: None };
+        open(stream, times).await.map(|(conn, _)| conn).unwrap_err()
+    }
+
+    #[tokio::test]
+    async fn failed_write_reports_the_unread_reply() {
+        let closed = || Cause::Lost("the server closed it".to_owned());
+        let http1 = Cause::NotHttp2("HTTP/1.1 400 Bad Request".to_owned());
+        let replies: [(&[u8], _); 4] = [
+            (b"HTTP/1.1 400 Bad Request\r\n\r\n", http1),
+            (b"\x15\x03\x03\x00\x02\x02\x0a", Cause::SpeaksTls),
+            (b"\0\0\0\x04\0\0\0\0\0", closed()),
+            (b"", closed()),
+        ];
+        for (reply, expected) in replies {
+            let (client, mut server) = UnixStream::pair().unwrap();
+            server.write_all(reply).await.unwrap();
+            drop(server);
+            assert_eq!(failure(Stream::Unix(client)).await, expected);
+        }
+    }
+
+    #[tokio::test]
+    async fn failed_write_reports_the_unread_tls_alert() {
+        let own = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
+        let provider = crate::tls::provider();
+        let mut roots = RootCertStore::empty();
+        roots.add(own.cert.der().clone()).unwrap();
+        let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider.clone());
+        let config = ServerConfig::builder_with_provider(provider.clone())
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_client_cert_verifier(verifier.build().unwrap())
+            .with_single_cert(vec![own.cert.der().clone()], own.signing_key.into())
+            .unwrap();
+
+        // In TLS 1.3, the client finishes its handshake before the server checks its certificate.
+        let (client, server) = UnixStream::pair().unwrap();
+        let connector = TlsConnector::from(tls::probing().unwrap());
+        let (client, server) = tokio::join!(
+            connector.connect("localhost".try_into().unwrap(), Stream::Unix(client)),
+            TlsAcceptor::from(Arc::new(config)).accept(server),
+        );
+        server.unwrap_err();
+        let cause = failure(Stream::Tls(Box::new(client.unwrap()), true)).await;
+        assert_eq!(cause, Cause::ClientCertificate(tls::NO_CLIENT_CERTIFICATE.to_owned()));
     }
 }
