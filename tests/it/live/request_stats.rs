@@ -1,6 +1,7 @@
 //! Compares the `request stats` lines of `ekd` with those of etcd 3.7, for the same requests.
 
 use std::path::Path;
+use std::time::Duration;
 
 use etcdkit::disk::simulator::Random;
 use etcdkit::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RangeRequest};
@@ -20,6 +21,9 @@ const FIELDS: [&str; 6] = [
     "response count",
     "request content",
 ];
+
+/// etcd drops most `request stats` lines after the first 100 in a second.
+const PAUSE: Duration = Duration::from_millis(11);
 
 fn steps() -> Vec<Step> {
     let mut requests = Requests { random: Random::new(1), revision: 1, newest: true, auth: false };
@@ -46,6 +50,7 @@ async fn stats(program: &Path, steps: &[Step]) -> Vec<Vec<String>> {
     let sender = wire::connect(server.address()).await;
     for Step { method, body } in steps {
         wire::call(&sender, &format!("/etcdserverpb.{method}"), wire::raw(0, body)).await;
+        tokio::time::sleep(PAUSE).await;
     }
     let log = server.read_log();
     let lines = log.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
