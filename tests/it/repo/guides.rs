@@ -16,6 +16,9 @@ use crate::support::shell::bash;
 const DIRECTORIES: [&str; 6] =
     ["", "docs", "docs/tutorials", "docs/guides", "docs/reference", "docs/reference/formats"];
 
+/// The directories that `Cargo.toml` excludes from the crate. A link into them is broken there.
+const NOT_PACKAGED: [&str; 2] = ["fuzz/", ".github/"];
+
 /// The guides whose commands need a terminal, a bucket, real etcd or a fixed port.
 const NOT_RUN: [&str; 5] =
     ["backup-s3.md", "browse.md", "ekd-cluster.md", "ekd-gateway.md", "ekd-tls.md"];
@@ -112,7 +115,9 @@ fn relative_links_resolve() {
             let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
             let target = if file.is_empty() { page.clone() } else { page.with_file_name(file) };
             let resolves = || target.exists() && (anchor.is_empty() || has_anchor(&target, anchor));
-            if !link.contains("://") && !resolves() {
+            let path = file.trim_start_matches("../");
+            let is_packaged = !NOT_PACKAGED.iter().any(|directory| path.starts_with(directory));
+            if !(link.contains("://") || is_packaged && resolves()) {
                 broken.push(format!("{}: {link}", page.display()));
             }
         }
