@@ -253,7 +253,8 @@ impl Channel {
         let opened = async {
             let (stream, guess) = dial(&self.endpoint, &shared, || self.note_accepted()).await?;
             let wants_client_certificate = stream.wants_client_certificate();
-            Ok((conn::open(stream, shared.times).await?, guess, wants_client_certificate))
+            let opened = conn::open(stream, shared.times, shared.trust.has_certificate()).await?;
+            Ok((opened, guess, wants_client_certificate))
         };
         let cause = match opened.await {
             Ok(((conn, driver), guess, wants_client_certificate)) => {

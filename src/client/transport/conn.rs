@@ -117,7 +117,11 @@ pub(crate) struct Broken {
 }
 
 /// Starts HTTP/2 on a stream. The connection makes progress only while `Driver::run` is polled.
-pub(crate) async fn open(stream: Stream, times: Times) -> Result<(Conn, Driver), Cause> {
+pub(crate) async fn open(
+    stream: Stream,
+    times: Times,
+    has_certificate: bool,
+) -> Result<(Conn, Driver), Cause> {
     let shared = Arc::new(Shared {
         health: watch::Sender::new(Health::Fresh),
         probe: Notify::new(),
@@ -128,7 +132,7 @@ pub(crate) async fn open(stream: Stream, times: Times) -> Result<(Conn, Driver),
         patience: times.patience,
     });
     let (peer, certificates) = (stream.peer(), stream.server_certificates());
-    let stream = MonitoredStream { stream, shared: shared.clone() };
+    let stream = MonitoredStream { stream, shared: shared.clone(), has_certificate };
     let (sender, connection) = h2::client::Builder::new()
         .enable_push(false)
         .initial_window_size(STREAM_WINDOW)
@@ -489,13 +493,16 @@ fn check(shared: &Shared, times: &Times, ping: Option<Instant>) -> Check {
 struct MonitoredStream {
     stream: Stream,
     shared: Arc<Shared>,
+    /// Whether the client has a TLS certificate. The meaning of an alert depends on it.
+    has_certificate: bool,
 }
 
 impl MonitoredStream {
     /// Runs a write. If it fails before the first read, records why the server rejected the client.
     ///
     /// Such a server sends an HTTP/1 error or a TLS alert, and closes the socket. A write can fail
-    /// while that reply is still unread, and `h2` reads nothing after a failed write.
+    /// while that reply is still unread, and `h2` reads nothing after a failed write. If the read
+    /// is pending, the write's error is dropped, and `h2` polls the stream again.
     fn poll_writing<T>(
         &mut self,
         cx: &mut Context<'_>,
@@ -507,7 +514,7 @@ impl MonitoredStream {
             let mut reply = ReadBuf::new(&mut bytes);
             let rejection = match ready!(Pin::new(&mut self.stream).poll_read(cx, &mut reply)) {
                 Ok(()) => not_settings(reply.filled()),
-                Err(error) => tls::cause(&error),
+                Err(error) => tls::cause(&error, self.has_certificate),
             };
             if let Some(cause) = rejection {
                 let _ = self.shared.end.set(cause);
@@ -535,7 +542,7 @@ impl AsyncRead for MonitoredStream {
                 }
             }
             Poll::Ready(Err(error)) => {
-                if let Some(cause) = tls::cause(&error) {
+                if let Some(cause) = tls::cause(&error, this.has_certificate) {
                     let _ = this.shared.end.set(cause);
                 }
                 Poll::Ready(Err(error))
@@ -589,7 +596,7 @@ mod tests {
     async fn failure(stream: Stream) -> Cause {
         let minute = Duration::from_secs(60);
         let times = Times { connect: minute, patience: minute, keepalive: None };
-        open(stream, times).await.map(|(conn, _)| conn).unwrap_err()
+        open(stream, times, false).await.map(|(conn, _)| conn).unwrap_err()
     }
 
     #[tokio::test]

@@ -109,7 +109,7 @@ pub(crate) async fn dial(
     match timeout_at(by, handshake).await {
         // One possible cause is a plaintext server that is waiting for more input.
         Err(_) => Err(Cause::Silent(limit)),
-        Ok(Err(error)) => match handshake_cause(&error) {
+        Ok(Err(error)) => match handshake_cause(&error, trust.has_certificate()) {
             // A plaintext etcd closes the connection when it receives a TLS hello.
             cause if cause.is_closed_handshake() => {
                 let by = by.min(Instant::now() + Duration::from_secs(2));
@@ -301,8 +301,8 @@ fn socket_cause(error: &io::Error) -> Cause {
     }
 }
 
-fn handshake_cause(error: &io::Error) -> Cause {
-    tls::cause(error).unwrap_or_else(|| match error.kind() {
+fn handshake_cause(error: &io::Error, has_certificate: bool) -> Cause {
+    tls::cause(error, has_certificate).unwrap_or_else(|| match error.kind() {
         io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset => {
             Cause::Tls(CLOSED.to_owned())
         }

@@ -163,16 +163,16 @@ fn config_error(error: tls::Error) -> ConfigError {
 }
 
 /// Classifies an error from a TLS stream. Returns `None` if it is a plain socket error.
-pub(crate) fn cause(error: &io::Error) -> Option<Cause> {
+/// `has_certificate` says whether the client is configured with a certificate.
+pub(crate) fn cause(error: &io::Error, has_certificate: bool) -> Option<Cause> {
     let error = error.get_ref()?.downcast_ref::<rustls::Error>()?;
     let specific = match error {
         rustls::Error::InvalidMessage(
             InvalidMessage::InvalidContentType | InvalidMessage::UnknownProtocolVersion,
         ) => Some(Cause::SpeaksPlaintext),
         rustls::Error::InvalidCertificate(error) => server_certificate_cause(error),
-        rustls::Error::AlertReceived(alert) => {
-            client_certificate_problem(*alert).map(|text| Cause::ClientCertificate(text.to_owned()))
-        }
+        rustls::Error::AlertReceived(alert) => client_certificate_problem(*alert, has_certificate)
+            .map(|text| Cause::ClientCertificate(text.to_owned())),
         _ => None,
     };
     Some(specific.unwrap_or_else(|| Cause::Tls(tls::describe(error, "server"))))
@@ -184,11 +184,16 @@ pub(crate) fn is_alert(error: &io::Error) -> bool {
     matches!(error, Some(rustls::Error::AlertReceived(_) | rustls::Error::NoApplicationProtocol))
 }
 
-fn client_certificate_problem(alert: AlertDescription) -> Option<&'static str> {
+fn client_certificate_problem(
+    alert: AlertDescription,
+    has_certificate: bool,
+) -> Option<&'static str> {
     Some(match alert {
         // Without a certificate, the client gets either this alert or a connection reset. Report
         // the same message in both cases.
         AlertDescription::CertificateRequired => NO_CLIENT_CERTIFICATE,
+        // Older Go servers, such as etcd 3.5.1, send this alert instead.
+        AlertDescription::BadCertificate if !has_certificate => NO_CLIENT_CERTIFICATE,
         // `DecryptError` means that the client certificate's issuer has the same name as a trusted
         // CA but a different key.
         AlertDescription::UnknownCA | AlertDescription::DecryptError => {
@@ -236,6 +241,15 @@ mod tests {
         assert_eq!(date(0), "1970-01-01 00:00 UTC");
         assert_eq!(date(951_782_400), "2000-02-29 00:00 UTC");
         assert_eq!(date(1_893_456_000 + 3_661), "2030-01-01 01:01 UTC");
+    }
+
+    #[test]
+    fn bad_certificate_alert_can_mean_a_missing_one() {
+        let alert =
+            io::Error::other(rustls::Error::AlertReceived(AlertDescription::BadCertificate));
+        let rejected = |text: &str| Some(Cause::ClientCertificate(text.to_owned()));
+        assert_eq!(cause(&alert, false), rejected(NO_CLIENT_CERTIFICATE));
+        assert_eq!(cause(&alert, true), rejected("the server's log has the reason"));
     }
 
     #[test]
