@@ -8,7 +8,6 @@ import os
 import subprocess
 import sys
 import tempfile
-import time
 from pathlib import Path
 from statistics import median
 
@@ -16,6 +15,8 @@ from processes import serve
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 TESTS = 200
+# The first election takes a random time of up to a second, so a few starts give no stable median.
+ETCD_STARTS = 21
 # The put waits until the server is back from the reset.
 SOURCE = """
 import http.client, time, pytest
@@ -43,10 +44,9 @@ def milliseconds_per_test(binaries: Path, scratch: Path, fixture: str) -> float:
     return float((scratch / "seconds").read_text()) * 1000 / TESTS
 
 
-def milliseconds_per_start(etcd: Path, data: Path) -> float:
-    begun = time.perf_counter()
-    with serve(etcd, data):
-        return (time.perf_counter() - begun) * 1000
+def milliseconds_per_start(etcd: Path) -> float:
+    with tempfile.TemporaryDirectory() as scratch, serve(etcd, Path(scratch, "data")) as server:
+        return server.startup_seconds * 1000
 
 
 def main() -> None:
@@ -60,7 +60,7 @@ def main() -> None:
             milliseconds_per_test(binaries, scratch, "ekd") - milliseconds_per_test(binaries, scratch, "request")
             for _ in range(3)
         )
-        etcd = median(milliseconds_per_start(args.etcd.resolve() / "etcd", scratch / f"data{n}") for n in range(3))
+    etcd = median(milliseconds_per_start(args.etcd.resolve() / "etcd") for _ in range(ETCD_STARTS))
     print(f"an empty store for each test: new etcd {etcd:.0f} ms, ekd fixture {ours:.1f} ms, ratio {ours / etcd:.3f}")
 
 
