@@ -42,7 +42,9 @@ function start(method, request, { timeout = TIMEOUT, isExpected = () => false } 
   let call;
   const done = new Promise((resolve, reject) => {
     const options = { deadline: Date.now() + timeout };
-    const finish = (error) => (!error || isExpected(error) ? resolve(error) : reject(error));
+    // Node 20 to 24 can loop until memory runs out if a call is canceled inside the callback that closes another.
+    // That also happens with etcd. `setImmediate` moves the caller's next step out of that callback.
+    const finish = (error) => setImmediate(!error || isExpected(error) ? resolve : reject, error);
     call = client.makeUnaryRequest(`/etcdserverpb.KV/${method}`, unchanged, unchanged, request, options, finish);
   });
   return { done, cancel: () => call.cancel() };
@@ -70,12 +72,12 @@ function shortDeadline(number) {
   return start(number % 2 ? "Range" : "Put", key, { timeout: 1 + (number % 10), isExpected: isExpired }).done;
 }
 
-async function firstOfTen() {
-  const reads = Array.from({ length: 10 }, () => start("Range", key, { isExpected: isCanceled }));
-  const results = reads.map((read) => read.done);
-  await Promise.race(results);
-  for (const read of reads) read.cancel();
-  await Promise.all(results);
+// Cancels the calls as soon as Node has sent them, so that their replies are still on the way.
+async function cancelNineOfTen() {
+  const kept = start("Range", key);
+  const canceled = Array.from({ length: 9 }, () => start("Range", key, { isExpected: isCanceled }));
+  setImmediate(() => canceled.forEach((read) => read.cancel()));
+  await Promise.all([kept, ...canceled].map((read) => read.done));
 }
 
 async function main() {
@@ -89,7 +91,7 @@ async function main() {
     [ordinaryCall, 3000, 100],
     [unknownMethod, 200, 50],
     [shortDeadline, 500, 20],
-    [firstOfTen, 30, 2],
+    [cancelNineOfTen, 30, 2],
   ];
   for (const [action, count, workers] of phases) {
     await repeat(count, workers, action);
