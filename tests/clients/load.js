@@ -1,6 +1,8 @@
 // Loads a server through @grpc/grpc-js, and fails if a watch on the same connection does not survive.
 //
 // Usage: node load.js PACKAGE_DIRECTORY TARGET [CA_FILE]
+//
+// Use the Node version that .ci/install-tools selects.
 
 "use strict";
 
@@ -42,8 +44,9 @@ function start(method, request, { timeout = TIMEOUT, isExpected = () => false } 
   let call;
   const done = new Promise((resolve, reject) => {
     const options = { deadline: Date.now() + timeout };
-    // Node 20 to 24 can loop until memory runs out if a call is canceled inside the callback that closes another.
-    // That also happens with etcd. `setImmediate` moves the caller's next step out of that callback.
+    // Node can loop until memory runs out if a call is canceled inside the completion callback of another call.
+    // The crash also occurs with etcd. grpc-js cancels a new call at once if its deadline has already passed,
+    // so `setImmediate` moves the caller's next step out of that callback.
     const finish = (error) => setImmediate(!error || isExpected(error) ? resolve : reject, error);
     call = client.makeUnaryRequest(`/etcdserverpb.KV/${method}`, unchanged, unchanged, request, options, finish);
   });
