@@ -45,8 +45,8 @@ function start(method, request, { timeout = TIMEOUT, isExpected = () => false } 
   const done = new Promise((resolve, reject) => {
     const options = { deadline: Date.now() + timeout };
     // Node can loop until memory runs out if a call is canceled inside the completion callback of another call.
-    // The crash also occurs with etcd. grpc-js cancels a new call at once if its deadline has already passed,
-    // so `setImmediate` moves the caller's next step out of that callback.
+    // The crash also occurs with etcd. Starting a call there is unsafe too, because grpc-js cancels it at once if
+    // its deadline has passed. `setImmediate` moves the caller's next step out of that callback.
     const finish = (error) => setImmediate(!error || isExpected(error) ? resolve : reject, error);
     call = client.makeUnaryRequest(`/etcdserverpb.KV/${method}`, unchanged, unchanged, request, options, finish);
   });
