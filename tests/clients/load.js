@@ -44,9 +44,9 @@ function start(method, request, { timeout = TIMEOUT, isExpected = () => false } 
   let call;
   const done = new Promise((resolve, reject) => {
     const options = { deadline: Date.now() + timeout };
-    // Node can loop until memory runs out if a call is canceled inside the completion callback of another call.
-    // The crash also occurs with etcd. Starting a call there is unsafe too, because grpc-js cancels it at once if
-    // its deadline has passed. `setImmediate` moves the caller's next step out of that callback.
+    // `setImmediate` moves the caller's next step out of this callback. If a call is canceled inside the callback,
+    // Node can loop until memory runs out, with etcd as with ekd. Starting a call is unsafe too, because grpc-js
+    // cancels it at once if its deadline has passed.
     const finish = (error) => setImmediate(!error || isExpected(error) ? resolve : reject, error);
     call = client.makeUnaryRequest(`/etcdserverpb.KV/${method}`, unchanged, unchanged, request, options, finish);
   });
