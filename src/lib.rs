@@ -40,59 +40,76 @@
     allow(dead_code, unused_imports, reason = "the default build reports code that is never used")
 )]
 
-mod analysis;
-mod backup;
-pub mod bolt;
-#[doc(hidden)]
-pub mod calendar;
-mod causes;
-pub mod client;
+// The modules are listed by layer, from the command line down. A module uses only the modules of
+// the groups below its own. `docs/architecture.md` has the details.
+
+// The five programs: arguments, output and exit codes. A new command starts here.
 #[doc(hidden)]
 pub mod cmd;
-mod container;
-pub mod data_dir;
+
+// Diagnosis and repair, and how a real etcd is configured and run.
 mod deployment;
-mod diagnostic;
-pub mod disk;
 mod doctor;
-mod duration;
-mod excerpt;
+mod server_config;
+
+// Whole jobs: the server, salvage, continuous backup, and local clusters of real etcd.
+mod backup;
+mod local_cluster;
+mod recovery;
+pub mod server;
+
+// Operations that make many calls to a live cluster, such as edits and membership checks.
+mod ops;
+
+// Access to a cluster or a member: calls and their retries, offline reads and writes, the live key
+// space, server logs, files of keys, and descriptions of requests.
+pub mod client;
+pub mod inspect;
+mod key_file;
+pub mod maintain;
+mod request_text;
+mod server_log;
+#[doc(hidden)]
+pub mod store;
+
+// What the files hold: key selection and analysis, directories, archives, and etcd's buckets.
+mod analysis;
+pub mod data_dir;
+mod input;
+pub mod schema;
+
+// etcd's file formats and revisions, and the formats and conventions of other programs.
+pub mod bolt;
+mod container;
+mod go;
+mod kubernetes;
+pub mod mvcc;
+mod password;
+pub mod snap;
+mod tls;
+pub mod wal;
+
+// Files, protobuf messages, gRPC frames and dates.
+#[doc(hidden)]
+pub mod calendar;
+pub mod disk;
 #[doc(hidden)]
 pub mod framing;
+pub mod pb;
+
+// The base: known faults and releases of etcd, error text, redaction, processes and parsing.
+mod causes;
+mod diagnostic;
+mod excerpt;
+mod os;
+mod release;
+mod sha256;
+mod text;
+
+// Entry points for the fuzzers, which may use any layer.
 #[cfg(feature = "test-util")]
 #[doc(hidden)]
 pub mod fuzzing;
-mod go;
-mod host;
-mod initial_cluster;
-mod input;
-pub mod inspect;
-mod key_file;
-mod kubernetes;
-mod local_cluster;
-pub mod maintain;
-pub mod mvcc;
-mod ops;
-mod parallel;
-mod password;
-pub mod pb;
-mod recovery;
-mod release;
-mod request_text;
-pub mod schema;
-pub mod server;
-mod server_config;
-mod server_log;
-mod sha256;
-mod shell;
-mod signals;
-mod size;
-pub mod snap;
-#[doc(hidden)]
-pub mod store;
-mod text;
-mod tls;
-pub mod wal;
 
 /// Compiles and runs the guide's code.
 #[cfg(doctest)]

@@ -55,7 +55,7 @@ fn parse_age(text: &str) -> Option<Duration> {
         None if matches!(word, "a" | "an") => "1".to_owned(),
         None => word.to_owned(),
     };
-    crate::duration::parse(&text.split_whitespace().map(digits).collect::<String>()).ok()
+    crate::text::duration::parse(&text.split_whitespace().map(digits).collect::<String>()).ok()
 }
 
 impl fmt::Display for Time {

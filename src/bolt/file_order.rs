@@ -4,7 +4,7 @@
 //! scan in key order reads each block of it many times. A scan in file order reads each block once.
 
 use super::page::Pgid;
-use crate::parallel;
+use crate::os::parallel;
 
 const MAX_THREADS: usize = 16;
 /// Enough pieces that no thread waits long for another.

@@ -13,9 +13,9 @@ use crate::cmd::output::{stderr, warn};
 use crate::input::encryption::Identities;
 use crate::input::{self, Input, Options};
 use crate::inspect;
+use crate::os::signals::TerminationHook;
 use crate::server_log::is_server_log;
-use crate::shell::quote_path;
-use crate::signals::TerminationHook;
+use crate::text::shell::quote_path;
 
 // The flags that control unpacking. A doc comment here would replace the tool's description.
 #[derive(Debug, Clone, Default, PartialEq, Eq, clap::Args)]
@@ -63,7 +63,7 @@ impl InputArgs {
 
 /// Parses a size such as `4096`, `500MB` or `200GiB`.
 pub(crate) fn parse_size(text: &str) -> Result<u64, String> {
-    crate::size::parse(text).ok_or_else(|| crate::size::EXPECTED.to_owned())
+    crate::text::size::parse(text).ok_or_else(|| crate::text::size::EXPECTED.to_owned())
 }
 
 /// An input whose temporary files are also removed if a signal ends the process.

@@ -31,8 +31,9 @@ pub mod utl;
 mod voice;
 mod workload;
 
+pub use crate::go::flags as go_flags;
 pub use crate::pb::quote::{self, printable, quote, quote_open};
-pub use compat::{cobra, go_flags};
+pub use compat::cobra;
 pub use definitions::definitions;
 use error::{Error, ErrorKind};
 pub use exit::Exit;

@@ -12,7 +12,7 @@ use super::engines::process::Process;
 use super::pods::forward::Forward;
 use super::{Address, Error, Identity, Service, Workload};
 use crate::calendar::Timestamp;
-use crate::host::{is_loopback, is_wildcard};
+use crate::text::host::{is_loopback, is_wildcard};
 
 /// How long a description or a failure is reused. This limits the rate of calls to the runtime.
 const MAX_AGE: Duration = Duration::from_secs(2);

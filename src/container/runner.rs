@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 use super::error::Missing;
 use super::{Error, reply};
 use crate::excerpt::{Excerpt, Origin};
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 const CHUNK_BYTES: usize = 64 << 10;
 /// How much of the end of a program's output is kept for an error message.

@@ -7,8 +7,8 @@ use super::{Installer, Settings, UNKNOWN, service};
 use crate::client::Endpoint;
 use crate::container::Workload;
 use crate::excerpt::Url;
-use crate::host::{is_loopback, is_wildcard};
 use crate::server_log::Time;
+use crate::text::host::{is_loopback, is_wildcard};
 use crate::tls::{Chain, PemFile, Revoked, Roots, Usage, read_certificates};
 
 /// The files on this machine with which a client passes a member's handshake.

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use super::UNKNOWN;
-use crate::go::go_args::GoArgs;
+use crate::go::args::GoArgs;
 use crate::server_config::Kind;
 use crate::server_config::environment::etcd_flag;
 use crate::server_config::legacy::{self, Legacy};

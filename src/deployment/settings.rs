@@ -8,10 +8,10 @@ use super::{CommandLine, Installer, Process, Root};
 use crate::container::{State, Workload};
 use crate::disk::{OnDisk, Storage as _};
 use crate::excerpt::{Url, is_key_data};
-use crate::initial_cluster;
 use crate::inspect::MemberFacts;
 use crate::release::EtcdVersion;
 use crate::server_config::image::default_data_dir;
+use crate::text::initial_cluster;
 
 /// Stands for a part of a value that only the running system knows. No argument can contain it.
 pub(crate) const UNKNOWN: &str = "\0";

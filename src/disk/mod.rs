@@ -59,7 +59,7 @@ pub(crate) use zeros::{first_not_zero, is_zero};
 #[doc(hidden)]
 pub use self::{has_large_hole as is_hollow, with_suffix as beside};
 #[doc(hidden)]
-pub use crate::signals::{
+pub use crate::os::signals::{
     discard_nonfatal_signals, discard_nonfatal_signals as outlive_signals, exit_on_sigbus,
     exit_on_sigbus as tell_of_lost_bytes, ignore_signal,
 };

@@ -9,7 +9,7 @@ use super::decompress;
 use super::format::{Format, peek};
 use crate::diagnostic::Diagnostic;
 use crate::disk::Memory;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 use crate::wal;
 
 /// A file is binary if it has a zero byte this close to its start.

@@ -7,8 +7,8 @@ use crate::inspect::{DataDirError, OpenError};
 use crate::maintain::RestoreError;
 use crate::release::READABLE;
 use crate::schema::Version;
-use crate::shell::{quote, quote_path};
 use crate::store::ReplayError;
+use crate::text::shell::{quote, quote_path};
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Error {

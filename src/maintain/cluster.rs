@@ -16,7 +16,7 @@ use std::time::Duration;
 use sha1::{Digest, Sha1};
 
 use super::peer_url::{PeerUrl, quoted, split_host_port};
-use crate::initial_cluster;
+use crate::text::initial_cluster;
 
 /// The cluster flags are invalid. The messages are etcd's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

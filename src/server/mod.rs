@@ -102,4 +102,4 @@ pub use self::{
 };
 
 #[doc(hidden)]
-pub use crate::signals::ignore_signal;
+pub use crate::os::signals::ignore_signal;

@@ -11,7 +11,8 @@ use serde_saphyr::{DuplicateKeyPolicy, Spanned};
 use super::access_lists::{ACCESS_LISTS, ALLOWED_CN, ALLOWED_HOSTNAME, holds_lost_list, is_lost};
 use super::legacy::{self, Legacy};
 use super::{FLAGS, Flag, Kind, Support, Values, closest, flag};
-use crate::go::go_flags::{self, quoted};
+use crate::go;
+use crate::go::flags::quoted;
 
 /// Keys inside sections, and the flags they set.
 const NESTED_KEYS: [(&str, &str); 26] = [
@@ -305,7 +306,7 @@ fn suggest(key: &str) -> Option<String> {
 /// would become "8".
 pub(crate) fn flag_text(kind: Kind, value: &Value) -> Option<String> {
     match (value, kind) {
-        (Value::String(text), Kind::Duration) if go_flags::int(text.as_bytes(), 10).is_ok() => {
+        (Value::String(text), Kind::Duration) if go::flags::int(text.as_bytes(), 10).is_ok() => {
             Some(format!("{text}ns"))
         }
         (Value::String(text), _) => Some(text.clone()),

@@ -5,7 +5,7 @@ use std::os::unix::ffi::OsStrExt as _;
 
 use super::access_lists::ALLOWED_CN;
 use super::{Flag, Support, Values, flag, legacy};
-use crate::go::go_flags::quoted;
+use crate::go::flags::quoted;
 
 const PREFIX: &str = "ETCD_";
 

@@ -5,7 +5,7 @@
 use super::rules::LOG_LEVELS;
 use super::table::{Flag, Kind, Support, flag};
 use super::values::Values;
-use crate::go::go_flags;
+use crate::go;
 
 /// Flags that only lost their `experimental-` prefix, in etcd 3.6.
 const GRADUATED: [&str; 18] = [
@@ -169,7 +169,7 @@ impl Legacy {
         source: &str,
         value: &str,
     ) -> Result<(), String> {
-        let enabled = || go_flags::boolean(value.as_bytes());
+        let enabled = || go::flags::boolean(value.as_bytes());
         match self {
             Self::Renamed(Flag { name, .. }) if values.is_set(name) => {
                 values.warn(format!("{source} is ignored because --{name} is also set"));

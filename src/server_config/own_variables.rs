@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
 use super::{Values, flag};
-use crate::go::go_flags::quoted;
+use crate::go::flags::quoted;
 
 pub(crate) const SEED: &str = "EKD_SEED";
 

@@ -6,8 +6,8 @@ use super::legacy::{self, Legacy};
 use super::table::{FLAGS, Kind, closest, flag};
 use super::values::Values;
 use crate::diagnostic::Diagnostic;
-use crate::go::go_args::{self, GoArgs, invalid};
-use crate::go::go_flags;
+use crate::go;
+use crate::go::args::{GoArgs, invalid};
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Parsed {
@@ -59,7 +59,7 @@ fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
         } else if let Some(old) = old {
             old_flags.push((old, name, value));
         } else {
-            version = go_flags::boolean(raw).map_err(|_| fail("parse error".to_owned()))?;
+            version = go::flags::boolean(raw).map_err(|_| fail("parse error".to_owned()))?;
         }
     }
     if let Some(arg) = args.0.first() {
@@ -76,7 +76,7 @@ fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
 fn undefined(name: &str) -> String {
     let similar = closest(name, FLAGS.iter().map(|flag| flag.name));
     let hint = similar.map(|similar| format!("did you mean --{similar}?"));
-    Diagnostic::new(go_args::undefined(name)).hints(hint).to_string()
+    Diagnostic::new(go::args::undefined(name)).hints(hint).to_string()
 }
 
 #[cfg(test)]

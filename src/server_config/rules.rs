@@ -7,7 +7,8 @@ use serde_json::error::Category;
 use tracing::Level;
 
 use super::Values;
-use crate::go::go_flags::{self, GoDuration, quoted};
+use crate::go;
+use crate::go::flags::{GoDuration, quoted};
 use crate::server::Retention;
 use crate::tls::{CipherSuite, Protocol};
 
@@ -131,7 +132,7 @@ pub(crate) fn retention(values: &Values) -> Result<Option<Retention>, String> {
         ("revision", Some(number)) => number,
         ("periodic" | "revision", None) if text.is_empty() => 0,
         // In revision mode, etcd takes the nanoseconds as a revision count.
-        ("periodic" | "revision", None) => go_flags::duration(text.as_bytes())
+        ("periodic" | "revision", None) => go::flags::duration(text.as_bytes())
             .map_err(|error| format!("error parsing CompactionRetention: {error}"))?,
         ("", _) => return Err("undefined auto-compaction-mode".to_owned()),
         _ => return Err(format!("unknown auto-compaction-mode {}", quoted(mode.as_bytes()))),

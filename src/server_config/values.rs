@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 use super::access_lists::ACCESS_LISTS;
 use super::image::default_data_dir;
 use super::table::{FLAGS, Flag, Kind, Support, flag};
-use crate::go::go_flags::{self, quoted};
+use crate::go;
+use crate::go::flags::quoted;
 use crate::maintain::PeerUrl;
 use crate::server::FEATURES;
 
@@ -38,24 +39,25 @@ impl Values {
     /// The value is invalid. The message is etcd's.
     pub(crate) fn set(&mut self, flag: &'static Flag, value: &str) -> Result<(), String> {
         let number = |good: bool| if good { Ok(()) } else { Err("parse error".to_owned()) };
-        let mut value = match (flag.name.rsplit('-').next(), crate::size::parse_with_unit(value)) {
-            (Some("bytes"), Some(bytes)) => bytes.to_string(),
-            (Some("megabytes"), Some(bytes)) => bytes.div_ceil(1 << 20).to_string(),
-            _ => value.to_owned(),
-        };
+        let mut value =
+            match (flag.name.rsplit('-').next(), crate::text::size::parse_with_unit(value)) {
+                (Some("bytes"), Some(bytes)) => bytes.to_string(),
+                (Some("megabytes"), Some(bytes)) => bytes.div_ceil(1 << 20).to_string(),
+                _ => value.to_owned(),
+            };
         let bytes = value.as_bytes();
         match flag.kind {
             Kind::Text | Kind::List => {}
-            Kind::Bool => number(go_flags::boolean(bytes).is_ok())?,
-            Kind::Int => number(go_flags::int(bytes, 0).is_ok())?,
-            Kind::Uint => number(go_flags::uint(bytes, 0).is_ok())?,
-            Kind::Duration => number(go_flags::duration(bytes).is_ok())?,
+            Kind::Bool => number(go::flags::boolean(bytes).is_ok())?,
+            Kind::Int => number(go::flags::int(bytes, 0).is_ok())?,
+            Kind::Uint => number(go::flags::uint(bytes, 0).is_ok())?,
+            Kind::Duration => number(go::flags::duration(bytes).is_ok())?,
             Kind::Uint32 => {
                 let range = || {
                     let value = quoted(bytes);
                     format!("strconv.ParseUint: parsing {value}: value out of range")
                 };
-                u32::try_from(go_flags::uint(bytes, 0)?).map_err(|_| range())?;
+                u32::try_from(go::flags::uint(bytes, 0)?).map_err(|_| range())?;
             }
             Kind::State => one_of(&["new", "existing"], &value)?,
             Kind::Fallback => one_of(&["exit", "proxy"], &value)?,
@@ -166,7 +168,7 @@ impl Values {
         let pairs = self.text("feature-gates").split(',').filter_map(|gate| gate.split_once('='));
         pairs
             .map(|(name, open)| {
-                (name.trim(), go_flags::boolean(open.trim().as_bytes()) == Ok(true))
+                (name.trim(), go::flags::boolean(open.trim().as_bytes()) == Ok(true))
             })
             .collect()
     }
@@ -195,21 +197,21 @@ impl Values {
     }
 
     pub(crate) fn boolean(&self, name: &'static str) -> bool {
-        go_flags::boolean(self.text(name).as_bytes()).expect("checked when it was set")
+        go::flags::boolean(self.text(name).as_bytes()).expect("checked when it was set")
     }
 
     pub(crate) fn int(&self, name: &'static str) -> i64 {
-        go_flags::int(self.text(name).as_bytes(), 0).expect("checked when it was set")
+        go::flags::int(self.text(name).as_bytes(), 0).expect("checked when it was set")
     }
 
     pub(crate) fn uint(&self, name: &'static str) -> u64 {
-        go_flags::uint(self.text(name).as_bytes(), 0).expect("checked when it was set")
+        go::flags::uint(self.text(name).as_bytes(), 0).expect("checked when it was set")
     }
 
     /// A negative duration is zero.
     pub(crate) fn duration(&self, name: &'static str) -> std::time::Duration {
         let nanos =
-            go_flags::duration(self.text(name).as_bytes()).expect("checked when it was set");
+            go::flags::duration(self.text(name).as_bytes()).expect("checked when it was set");
         std::time::Duration::from_nanos(u64::try_from(nanos).unwrap_or(0))
     }
 }
@@ -248,7 +250,7 @@ fn gates(value: &str) -> Result<(), String> {
         if !FEATURES.iter().any(|feature| feature.name == name) {
             return Err(format!("unrecognized feature gate: {name}"));
         }
-        go_flags::boolean(state.as_bytes())
+        go::flags::boolean(state.as_bytes())
             .map_err(|error| format!("invalid value of {name}={state}, err: {error}"))?;
     }
     Ok(())

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use super::MAX_LINE_BYTES;
 use super::report::{Lines, Span, StarterError};
 use crate::diagnostic::Diagnostic;
-use crate::shell::quote_path;
 use crate::text::count;
+use crate::text::shell::quote_path;
 
 const WHERE: &str = "etcd's own log is on its nodes: use `journalctl -u etcd`, `kubectl logs -n \
     kube-system etcd-NODE` or `docker logs NAME 2>&1`";

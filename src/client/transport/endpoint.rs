@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use http::uri::{Authority, Scheme, Uri};
 
 use crate::excerpt::Url;
-use crate::host::{is_loopback, is_wildcard};
+use crate::text::host::{is_loopback, is_wildcard};
 
 /// Starts the placeholder of [`remove_logins`], which ends with a position in the list.
 const HIDDEN: &str = "[hidden item";

@@ -12,7 +12,7 @@ use hyper_util::rt::TokioIo;
 use tokio::net::TcpStream;
 
 use crate::client::error::Cause;
-use crate::host::is_loopback;
+use crate::text::host::is_loopback;
 
 const ERROR_PREFIX: &str = "proxy ";
 

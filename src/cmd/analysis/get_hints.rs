@@ -10,7 +10,7 @@ use crate::cmd::output::{stderr, write_hint, write_stderr_line};
 use crate::cmd::{Error, Output};
 use crate::diagnostic::Diagnostic;
 use crate::inspect::{GetRequest, Keys, SortBy};
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 
 /// Warns if a range end names a file or a data directory. Other directories, such as `/etc`, are
 /// plausible keys.

@@ -5,8 +5,8 @@ use std::os::unix::ffi::OsStrExt;
 
 use crate::analysis::{Fetch, Glob, GlobError, NO_PROGRESS, Patterns, Selector, Source};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
-use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::output::{warn, write_hint};
+use crate::go::flags::quoted;
 
 // A doc comment here would replace the description of each command that flattens these flags.
 #[derive(Debug, Clone, Default, clap::Args)]

@@ -191,7 +191,8 @@ impl ObjectArgs {
 
     /// Returns these flags for a printed command.
     pub(crate) fn quoted_flags(&self) -> Vec<String> {
-        let flag = |name: &str, value: &str| format!("--{name}={}", crate::shell::quote(value));
+        let flag =
+            |name: &str, value: &str| format!("--{name}={}", crate::text::shell::quote(value));
         let namespaces = self.namespace.iter().map(|name| flag("namespace", name));
         let resources = self.resource.iter().map(|name| flag("resource", name));
         let roots = self.k8s_root.iter().map(|root| flag("k8s-root", &root.to_string_lossy()));

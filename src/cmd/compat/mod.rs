@@ -6,6 +6,3 @@ mod os_error;
 pub(crate) mod zap;
 
 pub(crate) use os_error::go_error;
-
-pub(crate) use crate::go::go_args;
-pub use crate::go::go_flags;

@@ -8,10 +8,10 @@ use tokio::time::Instant;
 
 use super::session::{Behavior, Session};
 use crate::client::{self, RecipeError, Session as Lease};
-use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::output::{warn, write_stderr};
 use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
+use crate::go::flags::quoted;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::LeaseGrantRequest;
 

@@ -4,8 +4,8 @@ use bytes::Bytes;
 
 use super::session::Session;
 use crate::client::Client;
-use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::{Error, ErrorKind, Exit};
+use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::compare::CompareResult::Equal;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;

@@ -21,8 +21,8 @@ use crate::release::{API_VERSION, NEWEST};
 
 /// Runs `ekctl`. The first item of `argv` is the program name, which selects the mode.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
-    crate::signals::discard_nonfatal_signals();
-    crate::signals::enable_termination_as_init();
+    crate::os::signals::discard_nonfatal_signals();
+    crate::os::signals::enable_termination_as_init();
     let mut argv = argv.into_iter();
     let name = argv.next().unwrap_or_else(|| STYLE.our_name.into());
     let words: Vec<OsString> = argv.collect();

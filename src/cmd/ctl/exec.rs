@@ -7,7 +7,7 @@ use std::{fmt, io};
 
 use crate::client::run_on_thread;
 use crate::cmd::compat::go_error;
-use crate::cmd::compat::go_flags::quoted;
+use crate::go::flags::quoted;
 
 /// The reason that a command failed.
 #[derive(Debug)]

@@ -4,8 +4,8 @@ use std::ffi::OsString;
 
 use crate::cmd::Error;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::container::Selector;
+use crate::go::flags::GoDuration;
 use crate::pb::redact::debug_only;
 
 /// Connection, authentication and output flags.

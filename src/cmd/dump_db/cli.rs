@@ -4,9 +4,9 @@ use std::ffi::OsString;
 
 use super::kubernetes::DecodeArgs;
 use crate::cmd::compat::cobra::{NATIVE_ONLY, Style, Tree};
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::completion::SHELLS;
 use crate::cmd::input::InputArgs;
+use crate::go::flags::GoDuration;
 
 const BASE: Style = Style::plain("ek-dump-db");
 pub(super) const NATIVE: Style = Style {

@@ -10,9 +10,9 @@ use super::cli::{self, Command, Globals};
 use super::format::Format;
 use super::{DumpError, failure};
 use crate::cmd::Mode;
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::input::{self, Opened};
 use crate::cmd::quote::quote;
+use crate::go::flags::GoDuration;
 use crate::inspect::{Opening, database_path, expect_database};
 
 /// The name under which the tool was started.

@@ -10,9 +10,9 @@ use super::page_rows::PageDecoder;
 use super::record::{json_bytes, json_name, json_number};
 use super::row::{Undecoded, quoted};
 use super::{DumpError, Form, Job, failure};
-use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::stderr;
+use crate::go;
 use crate::inspect::db::{
     Fault, Kind, Meta, Page, PageError, PageHeader, Pgid, Reader, each_page, reachable, read_page,
 };
@@ -90,7 +90,7 @@ fn column(text: &mut Vec<u8>, width: usize, write: impl FnOnce(&mut Vec<u8>)) {
 
 /// Parses a numeric argument. `what` names it in the error.
 fn number(job: &Job, what: &str, text: &OsString) -> Result<u64, DumpError> {
-    go_flags::uint(text.as_bytes(), 10).map_err(|compat| {
+    go::flags::uint(text.as_bytes(), 10).map_err(|compat| {
         job.fail(compat, || {
             format!("{what} {}: expected a non-negative number", quoted(text.as_bytes()))
         })

@@ -7,11 +7,11 @@ use std::sync::Mutex;
 
 use super::cli::{IterateArgs, ScanArgs};
 use super::{DumpError, Form, Job, failure, kubernetes, record};
-use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::ndjson::Fields;
 use crate::cmd::output::stderr;
 use crate::cmd::quote::quote;
+use crate::go;
 use crate::inspect::db::{
     Direction, KeyValue, PageError, Pgid, Reached, Reader, Row, RowKey, RowPlace, Rows, ScanPlace,
     Scanned, Tx, database_hash, reachable, render, scan_keys,
@@ -233,7 +233,7 @@ fn describe_problem(scanned: Scanned<'_>) -> String {
 pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut dyn Write) -> Result<(), DumpError> {
     let printer = args.kubernetes.printer().map_err(failure)?;
     let given = args.args.get(1).map(|arg| arg.as_bytes()).unwrap_or_default();
-    let start = go_flags::int(given, 10).map_err(|compat| {
+    let start = go::flags::int(given, 10).map_err(|compat| {
         job.fail(compat, || format!("start revision {}: expected a number", quoted(given)))
     })?;
     with_steady_database(&job.path, &job.opening, |db| {

@@ -11,13 +11,13 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{ArgAction, Parser, ValueEnum};
 
 use crate::cmd::analysis::KubernetesPrinter;
-use crate::cmd::compat::go_args::{self, GoArgs};
-use crate::cmd::compat::go_flags;
-use crate::cmd::compat::go_flags::NumError;
 use crate::cmd::dump_db::kubernetes::DecodeArgs;
 use crate::cmd::input::InputArgs;
 use crate::cmd::output::help;
 use crate::cmd::{Exit, Mode};
+use crate::go;
+use crate::go::args::GoArgs;
+use crate::go::flags::NumError;
 use crate::inspect::logs::{KeyFilter, Wanted};
 
 /// The default of `--entry-type`.
@@ -127,11 +127,11 @@ const NATIVE_USAGE: &str =
     "ek-dump-logs [OPTIONS] <DATA_DIR|FILE>\n       ek-dump-logs [OPTIONS] --wal-dir <DIR>";
 
 fn uint(text: &str) -> Result<u64, String> {
-    go_flags::uint(text.as_bytes(), 0)
+    go::flags::uint(text.as_bytes(), 0)
 }
 
 fn boolean(text: &str) -> Result<bool, String> {
-    go_flags::boolean(text.as_bytes())
+    go::flags::boolean(text.as_bytes())
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, ValueEnum)]
@@ -459,11 +459,11 @@ fn read_go_flags(args: &mut GoArgs<'_>, options: &mut Options) -> Result<Control
         let (name, is_bool) = match FLAGS.iter().find(|(name, _)| *name == flag.name) {
             Some(&(name, kind)) => (name, kind == Kind::Bool),
             None if matches!(&*flag.name, "h" | "help") => return Ok(ControlFlow::Break(())),
-            None => return Err(go_args::undefined(&flag.name)),
+            None => return Err(go::args::undefined(&flag.name)),
         };
         let value = args.value(&flag, is_bool)?;
         set(options, name, OsStr::from_bytes(value))
-            .map_err(|error| go_args::invalid(name, is_bool, value, error))?;
+            .map_err(|error| go::args::invalid(name, is_bool, value, error))?;
     }
     Ok(ControlFlow::Continue(()))
 }
@@ -497,12 +497,12 @@ fn check_go_args(options: &mut Options, rest: &[OsString]) -> Result<(), String>
 /// Sets a flag that takes a value. The error uses Go's text.
 fn set(options: &mut Options, flag: &str, value: &OsStr) -> Result<(), &'static str> {
     let number = || {
-        go_flags::magnitude(value.as_bytes(), 0).map_err(|error| match error {
+        go::flags::magnitude(value.as_bytes(), 0).map_err(|error| match error {
             NumError::Range => "value out of range",
             NumError::Syntax => "parse error",
         })
     };
-    let boolean = || go_flags::boolean(value.as_bytes()).map_err(|_| "parse error");
+    let boolean = || go::flags::boolean(value.as_bytes()).map_err(|_| "parse error");
     match flag {
         "raw" => options.raw = boolean()?,
         "all" => options.all = boolean()?,

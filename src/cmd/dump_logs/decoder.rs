@@ -11,8 +11,8 @@ use std::process::{Child, ChildStderr, ChildStdin, ChildStdout, Command, ExitSta
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread::{Builder, JoinHandle};
 
-use crate::cmd::compat::go_flags;
 use crate::cmd::number::hex;
+use crate::go;
 
 use crate::inspect::logs::{Entry, Log, Summary, try_each_entry};
 
@@ -47,7 +47,7 @@ impl Decoder {
             original: match (error.kind(), shown.contains('/')) {
                 _ if program.is_empty() => "exec: no command".to_owned(),
                 (std::io::ErrorKind::NotFound, false) => {
-                    let program = go_flags::quoted(program.as_bytes());
+                    let program = go::flags::quoted(program.as_bytes());
                     format!("exec: {program}: executable file not found in $PATH")
                 }
                 _ => format!("fork/exec {shown}: {}", go_error(error)),

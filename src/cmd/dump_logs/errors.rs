@@ -4,10 +4,11 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_log::log_date;
-use crate::cmd::compat::{go_error, go_flags};
 use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
+use crate::go;
 use crate::inspect::DataDirError;
 use crate::inspect::logs::{
     Break, BreakKind, DiskError, OpenError, Position, ReadAllError, RecordKind, SnapError, describe,
@@ -253,7 +254,7 @@ fn go_open(error: &OpenError) -> String {
             "wal: file sequence numbers (starting from {from}) do not increase continuously"
         )),
         OpenError::Disk(DiskError::Io { file, source }) => {
-            let name = go_flags::quoted(file.as_os_str().as_encoded_bytes());
+            let name = go::flags::quoted(file.as_os_str().as_encoded_bytes());
             let what = go_path_error(file, source);
             format!("openWALFiles failed: [openWALFiles] os.OpenFile failed ({name}): {what}")
         }
@@ -294,7 +295,7 @@ pub(super) fn go_break(file: &Path, stop: &Break) -> String {
             if i128::from(*record) <= limit {
                 return "unexpected EOF".to_owned();
             }
-            let name = go_flags::quoted(super::base(file).as_bytes());
+            let name = go::flags::quoted(super::base(file).as_bytes());
             format!(
                 "unexpected EOF: [wal] max entry size limit exceeded when reading {name}, recBytes: {record}, fileSize({file_length}) - offset({offset}) - padBytes({padding}) = entryLimit({limit})"
             )

@@ -9,9 +9,9 @@ use super::errors::DumpError;
 use super::open::{Notes, Opened, open};
 use super::row::{self, Shape, Types};
 use super::{Paths, kubernetes, select};
-use crate::cmd::compat::go_flags;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::{Exit, Mode};
+use crate::go;
 use crate::inspect::logs::{Entry, Position, try_each_entry, workers};
 
 pub(super) fn dump(
@@ -95,7 +95,7 @@ pub(super) fn entry_types(
             }
             Mode::Native => format!(
                 "ek-dump-logs: note: {} is not an entry type and is ignored; see --help\n",
-                go_flags::quoted(word)
+                go::flags::quoted(word)
             )
             .into_bytes(),
         };

@@ -19,9 +19,9 @@ use crate::inspect::{PathKind, expect_data_dir};
 
 /// Runs `ek-dump-logs`. The first argument is the program name, which selects the mode.
 pub fn run(args: &[OsString]) -> Exit {
-    crate::signals::discard_nonfatal_signals();
-    crate::signals::enable_termination_as_init();
-    crate::signals::exit_on_sigbus(Exit::CannotTell.code());
+    crate::os::signals::discard_nonfatal_signals();
+    crate::os::signals::enable_termination_as_init();
+    crate::os::signals::exit_on_sigbus(Exit::CannotTell.code());
     let name = args.first().cloned().unwrap_or_else(|| "ek-dump-logs".into());
     let mode = Mode::of(&name);
     mode.prepare_stderr();

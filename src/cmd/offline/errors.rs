@@ -5,9 +5,9 @@
 use std::path::Path;
 
 use crate::cmd::compat::go_error;
-use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::output::escape_controls;
 use crate::cmd::{Error, ErrorKind, Exit};
+use crate::go::flags::quoted;
 use crate::inspect::verify::VerifyError;
 use crate::inspect::{
     DataDirError, DiskError, HistoryError, OpenError, OutOfRange, RowFault, StatusError,

@@ -121,7 +121,7 @@ pub(crate) fn read_backup<T>(
     flags: &InputArgs,
     read: impl FnOnce(StoredKeys<'_>) -> Result<T, Error>,
 ) -> Result<T, Error> {
-    crate::signals::exit_on_sigbus(Exit::CannotTell.code());
+    crate::os::signals::exit_on_sigbus(Exit::CannotTell.code());
     let opening = Opening { temporary: std::env::temp_dir(), ..Opening::default() };
     let mut reader = Reader::new(Mode::Native, opening, flags.options());
     let opened = KeyInput::open(argument, verify, &reader).and_then(|input| {

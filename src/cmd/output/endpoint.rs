@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use super::{Format, OutputOptions, Show, fields, humanize, json, table};
-use crate::cmd::compat::go_flags::GoDuration;
+use crate::go::flags::GoDuration;
 use crate::pb::etcdserverpb::{HashKvResponse, StatusResponse};
 
 const FORMATS: &[Format] = &[Format::Simple, Format::Json, Format::Fields, Format::Table];

@@ -142,7 +142,7 @@ mod tests {
         command.args(["-c", &script]).stdout(Stdio::piped());
         // A background job starts with SIGINT ignored, and a shell cannot trap such a signal.
         let reset = || {
-            crate::signals::ignore_signal(Signal::SIGINT, false);
+            crate::os::signals::ignore_signal(Signal::SIGINT, false);
             Ok(())
         };
         // SAFETY: the closure only calls sigaction, which is async-signal-safe.

@@ -7,7 +7,7 @@ use crate::cmd::config::contexts::{Contexts, config_path};
 use crate::cmd::config::variable;
 use crate::cmd::output::{single_line, write_stderr_line};
 use crate::diagnostic::Diagnostic;
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 /// `endpoints` is the comma-separated list of the ready line.
 pub(super) fn print(endpoints: &str) {

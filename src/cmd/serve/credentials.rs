@@ -5,7 +5,7 @@ use std::process::Command;
 
 use super::settings::{Settings, TLS_VARIABLES};
 use crate::server::PASSWORD_FILE;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 use crate::tls::MutualTlsFiles;
 
 #[derive(Default)]

@@ -12,7 +12,7 @@ use rustix::io::Errno;
 use crate::inspect::{LOCK_FILE, LOG_FILE};
 use crate::server::STAGING_DIR;
 use crate::server_config::image::DATABASE;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 
 /// Keeps the check quick in a directory with many files.
 const MAX_ENTRIES: usize = 1000;

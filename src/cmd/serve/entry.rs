@@ -27,7 +27,7 @@ pub fn main(args: impl Iterator<Item = OsString>) -> ExitCode {
 
 /// Like [`main`], and calls `on_ready` once the server accepts requests.
 pub fn main_with(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> ExitCode {
-    crate::signals::enable_termination_as_init();
+    crate::os::signals::enable_termination_as_init();
     let program = args.next().unwrap_or_default();
     crate::cmd::Mode::of(&program).choose_color(None);
     run(&program, &args.collect::<Vec<_>>(), on_ready).unwrap_or_else(|exit| exit).into()
@@ -120,7 +120,7 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
     }
     let signals = signals::block(settings.is_temporary() || command.is_some())
         .map_err(|error| reject(format!("cannot block signals: {error}")))?;
-    crate::signals::discard_nonfatal_signals();
+    crate::os::signals::discard_nonfatal_signals();
     file_limit::raise();
 
     let quiet = command.is_some() || log.uses_stdout() || as_etcd || detaches;

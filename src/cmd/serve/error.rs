@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use super::data_dir::{is_named_like_seed, suggest_flag};
 use crate::cmd::compat::go_error;
 use crate::diagnostic::Diagnostic;
-use crate::go::go_flags::quoted;
+use crate::go::flags::quoted;
 use crate::server::{self, Address, DirectoryRefused as Refused, FromError};
 use crate::server_config::image::bitnami::ROOT_PASSWORD;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 use crate::{input, local_cluster, tls};
 
 #[derive(Debug, thiserror::Error)]

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::data_dir::has_store;
 use crate::server_config::image::bitnami;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 
 /// The paths at which etcd's images, its manual and common Compose files mount a data volume.
 const USUAL_PATHS: [&str; 14] = [

@@ -10,7 +10,7 @@ use crate::cmd::{Error, formats};
 use crate::diagnostic::Diagnostic;
 use crate::doctor::data::V2Content;
 use crate::recovery::Input;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 
 /// Check a data directory before an upgrade
 #[derive(Debug, clap::Args)]

@@ -4,9 +4,9 @@ use std::ffi::OsString;
 
 use super::{analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify};
 use crate::cmd::compat::cobra::{self, Style, Tree};
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::formats;
 use crate::cmd::input::InputArgs;
+use crate::go::flags::GoDuration;
 
 use clap::Arg;
 

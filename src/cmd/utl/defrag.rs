@@ -10,9 +10,9 @@ use serde_json::json;
 use super::super::output::humanize;
 use super::etcd_log::log;
 use super::{Context, Mode};
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::offline::defrag_error;
 use crate::cmd::{Error, formats};
+use crate::go::flags::GoDuration;
 use crate::maintain::{self, OnDisk, Storage};
 
 /// Shrink the database of a stopped member by removing free pages

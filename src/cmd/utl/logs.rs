@@ -17,8 +17,8 @@ use crate::cmd::output::fit::terminal_width;
 use crate::cmd::output::ndjson::Fields;
 use crate::cmd::workload::{CONTAINER_HINT, WorkloadArgs, read_cluster_logs};
 use crate::cmd::{Error, Progress, formats, period};
+use crate::os::signals::TerminationHook;
 use crate::server_log::{self, LogReader, Options, Time};
-use crate::signals::TerminationHook;
 
 /// Explain the logs of etcd servers
 ///

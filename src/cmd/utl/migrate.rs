@@ -13,9 +13,9 @@ use serde_json::{Value, json};
 use super::etcd_log::log;
 use super::{Context, Mode};
 use crate::cmd::compat::cobra;
-use crate::cmd::compat::go_flags::{int, quoted};
 use crate::cmd::{Error, formats};
 use crate::diagnostic::Diagnostic;
+use crate::go::flags::{int, quoted};
 use crate::maintain::{self, MigrateError, OLDEST_TARGET_VERSION, OnDisk, Plan, Storage, Version};
 
 /// Change the storage version of a stopped member

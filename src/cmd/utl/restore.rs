@@ -28,7 +28,7 @@ use crate::maintain::{
 use source::Source;
 
 use crate::diagnostic::Diagnostic;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct RestoreArgs {

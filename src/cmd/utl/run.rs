@@ -19,9 +19,9 @@ use crate::release::{API_VERSION, NEWEST};
 
 /// Runs `ekutl`. The first item of `argv` is the program name, which selects the mode.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
-    crate::signals::discard_nonfatal_signals();
-    crate::signals::enable_termination_as_init();
-    crate::signals::exit_on_sigbus(Exit::CannotTell.code());
+    crate::os::signals::discard_nonfatal_signals();
+    crate::os::signals::enable_termination_as_init();
+    crate::os::signals::exit_on_sigbus(Exit::CannotTell.code());
     let mut argv = argv.into_iter();
     let name = argv.next().unwrap_or_else(|| STYLE.our_name.into());
     let arguments: Vec<OsString> = argv.collect();

@@ -2,7 +2,7 @@
 
 use super::process::Process;
 use crate::container::{Container, Error};
-use crate::host::{is_loopback, is_wildcard};
+use crate::text::host::{is_loopback, is_wildcard};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Address {

@@ -9,7 +9,7 @@ use serde::de::IgnoredAny;
 
 use crate::container::reply::{or_default, valid_items};
 use crate::container::{Container, Runner};
-use crate::shell::{ASSIGNMENT, split};
+use crate::text::shell::{ASSIGNMENT, split};
 
 /// The names that Compose looks for, in its order.
 const FILE_NAMES: [&str; 4] =

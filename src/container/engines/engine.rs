@@ -7,7 +7,7 @@ use crate::container::error::Runtime;
 use crate::container::runner::Call;
 use crate::container::{Error, Runner};
 use crate::excerpt::Url;
-use crate::host::is_loopback;
+use crate::text::host::is_loopback;
 
 /// The address of an engine whose program names none.
 const LOCAL: &str = "local";

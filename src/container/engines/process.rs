@@ -6,7 +6,7 @@ use std::os::unix::fs::MetadataExt as _;
 use super::inspect::Inspect;
 use crate::calendar::Timestamp;
 use crate::container::{Container, State};
-use crate::host::process_age;
+use crate::os::procfs::process_age;
 
 /// How far the engine's record of a start can be from the kernel's, in seconds.
 const START_TOLERANCE: f64 = 10.0;

@@ -12,7 +12,7 @@ use super::words::{Environment, own_image, script_flag};
 use crate::deployment::command_line::{Argument, CommandLine};
 use crate::deployment::error::unreadable;
 use crate::deployment::{Error, NEXT_VERSION_FLAG, Rejection, Settings, UNKNOWN};
-use crate::go::go_flags;
+use crate::go;
 use crate::server_config::config_file::{etcd_settings, expected, flag_text};
 use crate::server_config::environment::{etcd_flag, flag_name};
 use crate::server_config::image::{OwnImage, bitnami, cfg_variables};
@@ -251,7 +251,7 @@ fn apply_flag(name: &str, value: &str, settings: &mut Settings) {
         set_removed(name, value, settings);
         let successor = match legacy {
             Legacy::Renamed(flag) => Some(format!("--{}", flag.name)),
-            Legacy::Gate(gate) => go_flags::boolean(value.as_bytes())
+            Legacy::Gate(gate) => go::flags::boolean(value.as_bytes())
                 .ok()
                 .map(|on| format!("--feature-gates={gate}={on}")),
             _ => None,
@@ -270,7 +270,7 @@ fn apply_flag(name: &str, value: &str, settings: &mut Settings) {
 fn set_removed(name: &str, value: &str, settings: &mut Settings) {
     match name {
         NEXT_VERSION_FLAG => {
-            settings.accepts_next_version = go_flags::boolean(value.as_bytes()) == Ok(true);
+            settings.accepts_next_version = go::flags::boolean(value.as_bytes()) == Ok(true);
         }
         "discovery" => settings.uses_v2_discovery = !value.is_empty(),
         _ => {}
@@ -290,10 +290,10 @@ fn set(flag: &'static Flag, source: &str, value: &str, settings: &mut Settings) 
         Kind::Text if ["name", "-dir", "-file"].iter().any(|end| flag.name.ends_with(end)) => {
             keep(!value.contains('\n'))
         }
-        Kind::Bool => go_flags::boolean(bytes).ok().map(|it| it.to_string()),
+        Kind::Bool => go::flags::boolean(bytes).ok().map(|it| it.to_string()),
         // `ekd` also accepts sizes with a unit.
-        Kind::Int => keep(go_flags::int(bytes, 0).is_ok()),
-        Kind::Uint => keep(go_flags::uint(bytes, 0).is_ok()),
+        Kind::Int => keep(go::flags::int(bytes, 0).is_ok()),
+        Kind::Uint => keep(go::flags::uint(bytes, 0).is_ok()),
         // Only some versions reject these values, and `find_flags` reports them.
         _ if legacy::removal(flag.name, value).is_some() => keep(true),
         Kind::Text | Kind::List => keep(true),

@@ -10,7 +10,7 @@ use super::load::read_named;
 use super::words::{Environment, etcd_arguments, expand};
 use crate::deployment::error::unreadable;
 use crate::deployment::{Error, Rejection, Root, Settings, UNKNOWN};
-use crate::shell::split;
+use crate::text::shell::split;
 
 /// An earlier directory overrides a later one.
 const DIRECTORIES: [&str; 5] = [

@@ -7,7 +7,7 @@ use regex::{Captures, Regex};
 
 use crate::deployment::UNKNOWN;
 use crate::server_config::image::OwnImage;
-use crate::shell::split;
+use crate::text::shell::split;
 
 pub(super) type Environment = BTreeMap<String, String>;
 

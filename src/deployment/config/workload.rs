@@ -7,8 +7,8 @@ use crate::client::Endpoint;
 use crate::container::{Identity, Service, Workload};
 use crate::deployment::{Error, Installer, Mount, Settings, UNKNOWN, peers};
 use crate::excerpt::Url;
-use crate::host::{is_loopback, is_wildcard};
 use crate::server_log::{LogReader, Member, Options, Time};
+use crate::text::host::{is_loopback, is_wildcard};
 
 const DEFAULT_PORT: u16 = 2379;
 

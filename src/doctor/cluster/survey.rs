@@ -22,13 +22,13 @@ use crate::container::Workload;
 use crate::doctor::repair::{FreeBytes, Site};
 use crate::doctor::upgrade::Flags;
 use crate::excerpt::Url;
-use crate::host::is_loopback;
 use crate::ops::space::{lease_space, quota_of, quota_percent};
 use crate::ops::survey::{self, FSYNC, Metrics, Roles, Sample, Testimony};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 use crate::release::EtcdVersion;
 use crate::release::faults::authorization_fix;
 use crate::schema::{Version, quorum};
+use crate::text::host::is_loopback;
 use crate::tls::Chain;
 
 const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";

@@ -23,7 +23,7 @@ use crate::excerpt::Url;
 use crate::inspect::verify::{Cause, Severity};
 use crate::recovery::{Error, Input};
 use crate::release::EtcdVersion;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 
 /// The result of `doctor` for several members. Its serialized form is the `-w json` output.
 #[derive(Debug, Default, Serialize)]

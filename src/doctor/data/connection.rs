@@ -10,7 +10,7 @@ use crate::deployment::{Settings, local_endpoint, tls_flags};
 use crate::doctor::repair::{Fix, Identity, Plan, Presence, Process, Route, Step};
 use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Connection<'a> {

@@ -3,7 +3,7 @@
 use super::evidence::Evidence;
 use crate::inspect::verify::{Cause, Severity};
 use crate::recovery::{Depth, Error, Input};
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 /// The number of paths that a message names.
 const MAX_NAMED: usize = 5;

@@ -25,7 +25,7 @@ use crate::doctor::{Diagnosis, Finding, Start};
 use crate::inspect::Opening;
 use crate::release::EtcdVersion;
 use crate::server_log::{Report, SlowMethod, StarterError, Time};
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 /// The inputs of a diagnosis. The directories and the version override the settings.
 pub(crate) struct Node<'a> {

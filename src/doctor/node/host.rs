@@ -11,9 +11,9 @@ use super::member::Member;
 use crate::causes::CauseId;
 use crate::doctor::Start;
 use crate::doctor::repair::Step;
-use crate::shell::quote_path;
 use crate::snap::FileKind;
 use crate::text::count;
+use crate::text::shell::quote_path;
 
 /// etcd allocates each WAL segment at this size before it needs it.
 const SEGMENT_BYTES: u64 = 64_000_000;

@@ -12,7 +12,7 @@ use crate::client::Endpoint;
 use crate::doctor::Start;
 use crate::doctor::repair::Step;
 use crate::excerpt::Url;
-use crate::host::is_loopback;
+use crate::text::host::is_loopback;
 
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 

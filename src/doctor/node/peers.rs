@@ -13,7 +13,7 @@ use crate::doctor::repair::{Fix, Plan, Step, rescue};
 use crate::excerpt::Url;
 use crate::schema::quorum;
 use crate::server_log::Problem;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 
 pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
     let name = member.name;

@@ -8,7 +8,7 @@ use std::{fmt, fs, io, thread};
 
 use serde::Serialize;
 
-use crate::host::process_age;
+use crate::os::procfs::process_age;
 use crate::server_log::Time;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);

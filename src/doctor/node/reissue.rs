@@ -5,7 +5,7 @@ use std::path::Path;
 use crate::deployment::{Installer, Settings};
 use crate::doctor::certificate::Defect;
 use crate::doctor::repair::{Kubeadm, Step, as_one, set_aside};
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 use crate::tls::Chain;
 
 pub(super) fn plan(

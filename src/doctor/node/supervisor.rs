@@ -9,7 +9,7 @@ use crate::deployment::Installer;
 use crate::doctor::Start;
 use crate::doctor::repair::Step;
 use crate::server_log::StarterError;
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 /// Names the log of the program that starts and stops etcd.
 pub(super) fn log_of(member: &Member<'_>) -> String {

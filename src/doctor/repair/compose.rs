@@ -11,7 +11,7 @@ use super::container::{Container, is_anonymous};
 use super::step::or_fail;
 use crate::container::ComposeFile;
 use crate::container::inspect::{Inspect, Mount, MountKind};
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 /// Match the settings that decide the data directory. The first one that matches counts.
 static DIRECTORY_SETTINGS: LazyLock<[Regex; 2]> = LazyLock::new(|| {

@@ -6,7 +6,7 @@ use super::compose::Compose;
 use super::{Deployment, Files, Plan, Site, Storage, as_one, rename, unused};
 use crate::container::{self, Volume};
 use crate::server_config::image::bitnami;
-use crate::shell::{quote, quote_path};
+use crate::text::shell::{quote, quote_path};
 
 /// The labels of programs that replace a stopped container with a new one.
 const ORCHESTRATOR_LABELS: [&str; 2] = ["com.docker.swarm.task.id", "io.kubernetes.pod.name"];

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use super::{Command, Plan, Step, rename, unused};
 use crate::deployment::{Installer, Settings};
 use crate::disk::parent_of;
-use crate::shell::{quote, quote_path};
+use crate::text::shell::{quote, quote_path};
 
 /// The kubelet reads the manifests at least every 20 seconds.
 const AWAIT_KUBELET: &str = "sleep 20";

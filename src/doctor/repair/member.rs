@@ -6,7 +6,7 @@ use super::{Deployment, Effect, Plan, Process, container, stateful_set};
 use crate::container::Workload;
 use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
-use crate::shell::{quote, quote_path};
+use crate::text::shell::{quote, quote_path};
 
 const UNKNOWN_NAME: &str = "NAME";
 const UNKNOWN_URLS: &str = "PEER_URLS";

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::deployment::systemctl;
 use super::{Plan, set_aside, unused};
-use crate::shell::{quote, quote_path};
+use crate::text::shell::{quote, quote_path};
 
 #[derive(Debug, Clone)]
 pub(crate) struct Rancher {

@@ -7,7 +7,7 @@ use super::{
     Command, Deployment, Effect, Files, Fix, Identity, Member, Plan, Site, Storage, check,
     set_aside, unused, without_quorum,
 };
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 
 #[derive(Default)]
 pub(crate) struct Replace {

@@ -12,7 +12,7 @@ use super::{
     set_aside, unused,
 };
 use crate::disk::parent_of;
-use crate::shell::{quote, quote_path};
+use crate::text::shell::{quote, quote_path};
 
 /// More revisions than a cluster that takes 1,000 writes per second uses in a week.
 pub(crate) const REVISION_BUMP: u64 = 1_000_000_000;

@@ -14,7 +14,7 @@
 use super::disk::MAX_COPIES;
 use super::{Command, Fix, Kind, Member, Plan, backup};
 use crate::excerpt::Url;
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 /// Fewer voters than this have no quorum while one is stopped.
 const MIN_VOTERS_TO_SPARE_ONE: usize = 3;

@@ -10,7 +10,7 @@ use crate::container::Pod;
 use crate::container::manifest::{
     Owner, PodContainer, StatefulSetSpec, UpdateStrategy, VolumeMount,
 };
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 const STATE_FLAG: &str = "initial-cluster-state";
 const STATE_VARIABLE: &str = "ETCD_INITIAL_CLUSTER_STATE";

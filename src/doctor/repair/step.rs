@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::{Effect, Fix, Member};
 use crate::disk::unused_path;
-use crate::shell::{quote, quote_path};
+use crate::text::shell::{quote, quote_path};
 
 /// A command of a plan. Each doctor adds its own connection flags to those of `ekctl`.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use crate::analysis::{
     Source, SourceError, Stream,
 };
 use crate::inspect::HistoryError;
-use crate::parallel;
+use crate::os::parallel;
 use crate::pb::mvccpb::KeyValue;
 use crate::schema::{Bucket, Row};
 

@@ -7,7 +7,7 @@ use super::buckets;
 use crate::bolt::{self, Tx};
 use crate::inspect::keyspace::leaves::{Leaves, sum_page};
 use crate::mvcc::Checksum;
-use crate::parallel::in_ranges;
+use crate::os::parallel::in_ranges;
 use crate::schema::Bucket as EtcdBucket;
 
 /// Computes the CRC-32C of all buckets, as `etcd-dump-db hash` does.

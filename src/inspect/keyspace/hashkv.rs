@@ -3,7 +3,7 @@
 use super::history::{History, HistoryError, KeepSet};
 use crate::bolt::Tx;
 use crate::mvcc::{Checksum, HashKv};
-use crate::parallel::{self, ranges};
+use crate::os::parallel::{self, ranges};
 
 /// The result of [`hashkv`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -7,7 +7,7 @@ use super::leaves::sum_page;
 use super::row_table::{Chunk, Fingerprint, RowTable};
 use crate::bolt::{Page, Tx};
 use crate::mvcc::Checksum;
-use crate::parallel;
+use crate::os::parallel;
 
 /// The most threads that count keys. Each thread handles a share of the keys but reads every row,
 /// so more threads gain little.

@@ -5,7 +5,7 @@ use std::ops::Range;
 use crate::bolt::{self, Bucket, Fault, Page, Parts, Pgid, Root, Tx};
 use crate::disk::Corrupt;
 use crate::mvcc::Checksum;
-use crate::parallel::in_ranges;
+use crate::os::parallel::in_ranges;
 
 /// The leaf pages of one bucket, divided into parts that can be read independently.
 #[derive(Debug)]

@@ -9,7 +9,7 @@ use super::leaves::Leaves;
 use crate::bolt::check::{Finding, check_and_scan};
 use crate::inspect::{Database, OpenError};
 use crate::mvcc::Checksum;
-use crate::parallel;
+use crate::os::parallel;
 use crate::schema::Bucket;
 
 /// A summary of a database, as `snapshot status` prints it.

@@ -2,8 +2,9 @@
 
 use std::convert::Infallible;
 
+use crate::disk;
+use crate::os::parallel;
 use crate::wal::{Entry, Position, Summary, reread_error};
-use crate::{disk, parallel};
 
 use super::Log;
 

@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use super::request::digest;
 use crate::analysis::HashIndex;
-use crate::parallel;
+use crate::os::parallel;
 use crate::recovery::Error;
 use crate::recovery::rows::Table;
 use crate::store::KeyRange;

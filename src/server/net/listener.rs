@@ -13,7 +13,7 @@ use super::runtime::{Balancer, Runtime};
 use super::socket::Socket;
 use super::tls::{Security, TlsListener};
 use crate::disk::{InheritOwner, OnDisk, Storage, Unsynced};
-use crate::parallel;
+use crate::os::parallel;
 use crate::server::bootstrap::error::Error;
 use crate::server::controls::Controls;
 use crate::server::grpc::Limits;

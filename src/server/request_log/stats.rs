@@ -7,7 +7,7 @@ use prost::Message;
 
 use super::{etcd_text, replies};
 use crate::calendar::Timestamp;
-use crate::go::go_flags::GoDuration;
+use crate::go::flags::GoDuration;
 use crate::pb::etcdserverpb::TxnRequest;
 use crate::pb::nested::Deep;
 use crate::server::grpc::Ended;

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
-use crate::go::go_flags::quoted;
+use crate::go::flags::quoted;
 use crate::server_config::config_file::{flag_text, nested_flag};
 use crate::server_config::environment::etcd_flag;
 use crate::server_config::{Flag, Values, legacy};

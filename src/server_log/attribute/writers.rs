@@ -19,11 +19,11 @@ use std::time::Duration;
 use regex::Regex;
 
 use crate::excerpt::truncate;
-use crate::initial_cluster;
 use crate::server_log::Time;
 use crate::server_log::classify::pattern::split_at;
 use crate::server_log::parse::fields::Value;
 use crate::server_log::parse::record::Format;
+use crate::text::initial_cluster;
 
 /// The most writers, names and addresses that are remembered.
 const MAX_ENTRIES: usize = 50_000;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::fields::{Value, pick};
 use super::record::{Format, Record};
-use crate::go::go_flags;
+use crate::go;
 
 const FIELDS: [&str; 6] =
     ["time spent", "remote", "response type", "request size", "response size", "request content"];
@@ -39,7 +39,7 @@ impl<'a> Call<'a> {
                 pick(fields.map(|(name, value)| (name.trim(), Value(value.trim()))), FIELDS)
             }
         };
-        let nanos = go_flags::duration(took.text().as_bytes()).ok()?;
+        let nanos = go::flags::duration(took.text().as_bytes()).ok()?;
         (!response.is_empty()).then_some(Self {
             took: Duration::from_nanos(nanos.try_into().ok()?),
             remote: remote.0,

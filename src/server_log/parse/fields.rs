@@ -33,7 +33,7 @@ impl<'a> Value<'a> {
     }
 
     pub(crate) fn duration(self) -> Option<Duration> {
-        crate::duration::parse(self.0).ok()
+        crate::text::duration::parse(self.0).ok()
     }
 }
 

@@ -5,20 +5,8 @@ use std::path::{Path, PathBuf};
 
 /// The layers, lowest first. A module may use only lower layers.
 const LAYERS: [&[&str]; 11] = [
-    &["causes", "diagnostic", "excerpt", "release", "sha256", "signals"],
-    &[
-        "disk",
-        "pb",
-        "calendar",
-        "duration",
-        "framing",
-        "host",
-        "initial_cluster",
-        "parallel",
-        "shell",
-        "size",
-        "text",
-    ],
+    &["causes", "diagnostic", "excerpt", "os", "release", "sha256", "text"],
+    &["disk", "pb", "calendar", "framing"],
     &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls", "container", "go", "password"],
     &["schema", "data_dir", "input", "analysis"],
     &["store", "inspect", "maintain", "client", "server_log", "key_file", "request_text"],
@@ -30,46 +18,8 @@ const LAYERS: [&[&str]; 11] = [
     &["cmd"],
 ];
 
-/// The modules that `cmd` may use. The file formats are not among them.
-const CMD_MAY_USE: &[&str] = &[
-    "causes",
-    "diagnostic",
-    "duration",
-    "excerpt",
-    "release",
-    "sha256",
-    "shell",
-    "signals",
-    "ops",
-    "password",
-    "size",
-    "text",
-    "cmd",
-    "inspect",
-    "maintain",
-    "client",
-    "store",
-    "server",
-    "pb",
-    "calendar",
-    "tls",
-    "key_file",
-    "kubernetes",
-    "input",
-    "analysis",
-    "recovery",
-    "backup",
-    "local_cluster",
-    "deployment",
-    "doctor",
-    "server_log",
-    "container",
-    "host",
-    "initial_cluster",
-    "go",
-    "server_config",
-    "request_text",
-];
+/// The modules with byte offsets and file I/O. `cmd` reaches them only through a higher layer.
+const CMD_MUST_NOT_USE: &[&str] = &["bolt", "disk", "framing", "mvcc", "schema", "snap", "wal"];
 
 fn layer(module: &str) -> Option<usize> {
     LAYERS.iter().position(|names| names.contains(&module))
@@ -136,7 +86,7 @@ fn a_module_uses_only_the_layers_below() {
         for (line, used) in crate_paths(&text) {
             let allowed = used == module
                 || layer(&used).is_some_and(|there| there < here)
-                    && (module != "cmd" || CMD_MAY_USE.contains(&used.as_str()));
+                    && (module != "cmd" || !CMD_MUST_NOT_USE.contains(&used.as_str()));
             if !allowed {
                 wrong.push(format!("{}:{line}: {module} uses {used}", path.display()));
             }
@@ -219,7 +169,7 @@ fn only_cmd_uses_clap_and_only_config_reads_the_environment() {
 fn warnings_and_hints_are_not_typed_into_messages() {
     for (path, text) in sources("src") {
         // A signal handler cannot format, and tests spell out what they expect.
-        if ["diagnostic", "signals"].contains(&module_of(&path).as_str()) {
+        if module_of(&path) == "diagnostic" || path.ends_with("os/signals.rs") {
             continue;
         }
         let code = text.split("#[cfg(test)]\nmod tests").next().unwrap_or_default();

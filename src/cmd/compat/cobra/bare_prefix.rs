@@ -6,7 +6,7 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use super::pflag::{Flag, Flags};
-use crate::cmd::compat::go_flags;
+use crate::go;
 
 /// The value of a `--prefix` that has none. No real argument contains NUL.
 pub(crate) const BARE_PREFIX: &[u8] = b"\0";
@@ -20,13 +20,13 @@ pub(crate) const PREFIX_BOOLEAN: &str = "prefix-boolean";
 impl<'c> Flags<'c> {
     /// Returns the flag that records a boolean after `--prefix=`, which may be meant as a prefix.
     pub(super) fn prefix_recorder(&self, flag: &Flag<'_>, value: &[u8]) -> Option<&Flag<'c>> {
-        let is_boolean = flag.name == "prefix" && go_flags::boolean(value).is_ok();
+        let is_boolean = flag.name == "prefix" && go::flags::boolean(value).is_ok();
         is_boolean.then(|| self.find(PREFIX_BOOLEAN.as_bytes())).flatten()
     }
 
     /// Returns the flag that takes `value` instead of `flag`. A boolean stays with the switch.
     pub(super) fn prefix_receiver(&self, flag: &Flag<'_>, value: &[u8]) -> Option<&Flag<'c>> {
-        let is_prefix = flag.name == "prefix" && go_flags::boolean(value).is_err();
+        let is_prefix = flag.name == "prefix" && go::flags::boolean(value).is_err();
         is_prefix.then(|| self.find(PREFIX_VALUE.as_bytes())).flatten()
     }
 

@@ -12,9 +12,9 @@ use super::{
     Inherited, Message, Rejection, Style, UsageError, data_dir, is_completion_request, lock_flags,
     usage,
 };
-use crate::cmd::compat::go_flags;
 use crate::cmd::{Exit, Mode};
 use crate::diagnostic::Diagnostic;
+use crate::go;
 
 /// A tool's commands in either native or compatibility mode.
 #[derive(Debug, Clone, Copy)]
@@ -109,7 +109,7 @@ impl<'c> Grammar<'c> {
             .find(|arg| !words.is_empty() && !words.iter().any(|word| *arg == word.as_str()))
         {
             Some(arg) => {
-                let arg = go_flags::quoted(arg.as_bytes());
+                let arg = go::flags::quoted(arg.as_bytes());
                 let name = match self.mode {
                     Mode::Compat => self.path_name(path),
                     Mode::Native => self.native_path(path),
@@ -206,5 +206,5 @@ impl<'c> Grammar<'c> {
 /// Formats `text` as Go's `%#q` does: in backquotes if possible.
 fn backquote(text: &str) -> String {
     let plain = !text.contains('`') && text.chars().all(|c| c == '\t' || !c.is_control());
-    if plain { format!("`{text}`") } else { go_flags::quoted(text.as_bytes()) }
+    if plain { format!("`{text}`") } else { go::flags::quoted(text.as_bytes()) }
 }

@@ -12,7 +12,7 @@ use crate::cmd::config::contexts::CLUSTER_FLAGS;
 use crate::cmd::output::single_line;
 use crate::diagnostic::Diagnostic;
 use crate::excerpt::Url;
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 /// The programs that would reach another cluster without their flag.
 const CLIENTS: [&str; 3] = ["ekctl", "etcdctl", "kubectl"];

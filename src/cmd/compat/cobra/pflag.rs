@@ -10,8 +10,9 @@ use clap::builder::{PossibleValue, ValueParser};
 use clap::{Arg, ArgAction, Command, ValueHint};
 
 use super::{FlagError, annotation};
-use crate::cmd::compat::go_flags::{self, GoDuration, NumError, quoted};
 use crate::cmd::period::{TTL_HINT, parse_seconds};
+use crate::go;
+use crate::go::flags::{GoDuration, NumError, quoted};
 use crate::pb::redact::debug_only;
 
 /// The help heading of the flags and commands that exist only in native mode.
@@ -239,19 +240,19 @@ impl<'c> Flag<'c> {
         // A hexadecimal number can also end in a letter.
         if self.is_size
             && value.last().is_some_and(u8::is_ascii_alphabetic)
-            && go_flags::int(value, 0).is_err()
+            && go::flags::int(value, 0).is_err()
         {
-            let bytes = str::from_utf8(value).ok().and_then(crate::size::parse);
-            return self.check(bytes.ok_or(crate::size::EXPECTED)?.to_string().as_bytes());
+            let bytes = str::from_utf8(value).ok().and_then(crate::text::size::parse);
+            return self.check(bytes.ok_or(crate::text::size::EXPECTED)?.to_string().as_bytes());
         }
-        if self.is_ttl && go_flags::int(value, 0).is_err() {
+        if self.is_ttl && go::flags::int(value, 0).is_err() {
             return Ok(vec![parse_seconds(value).ok_or(TTL_HINT)?.to_string().into()]);
         }
         Ok(match self.kind {
-            Kind::Bool => vec![go_flags::boolean(value)?.to_string().into()],
-            Kind::Int => vec![go_flags::int(value, 0)?.to_string().into()],
-            Kind::Uint => vec![go_flags::uint(value, 0)?.to_string().into()],
-            Kind::Duration => vec![GoDuration(go_flags::duration(value)?).to_string().into()],
+            Kind::Bool => vec![go::flags::boolean(value)?.to_string().into()],
+            Kind::Int => vec![go::flags::int(value, 0)?.to_string().into()],
+            Kind::Uint => vec![go::flags::uint(value, 0)?.to_string().into()],
+            Kind::Duration => vec![GoDuration(go::flags::duration(value)?).to_string().into()],
             Kind::Text if self.rule == StringRule::Utf8 && std::str::from_utf8(value).is_err() => {
                 return Err("not UTF-8".to_owned());
             }
@@ -260,7 +261,7 @@ impl<'c> Flag<'c> {
             }
             Kind::Text => vec![OsString::from_vec(value.to_vec())],
             Kind::List => {
-                go_flags::comma_list(value)?.into_iter().map(OsString::from_vec).collect()
+                go::flags::comma_list(value)?.into_iter().map(OsString::from_vec).collect()
             }
         })
     }
@@ -488,8 +489,8 @@ pub(super) fn left_by_error(kind: Kind, value: &[u8]) -> Option<&'static [u8]> {
     match kind {
         Kind::Bool => Some(b"false"),
         Kind::Duration => Some(b"0"),
-        Kind::Int if go_flags::signed(value, 0) != Err(NumError::Range) => Some(b"0"),
-        Kind::Uint if go_flags::magnitude(value, 0) != Err(NumError::Range) => Some(b"0"),
+        Kind::Int if go::flags::signed(value, 0) != Err(NumError::Range) => Some(b"0"),
+        Kind::Uint if go::flags::magnitude(value, 0) != Err(NumError::Range) => Some(b"0"),
         Kind::Int if value.first() == Some(&b'-') => Some(b"-9223372036854775808"),
         Kind::Int => Some(b"9223372036854775807"),
         Kind::Uint => Some(b"18446744073709551615"),

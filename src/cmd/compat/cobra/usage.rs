@@ -6,7 +6,7 @@ use super::Grammar;
 use super::annotation::Annotation;
 use super::pflag::{Flag, Flags, Kind};
 use crate::cmd::Mode;
-use crate::cmd::compat::go_flags::quoted;
+use crate::go::flags::quoted;
 
 const NAME_WIDTH: usize = 11;
 

@@ -5,7 +5,7 @@ use crate::cmd::output::write_stderr_line;
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Binding;
 use crate::ops::edit::VolumesAtRisk;
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 const RETAIN: &str = r#"-p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'"#;
 

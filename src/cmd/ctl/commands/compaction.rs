@@ -6,9 +6,9 @@ use std::os::unix::ffi::OsStrExt;
 
 use crate::client::choice::revision_read;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
-use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::{Error, formats};
+use crate::go;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{CompactionRequest, RangeRequest};
 
@@ -43,7 +43,7 @@ pub(crate) fn run(args: &CompactionArgs, context: &mut Context) -> Result<(), Er
     let [revision] = &args.args[..] else {
         return Err(Error::usage("compaction command needs 1 argument"));
     };
-    let revision = go_flags::int(revision.as_bytes(), 10).map_err(Error::new)?;
+    let revision = go::flags::int(revision.as_bytes(), 10).map_err(Error::new)?;
     let session = context.connect()?;
     if args.dry_run {
         return preview(revision, current_revision(&session)?, args, &session, &mut context.out);

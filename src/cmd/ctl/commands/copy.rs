@@ -10,7 +10,7 @@ use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{warn, write_hint};
 use crate::cmd::{Error, Progress, formats};
 use crate::ops::edit::{CopyOptions, plan_copy};
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 #[derive(Debug, clap::Args)]
 #[command(

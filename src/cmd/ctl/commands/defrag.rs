@@ -10,12 +10,12 @@ use serde_json::json;
 
 use crate::client::choice::ClusterPin;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::session::{Context, Session, Setup, Target, runtime};
 use crate::cmd::output::warn;
 use crate::cmd::output::{escape_controls, humanize, write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
+use crate::go::flags::GoDuration;
 use crate::ops::defrag::{Condition, DefragError, DefragOptions, Event, defragment};
 
 #[derive(Debug, Clone, clap::Args)]
@@ -142,8 +142,10 @@ fn warn_about_directory(args: &DefragArgs, setup: &Setup) {
     ));
     let text =
         "that member serves no reads or writes until it is done; stopping ekctl does not cancel it";
-    let hint =
-        format!("for a stopped member, run `ekutl defrag {}`", crate::shell::quote_path(path));
+    let hint = format!(
+        "for a stopped member, run `ekutl defrag {}`",
+        crate::text::shell::quote_path(path)
+    );
     write_stderr_line(Diagnostic::warning(text).hint(hint));
 }
 

@@ -13,7 +13,6 @@ use report::Report;
 use crate::causes::CauseId;
 use crate::client::Failure;
 use crate::client::choice::ClusterPin;
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::single_line;
 use crate::cmd::{Error, Exit, Mode, formats};
@@ -24,6 +23,7 @@ use crate::doctor::cluster::{self, Finding, LocalCertificates, Member, SurveyOpt
 use crate::doctor::repair::{Deployment, Rancher, Site, find_site};
 use crate::doctor::upgrade::parse_target;
 use crate::excerpt::Url;
+use crate::go::flags::GoDuration;
 use crate::release::UPGRADE_TARGETS;
 
 const DEFAULT_SAMPLE: GoDuration = GoDuration(2_000_000_000);

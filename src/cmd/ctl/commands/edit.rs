@@ -15,17 +15,17 @@ use self::draft::{Draft, editor, extension};
 use self::object::{StoredObject, check_defects};
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::analysis::k8s::{bypass_warning, warn_of_defects};
-use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, formats};
 use crate::diagnostic::Diagnostic;
+use crate::go::flags::quoted;
 use crate::kubernetes::opaque_format;
 use crate::ops::edit::{Action, Change, Writer};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 
 #[derive(Debug, clap::Args)]
 #[command(

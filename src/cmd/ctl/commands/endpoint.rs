@@ -8,11 +8,11 @@ use tokio::task::JoinSet;
 
 use super::alarm;
 use crate::client::{self, Client};
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::session::{Context, Session, Setup, Target, runtime};
 use crate::cmd::output::endpoint::{self as output, Hashes, Health, Healths, Statuses};
 use crate::cmd::output::{Format, write_stderr};
 use crate::cmd::{Error, Exit, Mode, formats};
+use crate::go::flags::GoDuration;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     AlarmResponse, AlarmType, HashKvRequest, RangeRequest, ResponseHeader, StatusResponse,

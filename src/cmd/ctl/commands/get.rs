@@ -68,10 +68,7 @@ pub(crate) fn serializable(consistency: &str, shown: &str) -> Result<bool, Error
         "l" => Ok(false),
         _ => Err(Error::with(
             Exit::Unsupported,
-            format!(
-                "unknown consistency flag {}",
-                crate::cmd::compat::go_flags::quoted(shown.as_bytes())
-            ),
+            format!("unknown consistency flag {}", crate::go::flags::quoted(shown.as_bytes())),
         )),
     }
 }

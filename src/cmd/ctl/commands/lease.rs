@@ -8,7 +8,6 @@ use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{Client, KeepAliveError};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
-use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::lease::{Revoked, TimeToLive};
@@ -16,6 +15,7 @@ use crate::cmd::output::{Format, write_stderr_line};
 use crate::cmd::period::{TTL_HINT, parse_seconds};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
+use crate::go;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     LeaseGrantRequest, LeaseRevokeRequest, LeaseTimeToLiveRequest, RangeRequest,
@@ -123,12 +123,12 @@ fn id_of(args: &[OsString], arity: &str) -> Result<OsString, Error> {
 
 /// Returns a hint for a rejected lease ID that is decimal, as `-w json` prints it.
 pub(super) fn decimal_hint(id: &[u8]) -> Option<String> {
-    let id = go_flags::int(id, 10).ok()?;
+    let id = go::flags::int(id, 10).ok()?;
     Some(format!("this ID looks decimal; in hex, it is {}", lease_hex(id)))
 }
 
 fn parse_id(id: &OsString) -> Result<i64, Error> {
-    go_flags::int(id.as_bytes(), 16).map_err(|error| {
+    go::flags::int(id.as_bytes(), 16).map_err(|error| {
         Error::usage(format!("bad lease ID arg ({error}), expecting ID in Hex"))
             .hints(decimal_hint(id.as_bytes()))
     })
@@ -136,20 +136,20 @@ fn parse_id(id: &OsString) -> Result<i64, Error> {
 
 /// Parses a number of seconds. Native mode also accepts a duration, such as `90s` or `7d`.
 pub(super) fn parse_ttl(text: &[u8], mode: Mode) -> Result<i64, Error> {
-    go_flags::int(text, 10).or_else(|error| {
+    go::flags::int(text, 10).or_else(|error| {
         if mode == Mode::Compat {
             return Err(Error::usage(format!("bad TTL ({error})")));
         }
         parse_seconds(text).ok_or_else(|| {
-            Error::usage(format!("bad TTL {}", go_flags::quoted(text))).hint(TTL_HINT)
+            Error::usage(format!("bad TTL {}", go::flags::quoted(text))).hint(TTL_HINT)
         })
     })
 }
 
 /// Rejects 0, which asks the server to choose, and negative IDs, which look like flags.
 fn parse_chosen_id(text: &OsString) -> Result<i64, Error> {
-    go_flags::int(text.as_bytes(), 16).ok().filter(|id| *id > 0).ok_or_else(|| {
-        let found = go_flags::quoted(text.as_bytes());
+    go::flags::int(text.as_bytes(), 16).ok().filter(|id| *id > 0).ok_or_else(|| {
+        let found = go::flags::quoted(text.as_bytes());
         Error::usage(format!("--id must be a hex number from 1 to {:x}, found {found}", i64::MAX))
     })
 }
@@ -208,7 +208,7 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Erro
 /// A key such as `1001` is also a valid ID, of a lease that would seem to have expired.
 fn warn_if_leased_key(word: &[u8], session: &Session) {
     let Ok(lease) = lease_of_key(word, session) else { return };
-    let text = format!("{} was read as a lease ID, but is also a key", go_flags::quoted(word));
+    let text = format!("{} was read as a lease ID, but is also a key", go::flags::quoted(word));
     let hint = format!("for that key, pass its lease {}", lease_hex(lease));
     write_stderr_line(Diagnostic::warning(text).hint(hint));
 }
@@ -216,7 +216,7 @@ fn warn_if_leased_key(word: &[u8], session: &Session) {
 fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Error> {
     // A read of only the key would omit the lease in etcd 3.7.
     let request = RangeRequest::new(key);
-    let name = go_flags::quoted(key);
+    let name = go::flags::quoted(key);
     let unknown = format!("bad lease ID arg {name}, expecting ID in Hex or an existing key");
     let reply =
         session.block_on(session.call("KV/Range", session.client_with_timeout().range(request)));

@@ -14,7 +14,6 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::client::{Mutex, RecipeError, Session as Lease};
 use crate::cmd::compat::cobra::NATIVE_ONLY;
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::log::Field;
@@ -22,6 +21,7 @@ use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
+use crate::go::flags::GoDuration;
 use crate::pb::etcdserverpb::RangeRequest;
 
 const DEADLINE_SLACK: Duration = Duration::from_millis(10);

@@ -10,17 +10,17 @@ use std::time::Duration;
 use crate::client::choice::revision_read;
 use crate::client::members::same_address;
 use crate::client::{self, Identity, Tls, WatchError};
-use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::session::{Context, Session, Setup, monitor_leader, runtime};
 use crate::cmd::output::{write_stderr, write_stderr_line};
 use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
+use crate::go::flags::quoted;
 use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions};
+use crate::os::signals::TerminationHook;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::redact::debug_only;
-use crate::signals::TerminationHook;
 
 #[derive(clap::Args)]
 #[command(

@@ -8,12 +8,12 @@ use super::lease::{decimal_hint, parse_ttl};
 use crate::client::{Client, Outcome};
 use crate::cmd::analysis::k8s::warn_of_defects;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
-use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::args::report_failed_revoke;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
 use crate::cmd::{Error, ErrorKind, Mode, formats};
+use crate::go;
 use crate::kubernetes::validate_value;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
@@ -69,7 +69,7 @@ const ARITY: &str = "put command needs 1 argument and input from stdin or 2 argu
 
 /// Parses a hexadecimal lease ID.
 pub(crate) fn lease_id(text: &[u8]) -> Result<i64, Error> {
-    go_flags::int(text, 16).map_err(|error| {
+    go::flags::int(text, 16).map_err(|error| {
         Error::usage(format!("bad lease ID ({error}), expecting ID in Hex"))
             .hints(decimal_hint(text))
     })

@@ -12,13 +12,13 @@ use crate::client::{self, Client, SaveError, Saved, Saving, Status};
 use crate::cmd::analysis::choose_compression;
 use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::compat::go_error;
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::ctl::session::{Context, Session, runtime};
 use crate::cmd::input::{environment, identities};
 use crate::cmd::output::{humanize, write_stderr, write_stderr_line};
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
 use crate::diagnostic::Diagnostic;
+use crate::go::flags::GoDuration;
 use crate::input::encryption::Recipients;
 
 const EXAMPLES: &str = "  ekctl snapshot save backup.db

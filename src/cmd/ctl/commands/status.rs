@@ -15,11 +15,11 @@ use settings::Settings;
 use crate::calendar::Timestamp;
 use crate::client::choice::ClusterPin;
 use crate::client::members::same_address;
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{Color, Format, single_line};
 use crate::cmd::{Error, Exit, config, formats};
 use crate::excerpt::Url;
+use crate::go::flags::GoDuration;
 use crate::ops::survey::Overview;
 
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(2);

@@ -9,10 +9,10 @@ use serde_json::json;
 use super::export::explain;
 use crate::analysis::Query;
 use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, note, tables};
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::session::{Context, Session, monitor_leader};
 use crate::cmd::{Error, Progress, formats};
+use crate::go::flags::GoDuration;
 use crate::ops::analysis::watch_writes;
 use crate::ops::space::lease_space;
 

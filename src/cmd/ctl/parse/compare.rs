@@ -3,8 +3,9 @@
 //! The text after the first parenthesis follows Go's `Sscanf` with the format `%q) %s %q`.
 
 use super::split::unquote;
-use crate::cmd::compat::go_flags::{self, quoted};
 use crate::cmd::{Error, Exit, Mode};
+use crate::go;
+use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::Compare;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 
@@ -128,7 +129,7 @@ pub(crate) fn parse(line: &[u8]) -> Result<Compare, CompareError> {
         )));
     }
     let number = |base| {
-        go_flags::int(&value, base)
+        go::flags::int(&value, base)
             .map_err(|_| CompareError::Line(format!("invalid txn compare request: {shown}")))
     };
     let (target, union) = match target.as_str() {

@@ -7,13 +7,13 @@ use std::io::{self, BufRead, BufReader, Read};
 
 use super::{compare, split, txn_file};
 use crate::cmd::compat::cobra::{self, FlagError, Style, UsageError};
-use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::config::strip_bom;
 use crate::cmd::ctl::args::ignored_message;
 use crate::cmd::ctl::commands::{del, get, put};
 use crate::cmd::output::write_stderr;
 use crate::cmd::{Error, Exit, Mode};
 use crate::diagnostic::Diagnostic;
+use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{RequestOp, TxnRequest};
 

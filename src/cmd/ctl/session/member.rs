@@ -9,8 +9,8 @@ use futures_util::future::join_all;
 use super::{Session, Setup};
 use crate::client::members::{SelectError, Topology, select};
 use crate::client::reconfigure::RETRY_INTERVAL;
-use crate::cmd::compat::go_flags;
 use crate::cmd::{Error, Mode};
+use crate::go;
 use crate::pb::etcdserverpb::MemberListRequest;
 
 /// Keeps a dead endpoint from using up the long timeout of a command such as `defrag`.
@@ -30,7 +30,7 @@ pub(crate) enum MemberRef {
 impl MemberRef {
     /// Compatibility mode accepts only IDs, and fails with Go's parse error.
     pub(crate) fn parse(text: &OsStr, mode: Mode) -> Result<Self, String> {
-        let id = go_flags::uint(text.as_bytes(), 16);
+        let id = go::flags::uint(text.as_bytes(), 16);
         if mode == Mode::Compat {
             return id.map(Self::Id);
         }

@@ -20,7 +20,7 @@ use crate::cmd::output::{OutputOptions, warn};
 use crate::cmd::{Error, Exit, Mode, config};
 use crate::container::{Routes, Workload};
 use crate::excerpt::Url;
-use crate::shell;
+use crate::text::shell;
 use crate::tls::{self, PemFile};
 
 /// Connection and output settings, merged from all sources.

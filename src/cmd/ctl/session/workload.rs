@@ -13,8 +13,8 @@ use crate::cmd::{Error, Exit, Mode};
 use crate::container::{self, Origin, Selector, Service, Workload};
 use crate::deployment::{self, PATIENCE, Root, Settings};
 use crate::excerpt::Url;
-use crate::host::is_loopback;
-use crate::shell::quote;
+use crate::text::host::is_loopback;
+use crate::text::shell::quote;
 
 /// The members that a command needs. Each Pod costs one kubectl process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use crate::cmd::serve::child;
 use crate::cmd::serve::credentials::Credentials;
 use crate::cmd::serve::settings::TLS_VARIABLES;
 use crate::server_config::own_variables;
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub(super) enum Syntax {

@@ -7,7 +7,7 @@ use nix::unistd::Pid;
 
 use crate::cmd::compat::go_error;
 use crate::diagnostic::Diagnostic;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Error {

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::env::Variables;
 use crate::server_config::{FLAGS, Flag, Kind, Values, may_show_value};
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct Record {

@@ -27,7 +27,7 @@ use crate::local_cluster::{
     self, Cluster, ControlSocket, Directory, Etcd, Options, Registry, Status, Watchdog, flags,
 };
 use crate::server_config::own_variables;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 use crate::tls::MutualTlsFiles;
 
 /// The variable that names the directory of the cluster that control commands act on.
@@ -80,7 +80,7 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let backup = check(&args)?;
     let etcd = locate_etcd(args.etcd.as_deref().unwrap_or(Path::new("etcd")))?;
     let signals = signals::block(true).map_err(|error| Error::Thread(error.into()))?;
-    crate::signals::discard_nonfatal_signals();
+    crate::os::signals::discard_nonfatal_signals();
     file_limit::raise();
     args.values.put("log-level", "warn");
     let log = Log::new(&args.values, false).map_err(|error| Error::Flags(error.to_string()))?;

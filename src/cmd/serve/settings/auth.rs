@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::cmd::compat::go_flags::GoDuration;
+use crate::go::flags::GoDuration;
 use crate::server::auth::{AuthOptions, TokenProvider};
 use crate::server_config::Values;
 use crate::server_config::rules::is_token_spec;

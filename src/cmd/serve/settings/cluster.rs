@@ -3,7 +3,7 @@
 use std::net::ToSocketAddrs as _;
 use std::time::Duration;
 
-use crate::cmd::compat::go_flags::quoted;
+use crate::go::flags::quoted;
 use crate::maintain::{ClusterError, InitialCluster, PeerUrl, Resolver};
 use crate::server::NewMember;
 use crate::server_config::{Support, Values};

@@ -11,7 +11,7 @@ use crate::cmd::input::environment;
 use crate::cmd::utl::Context;
 use crate::cmd::utl::cli::unused_timeout;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
-use crate::signals::TerminationHook;
+use crate::os::signals::TerminationHook;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct BackupArgs {

@@ -11,7 +11,7 @@ use crate::cmd::period::{parse_period, parse_time};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
 use crate::input::History;
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 
 const DEFAULT_QUOTA: u64 = 2 << 30;
 

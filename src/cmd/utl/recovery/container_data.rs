@@ -12,7 +12,7 @@ use crate::diagnostic::Diagnostic;
 use crate::doctor::node::{Node, diagnose_node};
 use crate::doctor::{Diagnosis, Start};
 use crate::input::{self, Input};
-use crate::signals::TerminationHook;
+use crate::os::signals::TerminationHook;
 
 /// A temporary copy of a data directory. Its name is `CONTAINER:DIRECTORY`.
 pub(super) struct DataCopy {

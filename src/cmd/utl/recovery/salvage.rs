@@ -14,9 +14,9 @@ use crate::recovery::{
     KeyList, ListedKey, MAX_BASES, Revisions, SalvageOptions, SalvageReport, UncommittedWrite,
     salvage,
 };
-use crate::shell::quote_path;
 use crate::store::{End, KeyRange};
 use crate::text;
+use crate::text::shell::quote_path;
 
 const MAX_ITEMS: usize = 10;
 

@@ -16,7 +16,7 @@ use crate::maintain::{
     InPlaceError, InitialCluster, OnDisk, RestoreError, RestoreOptions, Storage, expect_stopped,
     unused_path,
 };
-use crate::shell::quote_path;
+use crate::text::shell::quote_path;
 
 const MEMBER_FLAGS: [&str; 3] = ["name", "initial-cluster", "initial-advertise-peer-urls"];
 const SAME_RESTORE: &str = "every member needs the same restore, with the same backup, \

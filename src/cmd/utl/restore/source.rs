@@ -11,8 +11,8 @@ use crate::input::History;
 use crate::inspect::{self, Database, OpenError, Opening};
 use crate::maintain::RestoreError;
 use crate::recovery::{Input, v2_keys};
-use crate::shell::quote_path;
 use crate::store::Replayed;
+use crate::text::shell::quote_path;
 
 pub(super) struct Source {
     pub(super) path: PathBuf,

@@ -9,10 +9,10 @@ use super::Shared;
 use super::report::{Load, Loads};
 use crate::client::{self, Client};
 use crate::cmd::Error;
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::load::{Samples, Turns, drive, locally, raise_open_file_limit};
 use crate::cmd::ctl::session::{Context, Session, diagnose_no_leader};
 use crate::cmd::output::write_stderr;
+use crate::go::flags::GoDuration;
 
 /// The clients of a benchmark and their session.
 pub(super) struct Harness {

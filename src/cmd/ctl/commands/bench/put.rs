@@ -6,9 +6,9 @@ use super::keys::{check, key, random};
 use super::{Harness, Shared, Turns, locally};
 use crate::client::Client;
 use crate::cmd::Error;
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::humanize;
+use crate::go::flags::GoDuration;
 use crate::pb::etcdserverpb::{CompactionRequest, HashKvRequest, PutRequest, RangeRequest};
 
 #[derive(Debug, clap::Args)]

@@ -7,7 +7,6 @@ use std::path::{Path, PathBuf};
 use super::AddArgs;
 use crate::client::remove_logins;
 use crate::cmd::Error;
-use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
@@ -17,6 +16,7 @@ use crate::cmd::output::{warn, write_stderr};
 use crate::cmd::workload::{report_choice, runner};
 use crate::container::{Origin, Selector, Workload, api_server};
 use crate::excerpt::Url;
+use crate::go::flags::GoDuration;
 
 /// Collects the connection flags. `add` holds the password options of `context add`.
 pub(super) fn collect(

@@ -12,7 +12,7 @@ use crate::cmd::ctl::session::{Context, Setup};
 use crate::cmd::output::{write_hint, write_stderr_line};
 use crate::cmd::printable;
 use crate::ops::edit::Written;
-use crate::shell::quote;
+use crate::text::shell::quote;
 
 pub(super) struct Undo {
     /// The quoted flags that select the keys.

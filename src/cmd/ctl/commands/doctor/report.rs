@@ -59,7 +59,7 @@ impl Report {
             if fix.reads_metrics() && !self.metrics_urls.is_empty() {
                 flags.push(format!("--metrics-urls={}", Url::join(&self.metrics_urls, ",")));
             }
-            let flags: Vec<_> = flags.iter().map(|flag| crate::shell::quote(flag)).collect();
+            let flags: Vec<_> = flags.iter().map(|flag| crate::text::shell::quote(flag)).collect();
             Route { target: flags.join(" "), ..Route::default() }
         };
         finding.clone().map(|plan| plan.finish(&route))

@@ -11,7 +11,7 @@ use nix::sys::signal::Signal;
 use tempfile::TempDir;
 
 use crate::cmd::{Error, config};
-use crate::signals::ignore_signal;
+use crate::os::signals::ignore_signal;
 
 /// Returns the shell command that starts the user's editor.
 pub(super) fn editor() -> Result<OsString, Error> {

@@ -5,9 +5,9 @@ use serde_json::Value;
 
 use crate::cmd::Error;
 use crate::cmd::analysis::k8s::{explain_defects, explain_encoding};
-use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::output::yaml;
 use crate::diagnostic::Diagnostic;
+use crate::go::flags::quoted;
 use crate::kubernetes::{Defect, Editable, encode, json_object, parse_object, validate_value};
 use crate::pb::mvccpb::KeyValue;
 

@@ -2,9 +2,9 @@
 
 use crate::client::{Client, RangeReader};
 use crate::cmd::Error;
-use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{OutputOptions, RangeWriter};
+use crate::go::flags::quoted;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::RangeRequest;
 

@@ -11,7 +11,7 @@ use tokio::signal::unix::{Signal, SignalKind};
 
 use crate::cmd::Error;
 use crate::cmd::ctl::args::{Stop, listen};
-use crate::signals::is_default;
+use crate::os::signals::is_default;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Interruption {

@@ -8,11 +8,11 @@ use tokio::sync::{Notify, mpsc, oneshot};
 
 use super::Target;
 use crate::client::{Client, WatchError};
-use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::reader::Reader;
 use crate::cmd::output::kv::event_name;
 use crate::cmd::output::write_stderr;
+use crate::go::flags::quoted;
 use crate::ops::analysis::MergedWatch;
 use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::{Event, event::EventType};

@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
-use super::go_flags::quoted;
+use super::flags::quoted;
 
 /// The arguments that have not been parsed yet.
 pub(crate) struct GoArgs<'a>(pub(crate) &'a [OsString]);

@@ -1,17 +1,6 @@
-//! Classifies host names and IP addresses, and reads the age of a local process.
+//! Reads the files of Linux under `/proc`.
 
 use std::fs;
-use std::net::IpAddr;
-
-pub(crate) fn is_loopback(host: &str) -> bool {
-    host.eq_ignore_ascii_case("localhost")
-        || host.parse::<IpAddr>().is_ok_and(|ip| ip.to_canonical().is_loopback())
-}
-
-/// Returns whether a listener on `host` accepts connections to every address.
-pub(crate) fn is_wildcard(host: &str) -> bool {
-    host.parse::<IpAddr>().is_ok_and(|ip| ip.is_unspecified())
-}
 
 /// Returns the seconds since a process started. Only Linux tells.
 pub(crate) fn process_age(pid: u64) -> Option<f64> {

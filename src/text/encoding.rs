@@ -1,15 +1,6 @@
-//! Text helpers: plurals, and the encodings in which editors save files.
+//! The encodings in which editors save files.
 
 use std::io::{self, Cursor, Read};
-
-/// Formats a number and a noun with a regular plural: `1 key`, `2 keys`, `2 entries`.
-pub(crate) fn count(number: u64, noun: &str) -> String {
-    match noun.strip_suffix('y') {
-        _ if number == 1 => format!("1 {noun}"),
-        Some(stem) if !stem.ends_with(['a', 'e', 'o', 'u']) => format!("{number} {stem}ies"),
-        _ => format!("{number} {noun}s"),
-    }
-}
 
 /// Converts UTF-16 with a byte order mark to UTF-8 in memory, and passes other input through.
 pub(crate) fn to_utf8<'a>(mut input: Box<dyn Read + 'a>) -> io::Result<Box<dyn Read + 'a>> {

@@ -1,0 +1,12 @@
+//! Parsing and quoting of short texts: durations, sizes, host names, shell words and encodings.
+
+pub(crate) mod duration;
+mod encoding;
+pub(crate) mod host;
+pub(crate) mod initial_cluster;
+mod plural;
+pub(crate) mod shell;
+pub(crate) mod size;
+
+pub(crate) use encoding::{decode_text, to_utf8};
+pub(crate) use plural::count;
