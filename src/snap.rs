@@ -33,6 +33,7 @@
     warn(clippy::indexing_slicing, clippy::unwrap_used, clippy::cast_possible_truncation)
 )]
 
+mod released;
 mod store;
 
 mod v2;
@@ -53,9 +54,8 @@ pub use v2::{Membership, generate, update_membership};
 #[doc(hidden)]
 pub use write::{Chosen, Saved, choose, encode, purge, release_databases, remove_leftovers, save};
 
-// Aliases for names that earlier releases exported.
 #[doc(hidden)]
-pub use self::{has_envelope as begins, update_membership as carry};
+pub use released::*;
 
 /// The reason that a `.snap` file cannot be used.
 #[derive(Debug, thiserror::Error)]

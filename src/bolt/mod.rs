@@ -50,12 +50,13 @@ mod multi_get;
 mod node;
 mod page;
 mod reader;
+mod released;
 pub(crate) mod trailer;
 mod tx;
 
 pub use bucket::{Bucket, Parts, Root};
 #[doc(hidden)]
-pub use bulk::{Bulk, SCAN_RELEASE_BYTES, SCAN_RELEASE_BYTES as WALKED};
+pub use bulk::{Bulk, SCAN_RELEASE_BYTES};
 pub use cursor::{Cursor, Entry};
 #[doc(hidden)]
 pub use db::{BucketId, Db, HEADROOM, Options, Snapshot, WriteError, WriteTx};
@@ -64,3 +65,6 @@ pub(crate) use page::with_leaf_element;
 pub use page::{BranchElement, Fault, Kind, LeafElement, Page, PageHeader, Pgid};
 pub use reader::{Error, Metas, Reader};
 pub use tx::Tx;
+
+#[doc(hidden)]
+pub use released::*;

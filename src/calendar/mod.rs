@@ -4,10 +4,12 @@
 //! binaries need no time zone data.
 
 mod days;
+mod released;
 mod timestamp;
 
-#[doc(hidden)]
-pub use days::date_time as moment;
 pub(crate) use days::utc_minute;
 pub use days::{date, date_time, day};
 pub(crate) use timestamp::Timestamp;
+
+#[doc(hidden)]
+pub use released::*;

@@ -65,6 +65,7 @@ mod grpc;
 mod kv;
 mod layers;
 mod monitoring;
+mod released;
 mod rpc;
 pub(crate) mod snapshot;
 mod state;
@@ -105,6 +106,5 @@ pub(crate) use transport::tls::NO_CLIENT_CERTIFICATE;
 pub(crate) use watch::{ConnectionId, PinnedWatch};
 pub use watch::{WatchError, Watcher};
 
-// Former names, kept for compatibility.
 #[doc(hidden)]
-pub use self::{KeepAliveError as Gone, RetryCallback as Told, run_on_thread as aside};
+pub use released::*;

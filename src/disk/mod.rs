@@ -21,6 +21,7 @@ mod open;
 mod owner;
 mod positioned;
 mod real;
+mod released;
 #[cfg(any(test, feature = "test-util"))]
 #[doc(hidden)]
 pub mod simulator;
@@ -55,11 +56,5 @@ pub(crate) use sync::{sync_all, sync_data};
 pub use unsynced::Unsynced;
 pub(crate) use zeros::{first_not_zero, is_zero};
 
-// Aliases for names that earlier releases exported.
 #[doc(hidden)]
-pub use self::{has_large_hole as is_hollow, with_suffix as beside};
-#[doc(hidden)]
-pub use crate::os::signals::{
-    discard_nonfatal_signals, discard_nonfatal_signals as outlive_signals, exit_on_sigbus,
-    exit_on_sigbus as tell_of_lost_bytes, ignore_signal,
-};
+pub use released::*;

@@ -53,6 +53,7 @@ mod live;
 pub mod logs;
 mod members;
 mod open;
+mod released;
 pub(crate) mod restored;
 pub(crate) mod snap;
 mod unapplied;
@@ -63,7 +64,7 @@ pub use crate::data_dir::{DataDir, Error as DataDirError};
 pub(crate) use crate::data_dir::{Kind as PathKind, LOCK_FILE, LOG_FILE};
 pub use crate::disk::Error as DiskError;
 #[doc(hidden)]
-pub use crate::disk::{clean, outlive_signals, tell_of_lost_bytes};
+pub use crate::disk::clean;
 pub use crate::mvcc::OutOfRange;
 pub use keyspace::get::{Between, Found, GetRequest, Keys, Order, SortBy, get};
 pub use keyspace::hashkv::{HashKvReport, hashkv};
@@ -79,9 +80,5 @@ pub use open::{
 pub(crate) use open::{consistent_copy, truncation};
 pub use unapplied::{Unapplied, UnappliedCount, UnappliedError, applied, unapplied};
 
-// Aliases that keep the names of earlier releases working.
 #[doc(hidden)]
-pub use self::{
-    Unapplied as Beyond, UnappliedCount as Ahead, UnappliedError as BeyondError,
-    unapplied::unapplied as beyond,
-};
+pub use released::*;

@@ -49,6 +49,7 @@ mod disk_speed;
 mod lock;
 mod migrate;
 mod peer_url;
+mod released;
 mod restore;
 
 pub(crate) use crate::disk::{AtomicFile, Owner, is_at, unused_path};
@@ -67,6 +68,5 @@ pub use restore::{
     Occupant, Restore, RestoreError, Restored, SEGMENT_BYTES, check_target, restore,
 };
 
-// These aliases keep the names from earlier releases working.
 #[doc(hidden)]
-pub use self::{DiskTimings as Pace, OLDEST_TARGET_VERSION as OLDEST, check_target as check_place};
+pub use released::*;

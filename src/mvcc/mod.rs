@@ -11,18 +11,20 @@ mod key_set;
 mod key_value;
 mod newest;
 pub(crate) mod range_order;
+mod released;
 mod revision;
 #[cfg(test)]
 mod weak_hasher;
 
 pub use hash::{Bounds, Checksum, HashKv, OutOfRange};
-#[doc(hidden)]
-pub use index::KeyState as At;
 pub use index::{Generation, KeyIndex, KeyState, OutOfOrder};
 pub use key_range::{End, KeyRange};
 #[doc(hidden)]
 pub use key_set::{KeyAt, KeySet};
 pub use key_value::{KeyValue, NotKeyValue};
 #[doc(hidden)]
-pub use newest::{KeyRow, KeyRow as Found, Newest};
+pub use newest::{KeyRow, Newest};
 pub use revision::{BadRowKey, Revision, RowKey};
+
+#[doc(hidden)]
+pub use released::*;

@@ -23,6 +23,7 @@ mod decode;
 pub(crate) mod keys;
 mod membership;
 mod meta;
+mod released;
 mod roster;
 
 pub use bucket::Bucket;
@@ -32,7 +33,8 @@ pub use meta::{Meta, StorageVersion};
 pub(crate) use roster::quorum;
 pub(crate) use roster::replay::{LoggedChange, is_replayed};
 pub use roster::{ChangeRequest, MAX_LEARNERS, Membership, Refusal, Roster, validate_change};
-#[doc(hidden)]
-pub use roster::{ChangeRequest as Asked, Membership as Standing, validate_change as judge};
 
 pub use crate::release::Version;
+
+#[doc(hidden)]
+pub use released::*;

@@ -40,6 +40,7 @@ mod options;
 mod paths;
 #[doc(hidden)]
 pub mod read;
+mod released;
 mod request_log;
 mod state;
 mod sync;
@@ -91,15 +92,5 @@ pub use self::{
     write::propose::{ClusterChange, Conf, Outcome, Proposal, Unanswered, Waiter, WriteRequest},
     write::threads::Running,
 };
-// Former names, kept for compatibility.
 #[doc(hidden)]
-pub use self::{
-    AppliedBatch as Done, ApplyOptions as Applying, BatchResult as Stepped, ClusterState as Known,
-    CompactionHash as Kept, DefragmentError as Defragment, ListenerKind as Door,
-    NodeStatus as Facts, REQUEST_TIMEOUT as PATIENCE, RESERVED_FILES as OWN_FILES,
-    RunState as Life, TimeToLive as Left, UnsupportedEntry as Unserved, WriteRequest as Checked,
-    is_write_error as of_writing,
-};
-
-#[doc(hidden)]
-pub use crate::os::signals::ignore_signal;
+pub use released::*;

@@ -56,6 +56,7 @@ mod overlay;
 mod overlay_fs;
 mod pace;
 mod published;
+mod released;
 mod rows;
 mod shared;
 mod view;
@@ -86,9 +87,5 @@ pub(crate) use wal_replay::replayer::Replayer;
 pub use wal_replay::{ReplayError, ReplayOptions, Replayed, replay};
 pub use writer::{BATCH_BYTES, Txn, Writer};
 
-// Earlier names of released items.
 #[doc(hidden)]
-pub use self::{
-    OverlayFs as Beside, PublishedRow as FreshRow, PublishedRows as Fresh, RangeItem as Found,
-    RangeSummary as Answer, ReplayOptions as Opening, WalkOutcome as Walked,
-};
+pub use released::*;

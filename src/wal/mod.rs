@@ -50,6 +50,7 @@ mod cursor;
 mod frame;
 mod log;
 mod payload;
+mod released;
 mod request;
 mod segment;
 mod tail;
@@ -89,11 +90,5 @@ pub use self::{
     writer::{Appender, Options, WriteError, Writer, create, temporary_path},
 };
 
-// Aliases for names that earlier releases exported.
 #[doc(hidden)]
-pub use self::{
-    EncodeError as Refusal, Preallocation as Ahead, UnsupportedRequest as Unserved,
-    has_segment_header as begins, open_all_read_only as look_at_all,
-    open_read_only_from as look_from, open_read_only_if_exists as look,
-    temporary_path as unfinished,
-};
+pub use released::*;

@@ -21,6 +21,7 @@ mod note;
 pub mod permission;
 mod plain;
 mod range;
+mod released;
 mod stdout;
 pub mod table;
 mod terminal;
@@ -41,6 +42,5 @@ pub(crate) use terminal::{
 pub use text::{escape_controls, humanize};
 pub(crate) use text::{printable_bytes, single_line};
 
-// Former names, kept for compatibility.
 #[doc(hidden)]
-pub use self::{OutputOptions as Look, escape_controls as legible};
+pub use released::*;

@@ -15,6 +15,7 @@
 //! A prototype on tonic's server used 2.5 times the CPU per put. All RPCs use this layer, so there
 //! is one set of limits and error strings.
 
+mod released;
 pub(crate) mod services;
 pub(crate) mod transport;
 
@@ -27,6 +28,5 @@ pub use transport::router::Table;
 pub use transport::stream::{Incoming, Outgoing, StreamClosed};
 pub use transport::wait::PingAcks;
 
-// Former names, kept for compatibility.
 #[doc(hidden)]
-pub use self::{PingAcks as Answers, StreamClosed as Gone};
+pub use released::*;

@@ -6,6 +6,7 @@
 
 pub(crate) mod prefetch;
 mod range;
+mod released;
 mod scan;
 mod sink;
 mod stream;
@@ -16,6 +17,5 @@ pub(crate) use scan::has_filters;
 pub use stream::RangeChunks;
 pub use txn::txn;
 
-// The former name, kept for compatibility.
 #[doc(hidden)]
-pub use self::RangeChunks as Pieces;
+pub use released::*;

@@ -23,6 +23,7 @@ mod pflag;
 mod placeholders;
 mod read;
 mod rejection;
+mod released;
 mod style;
 mod suggest;
 mod usage;
@@ -44,8 +45,5 @@ pub(crate) use read::{global_flags, parse, parse_with_surplus, usage_error, with
 pub(crate) use rejection::{FlagError, Rejection, UsageError};
 pub use style::{Here, Style};
 
-// Former names, kept for compatibility.
 #[doc(hidden)]
-pub use self::{Message as Said, NATIVE_ONLY as BEYOND};
-#[doc(hidden)]
-pub use crate::cmd::voice::{read, read as read_own, root_flags, wrong};
+pub use released::*;
