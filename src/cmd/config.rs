@@ -7,7 +7,7 @@ pub(super) mod contexts;
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
 
-use super::compat::cobra::Inherited;
+use super::parser::Inherited;
 
 /// An environment variable that could not be applied.
 #[derive(Debug, Clone, PartialEq, Eq)]

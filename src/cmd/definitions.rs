@@ -2,17 +2,17 @@
 
 use clap::{Command, CommandFactory};
 
-use super::{cobra, ctl, dump_db, dump_logs, serve, utl};
+use super::{ctl, dump_db, dump_logs, parser, serve, utl};
 
 /// Returns the definition of every binary, under its etcdkit name.
 pub fn definitions() -> Vec<Command> {
     let version = env!("CARGO_PKG_VERSION");
-    let tool = |command: Command, style: &cobra::Style| {
+    let tool = |command: Command, style: &parser::Style| {
         let command = command.name(style.our_name).version(version);
-        cobra::with_example_sections(cobra::with_full_usage(command, style))
+        parser::with_example_sections(parser::with_full_usage(command, style))
     };
     vec![
-        tool(dump_db::DumpDb::command(), &cobra::Style::plain("ek-dump-db")),
+        tool(dump_db::DumpDb::command(), &parser::Style::plain("ek-dump-db")),
         dump_logs::Cli::command().name("ek-dump-logs"),
         tool(ctl::Ctl::command(), &ctl::STYLE),
         tool(utl::Utl::command(), &utl::STYLE),

@@ -3,8 +3,8 @@
 use std::io::Write;
 use std::process::ExitCode;
 
-use super::cobra::Message;
 use super::output::write_stderr;
+use super::parser::Message;
 use super::{Error, Mode, Output};
 
 /// The result of a command. The codes match those of etcd's tools.

@@ -7,9 +7,9 @@
 use clap::Arg;
 
 use super::Error;
-use super::cobra::Inherited;
-pub(super) use super::cobra::{formats as of, with_variant};
 use super::output::{Format, ShowError};
+use super::parser::Inherited;
+pub(super) use super::parser::{formats as of, with_variant};
 
 /// Rejects a format that the command does not declare. Only native mode calls this, because etcd's
 /// tools fail after they have done their work.

@@ -5,8 +5,8 @@ use std::io::Write;
 use std::ops::Deref;
 use std::path::{Path, PathBuf};
 
-use super::compat::cobra::NATIVE_ONLY;
 use super::output::escape_controls;
+use super::parser::NATIVE_ONLY;
 use super::{Mode, Progress};
 use crate::backup::{self, Environment};
 use crate::cmd::output::{stderr, warn};

@@ -21,24 +21,26 @@ mod node_logs;
 mod number;
 mod offline;
 pub mod output;
+mod parser;
 mod password;
 mod period;
 mod progress;
+mod released;
 mod rpc_error;
+mod selection;
 pub mod serve;
 mod systemd;
 pub mod utl;
 mod voice;
 mod workload;
 
-pub use crate::go::flags as go_flags;
 pub use crate::pb::quote::{self, printable, quote, quote_open};
-pub use compat::cobra;
 pub use definitions::definitions;
 use error::{Error, ErrorKind};
 pub use exit::Exit;
 use mode::Mode;
 pub use output::Output;
 pub use progress::Progress;
+
 #[doc(hidden)]
-pub use voice::Voice;
+pub use released::*;

@@ -6,8 +6,8 @@ use std::ffi::{OsStr, OsString};
 
 use clap::CommandFactory;
 
-use super::cobra::{self, Line, Message, Style, Tree};
 use super::output::Format;
+use super::parser::{self, Line, Message, Style, Tree};
 use super::{Mode, Progress};
 
 /// The mode of a tool, selected by the name under which it was started.
@@ -38,17 +38,17 @@ impl Voice {
 
 /// Parses a command line without the program name. The error holds the help or message to print.
 pub fn read<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Result<Line<C>, Message> {
-    cobra::parse(words, voice.mode(), style).map_err(|rejection| rejection.message)
+    parser::parse(words, voice.mode(), style).map_err(|rejection| rejection.message)
 }
 
 /// Formats `error` with the usage of the command `name`.
 pub fn wrong<C: CommandFactory>(name: &str, error: &str, voice: Voice, style: &Style) -> Message {
-    cobra::usage_error::<C>(name, error, voice.mode(), style)
+    parser::usage_error::<C>(name, error, voice.mode(), style)
 }
 
 /// Lists the global flags for `etcdctl options`, one per line.
 pub fn root_flags<C: CommandFactory>(voice: Voice, style: &Style) -> String {
-    cobra::global_flags::<C>(voice.mode(), style)
+    parser::global_flags::<C>(voice.mode(), style)
 }
 
 impl Format {

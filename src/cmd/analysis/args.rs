@@ -4,8 +4,8 @@ use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
-use super::SelectorArgs;
 use crate::analysis::{Grouping, Query};
+use crate::cmd::selection::SelectorArgs;
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{Decoder, Keyring};
 

@@ -2,7 +2,8 @@
 
 use std::ffi::OsString;
 
-use super::{KubernetesArgs, SelectorArgs};
+use super::KubernetesArgs;
+use crate::cmd::selection::SelectorArgs;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct BrowseFlags {
@@ -21,7 +22,7 @@ pub(crate) struct BrowseFlags {
 impl BrowseFlags {
     /// Returns whether an argument names a file or a data directory.
     pub(crate) fn names_input(&self) -> bool {
-        self.args.iter().any(super::selector::is_input)
+        self.args.iter().any(crate::cmd::selection::is_input)
     }
 }
 

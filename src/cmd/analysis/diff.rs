@@ -6,8 +6,7 @@ use std::io::{self, IsTerminal, Write};
 use serde_json::{Value, json};
 
 use super::{
-    ChecksumArgs, KubernetesArgs, KubernetesFormat, KubernetesPrinter, SelectorArgs, SummaryFormat,
-    escape,
+    ChecksumArgs, KubernetesArgs, KubernetesFormat, KubernetesPrinter, SummaryFormat, escape,
 };
 use crate::analysis::json::member;
 use crate::analysis::{
@@ -17,6 +16,7 @@ use crate::analysis::{
 use crate::cmd::Exit;
 use crate::cmd::output::diff::{color_of, write_marked};
 use crate::cmd::output::{Color, warn, write_stderr_line, yaml};
+use crate::cmd::selection::SelectorArgs;
 use crate::inspect::analysis::Divergence;
 use crate::key_file::seed::Verify;
 use crate::kubernetes::Root;

@@ -6,16 +6,15 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
 use super::compress::{Compressor, choose_compression};
-use super::selector::SelectionError;
 use super::tally::Tally;
-use super::{
-    OutFile, SelectorArgs, SummaryFormat, check_revision, count, escape, load_decoder, note,
-};
+use super::{OutFile, SummaryFormat, check_revision, count, escape, load_decoder, note};
 use crate::analysis::{
     Choice, Deletions, Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError, undelete,
 };
 use crate::client::snapshot::Compression;
 use crate::cmd::output::{warn, write_hint};
+use crate::cmd::selection::SelectionError;
+use crate::cmd::selection::SelectorArgs;
 use crate::cmd::{Mode, Progress};
 use crate::diagnostic::Diagnostic;
 use crate::key_file::export::{ExportSummary, LeaseTtl, SIGNATURE, Writer};

@@ -6,9 +6,10 @@ use std::slice;
 use bytes::Bytes;
 
 use super::deleted::{DeletedView, warn_compacted};
-use super::{Coverage, KubernetesPrinter, note};
+use super::{KubernetesPrinter, note};
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source, SourceError, sort_and_limit};
 use crate::cmd::output::{OutputOptions, RangeWriter, ShowError, write_count};
+use crate::cmd::selection::Coverage;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys, arrange};
 use crate::inspect::{GetRequest, Order, SortBy};
 use crate::pb::etcdserverpb::ResponseHeader;

@@ -5,8 +5,9 @@ use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
-use super::{RangeArgs, escape};
+use super::escape;
 use crate::cmd::output::{stderr, write_hint, write_stderr_line};
+use crate::cmd::selection::RangeArgs;
 use crate::cmd::{Error, Output};
 use crate::diagnostic::Diagnostic;
 use crate::inspect::{GetRequest, Keys, SortBy};

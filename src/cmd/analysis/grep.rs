@@ -9,13 +9,11 @@ use std::sync::{Mutex, PoisonError};
 use serde_json::{Value, json};
 
 use super::tally::Tally;
-use super::{
-    Coverage, KubernetesArgs, SelectorArgs, SummaryFormat, check_revision, count, escape,
-    load_decoder, note,
-};
+use super::{KubernetesArgs, SummaryFormat, check_revision, count, escape, load_decoder, note};
 use crate::analysis::json::member;
 use crate::analysis::{Fetch, Found, MatchOptions, Matcher, Selector, Source, SourceError};
 use crate::cmd::output::{Color, color, escape_controls};
+use crate::cmd::selection::{Coverage, SelectorArgs};
 use crate::cmd::{Exit, Mode, Progress};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Decoder;

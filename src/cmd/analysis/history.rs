@@ -5,13 +5,14 @@ use std::io::{self, IsTerminal, Write};
 
 use super::who::{write_unproven_json, write_unproven_text};
 use super::{
-    ChangeTable, FindWho, KubernetesArgs, KubernetesFormat, KubernetesPrinter, Positional,
-    SelectorArgs, escape, get_hints, load_decoder, note,
+    ChangeTable, FindWho, KubernetesArgs, KubernetesFormat, KubernetesPrinter, escape, get_hints,
+    load_decoder, note,
 };
 use crate::analysis::{KeyHistory, Recent, Scope, Selector, SourceError};
 use crate::cmd::output::{
     Color, Format, OutputOptions, Show, diff, json, kv, warn, write_hint, write_stderr_line,
 };
+use crate::cmd::selection::{Positional, SelectorArgs};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{Decoder, Root};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};

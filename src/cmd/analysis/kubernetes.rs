@@ -11,8 +11,8 @@ use serde_json::Value;
 use super::escape;
 use crate::analysis::decode_under;
 use crate::analysis::json::member;
-use crate::cmd::compat::cobra;
 use crate::cmd::output::{diff, escape_controls, warn, yaml};
+use crate::cmd::parser;
 use crate::kubernetes::{
     ConfigError, DecodeError, Decoder, Keyring, Root, hide_managed_fields, mask_secret,
 };
@@ -25,10 +25,10 @@ const MAX_WARNINGS: usize = 100;
 #[derive(Debug, Clone, Default, clap::Args)]
 pub(crate) struct KubernetesArgs {
     /// Decrypt Kubernetes objects with the keys in this EncryptionConfiguration
-    #[arg(long, value_name = "file", help_heading = cobra::NATIVE_ONLY)]
+    #[arg(long, value_name = "file", help_heading = parser::NATIVE_ONLY)]
     pub(crate) encryption_config: Option<PathBuf>,
     /// Show the data of decoded Kubernetes Secrets instead of masking it
-    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
+    #[arg(long, help_heading = parser::NATIVE_ONLY)]
     pub(crate) show_secrets: bool,
 }
 

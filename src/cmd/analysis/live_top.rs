@@ -5,12 +5,13 @@ use std::io::{self, Write};
 use serde_json::{Value, json};
 
 use super::tables::{self, Cell, Table};
-use super::{SummaryFormat, count, warn_empty};
+use super::{SummaryFormat, count};
 use crate::analysis::json::member;
 use crate::analysis::{
     Group, LargeKey, LeaseSpace, Query, Source, SourceError, UsageSummary, live_usage,
 };
 use crate::cmd::output::humanize;
+use crate::cmd::selection::warn_empty;
 use crate::cmd::{Mode, Progress};
 use crate::pb::etcdserverpb::StatusResponse;
 

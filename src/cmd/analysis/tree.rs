@@ -4,9 +4,9 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
-use super::{Coverage, Positional, SelectorArgs};
 use crate::analysis::{Fetch, KeyTree, Scope, Selector, Source, SourceError};
 use crate::cmd::output::{Color, Format, OutputOptions, Show, json, printable_bytes};
+use crate::cmd::selection::{Coverage, Positional, SelectorArgs};
 use crate::cmd::{Mode, Progress};
 use crate::diagnostic::Diagnostic;
 

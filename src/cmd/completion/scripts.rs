@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 
 use crate::cmd::Mode;
-use crate::cmd::compat::cobra::Style;
+use crate::cmd::parser::Style;
 
 pub(in crate::cmd) const SHELLS: &[&str] = &["bash", "zsh", "fish", "powershell"];
 

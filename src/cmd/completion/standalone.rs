@@ -6,8 +6,8 @@ use std::io;
 use clap::Command;
 
 use super::{SHELLS, script};
-use crate::cmd::compat::cobra::{self, Message, Style};
 use crate::cmd::exit::print_message;
+use crate::cmd::parser::{self, Message, Style};
 use crate::cmd::{Error, Exit, Mode};
 
 /// Returns the definition of the `completion` command of `tool`.
@@ -25,7 +25,7 @@ pub(in crate::cmd) fn intercept(
     args: &[OsString],
 ) -> Option<Exit> {
     let style = Style::plain(tool);
-    if cobra::is_completion_request(args) {
+    if parser::is_completion_request(args) {
         // The flags of `ekd` also apply to `ekd run` and `ekd start`. These commands have their own.
         let separate = ["cluster", "stop", "status", "env"];
         let is_inherited =
@@ -41,7 +41,7 @@ pub(in crate::cmd) fn intercept(
             let about = command.get_about().cloned().unwrap_or_default();
             Command::new(name).about(about).args(command.get_positionals().cloned())
         });
-        return Some(print_message(&cobra::complete(&root, &style, args, &|_| None)));
+        return Some(print_message(&parser::complete(&root, &style, args, &|_| None)));
     }
     let (name, rest) = args.split_first().filter(|(name, _)| *name == "completion")?;
     let help = command(tool).render_help().to_string();

@@ -28,8 +28,8 @@ use serde_json::{Map, Value};
 
 use crate::client::members::same_address;
 use crate::client::remove_logins;
-use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::output::yaml;
+use crate::cmd::parser::Inherited;
 use crate::container::Origin;
 use crate::diagnostic::Diagnostic;
 use crate::excerpt::Url;

@@ -13,8 +13,8 @@ use super::commands::{
     wait, watch,
 };
 use super::globals::Globals;
-use crate::cmd::compat::cobra::{Here, NATIVE_ONLY, Style, Tree, commands};
 use crate::cmd::formats;
+use crate::cmd::parser::{Here, NATIVE_ONLY, Style, Tree, commands};
 
 const ABOUT: &str = "Read and write keys, and manage an etcd cluster";
 const EXAMPLES: &str = "  ekctl get /app/port\n  ekctl put /app/port 8080\n  ekctl del /app/port";

@@ -9,8 +9,8 @@ use clap::CommandFactory;
 use super::cli::{Ctl, STYLE};
 use super::session::Context;
 use crate::client::{self, Client};
-use crate::cmd::compat::cobra::{self, Message, Slot};
 use crate::cmd::config::contexts::{Contexts, config_path};
+use crate::cmd::parser::{self, Message, Slot};
 use crate::kubernetes::{ResourceName, Root};
 use crate::pb::etcdserverpb::MemberListRequest;
 
@@ -32,7 +32,7 @@ enum Subject {
 
 /// Answers a `__complete` command line.
 pub(super) fn run(words: &[OsString]) -> Message {
-    cobra::complete(&cobra::with_help(Ctl::command()), &STYLE, words, &look_up)
+    parser::complete(&parser::with_help(Ctl::command()), &STYLE, words, &look_up)
 }
 
 fn look_up(slot: &Slot<'_>) -> Option<Vec<String>> {

@@ -13,9 +13,9 @@ use super::commands::{
 };
 use super::session::{Context, Reach};
 use super::{complete, log};
-use crate::cmd::compat::cobra;
 use crate::cmd::exit::print_message;
 use crate::cmd::output::{color, write_stderr};
+use crate::cmd::parser;
 use crate::cmd::{Error, ErrorKind, Exit, Mode, completion, config};
 use crate::release::{API_VERSION, NEWEST};
 
@@ -33,12 +33,12 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
     mode.prepare_stderr();
     if mode == Mode::Compat {
         log::check_client_level();
-    } else if cobra::is_completion_request(words) {
+    } else if parser::is_completion_request(words) {
         return print_message(&complete::run(words));
     }
     let default_color = config::variable("ETCDCTL_COLOR").and_then(|it| it.to_str()?.parse().ok());
     mode.choose_color(color::find_flag(words).or(default_color));
-    let (line, surplus) = match cobra::parse_with_surplus::<Ctl>(words, mode, &STYLE) {
+    let (line, surplus) = match parser::parse_with_surplus::<Ctl>(words, mode, &STYLE) {
         Ok(line) => line,
         Err(rejection) => return print_message(&rejection.message),
     };
@@ -147,6 +147,6 @@ fn version(mode: Mode, out: &mut dyn Write) -> io::Result<()> {
 }
 
 fn options(mode: Mode, out: &mut dyn Write) -> io::Result<()> {
-    let flags = cobra::global_flags::<Ctl>(mode, &STYLE);
+    let flags = parser::global_flags::<Ctl>(mode, &STYLE);
     write!(out, "Every command accepts these flags:\n\n{flags}")
 }

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use crate::cmd::Error;
-use crate::cmd::compat::cobra::NATIVE_ONLY;
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::container::Selector;
 use crate::go::flags::GoDuration;
 use crate::pb::redact::debug_only;

@@ -3,9 +3,9 @@
 use std::ffi::OsString;
 
 use super::kubernetes::DecodeArgs;
-use crate::cmd::compat::cobra::{NATIVE_ONLY, Style, Tree};
 use crate::cmd::completion::SHELLS;
 use crate::cmd::input::InputArgs;
+use crate::cmd::parser::{NATIVE_ONLY, Style, Tree};
 use crate::go::flags::GoDuration;
 
 const BASE: Style = Style::plain("ek-dump-db");

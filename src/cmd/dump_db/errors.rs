@@ -5,10 +5,10 @@ use std::time::SystemTime;
 
 use super::Name;
 use super::cli::{BBOLT, Bbolt, Command, DumpDb, NATIVE};
-use crate::cmd::compat::cobra;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::input::damage_hint;
 use crate::cmd::output::{escape_controls, write_stderr};
+use crate::cmd::parser;
 use crate::cmd::{Error, Exit};
 use crate::go::flags::GoDuration;
 use crate::input::{self, Input};
@@ -80,13 +80,15 @@ pub(super) fn report(
     let text = error.render(mode);
     write_stderr(&match name {
         _ if error.is_silent() => String::new(),
-        Name::Native if is_usage => cobra::usage_error::<DumpDb>(word, &text, mode, &NATIVE).stderr,
+        Name::Native if is_usage => {
+            parser::usage_error::<DumpDb>(word, &text, mode, &NATIVE).stderr
+        }
         Name::Native => {
             let text = input.map(|input| input.display(&text)).unwrap_or(text);
             format!("ek-dump-db: {}\n", escape_controls(&text))
         }
         Name::EtcdDumpDb => format!("{} {text}\n", log_date(SystemTime::now())),
-        Name::Bbolt => cobra::usage_error::<Bbolt>(word, &text, mode, &BBOLT).stderr,
+        Name::Bbolt => parser::usage_error::<Bbolt>(word, &text, mode, &BBOLT).stderr,
     });
     error.exit(mode)
 }

@@ -7,13 +7,13 @@ use prost::Message;
 use serde_json::Value;
 
 use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
-use crate::cmd::compat::cobra;
+use crate::cmd::parser;
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Clone, Default, clap::Args)]
 pub(crate) struct DecodeArgs {
     /// Show Kubernetes values as JSON objects
-    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
+    #[arg(long, help_heading = parser::NATIVE_ONLY)]
     k8s: bool,
     #[command(flatten)]
     options: KubernetesArgs,

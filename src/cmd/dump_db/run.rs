@@ -8,10 +8,10 @@ use std::process::ExitCode;
 use super::cli::{BBOLT, Bbolt, Command, DUMP_DB, DumpDb, EtcdDumpDb, Globals, NATIVE};
 use super::errors::report;
 use super::{DumpError, Form, Job, Name, bucket, job, locate, page, row, tree};
-use crate::cmd::compat::cobra::{self, Message, Rejection};
 use crate::cmd::exit::print_message;
 use crate::cmd::output::ndjson::{Fields, Lines};
 use crate::cmd::output::{color, write_stderr};
+use crate::cmd::parser::{self, Message, Rejection};
 use crate::cmd::{Exit, Mode, Output, Progress, completion};
 
 /// Runs `ek-dump-db`. The first item of `argv` is the program name, which selects the mode.
@@ -46,13 +46,13 @@ fn run(name: Name, line: &[OsString]) -> Exit {
     }
     name.mode().choose_color(color::find_flag(line));
     let read = match name {
-        Name::Native => cobra::parse::<DumpDb>(line, Mode::Native, &NATIVE)
+        Name::Native => parser::parse::<DumpDb>(line, Mode::Native, &NATIVE)
             .map(|line| (line.args.globals, line.args.command)),
-        Name::EtcdDumpDb => cobra::parse::<EtcdDumpDb>(line, Mode::Compat, &DUMP_DB).map(|line| {
+        Name::EtcdDumpDb => parser::parse::<EtcdDumpDb>(line, Mode::Compat, &DUMP_DB).map(|line| {
             let timeout = Some(line.args.timeout);
             (Globals { timeout, ..Globals::default() }, line.args.command.into())
         }),
-        Name::Bbolt => cobra::parse::<Bbolt>(line, Mode::Compat, &BBOLT)
+        Name::Bbolt => parser::parse::<Bbolt>(line, Mode::Compat, &BBOLT)
             .map(|line| (Globals::default(), line.args.command.into())),
     };
     let (globals, command) = match read {

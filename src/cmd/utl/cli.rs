@@ -3,9 +3,9 @@
 use std::ffi::OsString;
 
 use super::{analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify};
-use crate::cmd::compat::cobra::{self, Style, Tree};
 use crate::cmd::formats;
 use crate::cmd::input::InputArgs;
+use crate::cmd::parser::{self, Style, Tree};
 use crate::go::flags::GoDuration;
 
 use clap::Arg;
@@ -20,7 +20,7 @@ use clap::Arg;
     after_long_help = "  sudo ekutl doctor\n  ekutl verify backup.db.gz\n  \
         ekutl get /app/ --prefix /var/lib/etcd"
 )]
-#[command(mut_subcommands = cobra::with_data_dir_flag, arg = formats::of(FORMATS))]
+#[command(mut_subcommands = parser::with_data_dir_flag, arg = formats::of(FORMATS))]
 pub struct Utl {
     #[command(flatten)]
     pub(super) globals: Globals,
@@ -40,13 +40,13 @@ pub(super) struct Globals {
     #[arg(long, short = 'w', global = true, value_name = "string", default_value = "simple")]
     pub(super) write_out: OsString,
     /// Read files with pread instead of mapping them
-    #[arg(long, global = true, help_heading = cobra::NATIVE_ONLY)]
+    #[arg(long, global = true, help_heading = parser::NATIVE_ONLY)]
     pub(super) no_mmap: bool,
     /// Exit with 1 only for a finding: with 128 for a usage error, and 2 for other errors
-    #[arg(long, global = true, help_heading = cobra::NATIVE_ONLY, hide_short_help = true)]
+    #[arg(long, global = true, help_heading = parser::NATIVE_ONLY, hide_short_help = true)]
     pub(super) strict_exit: bool,
     /// When to use color (default: auto, which colors only a terminal)
-    #[arg(long, global = true, value_name = "auto|always|never", help_heading = cobra::NATIVE_ONLY)]
+    #[arg(long, global = true, value_name = "auto|always|never", help_heading = parser::NATIVE_ONLY)]
     #[arg(hide_possible_values = true, hide_short_help = true)]
     pub(super) color: Option<clap::ColorChoice>,
     #[command(flatten)]
@@ -72,32 +72,32 @@ pub(super) enum Command {
     /// List, restore, verify or prune a continuous backup
     #[command(
         override_usage = "backup <subcommand>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_help = "`ekctl backup run` writes the backup, to a directory or an s3:// URL. Other \
             commands read it as LOCATION, LOCATION@REVISION or LOCATION@TIME.",
         after_long_help = "  ekutl backup list /var/backups/etcd\n  \
             ekutl get /app/color '/var/backups/etcd@2m ago'"
     )]
     Backup(super::backup::BackupArgs),
-    #[command(next_help_heading = cobra::NATIVE_ONLY)]
+    #[command(next_help_heading = parser::NATIVE_ONLY)]
     Bbolt(super::bbolt::BboltArgs),
     Check(super::check::CheckArgs),
     Defrag(defrag::DefragArgs),
     Hashkv(hashkv::HashkvArgs),
     Migrate(migrate::MigrateArgs),
-    #[command(next_help_heading = cobra::NATIVE_ONLY)]
+    #[command(next_help_heading = parser::NATIVE_ONLY)]
     Members(members::MembersArgs),
-    #[command(next_help_heading = cobra::NATIVE_ONLY)]
+    #[command(next_help_heading = parser::NATIVE_ONLY)]
     Lease(super::lease::LeaseArgs),
-    #[command(next_help_heading = cobra::NATIVE_ONLY)]
+    #[command(next_help_heading = parser::NATIVE_ONLY)]
     Snap(snap::SnapArgs),
-    #[command(next_help_heading = cobra::NATIVE_ONLY)]
+    #[command(next_help_heading = parser::NATIVE_ONLY)]
     Status(super::status::StatusArgs),
-    #[command(next_help_heading = cobra::NATIVE_ONLY)]
+    #[command(next_help_heading = parser::NATIVE_ONLY)]
     Verify(verify::VerifyArgs),
-    #[command(next_help_heading = cobra::NATIVE_ONLY)]
+    #[command(next_help_heading = parser::NATIVE_ONLY)]
     Get(get::GetArgs),
-    #[command(next_help_heading = cobra::NATIVE_ONLY)]
+    #[command(next_help_heading = parser::NATIVE_ONLY)]
     Logs(super::logs::LogsArgs),
     #[command(flatten)]
     Analysis(analysis::Command),
@@ -166,12 +166,12 @@ pub const STYLE: Style = Style {
 
 /// Describes `--timeout` for a command that can read a database in use.
 pub(super) fn reader_timeout() -> Arg {
-    cobra::timeout_help("Wait this long for the lock instead of reading a database in use")
+    parser::timeout_help("Wait this long for the lock instead of reading a database in use")
 }
 
 /// Describes `--timeout` for a command that takes no lock.
 pub(super) fn unused_timeout() -> Arg {
-    cobra::timeout_help("No effect on this command")
+    parser::timeout_help("No effect on this command")
 }
 
 #[cfg(test)]

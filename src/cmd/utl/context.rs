@@ -4,10 +4,10 @@ use std::fmt::Display;
 use std::path::Path;
 use std::time::Duration;
 
-use crate::cmd::compat::cobra;
 use crate::cmd::offline::{Reader, describe_unapplied};
 use crate::cmd::output::ndjson::Fields;
 use crate::cmd::output::{Format, OutputOptions, Show};
+use crate::cmd::parser;
 use crate::cmd::{Error, Mode, Output, formats};
 use crate::inspect::{self, DataDir};
 
@@ -15,12 +15,12 @@ pub(super) struct Context {
     pub(super) mode: Mode,
     /// Commands read this through [`Context::format_name`], which checks it.
     pub(super) write_out: String,
-    pub(super) inherited: cobra::Inherited,
+    pub(super) inherited: parser::Inherited,
     pub(super) reader: Reader,
     /// How long a command that writes waits for the database lock. Zero waits forever.
     pub(super) wait: Duration,
     /// The flags that appeared on the command line.
-    pub(super) given: Vec<cobra::Given>,
+    pub(super) given: Vec<parser::Given>,
     pub(super) out: Output,
 }
 

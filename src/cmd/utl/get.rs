@@ -9,9 +9,10 @@ use std::path::PathBuf;
 use super::Context;
 use super::analysis::{SourceArgs, explain_order};
 use crate::analysis::Selector;
-use crate::cmd::analysis::{ChecksumArgs, KeyArgs, KubernetesArgs, NO_KEY, RangeArgs, get_hints};
-use crate::cmd::compat::cobra;
+use crate::cmd::analysis::{ChecksumArgs, KubernetesArgs, NO_KEY, get_hints};
 use crate::cmd::offline::{KeyInput, Purpose, Source};
+use crate::cmd::parser;
+use crate::cmd::selection::{KeyArgs, RangeArgs};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, Exit, formats};
 use crate::inspect::{self, Database, GetRequest, Keys};
@@ -41,19 +42,19 @@ pub(super) struct GetArgs {
     #[arg(long)]
     hex: bool,
     /// Apply the data directory's WAL in memory first
-    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
+    #[arg(long, help_heading = parser::NATIVE_ONLY)]
     replay: bool,
     /// WAL directory, if it is outside the data directory
-    #[arg(long, value_name = "string", help_heading = cobra::NATIVE_ONLY)]
+    #[arg(long, value_name = "string", help_heading = parser::NATIVE_ONLY)]
     wal_dir: Option<PathBuf>,
     /// Show deleted keys with their last value
-    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
+    #[arg(long, help_heading = parser::NATIVE_ONLY)]
     deleted: bool,
     /// With --deleted, also search the WAL for values that were compacted
-    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
+    #[arg(long, help_heading = parser::NATIVE_ONLY)]
     from_wal: bool,
     /// Exit with 7 if no key matches
-    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
+    #[arg(long, help_heading = parser::NATIVE_ONLY)]
     strict: bool,
     #[command(flatten)]
     keys: KeyArgs,

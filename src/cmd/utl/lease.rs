@@ -10,10 +10,10 @@ use serde_json::{Value, json};
 use super::Context;
 use super::cli::reader_timeout;
 use crate::cmd::analysis::SummaryFormat;
-use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::offline::{Purpose, Source};
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::{Format, printable_bytes, table};
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Progress, formats};
 use crate::inspect::analysis::{Rows, StoredLease, leases};
 

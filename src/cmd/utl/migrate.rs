@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::etcd_log::log;
 use super::{Context, Mode};
-use crate::cmd::compat::cobra;
+use crate::cmd::parser;
 use crate::cmd::{Error, formats};
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::{int, quoted};
@@ -41,10 +41,10 @@ pub(super) struct MigrateArgs {
     #[arg(long)]
     force: bool,
     /// Show the steps and what blocks them, without changing anything
-    #[arg(long, help_heading = cobra::NATIVE_ONLY)]
+    #[arg(long, help_heading = parser::NATIVE_ONLY)]
     dry_run: bool,
     /// WAL directory, if it is outside the data directory
-    #[arg(long, value_name = "string", value_hint = clap::ValueHint::DirPath, help_heading = cobra::NATIVE_ONLY)]
+    #[arg(long, value_name = "string", value_hint = clap::ValueHint::DirPath, help_heading = parser::NATIVE_ONLY)]
     wal_dir: Option<PathBuf>,
     #[arg(hide = true)]
     args: Vec<OsString>,

@@ -19,7 +19,7 @@ use serde_json::json;
 
 use super::etcd_log::log;
 use super::{Context, Mode};
-use crate::cmd::compat::cobra::NATIVE_ONLY;
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Progress};
 use crate::maintain::{
     ClusterError, InitialCluster, Occupant, OnDisk, PeerUrl, Release, Resolver, Restore,

@@ -9,10 +9,10 @@ use super::cli::{Command, GLOBAL_VALUE_FLAGS, STYLE, Utl};
 use super::{
     Context, analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify,
 };
-use crate::cmd::compat::cobra;
 use crate::cmd::exit::print_message;
 use crate::cmd::offline::Reader;
 use crate::cmd::output::{color, escape_controls, stderr};
+use crate::cmd::parser;
 use crate::cmd::{Error, ErrorKind, Exit, Mode, Output, completion, dump_db};
 use crate::inspect::Opening;
 use crate::release::{API_VERSION, NEWEST};
@@ -35,9 +35,9 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
         return dump_db::run_for_utl(mode, &line);
     }
     // etcdutl lists its commands without groups.
-    let style = if mode == Mode::Native { STYLE } else { cobra::Style { groups: &[], ..STYLE } };
+    let style = if mode == Mode::Native { STYLE } else { parser::Style { groups: &[], ..STYLE } };
     let (line, surplus) =
-        match cobra::parse_with_surplus::<Utl>(&expand_snap(arguments), mode, &style) {
+        match parser::parse_with_surplus::<Utl>(&expand_snap(arguments), mode, &style) {
             Ok(parsed) => parsed,
             Err(rejection) => return print_message(&rejection.message),
         };

@@ -9,7 +9,7 @@ use std::time::Duration;
 use super::super::Progress;
 use super::super::output::{Format, OutputOptions, Show, humanize, json, table};
 use super::{Context, Mode, restore};
-use crate::cmd::compat::cobra::timeout_help;
+use crate::cmd::parser::timeout_help;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 use crate::inspect::{self, Status};

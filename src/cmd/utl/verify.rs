@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use super::super::output::{Color, Format, OutputOptions, Show, escape_controls, json};
 use super::Context;
-use crate::cmd::compat::cobra;
 use crate::cmd::offline::PRINTED;
+use crate::cmd::parser;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::diagnostic::Diagnostic;
@@ -20,7 +20,7 @@ use crate::text;
 /// The exit code is 0 if the input is sound or only torn by a crash, 1 if it is damaged, and 2
 /// if it could not be checked. With several inputs, it is 1 if any of them is damaged.
 #[derive(Debug, clap::Args)]
-#[command(next_help_heading = cobra::NATIVE_ONLY)]
+#[command(next_help_heading = parser::NATIVE_ONLY)]
 #[command(
     override_usage = "verify [options] <path>...",
     after_long_help = "  ekutl verify backups/*.db.gz\n  \

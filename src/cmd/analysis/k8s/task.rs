@@ -4,7 +4,8 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 
 use crate::analysis::{Selector, Source, SourceError};
-use crate::cmd::analysis::{KubernetesFormat, SelectorArgs};
+use crate::cmd::analysis::KubernetesFormat;
+use crate::cmd::selection::SelectorArgs;
 use crate::cmd::{Error, Exit};
 use crate::kubernetes::ConfigError;
 

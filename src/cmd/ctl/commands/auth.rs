@@ -10,9 +10,9 @@ use std::io::Write;
 use std::time::Instant;
 
 use crate::client;
-use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{Format, warn};
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
 use crate::key_file::seed::Accounts;
 use crate::ops::auth::read_accounts;

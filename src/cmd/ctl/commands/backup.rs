@@ -13,10 +13,10 @@ use crate::backup::record::{FILE_SIZE, Observer, OnHistoryChange, Recorded, Reco
 use crate::backup::{self, Keyring};
 use crate::client::Client;
 use crate::cmd::analysis::SummaryFormat;
-use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::input::{IdentityArgs, environment, identities, parse_size};
 use crate::cmd::output::{escape_controls, write_stderr, write_stderr_line};
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::period::parse_period;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
 use crate::diagnostic::Diagnostic;

@@ -25,8 +25,9 @@ pub(in crate::cmd::ctl) fn run(_: &BrowseArgs, _: &mut Context) -> Result<(), Er
 pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Result<(), Error> {
     use crate::client::Code;
     use crate::cmd::Exit;
-    use crate::cmd::analysis::{Positional, count};
+    use crate::cmd::analysis::count;
     use crate::cmd::browse::Browser;
+    use crate::cmd::selection::Positional;
     use crate::ops::analysis::browse::{ClusterStore, check_access, readable_keys};
 
     let flags = &args.flags;

@@ -35,7 +35,7 @@ pub enum CheckCommand {
     Datascale(DatascaleArgs),
     /// Test whether a local disk syncs fast enough for the WAL
     #[command(
-        next_help_heading = crate::cmd::compat::cobra::NATIVE_ONLY,
+        next_help_heading = crate::cmd::parser::NATIVE_ONLY,
         override_usage = "disk --dir <directory>",
         arg = formats::report()
     )]

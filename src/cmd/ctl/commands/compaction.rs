@@ -5,8 +5,8 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::choice::revision_read;
-use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
 use crate::go;
 use crate::pb::errors;

@@ -4,10 +4,11 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::analysis::{Fetch, NO_PROGRESS, Patterns, Selector, Source};
-use crate::cmd::analysis::{PatternArgs, escape, get_hints, may_have_key, warn_unused_exclusion};
+use crate::cmd::analysis::{escape, get_hints};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, name_permission};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{warn, write_hint};
+use crate::cmd::selection::{PatternArgs, may_have_key, warn_unused_exclusion};
 use crate::cmd::{Error, Progress, formats};
 use crate::ops::edit::{CopyOptions, plan_copy};
 use crate::text::shell::quote;

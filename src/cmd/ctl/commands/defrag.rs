@@ -9,10 +9,10 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 
 use crate::client::choice::ClusterPin;
-use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::session::{Context, Session, Setup, Target, runtime};
 use crate::cmd::output::warn;
 use crate::cmd::output::{escape_controls, humanize, write_stderr, write_stderr_line};
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::GoDuration;

@@ -13,14 +13,15 @@ use std::time::Duration;
 
 use crate::analysis::Selector;
 use crate::client::Client;
-use crate::cmd::analysis::{KeyArgs, escape, get_hints};
-use crate::cmd::analysis::{exclude, range_of};
-use crate::cmd::compat::cobra::NATIVE_ONLY;
+use crate::cmd::analysis::{escape, get_hints};
 use crate::cmd::ctl::bulk::warn_about_volumes;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::write_stderr;
+use crate::cmd::parser::NATIVE_ONLY;
+use crate::cmd::selection::KeyArgs;
+use crate::cmd::selection::{exclude, range_of};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::go::flags::quoted;
 use crate::ops::analysis;

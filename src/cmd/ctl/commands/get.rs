@@ -8,10 +8,11 @@ use std::io::Write;
 
 use crate::analysis::Selector;
 use crate::client::{self, Client, Code, RangeReader};
-use crate::cmd::analysis::{KeyArgs, KubernetesArgs, NO_KEY, RangeArgs, get_hints};
-use crate::cmd::compat::cobra::NATIVE_ONLY;
+use crate::cmd::analysis::{KubernetesArgs, NO_KEY, get_hints};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{Format, OutputOptions, write_count, write_stderr};
+use crate::cmd::parser::NATIVE_ONLY;
+use crate::cmd::selection::{KeyArgs, RangeArgs};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::inspect::GetRequest;
 use crate::pb::errors;

@@ -6,14 +6,14 @@ use std::io::{self, BufWriter, IsTerminal, Read, Write};
 
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{
-    ChecksumArgs, Positional, SelectorArgs, SummaryFormat, check_exclusions, count, escape,
-    key_file_hint, misnamed_map,
+    ChecksumArgs, SummaryFormat, count, escape, key_file_hint, misnamed_map,
 };
 use crate::cmd::ctl::bulk::{
     Ask, Bulk, BulkArgs, Report, list_protected, list_skipped, name_permission,
 };
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{stderr, warn, write_stderr, write_stderr_line};
+use crate::cmd::selection::{Positional, SelectorArgs, check_exclusions};
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::diagnostic::Diagnostic;
 use crate::input::{decompress, to_utf8};

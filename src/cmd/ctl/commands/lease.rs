@@ -7,11 +7,11 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{Client, KeepAliveError};
-use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::lease::{Revoked, TimeToLive};
 use crate::cmd::output::{Format, write_stderr_line};
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::period::{TTL_HINT, parse_seconds};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;

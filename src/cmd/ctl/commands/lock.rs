@@ -13,12 +13,12 @@ use std::time::Duration;
 use tokio::time::{Instant, timeout_at};
 
 use crate::client::{Mutex, RecipeError, Session as Lease};
-use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::log::Field;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{write_stderr, write_stderr_line};
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::GoDuration;

@@ -5,14 +5,13 @@ use std::os::unix::ffi::OsStrExt;
 
 use super::import::warn_about_unselected;
 use crate::analysis::{Selector, Source};
-use crate::cmd::analysis::{
-    ChecksumArgs, Positional, SelectorArgs, check_exclusions, count, escape,
-};
+use crate::cmd::analysis::{ChecksumArgs, count, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, explain, is_compacted, name_permission};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::input::InputArgs;
 use crate::cmd::offline::{StoredKeys, read_backup};
 use crate::cmd::output::warn;
+use crate::cmd::selection::{Positional, SelectorArgs, check_exclusions};
 use crate::cmd::{Error, Progress, formats};
 use crate::inspect::analysis::FileSource;
 use crate::key_file::seed::{KeyFile, Verify};

@@ -5,11 +5,11 @@ use std::io::{self, IsTerminal, Read, Write};
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
-use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::parse::txn_file;
 use crate::cmd::ctl::parse::txn_lines::TxnReader;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{warn, write_stderr, write_stderr_line};
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, config, formats};
 use crate::diagnostic::Diagnostic;
 use crate::key_file::seed::check_json;

@@ -13,8 +13,7 @@ use tokio::task::JoinSet;
 
 use crate::analysis::Selector;
 use crate::client::{self, Client, WatchError};
-use crate::cmd::analysis::{ChangeTable, KeyArgs, KubernetesArgs, prefixes_hint};
-use crate::cmd::compat::cobra::{self, NATIVE_ONLY};
+use crate::cmd::analysis::{ChangeTable, KubernetesArgs};
 use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::parse::split;
 use crate::cmd::ctl::parse::watch_args::{self, Named, Split};
@@ -22,6 +21,8 @@ use crate::cmd::ctl::reader::Reader;
 use crate::cmd::ctl::session::{Behavior, Context, Session, monitor_leader};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::{Format, write_stderr};
+use crate::cmd::parser::{self, NATIVE_ONLY};
+use crate::cmd::selection::{KeyArgs, prefixes_hint};
 use crate::cmd::{Error, config, formats};
 use crate::cmd::{Exit, Mode};
 use crate::go::flags::quoted;
@@ -469,7 +470,7 @@ fn run_line(
 
 fn typed(words: &[OsString], named: &Named) -> Result<(WatchArgs, Split), String> {
     watch_args::ends_in_separator(words)?;
-    let (args, _) = cobra::read_flags::<WatchArgs>(words)?;
+    let (args, _) = parser::read_flags::<WatchArgs>(words)?;
     let split = watch_args::of_line(words, &args.args, named)?;
     Ok((args, split))
 }

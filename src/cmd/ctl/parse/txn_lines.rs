@@ -6,11 +6,11 @@
 use std::io::{self, BufRead, BufReader, Read};
 
 use super::{compare, split, txn_file};
-use crate::cmd::compat::cobra::{self, FlagError, Style, UsageError};
 use crate::cmd::config::strip_bom;
 use crate::cmd::ctl::args::ignored_message;
 use crate::cmd::ctl::commands::{del, get, put};
 use crate::cmd::output::write_stderr;
+use crate::cmd::parser::{self, FlagError, Style, UsageError};
 use crate::cmd::{Error, Exit, Mode};
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
@@ -31,7 +31,7 @@ struct Line {
     request: LineRequest,
 }
 
-impl cobra::Tree for Line {}
+impl parser::Tree for Line {}
 
 #[derive(Debug, clap::Subcommand)]
 enum LineRequest {
@@ -191,7 +191,7 @@ impl<R: Read> TxnReader<R> {
             return Err(invalid(format!("invalid txn compare request: {text}")));
         }
         // `--help` is an error too. etcdctl prints the help and hangs.
-        let parsed = cobra::parse::<Line>(&words, Mode::Compat, &STYLE).map_err(|usage| {
+        let parsed = parser::parse::<Line>(&words, Mode::Compat, &STYLE).map_err(|usage| {
             write_stderr(&usage.message.stderr);
             invalid(format!("invalid txn request: {text}"))
         })?;
@@ -212,10 +212,10 @@ impl<R: Read> TxnReader<R> {
         }
         // Our extra flags, such as `--dry-run`, have no effect in a transaction and must not parse.
 
-        let (parsed, surplus) = cobra::parse_with_surplus::<Line>(&words, Mode::Compat, &STYLE)
+        let (parsed, surplus) = parser::parse_with_surplus::<Line>(&words, Mode::Compat, &STYLE)
             .map_err(|usage| match usage.error {
                 Some(UsageError::Flag(error @ FlagError::UnknownShort { .. })) => {
-                    reject(&error.to_string()).hint(cobra::DASH_HINT)
+                    reject(&error.to_string()).hint(parser::DASH_HINT)
                 }
                 Some(UsageError::UnknownCommand(_)) | None => reject(EXPECTED),
                 Some(error) => reject(&error.to_string()),

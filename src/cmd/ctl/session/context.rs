@@ -12,13 +12,13 @@ use super::{Behavior, Reach, Session, Setup, empty_target, password_file, runtim
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
-use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::config::contexts::{Applied, ClusterContext};
 use crate::cmd::config::{self, VariableIssue};
 use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, warn, write_stderr};
+use crate::cmd::parser::Inherited;
 use crate::cmd::{Error, Exit, Mode, formats, password};
 use crate::container::{Routes, Workload};
 use crate::deployment::{Access, Target};
@@ -522,7 +522,7 @@ fn globals_of(inherited: &Inherited) -> Result<Globals, Error> {
         .given
         .iter()
         .filter(|given| command.get_arguments().any(|arg| arg.get_long() == Some(&given.name)))
-        .flat_map(crate::cmd::compat::cobra::Given::canonical)
+        .flat_map(crate::cmd::parser::Given::canonical)
         .collect();
     command
         .try_get_matches_from(known)

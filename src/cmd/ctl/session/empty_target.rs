@@ -6,9 +6,9 @@ use std::sync::{Arc, Once};
 
 use super::Setup;
 use crate::client::ChangeHook;
-use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::config::{self, contexts};
 use crate::cmd::output::{single_line, warn, write_stderr_line};
+use crate::cmd::parser::Inherited;
 
 const ENDPOINTS: &str = "ETCDCTL_ENDPOINTS";
 const CONTEXT: &str = "ETCDCTL_CONTEXT";

@@ -4,8 +4,8 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use crate::cmd::Error;
-use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::output::write_stderr;
+use crate::cmd::parser::Inherited;
 use crate::password;
 
 /// Sets `--password` from the file. `typed` has the command line, and `merged` adds the variables.

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use super::{Context, Session, Setup, runtime};
 use crate::client::{self, Cause, Endpoint};
-use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::config::contexts::{CLUSTER_FLAGS, config_path};
 use crate::cmd::output::{warn, write_stderr};
+use crate::cmd::parser::Inherited;
 use crate::cmd::rpc_error::needs_leader;
 use crate::cmd::workload::{report_choice, runner};
 use crate::cmd::{Error, Exit, Mode};

@@ -4,7 +4,8 @@ use std::ffi::OsString;
 use std::io::Write;
 
 use crate::analysis::ChurnCounter;
-use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables, warn_empty};
+use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables};
+use crate::cmd::selection::warn_empty;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{churn, open_wal};

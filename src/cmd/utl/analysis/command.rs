@@ -2,7 +2,7 @@
 
 use super::{browse, churn, diff, export, grep, history, k8s, report, top, tree};
 use crate::cmd::analysis::GREP_HELP;
-use crate::cmd::compat::cobra;
+use crate::cmd::parser;
 use crate::cmd::utl::Context;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, Exit, formats};
@@ -14,7 +14,7 @@ pub(in crate::cmd::utl) enum Command {
     /// The browser never writes. Press ? for its key bindings.
     #[command(
         override_usage = "browse [options] [prefix] <file|data-dir>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_long_help = "  ekutl browse backup.db\n  ekutl browse --namespace shop backup.db",
         arg = reader_timeout(),
         arg = formats::no_effect()
@@ -23,7 +23,7 @@ pub(in crate::cmd::utl) enum Command {
     /// Show keys as a directory tree
     #[command(
         override_usage = "tree [options] [prefix] <file|data-dir>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_long_help = "  ekutl tree /registry/ --depth 2 --count backup.db",
         arg = reader_timeout(),
         arg = formats::report()
@@ -32,7 +32,7 @@ pub(in crate::cmd::utl) enum Command {
     /// Search keys and decoded values
     #[command(
         override_usage = "grep [options] <pattern> [prefix] <file|data-dir>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_help = GREP_HELP,
         after_long_help = "  ekutl grep -F db.internal backup.db\n  \
                            ekutl grep 'image: nginx' --namespace shop backup.db",
@@ -46,7 +46,7 @@ pub(in crate::cmd::utl) enum Command {
     /// exists. "History" is every other revision, which compaction removes.
     #[command(
         override_usage = "top [options] [prefix] <file|data-dir>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_long_help = "  ekutl top backup.db\n  \
                            ekutl top --by namespace --prefix /registry/secrets/ backup.db",
         arg = reader_timeout(),
@@ -59,7 +59,7 @@ pub(in crate::cmd::utl) enum Command {
     /// or with its failure branch if only that one writes. A range delete counts once.
     #[command(
         override_usage = "churn [options] [prefix] <data-dir|wal-dir|segment>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_long_help = "  ekutl churn --by resource /var/lib/etcd",
         arg = reader_timeout(),
         arg = formats::summary()
@@ -71,7 +71,7 @@ pub(in crate::cmd::utl) enum Command {
     /// bytes.
     #[command(
         override_usage = "history [options] <key | --last N> <file|data-dir>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_long_help = "  ekutl history --diff /registry/deployments/shop/web backup.db\n  \
                            ekutl history --last 20 -w table backup.db",
         arg = reader_timeout(),
@@ -87,7 +87,7 @@ pub(in crate::cmd::utl) enum Command {
     /// Exit codes: 0 if the keys are the same, 1 if they differ, 2 on an error.
     #[command(
         override_usage = "diff [options] <a> [b]",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_long_help = "  ekutl diff monday.db tuesday.db\n  \
                            ekutl diff --strict --summary member1/ member2/\n  \
                            ekutl diff --rev-a 1200 --values backup.db",
@@ -100,7 +100,7 @@ pub(in crate::cmd::utl) enum Command {
     /// Values are exported as stored, including Secrets.
     #[command(
         override_usage = "export [options] [prefix] <file|data-dir>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_long_help = "  ekutl export --prefix /app/ --out app.ndjson backup.db\n  \
                            ekutl export --deleted --exact-key /app/config backup.db | ekctl import",
         arg = reader_timeout(),
@@ -113,7 +113,7 @@ pub(in crate::cmd::utl) enum Command {
     /// members, leases and alarms. It contains key names but no values.
     #[command(
         override_usage = "report [options] <file|data-dir>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_long_help = "  ekutl report backup.db --out report.html",
         arg = reader_timeout(),
         arg = formats::summary()
@@ -123,7 +123,7 @@ pub(in crate::cmd::utl) enum Command {
     #[command(
         name = "k8s",
         override_usage = "k8s <subcommand>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_long_help = "  ekutl k8s audit backup.db"
     )]
     K8s(k8s::K8sArgs),

@@ -4,9 +4,10 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 
 use super::source::{SourceArgs, one_input};
-use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, count, tables, warn_empty};
+use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, count, tables};
 use crate::cmd::offline::{KeyInput, Purpose};
 use crate::cmd::output::humanize;
+use crate::cmd::selection::warn_empty;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{Top, top};

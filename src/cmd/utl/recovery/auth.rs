@@ -10,9 +10,9 @@ use serde_json::json;
 use super::common::{self, SourceArgs};
 use super::salvage::Written;
 use super::{Context, Error, Exit};
-use crate::cmd::compat::cobra;
 use crate::cmd::output::permission::describe_keys;
 use crate::cmd::output::{Format, OutputOptions, Show, stderr, table};
+use crate::cmd::parser;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Progress, formats, password};
 use crate::key_file::seed::Accounts;
@@ -33,7 +33,7 @@ enum Command {
     /// Includes changes that are only in the WAL. Never prints password hashes.
     #[command(
         override_usage = "show [options] <data-dir|file>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_help = "Exit codes: 0 on success, 1 if damage makes the list incomplete, 2 if the \
              input cannot be read.",
         after_long_help = "  ekutl auth show backup.db",
@@ -46,7 +46,7 @@ enum Command {
     /// "ekctl auth apply" reads the result. Includes changes that are only in the WAL.
     #[command(
         override_usage = "export [options] <data-dir|file>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_help = "Exit codes: 0 on success, 1 if damage makes the list incomplete, 2 if the \
              input cannot be read.",
         after_long_help = "  ekutl auth export backup.db > access.yaml",
@@ -60,7 +60,7 @@ enum Command {
     /// the password takes effect when you restore the snapshot.
     #[command(
         override_usage = "reset-root [options] <data-dir|file> --out <file>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_help = "Exit codes: 0 if the snapshot was written, 2 if not.",
         after_long_help = "  ekutl auth reset-root /var/lib/etcd --out unlocked.db",
         arg = reader_timeout(),
@@ -70,7 +70,7 @@ enum Command {
 }
 
 #[derive(Debug, clap::Args)]
-#[command(next_help_heading = cobra::NATIVE_ONLY)]
+#[command(next_help_heading = parser::NATIVE_ONLY)]
 struct ResetRootArgs {
     /// Snapshot file to create (required)
     #[arg(long, value_name = "string")]

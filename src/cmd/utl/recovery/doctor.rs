@@ -8,8 +8,8 @@ use super::doctor_node::NodeArgs;
 use super::node_report::{verdict_color, write_checks, write_heading, write_slow_requests};
 use super::{Context, Error, Exit};
 use crate::cmd::Progress;
-use crate::cmd::compat::cobra;
 use crate::cmd::output::{Color, Format, OutputOptions, Show, escape_controls, humanize, table};
+use crate::cmd::parser;
 use crate::deployment::{self, Root, Settings};
 use crate::doctor::data::subject::adjacent_wal;
 use crate::doctor::data::{ClusterDiagnosis, compare_members, diagnose};
@@ -21,7 +21,7 @@ use crate::release::{EtcdVersion, READABLE};
 const MAX_ITEMS: usize = 3;
 
 #[derive(Debug, clap::Args)]
-#[command(next_help_heading = cobra::NATIVE_ONLY)]
+#[command(next_help_heading = parser::NATIVE_ONLY)]
 pub(in crate::cmd::utl) struct DoctorArgs {
     #[arg(long, value_name = "string", help = format!(
         "etcd version to check for, {READABLE} (default: that of the image, the log or the data)"

@@ -9,7 +9,7 @@ mod node_report;
 mod salvage;
 
 use super::{Context, Exit};
-use crate::cmd::compat::cobra;
+use crate::cmd::parser;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 
@@ -27,7 +27,7 @@ pub(super) enum Command {
     /// Given the data directories of several members, compares them and says which to keep.
     #[command(
         override_usage = "doctor [options] [data-dir|file] [data-dir...]",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_help = "Exit codes: 0 if etcd would start and needs no repair, 1 if not, 2 if \
              that cannot be determined.",
         after_long_help = "  ekutl doctor\n  ekutl doctor --config etcd.yaml --log etcd.log\n  \
@@ -45,7 +45,7 @@ pub(super) enum Command {
     /// Restore the result with "ekutl snapshot restore".
     #[command(
         override_usage = "salvage [options] <data-dir|file> --out <file>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_help = "Exit codes: 0 if the result is complete, 1 if it is partial or unverified, \
              2 if nothing was recovered.",
         after_long_help = "  ekutl salvage /var/lib/etcd --out recovered.db\n  \
@@ -58,7 +58,7 @@ pub(super) enum Command {
     /// List users and roles, or reset the root password, without a server
     #[command(
         override_usage = "auth <subcommand>",
-        next_help_heading = cobra::NATIVE_ONLY,
+        next_help_heading = parser::NATIVE_ONLY,
         after_long_help = "  ekutl auth show /var/lib/etcd"
     )]
     Auth(auth::AuthArgs),

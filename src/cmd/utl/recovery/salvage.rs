@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use super::common::{self, SourceArgs, abridge, paragraph, section};
 use super::{Context, Error, Exit};
 use crate::cmd::Progress;
-use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls};
+use crate::cmd::parser;
 use crate::doctor::repair::{Identity, REVISION_BUMP, Rancher};
 use crate::inspect::restored::{current_members, only_member, stored_members};
 use crate::recovery::{
@@ -21,7 +21,7 @@ use crate::text::shell::quote_path;
 const MAX_ITEMS: usize = 10;
 
 #[derive(Debug, clap::Args)]
-#[command(next_help_heading = cobra::NATIVE_ONLY)]
+#[command(next_help_heading = parser::NATIVE_ONLY)]
 pub(in crate::cmd::utl) struct SalvageArgs {
     /// Snapshot file to create (required)
     #[arg(long, value_name = "string")]

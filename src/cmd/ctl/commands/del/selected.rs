@@ -8,11 +8,12 @@ use std::io::Write;
 
 use super::{DelArgs, KeyList, Pattern, Undo, matching};
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Scope, Selector, Source, SourceError};
-use crate::cmd::analysis::{Coverage, check_exclusions, count, escape};
+use crate::cmd::analysis::{count, escape};
 use crate::cmd::ctl::bulk::{Group, warn_about_volumes};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::warn;
+use crate::cmd::selection::{Coverage, check_exclusions};
 use crate::cmd::{Error, Exit};
 use crate::ops::analysis::range_of;
 use crate::ops::edit::{Exposure, Written};

@@ -8,11 +8,11 @@ use serde_json::{Value, json};
 
 use crate::client::members::display_name;
 use crate::client::reconfigure::RETRY_INTERVAL;
-use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::ctl::commands::del::GRACE;
 use crate::cmd::ctl::confirm::is_interactive;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{Format, OutputOptions, Show, single_line, warn, write_stderr_line};
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
 use crate::excerpt::Url;

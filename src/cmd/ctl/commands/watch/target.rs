@@ -2,8 +2,8 @@
 
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
 use crate::cmd::Error;
-use crate::cmd::analysis::warn_empty;
 use crate::cmd::ctl::session::Session;
+use crate::cmd::selection::warn_empty;
 use crate::ops::analysis::{range_of, readable_scopes, scopes_to_watch};
 use crate::pb::etcdserverpb::RangeRequest;
 

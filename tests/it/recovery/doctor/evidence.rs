@@ -4,10 +4,8 @@ use std::time::{Duration, SystemTime};
 
 use serde_json::{Value, json};
 
-use super::doctor_node::{
-    DOCTOR, MANIFEST, POD_LOG, READY, START, fatal, kubeadm_node, write, write_log,
-};
-use super::workspace::{DB, Workspace};
+use super::node::{DOCTOR, MANIFEST, POD_LOG, READY, START, fatal, kubeadm_node, write, write_log};
+use crate::recovery::workspace::{DB, Workspace};
 use crate::support::assertions::assert_has;
 
 const STOP: &str = r#""level":"info","msg":"received signal; shutting down","signal":"terminated""#;

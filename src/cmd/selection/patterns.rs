@@ -4,8 +4,8 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::analysis::{Fetch, Glob, GlobError, NO_PROGRESS, Patterns, Selector, Source};
-use crate::cmd::compat::cobra::NATIVE_ONLY;
 use crate::cmd::output::{warn, write_hint};
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::go::flags::quoted;
 
 // A doc comment here would replace the description of each command that flattens these flags.

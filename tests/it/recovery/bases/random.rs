@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use etcdkit::server::WriteRequest;
 use fastrand::Rng;
 
-use super::recorded_bases::record;
-use super::workspace::{DB, Workspace, compact, guarded};
+use super::recorded::record;
+use crate::recovery::workspace::{DB, Workspace, compact, guarded};
 use crate::support::effort::seeds;
 use crate::support::node::put;
 use crate::support::requests;

@@ -6,13 +6,13 @@ use etcdkit::pb::etcdserverpb::{AlarmRequest, PutRequest};
 use etcdkit::pb::write::Release;
 use etcdkit::server::WriteRequest;
 
-use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};
+use crate::recovery::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};
 use crate::support::data_dir::small_options;
 use crate::support::database::set;
 use crate::support::node::{put, serve};
 use crate::support::runtime::block_on;
 
-pub(super) fn puts(prefix: &str, count: usize, value: &str) -> Vec<WriteRequest> {
+pub(in crate::recovery) fn puts(prefix: &str, count: usize, value: &str) -> Vec<WriteRequest> {
     (0..count).map(|n| put(&format!("{prefix}/{n}"), &format!("{value}-{n}-{:900}", ""))).collect()
 }
 

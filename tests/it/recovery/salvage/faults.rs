@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::json;
 
-use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, pairs};
+use crate::recovery::workspace::{DB, PAGE, WAL, Workspace, compact, delete, pairs};
 use crate::support::database::set;
 use crate::support::etcd;
 use crate::support::node::put;

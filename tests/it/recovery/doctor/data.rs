@@ -6,7 +6,7 @@ use etcdkit::pb::etcdserverpb::{AlarmRequest, LeaseGrantRequest};
 use etcdkit::server::WriteRequest;
 use serde_json::{Value, json};
 
-use super::workspace::{DB, PAGE, WAL, Workspace, pairs};
+use crate::recovery::workspace::{DB, PAGE, WAL, Workspace, pairs};
 use crate::support::advice::{self, accept_loss};
 use crate::support::database::set;
 use crate::support::node::put;

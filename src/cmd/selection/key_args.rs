@@ -7,7 +7,7 @@ use super::selector::bytes;
 use super::{ObjectArgs, PatternArgs, exclude};
 use crate::analysis::Selector;
 use crate::cmd::Error;
-use crate::cmd::compat::cobra::{NATIVE_ONLY, PREFIX_BOOLEAN, PREFIX_VALUE};
+use crate::cmd::parser::{NATIVE_ONLY, PREFIX_BOOLEAN, PREFIX_VALUE};
 
 // A doc comment here would replace the description of each command that flattens these flags.
 #[derive(Debug, Clone, Default, clap::Args)]

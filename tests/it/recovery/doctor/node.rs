@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use super::workspace::Workspace;
+use crate::recovery::workspace::Workspace;
 use crate::support::advice::offline_commands;
 use crate::support::certificates::{Authority, Pair};
 

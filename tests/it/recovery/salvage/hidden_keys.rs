@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::aged::puts;
 use super::assessment::replace_root;
-use super::workspace::{DB, Workspace, compact, guarded, listed};
+use crate::recovery::workspace::{DB, Workspace, compact, guarded, listed};
 use crate::support::node::put;
 use crate::support::requests;
 

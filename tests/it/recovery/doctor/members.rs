@@ -9,7 +9,7 @@ use etcdkit::wal::Entry;
 use prost::Message;
 use serde_json::{Value, json};
 
-use super::workspace::{DB, PAGE, Workspace};
+use crate::recovery::workspace::{DB, PAGE, Workspace};
 use crate::support::advice::{accept_loss, offline_commands};
 use crate::support::database::set;
 use crate::support::files::copy_dir;

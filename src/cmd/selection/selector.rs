@@ -4,11 +4,12 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
-use super::{PatternArgs, escape, note};
+use super::PatternArgs;
 use crate::analysis::{ObjectFilter, Selector};
 use crate::backup;
 use crate::client::prefix_end;
-use crate::cmd::compat::cobra::{BARE_PREFIX, NATIVE_ONLY};
+use crate::cmd::analysis::{escape, note};
+use crate::cmd::parser::{BARE_PREFIX, NATIVE_ONLY};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{ResourceName, Root};
 
@@ -307,7 +308,7 @@ fn has_files(word: &OsString) -> bool {
 }
 
 /// Returns whether an argument names stdin, a URL, a file, a data directory or a continuous backup.
-pub(super) fn is_input(word: &OsString) -> bool {
+pub(crate) fn is_input(word: &OsString) -> bool {
     let path = Path::new(word);
     let has_database =
         || ["member/snap/db", "snap/db"].iter().any(|name| path.join(name).is_file());

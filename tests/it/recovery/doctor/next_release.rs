@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::workspace::{DB, Workspace};
+use crate::recovery::workspace::{DB, Workspace};
 use crate::support::database::set;
 
 #[test]

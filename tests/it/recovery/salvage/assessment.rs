@@ -7,7 +7,7 @@ use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::server::WriteRequest;
 
 use super::aged::puts;
-use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};
+use crate::recovery::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};
 use crate::support::database::set;
 use crate::support::node::put;
 use crate::support::requests;

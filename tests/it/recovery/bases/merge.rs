@@ -2,15 +2,15 @@
 
 use std::fs;
 
-use super::aged::puts;
-use super::recorded_bases::record;
-use super::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed, pairs};
+use super::recorded::record;
+use crate::recovery::salvage::aged::puts;
+use crate::recovery::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed, pairs};
 use crate::support::database::set;
 use crate::support::node::put;
 
 /// Returns a member and its purged copy. `a` had the value 2 at revision 5, which is compacted.
 /// The copy has `backup.db` from revision 4.
-pub(super) fn with_backup() -> (Workspace, Workspace) {
+pub(in crate::recovery) fn with_backup() -> (Workspace, Workspace) {
     let full = Workspace::serving([put("old", "purged")]);
     let start = full.serve([]);
     full.serve([put("old", "kept"), put("a", "1")]);

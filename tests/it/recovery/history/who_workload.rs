@@ -11,7 +11,7 @@ use etcdkit::pb::etcdserverpb::*;
 use fastrand::Rng;
 use serde_json::Value;
 
-use super::workspace::Workspace;
+use crate::recovery::workspace::Workspace;
 use crate::support::client::client_of;
 use crate::support::cluster::Cluster;
 use crate::support::etcd;

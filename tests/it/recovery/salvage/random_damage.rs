@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use fastrand::Rng;
 
-use super::workspace::{DB, PAGE, WAL, Workspace};
+use crate::recovery::workspace::{DB, PAGE, WAL, Workspace};
 use crate::support::effort::quick_or_long;
 
 const SECTOR: usize = 512;

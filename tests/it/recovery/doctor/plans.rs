@@ -2,10 +2,10 @@
 
 use std::fs;
 
-use super::doctor_node::{
+use super::node::{
     DOCTOR, MANIFEST, PKI, START, fatal, kubeadm_node, write, write_log, write_pair,
 };
-use super::workspace::{DB, PAGE, Workspace, pairs};
+use crate::recovery::workspace::{DB, PAGE, Workspace, pairs};
 use crate::support::advice::{accept_loss, commands};
 use crate::support::assertions::assert_has;
 use crate::support::etcd;

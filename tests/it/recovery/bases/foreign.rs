@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use super::aged::puts;
-use super::workspace::{DB, Workspace};
+use crate::recovery::salvage::aged::puts;
+use crate::recovery::workspace::{DB, Workspace};
 
 /// Saves a snapshot of a cluster with another member ID and 60 writes.
 fn save_staging(work: &Workspace) {

@@ -8,8 +8,8 @@ use etcdkit::server::WriteRequest;
 use fastrand::Rng;
 use serde_json::Value;
 
-use super::aged::puts;
-use super::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed, pairs};
+use crate::recovery::salvage::aged::puts;
+use crate::recovery::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed, pairs};
 use crate::support::database::set;
 use crate::support::effort::seeds;
 use crate::support::node::put;

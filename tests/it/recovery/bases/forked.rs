@@ -2,9 +2,9 @@
 
 use std::fs;
 
-use super::aged::puts;
-use super::recorded_bases::record;
-use super::workspace::{DB, Workspace, compact, guarded};
+use super::recorded::record;
+use crate::recovery::salvage::aged::puts;
+use crate::recovery::workspace::{DB, Workspace, compact, guarded};
 use crate::support::node::put;
 
 const ENABLE_AUTH: &str = "ekctl user add root:pw; ekctl auth enable";

@@ -2,8 +2,8 @@
 
 use serde_json::json;
 
-use super::doctor_node::{DOCTOR, MANIFEST, POD_LOG, START, fatal, kubeadm_node, write, write_log};
-use super::workspace::Workspace;
+use super::node::{DOCTOR, MANIFEST, POD_LOG, START, fatal, kubeadm_node, write, write_log};
+use crate::recovery::workspace::Workspace;
 use crate::support::assertions::assert_has;
 
 const RESTORE: &str = "ekutl snapshot restore node/var/lib/etcd/member/snap/db --skip-hash-check \

@@ -6,7 +6,7 @@ use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::server::WriteRequest;
 use serde_json::{Value, json};
 
-use super::workspace::{DB, Workspace, compact, guarded};
+use crate::recovery::workspace::{DB, Workspace, compact, guarded};
 use crate::support::node::put;
 use crate::support::requests;
 

@@ -3,8 +3,8 @@
 use etcdkit::server::WriteRequest;
 use serde_json::json;
 
-use super::bases::with_backup;
-use super::workspace::{Workspace, compact, delete, guarded};
+use crate::recovery::bases::merge::with_backup;
+use crate::recovery::workspace::{Workspace, compact, delete, guarded};
 use crate::support::node::put;
 
 #[test]

@@ -7,7 +7,7 @@ use prost::Message;
 use serde_json::Value;
 
 use super::aged::puts;
-use super::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed};
+use crate::recovery::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed};
 use crate::support::node::put;
 use crate::support::wal_records::{decoded, entry, state};
 

@@ -4,8 +4,8 @@
 
 use serde_json::{Value, json};
 
-use super::doctor_node::{POD_LOG, READY, START, write, write_log};
-use super::workspace::{DB, WAL, Workspace};
+use super::node::{POD_LOG, READY, START, write, write_log};
+use crate::recovery::workspace::{DB, WAL, Workspace};
 use crate::support::assertions::assert_has;
 use crate::support::certificates::Authority;
 use crate::support::etcd;

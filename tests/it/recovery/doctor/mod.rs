@@ -1,0 +1,11 @@
+//! `ekutl doctor`, on a data directory and on a node.
+
+mod data;
+mod evidence;
+mod members;
+mod next_release;
+mod node;
+mod plans;
+mod process;
+mod secrets;
+mod upgrade;
