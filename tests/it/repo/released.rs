@@ -80,7 +80,7 @@ impl Release {
         let (found, others): (Vec<_>, Vec<_>) =
             all.partition(|it| it.home.path().join(name).exists());
         assert_eq!(others.len(), older, "{name}");
-        assert!(found.len() + older >= 9, "a release's fixture is missing");
+        assert!(found.len() + older >= 10, "a release's fixture is missing");
         found
     }
 
@@ -141,7 +141,7 @@ fn data_directories_snapshots_and_contexts_open() {
 #[test]
 fn contexts_keep_their_pod_and_api_server() {
     let releases = Release::with("config", 0);
-    for commit in ["50b48e1", "6ae9700"] {
+    for commit in ["50b48e1", "6ae9700", "1d5249e"] {
         let release = releases.iter().find(|it| it.fixture.ends_with(commit)).unwrap();
         let context = release.run("XDG_CONFIG_HOME=$PWD/config ekctl context show gateway");
         for value in ["apisix/etcd-0", "prod", "https://127.0.0.1:34012"] {
@@ -177,6 +177,31 @@ fn export_and_seed_files_load() {
     }
     for release in Release::with("seed.yaml", 2) {
         release.assert_keys(&format!("ekd run --seed seed.yaml -- ekctl {GET}"), "seed-kvs.json");
+    }
+}
+
+#[test]
+fn yaml_maps_import() {
+    for release in Release::with("map.yaml", 9) {
+        let script = format!("ekd run -- sh -c \"ekctl import map.yaml >&2 && ekctl {GET}\"");
+        let [found, expected] = release.keys(&script, "kvs.json").map(|keys| {
+            let keys = keys.as_array().unwrap().iter();
+            Vec::from_iter(keys.map(|it| ["key", "value"].map(|field| it[field].clone())))
+        });
+        assert_eq!(found, expected, "{}", release.fixture.display());
+    }
+}
+
+#[test]
+fn background_servers_start_with_their_saved_password() {
+    for release in Release::with("started", 9) {
+        let output = release.run(
+            "trap 'ekd stop --data-dir started >&2' EXIT
+             ekd start --data-dir started --port 0 --auto-auth >&2
+             eval \"$(ekd env --data-dir started)\"
+             ekctl get color",
+        );
+        assert_eq!(output, "color\ngreen\n");
     }
 }
 
