@@ -16,6 +16,7 @@ use tokio_rustls::rustls;
 use tokio_rustls::rustls::pki_types::CertificateDer;
 use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 
+use crate::support::certificates::ring_provider;
 use crate::support::ekd::start_ekd;
 use crate::support::fixtures::fixture;
 use crate::support::frames::{
@@ -74,7 +75,7 @@ impl Listeners {
         let mut roots = rustls::RootCertStore::empty();
         let certificates = CertificateDer::pem_file_iter(fixture("tls/roots.crt")).unwrap();
         roots.add_parsable_certificates(certificates.flatten());
-        let provider = rustls::crypto::ring::default_provider();
+        let provider = ring_provider();
         let mut config = rustls::ClientConfig::builder_with_provider(provider.into())
             .with_safe_default_protocol_versions()
             .unwrap()

@@ -45,8 +45,17 @@ impl Authority {
     }
 }
 
+/// Returns another implementation of TLS cryptography than the programs use.
+#[expect(
+    deprecated,
+    reason = "ring lacks only post-quantum algorithms, which the tests do not need"
+)]
+pub(crate) fn ring_provider() -> rustls::crypto::CryptoProvider {
+    rustls::crypto::ring::default_provider()
+}
+
 pub(crate) fn acceptor(pair: &Pair, clients: Option<&Authority>) -> TlsAcceptor {
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = Arc::new(ring_provider());
     let builder = ServerConfig::builder_with_provider(provider.clone())
         .with_safe_default_protocol_versions()
         .unwrap();

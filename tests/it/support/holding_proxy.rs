@@ -13,9 +13,9 @@ use tokio::task::JoinHandle;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
-use tokio_rustls::rustls::{ClientConfig, RootCertStore, crypto};
+use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
-use crate::support::certificates::{Pair, acceptor};
+use crate::support::certificates::{Pair, acceptor, ring_provider};
 
 /// Sending passes a reply on. Dropping loses the reply.
 pub(crate) type HeldReply = oneshot::Sender<()>;
@@ -88,7 +88,7 @@ fn connector(ca: &str, pair: &Pair) -> TlsConnector {
     let mut roots = RootCertStore::empty();
     roots.add(certificate(ca)).unwrap();
     let key = PrivateKeyDer::from_pem_slice(pair.key.as_bytes()).unwrap();
-    let mut config = ClientConfig::builder_with_provider(crypto::ring::default_provider().into())
+    let mut config = ClientConfig::builder_with_provider(ring_provider().into())
         .with_safe_default_protocol_versions()
         .unwrap()
         .with_root_certificates(roots)

@@ -14,6 +14,7 @@ use tokio_rustls::rustls::version::{TLS12, TLS13};
 use tokio_rustls::rustls::{self, CipherSuite, SupportedProtocolVersion};
 
 use super::setup::{CertificateDir, EKCTL, IDENTITY, MUTUAL, assert_rejected, fixture};
+use crate::support::certificates::ring_provider;
 use crate::support::ekd::{ekd, rejected};
 use crate::support::process::Server;
 
@@ -24,7 +25,7 @@ fn health(
     key: PrivateKeyDer<'static>,
 ) -> io::Result<CipherSuite> {
     let certificates = |name| CertificateDer::pem_file_iter(fixture(name)).unwrap().flatten();
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = Arc::new(ring_provider());
     let key = provider.key_provider.load_private_key(key).unwrap();
     let identity = CertifiedKey::new(certificates("leaf.crt").collect(), key);
     let mut roots = rustls::RootCertStore::empty();
@@ -65,7 +66,7 @@ fn client_needs_a_certificate_and_its_key() {
 fn invalid_server_name_is_named_in_the_log() {
     let certs = CertificateDir::new();
     let mut server = certs.serve(&[]);
-    let provider = rustls::crypto::ring::default_provider();
+    let provider = ring_provider();
     let config = rustls::ClientConfig::builder_with_provider(provider.into())
         .with_safe_default_protocol_versions()
         .unwrap()

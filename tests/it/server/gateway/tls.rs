@@ -8,6 +8,7 @@ use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::{TlsConnector, rustls};
 
+use crate::support::certificates::ring_provider;
 use crate::support::ekd::start_ekd;
 use crate::support::fixtures::fixture;
 use crate::support::process::Server;
@@ -25,14 +26,12 @@ async fn connect(dir: &tempfile::TempDir, flag: &str) -> (Server, Sender) {
     let mut roots = rustls::RootCertStore::empty();
     roots.add_parsable_certificates(CertificateDer::pem_file_iter(ca).unwrap().flatten());
     let chain = CertificateDer::pem_file_iter(cert).unwrap().flatten().collect();
-    let mut config = rustls::ClientConfig::builder_with_provider(
-        rustls::crypto::ring::default_provider().into(),
-    )
-    .with_safe_default_protocol_versions()
-    .unwrap()
-    .with_root_certificates(roots)
-    .with_client_auth_cert(chain, PrivateKeyDer::from_pem_file(key).unwrap())
-    .unwrap();
+    let mut config = rustls::ClientConfig::builder_with_provider(ring_provider().into())
+        .with_safe_default_protocol_versions()
+        .unwrap()
+        .with_root_certificates(roots)
+        .with_client_auth_cert(chain, PrivateKeyDer::from_pem_file(key).unwrap())
+        .unwrap();
     config.alpn_protocols = vec![b"h2".to_vec()];
     let socket = TcpStream::connect(server.address()).await.unwrap();
     let handshake =
