@@ -3,6 +3,8 @@
 mod dry_run;
 mod matching;
 mod pattern;
+mod ranges;
+mod scan;
 mod selected;
 mod undo;
 
