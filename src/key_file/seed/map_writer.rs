@@ -58,11 +58,25 @@ fn inline(bytes: &[u8]) -> String {
     match str::from_utf8(bytes) {
         Ok(text) if is_plain(text) => text.to_owned(),
         Ok(text) if text.chars().all(printable) => format!("'{}'", text.replace('\'', "''")),
-        // YAML has JSON's escapes.
-        Ok(text) if text.chars().all(|it| printable(it) || "\n\r\t".contains(it)) => {
-            serde_json::Value::from(text).to_string()
+        Ok(text) if !text.chars().any(is_binary) => {
+            format!("\"{}\"", String::from_iter(text.chars().map(escape)))
         }
         _ => format!("!!binary {}", BASE64_STANDARD.encode(bytes)),
+    }
+}
+
+/// Returns whether a character suggests that the bytes are not text.
+fn is_binary(character: char) -> bool {
+    character.is_control() && !"\n\r\t".contains(character)
+}
+
+/// Formats a character for double quotes. An unusual space or a joiner becomes visible.
+fn escape(character: char) -> String {
+    match character {
+        '"' | '\\' | '\n' | '\r' | '\t' => character.escape_default().to_string(),
+        _ if printable(character) => character.to_string(),
+        '\0'..='\u{ffff}' => format!("\\u{:04x}", u32::from(character)),
+        _ => format!("\\U{:08x}", u32::from(character)),
     }
 }
 

@@ -19,6 +19,7 @@ mod encryption;
 mod error;
 mod import;
 mod lineage;
+mod locks;
 mod object_review;
 mod origin;
 mod orphans;

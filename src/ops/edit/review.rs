@@ -6,6 +6,7 @@ use std::ops::ControlFlow;
 
 use tokio::runtime::Runtime;
 
+use super::locks::is_lock;
 use super::object_review::ObjectReview;
 use super::orphans::Ownership;
 use super::survey::Survey;
@@ -14,9 +15,6 @@ use crate::analysis::{Fetch, Selector, SourceError};
 use crate::client::Client;
 use crate::kubernetes::{Decoder, Location, Root};
 use crate::pb::mvccpb::KeyValue;
-
-/// A lease ID below this one can equal a key's last segment by coincidence.
-const MIN_DISTINCT_LEASE: u64 = 0x100;
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ReviewOptions<'a> {
@@ -204,13 +202,4 @@ fn expose(exposure: &mut Exposure, root: &Root, change: &Change) {
         let existing = change.guards().filter(|(_, revision)| *revision != 0);
         existing.for_each(|(key, _)| exposure.add(root, key));
     }
-}
-
-/// Recognizes a key of etcd's lock and election recipes: `NAME/LEASE`, with the key's own lease ID
-/// in hexadecimal. The holder and each waiting client have one such key.
-fn is_lock(pair: &KeyValue) -> bool {
-    let lease = pair.lease.cast_unsigned();
-    let name = pair.key.rsplit(|byte| *byte == b'/').next().unwrap_or_default();
-    let id = str::from_utf8(name).ok().and_then(|name| i64::from_str_radix(name, 16).ok());
-    lease != 0 && id == Some(pair.lease) && (lease >= MIN_DISTINCT_LEASE || pair.value.is_empty())
 }

@@ -37,6 +37,8 @@ pub(crate) enum Risk {
     LiveLease = 15,
     /// A copy gets the lease of its source.
     SharedLease = 16,
+    /// A key is created without a lease, and has the name of a lock's key.
+    PermanentLock = 17,
 }
 
 impl Risk {

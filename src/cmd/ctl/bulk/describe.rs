@@ -75,6 +75,10 @@ pub(super) fn risk_labels(risk: Risk) -> (&'static str, &'static str) {
         Risk::SharedLease => {
             ("shared_lease", "the copy shares the lease of its source, and expires with it")
         }
+        Risk::PermanentLock => (
+            "permanent_lock",
+            "the key is named like that of a lock or an election, but would never expire",
+        ),
     }
 }
 
@@ -113,6 +117,9 @@ pub(super) fn risk_hint(risk: Risk) -> Option<&'static str> {
         ),
         Risk::LiveLease => Some("--skip-leased leaves such keys as they are"),
         Risk::SharedLease => Some("--ignore-leases makes copies without a lease"),
+        Risk::PermanentLock => Some(
+            "such a key blocks its lock until you delete it; `export --skip-leased` leaves it out",
+        ),
         _ => None,
     }
 }

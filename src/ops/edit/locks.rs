@@ -1,0 +1,39 @@
+//! Recognizes the keys of etcd's lock and election recipes.
+//!
+//! Such a key is `NAME/LEASE`, with the key's own lease ID in hexadecimal. The holder and each
+//! waiting client have one.
+
+use super::{Action, Change, Risk};
+use crate::pb::mvccpb::KeyValue;
+
+/// A lease ID below this one can equal a key's last segment by coincidence.
+const MIN_DISTINCT_LEASE: u64 = 0x100;
+/// The IDs that etcd chooses begin with 15 bits of a member ID, so they are at least this large.
+const MIN_CHOSEN_LEASE: i64 = 1 << 48;
+
+pub(super) fn is_lock(pair: &KeyValue) -> bool {
+    let lease = pair.lease.cast_unsigned();
+    lease != 0
+        && lease_in_name(&pair.key) == Some(pair.lease)
+        && (lease >= MIN_DISTINCT_LEASE || pair.value.is_empty())
+}
+
+/// Adds a risk if `change` seems to create a lock's key without its lease. A map has no leases, so
+/// only the name can tell.
+pub(super) fn mark_permanent_lock(change: &mut Change) {
+    if change.action() != Action::Create || change.lease != 0 {
+        return;
+    }
+    let Some(id @ MIN_CHOSEN_LEASE..) = lease_in_name(&change.key) else { return };
+    let name = format!("{id:x}");
+    // A decimal number, such as a timestamp, is a common name for a key with a value.
+    let is_number = name.bytes().all(|digit| digit.is_ascii_digit()) && !change.value.is_empty();
+    if change.key.ends_with(format!("/{name}").as_bytes()) && !is_number {
+        change.push_risks(Risk::PermanentLock);
+    }
+}
+
+fn lease_in_name(key: &[u8]) -> Option<i64> {
+    let name = key.rsplit(|byte| *byte == b'/').next()?;
+    i64::from_str_radix(str::from_utf8(name).ok()?, 16).ok()
+}
