@@ -5,8 +5,11 @@ use std::time::Duration;
 use crate::client::{Client, Code, Error, WatchError};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse, WatchCreateRequest};
 use crate::pb::mvccpb::{KeyValue, event::EventType};
+use crate::release::patches::KEPT_TOMBSTONES;
+use crate::schema::Version;
 
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Condition<'a> {
@@ -36,7 +39,12 @@ pub(crate) async fn wait_for(
 ) -> Result<RangeResponse, WatchError> {
     while !condition.holds(state.kvs.first()) {
         let after = state.header.unwrap_or_default().revision;
-        let next = match follow(client, key, condition, after).await {
+        let followed = tokio::select! {
+            biased;
+            followed = follow(client, key, condition, after) => followed,
+            state = poll_for_deletion(client, key), if matches!(condition, Condition::Absent) => Ok(state),
+        };
+        let next = match followed {
             Err(error) if error.needs_new_read() => {
                 client.range(RangeRequest::new(key)).await.map_err(WatchError::Failed)
             }
@@ -76,6 +84,25 @@ async fn follow(
         }
     }
     Err(Error::Closed.into())
+}
+
+/// Completes when a read finds no key. It reads only on a release that can hide a deletion from a
+/// watch: one that resumes at the compact revision gets neither the deletion nor an error.
+async fn poll_for_deletion(client: &Client, key: &[u8]) -> RangeResponse {
+    let version = client.status().await.ok().and_then(|status| Version::parse(&status.version));
+    if version.is_some_and(|it| KEPT_TOMBSTONES.nearest_after(&it).is_none()) {
+        return std::future::pending().await;
+    }
+    loop {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        // The watch reports the errors that last.
+        let read = RangeRequest { keys_only: true, ..RangeRequest::new(key) };
+        if let Ok(state) = client.range(read).await
+            && state.kvs.is_empty()
+        {
+            return state;
+        }
+    }
 }
 
 fn is_transient(error: &Error) -> bool {

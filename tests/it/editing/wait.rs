@@ -44,3 +44,25 @@ fn wait_survives_a_failover_and_a_compaction() {
     send_signal(&waiter, Signal::CONT);
     assert_eq!(Outcome::from(waiter.wait_with_output().unwrap()).ok(), "done\n");
 }
+
+/// Old releases drop a deletion at the compact revision, and accept a watch from there.
+#[test]
+#[ignore = "needs etcd"]
+fn wait_notices_a_deletion_at_the_compact_revision() {
+    let cluster = Cluster::launch(&etcd::binary("3.5.1", "etcd"), 1, &["--unsafe-no-fsync"]);
+    let command = |script: &str| shell(cluster.directory(), &cluster.url(0), script);
+    let run = |script| Outcome::from(command(script).output().unwrap());
+    run("ekctl put /job v").ok();
+    let mut waiter = command("exec ekctl wait /job --absent --timeout 60s");
+    let waiter = waiter.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    eventually("the watch exists", || {
+        let metrics = http_get(cluster.endpoint(0).parse().unwrap(), "/metrics");
+        metrics.is_ok_and(|text| text.contains("mvcc_watcher_total 1"))
+    });
+    send_signal(&waiter, Signal::STOP);
+    cluster.control(&["stop", "m0"]);
+    cluster.control(&["start", "m0"]);
+    run("ekctl del /job; ekctl compaction 3 --physical").ok();
+    send_signal(&waiter, Signal::CONT);
+    assert_eq!(Outcome::from(waiter.wait_with_output().unwrap()).ok(), "");
+}
