@@ -485,6 +485,7 @@ impl Hub {
         (self.breaks, self.logins) = (0, 0);
         let Some(watch) = self.watches.get_mut(&id) else { return };
         watch.track.created(&reply);
+        watch.gauge.is_proxied.store(self.echoes == Some(false), Ordering::Relaxed);
         (watch.at, watch.retried_denial) = (State::Live(reply.watch_id), false);
         self.ids.insert(reply.watch_id, id);
         if let Some(done) = watch.done.take() {

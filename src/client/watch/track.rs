@@ -24,6 +24,8 @@ pub(super) struct Track {
     held: usize,
     /// Whether the caller wants progress notifications. The client always asks the server for them.
     wants_progress: bool,
+    /// Whether each complete revision is delivered without waiting for the last fragment.
+    splits_responses: bool,
 }
 
 impl Track {
@@ -46,7 +48,13 @@ impl Track {
             fragments: Vec::new(),
             held: 0,
             wants_progress,
+            splits_responses: false,
         }
+    }
+
+    /// Delivers a large response in parts. The events of one revision still arrive together.
+    pub(super) fn splitting_responses(self, splits_responses: bool) -> Self {
+        Self { splits_responses, ..self }
     }
 
     /// Returns the request that creates or resumes the watch.
@@ -103,16 +111,25 @@ impl Track {
             // Deliver periodic notifications only if the caller set `progress_notify`.
             return (!addressed_to_watch || self.wants_progress).then_some((reply, size));
         }
-        if reply.fragment {
-            self.fragments.append(&mut reply.events);
-            self.held += size;
-            return None;
-        }
         let size = size + std::mem::take(&mut self.held);
         if !self.fragments.is_empty() {
             let mut events = std::mem::take(&mut self.fragments);
             events.append(&mut reply.events);
             reply.events = events;
+        }
+        if reply.fragment {
+            // The newest revision may continue in the next fragment.
+            let newest = reply.events.last().map_or(0, revision);
+            let complete = match self.splits_responses {
+                true => reply.events.partition_point(|event| revision(event) < newest),
+                false => 0,
+            };
+            if complete == 0 {
+                (self.fragments, self.held) = (reply.events, size);
+                return None;
+            }
+            self.fragments = reply.events.split_off(complete);
+            reply.fragment = false;
         }
         let floor = self.floor;
         reply.events.retain(|event| revision(event) >= floor);
@@ -171,6 +188,16 @@ mod tests {
         assert_eq!(revisions(track.take(reply(6, &[5, 6], false), 9, true)), [5, 6]);
         assert_eq!(revisions(track.take(reply(7, &[6, 7], false), 9, true)), [7]);
         assert_eq!(revisions(track.take(reply(7, &[7], false), 9, true)), [] as [i64; 0]);
+    }
+
+    #[test]
+    fn split_response_keeps_each_revision_together() {
+        let mut track = track(2, None).splitting_responses(true);
+        assert_eq!(revisions(track.take(reply(9, &[2, 3], true), 9, true)), [2]);
+        assert_eq!(revisions(track.take(reply(9, &[3], true), 9, true)), [] as [i64; 0]);
+        assert_eq!(revisions(track.take(reply(9, &[3, 4], true), 9, true)), [3, 3, 3]);
+        assert_eq!(track.resume(), 4);
+        assert_eq!(revisions(track.take(reply(9, &[4, 5], false), 9, true)), [4, 4, 5]);
     }
 
     #[test]

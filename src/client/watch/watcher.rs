@@ -78,6 +78,15 @@ pub struct Watcher {
 pub(super) struct Gauge {
     pub(super) bytes: AtomicUsize,
     pub(super) parked: AtomicBool,
+    /// Whether the server of the current stream assigns its own watch IDs, as a gRPC proxy does.
+    pub(super) is_proxied: AtomicBool,
+}
+
+/// What a watch is for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    Follow,
+    Replay,
 }
 
 /// The settings that apply to a whole stream. Watches with equal settings share a stream.
@@ -118,10 +127,26 @@ impl Client {
     /// # Ok(()) }
     /// ```
     pub async fn watch(&self, request: WatchCreateRequest) -> Result<Watcher, WatchError> {
+        self.watch_for(request, Purpose::Follow).await
+    }
+
+    /// Like [`Client::watch`], for reading past events.
+    ///
+    /// The watch has a stream of its own, so a progress notification proves that it has caught up.
+    /// A large response arrives in parts, so that it need not fit in memory.
+    pub(crate) async fn replay(&self, request: WatchCreateRequest) -> Result<Watcher, WatchError> {
+        self.watch_for(request, Purpose::Replay).await
+    }
+
+    async fn watch_for(
+        &self,
+        request: WatchCreateRequest,
+        purpose: Purpose,
+    ) -> Result<Watcher, WatchError> {
         let began = Instant::now();
         let by = self.limit();
         let leader = self.options.require_leader.unwrap_or(true);
-        let begin = self.begin_watch(request, leader);
+        let begin = self.begin_watch(request, leader, purpose);
         match by {
             None => begin.await,
             Some(by) => match timeout_at(by, begin).await {
@@ -139,6 +164,7 @@ impl Client {
         &self,
         request: WatchCreateRequest,
         leader: bool,
+        purpose: Purpose,
     ) -> Result<Watcher, WatchError> {
         let now = if request.start_revision == 0 {
             self.revision_before(&request, leader).await?
@@ -152,7 +178,7 @@ impl Client {
         let id = self.core.hubs.last_id.fetch_add(1, Ordering::Relaxed);
         let mut add = Command::Add {
             id,
-            track: Track::new(request, now),
+            track: Track::new(request, now).splitting_responses(purpose == Purpose::Replay),
             queue: queue_sender,
             gauge: gauge.clone(),
             done,
@@ -162,7 +188,10 @@ impl Client {
         let kind = Kind { leader, named, number: self.options.watch_stream };
         let hub = loop {
             self.core.open_for_calls()?;
-            let hub = self.hub(&kind);
+            let hub = match purpose {
+                Purpose::Follow => self.shared_hub(&kind),
+                Purpose::Replay => self.spawn_hub(leader),
+            };
             match hub.send(add) {
                 Ok(()) => break hub,
                 // The hub stopped after it was looked up.
@@ -183,23 +212,29 @@ impl Client {
         }
     }
 
-    fn hub(&self, kind: &Kind) -> mpsc::UnboundedSender<Command> {
+    fn shared_hub(&self, kind: &Kind) -> mpsc::UnboundedSender<Command> {
         let mut hubs = self.core.hubs.running.lock().expect("no panic while it is held");
         if let Some(hub) = hubs.get(kind)
             && !hub.is_closed()
         {
             return hub.clone();
         }
+        let hub = self.spawn_hub(kind.leader);
+        hubs.insert(kind.clone(), hub.clone());
+        hub
+    }
+
+    /// Starts a hub, which runs until the last sender is dropped.
+    fn spawn_hub(&self, leader: bool) -> mpsc::UnboundedSender<Command> {
         let options = Options {
             endpoint: self.options.endpoint.clone(),
-            require_leader: Some(kind.leader),
+            require_leader: Some(leader),
             wait_for_ready: Some(false),
             ..Options::default()
         };
         let (sender, commands) = mpsc::unbounded_channel();
         let hub = Hub::new(Arc::downgrade(&self.core), options, commands);
         self.core.balancer.shared.tasks.spawn(hub.run());
-        hubs.insert(kind.clone(), sender.clone());
         sender
     }
 
@@ -248,6 +283,11 @@ impl Watcher {
     /// The server sends the notification only if all of those watches are up to date.
     pub fn request_progress(&self) {
         let _ = self.hub.send(Command::Progress);
+    }
+
+    /// Returns whether the watch runs through `etcd grpc-proxy`, which ignores progress requests.
+    pub(crate) fn is_proxied(&self) -> bool {
+        self.gauge.is_proxied.load(Ordering::Relaxed)
     }
 
     /// Requests a progress notification that also advances the revision at which the watch resumes.

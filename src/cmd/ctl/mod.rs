@@ -15,6 +15,7 @@ mod exec;
 mod globals;
 mod load;
 mod log;
+mod long_replay;
 pub(crate) mod parse;
 mod reader;
 mod session;

@@ -14,14 +14,11 @@ pub(crate) async fn check_access(
     client: &Client,
     selector: &Selector,
 ) -> Result<Selector, crate::client::Error> {
-    use super::scan::{range_of, readable_scopes};
-    use crate::pb::etcdserverpb::TxnRequest;
+    use super::scan::{check_permission, readable_scopes};
 
     let scopes = readable_scopes(client, selector).await?;
     for scope in &scopes {
-        // A transaction without comparisons never runs its `failure` branch. etcd checks the
-        // permission for a read in that branch, but reads no keys.
-        client.txn(TxnRequest::new().otherwise(range_of(scope))).await?;
+        check_permission(client, scope).await?;
     }
     Ok(selector.restricted_to(scopes))
 }

@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use futures_util::future::try_join_all;
 
 use super::AnalysisError;
-use super::history::watch_of;
+use super::replay::watch_of;
 use super::scan::readable_scopes;
 use crate::analysis::{Churn, ChurnCounter, Query};
 use crate::client::{Client, Watcher};

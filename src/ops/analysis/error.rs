@@ -14,6 +14,11 @@ pub(crate) enum AnalysisError {
     WatchClosed,
     #[error("timed out while waiting for past events from the server")]
     WatchTimeout,
+    #[error("the endpoint is a gRPC proxy, which does not tell when all past events have arrived")]
+    Proxy,
+    /// The caller chose [`LongReplay::Refuse`](super::LongReplay::Refuse).
+    #[error("the history is too long to read without stalling writes")]
+    LongReplay,
     /// Writing an export failed.
     #[error(transparent)]
     Output(#[from] io::Error),

@@ -3,14 +3,16 @@
 //! An event is held until every other watch has reached its revision. A watch shows that with a
 //! later event or with a progress notification. A notification covers a whole stream, so each
 //! watch has a stream of its own.
+//!
+//! A gRPC proxy ignores progress requests. There, the merge orders the events until all watches are
+//! silent, which covers a short backlog. It passes on later events as they arrive.
 
 use std::time::Duration;
 
 use futures_util::future::select_all;
 use tokio::time::{Instant, sleep_until};
 
-use super::history::{PROGRESS_INTERVAL, QUIET_PERIOD, notifies_early};
-use super::recent::revision_of;
+use super::replay::{PROGRESS_INTERVAL, QUIET_PERIOD, notifies_early, revision_of};
 use crate::client::{Client, WatchError, Watcher};
 use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader, WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::Event;
@@ -29,6 +31,7 @@ pub(crate) struct MergedWatch {
     silence: Duration,
     ask_at: Instant,
     wants_progress: bool,
+    is_ordered: bool,
 }
 
 impl MergedWatch {
@@ -46,14 +49,20 @@ impl MergedWatch {
             let watcher = client.watch_stream(stream).watch(request).await?;
             parts.push(Part { watcher, held: Vec::new(), reached: 0 });
         }
-        let is_unreliable = parts.len() > 1 && notifies_early(client).await;
+        let is_unreliable = parts.len() > 1 && (is_proxied(&parts) || notifies_early(client).await);
         Ok(Self {
             parts,
             header: ResponseHeader::default(),
             silence: if is_unreliable { QUIET_PERIOD } else { Duration::ZERO },
             ask_at: Instant::now(),
             wants_progress: request.progress_notify,
+            is_ordered: true,
         })
+    }
+
+    /// Returns `false` once a gRPC proxy has made the merge give up the order of the revisions.
+    pub(crate) fn is_ordered(&self) -> bool {
+        self.is_ordered
     }
 
     /// Asks each watch that holds no events how far it is.
@@ -75,7 +84,11 @@ impl MergedWatch {
             if !self.receive().await? {
                 return Ok(None);
             }
-            let revision = self.reached();
+            let mut revision = self.reached();
+            if !self.is_ordered {
+                let held = self.parts.iter().filter_map(|part| part.held.last());
+                revision = held.map(revision_of).max().unwrap_or(revision);
+            }
             let mut events = Vec::new();
             for Part { held, .. } in &mut self.parts {
                 let ready = held.partition_point(|event| revision_of(event) <= revision);
@@ -93,7 +106,7 @@ impl MergedWatch {
         self.parts.iter().map(|part| part.reached).min().unwrap_or(0)
     }
 
-    /// Waits for one response. Returns `false` if a watch has ended.
+    /// Waits for one response, or gives up the order. Returns `false` if a watch has ended.
     async fn receive(&mut self) -> Result<bool, WatchError> {
         loop {
             let is_holding = self.parts.iter().any(|part| !part.held.is_empty());
@@ -111,6 +124,10 @@ impl MergedWatch {
                 () = sleep_until(self.ask_at), if is_holding => None,
             };
             let Some((at, response)) = received else {
+                if is_proxied(&self.parts) {
+                    self.is_ordered = false;
+                    return Ok(true);
+                }
                 self.request_progress();
                 self.ask_at = Instant::now() + PROGRESS_INTERVAL.max(self.silence);
                 continue;
@@ -127,4 +144,8 @@ impl MergedWatch {
             return Ok(true);
         }
     }
+}
+
+fn is_proxied(parts: &[Part]) -> bool {
+    parts.iter().any(|part| part.watcher.is_proxied())
 }

@@ -8,8 +8,10 @@ pub(crate) mod browse;
 mod churn;
 mod error;
 mod history;
+mod load;
 mod merged_watch;
 mod recent;
+mod replay;
 mod scan;
 mod source;
 
@@ -17,6 +19,7 @@ pub(crate) use access::readable_keys;
 pub(crate) use churn::watch_writes;
 pub(crate) use error::AnalysisError;
 pub(crate) use history::{deleted_between, visit_deletions};
+pub(crate) use load::LongReplay;
 pub(crate) use merged_watch::MergedWatch;
 pub(crate) use scan::{range_of, readable_scopes, scopes_to_watch};
 pub(crate) use source::ClusterSource;

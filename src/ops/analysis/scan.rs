@@ -4,7 +4,8 @@ use prost::Message;
 
 use crate::analysis::{OnProgress, Scope, Selector};
 use crate::client::{Client, Code, Error, RangeCursor};
-use crate::pb::etcdserverpb::{RangeRequest, TxnRequest};
+use crate::pb::errors;
+use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
 
 const PAGE_BYTES: usize = 4 << 20;
@@ -65,12 +66,32 @@ pub(crate) async fn scopes_to_watch(
     client: &Client,
     scopes: &[Scope],
 ) -> Result<Vec<Scope>, Error> {
-    let [first, .., last] = scopes else { return Ok(scopes.to_vec()) };
-    let enclosing = Scope::Range(first.start().to_vec(), last.end());
-    // etcd checks the permissions of this branch, but does not run it.
-    match client.txn(TxnRequest::new().otherwise(range_of(&enclosing))).await {
-        Err(error) if error.code() == Code::PermissionDenied => Ok(scopes.to_vec()),
-        reply => reply.map(|_| vec![enclosing]),
+    match enclosing(scopes) {
+        Some(enclosing) if may_read(client, &enclosing).await? => Ok(vec![enclosing]),
+        _ => Ok(scopes.to_vec()),
+    }
+}
+
+pub(super) async fn may_read(client: &Client, scope: &Scope) -> Result<bool, Error> {
+    match check_permission(client, scope).await {
+        Err(error) if error.code() == Code::PermissionDenied => Ok(false),
+        result => result.map(|()| true),
+    }
+}
+
+/// Returns the range around sorted scopes, if there are several.
+pub(super) fn enclosing(scopes: &[Scope]) -> Option<Scope> {
+    let [first, .., last] = scopes else { return None };
+    Some(Scope::Range(first.start().to_vec(), last.end()))
+}
+
+/// Fails unless the user may read all of `scope`.
+pub(super) async fn check_permission(client: &Client, scope: &Scope) -> Result<(), Error> {
+    // etcd checks the permission before the revision, so this request reads no key.
+    let request = RangeRequest { revision: i64::MAX, count_only: true, ..range_of(scope) };
+    match client.range(request).await {
+        Err(error) if !error.is(errors::FUTURE_REVISION) => Err(error),
+        _ => Ok(()),
     }
 }
 

@@ -4,10 +4,12 @@ use bytes::Bytes;
 use futures_util::future::try_join_all;
 use tokio::runtime::Runtime;
 
-use super::AnalysisError;
 use super::history::{changes, deletions};
+use super::load::Load;
 use super::recent::recent_changes;
+use super::replay::Replay;
 use super::scan::{Scan, probe};
+use super::{AnalysisError, LongReplay};
 use crate::analysis::{
     Deletion, Deletions, Fetch, KeyHistory, OnProgress, PastValue, Recent, Scope, Selector, Source,
     SourceError, Stream,
@@ -39,6 +41,7 @@ pub(crate) struct ClusterSource<'r> {
     revision: i64,
     header: ResponseHeader,
     serializable: bool,
+    long_replay: LongReplay,
 }
 
 impl<'r> ClusterSource<'r> {
@@ -72,7 +75,17 @@ impl<'r> ClusterSource<'r> {
         let header = runtime.block_on(async { client.range(request).await })?.header;
         let header = header.unwrap_or_default();
         let revision = if revision > 0 { revision } else { header.revision };
-        Ok(Self { client, runtime, revision, header, serializable })
+        Ok(Self { client, runtime, revision, header, serializable, long_replay: LongReplay::Allow })
+    }
+
+    /// Sets what happens before a read of the history that can stall the cluster's writes.
+    pub(crate) fn on_long_replay(self, long_replay: LongReplay) -> Self {
+        Self { long_replay, ..self }
+    }
+
+    fn replay<'a>(&'a self, selector: &'a Selector) -> Result<Replay<'a>, AnalysisError> {
+        let load = Load::new(self.header.revision, self.long_replay);
+        self.runtime.block_on(Replay::new(&self.client, selector, self.revision, load))
     }
 
     /// Returns the header of the first response, which has the cluster's revision at that time.
@@ -87,7 +100,7 @@ impl<'r> ClusterSource<'r> {
         recent: Recent,
     ) -> Result<KeyHistory<'_>, SourceError> {
         let (compact_revision, mut events) =
-            self.runtime.block_on(recent_changes(&self.client, selector, recent, self.revision))?;
+            self.runtime.block_on(recent_changes(&self.replay(selector)?, recent))?;
         if recent.needs_previous {
             for batch in events.chunks_mut(CONCURRENT_READS) {
                 let reads = batch.iter_mut().map(|event| self.add_previous(event));
@@ -176,8 +189,7 @@ impl Source for ClusterSource<'_> {
         selector: &Selector,
         _: OnProgress<'_>,
     ) -> Result<KeyHistory<'_>, SourceError> {
-        let (compact_revision, events) =
-            self.runtime.block_on(changes(&self.client, selector, self.revision))?;
+        let (compact_revision, events) = self.runtime.block_on(changes(&self.replay(selector)?))?;
         Ok(KeyHistory {
             compact_revision,
             len: events.len(),
@@ -190,7 +202,7 @@ impl Source for ClusterSource<'_> {
         selector: &'a Selector,
         progress: OnProgress<'a>,
     ) -> Result<Deletions<'a>, SourceError> {
-        let deleted = self.runtime.block_on(deletions(&self.client, selector, self.revision))?;
+        let deleted = self.runtime.block_on(deletions(&self.replay(selector)?))?;
         let mut done = 0;
         let keys = batches(move || {
             let Some(batch) = deleted[done..].chunks(CONCURRENT_READS).next() else {

@@ -11,7 +11,7 @@ use super::revert::restore;
 use super::{Action, EditError, Plan, Review, Revisions, Writer};
 use crate::analysis::{Selector, SourceError};
 use crate::client::Client;
-use crate::ops::analysis::visit_deletions;
+use crate::ops::analysis::{LongReplay, visit_deletions};
 use crate::pb::etcdserverpb::RangeRequest;
 
 /// The number of values that are in memory at once.
@@ -33,6 +33,7 @@ impl Undelete {
         selector: &Selector,
         revisions: &Revisions,
         current: i64,
+        long_replay: LongReplay,
     ) -> Result<Self, SourceError> {
         let mut keys = BTreeMap::new();
         let after = revisions.bounds().map_or(current, |(first, _)| first - 1);
@@ -46,7 +47,7 @@ impl Undelete {
                 deletion.is_superseded = true;
             }
         };
-        visit_deletions(client, selector, after, current, record).await?;
+        visit_deletions(client, selector, after, current, long_replay, record).await?;
         Ok(Self(keys.into_iter().collect()))
     }
 

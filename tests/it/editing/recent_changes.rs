@@ -30,6 +30,8 @@ fn compare_with_watch(run: Run<'_>) {
         ("--last 5", &[3, 4, 5, 6, 7][..]),
         ("--last 99", &[0, 1, 2, 3, 4, 5, 6, 7]),
         ("--since-rev 5 --last 4", &[5, 6, 7]),
+        ("--last 4 --prefix /a --prefix /b --prefix /z", &[2, 3, 4, 5]),
+        ("--last 3 --exact-key /b", &[0, 3, 5]),
         ("--last 2 --exact-key /a --exact-key /z", &[2, 4]),
     ] {
         let expected = Vec::from_iter(expected.iter().map(|at: &usize| watched[*at].clone()));

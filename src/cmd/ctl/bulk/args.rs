@@ -4,6 +4,7 @@ use super::report::explain;
 use crate::analysis::Selector;
 use crate::cmd::Error;
 use crate::cmd::analysis::KubernetesArgs;
+use crate::cmd::ctl::long_replay::FOR_HISTORY;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::warn;
 use crate::ops::analysis::deleted_between;
@@ -77,6 +78,7 @@ impl BulkArgs {
             selector,
             revision,
             current,
+            FOR_HISTORY,
         ));
         // This check comes second, because a compaction can also happen during the watch.
         let compacted = is_compacted(session, selector, revision)?;

@@ -3,9 +3,10 @@
 use std::ffi::OsString;
 
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
+use crate::cmd::ctl::long_replay::FOR_DELETED;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::{Error, formats};
-use crate::ops::analysis::AnalysisError;
+use crate::ops::analysis::{AnalysisError, LongReplay};
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -29,7 +30,9 @@ pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut Context) -> Resu
     let (export, _) = args.flags.prepare(&args.args, 0).map_err(Error::usage)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format);
-    let source = session.source(&export.selector, export.revision)?;
+    // An export of live keys reads the history only for a hint about a missing key.
+    let long_replay = if args.flags.deleted { FOR_DELETED } else { LongReplay::Refuse };
+    let source = session.source(&export.selector, export.revision)?.on_long_replay(long_replay);
     export
         .run(&source, format, &mut context.out)
         .map(drop)
@@ -46,6 +49,10 @@ pub(in crate::cmd::ctl) fn explain(error: AnalysisError, session: &Session) -> E
         }
         AnalysisError::Output(error) => return error.into(),
         AnalysisError::Watch(error) => return session.advise_watch(&error),
+        AnalysisError::Proxy => {
+            "list a member in --endpoints; through a proxy, this needs read permission for all keys"
+        }
+        AnalysisError::LongReplay => "run ekutl on a snapshot",
         AnalysisError::WatchClosed => "run the command again",
         AnalysisError::WatchTimeout => "raise --command-timeout, or run ekutl on a snapshot",
     };

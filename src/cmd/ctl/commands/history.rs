@@ -2,6 +2,7 @@
 
 use crate::analysis::{NO_PROGRESS, Source};
 use crate::cmd::analysis::{HistoryFlags, HistoryView};
+use crate::cmd::ctl::long_replay::FOR_HISTORY;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::{Error, formats};
 
@@ -23,7 +24,7 @@ pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Res
     let decodes = context.out.is_terminal();
     let style = args.flags.style(&selector, &session.globals.write_out, &session.output, decodes);
     let style = &style.map_err(Error::usage)?;
-    let source = session.source(&selector, 0)?;
+    let source = session.source(&selector, 0)?.on_long_replay(FOR_HISTORY);
     let history = match args.flags.recent(style, source.revision()) {
         Some(recent) => source.recent(&selector, recent),
         None => source.changes(&selector, NO_PROGRESS),

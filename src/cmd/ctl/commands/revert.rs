@@ -7,6 +7,7 @@ use super::import::warn_about_unselected;
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{ChecksumArgs, count, escape};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, explain, is_compacted, name_permission};
+use crate::cmd::ctl::long_replay::FOR_DELETED;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::input::InputArgs;
 use crate::cmd::offline::{StoredKeys, read_backup};
@@ -116,7 +117,8 @@ fn undelete(
     let mut bulk = Bulk::new(&args.bulk, &session, selector, current)?;
     bulk.only_creates = true;
     let progress = Progress::start(session.mode, "reading the history");
-    let deleted = session.block_on(Undelete::find(&bulk.client, selector, &revisions, current));
+    let deleted =
+        session.block_on(Undelete::find(&bulk.client, selector, &revisions, current, FOR_DELETED));
     // This check comes second, because a compaction can also happen during the search.
     if is_compacted(&session, selector, (first - 1).max(1))? {
         return Err(Error::new(format!("the values before revision {first} were compacted"))

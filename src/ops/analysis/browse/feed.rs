@@ -13,7 +13,7 @@ use crate::analysis::Selector;
 use crate::analysis::browse::{Change, Update};
 use crate::client::{Client, Watcher};
 use crate::ops::analysis::AnalysisError;
-use crate::ops::analysis::history::watch_of;
+use crate::ops::analysis::replay::watch_of;
 use crate::ops::analysis::scan::range_of;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::event::EventType;
@@ -40,9 +40,7 @@ pub(super) struct Feed<'a> {
 impl<'a> Feed<'a> {
     pub(super) fn new(client: &Client, selector: &'a Selector) -> Self {
         Self {
-            // Use a separate watch stream. On a shared stream, the feed's events would delay the
-            // progress notifications that the `history` module waits for.
-            client: client.watch_stream(u32::MAX).require_leader(true),
+            client: client.require_leader(true),
             selector,
             watchers: Vec::new(),
             heartbeat_at: Instant::now(),

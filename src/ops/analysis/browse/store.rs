@@ -1,6 +1,5 @@
 //! Gives the key browser's threads blocking access to a running cluster.
 
-use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use tokio::runtime::Runtime;
@@ -45,11 +44,7 @@ impl Store for ClusterStore<'_> {
     }
 
     fn source(&self) -> Result<Box<dyn Source + '_>, SourceError> {
-        // Use one watch stream per thread. A progress notification goes to every watch on a stream.
-        // On a shared stream, it could make another thread stop reading history too early.
-        static STREAMS: AtomicU32 = AtomicU32::new(0);
-        thread_local!(static STREAM: u32 = STREAMS.fetch_add(1, Ordering::Relaxed));
-        let client = STREAM.with(|number| self.client.watch_stream(*number));
+        let client = self.client.clone();
         Ok(Box::new(ClusterSource::open(client, self.runtime, &self.selector, 0)?))
     }
 

@@ -4,6 +4,7 @@ use crate::analysis::Selector;
 use crate::client::prefix_end;
 use crate::cmd::Error;
 use crate::cmd::analysis::Get;
+use crate::cmd::ctl::long_replay::FOR_GET;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::OutputOptions;
 use crate::inspect::GetRequest;
@@ -30,7 +31,8 @@ pub(super) fn show(
         range.revision,
         serializable,
     )
-    .map_err(explain)?;
+    .map_err(explain)?
+    .on_long_replay(FOR_GET);
     let printer = context.kubernetes.as_ref();
     let get =
         Get { selector, request: &GetRequest::of(range), header: source.header(), output, printer };

@@ -11,7 +11,8 @@ use crate::client::{Client, WatchError};
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::reader::Reader;
 use crate::cmd::output::kv::event_name;
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{warn, write_stderr};
+use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
 use crate::ops::analysis::MergedWatch;
 use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest, WatchResponse};
@@ -62,6 +63,7 @@ impl Task {
             true => self.deliver_current().await?,
             false => self.watch(self.request.start_revision).await?,
         };
+        let mut has_warned = false;
         loop {
             let response = tokio::select! {
                 response = watcher.next() => response,
@@ -72,6 +74,13 @@ impl Task {
                 // Checking only between events lets the user's command and `--count` finish first.
                 () = self.reader.gone() => return Err(Stop::ReaderGone),
             };
+            if !watcher.is_ordered() && !std::mem::replace(&mut has_warned, true) {
+                let text =
+                    "through a gRPC proxy, the changes of different ranges can be out of order";
+                warn(
+                    Diagnostic::new(text).hint("for revision order, list a member in --endpoints"),
+                );
+            }
             match response {
                 Ok(None) => return Ok(()),
                 Ok(Some(response)) => self.deliver(response).await?,

@@ -1,0 +1,20 @@
+//! The warnings before a command makes etcd replay a long history.
+
+use crate::cmd::output::warn;
+use crate::diagnostic::Diagnostic;
+use crate::ops::analysis::LongReplay;
+
+pub(super) const FOR_HISTORY: LongReplay =
+    LongReplay::Announce(|revisions| announce(revisions, "history"));
+
+pub(super) const FOR_GET: LongReplay =
+    LongReplay::Announce(|revisions| announce(revisions, "get --deleted"));
+
+pub(super) const FOR_DELETED: LongReplay =
+    LongReplay::Announce(|revisions| announce(revisions, "export --deleted"));
+
+fn announce(revisions: i64, offline: &str) {
+    let text = format!("etcd must search {revisions} revisions, which can stall its writes");
+    let hint = format!("`ekutl {offline}` reads the same history from a snapshot");
+    warn(Diagnostic::new(text).hint(hint));
+}

@@ -1,0 +1,73 @@
+//! Predicts when a replay of the history can stall a member's writes.
+//!
+//! etcd sends a watch that is behind [`BATCH_REVISIONS`] revisions at a time. For each batch, it
+//! reads every later revision of every key, and applies no write meanwhile. A watch of a quiet range
+//! therefore costs one pass over the history, and a watch of a busy range takes quadratic time.
+
+use std::cell::Cell;
+
+use super::AnalysisError;
+
+pub(super) const BATCH_REVISIONS: i64 = 1000;
+/// A replay is long if its watches receive more revisions than this.
+const MAX_RECEIVED: i64 = 10_000;
+/// A replay is also long if one pass reads more revisions than this, which can take a second.
+const MAX_PASS: i64 = 200_000;
+
+/// What to do before a replay that can stall writes.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum LongReplay {
+    Allow,
+    /// Calls the function once, with the number of revisions that etcd searches, and continues.
+    Announce(fn(i64)),
+    Refuse,
+}
+
+/// The load of all watches of one replay.
+pub(super) struct Load {
+    /// The cluster's revision.
+    pub(super) current: i64,
+    policy: Cell<LongReplay>,
+    received: Cell<i64>,
+}
+
+impl Load {
+    pub(super) fn new(current: i64, policy: LongReplay) -> Self {
+        Self { current, policy: Cell::new(policy), received: Cell::new(0) }
+    }
+
+    /// Returns whether a watch from `start` makes the replay long, if it gets `expected` revisions.
+    pub(super) fn is_long(&self, start: i64, expected: i64) -> bool {
+        self.current - start > MAX_PASS || self.received.get() + expected > MAX_RECEIVED
+    }
+
+    /// Applies the policy to a long replay from `start`.
+    pub(super) fn report(&self, start: i64) -> Result<(), AnalysisError> {
+        match self.policy.get() {
+            LongReplay::Allow => {}
+            LongReplay::Announce(announce) => {
+                self.policy.set(LongReplay::Allow);
+                announce(self.current - start + 1);
+            }
+            LongReplay::Refuse => return Err(AnalysisError::LongReplay),
+        }
+        Ok(())
+    }
+
+    /// Records a full batch, which lay in `first..=newest`, of a watch that must reach `last`.
+    ///
+    /// Only its events show how busy a range is. The rest is assumed to be as busy as this batch.
+    pub(super) fn add_batch(
+        &self,
+        first: i64,
+        newest: i64,
+        last: i64,
+    ) -> Result<(), AnalysisError> {
+        self.received.set(self.received.get() + BATCH_REVISIONS);
+        let expected = (last - newest).max(0) * BATCH_REVISIONS / (newest - first + 1);
+        if self.is_long(first, expected) {
+            self.report(first)?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,325 @@
+//! Replays the past events of a selection, with one watch for each of its ranges.
+//!
+//! A watch has no last revision, so the difficulty is to know when all events have arrived. A watch
+//! of a key that exists ends at the key's mod revision. Any other ends at a later event or at a
+//! progress notification.
+//!
+//! The notifications of old releases are unreliable, and a gRPC proxy sends none on request. There,
+//! one watch of all keys replaces the others if the user may read them. Every revision above 1 has
+//! an event on some key, so that watch needs no notification.
+
+use std::cell::RefCell;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures_util::future::try_join_all;
+use tokio::time::Instant;
+
+use super::AnalysisError;
+use super::load::{BATCH_REVISIONS, Load};
+use super::scan::{enclosing, may_read, probe, range_of, readable_scopes};
+use crate::analysis::{Scope, Selector};
+use crate::client::{Client, WatchError, Watcher};
+use crate::pb::errors;
+use crate::pb::etcdserverpb::watch_create_request::FilterType;
+use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest};
+use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
+use crate::release::patches::ORDERED_PROGRESS;
+use crate::schema::Version;
+
+/// How often the server is asked whether the watch has caught up.
+pub(super) const PROGRESS_INTERVAL: Duration = Duration::from_millis(40);
+/// A watch that is silent for this long is assumed to have caught up, because etcd sends a batch of
+/// past events every 100 ms to a watch that is behind.
+pub(super) const QUIET_PERIOD: Duration = Duration::from_secs(1);
+/// How long a watch through a proxy waits for an event that would end it, whatever the timeout.
+const PROXY_TIMEOUT: Duration = Duration::from_secs(5);
+/// etcd serves the watches that are behind at the same time with one pass over its history.
+const CONCURRENT_WATCHES: usize = 128;
+
+/// Receives an event. Those of one range arrive in order.
+pub(super) type Visit<'a> = &'a mut dyn FnMut(EventType, KeyValue);
+
+/// One watched range.
+struct Part {
+    scope: Scope,
+    /// The revision of the range's newest event, if that is known.
+    newest: Option<i64>,
+}
+
+impl Part {
+    fn has_all_keys(&self) -> bool {
+        self.scope.start().is_empty() && self.scope.end().is_none()
+    }
+}
+
+pub(super) struct Replay<'a> {
+    pub(super) client: &'a Client,
+    pub(super) selector: &'a Selector,
+    /// The last revision that can be replayed.
+    pub(super) revision: i64,
+    parts: Vec<Part>,
+    /// Whether progress notifications can overtake events.
+    notifies_early: bool,
+    is_proxied: bool,
+    /// Whether the server may omit the puts.
+    omits_puts: bool,
+    load: Load,
+}
+
+impl<'a> Replay<'a> {
+    pub(super) async fn new(
+        client: &'a Client,
+        selector: &'a Selector,
+        revision: i64,
+        load: Load,
+    ) -> Result<Self, AnalysisError> {
+        let mut parts = Vec::new();
+        for scope in readable_scopes(client, selector).await? {
+            let mut part = Part { scope, newest: None };
+            if matches!(part.scope, Scope::Key(_)) {
+                let reply = client.range(RangeRequest { revision, ..probe(&part.scope) }).await?;
+                part.newest = reply.kvs.first().map(|pair| pair.mod_revision);
+            }
+            parts.push(part);
+        }
+        let (mut is_early, mut is_proxied) = (false, false);
+        if let Some(open) = parts.iter().find(|part| part.newest.is_none()) {
+            is_early = notifies_early(client).await;
+            let idle = watch_of(&Scope::Key(probe(&open.scope).key.to_vec()), load.current + 1);
+            is_proxied = client.replay(idle).await?.is_proxied();
+        }
+        let all = Scope::Prefix(Vec::new());
+        if (is_early || is_proxied) && may_read(client, &all).await? {
+            parts = vec![Part { scope: all, newest: Some(revision) }];
+        }
+        Ok(Self {
+            client,
+            selector,
+            revision,
+            parts,
+            notifies_early: is_early,
+            is_proxied,
+            omits_puts: false,
+            load,
+        })
+    }
+
+    /// Lets the server omit the puts.
+    pub(super) fn for_deletions(self) -> Self {
+        Self { omits_puts: true, ..self }
+    }
+
+    /// Visits the selected events after the later of `after` and the compact revision, up to
+    /// `last`. Returns that later revision.
+    pub(super) async fn run(
+        &self,
+        after: i64,
+        last: i64,
+        visit: Visit<'_>,
+    ) -> Result<i64, AnalysisError> {
+        let visit = RefCell::new(visit);
+        let forward = |kind, pair: KeyValue| visit.borrow_mut()(kind, pair);
+        let mut began = after;
+        for parts in self.parts.chunks(CONCURRENT_WATCHES) {
+            let watches = parts.iter().map(|part| self.follow(part, after, last, &forward));
+            began = try_join_all(watches).await?.into_iter().fold(began, i64::max);
+        }
+        Ok(began)
+    }
+
+    pub(super) fn has_several_watches(&self) -> bool {
+        self.parts.len() > 1
+    }
+
+    /// Returns the range around all watches, if there are several and the user may read it.
+    pub(super) async fn enclosing(&self) -> Result<Option<Scope>, AnalysisError> {
+        let scopes = Vec::from_iter(self.parts.iter().map(|part| part.scope.clone()));
+        let Some(scope) = enclosing(&scopes) else { return Ok(None) };
+        Ok(may_read(self.client, &scope).await?.then_some(scope))
+    }
+
+    /// Like [`Self::run`], with one watch of `scope`, which must have an event at `last`.
+    pub(super) async fn run_on(
+        &self,
+        scope: Scope,
+        after: i64,
+        last: i64,
+        visit: &dyn Fn(EventType, KeyValue),
+    ) -> Result<i64, AnalysisError> {
+        self.follow(&Part { scope, newest: Some(last) }, after, last, visit).await
+    }
+
+    /// Like [`Self::run`], for one range.
+    async fn follow(
+        &self,
+        part: &Part,
+        mut after: i64,
+        last: i64,
+        visit: &dyn Fn(EventType, KeyValue),
+    ) -> Result<i64, AnalysisError> {
+        let end = part.newest.map_or(last, |newest| newest.min(last));
+        let mut reached = after;
+        // An empty store has revision 1, which has no event.
+        while reached < last && last > 1 {
+            let start = reached + 1;
+            let expected = if part.has_all_keys() { end - reached } else { 0 };
+            let is_long = self.load.is_long(start, expected);
+            // A watch from a compacted revision costs nothing, and reveals the compact revision.
+            if (start > end || is_long) && !self.is_compacted(&part.scope, start).await? {
+                if start > end {
+                    break;
+                }
+                self.load.report(start)?;
+            }
+            let mut watch = Watch { replay: self, part, end, reached, visit };
+            let result = watch.run().await;
+            match result {
+                Ok(()) if watch.reached >= end => break,
+                Ok(()) => reached = watch.reached,
+                Err(AnalysisError::Watch(WatchError::Compacted { compacted, .. }))
+                    if watch.reached == after && compacted > after =>
+                {
+                    (after, reached) = (compacted, compacted);
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(after)
+    }
+
+    async fn is_compacted(&self, scope: &Scope, revision: i64) -> Result<bool, AnalysisError> {
+        match self.client.range(RangeRequest { revision, ..probe(scope) }).await {
+            Err(error) if error.is(errors::COMPACTED) => Ok(true),
+            reply => Ok(reply.map(|_| false)?),
+        }
+    }
+}
+
+/// One watch, from the revision after `reached`.
+struct Watch<'a> {
+    replay: &'a Replay<'a>,
+    part: &'a Part,
+    end: i64,
+    /// All events up to this revision were visited.
+    reached: i64,
+    visit: &'a dyn Fn(EventType, KeyValue),
+}
+
+impl Watch<'_> {
+    /// Visits events until `end` is reached, or until a new watch must continue.
+    async fn run(&mut self) -> Result<(), AnalysisError> {
+        let Replay { client, selector, load, .. } = self.replay;
+        let mut watcher = client.replay(self.request()).await?;
+        // The first revision of the current batch, and the number of its revisions.
+        let (mut first, mut revisions) = (0, 0);
+        // A watch that starts after `end` serves only to report the compaction.
+        loop {
+            let Some(events) = self.receive(&mut watcher).await? else {
+                self.reached = self.end;
+                return Ok(());
+            };
+            let mut has_full_batch = false;
+            for event in events {
+                let kind = event.r#type();
+                let pair = event.kv.unwrap_or_default();
+                let revision = pair.mod_revision;
+                if revision > self.reached && revision <= self.end {
+                    if revisions == 0 {
+                        first = revision;
+                    }
+                    revisions += 1;
+                }
+                if revisions == BATCH_REVISIONS {
+                    load.add_batch(first, revision, self.end)?;
+                    (revisions, has_full_batch) = (0, true);
+                }
+                self.reached = revision;
+                if revision <= self.end && selector.contains(&pair.key) {
+                    (self.visit)(kind, pair);
+                }
+            }
+            // After the first batch, a proxy can merge the watch with that of another client, which
+            // silently skips the remaining batches.
+            if self.reached >= self.end || has_full_batch && watcher.is_proxied() {
+                return Ok(());
+            }
+        }
+    }
+
+    fn request(&self) -> WatchCreateRequest {
+        let Replay { load, omits_puts, notifies_early, is_proxied, .. } = self.replay;
+        let mut request = watch_of(&self.part.scope, self.reached + 1);
+        // The puts are needed if one may end the watch, or if they can reveal a long replay.
+        let ends_by_progress = self.part.newest.is_none() && !notifies_early && !is_proxied;
+        let is_short = !load.is_long(self.reached, self.end - self.reached);
+        if *omits_puts && ends_by_progress && is_short {
+            request.filters.push(FilterType::Noput.into());
+        }
+        request
+    }
+
+    /// Waits for events. Returns `None` if a progress notification shows that `end` is reached.
+    async fn receive(&self, watcher: &mut Watcher) -> Result<Option<Vec<Event>>, AnalysisError> {
+        let needs_progress = self.part.newest.is_none();
+        let silence = if self.replay.notifies_early { QUIET_PERIOD } else { Duration::ZERO };
+        let began = Instant::now();
+        let deadline = self.replay.client.limit();
+        let mut ticks = tokio::time::interval(PROGRESS_INTERVAL);
+        loop {
+            tokio::select! {
+                biased;
+                response = watcher.next() => {
+                    let response = response?.ok_or(AnalysisError::WatchClosed)?;
+                    if !response.events.is_empty() {
+                        return Ok(Some(response.events));
+                    }
+                    let revision = response.header.unwrap_or_default().revision;
+                    if needs_progress && !response.created && revision >= self.end {
+                        return Ok(None);
+                    }
+                }
+                _ = ticks.tick() => {
+                    let is_late = deadline.is_some_and(|deadline| deadline <= Instant::now());
+                    let is_stuck = needs_progress && began.elapsed() >= PROXY_TIMEOUT;
+                    // A proxy with `--namespace` can also hide the last event from a watch of all keys.
+                    if watcher.is_proxied() && (is_late || is_stuck) {
+                        return Err(AnalysisError::Proxy);
+                    }
+                    if is_late {
+                        return Err(AnalysisError::WatchTimeout);
+                    }
+                    if needs_progress && !watcher.is_proxied() && began.elapsed() >= silence {
+                        watcher.request_progress();
+                    }
+                }
+            }
+        }
+    }
+}
+
+pub(super) fn watch_of(scope: &Scope, start_revision: i64) -> WatchCreateRequest {
+    let RangeRequest { key, range_end, .. } = range_of(scope);
+    WatchCreateRequest { key, range_end, start_revision, ..WatchCreateRequest::default() }
+}
+
+/// Returns whether the server's progress notifications are unreliable. In old releases, they can
+/// overtake earlier events or fail to arrive.
+pub(super) async fn notifies_early(client: &Client) -> bool {
+    let version = client.status().await.ok().and_then(|status| Version::parse(&status.version));
+    version.is_some_and(|it| ORDERED_PROGRESS.after(&it).is_some())
+}
+
+/// Builds an event from copies of the bytes, so that the response's buffer can be freed.
+pub(super) fn detached_event(kind: EventType, pair: &KeyValue) -> Event {
+    let [key, value] = [&pair.key, &pair.value].map(|it| Bytes::copy_from_slice(it));
+    Event { r#type: kind.into(), kv: Some(KeyValue { key, value, ..*pair }), prev_kv: None }
+}
+
+pub(super) fn revision_of(event: &Event) -> i64 {
+    event.kv.as_ref().map_or(0, |pair| pair.mod_revision)
+}
+
+pub(super) fn key_of(event: &Event) -> &[u8] {
+    event.kv.as_ref().map_or(&[], |pair| &pair.key)
+}
