@@ -58,6 +58,36 @@ impl Glob {
         self.regex.is_some() && self.text.ends_with(b"/")
     }
 
+    /// Returns the text after a leading `!`, which would exclude keys in ripgrep and gitignore.
+    pub(crate) fn after_negation(&self) -> Option<&[u8]> {
+        self.text.strip_prefix(b"!")
+    }
+
+    /// Returns whether the pattern has a comma, but no braces that would make it a list.
+    pub(crate) fn has_bare_comma(&self) -> bool {
+        self.text.contains(&b',') && !self.text.contains(&b'{')
+    }
+
+    /// Returns whether a set such as `[aé]` has a character of several bytes.
+    pub(crate) fn has_non_ascii_set(&self) -> bool {
+        let mut rest = &self.text[..];
+        loop {
+            rest = match rest {
+                [] => return false,
+                [b'[', b'!' | b'^', set @ ..] | [b'[', set @ ..] => {
+                    // The first member of a set can be `]`.
+                    let later = set.iter().skip(1).take_while(|byte| **byte != b']').count();
+                    let (members, tail) = set.split_at(set.len().min(later + 1));
+                    if !members.is_ascii() {
+                        return true;
+                    }
+                    tail
+                }
+                [b'\\', _, tail @ ..] | [_, tail @ ..] => tail,
+            };
+        }
+    }
+
     pub(crate) fn matches(&self, key: &[u8]) -> bool {
         self.scope.contains(key) && self.regex.as_ref().is_none_or(|regex| regex.is_match(key))
     }

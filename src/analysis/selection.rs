@@ -116,12 +116,15 @@ impl Selector {
         self.base.as_deref().unwrap_or(self)
     }
 
-    /// Returns a selector that includes every key that `exclusion` removes from this one.
-    pub(crate) fn candidates_for(&self, exclusion: &Glob) -> Self {
+    pub(crate) fn without_exclusions(&self) -> Self {
         let globs = Patterns { globs: self.patterns.globs.clone(), exclusions: Vec::new() };
-        let all = self.without_patterns().clone().matching(globs);
-        let scopes = Scope::intersect_all(&all.scopes, std::slice::from_ref(&exclusion.scope));
-        Self { scopes, ..all }
+        self.without_patterns().clone().matching(globs)
+    }
+
+    /// Limits the selector to the keys that begin with the literal start of `pattern`.
+    pub(crate) fn near(&self, pattern: &Glob) -> Self {
+        let scopes = Scope::intersect_all(&self.scopes, std::slice::from_ref(&pattern.scope));
+        Self { scopes, ..self.clone() }
     }
 
     /// Returns whether the scopes can hold keys that are not selected.

@@ -1,10 +1,12 @@
 //! Prints deleted keys for both `get --deleted` commands.
 
+use std::collections::BTreeSet;
 use std::io::{self, Write};
 
 use bytes::Bytes;
 
-use super::{KubernetesPrinter, count};
+use super::{KubernetesPrinter, count, escape};
+use crate::analysis::Selector;
 use crate::cmd::output::{Format, OutputOptions, Show, json, kv, stderr, warn};
 use crate::inspect::GetRequest;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
@@ -20,6 +22,23 @@ pub(crate) fn warn_compacted<R>(found: &DeletedKeys<R>, compacted: i64) {
             "note: keys deleted up to revision {compacted} were compacted; try an older snapshot"
         );
     }
+}
+
+/// Returns whether `deleted` has every exact key. If it has other keys, each missing one is named.
+pub(crate) fn has_exact_keys<K: AsRef<[u8]>>(
+    selector: &Selector,
+    deleted: impl IntoIterator<Item = K>,
+) -> bool {
+    let mut missing = BTreeSet::from_iter(selector.exact_keys().iter().map(Vec::as_slice));
+    let mut has_keys = false;
+    for key in deleted {
+        missing.remove(key.as_ref());
+        has_keys = true;
+    }
+    for key in missing.iter().filter(|_| has_keys) {
+        warn(format_args!("deleted key not found: {}", escape(key)));
+    }
+    missing.is_empty()
 }
 
 pub(crate) struct DeletedView<'a, R> {

@@ -6,6 +6,7 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
 use super::compress::{Compressor, choose_compression};
+use super::key_file::has_extension;
 use super::tally::Tally;
 use super::{OutFile, SummaryFormat, check_revision, count, escape, load_decoder, note};
 use crate::analysis::{
@@ -13,8 +14,7 @@ use crate::analysis::{
 };
 use crate::client::snapshot::Compression;
 use crate::cmd::output::{warn, write_hint};
-use crate::cmd::selection::SelectionError;
-use crate::cmd::selection::SelectorArgs;
+use crate::cmd::selection::{Keys, SelectionError, SelectorArgs, check_exclusions};
 use crate::cmd::{Mode, Progress};
 use crate::diagnostic::Diagnostic;
 use crate::key_file::export::{ExportSummary, LeaseTtl, SIGNATURE, Writer};
@@ -41,6 +41,9 @@ pub(crate) struct ExportFlags {
     /// Fail if the export is empty, or if a selecting flag matches no key
     #[arg(long)]
     strict: bool,
+    /// Leave out the keys that have a lease, such as locks and registrations
+    #[arg(long)]
+    pub(crate) skip_leased: bool,
     /// File format; yaml is a map of keys to values, without leases
     #[arg(long, value_name = "ndjson|yaml", hide_possible_values = true)]
     format: Option<FileFormat>,
@@ -75,6 +78,10 @@ impl ExportFlags {
         })?;
         let path = self.path().unwrap_or(Path::new("-"));
         let compression = choose_compression(self.compress.as_deref(), path, true)?;
+        if self.format.is_none() && has_yaml_name(path) {
+            let text = "this file is named like YAML, but the export is NDJSON";
+            warn(Diagnostic::new(text).hint("add --format yaml for a map of keys to values"));
+        }
         if compression.is_some() && self.path().is_none() && io::stdout().is_terminal() {
             return Err("cannot write a compressed export to a terminal; pass --out FILE".into());
         }
@@ -91,6 +98,11 @@ impl ExportFlags {
     }
 }
 
+/// Tests every extension, because a name can end in `.yaml.gz`.
+fn has_yaml_name(path: &Path) -> bool {
+    has_extension(&path.to_string_lossy(), &["yaml", "yml"])
+}
+
 #[derive(Debug)]
 pub(crate) struct Export<'a> {
     flags: &'a ExportFlags,
@@ -104,9 +116,9 @@ pub(crate) struct Export<'a> {
 #[derive(Debug, Default)]
 struct Findings {
     keys: u64,
-    /// The exact keys that have not been written.
+    /// The exact keys that have not been found.
     missing: BTreeSet<Vec<u8>>,
-    /// The prefixes, namespaces and resources that no written key has.
+    /// The prefixes, namespaces and resources in which no key was found.
     unmatched: Vec<Selector>,
     compacted: u64,
     rewound: Tally,
@@ -117,8 +129,8 @@ struct Findings {
 }
 
 impl Findings {
-    fn written(&mut self, key: &[u8]) {
-        self.keys += 1;
+    /// Records a selected key, whether or not `--skip-leased` leaves it out.
+    fn observe(&mut self, key: &[u8]) {
         self.missing.remove(key);
         self.unmatched.retain(|term| !term.contains(key));
     }
@@ -131,6 +143,10 @@ impl Export<'_> {
         format: SummaryFormat,
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, SourceError> {
+        // A live key also shows that an exclusion is spelled right, and needs no history.
+        let mut keys = vec![Keys::Live(source)];
+        keys.extend(self.flags.deleted.then_some(Keys::Deleted(source)));
+        check_exclusions(&self.selector, &keys);
         let fill = |write_key: WriteKey<'_>, findings: &mut Findings| {
             let progress = match self.flags.path() {
                 Some(_) => Progress::start(Mode::Native, "exporting"),
@@ -142,8 +158,11 @@ impl Export<'_> {
             } else {
                 for pair in source.scan(&self.selector, Fetch::Values, &update)? {
                     let pair = pair?;
-                    write_key(&pair, None, false)?;
-                    findings.written(&pair.key);
+                    findings.observe(&pair.key);
+                    if !self.skips(&pair) {
+                        write_key(&pair, None, false)?;
+                        findings.keys += 1;
+                    }
                 }
             }
             // The export is complete without the hints.
@@ -153,15 +172,21 @@ impl Export<'_> {
         self.write(source.revision(), &|id| source.lease_ttl(id), fill, format, stdout)
     }
 
-    /// Exports deleted keys that do not come from a [`Source`].
+    fn skips(&self, pair: &KeyValue) -> bool {
+        self.flags.skip_leased && pair.lease != 0
+    }
+
+    /// Exports deleted keys that do not come from a [`Source`]. `all` has the excluded ones too.
     pub(crate) fn run_deleted(
         &self,
         deletions: Deletions<'_>,
+        all: Keys<'_>,
         revision: i64,
         lease_ttl: LeaseTtl<'_>,
         format: SummaryFormat,
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, SourceError> {
+        check_exclusions(&self.selector, &[all]);
         let fill = |write_key: WriteKey<'_>, findings: &mut Findings| {
             self.write_deleted(deletions, write_key, findings)
         };
@@ -184,7 +209,11 @@ impl Export<'_> {
                 Findings { missing, unmatched: self.selector.terms(), ..Findings::default() };
             if is_map {
                 let mut map = MapWriter::default();
+                let mut leased = Tally::default();
                 let mut add = |pair: &KeyValue, _, _| {
+                    if pair.lease != 0 {
+                        leased.add("", &pair.key);
+                    }
                     map.add(pair);
                     Ok(())
                 };
@@ -193,8 +222,10 @@ impl Export<'_> {
                 if let leases @ 1.. = map.finish(out)? {
                     let leases = count(leases, "lease");
                     warn(format_args!(
-                        "left out {leases}; keys that are imported from a map never expire"
+                        "left out {leases}; after an import, these keys would never expire:"
                     ));
+                    leased.print_keys();
+                    write_hint("--skip-leased leaves out such keys");
                 }
                 let Findings { keys, compacted: compacted_keys, .. } = findings;
                 return Ok(ExportSummary { revision, keys, leases: 0, compacted_keys });
@@ -221,9 +252,14 @@ impl Export<'_> {
             }
             return write_to(stdout);
         };
-        let signature = if is_map { MapWriter::SIGNATURE } else { SIGNATURE };
-        let mut file =
-            OutFile::create(path, signature).map_err(|error| SourceError::Read(error.into()))?;
+        let file = match is_map {
+            // The command that follows the warning about the file's name replaces that export.
+            true if has_yaml_name(path) => OutFile::create(path, MapWriter::SIGNATURE)
+                .or_else(|_| OutFile::create(path, SIGNATURE)),
+            true => OutFile::create(path, MapWriter::SIGNATURE),
+            false => OutFile::create(path, SIGNATURE),
+        };
+        let mut file = file.map_err(|error| SourceError::Read(error.into()))?;
         let summary = write_to(file.writer()).map_err(|error| match error {
             SourceError::Output(error) => SourceError::other(file.describe(&error)),
             other => other,
@@ -254,6 +290,10 @@ impl Export<'_> {
             let deleted_revision = deletion.deleted_revision;
             let (value, choice) = undelete(deletion, &self.decoder)?;
             let key = &value.pair.key;
+            findings.observe(key);
+            if self.skips(&value.pair) {
+                continue;
+            }
             match choice {
                 Choice::Last => {}
                 Choice::Earlier => {
@@ -268,7 +308,7 @@ impl Export<'_> {
             }
             findings.unproven.extend(value.outcome_unknown.then(|| unknown_outcome(key)));
             write_key(&value.pair, deleted_revision, value.outcome_unknown)?;
-            findings.written(key);
+            findings.keys += 1;
         }
         Ok(())
     }

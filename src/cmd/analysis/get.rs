@@ -5,7 +5,7 @@ use std::slice;
 
 use bytes::Bytes;
 
-use super::deleted::{DeletedView, warn_compacted};
+use super::deleted::{DeletedView, has_exact_keys, warn_compacted};
 use super::{KubernetesPrinter, note};
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source, SourceError, sort_and_limit};
 use crate::cmd::output::{OutputOptions, RangeWriter, ShowError, write_count};
@@ -28,7 +28,7 @@ pub(crate) struct Get<'a> {
 }
 
 impl Get<'_> {
-    /// Prints the live keys. Returns whether any was found.
+    /// Prints the live keys. Returns whether any was found, and every exact key.
     ///
     /// As in etcd, the count includes the keys that the limit and the revision filters remove.
     pub(crate) fn write_live(
@@ -61,6 +61,7 @@ impl Get<'_> {
         };
         let mut count = 0;
         let mut passed = 0;
+        let mut named = 0;
         let mut unsorted = Vec::new();
         for pair in pairs {
             let pair = pair?;
@@ -69,6 +70,7 @@ impl Get<'_> {
             }
             coverage.add(&pair.key);
             count += 1;
+            named += usize::from(self.selector.names(&pair.key));
             if request.created.contains(pair.create_revision)
                 && request.modified.contains(pair.mod_revision)
             {
@@ -95,14 +97,16 @@ impl Get<'_> {
         }
         out.flush()?;
         // As with etcdctl, a script gets no message about a single missing key.
-        let names_several = self.selector.exact_keys().len() > 1;
+        let exact_keys = self.selector.exact_keys().len();
+        let names_several = exact_keys > 1 || exact_keys > named && count > 0;
         if names_several || self.selector.objects().is_set() || io::stdout().is_terminal() {
             coverage.warn();
         }
-        Ok(if request.count_only { count > 0 } else { passed > 0 })
+        let has_keys = if request.count_only { count > 0 } else { passed > 0 };
+        Ok(has_keys && named == exact_keys)
     }
 
-    /// Prints the deleted keys. Returns whether any was found.
+    /// Prints the deleted keys. Returns whether any was found, and every exact key.
     pub(crate) fn write_deleted(
         &self,
         source: &dyn Source,
@@ -123,6 +127,7 @@ impl Get<'_> {
                 pairs.push(deletion.last.pair);
             }
         }
+        let has_exact_keys = has_exact_keys(self.selector, pairs.iter().map(|pair| &pair.key[..]));
         let compacted = deletions.compacted;
         let all = DeletedKeys { count: keys.len(), keys, more: false, compacted };
         let load = &|index: &usize| io::Result::Ok(pairs[*index].clone());
@@ -135,7 +140,7 @@ impl Get<'_> {
         }
         let view = DeletedView { revision: self.header.revision, load, request, found, printer };
         match self.output.show(&view, out) {
-            Ok(()) => Ok(view.has_keys()),
+            Ok(()) => Ok(view.has_keys() && has_exact_keys),
             Err(ShowError::Io(error)) => Err(error.into()),
             Err(error) => Err(SourceError::other(error.to_string())),
         }

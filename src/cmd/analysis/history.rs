@@ -135,9 +135,19 @@ impl HistoryFlags {
             as_events: named.is_some(),
             names_keys: !matches!(selector.scopes(), [Scope::Key(_)]),
             is_by_revision: self.is_by_revision(),
-            glob_hint: selector.exact_keys().iter().find_map(|key| get_hints::glob_hint(key)),
+            empty_hint: empty_hint(selector),
         })
     }
+}
+
+/// Returns the hint for an exact key that may be meant as a glob or a prefix.
+fn empty_hint(selector: &Selector) -> Option<String> {
+    let keys = selector.exact_keys();
+    if keys.is_empty() {
+        return None;
+    }
+    let glob_hint = keys.iter().find_map(|key| get_hints::glob_hint(key));
+    glob_hint.or_else(|| Some("pass --prefix to select every key that starts with it".into()))
 }
 
 fn is_table(output: &OutputOptions) -> bool {
@@ -157,7 +167,7 @@ pub(crate) struct HistoryStyle {
     /// Whether the events are in revision order. They then carry their previous values.
     is_by_revision: bool,
     /// The hint for an empty result.
-    glob_hint: Option<String>,
+    empty_hint: Option<String>,
 }
 
 /// A change that only the WAL has.
@@ -245,6 +255,7 @@ impl Show for HistoryView<'_> {
         self.note_compaction();
         if self.history.len == 0 {
             note("note: no changes match");
+            self.style.empty_hint.iter().for_each(write_hint);
         }
         let mut table = ChangeTable::new(&self.style.root);
         for item in 0..self.history.len {
@@ -275,7 +286,7 @@ impl Show for HistoryView<'_> {
             }
             _ => {}
         }
-        if let (0, Some(hint)) = (self.history.len, &self.style.glob_hint) {
+        if let (0, Some(hint)) = (self.history.len, &self.style.empty_hint) {
             out.flush()?;
             write_hint(hint);
         }

@@ -39,10 +39,19 @@ impl Tally {
     pub(super) fn print(&self, intro: impl Display) {
         for (message, (total, keys)) in &self.0 {
             note(format_args!("{intro} {}: {message}", count(*total, "key")));
-            keys.iter().for_each(|key| note(format_args!("  {}", escape(key))));
-            if let more @ 1.. = total - keys.len() as u64 {
-                note(format_args!("  and {more} more"));
-            }
+            list(keys, *total);
         }
+    }
+
+    /// Prints only the keys, for a caller that has printed its own message.
+    pub(super) fn print_keys(&self) {
+        self.0.values().for_each(|(total, keys)| list(keys, *total));
+    }
+}
+
+fn list(keys: &[Vec<u8>], total: u64) {
+    keys.iter().for_each(|key| note(format_args!("  {}", escape(key))));
+    if let more @ 1.. = total - keys.len() as u64 {
+        note(format_args!("  and {more} more"));
     }
 }

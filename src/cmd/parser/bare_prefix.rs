@@ -5,7 +5,7 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
-use super::pflag::{Flag, Flags};
+use super::pflag::{Flag, Flags, Parsed};
 use crate::go;
 
 /// The value of a `--prefix` that has none. No real argument contains NUL.
@@ -17,6 +17,9 @@ pub(crate) const PREFIX_VALUE: &str = "prefix-value";
 /// The hidden flag that also receives the `P` of such a `--prefix=P` if it is a boolean.
 pub(crate) const PREFIX_BOOLEAN: &str = "prefix-boolean";
 
+/// The hidden flag of `cp` and `mv` that receives the `P` of `--prefix=P`, as the source.
+pub(crate) const PREFIX_SOURCE: &str = "prefix-source";
+
 impl<'c> Flags<'c> {
     /// Returns the flag that records a boolean after `--prefix=`, which may be meant as a prefix.
     pub(super) fn prefix_recorder(&self, flag: &Flag<'_>, value: &[u8]) -> Option<&Flag<'c>> {
@@ -25,9 +28,18 @@ impl<'c> Flags<'c> {
     }
 
     /// Returns the flag that takes `value` instead of `flag`. A boolean stays with the switch.
-    pub(super) fn prefix_receiver(&self, flag: &Flag<'_>, value: &[u8]) -> Option<&Flag<'c>> {
-        let is_prefix = flag.name == "prefix" && go::flags::boolean(value).is_err();
-        is_prefix.then(|| self.find(PREFIX_VALUE.as_bytes())).flatten()
+    pub(super) fn prefix_receiver(
+        &self,
+        flag: &Flag<'_>,
+        value: &[u8],
+        parsed: &Parsed,
+    ) -> Option<&Flag<'c>> {
+        if flag.name != "prefix" || go::flags::boolean(value).is_ok() {
+            return None;
+        }
+        // In `mv A --prefix=B`, either prefix could be meant as the source.
+        let source = self.find(PREFIX_SOURCE.as_bytes()).filter(|_| parsed.args.is_empty());
+        source.or_else(|| self.find(PREFIX_VALUE.as_bytes()))
     }
 
     /// Returns whether `flag` is the selector's `--prefix`, and only flags or nothing follow it.

@@ -9,6 +9,7 @@
 //!             \_ unknown command  \_ flag error, help
 //! ```
 
+mod after_exclude;
 mod annotation;
 mod bare_prefix;
 mod complete;
@@ -29,8 +30,9 @@ mod suggest;
 mod usage;
 mod verdict;
 
+pub(crate) use after_exclude::AFTER_EXCLUDE;
 pub(in crate::cmd) use annotation::{formats, timeout_help, with_variant};
-pub(crate) use bare_prefix::{BARE_PREFIX, PREFIX_BOOLEAN, PREFIX_VALUE};
+pub(crate) use bare_prefix::{BARE_PREFIX, PREFIX_BOOLEAN, PREFIX_SOURCE, PREFIX_VALUE};
 pub(in crate::cmd) use complete::{Slot, complete, is_completion_request};
 pub(in crate::cmd) use data_dir::with_data_dir_flag;
 pub use deferred::Tree;

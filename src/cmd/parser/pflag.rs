@@ -365,6 +365,7 @@ impl<'c> Flags<'c> {
     pub(super) fn parse(&self, words: &[OsString]) -> Result<Parsed, FlagError> {
         let mut parsed = Parsed::default();
         let mut words = words.iter();
+        let mut recorder = None;
         while let Some(word) = words.next() {
             let text = word.as_bytes();
             match text {
@@ -372,9 +373,20 @@ impl<'c> Flags<'c> {
                     parsed.dash = Some(parsed.args.len());
                     parsed.args.extend(words.by_ref().cloned());
                 }
-                [b'-', b'-', rest @ ..] => self.long(rest, &mut words, &mut parsed)?,
-                [b'-', _, ..] => self.shorts(&text[1..], &mut words, &mut parsed)?,
-                _ => parsed.args.push(word.clone()),
+                [b'-', b'-', rest @ ..] => {
+                    self.long(rest, &mut words, &mut parsed)?;
+                    recorder = self.follower_recorder(rest);
+                }
+                [b'-', _, ..] => {
+                    self.shorts(&text[1..], &mut words, &mut parsed)?;
+                    recorder = None;
+                }
+                _ => {
+                    if let Some(recorder) = recorder {
+                        set(recorder, text, &mut parsed)?;
+                    }
+                    parsed.args.push(word.clone());
+                }
             }
         }
         Ok(parsed)
@@ -411,7 +423,11 @@ impl<'c> Flags<'c> {
                 words.next().ok_or_else(|| format!("flag needs an argument: --{shown}"))?.as_bytes()
             }
         };
-        set(self.prefix_receiver(flag, value).unwrap_or(flag), value, parsed)
+        let flag = self.prefix_receiver(flag, value, parsed).unwrap_or(flag);
+        set(flag, value, parsed).map_err(|error| match (flag.name, flag.kind) {
+            ("prefix", Kind::Bool) => FlagError::PrefixSwitch(error.to_string()),
+            _ => error,
+        })
     }
 
     fn shorts(

@@ -12,6 +12,9 @@ pub(crate) enum FlagError {
     /// `name` has the unknown letter and those after it, which may be meant as a long flag.
     #[error("unknown shorthand flag: {place}")]
     UnknownShort { name: String, place: String },
+    /// `--prefix` is a switch, but has a value that is no boolean.
+    #[error("{0}")]
+    PrefixSwitch(String),
     #[error("{0}")]
     Other(String),
 }

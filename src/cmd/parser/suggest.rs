@@ -115,6 +115,9 @@ impl<'c> Grammar<'c> {
         let unknown = match error {
             FlagError::UnknownLong(name) | FlagError::UnknownShort { name, .. } => Some(name),
             FlagError::Syntax(_) | FlagError::Other(_) => None,
+            FlagError::PrefixSwitch(_) => {
+                return vec!["--prefix is a switch here; pass the prefix as an argument".into()];
+            }
         };
         let mut hints = Vec::from_iter(unknown.and_then(|typed| self.similar_flag(path, typed)));
         if self.all_flags(path).find(b"pod").is_some() {

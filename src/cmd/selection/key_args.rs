@@ -6,8 +6,9 @@ use std::os::unix::ffi::OsStrExt;
 use super::selector::bytes;
 use super::{ObjectArgs, PatternArgs, exclude};
 use crate::analysis::Selector;
-use crate::cmd::Error;
+use crate::cmd::analysis::NO_KEY;
 use crate::cmd::parser::{NATIVE_ONLY, PREFIX_BOOLEAN, PREFIX_VALUE};
+use crate::cmd::{Error, Exit};
 
 // A doc comment here would replace the description of each command that flattens these flags.
 #[derive(Debug, Clone, Default, clap::Args)]
@@ -35,6 +36,12 @@ impl KeyArgs {
     /// Returns whether a flag other than `--exclude` is set.
     pub(crate) fn selects(&self) -> bool {
         self.adds_keys() || !self.patterns.glob.is_empty() || self.objects.is_set()
+    }
+
+    /// Returns the error of `get --strict`.
+    pub(crate) fn strict_error(&self) -> Error {
+        let text = if self.exact_key.is_empty() { NO_KEY } else { "a named key is missing" };
+        Error::with(Exit::Conflict, text)
     }
 
     fn adds_keys(&self) -> bool {
@@ -80,7 +87,10 @@ impl KeyArgs {
         }
         exclude(prefix, from_key)?;
         self.check_boolean(args)?;
-        let patterns = self.patterns.parse().map_err(Error::usage)?;
+        let patterns = self
+            .patterns
+            .parse(args, self.adds_keys() || self.objects.is_set())
+            .map_err(Error::usage)?;
         let mut prefixes = bytes(&self.prefixes);
         let mut keys = bytes(&self.exact_key);
         match (args, prefix, from_key) {

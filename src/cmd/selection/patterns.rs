@@ -3,9 +3,9 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
-use crate::analysis::{Fetch, Glob, GlobError, NO_PROGRESS, Patterns, Selector, Source};
-use crate::cmd::output::{warn, write_hint};
-use crate::cmd::parser::NATIVE_ONLY;
+use super::check::{check_followers, check_spelling};
+use crate::analysis::{Glob, GlobError, Patterns};
+use crate::cmd::parser::{AFTER_EXCLUDE, NATIVE_ONLY};
 use crate::go::flags::quoted;
 
 // A doc comment here would replace the description of each command that flattens these flags.
@@ -21,6 +21,9 @@ pub(crate) struct PatternArgs {
     /// A pattern without a wildcard is a prefix. An exclusion wins over every other flag.
     #[arg(long, value_name = "glob", help_heading = NATIVE_ONLY)]
     pub(crate) exclude: Vec<OsString>,
+    /// The plain arguments that directly follow an exclusion
+    #[arg(long = AFTER_EXCLUDE, value_name = "string", hide = true, help_heading = NATIVE_ONLY)]
+    after_exclude: Vec<OsString>,
 }
 
 impl PatternArgs {
@@ -28,14 +31,20 @@ impl PatternArgs {
         !self.glob.is_empty() || !self.exclude.is_empty()
     }
 
-    pub(crate) fn parse(&self) -> Result<Patterns, String> {
+    /// Compiles the patterns, and warns about likely mistakes. `arguments` are the plain arguments
+    /// that select keys. `flags_select` says whether a flag such as `--prefix` does too.
+    pub(crate) fn parse(
+        &self,
+        arguments: &[OsString],
+        flags_select: bool,
+    ) -> Result<Patterns, String> {
         let globs = parse_all("--glob", &self.glob, Glob::new)?;
         let exclusions = parse_all("--exclude", &self.exclude, Glob::exclusion)?;
-        for glob in exclusions.iter().filter(|glob| glob.misses_subtree()) {
-            warn(format_args!("--exclude {glob} matches only keys that end in a slash"));
-            write_hint("to leave out the keys below them, end the pattern with /*");
-        }
-        Ok(Patterns { globs, exclusions })
+        let patterns = Patterns { globs, exclusions };
+        check_spelling(&patterns);
+        let flags_select = flags_select || !self.glob.is_empty();
+        check_followers(&self.after_exclude, arguments, flags_select);
+        Ok(patterns)
     }
 }
 
@@ -48,30 +57,4 @@ fn parse_all(
         parse(text).map_err(|error| format!("invalid {flag} {}: {error}", quoted(text)))
     };
     values.iter().map(|value| parse(value.as_bytes())).collect()
-}
-
-/// Warns about each exclusion that removes no key of `sources` from the selection.
-pub(crate) fn check_exclusions(selector: &Selector, sources: &[&dyn Source]) {
-    for exclusion in &selector.patterns().exclusions {
-        let candidates = selector.candidates_for(exclusion);
-        if !sources.iter().any(|it| may_have_key(*it, &candidates, |key| exclusion.matches(key))) {
-            warn_unused_exclusion(exclusion);
-        }
-    }
-}
-
-/// Returns whether a selected key passes `test`. A failed read counts as a match, because the user
-/// needs no permission for excluded keys.
-pub(crate) fn may_have_key(
-    source: &dyn Source,
-    selector: &Selector,
-    test: impl Fn(&[u8]) -> bool,
-) -> bool {
-    let Ok(mut pairs) = source.scan(selector, Fetch::Keys, NO_PROGRESS) else { return true };
-    pairs.any(|pair| pair.ok().is_none_or(|pair| test(&pair.key)))
-}
-
-pub(crate) fn warn_unused_exclusion(exclusion: &Glob) {
-    warn(format_args!("--exclude {exclusion} matches no selected key"));
-    write_hint("an exclusion is the start of a key, or a glob for the whole key");
 }

@@ -151,9 +151,10 @@ impl SelectorArgs {
         if let Some(word) = rest.iter().find(is_unexpected).or_else(surplus_file) {
             return Err(SelectionError::Unexpected(word.clone()));
         }
+        let flags_select = !prefixes.is_empty() || !keys.is_empty() || self.objects.is_set();
         match positional {
-            Positional::Key => keys.extend(rest),
-            _ => prefixes.extend(rest),
+            Positional::Key => keys.extend_from_slice(&rest),
+            _ => prefixes.extend_from_slice(&rest),
         }
         if keys.iter().any(|key| key.is_empty()) {
             return Err(SelectionError::Invalid("the key must not be empty".into()));
@@ -161,7 +162,7 @@ impl SelectorArgs {
         let prefixes = bytes(&prefixes);
         let objects =
             self.objects.filter(&prefixes, self.needs_root).map_err(SelectionError::Invalid)?;
-        let patterns = self.patterns.parse().map_err(SelectionError::Invalid)?;
+        let patterns = self.patterns.parse(&rest, flags_select).map_err(SelectionError::Invalid)?;
         Ok((Selector::new(prefixes, bytes(&keys), objects).matching(patterns), files))
     }
 }

@@ -1,4 +1,4 @@
-//! A set of revisions, which is written as in `11,13-20`.
+//! A set of revisions, which is written as in `11,13-20`. A range such as `11-` has no end.
 
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -24,6 +24,11 @@ impl Revisions {
         self.0.get(index).is_some_and(|range| range.contains(&revision))
     }
 
+    /// Returns whether the last range has no end.
+    pub(crate) fn is_open(&self) -> bool {
+        self.0.last().is_some_and(|range| *range.end() == i64::MAX)
+    }
+
     /// Returns the lowest and the highest revision.
     pub(crate) fn bounds(&self) -> Option<(i64, i64)> {
         Some((*self.0.first()?.start(), *self.0.last()?.end()))
@@ -36,7 +41,8 @@ impl FromStr for Revisions {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let parse = |item: &str| {
             let (start, end) = item.split_once('-').unwrap_or((item, item));
-            let (start, end): (i64, i64) = (start.parse().ok()?, end.parse().ok()?);
+            let start: i64 = start.parse().ok()?;
+            let end = if end.is_empty() { i64::MAX } else { end.parse().ok()? };
             (1..=end).contains(&start).then_some((start, end))
         };
         let ranges: Option<Vec<_>> = text.split(',').map(parse).collect();
@@ -52,7 +58,9 @@ impl fmt::Display for Revisions {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (index, range) in self.0.iter().enumerate() {
             write!(f, "{}{}", if index == 0 { "" } else { "," }, range.start())?;
-            if range.end() > range.start() {
+            if *range.end() == i64::MAX {
+                f.write_str("-")?;
+            } else if range.end() > range.start() {
                 write!(f, "-{}", range.end())?;
             }
         }

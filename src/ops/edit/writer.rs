@@ -10,9 +10,11 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::{Action, Change, Revisions};
-use crate::client::{Client, Code, Error};
+use crate::client::{Client, Code, Error, Outcome};
 use crate::pb::errors;
-use crate::pb::etcdserverpb::{RangeRequest, TxnRequest, response_op::Response};
+use crate::pb::etcdserverpb::{
+    DeleteRangeRequest, RangeRequest, TxnRequest, response_op::Response,
+};
 use crate::pb::mvccpb::KeyValue;
 
 // The initial limits of a transaction. Both are within etcd's default limits.
@@ -43,11 +45,20 @@ pub(crate) struct Written {
     pub(crate) revisions: Revisions,
     /// A reply was lost, so `revisions` also has what other clients wrote at that time.
     pub(crate) includes_others: bool,
+    /// A failed request may have been applied after this revision.
+    pub(crate) in_doubt_after: Option<i64>,
 }
 
 impl Written {
     pub(crate) fn add(&mut self, revision: i64) {
         self.revisions.push(revision..=revision);
+    }
+
+    /// Records a failed request that was sent after the cluster had reached `revision`.
+    pub(crate) fn add_failure(&mut self, error: &Error, revision: i64) {
+        if error.outcome() != Outcome::NotApplied {
+            self.in_doubt_after.get_or_insert(revision);
+        }
     }
 
     /// Adds a transaction that is only known to be in `after + 1..=last`.
@@ -130,6 +141,7 @@ impl<'a> Writer<'a> {
                 Ok(reply) if reply.succeeded => {
                     self.revision = reply.header.unwrap_or_default().revision;
                     self.written.add(self.revision);
+                    self.written.in_doubt_after = None;
                     self.retries = 0;
                     part.drain(..).for_each(&mut *done);
                     max_changes = max_changes.saturating_mul(2);
@@ -150,7 +162,13 @@ impl<'a> Writer<'a> {
                     1 => done(skip(part.remove(0), Action::Expired)),
                     _ => max_changes = length / 2,
                 },
+                Err(error) if error.is(errors::NO_SPACE) && part.iter().all(is_deletion) => {
+                    for change in part.drain(..) {
+                        done(self.delete_alone(change).await?);
+                    }
+                }
                 Err(error) => {
+                    self.written.add_failure(&error, before_attempts);
                     self.pause(error.clone()).await?;
                     // If the check fails too, return the transaction's error, because that error
                     // says whether the write may have been applied.
@@ -159,11 +177,36 @@ impl<'a> Writer<'a> {
             }
             if part.len() < length && self.retries > 0 {
                 self.written.add_unconfirmed(before_attempts, self.revision);
+                self.written.in_doubt_after = None;
                 self.retries = 0;
             }
             part.into_iter().rev().for_each(|change| queue.push_front(change));
         }
         Ok(())
+    }
+
+    /// Deletes a key without a transaction, which old releases reject if the database is full.
+    ///
+    /// A full cluster accepts no put, so the key cannot change between the read and the deletion.
+    async fn delete_alone(&mut self, change: Change) -> Result<Change, Error> {
+        let read = RangeRequest { keys_only: true, ..RangeRequest::new(&change.key) };
+        let mut state = self.client.range(read).await?;
+        self.revision = state.header.unwrap_or_default().revision;
+        match state.kvs.pop() {
+            None => return Ok(not_written(change)),
+            Some(pair) if pair.mod_revision != change.revision => {
+                return Ok(skip(change, Action::Modified));
+            }
+            Some(_) => {}
+        }
+        let reply = self.client.delete_range(DeleteRangeRequest::new(&change.key)).await;
+        let reply = reply.inspect_err(|error| self.written.add_failure(error, self.revision))?;
+        if reply.deleted == 0 {
+            return Ok(not_written(change));
+        }
+        self.revision = reply.header.unwrap_or_default().revision;
+        self.written.add(self.revision);
+        Ok(change)
     }
 
     /// Returns how many changes fit in the next transaction, which is at least one.
@@ -290,6 +333,10 @@ impl<'a> Writer<'a> {
         self.retries += 1;
         Ok(())
     }
+}
+
+fn is_deletion(change: &Change) -> bool {
+    change.action() == Action::Delete
 }
 
 /// Marks a change as `Keep`, because another client has already made the same change.

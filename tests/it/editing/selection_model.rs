@@ -199,6 +199,82 @@ fn compare_with_model(run: Run<'_>, rounds: u64) {
     assert!(partial * 2 >= rounds, "too few selections were useful");
 }
 
+/// A way to leave out the subtree `/s/NAME/` that works in another tool.
+struct Slip {
+    /// The words after `--glob '/s/*'`.
+    flags: String,
+    /// The glob that these words really exclude. A prefix ends in a star.
+    excluded: Option<String>,
+    /// Only this key is selected, because it is a plain argument.
+    argument: Option<String>,
+}
+
+fn random_slip(random: &mut Rng, kind: u64) -> Slip {
+    let [name, other] = [(); 2].map(|()| ["a", "b", "c"][random.usize(..3)]);
+    let exclude = |pattern: String, tail: &str| Slip {
+        flags: format!("--exclude '{pattern}'"),
+        excluded: Some(pattern + tail),
+        argument: None,
+    };
+    match kind {
+        0 => Slip { flags: format!("--glob '!/s/{name}/*'"), excluded: None, argument: None },
+        1 => exclude(format!("{name}/"), "*"),
+        // `**/` also matches nothing, but every key starts with a slash.
+        2 => exclude(format!("**/{name}"), ""),
+        3 => exclude(format!("/s/{name}/,/s/{other}/"), "*"),
+        _ => Slip {
+            flags: format!("--exclude /s/{{{name}/,{other}/x}}"),
+            excluded: Some(format!("/s/{name}/*")),
+            argument: Some(format!("/s/{other}/x")),
+        },
+    }
+}
+
+/// Each slip selects what the model says, and is named on stderr unless it has excluded a key.
+fn compare_slips_with_model(run: Run<'_>, seed: u64) {
+    let mut random = Rng::with_seed(seed);
+    let mut keys = BTreeSet::from(["/s/a/x", "/s/b/x", "/s/c/x"].map(Key::from));
+    let names = ["a", "b", "c", "x"];
+    keys.extend((0..3).map(|_| {
+        let [first, second] = [(); 2].map(|()| names[random.usize(..4)]);
+        Key::from(format!("/s/{first}/{second}"))
+    }));
+    let keys = Vec::from_iter(keys);
+    let map = String::from_iter(keys.iter().map(|key| format!("{}: v\n", key.escape_ascii())));
+    run(&format!("echo '{map}' > all.yaml; ekctl import --prune --prefix '' all.yaml")).ok();
+    for kind in 0..5 {
+        let Slip { flags, excluded, argument } = random_slip(&mut random, kind);
+        let token = |byte| if byte == b'*' { Token::Star } else { Token::Byte(byte) };
+        let excluded = excluded.map(|glob| Vec::from_iter(glob.bytes().map(token)));
+        let is_excluded = |key: &Key| excluded.as_ref().is_some_and(|glob| matches(glob, key));
+        let mut selected = keys.clone();
+        selected.retain(|key| argument.as_ref().is_none_or(|it| it.as_bytes() == key));
+        let is_silent = argument.is_none() && selected.iter().any(is_excluded);
+        selected.retain(|key| !is_excluded(key));
+        let flags = format!("--glob '/s/*' {flags}");
+        for command in ["ekctl export", "ekutl export"] {
+            let input = if command.starts_with("ekutl") { "all.yaml" } else { "" };
+            let script = format!("{command} {flags} {input}");
+            assert_eq!(listed(run, &script), selected, "{script}");
+            assert_eq!(run(&script).stderr.contains("--exclude"), !is_silent, "{script}");
+        }
+        let is_refused = excluded.is_none();
+        let mut left = keys.clone();
+        left.retain(|key| is_refused || !selected.contains(key));
+        for command in ["ekctl del", "ekctl revert --rev 1 --force"] {
+            let script = format!("{command} {flags}");
+            let outcome = run(&script).exits(if is_refused { 128 } else { 0 });
+            assert_eq!(outcome.stderr.contains("--exclude"), !is_silent, "{script}");
+            check_write(run, "true", &left);
+        }
+    }
+}
+
+#[test]
+fn slips_are_never_silent() {
+    on_ekd(|run| (0..seeds(3)).for_each(|seed| compare_slips_with_model(run, seed)));
+}
+
 #[test]
 fn every_command_selects_what_the_model_does() {
     on_ekd(|run| compare_with_model(run, seeds(4)));

@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 
 use etcdkit::pb::etcdserverpb::{DeleteRangeRequest, PutRequest};
+use etcdkit::server::embedded::Fault;
 
 use super::harness::EmbeddedServer;
+use crate::support::assertions::assert_has;
 use crate::support::client::client_of;
 use crate::support::effort::seeds;
 use crate::support::holding_proxy::Proxy;
@@ -68,6 +70,24 @@ fn undo_covers_a_transaction_whose_reply_was_lost() {
     cluster.lose_reply("timeout");
     cluster.ok(printed_undo(&run_on_terminal(cluster.command(DELETE), 80, "")));
     assert_eq!(cluster.state(), "/q/a.tmp=1 /q/b=2");
+}
+
+#[test]
+fn undo_covers_a_failed_transaction_that_was_applied() {
+    for selection in ["--prefix=/q/", "--glob '/q/*'"] {
+        let cluster = EmbeddedServer::with("/q/a=1 /q/b=2 /r=3");
+        // The reads that would reveal the outcome fail too.
+        let outage = Fault::new("timeout").method("Txn").count(u32::MAX).after_apply();
+        cluster.server.fail_next(outage).unwrap();
+        let line = format!("ekctl del --yes {selection}");
+        let screen = run_on_terminal(cluster.command(&line), 80, "");
+        assert_has(&screen, "`ekctl history --since-rev 5` lists them");
+        cluster.server.clear_faults().unwrap();
+        assert_eq!(cluster.state(), "/r=3");
+        assert_has(printed_undo(&screen), "--undelete=5- ");
+        cluster.ok(printed_undo(&screen));
+        assert_eq!(cluster.state(), "/q/a=1 /q/b=2 /r=3");
+    }
 }
 
 #[test]

@@ -15,6 +15,7 @@ use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::write_stderr;
+use crate::cmd::selection::Checked;
 use crate::cmd::{Error, Exit, Progress};
 use crate::key_file::seed::KeyFile;
 use crate::kubernetes::Root;
@@ -87,7 +88,13 @@ impl<'a> Bulk<'a> {
 
     /// Prints the warnings of a plan, and asks whether to apply it. `action` describes the plan, such
     /// as `Copy A to B`.
-    pub(crate) fn confirm(&self, action: &str, plan: &Plan, ask: Ask) -> Result<(), Error> {
+    pub(crate) fn confirm(
+        &self,
+        action: &str,
+        plan: &Plan,
+        ask: Ask,
+        _: Checked,
+    ) -> Result<(), Error> {
         self.warn(plan)?;
         let is_risky = plan.risks.contains(&Risk::EncryptionKey)
             || plan.risks.contains(&Risk::UncheckedVolume)

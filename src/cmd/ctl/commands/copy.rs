@@ -8,7 +8,8 @@ use crate::cmd::analysis::{escape, get_hints};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, name_permission};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{warn, write_hint};
-use crate::cmd::selection::{PatternArgs, may_have_key, warn_unused_exclusion};
+use crate::cmd::parser::{NATIVE_ONLY, PREFIX_SOURCE};
+use crate::cmd::selection::{Keys, PatternArgs, check_write};
 use crate::cmd::{Error, Progress, formats};
 use crate::ops::edit::{CopyOptions, plan_copy};
 use crate::text::shell::quote;
@@ -24,6 +25,9 @@ pub struct CopyArgs {
     /// Treat the source and the destination as prefixes
     #[arg(long)]
     prefix: bool,
+    /// The values of --prefix=P, which come before the other arguments
+    #[arg(long = PREFIX_SOURCE, value_name = "string", hide = true, help_heading = NATIVE_ONLY)]
+    leading_prefixes: Vec<OsString>,
     #[command(flatten)]
     patterns: PatternArgs,
     /// Replace destinations that exist with another value or lease
@@ -53,19 +57,25 @@ impl CopyArgs {
         operation: Operation,
         patterns: &'a Patterns,
     ) -> Result<CopyOptions<'a>, Error> {
-        let [from, to] = &self.args[..] else {
+        let names = Vec::from_iter(self.leading_prefixes.iter().chain(&self.args));
+        let [from, to] = names[..] else {
             return Err(Error::usage("give one source and one destination"));
         };
         if from == to {
             return Err(Error::usage("the source and the destination are the same"));
         }
-        if !self.prefix && (from.is_empty() || to.is_empty()) {
+        // An unset variable must not select every key.
+        if self.leading_prefixes.iter().any(|prefix| prefix.is_empty()) {
+            return Err(Error::usage("--prefix= must not be empty"));
+        }
+        let prefix = self.prefix || !self.leading_prefixes.is_empty();
+        if !prefix && (from.is_empty() || to.is_empty()) {
             return Err(Error::usage("a key must not be empty"));
         }
         Ok(CopyOptions {
             from: from.as_bytes(),
             to: to.as_bytes(),
-            prefix: self.prefix,
+            prefix,
             patterns,
             delete_sources: operation == Operation::Move,
             overwrite: self.overwrite,
@@ -80,7 +90,8 @@ pub(crate) fn run(
     operation: Operation,
     context: &mut Context,
 ) -> Result<(), Error> {
-    let patterns = args.patterns.parse().map_err(Error::usage)?;
+    // Both arguments are required, so neither can be meant as an exclusion.
+    let patterns = args.patterns.parse(&[], false).map_err(Error::usage)?;
     let options = args.options(operation, &patterns)?;
     args.bulk.check()?;
     let [from, to] = options.selectors();
@@ -138,11 +149,14 @@ fn copy(
         plan_copy(&cluster, options, bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
     let plan = plan.map_err(|error| bulk.explain(error))?;
-    check_exclusions(options, &cluster);
+    // An exclusion also applies to the destinations.
+    let rename = |key: &[u8]| options.destination_of(key);
+    let checked =
+        check_write(&from, &[Keys::Live(&cluster), Keys::Renamed(&cluster, &from, &rename)])?;
     if plan.summary.is_empty() {
         let is_moved = operation == Operation::Move
             && cluster.scan(&to, Fetch::Keys, NO_PROGRESS)?.next().transpose()?.is_some();
-        let hint = match (is_moved, args.prefix) {
+        let hint = match (is_moved, options.prefix) {
             (_, true) if args.patterns.is_set() => {
                 "a glob must match the whole source key, and --exclude also applies to destinations"
             }
@@ -159,26 +173,14 @@ fn copy(
     }
     let (verb, title) =
         if operation == Operation::Move { ("Move", "Moved") } else { ("Copy", "Copied") };
-    let ask = if args.prefix { Ask::Always } else { Ask::IfRisky };
-    bulk.confirm(&format!("{verb} {from} to {to}"), &plan, ask)?;
+    let ask = if options.prefix { Ask::Always } else { Ask::IfRisky };
+    bulk.confirm(&format!("{verb} {from} to {to}"), &plan, ask, checked)?;
     bulk.run(title, &plan, cluster.revision(), &mut context.out)?;
     // The source of a skipped key also remains.
     if operation == Operation::Move && !args.bulk.dry_run && plan.summary.skipped() == 0 {
         warn_if_not_empty(options, &from, &session);
     }
     Ok(())
-}
-
-/// Warns about each exclusion that matches neither a source nor its destination.
-fn check_exclusions(options: CopyOptions<'_>, cluster: &dyn Source) {
-    let [from, _] = options.selectors();
-    for glob in &options.patterns.exclusions {
-        if !may_have_key(cluster, &from.candidates_for(glob), |key| glob.matches(key))
-            && !may_have_key(cluster, &from, |key| glob.matches(&options.destination_of(key)))
-        {
-            warn_unused_exclusion(glob);
-        }
-    }
 }
 
 /// Reports the sources that were created during a move, so that nobody deletes them as leftovers.

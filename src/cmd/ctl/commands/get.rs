@@ -8,7 +8,7 @@ use std::io::Write;
 
 use crate::analysis::Selector;
 use crate::client::{self, Client, Code, RangeReader};
-use crate::cmd::analysis::{KubernetesArgs, NO_KEY, get_hints};
+use crate::cmd::analysis::{KubernetesArgs, get_hints};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{Format, OutputOptions, write_count, write_stderr};
 use crate::cmd::parser::NATIVE_ONLY;
@@ -50,7 +50,7 @@ pub struct GetArgs {
     /// Show deleted keys with their last value
     #[arg(long, help_heading = NATIVE_ONLY)]
     deleted: bool,
-    /// Exit with 7 if no key matches
+    /// Exit with 7 if no key matches, or if an --exact-key is missing
     #[arg(long, help_heading = NATIVE_ONLY)]
     strict: bool,
     #[command(flatten)]
@@ -165,7 +165,7 @@ pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
         if error.is(errors::EMPTY_KEY) { get_hints::empty_key(error) } else { error }
     })?;
     if !found && args.strict {
-        return Err(Error::with(Exit::Conflict, NO_KEY));
+        return Err(args.keys.strict_error());
     }
     Ok(get_hints::suggest_decoding(&mut context.out)?)
 }

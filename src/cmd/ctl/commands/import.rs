@@ -13,7 +13,7 @@ use crate::cmd::ctl::bulk::{
 };
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{stderr, warn, write_stderr, write_stderr_line};
-use crate::cmd::selection::{Positional, SelectorArgs, check_exclusions};
+use crate::cmd::selection::{Keys, Positional, SelectorArgs, check_write};
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::diagnostic::Diagnostic;
 use crate::input::{decompress, to_utf8};
@@ -137,7 +137,7 @@ fn prune(
         import.plan_prune(&cluster, bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
     let Prune { plan, coverage } = plan.map_err(|error| bulk.explain(error))?;
-    check_exclusions(selector, &[import.file, &cluster]);
+    let checked = check_write(selector, &[Keys::Live(import.file), Keys::Live(&cluster)])?;
     let unmatched = if coverage.selected == 0 { Some(selector) } else { coverage.emptied() };
     if let Some(part) = unmatched.filter(|_| !args.force) {
         let reason =
@@ -146,7 +146,7 @@ fn prune(
         return Err(rejected(path, &reason, hint));
     }
     warn_about_unselected(import.file.key_count() - coverage.selected, selector);
-    bulk.confirm(&format!("Make {selector} match {}", name(path)), &plan, Ask::Always)?;
+    bulk.confirm(&format!("Make {selector} match {}", name(path)), &plan, Ask::Always, checked)?;
     bulk.run("Imported", &plan, cluster.revision(), out)
 }
 
@@ -165,10 +165,10 @@ fn merge(
     let plan = import.plan(bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
     let plan = plan.map_err(|error| bulk.explain(error))?;
-    check_exclusions(import.selector, &[import.file]);
+    let checked = check_write(import.selector, &[Keys::Live(import.file)])?;
     let selected = plan.summary.written() + plan.summary.skipped() + plan.summary.unchanged;
     warn_about_unselected(import.file.key_count().saturating_sub(selected), import.selector);
-    bulk.confirm(&format!("Import {}", name(path)), &plan, Ask::IfRisky)?;
+    bulk.confirm(&format!("Import {}", name(path)), &plan, Ask::IfRisky, checked)?;
     let mut summary = Summary::default();
     if !args.bulk.dry_run {
         write(import, plan, &bulk, session, &mut summary).inspect_err(|_| {

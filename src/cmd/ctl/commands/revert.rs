@@ -12,7 +12,7 @@ use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::input::InputArgs;
 use crate::cmd::offline::{StoredKeys, read_backup};
 use crate::cmd::output::warn;
-use crate::cmd::selection::{Positional, SelectorArgs, check_exclusions};
+use crate::cmd::selection::{Keys, Positional, SelectorArgs, check_write};
 use crate::cmd::{Error, Progress, formats};
 use crate::inspect::analysis::FileSource;
 use crate::key_file::seed::{KeyFile, Verify};
@@ -38,7 +38,7 @@ pub struct RevertArgs {
     /// Snapshot, data directory, continuous backup (LOCATION@TIME) or key file to return to
     #[arg(long, value_name = "file")]
     from: Option<OsString>,
-    /// Only recreate the keys that these revisions deleted, as in 11,13-20
+    /// Only recreate the keys that these revisions deleted, as in 11,13-20 or 11-
     #[arg(long, value_name = "revisions")]
     undelete: Option<String>,
     #[command(flatten)]
@@ -106,9 +106,10 @@ fn undelete(
     let revisions: Revisions = revisions
         .parse()
         .map_err(|reason| Error::usage(format!("invalid --undelete: {reason}")))?;
-    let (first, last) = revisions.bounds().unwrap_or_default();
     let session = context.connect()?;
     let current = session.source(selector, 0)?.revision();
+    let (first, last) = revisions.bounds().unwrap_or_default();
+    let last = if revisions.is_open() { current } else { last };
     if last > current {
         return Err(Error::new(format!(
             "revision {last} is in the future; the cluster is at {current}"
@@ -133,11 +134,10 @@ fn undelete(
     let plan = deleted.plan(&bulk.client, &session.runtime, args.restore_expired, bulk.review());
     let plan = plan.map_err(|error| bulk.explain(error))?;
     drop(progress);
-    if !selector.patterns().exclusions.is_empty() {
-        let before = |revision: i64| session.source(selector, (revision - 1).max(1));
-        check_exclusions(selector, &[&before(first)?, &before(last)?]);
-    }
-    bulk.confirm(&format!("Recreate the deleted keys of {selector}"), &plan, Ask::Always)?;
+    let before = |revision: i64| session.source(selector, (revision - 1).max(1));
+    let checked =
+        check_write(selector, &[Keys::Live(&before(first)?), Keys::Live(&before(last)?)])?;
+    bulk.confirm(&format!("Recreate the deleted keys of {selector}"), &plan, Ask::Always, checked)?;
     bulk.run("Reverted", &plan, current, &mut context.out)
 }
 
@@ -151,22 +151,23 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
     bulk.reads_stdin = args.from.as_ref().is_some_and(|path| path == "-");
     let mut ask = Ask::Always;
     let compare = |past: &dyn Source| {
-        check_exclusions(selector, &[&cluster, past]);
+        let checked = check_write(selector, &[Keys::Live(&cluster), Keys::Live(past)])?;
         let progress = Progress::start(session.mode, "comparing");
         let update = |done, total| progress.update(done, total);
         plan_revert(&cluster, past, selector, args.restore_expired, bulk.review(), &update)
+            .map(|revert| (revert, checked))
             .map_err(|error| bulk.explain(error))
     };
     let verify = args.checksum.verify(Verify::Always);
-    let Revert { plan, newest, missing, .. } = match &args.from {
+    let (Revert { plan, newest, missing, .. }, checked) = match &args.from {
         Some(path) => read_backup(path, revision, verify, &args.input, |keys| {
             let file = match keys {
                 StoredKeys::Database(file) => file,
                 StoredKeys::File(file) => {
                     check_key_file(file, &target, args.force)?;
-                    let revert = compare(file)?;
+                    let (revert, checked) = compare(file)?;
                     check_coverage(file, &revert.coverage, selector, &target, args.force)?;
-                    return Ok(revert);
+                    return Ok((revert, checked));
                 }
             };
             // Scripts pipe a backup to `revert` without `--yes`.
@@ -174,11 +175,11 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
                 ask = Ask::IfRisky;
             }
             check_hash(file, &escape(path.as_bytes()))?;
-            let revert = compare(file)?;
+            let (revert, checked) = compare(file)?;
             if !args.force {
                 check_origin(&revert, file, current, &target, &session)?;
             }
-            Ok(revert)
+            Ok((revert, checked))
         })?,
         None if revision > current => {
             return Err(Error::new(format!(
@@ -207,7 +208,7 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
     for key in missing {
         warn(format_args!("key {} does not exist, now or in {target}", escape(&key)));
     }
-    bulk.confirm(&format!("Revert {selector} to {target}"), &plan, ask)?;
+    bulk.confirm(&format!("Revert {selector} to {target}"), &plan, ask, checked)?;
     bulk.run("Reverted", &plan, current, &mut context.out)
 }
 

@@ -14,17 +14,18 @@ use tokio::task::JoinSet;
 use crate::analysis::Selector;
 use crate::client::{self, Client, WatchError};
 use crate::cmd::analysis::{ChangeTable, KubernetesArgs};
-use crate::cmd::ctl::args::warn_ignored;
+use crate::cmd::ctl::args::{ignored_message, warn_ignored};
 use crate::cmd::ctl::parse::split;
 use crate::cmd::ctl::parse::watch_args::{self, Named, Split};
 use crate::cmd::ctl::reader::Reader;
 use crate::cmd::ctl::session::{Behavior, Context, Session, monitor_leader};
 use crate::cmd::output::permission::prefix_end;
-use crate::cmd::output::{Format, write_stderr};
+use crate::cmd::output::{Format, warn, write_stderr};
 use crate::cmd::parser::{self, NATIVE_ONLY};
 use crate::cmd::selection::{KeyArgs, prefixes_hint};
 use crate::cmd::{Error, config, formats};
 use crate::cmd::{Exit, Mode};
+use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
 use crate::kubernetes::Root;
 use crate::pb::errors;
@@ -83,6 +84,7 @@ pub struct WatchArgs {
     from_key: bool,
     /// Print only this kind of change
     #[arg(long, value_name = "put|delete", hide_possible_values = true, help_heading = NATIVE_ONLY)]
+    #[arg(ignore_case = true)]
     only: Option<Operation>,
     #[command(flatten)]
     selection: KeyArgs,
@@ -191,7 +193,10 @@ impl WatchArgs {
         }
         let keys = named.before(&self.args[..self.args.len().saturating_sub(command.len())]);
         if keys.len() > 2 && !self.selection.is_set() {
-            warn_ignored(&keys[1..], behavior);
+            match prefixes_hint(&keys, self.prefix) {
+                Some(hint) => warn(Diagnostic::new(ignored_message(&keys[1..]).text).hint(hint)),
+                None => warn_ignored(&keys[1..], behavior),
+            }
         }
         keys
     }

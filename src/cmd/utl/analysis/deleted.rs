@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use crate::analysis::Selector;
-use crate::cmd::analysis::deleted::{DeletedView, warn_compacted};
+use crate::cmd::analysis::deleted::{DeletedView, has_exact_keys, warn_compacted};
 use crate::cmd::analysis::{KubernetesPrinter, note, unknown_outcome};
 use crate::cmd::output::OutputOptions;
 use crate::cmd::output::write_hint;
@@ -72,11 +72,16 @@ pub(in crate::cmd::utl) fn show_deleted_in_wal(
 ) -> Result<bool, Error> {
     let all = history
         .deleted(|key| request.keys.contain(key) && selector.is_none_or(|it| it.contains(key)))?;
+    let mut is_complete = true;
+    if let Some(selector) = selector.filter(|it| !it.exact_keys().is_empty()) {
+        let keys = all.keys.iter().map(|key| history.pair(&key.last_value).map(|pair| pair.key));
+        is_complete = has_exact_keys(selector, keys.collect::<Result<Vec<_>, _>>()?);
+    }
     let found = arrange(all, request, |change| history.pair(change))?;
     warn_compacted(&found, history.incomplete_through());
     let load = &|change: &_| history.pair(change).map_err(io::Error::other);
     warn_unknown(&found.keys, load)?;
     let view = DeletedView { revision: history.revision(), load, request, found, printer };
     output.show(&view, out)?;
-    Ok(view.has_keys())
+    Ok(view.has_keys() && is_complete)
 }

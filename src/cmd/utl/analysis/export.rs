@@ -7,6 +7,7 @@ use super::source::{SourceArgs, one_input, warn_if_damaged};
 use crate::analysis::{Selector, SourceError};
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::offline::{KeyInput, Purpose, file_source};
+use crate::cmd::selection::Keys;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
@@ -33,7 +34,7 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
         KeyInput::File(_) if args.from_wal => return Err(Error::new(NO_WAL)),
         file => {
             if let KeyInput::File(keys) = &file {
-                check_convertible(keys, &export.selector)?;
+                check_convertible(keys, &export.selector, args.flags.skip_leased)?;
             }
             let purpose = Purpose::Complete;
             args.source.read(&file, export.revision, purpose, context, |keys, context| {
@@ -54,7 +55,22 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
             })?;
             let ttls = history.lease_ttls();
             let ttl = |id| Ok(ttls.get(&id).copied());
-            export.run_deleted(deletions, history.revision(), &ttl, format, &mut context.out)?;
+            let mut all = Vec::new();
+            if !export.selector.patterns().exclusions.is_empty() {
+                for deletion in
+                    history.deletions(&export.selector.without_exclusions(), &|_| {})?.keys
+                {
+                    all.push(deletion?.last.pair.key);
+                }
+            }
+            export.run_deleted(
+                deletions,
+                Keys::Listed(&all),
+                history.revision(),
+                &ttl,
+                format,
+                &mut context.out,
+            )?;
             Ok(Exit::Success)
         });
     }
@@ -71,7 +87,7 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
 
 /// Rejects the output of `get` if an export would claim more than that file shows. A checksum would
 /// vouch for an incomplete file, and a lease without a TTL would count as ended.
-fn check_convertible(file: &KeyFile, selector: &Selector) -> Result<(), Error> {
+fn check_convertible(file: &KeyFile, selector: &Selector, skip_leased: bool) -> Result<(), Error> {
     let refusal = |reason: &str| {
         let hint = "export the cluster or a snapshot instead, or pass this file to `ekctl import`";
         Err(Error::new(format_args!("cannot export this file: {reason}")).hint(hint))
@@ -84,7 +100,7 @@ fn check_convertible(file: &KeyFile, selector: &Selector) -> Result<(), Error> {
     }
     for pair in file.pairs() {
         let pair = pair.map_err(SourceError::from)?;
-        if pair.lease != 0 && selector.contains(&pair.key) {
+        if pair.lease != 0 && !skip_leased && selector.contains(&pair.key) {
             return refusal("it has keys with leases, but not the TTLs of those leases");
         }
     }

@@ -11,7 +11,7 @@ use crate::cmd::ctl::bulk::{Group, warn_about_volumes};
 use crate::cmd::ctl::confirm::PREVIEW_KEYS;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::warn;
-use crate::cmd::selection::{Coverage, check_exclusions};
+use crate::cmd::selection::{Checked, Coverage};
 use crate::ops::analysis::ClusterSource;
 use crate::ops::edit::Exposure;
 use crate::pb::mvccpb::KeyValue;
@@ -39,6 +39,7 @@ pub(super) struct Scan<'a> {
     pub(super) pattern: Option<&'a Pattern>,
     pub(super) source: &'a ClusterSource<'a>,
     pub(super) session: &'a Session,
+    pub(super) _checked: Checked,
 }
 
 impl Scan<'_> {
@@ -117,7 +118,6 @@ impl Scan<'_> {
     /// Kubernetes volume is at risk.
     fn review(&self, survey: &Survey<'_>) -> Result<bool, Error> {
         survey.coverage.warn();
-        check_exclusions(self.selector, &[self.source]);
         warn_shared_names(self.selector, &survey.first_keys);
         self.check_root(&survey.ranges)?;
         let session = self.session;

@@ -8,6 +8,7 @@ use crate::analysis::Selector;
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::confirm::{cluster_name, confirm, is_interactive};
 use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::selection::{Keys, check_write};
 use crate::cmd::{Error, Exit};
 use crate::ops::edit::Written;
 use crate::pb::etcdserverpb::DeleteRangeResponse;
@@ -24,7 +25,8 @@ pub(super) fn run(
     context: &mut Context,
 ) -> Result<(), Error> {
     let source = &session.source(selector, 0)?;
-    let scan = Scan { args, selector, pattern, source, session };
+    let checked = check_write(selector, &[Keys::Live(source)])?;
+    let scan = Scan { args, selector, pattern, source, session, _checked: checked };
     if args.dry_run {
         return scan.list(&mut context.out);
     }
@@ -77,7 +79,9 @@ fn delete(
             matching::delete(pairs, args.prev_kv, &mut all, &mut written, session)
         }
         Targets::Ranges(scopes) => {
-            ranges::delete(scopes, args.prev_kv, &mut all, &mut written, session).map(|()| 0)
+            let client = session.client_with_timeout();
+            let deletion = ranges::delete(scopes, args.prev_kv, &mut all, &mut written, &client);
+            session.block_on(session.call("KV/Txn", deletion)).map(|()| 0)
         }
     };
     let skipped = match result {
@@ -86,7 +90,7 @@ fn delete(
             if let Some(undo) = undo {
                 undo.print_partial(&written);
             }
-            return Err(describe_progress(failure, all.deleted, found.keys));
+            return Err(describe_progress(failure, all.deleted, found.keys, &written));
         }
     };
     context.show(&session.output, &all)?;
@@ -101,10 +105,17 @@ fn delete(
 }
 
 /// Adds to a failure how far the deletion got.
-fn describe_progress(failure: Error, deleted: i64, keys: u64) -> Error {
-    if deleted == 0 {
-        return failure;
+fn describe_progress(mut failure: Error, deleted: i64, keys: u64, written: &Written) -> Error {
+    if deleted > 0 {
+        failure = failure.hint(format!(
+            "{deleted} of {keys} keys were deleted; run the command again for the rest"
+        ));
+    }
+    if let Some(revision) = written.in_doubt_after {
+        failure = failure.hint(format!(
+            "the failed request may have deleted keys; `ekctl history --since-rev {}` lists them",
+            revision + 1
+        ));
     }
     failure
-        .hint(format!("{deleted} of {keys} keys were deleted; run the command again for the rest"))
 }

@@ -32,12 +32,21 @@ impl Undo {
         })
     }
 
-    /// Prints the undo of the transactions that succeeded before a failure.
+    /// Prints the undo after a failure, if anything may have been deleted.
     pub(super) fn print_partial(&self, written: &Written) {
-        if written.revisions.bounds().is_some() {
-            self.print(written);
-            write_stderr_line("note: that leaves out the failed request, in case it was applied");
-        }
+        let Some(revision) = written.in_doubt_after else {
+            if written.revisions.bounds().is_some() {
+                self.print(written);
+            }
+            return;
+        };
+        // The revision of the failed request is unknown, and it may still be applied.
+        let mut revisions = written.revisions.clone();
+        revisions.push(revision + 1..=i64::MAX);
+        self.print(&Written { revisions, ..Written::default() });
+        write_stderr_line(
+            "note: that covers the failed request, so it also recreates what others delete until then",
+        );
     }
 
     pub(super) fn print(&self, written: &Written) {

@@ -1,0 +1,47 @@
+//! What reading the history costs the server.
+
+use super::harness::EmbeddedServer;
+use crate::support::process::http_get;
+
+const WARNING: &str = "can stall its writes";
+
+/// Puts 12,000 revisions under `/jobs/` between two changes of `/app/host`.
+fn busy_server() -> EmbeddedServer {
+    let jobs = Vec::from_iter((0..12_000).map(|number| format!("/jobs/{number}=v"))).join(" ");
+    let etcd = EmbeddedServer::with(&format!("/app/host=old /web/host=old {jobs}"));
+    etcd.ok("ekctl put /app/host new");
+    etcd
+}
+
+fn sent_events(etcd: &EmbeddedServer) -> u64 {
+    let address = etcd.server.endpoint().replace("http://", "").parse().unwrap();
+    let metrics = http_get(address, "/metrics").unwrap();
+    let value = metrics.lines().find_map(|it| it.strip_prefix("etcd_debugging_mvcc_events_total "));
+    value.unwrap().parse().unwrap()
+}
+
+#[test]
+fn other_keys_are_replayed_only_after_a_warning() {
+    let etcd = busy_server();
+    let revisions = |flags: &str| {
+        let text = etcd.ok(&format!("ekctl history {flags} -w table 2>&1"));
+        let rows = text.lines().filter_map(|line| line.split_whitespace().next()?.parse().ok());
+        (Vec::<i64>::from_iter(rows), text.matches(WARNING).count())
+    };
+    assert_eq!(revisions("/app/host --last 2"), (vec![2, 12_004], 0));
+    assert_eq!(sent_events(&etcd), 0, "the versions of a key need no watch");
+    assert_eq!(revisions("--last 5 --prefix /app/ --prefix /web/"), (vec![2, 3, 12_004], 0));
+    assert_eq!(revisions("--prefix /app/ --prefix /web/"), (vec![2, 12_004, 3], 0));
+    assert_eq!(revisions("--last 1 --glob '*/host'"), (vec![12_004], 0));
+    let hinted = etcd.ok("ekctl export --exact-key /none 2>&1");
+    assert!(sent_events(&etcd) < 1000 && !hinted.contains(WARNING));
+
+    assert_eq!(revisions("--last 5 --glob '*/host'"), (vec![2, 3, 12_004], 1));
+    assert_eq!(revisions("--glob '/*/host'"), (vec![2, 12_004, 3], 1));
+    etcd.exits("ekctl get / --prefix --deleted", 0, "hint: `ekutl get --deleted` reads");
+    etcd.exits("ekctl revert --prefix / --undelete 2", 1, "hint: `ekutl export --deleted` reads");
+
+    // Compacted revisions cost nothing.
+    etcd.ok("ekctl compaction 12000");
+    assert_eq!(revisions("--last 5 --glob '*/host'"), (vec![12_004], 0));
+}
