@@ -39,6 +39,7 @@ SCRIPTS = [
     "restore",
     "del_match",
     "selection",
+    "read_cost",
     "auth_file",
     "request_log",
     "partition",
