@@ -3,7 +3,9 @@
 //! etcd counts all keys up to `range_end` on every request, whatever the limit. Paging with a fixed
 //! `range_end` therefore takes quadratic time. The cursor avoids this by restricting each request
 //! to a window: the keys that share a prefix with the next unread key. After reading a whole
-//! window, the cursor shortens the prefix, which widens the next window.
+//! window, the cursor shortens the prefix, which widens the next window. It approaches the
+//! length of the last crowded window one byte at a time. Otherwise, the end of each directory would
+//! make etcd count the whole range again.
 
 use bytes::Bytes;
 
@@ -20,12 +22,20 @@ pub(crate) struct RangeCursor {
     window_end: Bytes,
     /// The number of bytes to remove from the window's prefix the next time that the window widens.
     step: usize,
+    /// The prefix length of the last window that had too many keys.
+    crowded: usize,
     is_done: bool,
 }
 
 impl RangeCursor {
     pub(crate) fn new(range: RangeRequest) -> Self {
-        Self { window_end: range.range_end.clone(), rest: range, step: 0, is_done: false }
+        Self {
+            window_end: range.range_end.clone(),
+            rest: range,
+            step: 0,
+            crowded: 0,
+            is_done: false,
+        }
     }
 
     /// Returns the next request, or `None` at the end. The first request covers the whole range.
@@ -45,14 +55,17 @@ impl RangeCursor {
             // Narrow the window only if etcd counted many keys. Counting a few thousand keys costs
             // less than the extra requests needed to widen the window again.
             if reply.count > 4 * reply.kvs.len().max(1000) as i64 {
-                let shared = first.key.iter().zip(&last.key).take_while(|(a, b)| a == b).count();
-                self.set_window(shared);
+                // The end of a prefix differs from it in the last byte.
+                self.crowded = shared_length(&last.key, &self.window_end) + 1;
+                self.set_window(shared_length(&first.key, &last.key));
             }
         } else if self.window_end == self.rest.range_end {
             self.is_done = true;
         } else {
             self.rest.key = self.window_end.clone();
-            self.set_window(self.rest.key.len().saturating_sub(self.step));
+            let length = self.rest.key.len();
+            let cautious = length.saturating_sub(self.step.min(1)).min(self.crowded + 1);
+            self.set_window(length.saturating_sub(self.step).max(cautious));
             self.step = self.step.saturating_mul(2).max(1);
         }
     }
@@ -79,6 +92,10 @@ impl RangeCursor {
     }
 }
 
+fn shared_length(a: &[u8], b: &[u8]) -> usize {
+    a.iter().zip(b).take_while(|(a, b)| a == b).count()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -87,7 +104,8 @@ mod tests {
     #[test]
     fn every_key_is_read_once_and_counted_a_few_times() {
         const KEYS: u32 = 100_000;
-        let shapes: [fn(u32) -> Vec<u8>; 3] = [
+        let shapes: [fn(u32) -> Vec<u8>; 4] = [
+            |n| format!("/jobs/{:03}/{n:08}", n % 1000).into(),
             |n| format!("/app/{n:08}").into(),
             |n| format!("/registry/pods/team-{}/web-{n:x}", n % 37).into(),
             |n| n.wrapping_mul(2_654_435_761).to_be_bytes().into(),
