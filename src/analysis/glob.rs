@@ -70,22 +70,33 @@ impl Glob {
 
     /// Returns whether a set such as `[aé]` has a character of several bytes.
     pub(crate) fn has_non_ascii_set(&self) -> bool {
-        let mut rest = &self.text[..];
-        loop {
-            rest = match rest {
-                [] => return false,
-                [b'[', b'!' | b'^', set @ ..] | [b'[', set @ ..] => {
-                    // The first member of a set can be `]`.
-                    let later = set.iter().skip(1).take_while(|byte| **byte != b']').count();
-                    let (members, tail) = set.split_at(set.len().min(later + 1));
-                    if !members.is_ascii() {
-                        return true;
+        tokens(&self.text).any(|token| token.starts_with(b"[") && !token.is_ascii())
+    }
+
+    /// Returns one pattern for each alternative in the outermost braces. It keeps the other braces.
+    pub(crate) fn alternatives(&self) -> Vec<Self> {
+        let text = &self.text[..];
+        let mut patterns = Vec::new();
+        // The offsets of the current opening brace, and of the commas after it.
+        let mut marks = Vec::new();
+        let (mut depth, mut at) = (0, 0);
+        for token in tokens(text) {
+            match (token, depth) {
+                (b"{", 0) | (b",", 1) => marks.push(at),
+                (b"}", 1) => {
+                    marks.push(at);
+                    for pair in marks.windows(2) {
+                        let alternative = &text[pair[0] + 1..pair[1]];
+                        patterns.push([&text[..marks[0]], alternative, &text[at + 1..]].concat());
                     }
-                    tail
+                    marks.clear();
                 }
-                [b'\\', _, tail @ ..] | [_, tail @ ..] => tail,
-            };
+                _ => {}
+            }
+            depth = (depth + i32::from(token == b"{") - i32::from(token == b"}")).max(0);
+            at += token.len();
         }
+        patterns.iter().filter_map(|text| Self::new(text).ok()).collect()
     }
 
     pub(crate) fn matches(&self, key: &[u8]) -> bool {
@@ -111,6 +122,23 @@ fn split_literal(mut rest: &[u8]) -> (Vec<u8>, &[u8]) {
             }
         }
     }
+}
+
+/// Splits a pattern into sets, escaped bytes and single bytes.
+fn tokens(mut rest: &[u8]) -> impl Iterator<Item = &[u8]> {
+    std::iter::from_fn(move || {
+        let length = match rest {
+            [] => return None,
+            [b'[', b'!' | b'^', members @ ..] | [b'[', members @ ..] => {
+                // The first member of a set can be `]`.
+                let later = members.iter().skip(1).take_while(|byte| **byte != b']').count();
+                rest.len() - members.len() + later + 2
+            }
+            [b'\\', ..] => 2,
+            _ => 1,
+        };
+        rest.split_off(..length.min(rest.len()))
+    })
 }
 
 /// globset's own matcher takes paths, so only its translation is used.

@@ -6,7 +6,6 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
 use super::compress::{Compressor, choose_compression};
-use super::key_file::has_extension;
 use super::tally::Tally;
 use super::{OutFile, SummaryFormat, check_revision, count, escape, load_decoder, note};
 use crate::analysis::{
@@ -98,9 +97,10 @@ impl ExportFlags {
     }
 }
 
-/// Tests every extension, because a name can end in `.yaml.gz`.
 fn has_yaml_name(path: &Path) -> bool {
-    has_extension(&path.to_string_lossy(), &["yaml", "yml"])
+    let name = path.to_string_lossy();
+    let name = name.trim_end_matches(".gz").trim_end_matches(".zst");
+    name.ends_with(".yaml") || name.ends_with(".yml")
 }
 
 #[derive(Debug)]

@@ -135,19 +135,19 @@ impl HistoryFlags {
             as_events: named.is_some(),
             names_keys: !matches!(selector.scopes(), [Scope::Key(_)]),
             is_by_revision: self.is_by_revision(),
-            empty_hint: empty_hint(selector),
+            empty_hint: empty_hint(selector, self.since_rev.is_some()),
         })
     }
 }
 
 /// Returns the hint for an exact key that may be meant as a glob or a prefix.
-fn empty_hint(selector: &Selector) -> Option<String> {
+fn empty_hint(selector: &Selector, is_since_revision: bool) -> Option<String> {
     let keys = selector.exact_keys();
-    if keys.is_empty() {
-        return None;
-    }
+    // It is normal for a key to have no change since a revision.
+    let may_be_prefix = keys.iter().any(|key| !is_since_revision || key.ends_with(b"/"));
     let glob_hint = keys.iter().find_map(|key| get_hints::glob_hint(key));
-    glob_hint.or_else(|| Some("pass --prefix to select every key that starts with it".into()))
+    glob_hint
+        .or(may_be_prefix.then(|| "pass --prefix to select every key that starts with it".into()))
 }
 
 fn is_table(output: &OutputOptions) -> bool {

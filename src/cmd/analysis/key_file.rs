@@ -40,7 +40,7 @@ fn is_map_without_extension(file: &KeyFile, name: &str) -> bool {
 }
 
 /// Tests every extension, because a name can end in `.db.gz`.
-pub(super) fn has_extension(name: &str, extensions: &[&str]) -> bool {
+fn has_extension(name: &str, extensions: &[&str]) -> bool {
     let file_name = name.rsplit('/').next().unwrap_or(name);
     file_name.split('.').skip(1).any(|part| extensions.contains(&part))
 }

@@ -123,18 +123,22 @@ pub(crate) fn check_write(selector: &Selector, keys: &[Keys<'_>]) -> Result<Chec
 /// Warns about each exclusion that matches none of `keys`. It is no error, because an excluded
 /// prefix can simply be empty.
 pub(crate) fn check_exclusions(selector: &Selector, keys: &[Keys<'_>]) {
+    let all = selector.without_exclusions();
+    // A failed read counts as a match, because the user needs no permission for excluded keys.
+    let is_unused = |glob: &Glob| keys.iter().all(|keys| matches!(keys.find(&all, glob), Ok(None)));
     for exclusion in &selector.patterns().exclusions {
-        let all = selector.without_exclusions();
-        // A failed read counts as a match, because the user needs no permission for excluded keys.
-        let is_unused = keys.iter().all(|keys| matches!(keys.find(&all, exclusion), Ok(None)));
-        if !is_unused {
+        if is_unused(exclusion) {
+            let hint = if exclusion.has_bare_comma() {
+                "a comma does not separate patterns; repeat --exclude for each"
+            } else {
+                "an exclusion is the start of a key, or a glob for the whole key"
+            };
+            let text = format!("--exclude {exclusion} matches no selected key");
+            warn(Diagnostic::new(text).hint(hint));
             continue;
         }
-        let hint = if exclusion.has_bare_comma() {
-            "a comma does not separate patterns; repeat --exclude for each"
-        } else {
-            "an exclusion is the start of a key, or a glob for the whole key"
-        };
-        warn(Diagnostic::new(format!("--exclude {exclusion} matches no selected key")).hint(hint));
+        for unused in exclusion.alternatives().into_iter().filter(is_unused) {
+            warn(format_args!("in --exclude {exclusion}, {unused} matches no selected key"));
+        }
     }
 }

@@ -87,9 +87,14 @@ impl KeyArgs {
         }
         exclude(prefix, from_key)?;
         self.check_boolean(args)?;
+        // A range that follows an exclusion as a whole is one selection.
+        let arguments = match args {
+            [start, _] if self.patterns.follows_exclusion(start) => &args[..1],
+            _ => args,
+        };
         let patterns = self
             .patterns
-            .parse(args, self.adds_keys() || self.objects.is_set())
+            .parse(arguments, self.adds_keys() || self.objects.is_set())
             .map_err(Error::usage)?;
         let mut prefixes = bytes(&self.prefixes);
         let mut keys = bytes(&self.exact_key);

@@ -31,6 +31,10 @@ impl PatternArgs {
         !self.glob.is_empty() || !self.exclude.is_empty()
     }
 
+    pub(super) fn follows_exclusion(&self, argument: &OsString) -> bool {
+        self.after_exclude.contains(argument)
+    }
+
     /// Compiles the patterns, and warns about likely mistakes. `arguments` are the plain arguments
     /// that select keys. `flags_select` says whether a flag such as `--prefix` does too.
     pub(crate) fn parse(

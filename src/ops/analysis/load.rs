@@ -9,10 +9,11 @@ use std::cell::Cell;
 use super::AnalysisError;
 
 pub(super) const BATCH_REVISIONS: i64 = 1000;
-/// A replay is long if its watches receive more revisions than this.
-const MAX_RECEIVED: i64 = 10_000;
-/// A replay is also long if one pass reads more revisions than this, which can take a second.
-const MAX_PASS: i64 = 200_000;
+/// A replay is long if its watches receive more revisions than this, or if one pass reads more.
+const MAX_REVISIONS: i64 = 10_000;
+/// In a database below this size, a pass over [`MAX_SMALL_PASS`] revisions takes less than a second.
+const SMALL_DATABASE_BYTES: i64 = 200_000_000;
+const MAX_SMALL_PASS: i64 = 200_000;
 
 /// What to do before a replay that can stall writes.
 #[derive(Debug, Clone, Copy)]
@@ -29,16 +30,25 @@ pub(super) struct Load {
     pub(super) current: i64,
     policy: Cell<LongReplay>,
     received: Cell<i64>,
+    /// The number of revisions that one pass may read.
+    max_pass: i64,
 }
 
 impl Load {
     pub(super) fn new(current: i64, policy: LongReplay) -> Self {
-        Self { current, policy: Cell::new(policy), received: Cell::new(0) }
+        Self { current, policy: Cell::new(policy), received: Cell::new(0), max_pass: MAX_REVISIONS }
+    }
+
+    /// Takes the size of the database into account, because the time of a pass depends on bytes.
+    pub(super) fn set_database_size(&mut self, bytes: i64) {
+        if bytes < SMALL_DATABASE_BYTES {
+            self.max_pass = MAX_SMALL_PASS;
+        }
     }
 
     /// Returns whether a watch from `start` makes the replay long, if it gets `expected` revisions.
     pub(super) fn is_long(&self, start: i64, expected: i64) -> bool {
-        self.current - start > MAX_PASS || self.received.get() + expected > MAX_RECEIVED
+        self.current - start > self.max_pass || self.received.get() + expected > MAX_REVISIONS
     }
 
     /// Applies the policy to a long replay from `start`.
@@ -69,5 +79,26 @@ impl Load {
             self.report(first)?;
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pass_is_long_unless_the_database_is_known_to_be_small() {
+        let is_long = |revisions: i64, bytes: Option<i64>| {
+            let mut load = Load::new(revisions + 1, LongReplay::Allow);
+            if let Some(bytes) = bytes {
+                load.set_database_size(bytes);
+            }
+            load.is_long(1, 0)
+        };
+        assert!(!is_long(10_000, Some(500_000_000)));
+        assert!(is_long(50_000, Some(500_000_000)));
+        assert!(is_long(50_000, None));
+        assert!(!is_long(80_000, Some(110_000_000)));
+        assert!(is_long(300_000, Some(110_000_000)));
     }
 }

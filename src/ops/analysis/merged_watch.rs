@@ -49,7 +49,8 @@ impl MergedWatch {
             let watcher = client.watch_stream(stream).watch(request).await?;
             parts.push(Part { watcher, held: Vec::new(), reached: 0 });
         }
-        let is_unreliable = parts.len() > 1 && (is_proxied(&parts) || notifies_early(client).await);
+        let is_old = parts.len() > 1 && client.status().await.is_ok_and(|it| notifies_early(&it));
+        let is_unreliable = is_old || is_proxied(&parts);
         Ok(Self {
             parts,
             header: ResponseHeader::default(),

@@ -6,8 +6,6 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, HashMap};
 
-use bytes::Bytes;
-
 use super::AnalysisError;
 use super::load::BATCH_REVISIONS;
 use super::replay::{Replay, detached_event, key_of, revision_of};
@@ -21,6 +19,8 @@ const MIN_WINDOW: i64 = 256;
 const WINDOW_GROWTH: i64 = 8;
 /// Each version of a key takes a request, so a watch is faster for more versions than this.
 const MAX_VERSIONS: usize = 256;
+/// The number of watches that may find the order within the transactions of one window.
+const MAX_EXTRA_WATCHES: usize = 2;
 
 /// Returns the compact revision if it cuts the list short, and the changes, oldest first.
 pub(super) async fn recent_changes(
@@ -121,8 +121,8 @@ impl Newest {
 
 /// Orders the events of each transaction that changed several ranges.
 ///
-/// Only one watch of all ranges shows that order, so it replays just those revisions. Without the
-/// permission for that watch, the events stay grouped by range.
+/// Only one watch of all ranges shows that order, so it replays the revisions in question. Without
+/// the permission for that watch, the events stay grouped by range.
 async fn order_transactions(
     replay: &Replay<'_>,
     revisions: &mut BTreeMap<i64, Vec<Event>>,
@@ -141,27 +141,36 @@ async fn order_transactions(
         return Ok(());
     }
     let Some(enclosing) = replay.enclosing().await? else { return Ok(()) };
-    let mut rest = &mixed[..];
-    while let Some(first) = rest.first() {
-        // The revisions of one batch cost etcd one pass over its history.
-        let batch;
-        (batch, rest) = rest.split_at(rest.partition_point(|it| it - first < BATCH_REVISIONS));
-        let positions = RefCell::new(HashMap::new());
-        let record = |_, pair: KeyValue| {
-            if batch.binary_search(&pair.mod_revision).is_ok() {
-                let mut positions = positions.borrow_mut();
-                let position = positions.len();
-                positions.insert((pair.mod_revision, Bytes::copy_from_slice(&pair.key)), position);
-            }
-        };
-        replay.run_on(enclosing.clone(), first - 1, batch[batch.len() - 1], &record).await?;
-        let positions = positions.into_inner();
-        for (revision, events) in revisions.range_mut(*first..=batch[batch.len() - 1]) {
-            events.sort_by_key(|event| {
-                let key = event.kv.as_ref().map(|pair| pair.key.clone()).unwrap_or_default();
-                positions.get(&(*revision, key)).copied()
-            });
+    // A watch for each batch skips the other keys in between, but costs etcd a pass over its history.
+    let mut spans = batches(&mixed);
+    if spans.len() > MAX_EXTRA_WATCHES {
+        spans = vec![&mixed];
+    }
+    let positions = RefCell::new(HashMap::new());
+    let record = |_, pair: KeyValue| {
+        if mixed.binary_search(&pair.mod_revision).is_ok() {
+            let mut positions = positions.borrow_mut();
+            let position = positions.len();
+            positions.insert((pair.mod_revision, pair.key.to_vec()), position);
         }
+    };
+    for span in spans {
+        replay.run_on(enclosing.clone(), span[0] - 1, span[span.len() - 1], &record).await?;
+    }
+    let positions = positions.into_inner();
+    for (revision, events) in revisions {
+        events.sort_by_cached_key(|event| positions.get(&(*revision, key_of(event).to_vec())));
     }
     Ok(())
+}
+
+/// Splits sorted revisions into groups that each fit in one batch of a watch.
+fn batches(mut revisions: &[i64]) -> Vec<&[i64]> {
+    let mut batches = Vec::new();
+    while let Some(first) = revisions.first() {
+        let length = revisions.partition_point(|revision| revision - first < BATCH_REVISIONS);
+        batches.push(&revisions[..length]);
+        revisions = &revisions[length..];
+    }
+    batches
 }

@@ -22,7 +22,7 @@ use crate::analysis::{Scope, Selector};
 use crate::client::{Client, WatchError, Watcher};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::watch_create_request::FilterType;
-use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest};
+use crate::pb::etcdserverpb::{RangeRequest, StatusResponse, WatchCreateRequest};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 use crate::release::patches::ORDERED_PROGRESS;
 use crate::schema::Version;
@@ -72,7 +72,7 @@ impl<'a> Replay<'a> {
         client: &'a Client,
         selector: &'a Selector,
         revision: i64,
-        load: Load,
+        mut load: Load,
     ) -> Result<Self, AnalysisError> {
         let mut parts = Vec::new();
         for scope in readable_scopes(client, selector).await? {
@@ -83,9 +83,14 @@ impl<'a> Replay<'a> {
             }
             parts.push(part);
         }
+        // Some releases show the status only to root.
+        let status = client.status().await.ok();
+        if let Some(status) = &status {
+            load.set_database_size(status.db_size_in_use);
+        }
         let (mut is_early, mut is_proxied) = (false, false);
         if let Some(open) = parts.iter().find(|part| part.newest.is_none()) {
-            is_early = notifies_early(client).await;
+            is_early = status.as_ref().is_some_and(notifies_early);
             let idle = watch_of(&Scope::Key(probe(&open.scope).key.to_vec()), load.current + 1);
             is_proxied = client.replay(idle).await?.is_proxied();
         }
@@ -164,12 +169,12 @@ impl<'a> Replay<'a> {
         while reached < last && last > 1 {
             let start = reached + 1;
             let expected = if part.has_all_keys() { end - reached } else { 0 };
-            let is_long = self.load.is_long(start, expected);
-            // A watch from a compacted revision costs nothing, and reveals the compact revision.
-            if (start > end || is_long) && !self.is_compacted(&part.scope, start).await? {
-                if start > end {
-                    break;
-                }
+            // A range without further events needs a watch only to learn the compact revision.
+            if start > end && !self.is_compacted(&part.scope, start).await? {
+                break;
+            }
+            // A watch from a compacted revision costs nothing, because etcd cancels it at once.
+            if self.load.is_long(start, expected) && !self.is_compacted(&part.scope, start).await? {
                 self.load.report(start)?;
             }
             let mut watch = Watch { replay: self, part, end, reached, visit };
@@ -213,7 +218,6 @@ impl Watch<'_> {
         let mut watcher = client.replay(self.request()).await?;
         // The first revision of the current batch, and the number of its revisions.
         let (mut first, mut revisions) = (0, 0);
-        // A watch that starts after `end` serves only to report the compaction.
         loop {
             let Some(events) = self.receive(&mut watcher).await? else {
                 self.reached = self.end;
@@ -305,9 +309,8 @@ pub(super) fn watch_of(scope: &Scope, start_revision: i64) -> WatchCreateRequest
 
 /// Returns whether the server's progress notifications are unreliable. In old releases, they can
 /// overtake earlier events or fail to arrive.
-pub(super) async fn notifies_early(client: &Client) -> bool {
-    let version = client.status().await.ok().and_then(|status| Version::parse(&status.version));
-    version.is_some_and(|it| ORDERED_PROGRESS.after(&it).is_some())
+pub(super) fn notifies_early(status: &StatusResponse) -> bool {
+    Version::parse(&status.version).is_some_and(|it| ORDERED_PROGRESS.after(&it).is_some())
 }
 
 /// Builds an event from copies of the bytes, so that the response's buffer can be freed.

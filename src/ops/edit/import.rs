@@ -2,7 +2,6 @@
 //!
 //! A plan omits the keys that already match, so running an interrupted import again completes it.
 
-use super::locks::mark_permanent_lock;
 use super::writer::next_batch;
 use super::{Action, Change, Coverage, EditError, Plan, Review, Summary, Writer};
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
@@ -153,7 +152,6 @@ impl Import<'_> {
         } else if change.action() == Action::Overwrite && !self.overwrite {
             change.set_action(Action::Exists);
         }
-        mark_permanent_lock(&mut change);
         review.add(change, current, Some(wanted))
     }
 }

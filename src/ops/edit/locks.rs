@@ -18,10 +18,11 @@ pub(super) fn is_lock(pair: &KeyValue) -> bool {
         && (lease >= MIN_DISTINCT_LEASE || pair.value.is_empty())
 }
 
-/// Adds a risk if `change` seems to create a lock's key without its lease. A map has no leases, so
-/// only the name can tell.
-pub(super) fn mark_permanent_lock(change: &mut Change) {
-    if change.action() != Action::Create || change.lease != 0 {
+/// Adds a risk if `change` seems to create a lock's key without its lease.
+pub(super) fn mark_permanent_lock(change: &mut Change, wanted: &KeyValue) {
+    // A map has neither revisions nor leases, so only the name can tell. Other sources record leases.
+    let may_be_lock = wanted.mod_revision == 0 || is_lock(wanted);
+    if !may_be_lock || change.action() != Action::Create || change.lease != 0 {
         return;
     }
     let Some(id @ MIN_CHOSEN_LEASE..) = lease_in_name(&change.key) else { return };

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use super::locks::mark_permanent_lock;
 use super::{Action, Change, Coverage, EditError, Lineage, Plan, Review};
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
 use crate::pb::mvccpb::KeyValue;
@@ -65,11 +64,6 @@ pub(super) fn restore(
 ) -> Result<Change, EditError> {
     let put = |lease| Change::put(past.key.clone(), past.value.clone(), lease, current);
     Ok(match put(past.lease) {
-        // A map has no revisions, and does not record whether the key had a lease.
-        mut change if past.mod_revision == 0 && past.lease == 0 => {
-            mark_permanent_lock(&mut change);
-            change
-        }
         change if !change.writes() || past.lease == 0 => change,
         change if review.survey.has_lease(past.lease)? => change,
         _ if restore_expired => put(0),

@@ -6,7 +6,7 @@ use std::ops::ControlFlow;
 
 use tokio::runtime::Runtime;
 
-use super::locks::is_lock;
+use super::locks::{is_lock, mark_permanent_lock};
 use super::object_review::ObjectReview;
 use super::orphans::Ownership;
 use super::survey::Survey;
@@ -76,6 +76,9 @@ impl<'a> Review<'a> {
         }
         if self.options.keep_previous {
             change.previous = current.map(|pair| pair.value.clone()).unwrap_or_default();
+        }
+        if let Some(wanted) = wanted {
+            mark_permanent_lock(&mut change, wanted);
         }
         if change.writes() {
             self.assess(&mut change, current, wanted)?;

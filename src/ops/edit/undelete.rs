@@ -9,9 +9,9 @@ use tokio::runtime::Runtime;
 
 use super::revert::restore;
 use super::{Action, EditError, Plan, Review, Revisions, Writer};
-use crate::analysis::{Selector, SourceError};
+use crate::analysis::Selector;
 use crate::client::Client;
-use crate::ops::analysis::{LongReplay, visit_deletions};
+use crate::ops::analysis::{AnalysisError, LongReplay, visit_deletions};
 use crate::pb::etcdserverpb::RangeRequest;
 
 /// The number of values that are in memory at once.
@@ -34,7 +34,7 @@ impl Undelete {
         revisions: &Revisions,
         current: i64,
         long_replay: LongReplay,
-    ) -> Result<Self, SourceError> {
+    ) -> Result<Self, AnalysisError> {
         let mut keys = BTreeMap::new();
         let after = revisions.bounds().map_or(current, |(first, _)| first - 1);
         let record = |key: &[u8], revision| {

@@ -74,6 +74,7 @@ fn limited_user_gets_every_event_or_an_error_that_names_the_proxy() {
     assert_eq!(watched, ["/a/1", "/z/1", "/z/2"]);
     assert_has(&as_user("history /a/1").ok(), "revision 3: PUT");
     as_user("history --prefix /a/").exits(1).warns("the endpoint is a gRPC proxy");
+    as_user("revert --prefix /a/ --undelete 4").exits(1).warns("hint: `--rev 3` works");
 }
 
 /// The proxy merges the watches of one range, even if one of them has not caught up.

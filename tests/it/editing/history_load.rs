@@ -1,6 +1,10 @@
 //! What reading the history costs the server.
 
+use etcdkit::pb::etcdserverpb::PutRequest;
+use futures_util::future::try_join_all;
+
 use super::harness::EmbeddedServer;
+use crate::support::client::client_of;
 use crate::support::process::http_get;
 
 const WARNING: &str = "can stall its writes";
@@ -44,4 +48,21 @@ fn other_keys_are_replayed_only_after_a_warning() {
     // Compacted revisions cost nothing.
     etcd.ok("ekctl compaction 12000");
     assert_eq!(revisions("--last 5 --glob '*/host'"), (vec![12_004], 0));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn transactions_keep_their_order_however_far_apart_they_are() {
+    let etcd = EmbeddedServer::with("");
+    let client = client_of(&[etcd.server.endpoint().to_owned()], |_| {});
+    for _ in 0..3 {
+        etcd.ok(r"printf '\nput /web/v 1\nput /app/v 1\n\n\n' | ekctl txn");
+        let puts = (0..1000).map(|_| client.put(PutRequest::new("other", "")));
+        try_join_all(puts).await.unwrap();
+    }
+    for transactions in 1..=3 {
+        let flags = format!("--last {} --prefix /app/ --prefix /web/ -w table", 2 * transactions);
+        let table = etcd.ok(&format!("ekctl history {flags}"));
+        let keys = Vec::from_iter(table.split_whitespace().filter(|word| word.starts_with('/')));
+        assert_eq!(keys, ["/web/v", "/app/v"].repeat(transactions));
+    }
 }

@@ -86,6 +86,28 @@ fn every_export_warns_about_an_unused_exclusion() {
 }
 
 #[test]
+fn unused_alternative_of_an_exclusion_is_named() {
+    let etcd = EmbeddedServer::with(KEYS);
+    for (exclusion, unused) in [
+        ("/app/{a, b}", r#""/app/ b*""#),
+        ("/app/{kep/,b}", r#""/app/kep/*""#),
+        ("/{app,web}/{a,keep/*}", r#""/web/{a,keep/*}""#),
+        ("/app/{[a,],b}", ""),
+        (r"/app/{a,b}\{*", r#""/app/{a,b}\\{*""#),
+    ] {
+        for command in ["export", "del --prefix=/ --dry-run"] {
+            let text = etcd.ok(&format!("ekctl {command} --exclude '{exclusion}' 2>&1"));
+            assert_eq!(
+                text.matches("matches no").count(),
+                usize::from(!unused.is_empty()),
+                "{text}"
+            );
+            assert!(unused.is_empty() || text.contains(&format!("{unused} matches no")), "{text}");
+        }
+    }
+}
+
+#[test]
 fn argument_after_an_exclusion_is_named_if_it_selects_too() {
     let etcd = with_history();
     let warnings = |line: &str| {
@@ -107,6 +129,7 @@ fn argument_after_an_exclusion_is_named_if_it_selects_too() {
     assert_eq!(warnings("ekctl tree /app/ --exclude /app/{a,b,c}"), r#""/app/b" "/app/c""#);
     for line in [
         "ekctl export --exclude /app/a /app/",
+        "ekctl get --exclude /app/b /app/a /app/z",
         "ekctl export --exclude /app/a --strict /app/k /app/b",
         "ekutl export /app/ --exclude /app/a a.db",
         "ekctl grep --prefix /app/ --exclude /app/a 2",
@@ -160,6 +183,7 @@ fn prefix_slips_work_or_get_the_right_hint() {
     for line in ["history /a/", "history /a/ --last 3", "history /a/ --last 3 -w table"] {
         etcd.exits(&format!("ekctl {line}"), 0, "hint: pass --prefix");
     }
+    assert!(!etcd.ok("ekctl history /a/1 --since-rev 3 2>&1").contains("hint"));
     let watch = "timeout 60 ekctl watch --rev 1 --count 1";
     assert_has(&etcd.ok(&format!("{watch} /b/1 --only DELETE")), "DELETE");
     let line = format!("{watch} --prefix /a/ --prefix /b/ --prefix /c/");

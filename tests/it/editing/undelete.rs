@@ -104,6 +104,7 @@ fn undelete_skips_keys_that_were_written_again() {
         ("5", 1, "were compacted"),
         ("6", 1, "revision 6 deleted nothing"),
         ("8-99", 1, "revision 99 is in the future"),
+        ("99-", 1, "revision 99 is in the future"),
         ("8 --rev 7", 128, "cannot be used with"),
         ("8-7", 128, "expected revisions"),
         ("0", 128, "expected revisions"),

@@ -34,6 +34,12 @@ fn new_key_with_the_name_of_a_lock_gets_a_warning() {
     etcd.exits("ekctl revert --prefix / --from map.yaml --dry-run", 0, &warning);
     etcd.exits("ekctl import --prune --prefix / --skip-leased map.yaml", 0, &warning);
     assert!(!etcd.ok("ekctl import map.yaml 2>&1").contains("warning"));
+
+    // An export records that the key had no lease.
+    etcd.ok("ekctl export > keys.ndjson; ekctl del / --prefix");
+    for command in ["revert --prefix / --dry-run --from keys.ndjson", "import keys.ndjson"] {
+        assert!(!etcd.ok(&format!("ekctl {command} 2>&1")).contains("warning"), "{command}");
+    }
 }
 
 #[test]
@@ -57,5 +63,7 @@ fn file_name_gets_a_warning_but_does_not_choose_the_format() {
     // A forgotten flag must not replace the map, which the user may have edited.
     etcd.exits("ekctl export --out app.yaml", 1, "hint: add --format yaml");
     assert_eq!(start("app.yaml"), b'#');
+    assert!(!etcd.ok("ekctl export --out app.yml.ndjson 2>&1").contains("warning"));
+    etcd.exits("ekctl export --out app.yml.gz --compress auto", 0, "hint: add --format yaml");
     etcd.exits("ekctl snapshot save a.db.gz", 0, "not compressed; add --compress gzip");
 }

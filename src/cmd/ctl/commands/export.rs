@@ -50,7 +50,7 @@ pub(in crate::cmd::ctl) fn explain(error: AnalysisError, session: &Session) -> E
         AnalysisError::Output(error) => return error.into(),
         AnalysisError::Watch(error) => return session.advise_watch(&error),
         AnalysisError::Proxy => {
-            "list a member in --endpoints; through a proxy, this needs read permission for all keys"
+            "list a member in --endpoints; a proxy works only if it lets the user read all keys"
         }
         AnalysisError::LongReplay => "run ekutl on a snapshot",
         AnalysisError::WatchClosed => "run the command again",

@@ -16,6 +16,7 @@ use crate::cmd::selection::{Keys, Positional, SelectorArgs, check_write};
 use crate::cmd::{Error, Progress, formats};
 use crate::inspect::analysis::FileSource;
 use crate::key_file::seed::{KeyFile, Verify};
+use crate::ops::analysis::AnalysisError;
 use crate::ops::edit::{
     Coverage, Mismatch, Revert, Revisions, Undelete, find_mismatch, plan_revert,
 };
@@ -109,7 +110,12 @@ fn undelete(
     let session = context.connect()?;
     let current = session.source(selector, 0)?.revision();
     let (first, last) = revisions.bounds().unwrap_or_default();
-    let last = if revisions.is_open() { current } else { last };
+    // The open range of a failed `del` begins right after the current revision if nothing was deleted.
+    let last = match revisions.is_open() {
+        true if first > current + 1 => first,
+        true => current,
+        false => last,
+    };
     if last > current {
         return Err(Error::new(format!(
             "revision {last} is in the future; the cluster is at {current}"
@@ -125,7 +131,13 @@ fn undelete(
         return Err(Error::new(format!("the values before revision {first} were compacted"))
             .hint("revert to a backup with --from FILE"));
     }
-    let deleted = deleted.map_err(|error| session.explain(error))?;
+    let deleted = deleted.map_err(|error| {
+        let alternative = matches!(error, AnalysisError::Proxy).then(|| {
+            let before = (first - 1).max(1);
+            format!("`--rev {before}` works through any proxy, but also undoes the later changes")
+        });
+        session.explain(error.into()).hints(alternative)
+    })?;
     if deleted.is_empty() {
         return Err(Error::new(format!(
             "revision {revisions} deleted nothing that matches {selector}"

@@ -45,7 +45,7 @@ impl Undo {
         revisions.push(revision + 1..=i64::MAX);
         self.print(&Written { revisions, ..Written::default() });
         write_stderr_line(
-            "note: that covers the failed request, so it also recreates what others delete until then",
+            "note: that covers the failed request, and also what others delete before you run it",
         );
     }
 
