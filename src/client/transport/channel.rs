@@ -18,7 +18,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use tokio::sync::Notify;
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 
 use super::checked::{Checked, check};
 use super::conn::{self, Conn, Health, Times};
@@ -40,6 +40,9 @@ const LONGEST_PAUSE: Duration = Duration::from_secs(10);
 
 /// The timeout for probing whether a server that closed the connection expects TLS.
 const TLS_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The timeout of the dial that confirms the rejection of a client certificate.
+const SECOND_DIAL_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// How long calls wait for an endpoint's first dial. A slower dial continues in the background.
 const SLOW_CONNECT: Duration = Duration::from_secs(2);
@@ -279,9 +282,7 @@ impl Channel {
                     }
                 };
                 let silent = matches!(cause, Cause::Silent(_));
-                // A close before the server's first byte counts as a failed dial. A server that was
-                // only shutting down may be misdiagnosed here. The next dial replaces that
-                // diagnosis.
+                // A close before the server's first byte counts as a failed dial.
                 let closed_early = !spoke && !silent;
                 if closed_early && matches!(cause, Cause::Lost(_)) {
                     cause = self.diagnose_early_close(cause, wants_client_certificate).await;
@@ -310,22 +311,41 @@ impl Channel {
     /// Finds out why a server closed the connection before sending anything.
     async fn diagnose_early_close(&self, cause: Cause, wants_client_certificate: bool) -> Cause {
         if self.endpoint.tls {
-            // If the server requested a client certificate, assume that the certificate was missing
-            // or rejected. The server's TLS alert would confirm this, but a connection reset can
-            // discard the alert.
-            let given = self.shared.trust.has_certificate();
-            let text = if given { CLOSED_AFTER_CERTIFICATE } else { NO_CLIENT_CERTIFICATE };
-            return if wants_client_certificate {
-                Cause::ClientCertificate(text.to_owned())
-            } else {
-                cause
-            };
+            if !wants_client_certificate {
+                return cause;
+            }
+            // A reset can discard the alert of a server that rejects the certificate. A server
+            // that stops closes the connection in the same way, but does not do so twice.
+            let limit = self.shared.times.connect.min(SECOND_DIAL_TIMEOUT);
+            return timeout(limit, self.confirm_rejection()).await.ok().flatten().unwrap_or(cause);
         }
         let limit = self.shared.times.connect.min(TLS_PROBE_TIMEOUT);
         if answers_to_tls(&self.endpoint, &self.shared, limit).await {
             Cause::SpeaksTls
         } else {
             cause
+        }
+    }
+
+    /// Dials again. Returns the cause if the server rejects the client certificate.
+    async fn confirm_rejection(&self) -> Option<Cause> {
+        let has_certificate = self.shared.trust.has_certificate();
+        let stream = match dial(&self.endpoint, &self.shared, || {}).await {
+            Ok((stream, _)) => stream,
+            Err(cause) => return matches!(cause, Cause::ClientCertificate(_)).then_some(cause),
+        };
+        let end = match conn::open(stream, self.shared.times, has_certificate).await {
+            Ok((conn, driver)) => tokio::select! {
+                Ok(()) = conn.established() => return None,
+                (cause, spoke) = driver.run() => (!spoke).then_some(cause)?,
+            },
+            Err(cause) => cause,
+        };
+        let text = if has_certificate { CLOSED_AFTER_CERTIFICATE } else { NO_CLIENT_CERTIFICATE };
+        match end {
+            Cause::ClientCertificate(_) => Some(end),
+            Cause::Lost(_) => Some(Cause::ClientCertificate(text.to_owned())),
+            _ => None,
         }
     }
 

@@ -109,6 +109,14 @@ pub(crate) async fn dial(
     match timeout_at(by, handshake).await {
         // One possible cause is a plaintext server that is waiting for more input.
         Err(_) => Err(Cause::Silent(limit)),
+        // In TLS 1.2, Go rejects a missing certificate with an alert that gives no reason.
+        Ok(Err(error))
+            if tls::is_alert(&error)
+                && asked.load(Ordering::Relaxed)
+                && !trust.has_certificate() =>
+        {
+            Err(Cause::ClientCertificate(tls::NO_CLIENT_CERTIFICATE.to_owned()))
+        }
         Ok(Err(error)) => match handshake_cause(&error, trust.has_certificate()) {
             // A plaintext etcd closes the connection when it receives a TLS hello.
             cause if cause.is_closed_handshake() => {

@@ -71,7 +71,7 @@ impl Proxy {
         // The error messages omit the URL, which may contain a password.
         let invalid =
             |reason| Cause::Socket(format!("{ERROR_PREFIX}URL {reason}; use http://HOST:PORT"));
-        let matcher = Matcher::builder().https(&self.url).build();
+        let matcher = Matcher::builder().https(escape_login(&self.url)).build_lossy();
         let proxy = matcher.intercept(&Uri::from_static("https://endpoint"));
         let proxy = proxy.ok_or_else(|| invalid("is invalid"))?;
         let (uri, authorization) = (proxy.uri(), proxy.basic_auth().cloned());
@@ -100,7 +100,7 @@ impl Proxy {
         }
         let entries: Vec<_> =
             entries().filter_map(|entry| to_curl_syntax(entry, host, port)).collect();
-        let matcher = Matcher::builder().https("http://proxy").no(entries.join(",")).build();
+        let matcher = Matcher::builder().https("http://proxy").no(entries.join(",")).build_lossy();
         let uri = format!("https://{}", authority(host, port)).parse::<Uri>();
         uri.is_ok_and(|uri| matcher.intercept(&uri).is_none())
     }
@@ -110,6 +110,14 @@ impl fmt::Debug for Proxy {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let without_password = self.url.rsplit('@').next().unwrap_or_default();
         f.debug_tuple("Proxy").field(&without_password).field(&self.exceptions).finish()
+    }
+}
+
+/// Escapes each `@` in the login. Go ends the login at the last one, and [`Matcher`] at the first.
+fn escape_login(url: &str) -> String {
+    match url.rsplit_once('@') {
+        Some((start, host)) => format!("{}@{host}", start.replace('@', "%40")),
+        None => url.to_owned(),
     }
 }
 
@@ -191,6 +199,16 @@ mod tests {
         ] {
             let tunnel = Proxy::new("proxy.test:3128", no_proxy).tunnel_to(host, 2379).unwrap();
             assert_eq!(tunnel.is_none(), direct, "{host} with NO_PROXY={no_proxy}");
+        }
+    }
+
+    #[test]
+    fn login_ends_at_the_last_at_sign() {
+        for url in ["http://u:p@ss@proxy.test:1", "u:p%40ss@proxy.test:1"] {
+            let tunnel = Proxy::new(url, "").tunnel_to("etcd.test", 1).unwrap().unwrap();
+            assert_eq!(tunnel.host, "proxy.test");
+            // This is `u:p@ss` in base64.
+            assert_eq!(tunnel.authorization.unwrap(), "Basic dTpwQHNz");
         }
     }
 

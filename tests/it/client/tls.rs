@@ -1,5 +1,7 @@
 //! Tests of TLS connections and their failure causes, with generated certificates.
 
+use std::sync::atomic::{AtomicUsize, Ordering};
+
 use etcdkit::client::{Cause, Client, Config, ConfigError, Error, Tls};
 use rcgen::{BasicConstraints, CertificateParams, IsCa, KeyPair};
 
@@ -89,6 +91,27 @@ async fn disconnect_is_not_blamed_on_a_certificate_that_was_never_requested() {
     assert!(matches!(cause(&client).await, Cause::ClientCertificate(_)));
     let other = cause(&client.at(&format!("https://{}", closing.endpoint()))).await;
     assert!(matches!(other, Cause::Lost(_)), "{other}");
+}
+
+#[tokio::test]
+async fn disconnect_is_blamed_on_the_certificate_only_if_it_repeats() {
+    let dir = tempfile::tempdir().unwrap();
+    let ours = Authority::new();
+    let pair = ours.issue(&["127.0.0.1"]);
+    let [ca, cert, key] = [("ca", &ours.pem()), ("cert", &pair.cert), ("key", &pair.key)]
+        .map(|(name, text)| Some(write_file(dir.path(), name, text)));
+    let tls = Tls { ca, cert, key, ..Tls::default() };
+    for repeats in [false, true] {
+        let (acceptor, dials) = (acceptor(&pair, Some(&ours)), AtomicUsize::new(0));
+        let server = RawServer::start(move |socket| {
+            let shakes_hands = repeats || dials.fetch_add(1, Ordering::Relaxed) == 0;
+            let handshake = shakes_hands.then(|| acceptor.accept(socket));
+            async move { drop(futures_util::future::OptionFuture::from(handshake).await) }
+        })
+        .await;
+        let cause = cause(&client(&format!("https://{}", server.endpoint()), tls.clone())).await;
+        assert_eq!(matches!(cause, Cause::ClientCertificate(_)), repeats, "{cause}");
+    }
 }
 
 #[tokio::test]
