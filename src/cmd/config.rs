@@ -2,12 +2,22 @@
 //!
 //! As in etcd, `<PREFIX>_<FLAG>` sets an inherited flag that is not on the command line.
 
+pub(super) mod connection;
 pub(super) mod contexts;
+pub(super) mod local_server;
 
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
 
 use super::parser::Inherited;
+
+/// The prefix of the variables of `ekctl`.
+pub(super) const PREFIX: &str = "ETCDCTL";
+
+/// Returns the variable of a global flag of `ekctl`.
+pub(super) fn variable_of(flag: &str) -> String {
+    format!("{PREFIX}_{}", flag.to_uppercase().replace('-', "_"))
+}
 
 /// An environment variable that could not be applied.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -3,6 +3,7 @@
 use std::fmt::Display;
 use std::io;
 
+use super::config::connection::{Setting, Sources};
 use super::output::{ShowError, write_stderr};
 use super::{Exit, Mode};
 use crate::diagnostic::Diagnostic;
@@ -22,6 +23,8 @@ struct Inner {
     exit: Exit,
     compat_text: Option<String>,
     compat_exit: Option<Exit>,
+    /// The connection settings that may be at fault, until a note names their sources.
+    suspects: &'static [Setting],
 }
 
 /// What callers may need to know about an error. They must not inspect its text.
@@ -60,7 +63,14 @@ impl Error {
     pub(crate) fn with(exit: Exit, diagnostic: impl Into<Diagnostic>) -> Self {
         let diagnostic = diagnostic.into();
         let kind = ErrorKind::Other;
-        Self(Box::new(Inner { kind, diagnostic, exit, compat_text: None, compat_exit: None }))
+        Self(Box::new(Inner {
+            kind,
+            diagnostic,
+            exit,
+            compat_text: None,
+            compat_exit: None,
+            suspects: &[],
+        }))
     }
 
     /// Ends a command that has already reported its problem.
@@ -104,6 +114,18 @@ impl Error {
 
     pub(crate) fn hints(self, hints: impl IntoIterator<Item: Display>) -> Self {
         self.map_diagnostic(|diagnostic| diagnostic.hints(hints))
+    }
+
+    pub(crate) fn suspect(mut self, settings: &'static [Setting]) -> Self {
+        self.0.suspects = settings;
+        self
+    }
+
+    /// Adds a note for each suspected setting that a variable or a context has supplied.
+    pub(crate) fn name_sources(mut self, sources: &Sources) -> Self {
+        let suspects = std::mem::take(&mut self.0.suspects);
+        let notes = suspects.iter().filter_map(|setting| sources.describe(*setting));
+        self.map_diagnostic(|diagnostic| notes.fold(diagnostic, Diagnostic::note))
     }
 
     /// Removes the hints, so that a caller that knows more can give its own.

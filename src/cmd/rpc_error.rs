@@ -1,5 +1,6 @@
 //! Turns the errors of a cluster into command errors, with a hint for each common cause.
 
+use super::config::connection::Setting;
 use super::{Error, ErrorKind};
 use crate::analysis::SourceError;
 use crate::client::{self, Cause, Code, NO_CLIENT_CERTIFICATE, Outcome, WatchError};
@@ -17,6 +18,41 @@ impl From<&client::Error> for Error {
             .with_compat_text(error.upstream_text())
             .with_kind(ErrorKind::Rejected(messages.collect()))
             .hints(hint(error))
+            .suspect(suspects(error))
+    }
+}
+
+/// Returns the connection settings that can cause `error`.
+pub(crate) fn suspects(error: &client::Error) -> &'static [Setting] {
+    use client::ConfigError::{CertificateWithoutKey, File, KeyMismatch, NoPem, Tls};
+    let failures = error.failures();
+    let is_unreached = |cause: &Cause| {
+        matches!(
+            cause,
+            Cause::BadAddress(_)
+                | Cause::Resolve { .. }
+                | Cause::Refused
+                | Cause::ConnectTimedOut(_)
+                | Cause::Socket(_)
+                | Cause::Silent(_)
+                | Cause::NotHttp2(_)
+        )
+    };
+    match error {
+        client::Error::Login(error) => suspects(error),
+        client::Error::Config(
+            CertificateWithoutKey(_) | File { .. } | KeyMismatch { .. } | NoPem { .. } | Tls(_),
+        ) => &[Setting::Tls],
+        // The right credentials fail in the same way on the wrong server.
+        _ if error.is(errors::AUTH_FAILED) || error.is(errors::INVALID_AUTH_TOKEN) => {
+            &[Setting::Endpoints, Setting::Login]
+        }
+        _ if failures.iter().any(|it| it.cause.is_tls_failure()) => {
+            &[Setting::Endpoints, Setting::Tls]
+        }
+        client::Error::Unreachable(_) => &[Setting::Endpoints],
+        _ if failures.iter().any(|it| is_unreached(&it.cause)) => &[Setting::Endpoints],
+        _ => &[],
     }
 }
 

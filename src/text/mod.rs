@@ -9,4 +9,4 @@ pub(crate) mod shell;
 pub(crate) mod size;
 
 pub(crate) use encoding::{decode_text, to_utf8};
-pub(crate) use plural::count;
+pub(crate) use plural::{and_list, count};

@@ -1,4 +1,4 @@
-//! Counts in messages.
+//! Counts and lists in messages.
 
 /// Formats a number and a noun with a regular plural: `1 key`, `2 keys`, `2 entries`.
 pub(crate) fn count(number: u64, noun: &str) -> String {
@@ -6,5 +6,13 @@ pub(crate) fn count(number: u64, noun: &str) -> String {
         _ if number == 1 => format!("1 {noun}"),
         Some(stem) if !stem.ends_with(['a', 'e', 'o', 'u']) => format!("{number} {stem}ies"),
         _ => format!("{number} {noun}s"),
+    }
+}
+
+/// Joins words as a sentence does: `a`, `a and b`, `a, b and c`.
+pub(crate) fn and_list(words: &[String]) -> String {
+    match words {
+        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
+        _ => words.concat(),
     }
 }

@@ -39,7 +39,9 @@ pub(crate) fn split(text: &str) -> Vec<String> {
 /// Quotes one word for a POSIX shell. Member names and URLs can come from untrusted files.
 pub(crate) fn quote(word: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "_-+=:,./@%".contains(c);
-    if !word.is_empty() && word.chars().all(is_plain) {
+    // zsh replaces `=NAME` with the path of a command, in an assignment also after a colon.
+    let expands_in_zsh = word.starts_with('=') || word.contains(":=");
+    if !word.is_empty() && !expands_in_zsh && word.chars().all(is_plain) {
         return word.to_owned();
     }
     format!("'{}'", word.replace('\'', r"'\''"))

@@ -9,15 +9,12 @@
 //!     password-file: /run/secrets/etcd
 //! ```
 //!
-//! Each key is the flag of the same name. Flags and variables take precedence, but they must not
-//! send a context's password to another cluster; see [`apply`]. `read-only`, `engine`,
-//! `api-server` and `deployment` have no flag.
+//! Each key is the flag of the same name. `read-only`, `engine`, `api-server` and `deployment` have
+//! no flag. [`super::connection`] decides when a context applies.
 
 use std::collections::BTreeMap;
-use std::ffi::OsString;
 use std::fs::{self, DirBuilder, File, OpenOptions, TryLockError};
 use std::io::{self, Write};
-use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -26,16 +23,17 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use crate::client::members::same_address;
 use crate::client::remove_logins;
 use crate::cmd::output::yaml;
-use crate::cmd::parser::Inherited;
-use crate::container::Origin;
 use crate::diagnostic::Diagnostic;
 use crate::excerpt::Url;
 use crate::maintain::AtomicFile;
 use crate::password;
 use crate::pb::redact::debug_only;
+
+/// The flags that decide which cluster a command reaches.
+pub(crate) const CLUSTER_FLAGS: [&str; 5] =
+    ["endpoints", "discovery-srv", "container", "pod", "kube-context"];
 
 const MAX_FILE_SIZE: u64 = 1 << 20;
 const MASK: &str = "***";
@@ -150,6 +148,20 @@ pub(crate) fn config_path() -> Result<PathBuf, ContextError> {
         _ => return Err(ContextError::NoConfigDir),
     };
     Ok(directory.join("ekctl/config.yaml"))
+}
+
+/// The user's contexts, and the file that holds them.
+#[derive(Debug)]
+pub(crate) struct SavedContexts {
+    pub(crate) file: PathBuf,
+    pub(crate) contexts: Contexts,
+}
+
+impl SavedContexts {
+    pub(crate) fn load() -> Result<Self, ContextError> {
+        let file = config_path()?;
+        Ok(Self { contexts: Contexts::read(&file)?, file })
+    }
 }
 
 impl Contexts {
@@ -283,7 +295,7 @@ impl ClusterContext {
     }
 
     /// Returns whether `value` of one of the [`CLUSTER_FLAGS`] repeats a saved one.
-    fn has_target(&self, flag: &str, value: &String) -> bool {
+    pub(super) fn has_target(&self, flag: &str, value: &String) -> bool {
         match flag {
             "endpoints" => {
                 Url::new(value).is_among(&Vec::from_iter(self.endpoints.iter().map(Url::new)))
@@ -322,39 +334,24 @@ impl ClusterContext {
         settings
     }
 
-    /// Sets the flags that are still unset. Credentials apply together or not at all.
-    pub(crate) fn apply(&self, name: &str, inherited: &mut Inherited) -> Result<(), ContextError> {
+    /// Returns the name and the text of each flag that the context sets, apart from the password.
+    pub(super) fn flag_values(&self) -> Vec<(String, String)> {
         let mut settings = self.settings();
         let has_flag =
             |key: &str| !["read-only", "engine", "api-server", "deployment"].contains(&key);
         settings.retain(|key, _| !key.starts_with("password") && has_flag(key));
-        if inherited.is_given("user") || inherited.is_given("auth-jwt-token") {
-            settings.retain(|flag, _| flag != "user" && flag != "auth-jwt-token");
-        } else if self.user.is_some()
-            && !inherited.is_given("password")
-            && let Some(password) = self.password(name)?
-        {
-            settings.insert("password".to_owned(), password.into());
-        }
-        settings.insert("context".to_owned(), name.into());
-        settings.retain(|flag, _| !inherited.is_given(flag));
-        for (flag, value) in settings {
-            let text = match value {
-                Value::String(text) => text,
-                Value::Array(items) => {
-                    items.iter().filter_map(Value::as_str).map(csv).collect::<Vec<_>>().join(",")
-                }
-                other => other.to_string(),
-            };
-            if let Err(reason) = inherited.set(&flag, text.as_bytes()) {
-                return Err(ContextError::BadValue { context: name.to_owned(), flag, reason });
+        let text = |value| match value {
+            Value::String(text) => text,
+            Value::Array(items) => {
+                items.iter().filter_map(Value::as_str).map(csv).collect::<Vec<_>>().join(",")
             }
-        }
-        Ok(())
+            other => other.to_string(),
+        };
+        settings.into_iter().map(|(flag, value)| (flag, text(value))).collect()
     }
 
     /// Returns the password from the context's configured source, or `None` if there is no source.
-    fn password(&self, name: &str) -> Result<Option<String>, ContextError> {
+    pub(super) fn password(&self, name: &str) -> Result<Option<String>, ContextError> {
         let failed = |reason: String| ContextError::Password { context: name.to_owned(), reason };
         let password = match (&self.password_command, &self.password_file) {
             (Some(command), _) => run_password_command(command)
@@ -400,127 +397,6 @@ fn csv(item: &str) -> String {
     } else {
         item.to_owned()
     }
-}
-
-/// The flags that decide which cluster a command reaches.
-pub(crate) const CLUSTER_FLAGS: [&str; 5] =
-    ["endpoints", "discovery-srv", "container", "pod", "kube-context"];
-
-pub(crate) fn values(flags: &Inherited, flag: &str) -> Vec<String> {
-    let given = flags.given.iter().filter(|given| given.name == flag);
-    let text = |value: &OsString| String::from_utf8_lossy(value.as_bytes()).into_owned();
-    given.flat_map(|given| given.values.iter().map(text)).collect()
-}
-
-/// The effects of a context that are not flags.
-#[derive(Debug, Default)]
-pub(crate) struct Applied {
-    /// One note for each flag or context that is ignored.
-    pub(crate) notes: Vec<String>,
-    /// The name of the context that was applied.
-    pub(crate) name: Option<String>,
-    /// The name of the read-only context that guards the command.
-    pub(crate) read_only: Option<String>,
-    /// An overridden read-only context and its container. Only the engine knows whether
-    /// `--container` is another name for that container.
-    pub(crate) guarded_container: Option<(String, String)>,
-    pub(crate) origin: Origin,
-}
-
-/// Sets flags from the selected context. `line` has the flags from the command line, and
-/// `inherited` also has those from variables. Two rules keep a context's password from reaching
-/// another cluster:
-///
-/// - `--context` on the command line overrides variables that select a cluster. It conflicts
-///   with flags that select one, unless they list only the context's own endpoints.
-/// - Any other context is ignored if a flag or variable selects a cluster.
-///
-/// Afterwards, `--context` names the context that was applied, if any.
-pub(crate) fn apply(
-    inherited: &mut Inherited,
-    line: &Inherited,
-    may_prompt: bool,
-) -> Result<Applied, ContextError> {
-    let name_in = |flags| values(flags, "context").pop().filter(|name| !name.is_empty());
-    let typed = name_in(line);
-    let named = name_in(inherited);
-    if typed.is_none()
-        && let Some(flag) = CLUSTER_FLAGS.iter().find(|flag| inherited.is_given(flag))
-    {
-        inherited.given.retain(|given| given.name != "context");
-        let overridden = |name| format!("--{flag} overrides context {name}");
-        let guard = guard_for(named.as_deref(), inherited).unwrap_or_default();
-        return Ok(Applied { notes: Vec::from_iter(named.map(overridden)), ..guard });
-    }
-    let file = match config_path() {
-        Ok(file) => file,
-        // A missing home directory is an error only if a context was requested.
-        Err(_) if named.is_none() => return Ok(Applied::default()),
-        Err(error) => return Err(error),
-    };
-    let contexts = Contexts::read(&file)?;
-    let Some((name, context)) = contexts.chosen(named.as_deref(), &file)? else {
-        return Ok(Applied::default());
-    };
-    let mut notes = Vec::new();
-    for flag in CLUSTER_FLAGS {
-        if !context.selects_cluster() || !inherited.is_given(flag) {
-            continue;
-        }
-        if !line.is_given(flag) {
-            inherited.given.retain(|given| given.name != flag);
-            notes.push(format!("context {name} overrides the environment variable for --{flag}"));
-        } else if !values(line, flag).iter().all(|each| context.has_target(flag, each)) {
-            return Err(ContextError::ClusterConflict { context: name.to_owned(), flag });
-        }
-    }
-    let service = "discovery-srv-name";
-    if typed.is_some()
-        && context.discovery_srv_name.is_some()
-        && inherited.is_given(service)
-        && !line.is_given(service)
-    {
-        inherited.given.retain(|given| given.name != service);
-        notes.push(format!("context {name} overrides the environment variable for --{service}"));
-    }
-    // An empty `--context` would otherwise keep its value.
-    inherited.given.retain(|given| given.name != "context");
-    // A password command can open a prompt of its own.
-    let password_command = context.password_command.clone().filter(|_| may_prompt);
-    ClusterContext { password_command, ..context.clone() }.apply(name, inherited)?;
-    let read_only = (context.read_only == Some(true)).then(|| name.to_owned());
-    let runtime = context.engine.clone().or(context.api_server.clone());
-    let origin = Origin { runtime, deployment: context.deployment.clone() };
-    Ok(Applied { notes, name: Some(name.to_owned()), read_only, guarded_container: None, origin })
-}
-
-/// Returns the guard of the selected context if it is read-only. It applies if `flags` name its target.
-///
-/// The command does not use that context, so a file that cannot be read is no error.
-fn guard_for(named: Option<&str>, flags: &Inherited) -> Option<Applied> {
-    let file = config_path().ok()?;
-    let contexts = Contexts::read(&file).ok()?;
-    let (name, context) = contexts.chosen(named, &file).ok()??;
-    let is_own = |url: &String| context.endpoints.iter().any(|own| same_address(own, url));
-    // A Pod without a namespace or a kubectl context may be the saved one.
-    let is_own_pod = |pod: &String| {
-        let Some((namespace, own)) = context.pod.as_ref().and_then(|it| it.split_once('/')) else {
-            return context.pod.as_ref() == Some(pod);
-        };
-        let (typed, name) = pod.split_once('/').unwrap_or((namespace, pod));
-        // The Pods of a Deployment are named DEPLOYMENT-HASH-SUFFIX.
-        let deployment = name.rsplitn(3, '-').nth(2);
-        typed == namespace
-            && (name == own || deployment.is_some() && deployment == context.deployment.as_deref())
-            && values(flags, "kube-context").iter().all(|it| context.has_target("kube-context", it))
-    };
-    let is_named = values(flags, "endpoints").iter().any(is_own)
-        || values(flags, "pod").iter().any(is_own_pod);
-    (context.read_only == Some(true)).then(|| Applied {
-        read_only: is_named.then(|| name.to_owned()),
-        guarded_container: context.container.clone().map(|container| (name.to_owned(), container)),
-        ..Applied::default()
-    })
 }
 
 #[cfg(test)]

@@ -53,9 +53,10 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
         context.report_surplus();
     }
     let mut done = explain_format(done, &context);
-    // A hint of `make-mirror` can be about the destination.
+    // An error of `make-mirror` can be about the destination.
     if !matches!(line.args.command, Command::MakeMirror(_)) {
         done = done.map_err(|error| context.add_target_to_hints(error));
+        done = done.map_err(|error| error.name_sources(&context.sources));
     }
     // Partial output goes before the error message.
     let flushed = context.out.flush().map_err(Error::from);

@@ -2,6 +2,7 @@
 
 mod flags;
 mod import;
+mod overrides;
 mod show;
 mod trial;
 
@@ -181,14 +182,19 @@ pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(),
             if !args.args.is_empty() {
                 return Err(Error::usage("context list takes no arguments"));
             }
-            show(&List(&Contexts::read(&file)?), context)
+            let all = Contexts::read(&file)?;
+            show(&List(&all), context)?;
+            warn_about_variables(&all, &file, all.current.as_deref(), context)
         }
         ContextCommand::Show(args) => {
             let selected = Some(context.globals.context.clone()).filter(|name| !name.is_empty());
             let wanted = if args.args.is_empty() { selected } else { Some(name(&args.args)?) };
             let all = Contexts::read(&file)?;
             match all.chosen(wanted.as_deref(), &file)? {
-                Some((name, chosen)) => show(&Details { name, chosen }, context),
+                Some((name, chosen)) => {
+                    show(&Details { name, chosen }, context)?;
+                    warn_about_variables(&all, &file, Some(name), context)
+                }
                 None if all.contexts.is_empty() => {
                     Err(Error::new("no contexts are saved")
                         .hint("create one with `ekctl context add`"))
@@ -237,5 +243,18 @@ fn save(
 
 fn confirm(all: &Contexts, file: &Path, name: &str, context: &mut Context) -> Result<(), Error> {
     let is = if all.current.as_deref() == Some(name) { "the current context" } else { "saved" };
-    Ok(writeln!(context.out, "context {name} is {is}, in {}", file.display())?)
+    writeln!(context.out, "context {name} is {is}, in {}", file.display())?;
+    warn_about_variables(all, file, Some(name), context)
+}
+
+/// Prints the warnings below the command's output, where they are read last.
+fn warn_about_variables(
+    all: &Contexts,
+    file: &Path,
+    subject: Option<&str>,
+    context: &mut Context,
+) -> Result<(), Error> {
+    context.out.flush()?;
+    overrides::warn(all, file, subject, context);
+    Ok(())
 }

@@ -8,7 +8,7 @@ use crate::client::choice::{Candidate, Standing};
 use crate::client::members::Topology;
 use crate::cmd::ctl::session::{Context, MemberRef, Session, runtime};
 use crate::cmd::output::Note;
-use crate::cmd::rpc_error::NO_LEADER;
+use crate::cmd::rpc_error::{NO_LEADER, suspects};
 use crate::cmd::{Error, Mode, formats};
 use crate::pb::etcdserverpb::MoveLeaderRequest;
 
@@ -134,7 +134,12 @@ fn no_current_member(session: &Session, candidates: &[Candidate]) -> Error {
             Error::usage(format!("no leader endpoint given at [{list}]")).hints(hint)
         }
         failures => {
+            let cause = candidates.iter().find_map(|each| match &each.standing {
+                Standing::Unreachable(error) | Standing::Unconfirmed(error) => Some(error),
+                _ => None,
+            });
             Error::new(format!("none of the reachable endpoints is the leader ({failures})"))
+                .suspect(cause.map(suspects).unwrap_or_default())
         }
     }
 }

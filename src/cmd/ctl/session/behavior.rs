@@ -21,6 +21,8 @@ pub(crate) struct Behavior {
     pub(crate) pins_cluster: bool,
     /// Saved contexts and `--password-file` apply, and `--debug` hides the secrets.
     pub(crate) uses_saved_settings: bool,
+    /// Discovery fails without a usable record. etcdctl falls back to `--endpoints` or its default.
+    pub(crate) requires_srv_record: bool,
     /// `--debug` also prints each attempt of a call.
     pub(crate) traces_calls: bool,
     /// Endpoints lose their logins before any use. etcdctl prints them as they were given.
@@ -51,6 +53,7 @@ impl Behavior {
             checks_leader: is_native,
             pins_cluster: is_native,
             uses_saved_settings: is_native,
+            requires_srv_record: is_native,
             traces_calls: is_native,
             removes_logins: is_native,
             has_extra_formats: is_native,

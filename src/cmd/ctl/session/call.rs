@@ -9,6 +9,7 @@ use super::attempt_log::{NEVER_READY, balancer_text, log_attempt, target};
 use super::leader::MIN_PROBE_TIMEOUT;
 use super::{Behavior, CommandRuntime};
 use crate::client::{self, Cause, Client, Identity, LoggedIn};
+use crate::cmd::config::connection::Sources;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine, client_warns};
 use crate::cmd::output::{OutputOptions, warn, write_stderr_line};
@@ -30,6 +31,7 @@ pub(crate) struct Session {
     pub(crate) output: OutputOptions,
     pub(crate) globals: Globals,
     pub(crate) client: Client,
+    pub(super) sources: Sources,
     pub(super) logger: &'static str,
     pub(super) read_only_hint: Option<&'static str>,
     pub(super) logs_in: bool,
@@ -201,10 +203,7 @@ impl Session {
         if error.is(errors::PERMISSION_DENIED) {
             return self.name_user(failure);
         }
-        match self.endpoint_origin(error) {
-            Some(note) => failure.map_diagnostic(|it| it.note(note)),
-            None => failure,
-        }
+        failure.name_sources(&self.sources)
     }
 
     /// Returns a hint for an error that the content of the client certificate explains.
@@ -230,21 +229,6 @@ impl Session {
         if self.behavior.warns && self.block_on(self.client.at(endpoint).is_grpc_proxy()) {
             let text = format!("{endpoint} is a gRPC proxy, so any member may have served this");
             write_stderr_line(Diagnostic::warning(text).hint(LIST_MEMBERS));
-        }
-    }
-
-    /// Returns a note that names the saved context, if its endpoints cannot be reached. The current
-    /// context applies without a flag, so the user may not know where the address came from.
-    fn endpoint_origin(&self, error: &client::Error) -> Option<String> {
-        let context = &self.globals.context;
-        match error {
-            client::Error::Login(error) => self.endpoint_origin(error),
-            client::Error::Unreachable(_) | client::Error::Deadline { .. }
-                if !context.is_empty() =>
-            {
-                Some(format!("the endpoints come from context {context}"))
-            }
-            _ => None,
         }
     }
 

@@ -8,12 +8,15 @@ use std::time::Instant;
 
 use clap::{Args, FromArgMatches};
 
-use super::{Behavior, Reach, Session, Setup, empty_target, password_file, runtime, workload};
+use super::discovery::discover;
+use super::{Behavior, Reach, Session, Setup, empty_target};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
-use crate::cmd::config::contexts::{Applied, ClusterContext};
-use crate::cmd::config::{self, VariableIssue};
+use crate::cmd::config::connection::{self, Connection, Setting, Sources};
+use crate::cmd::config::contexts::{ClusterContext, SavedContexts};
+use crate::cmd::config::local_server::LocalServer;
+use crate::cmd::config::{self, PREFIX, VariableIssue};
 use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
@@ -24,8 +27,6 @@ use crate::container::{Routes, Workload};
 use crate::deployment::{Access, Target};
 use crate::excerpt::Url;
 use crate::pb::redact::debug_only;
-
-const PREFIX: &str = "ETCDCTL";
 
 /// What every command receives: the mode, the global flags and stdout.
 pub(crate) struct Context {
@@ -38,6 +39,8 @@ pub(crate) struct Context {
     pub(crate) globals: Globals,
     pub(crate) inherited: Inherited,
     pub(crate) reach: Reach,
+    /// Where the connection settings came from, after `configure`.
+    pub(crate) sources: Sources,
     /// The quoted flags that select this command's container or Pod, after `configure`.
     pub(super) target_flags: Option<String>,
     started: Instant,
@@ -73,6 +76,7 @@ impl Context {
             globals,
             inherited,
             reach: Reach::Any,
+            sources: Sources::default(),
             target_flags: None,
             started,
             asked_for_password: false,
@@ -120,9 +124,11 @@ impl Context {
 
     /// Creates an isolated context with only the settings of `cluster`.
     pub(crate) fn trial(&self, cluster: &ClusterContext) -> Result<Self, Error> {
-        let mut inherited = self.inherited.clone();
-        inherited.given.clear();
-        cluster.apply("", &mut inherited)?;
+        let Connection { flags: mut inherited, password, .. } =
+            connection::resolve_alone(cluster, &self.inherited)?;
+        if let Some(password) = password {
+            password.read_into(&mut inherited, true)?;
+        }
         Ok(Self { reach: Reach::Any, ..Self::isolated(globals_of(&inherited)?, inherited) })
     }
 
@@ -199,22 +205,8 @@ impl Context {
     /// Like `configure`, but does not warn about the variables in `known`.
     pub(crate) fn configure_knowing(&mut self, known: &[&str]) -> Result<Setup, Error> {
         self.report_surplus();
-        let mut inherited = self.inherited.clone();
-        if self.reads_variables {
-            for issue in config::apply(PREFIX, &mut inherited, known) {
-                self.report_variable(&issue)?;
-            }
-        }
-        let mut applied = Applied::default();
-        if self.behavior.uses_saved_settings {
-            password_file::apply(&mut inherited, &self.inherited)?;
-            workload::choose_target(&mut inherited, &self.inherited)?;
-            applied = config::contexts::apply(&mut inherited, &self.inherited, self.may_prompt)
-                .map_err(Error::usage)?;
-            for note in &applied.notes {
-                write_stderr(&format!("note: {note}\n"));
-            }
-        }
+        let Connection { flags: inherited, context, read_only, guarded_container, origin, .. } =
+            self.resolve(known)?;
         let globals = if inherited.given == self.inherited.given {
             self.globals.clone().without_empty()
         } else {
@@ -238,7 +230,8 @@ impl Context {
         let mut tls = self.tls(&globals)?;
         self.reject_lone_key(&tls)?;
         if !globals.discovery_srv.is_empty() {
-            discover(&mut globals, &mut tls)?;
+            globals.endpoints = discover(&globals, &mut tls, self.behavior)
+                .map_err(|error| error.suspect(&[Setting::Endpoints]))?;
         }
         let identity = self.identity(&globals)?;
         let format = self.format(&globals.write_out)?;
@@ -250,23 +243,24 @@ impl Context {
             configured_endpoints: globals.endpoints.clone(),
             globals,
             inherited,
+            sources: self.sources.clone(),
             output,
             tls,
             identity,
             pin,
-            read_only: applied.read_only.map(|name| format!("context {name}")),
+            read_only: read_only.map(|name| format!("context {name}")),
             read_only_hint: None,
             on_change: None,
             routes: Routes::default(),
             expected_members: BTreeMap::new(),
         };
-        if let Some(name) = &applied.name {
+        if let Some(name) = &context {
             empty_target::guard(&mut setup, name, &self.inherited);
         }
         if let Some(selector) = setup.globals.selector()? {
-            setup.reach_workload(&selector, &applied.origin, self.reach)?;
+            setup.reach_workload(&selector, &origin, self.reach)?;
             if let Some((context, _)) =
-                applied.guarded_container.filter(|(_, name)| setup.reaches_container(name))
+                guarded_container.filter(|(_, name)| setup.reaches_container(name))
             {
                 setup.read_only = Some(format!("context {context}"));
             }
@@ -281,6 +275,29 @@ impl Context {
             self.started = Instant::now();
         }
         Ok(setup)
+    }
+
+    /// Merges the variables and the saved context into the flags, and reads the password.
+    fn resolve(&mut self, known: &[&str]) -> Result<Connection, Error> {
+        let mut flags = self.inherited.clone();
+        if self.reads_variables {
+            for issue in config::apply(PREFIX, &mut flags, known) {
+                self.report_variable(&issue)?;
+            }
+        }
+        if !self.behavior.uses_saved_settings {
+            return Ok(Connection { flags, ..Connection::default() });
+        }
+        let (local, saved) = (LocalServer::from_environment(), SavedContexts::load());
+        let mut connection = connection::resolve(&self.inherited, flags, &local, saved)?;
+        for note in &connection.notes {
+            write_stderr(&format!("note: {note}\n"));
+        }
+        self.sources = connection.sources.clone();
+        if let Some(password) = connection.password.take() {
+            password.read_into(&mut connection.flags, self.may_prompt)?;
+        }
+        Ok(connection)
     }
 
     fn remove_logins(&self, endpoints: &mut [String]) {
@@ -301,7 +318,7 @@ impl Context {
         warn_ignored(&surplus, self.behavior);
     }
 
-    /// Reports a variable that could not be applied. Fails if the mode treats that as fatal.
+    /// Reports a variable that could not be  Fails if the mode treats that as fatal.
     fn report_variable(&self, issue: &VariableIssue) -> Result<(), Error> {
         match (issue, self.mode) {
             (VariableIssue::Shadowed { variable, .. }, Mode::Compat) => {
@@ -420,6 +437,7 @@ impl Context {
             configured_endpoints: endpoints.clone(),
             globals: Globals { endpoints, context: String::new(), ..self.globals.clone() },
             inherited: self.inherited.clone(),
+            sources: Sources::default(),
             output: OutputOptions::of(Format::Simple),
             tls,
             identity,
@@ -489,29 +507,6 @@ fn debug_lines(inherited: &Inherited, known: &[&str], hides_secrets: bool) -> St
         format!("{PREFIX}_{name}={value}\n")
     };
     values.into_iter().map(line).collect()
-}
-
-/// Replaces the endpoints with those from DNS SRV records, if there are any.
-fn discover(globals: &mut Globals, tls: &mut Tls) -> Result<(), Error> {
-    let domain = &globals.discovery_srv;
-    let name = Some(&*globals.discovery_srv_name);
-    let found = runtime()?.block_on(client::discover(domain, name));
-    let mut found = found.map_err(Error::new)?;
-    if !globals.insecure_discovery {
-        found.retain(|endpoint| {
-            let secure = Url::new(endpoint).is_https();
-            if !secure {
-                write_stderr(&format!("ignoring discovered insecure endpoint {endpoint:?}\n"));
-            }
-            secure
-        });
-        // Verify the requested domain, because forged SRV records could name any host.
-        tls.server_name.get_or_insert_with(|| domain.clone());
-    }
-    if !found.is_empty() {
-        globals.endpoints = found;
-    }
-    Ok(())
 }
 
 /// Converts the merged flag values to their typed form.

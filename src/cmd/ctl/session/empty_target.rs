@@ -6,11 +6,11 @@ use std::sync::{Arc, Once};
 
 use super::Setup;
 use crate::client::ChangeHook;
-use crate::cmd::config::{self, contexts};
+use crate::cmd::config::local_server::ENDPOINTS;
+use crate::cmd::config::{self, connection};
 use crate::cmd::output::{single_line, warn, write_stderr_line};
 use crate::cmd::parser::Inherited;
 
-const ENDPOINTS: &str = "ETCDCTL_ENDPOINTS";
 const CONTEXT: &str = "ETCDCTL_CONTEXT";
 /// The variables that replace the current context if they have a value.
 const TARGETS: [&str; 5] =
@@ -23,7 +23,7 @@ fn is_empty(variable: &str) -> bool {
 /// Refuses or announces changes through the applied `context`. `line` has the typed flags.
 pub(super) fn guard(setup: &mut Setup, context: &str, line: &Inherited) {
     let context = single_line(context);
-    let (empty, is_named) = match contexts::values(line, "context").pop().as_deref() {
+    let (empty, is_named) = match connection::values(line, "context").pop().as_deref() {
         Some("") => (Some("--context"), false),
         Some(_) => return,
         None => (TARGETS.into_iter().find(|it| is_empty(it)), config::variable(CONTEXT).is_some()),

@@ -12,6 +12,7 @@ use super::{Behavior, CommandRuntime, Session, runtime};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, ChangeHook, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
 use crate::cmd::compat::go_error;
+use crate::cmd::config::connection::{Setting, Sources};
 use crate::cmd::config::contexts::CLUSTER_FLAGS;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::check_client_level;
@@ -31,6 +32,7 @@ pub(crate) struct Setup {
     pub(crate) globals: Globals,
     /// The inherited flags, including those that variables set.
     pub(crate) inherited: Inherited,
+    pub(super) sources: Sources,
     pub(crate) output: OutputOptions,
     /// The endpoints before `--member` replaced them.
     pub(crate) configured_endpoints: Vec<String>,
@@ -114,7 +116,13 @@ impl Setup {
             warn("the first endpoint uses TLS, so the http:// endpoints use it too");
         }
         let client = self.new_client(config)?;
+        // `--cluster` and `--member` take their endpoints from the member list.
+        let sources = match endpoints.iter().any(|it| self.configured_endpoints.contains(it)) {
+            true => self.sources.clone(),
+            false => self.sources.clone().without(Setting::Endpoints),
+        };
         Ok(Session {
+            sources,
             mode: self.mode,
             behavior: self.behavior,
             output: self.output,
@@ -150,7 +158,7 @@ impl Setup {
             .read_only(self.read_only.as_deref())
             .on_change(self.on_change.clone())
             .build()
-            .map_err(|error| creation_error(&error))
+            .map_err(|error| creation_error(&error).name_sources(&self.sources))
     }
 
     /// Rejects an invalid percent escape in the first endpoint, which clientv3 parses as a URL.

@@ -4,9 +4,8 @@ use std::time::Duration;
 
 use super::{Context, Session, Setup, runtime};
 use crate::client::{self, Cause, Endpoint};
-use crate::cmd::config::contexts::{CLUSTER_FLAGS, config_path};
-use crate::cmd::output::{warn, write_stderr};
-use crate::cmd::parser::Inherited;
+use crate::cmd::config::contexts::config_path;
+use crate::cmd::output::warn;
 use crate::cmd::rpc_error::needs_leader;
 use crate::cmd::workload::{report_choice, runner};
 use crate::cmd::{Error, Exit, Mode};
@@ -27,32 +26,6 @@ pub(crate) enum Reach {
     All,
     /// The doctor also examines those that only the settings name, because they may have split off.
     Configured,
-}
-
-/// Leaves only one way to select the cluster. `line` has the flags from the command line, which
-/// override the variables in `inherited`.
-pub(crate) fn choose_target(inherited: &mut Inherited, line: &Inherited) -> Result<(), Error> {
-    if !["container", "pod", "kube-context"].iter().any(|flag| inherited.is_given(flag)) {
-        return Ok(());
-    }
-    let targets = || CLUSTER_FLAGS.into_iter().filter(|flag| *flag != "kube-context");
-    if let Some(typed) = targets().find(|flag| line.is_given(flag)) {
-        for flag in CLUSTER_FLAGS {
-            let applies = line.is_given(flag) || (typed, flag) == ("pod", "kube-context");
-            if inherited.is_given(flag) && !applies {
-                inherited.given.retain(|given| given.name != flag);
-                write_stderr(&format!(
-                    "note: --{typed} overrides the environment variable for --{flag}\n"
-                ));
-            }
-        }
-    }
-    match targets().filter(|flag| inherited.is_given(flag)).collect::<Vec<_>>()[..] {
-        [one, .., other @ ("container" | "pod")] => {
-            Err(Error::usage(format!("--{one} and --{other} cannot be used together")))
-        }
-        _ => Ok(()),
-    }
 }
 
 impl Context {

@@ -7,11 +7,12 @@ use std::path::{Path, PathBuf};
 use super::AddArgs;
 use crate::client::remove_logins;
 use crate::cmd::Error;
+use crate::cmd::config::connection::choose_target;
 use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
 use crate::cmd::ctl::globals::Globals;
-use crate::cmd::ctl::session::{Context, choose_target};
+use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{warn, write_stderr};
 use crate::cmd::workload::{report_choice, runner};
 use crate::container::{Origin, Selector, Workload, api_server};
@@ -199,7 +200,7 @@ fn check_credentials(cluster: &ClusterContext, store_secrets: bool) -> Result<()
 /// Names the output flags and environment variables that the user may expect to be saved.
 fn report_unsaved(context: &Context) {
     for flag in context.inherited.names().filter(|flag| *flag != "context") {
-        let variable = format!("ETCDCTL_{}", flag.to_uppercase().replace('-', "_"));
+        let variable = config::variable_of(flag);
         let is_output = matches!(flag, "color" | "debug" | "hex" | "write-out");
         match (is_output, context.inherited.is_given(flag)) {
             (true, true) => {

@@ -1,0 +1,200 @@
+//! Resolves every combination of flags, variables and contexts.
+//!
+//! Each value names its source: `flag`, `var` for a user's variable, `ekd` for one that `ekd` has
+//! set, and `named` or `current` for a context. A `bare` context has only endpoints, and a `local`
+//! one has those of `ekd`.
+
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+
+use super::*;
+use crate::cmd::config::contexts::Contexts;
+use crate::cmd::config::local_server::{MARKER, marker};
+use crate::cmd::config::{PREFIX, apply_from};
+use crate::cmd::ctl::{Ctl, STYLE};
+use crate::cmd::{Mode, parser};
+
+const INPUTS: [&str; 6] = ["-", "var", "ekd", "flag", "flag+var", "flag+ekd"];
+const TLS_FILES: [&str; 3] = ["cacert", "cert", "key"];
+const EKD: &str = "http://127.0.0.1:3";
+
+fn value(flag: &str, label: &str) -> String {
+    match (flag, label) {
+        ("endpoints", "ekd") => EKD.to_owned(),
+        ("endpoints", _) => format!("http://{label}:1"),
+        _ => label.to_owned(),
+    }
+}
+
+fn context(label: &str, kind: &str) -> ClusterContext {
+    let own = (kind != "bare").then(|| label.to_owned());
+    ClusterContext {
+        endpoints: vec![value("endpoints", if kind == "local" { "ekd" } else { label })],
+        user: own.clone(),
+        password: own.clone(),
+        cacert: own.clone(),
+        cert: own.clone(),
+        key: own,
+        ..ClusterContext::default()
+    }
+}
+
+#[derive(Clone)]
+struct Scene {
+    line: Inherited,
+    variables: BTreeMap<String, OsString>,
+    contexts: Contexts,
+}
+
+impl Scene {
+    fn new() -> Self {
+        let words = ["get", "k"].map(OsString::from);
+        let Ok((line, _)) = parser::parse_with_surplus::<Ctl>(&words, Mode::Native, &STYLE) else {
+            panic!("the command line is valid")
+        };
+        let variables = [("EKD_ENDPOINT".to_owned(), EKD.into())].into();
+        Self { line: line.inherited, variables, contexts: Contexts::default() }
+    }
+
+    fn with_contexts(mut self, current: &str, named: &str) -> Self {
+        if current != "-" {
+            self.contexts.current = Some("current".to_owned());
+            self.contexts.contexts.insert("current".to_owned(), context("current", current));
+        }
+        let Some((how, kind)) = named.split_once(' ') else { return self };
+        self.contexts.contexts.insert("named".to_owned(), context("named", kind));
+        match how {
+            "--context" => self.line.set("context", b"named").unwrap(),
+            _ => drop(self.variables.insert(variable_of("context"), "named".into())),
+        }
+        self
+    }
+
+    /// Gives `flag` a value from each source in `input`.
+    fn with(mut self, flag: &str, input: &str) -> Self {
+        for label in input.split('+') {
+            match label {
+                "-" => {}
+                "flag" => self.line.set(flag, value(flag, label).as_bytes()).unwrap(),
+                _ => drop(self.variables.insert(variable_of(flag), value(flag, label).into())),
+            }
+        }
+        self
+    }
+
+    fn resolve(&self) -> Result<Connection, Error> {
+        let mut variables = self.variables.clone();
+        let own = marker(EKD, |_| Some("ekd".into())).unwrap();
+        variables.insert(MARKER.to_owned(), own.into());
+        let local = LocalServer::from_variables(|name| variables.get(name).cloned());
+        let mut flags = self.line.clone();
+        apply_from(PREFIX, &mut flags, &[], variables.into_iter().map(|(k, v)| (k.into(), v)));
+        let saved = SavedContexts { file: "config.yaml".into(), contexts: self.contexts.clone() };
+        resolve(&self.line, flags, &local, Ok(saved))
+    }
+}
+
+/// Returns the recorded source of `flag`, after checking that the value is from there.
+fn source(connection: &Connection, flag: &str) -> String {
+    let label = match connection.sources.0.get(flag) {
+        None => "-",
+        Some(Source::Flag) => "flag",
+        Some(Source::Variable) => "var",
+        Some(Source::LocalServer) => "ekd",
+        Some(Source::Context(name)) => name,
+    };
+    let found = values(&connection.flags, flag);
+    let is_local_context = found == [EKD] && connection.context.as_deref() == Some(label);
+    let expected = Vec::from_iter((label != "-").then(|| value(flag, label)));
+    assert!(found == expected || is_local_context, "--{flag} is {found:?}, from {label}");
+    label.to_owned()
+}
+
+/// Returns the source of the endpoints, and those of the login and of TLS for each input.
+fn outcomes(scene: &Scene) -> (String, [String; 6], [String; 6]) {
+    let Ok(plain) = scene.resolve() else {
+        return ("conflict".to_owned(), Default::default(), Default::default());
+    };
+    let endpoints = source(&plain, "endpoints");
+    let alone =
+        |flag| INPUTS.map(|it| source(&scene.clone().with(flag, it).resolve().unwrap(), flag));
+    let (logins, files) = (alone("user"), alone("cacert"));
+    // No setting may depend on how another one is given.
+    for (login_input, login) in INPUTS.iter().zip(&logins) {
+        for first in 0..INPUTS.len() {
+            let columns = [0, 1, 2].map(|step| (first + step) % INPUTS.len());
+            let mut scene = scene.clone().with("user", login_input);
+            for (flag, column) in TLS_FILES.into_iter().zip(columns) {
+                scene = scene.with(flag, INPUTS[column]);
+            }
+            let connection = scene.resolve().unwrap();
+            assert_eq!(source(&connection, "endpoints"), endpoints);
+            assert_eq!(source(&connection, "user"), *login);
+            for (flag, column) in TLS_FILES.into_iter().zip(columns) {
+                assert_eq!(source(&connection, flag), files[column]);
+            }
+            // A context's password goes only with its user.
+            assert_eq!(connection.password.is_some(), connection.context.as_ref() == Some(login));
+        }
+    }
+    (endpoints, logins, files)
+}
+
+fn row(head: [&str; 4], logins: &[impl AsRef<str>], files: &[impl AsRef<str>]) -> String {
+    fn cells(cells: &[impl AsRef<str>]) -> String {
+        Vec::from_iter(cells.iter().map(|cell| format!("{:8}", cell.as_ref()))).join(" ")
+    }
+    let ([current, named, given, used], logins, files) = (head, cells(logins), cells(files));
+    let line = format!("{current:8} {named:16} {given:9} | {used:9} | {logins:53} | {files}");
+    format!("{}\n", line.trim_end())
+}
+
+#[test]
+fn precedence() {
+    let empty = Scene::new();
+    let mut table = row(["current", "named", "endpoints", "endpoints"], &["login"], &["TLS"]);
+    table += &row(["context", "context", "given as", "used"], &INPUTS, &INPUTS);
+    for current in ["-", "full", "bare", "local"] {
+        for named in ["-", "--context full", "--context bare", "--context local", "variable full"] {
+            for given in INPUTS {
+                let scene = empty.clone().with_contexts(current, named).with("endpoints", given);
+                let (used, logins, files) = outcomes(&scene);
+                table += &row([current, named, given, &used], &logins, &files);
+            }
+        }
+    }
+    insta::assert_snapshot!(table);
+}
+
+#[test]
+fn local_login_follows_a_context_only_to_its_own_server() {
+    let at = |urls: &[&str]| ClusterContext {
+        endpoints: urls.iter().map(|url| (*url).to_owned()).collect(),
+        ..ClusterContext::default()
+    };
+    for (context, expected) in [
+        (at(&["127.0.0.1:3"]), "ekd"),
+        (at(&["https://localhost:3"]), "ekd"),
+        (at(&[]), "ekd"),
+        (at(&["localhost:4"]), "-"),
+        (at(&["127.0.0.2:3"]), "-"),
+        (at(&[EKD, "other:3"]), "-"),
+        (ClusterContext { discovery_srv: Some("a.test".into()), ..at(&[EKD]) }, "-"),
+        (ClusterContext { container: Some("etcd".into()), ..at(&[]) }, "-"),
+        (ClusterContext { pod: Some("a/etcd".into()), ..at(&[]) }, "-"),
+    ] {
+        let scene = Scene::new().with_contexts("-", "--context bare");
+        let mut scene = scene.with("endpoints", "ekd").with("user", "ekd");
+        scene.contexts.contexts.insert("named".to_owned(), context.clone());
+        assert_eq!(source(&scene.resolve().unwrap(), "user"), expected, "{:?}", context.settings());
+    }
+}
+
+#[test]
+fn password_file_goes_with_the_user_of_the_context() {
+    let scene = Scene::new().with_contexts("-", "--context full").with("user", "ekd");
+    let connection = scene.with("password-file", "flag").resolve().unwrap();
+    assert!(matches!(connection.password, Some(PendingPassword::File(_))));
+    let note = connection.sources.describe(Setting::Login).unwrap();
+    assert_eq!(note, "the login comes from context named and --password-file");
+}

@@ -1,0 +1,113 @@
+//! Recognizes the variables that `ekd` has set for one of its servers.
+//!
+//! `ETCDCTL_USER` looks the same whether a user or `ekd env` has set it. `ekd` therefore describes
+//! its credentials in one more variable:
+//!
+//! ```text
+//! EKD_CREDENTIALS=CACERT:6b1f0c27,USER:90d4e1aa@https://127.0.0.1:2379
+//! ```
+//!
+//! Each item has a checksum of the value, so a variable that the user changes later is the user's.
+
+use std::ffi::{OsStr, OsString};
+
+use super::PREFIX;
+use crate::client::Endpoint;
+use crate::client::members::same_address;
+use crate::sha256::Sha256;
+
+pub(crate) const MARKER: &str = "EKD_CREDENTIALS";
+pub(crate) const ENDPOINTS: &str = "ETCDCTL_ENDPOINTS";
+const OWN_ENDPOINT: &str = "EKD_ENDPOINT";
+
+/// The variables in which clients look for endpoints. The last two hold only one.
+pub(crate) const ENDPOINT_VARIABLES: [&str; 4] =
+    [ENDPOINTS, "ETCD_ENDPOINTS", "ETCD_ENDPOINT", OWN_ENDPOINT];
+
+/// The variables in which `ekd` passes credentials.
+pub(crate) const CREDENTIAL_VARIABLES: [&str; 4] =
+    ["ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY", "ETCDCTL_USER"];
+
+/// The part of an environment that comes from `ekd`.
+#[derive(Debug, Default)]
+pub(crate) struct LocalServer {
+    /// The comma-separated endpoints to which the credentials belong.
+    endpoints: String,
+    /// The variables that still have the value that `ekd` gave them.
+    variables: Vec<&'static str>,
+}
+
+impl LocalServer {
+    pub(crate) fn from_environment() -> Self {
+        Self::from_variables(super::variable)
+    }
+
+    pub(crate) fn from_variables(variable: impl Fn(&str) -> Option<OsString>) -> Self {
+        let text = |name| variable(name).unwrap_or_default().to_string_lossy().into_owned();
+        let (marker, own_endpoint) = (text(MARKER), text(OWN_ENDPOINT));
+        let (items, endpoints) = marker.split_once('@').unwrap_or_default();
+        let is_own_endpoint = |name: &&'static str| {
+            let value = text(name);
+            let first = value.split(',').next().unwrap_or_default();
+            !first.is_empty() && (value == endpoints || first == own_endpoint)
+        };
+        let is_own_credential = |name: &&'static str| {
+            variable(name).is_some_and(|value| items.split(',').any(|it| it == item(name, &value)))
+        };
+        let mut variables = Vec::from_iter(ENDPOINT_VARIABLES.into_iter().filter(is_own_endpoint));
+        variables.extend(CREDENTIAL_VARIABLES.into_iter().filter(is_own_credential));
+        Self { endpoints: endpoints.to_owned(), variables }
+    }
+
+    pub(crate) fn has_set(&self, variable: &str) -> bool {
+        self.variables.contains(&variable)
+    }
+
+    /// Returns the variables that hold the server's credentials.
+    pub(crate) fn credentials(&self) -> impl Iterator<Item = &'static str> {
+        CREDENTIAL_VARIABLES.into_iter().filter(|name| self.has_set(name))
+    }
+
+    /// Returns whether the credentials belong to `endpoint`.
+    pub(crate) fn is_at(&self, endpoint: &str) -> bool {
+        self.endpoints.split(',').any(|own| is_same_server(own, endpoint))
+    }
+
+    /// Returns the hint that tells how to remove `variables` from a shell.
+    pub(crate) fn unset_hint(&self, variables: &[impl AsRef<str>]) -> String {
+        let names = variables.iter().map(AsRef::as_ref);
+        let (own, others): (Vec<_>, Vec<_>) = names.partition(|name| self.has_set(name));
+        let mut commands = Vec::new();
+        if !own.is_empty() {
+            commands.push(r#"eval "$(ekd env --unset)""#.to_owned());
+        }
+        if !others.is_empty() {
+            commands.push(format!("unset {}", others.join(" ")));
+        }
+        format!("run `{}`", commands.join("; "))
+    }
+}
+
+/// Like [`same_address`], but `localhost` also stands for its two addresses.
+pub(crate) fn is_same_server(own: &str, other: &str) -> bool {
+    let [own_parts, other_parts] = [own, other].map(|url| Endpoint::parse(url, false));
+    let is_alias = other_parts.name.eq_ignore_ascii_case("localhost")
+        && ["127.0.0.1", "::1"].contains(&own_parts.name.as_str())
+        && own_parts.port().is_some_and(|port| other_parts.port() == Some(port));
+    is_alias || same_address(own, other)
+}
+
+/// Returns the value of [`MARKER`] for the credentials that `value_of` yields, if there are any.
+pub(crate) fn marker(
+    endpoints: &str,
+    value_of: impl Fn(&str) -> Option<OsString>,
+) -> Option<String> {
+    let items = CREDENTIAL_VARIABLES.iter().filter_map(|name| Some(item(name, &value_of(name)?)));
+    let items = Vec::from_iter(items).join(",");
+    (!items.is_empty()).then(|| format!("{items}@{endpoints}"))
+}
+
+fn item(variable: &str, value: &OsStr) -> String {
+    let [a, b, c, d, ..] = Sha256::digest(value.as_encoded_bytes());
+    format!("{}:{:08x}", &variable[PREFIX.len() + 1..], u32::from_be_bytes([a, b, c, d]))
+}
