@@ -31,6 +31,24 @@ jobs:
           ekutl verify backup.db
           ek-dump-db iterate-bucket data key --decode | grep blue
           ek-dump-logs data | grep blue
+      # These depend on record locks, in which macOS differs from Linux.
+      - name: Start and stop
+        shell: bash
+        working-directory: ${{ runner.temp }}
+        timeout-minutes: 5
+        run: |
+          PATH=$GITHUB_WORKSPACE/target/quick:$PATH
+          url=$(ekd start --port 0 --auto-auth --pid-file ekd.pid)
+          test "$(ekd start --port 0 --auto-auth --pid-file ekd.pid)" = "$url"
+          eval "$(ekd env)"
+          ekctl put color blue
+          ekd stop --pid-file ekd.pid
+          ekd start --port 0
+          eval "$(ekd env)"
+          ekctl get color | grep blue
+          ekd stop
+          ekd status || status=$?
+          test "$status" = 3
       - run: brew install etcd
       # These depend on signals, sockets and process tracking, in which macOS differs from Linux.
       - name: Resume, restart and lock

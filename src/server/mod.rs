@@ -49,7 +49,8 @@ pub mod watch;
 mod write;
 
 pub(crate) use bootstrap::data::Data;
-pub(crate) use bootstrap::root_password::require_root_password;
+pub(crate) use bootstrap::owned_directory::{OwnedDirectory, guarded};
+pub(crate) use bootstrap::root_password::{require_root_password, saved_root_password};
 pub(crate) use bootstrap::seed::{
     PASSWORD_FILE, STAGING_DIR, create_seeded, existing_root_password,
 };

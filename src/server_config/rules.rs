@@ -19,7 +19,7 @@ pub(crate) const NO_ADVERTISED_URL: &str =
 /// Returns the URLs on which `ekd` listens for clients.
 pub(crate) fn client_urls(values: &Values) -> Result<Vec<String>, &'static str> {
     let explicit = values.is_set("listen-client-urls");
-    if explicit && !values.is_set("advertise-client-urls") && !values.for_command {
+    if explicit && !values.is_set("advertise-client-urls") && !values.advertises_listeners {
         return Err(NO_ADVERTISED_URL);
     }
     if !values.is_set("port") {

@@ -20,8 +20,8 @@ pub(crate) struct Values {
     exact_lists: BTreeMap<&'static str, Vec<String>>,
     /// The address that `--port` listens on, instead of 127.0.0.1.
     pub(crate) default_host: Option<IpAddr>,
-    /// Whether the server belongs to `ekd run`.
-    pub(crate) for_command: bool,
+    /// Whether the server advertises its listen URLs by default, as under `ekd run` and `ekd start`.
+    pub(crate) advertises_listeners: bool,
     /// Whether `EKD_SEED` has set `--seed`.
     pub(crate) is_seed_from_variable: bool,
     /// The flags whose variable is present but empty. Such a variable does not set its flag.

@@ -1,5 +1,6 @@
 //! Runs and supervises the command of `ekd run` or `ekd cluster`.
 
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::net::SocketAddr;
 use std::os::unix::process::{CommandExt as _, ExitStatusExt as _};
@@ -14,12 +15,14 @@ use super::credentials::Credentials;
 use super::error::Error;
 use super::file_limit;
 use super::signals::Event;
+use crate::cmd::config::local_server::{ENDPOINT_VARIABLES, LocalServer};
 use crate::local_cluster::reset_inherited_state;
 use crate::server_config::own_variables;
 
-/// The variables in which clients look for endpoints. The last two hold only one.
-pub(super) const ENDPOINT_VARIABLES: [&str; 4] =
-    ["ETCDCTL_ENDPOINTS", "ETCD_ENDPOINTS", "ETCD_ENDPOINT", "EKD_ENDPOINT"];
+pub(super) const ADDRESS_VARIABLES: [&str; 2] = ["EKD_HOST", "EKD_PORT"];
+
+/// Changes to an environment. A variable without a value is removed.
+pub(super) type Changes = BTreeMap<&'static str, Option<OsString>>;
 
 /// Inherited variables that would send a client to other servers than those in its endpoints.
 const REDIRECTING_VARIABLES: [&str; 6] = [
@@ -34,7 +37,24 @@ const REDIRECTING_VARIABLES: [&str; 6] = [
 /// How long the command has between SIGTERM and SIGKILL after the server fails.
 pub(super) const KILL_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Builds the command, with the variables that lead a client to `endpoints` and nowhere else.
+/// Returns the variables that lead a client to `endpoints` and nowhere else.
+pub(super) fn variables(endpoints: &[&str], credentials: &Credentials) -> Changes {
+    let all = endpoints.join(",");
+    let first = endpoints.first().copied().unwrap_or_default();
+    let mut changes = credentials.variables(&all);
+    let urls = [&all, &all, first, first].map(|url| Some(url.into()));
+    changes.extend(ENDPOINT_VARIABLES.into_iter().zip(urls));
+    let address = match tcp_address(first) {
+        Some(it) => [it.ip().to_string(), it.port().to_string()].map(|part| Some(part.into())),
+        // A Unix socket has neither, and inherited values would name another server.
+        None => [None, None],
+    };
+    changes.extend(ADDRESS_VARIABLES.into_iter().zip(address));
+    changes.extend(REDIRECTING_VARIABLES.map(|name| (name, None)));
+    changes
+}
+
+/// Builds the command, with the [`variables`] of `endpoints`.
 pub(super) fn command(
     words: &[OsString],
     endpoints: &[&str],
@@ -42,19 +62,15 @@ pub(super) fn command(
 ) -> Command {
     let mut command = Command::new(words.first().cloned().unwrap_or_default());
     command.args(words.iter().skip(1));
-    credentials.pass_to(&mut command);
-    let all = endpoints.join(",");
-    let first = endpoints.first().copied().unwrap_or_default();
-    command.envs(ENDPOINT_VARIABLES.into_iter().zip([&all, &all, first, first]));
-    match tcp_address(first) {
-        Some(address) => command
-            .env("EKD_HOST", address.ip().to_string())
-            .env("EKD_PORT", address.port().to_string()),
-        // A Unix socket has neither, and inherited values would name another server.
-        None => command.env_remove("EKD_HOST").env_remove("EKD_PORT"),
-    };
-    for name in REDIRECTING_VARIABLES {
+    // The credentials of an earlier server stay with that server.
+    for name in LocalServer::from_environment().credentials() {
         command.env_remove(name);
+    }
+    for (name, value) in variables(endpoints, credentials) {
+        match value {
+            Some(value) => command.env(name, value),
+            None => command.env_remove(name),
+        };
     }
     // The seed belongs to this server, and not to those that the command starts.
     command.env_remove(own_variables::SEED);

@@ -1,17 +1,23 @@
 //! Passes generated credentials to the command of `ekd run` or `ekd cluster`, or shows them to the user.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
+use super::child::Changes;
 use super::settings::{Settings, TLS_VARIABLES};
+use crate::cmd::config::local_server::{self, MARKER};
 use crate::server::PASSWORD_FILE;
-use crate::text::shell::quote_path;
+use crate::text::shell::{quote, quote_path};
 use crate::tls::MutualTlsFiles;
+
+pub(super) const SERVER_NAME_VARIABLE: &str = "ETCDCTL_TLS_SERVER_NAME";
+const USER_VARIABLE: &str = "ETCDCTL_USER";
 
 #[derive(Default)]
 pub(super) struct Credentials {
     /// Variables that name TLS files.
     files: Vec<(&'static str, PathBuf)>,
+    /// Whether the server requires a client certificate, which may be the user's own.
+    requires_certificate: bool,
     root_password: Option<String>,
     password_file: PathBuf,
 }
@@ -29,6 +35,7 @@ impl Credentials {
         let tls = settings.tls.as_ref().filter(|_| endpoint.contains("s://"));
         Self {
             files: tls.map(|tls| tls.client_files(&absolute(root))).unwrap_or_default(),
+            requires_certificate: tls.is_some_and(|tls| tls.requires_certificate()),
             root_password,
             password_file: absolute(&settings.options.data_dir).join(PASSWORD_FILE),
         }
@@ -43,26 +50,48 @@ impl Credentials {
         let files = tls.into_iter().flat_map(|tls| [&tls.ca, &tls.client.cert, &tls.client.key]);
         Self {
             files: TLS_VARIABLES.into_iter().zip(files.cloned()).collect(),
+            requires_certificate: tls.is_some(),
             root_password,
             password_file: root.join(PASSWORD_FILE),
         }
     }
 
-    pub(super) fn pass_to(&self, command: &mut Command) {
-        command.envs(self.files.iter().cloned());
-        if let Some(password) = &self.root_password {
-            // With an inherited password, clients would read all of ETCDCTL_USER as the name.
-            command.env("ETCDCTL_USER", format!("root:{password}"));
-            command.env_remove("ETCDCTL_PASSWORD").env_remove("ETCDCTL_PASSWORD_FILE");
+    /// Sets the credentials for `endpoints`, and removes the variables that would break them.
+    pub(super) fn variables(&self, endpoints: &str) -> Changes {
+        let mut removed = Vec::new();
+        if !self.files.is_empty() {
+            removed.push(SERVER_NAME_VARIABLE);
+            if !self.requires_certificate {
+                removed.extend(TLS_VARIABLES);
+            }
         }
+        if self.root_password.is_some() || self.has_client_key() {
+            // A token takes precedence over a password and over a certificate.
+            removed.push("ETCDCTL_AUTH_JWT_TOKEN");
+        }
+        if self.root_password.is_some() {
+            // With an inherited password, clients would read all of ETCDCTL_USER as the name.
+            removed.extend(["ETCDCTL_PASSWORD", "ETCDCTL_PASSWORD_FILE"]);
+        }
+        let mut changes = Changes::from_iter(removed.into_iter().map(|name| (name, None)));
+        changes.extend(self.files.iter().map(|(name, path)| (*name, Some(path.into()))));
+        if let Some(password) = &self.root_password {
+            changes.insert(USER_VARIABLE, Some(format!("root:{password}").into()));
+        }
+        let marker = local_server::marker(endpoints, |name| changes.get(name).cloned().flatten());
+        changes.insert(MARKER, marker.map(Into::into));
+        changes
+    }
+
+    fn has_client_key(&self) -> bool {
+        self.files.iter().any(|(name, _)| *name == "ETCDCTL_KEY")
     }
 
     /// Returns shell commands that set the same variables. They contain no secret.
     ///
     /// The text is empty unless a client needs a generated key or password.
     pub(super) fn exports(&self, endpoint: &str) -> String {
-        if !self.has_saved_password() && !self.files.iter().any(|(name, _)| *name == "ETCDCTL_KEY")
-        {
+        if !self.has_saved_password() && !self.has_client_key() {
             return String::new();
         }
         self.all_exports(endpoint)
@@ -80,6 +109,12 @@ impl Credentials {
         if self.has_saved_password() {
             let file = quote_path(&self.password_file);
             text += &format!("export ETCDCTL_USER=\"root:$(cat {file})\"\n");
+        }
+        let variables = self.variables(endpoint);
+        let is_exported = |name: &str| name != USER_VARIABLE || self.has_saved_password();
+        let value_of = |name: &str| variables.get(name)?.clone().filter(|_| is_exported(name));
+        if let Some(marker) = local_server::marker(endpoint, value_of) {
+            text += &format!("export {MARKER}={}\n", quote(&marker));
         }
         text
     }

@@ -52,7 +52,7 @@ pub(super) fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<
         return Some("seeding was interrupted, so a new database is created".to_owned());
     }
     let is_expected = |path: &PathBuf| {
-        ["member", "fixtures", "lost+found", LOCK_FILE, LOG_FILE]
+        ["member", "fixtures", "lost+found", ".gitignore", LOCK_FILE, LOG_FILE]
             .iter()
             .any(|name| path.ends_with(name))
             || wal_dir.is_some_and(|wal| wal.starts_with(path))

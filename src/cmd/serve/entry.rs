@@ -78,7 +78,16 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
             let usage = help::USAGE;
             return Err(usage_error(&format!("{error}\n\nUsage: {usage}\n\nSee `ekd --help`.")));
         }
-        Parsed::Stray(arg) => return Err(reject(super::error::stray_argument(&arg))),
+        Parsed::Stray(arg) => {
+            if !as_etcd
+                && args.first() == Some(&arg)
+                && let Some(error) = super::error::unknown_command(&arg)
+            {
+                print_error(&error.to_string());
+                return Err(Exit::Error);
+            }
+            return Err(reject(super::error::stray_argument(&arg)));
+        }
     };
     if is_start {
         values.put("detach", "true");
@@ -96,6 +105,7 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
     if values.boolean("detach") && !detaches {
         return Err(reject("a config file cannot set detach; pass --detach".to_owned()));
     }
+    values.advertises_listeners |= is_start;
     let settings = Settings::new(&mut values).map_err(|error| {
         // Programs match on the message in a JSON log.
         let hint = (!as_etcd && Log::early().is_plain_text() && error == NO_ADVERTISED_URL)
@@ -104,8 +114,11 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
     })?;
     let prepared = detaches.then(|| Detached::prepare(&mut values, is_start));
     let mut detached = match prepared.transpose().map_err(reject)? {
-        Some(Prepared::Running { endpoint, pid }) => {
+        Some(Prepared::Running { endpoint, pid, warning }) => {
             print_error(&format!("the server is already running as process {pid}"));
+            if let Some(warning) = warning {
+                print_error(&warning.to_string());
+            }
             return Ok(print(format_args!("{endpoint}\n")));
         }
         Some(Prepared::New(detached)) => Some(detached),

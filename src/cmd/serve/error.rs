@@ -9,15 +9,18 @@ use crate::cmd::compat::go_error;
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
 use crate::server::{self, Address, DirectoryRefused as Refused, FromError};
+use crate::server_config::closest;
 use crate::server_config::image::bitnami::ROOT_PASSWORD;
 use crate::text::shell::quote_path;
 use crate::{input, local_cluster, tls};
+
+const RESTART_HINT: &str = "run `ekd stop && ekd start`";
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Error {
     /// Go's message, which scripts match on.
     #[error("listen {} {address}: bind: {}", address.network(), go_error(source))]
-    Bind { address: Address, source: io::Error },
+    Bind { address: Address, source: io::Error, owner_hint: Option<String> },
     #[error(
         "the open file limit is {limit}, and the server needs more than {}; raise it with \
          `ulimit -n`",
@@ -30,6 +33,8 @@ pub(super) enum Error {
     TempDir(io::Error),
     #[error("cannot write the {kind} {}: {source}", path.display())]
     ReadyFile { kind: &'static str, path: PathBuf, source: io::Error },
+    #[error("the directory of the server was removed or replaced")]
+    DirectoryLost,
     #[error("cannot detach the server: {0}")]
     Detach(io::Error),
     #[error("{}: {}", program.display(), go_error(source))]
@@ -103,6 +108,9 @@ impl Error {
     pub(super) fn diagnostic(&self) -> Diagnostic {
         match self {
             Self::Input(error) => error.diagnostic(),
+            Self::Bind { owner_hint, .. } => {
+                Diagnostic::new(self).hints(owner_hint).hints(self.hint())
+            }
             _ => Diagnostic::new(self).hints(self.hint()),
         }
     }
@@ -130,6 +138,21 @@ impl Error {
     }
 }
 
+/// Describes a first argument that is probably meant as a command.
+pub(super) fn unknown_command(word: &OsStr) -> Option<Diagnostic> {
+    const COMMANDS: [&str; 7] = ["start", "stop", "status", "env", "run", "cluster", "completion"];
+    let word = word.to_str().filter(|word| !Path::new(word).exists())?;
+    let hint = match word {
+        "log" | "logs" => "`ekd status` prints the path of the log".to_owned(),
+        "list" | "ls" | "ps" => "`ekd status` shows the server of one data directory".to_owned(),
+        "version" => "run `ekd --version`".to_owned(),
+        "help" => "run `ekd --help`".to_owned(),
+        "restart" => RESTART_HINT.to_owned(),
+        _ => format!("did you mean `ekd {}`?", closest(word, COMMANDS.into_iter())?),
+    };
+    Some(Diagnostic::new(format!("unknown command {word:?}")).hint(hint))
+}
+
 /// Describes an argument that is not a flag.
 pub(super) fn stray_argument(arg: &OsStr) -> String {
     let text = format!("{} is not a valid flag", quoted(arg.as_encoded_bytes()));
@@ -137,7 +160,7 @@ pub(super) fn stray_argument(arg: &OsStr) -> String {
         Some(name @ ("start" | "stop" | "status" | "env")) => {
             Some(format!("the command comes first: ekd {name} [OPTIONS]"))
         }
-        Some("restart") => Some("run `ekd stop && ekd start`".to_owned()),
+        Some("restart") => Some(RESTART_HINT.to_owned()),
         _ => suggest_flag(arg.as_ref()),
     };
     Diagnostic::new(text).hints(hint).to_string()

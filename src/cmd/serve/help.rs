@@ -36,7 +36,8 @@ finds the endpoint in ETCDCTL_ENDPOINTS, ETCD_ENDPOINTS, ETCD_ENDPOINT and EKD_E
 EKD_HOST and EKD_PORT. When the command exits, ekd stops the server and exits with the command's status.
 
 Generated certificates are passed in ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY. With --seed or \
---auto-auth, root's login is passed in ETCDCTL_USER.
+--auto-auth, root's login is passed in ETCDCTL_USER. EKD_CREDENTIALS marks these variables, so that \
+ekctl does not use them with the context of another cluster.
 
 Variables that describe another server are ignored: its \
 directories, addresses, cluster, keys, log files and config file. The TLS variables apply only with \

@@ -3,13 +3,13 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use super::child::ENDPOINT_VARIABLES;
 use super::data_dir::has_store;
 use super::drop_in::DropIn;
 use super::network::is_host_network;
 use super::volumes::Volumes;
 use crate::cmd::compat::go_error;
 use crate::cmd::config;
+use crate::cmd::config::local_server::ENDPOINT_VARIABLES;
 use crate::input::decode_text;
 use crate::server_config::image::OwnImage;
 use crate::server_config::{Files, Values, environment, merge};
@@ -129,7 +129,7 @@ impl Files for LocalFiles<'_> {
 
 /// By default `ekd run` takes a free port, keeps no data and logs only warnings.
 fn apply_run_defaults(values: &mut Values) {
-    values.for_command = true;
+    values.advertises_listeners = true;
     for (flag, default, alternatives) in [
         ("port", "0", &["listen-client-urls"][..]),
         ("ephemeral", "true", &["data-dir", "from"]),

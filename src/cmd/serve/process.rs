@@ -7,8 +7,8 @@ use std::fs::{DirBuilder, Permissions};
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::mpsc::{self, Receiver};
-use std::time::Instant;
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
+use std::time::{Duration, Instant};
 
 use nix::sys::signal::{SigSet, Signal};
 use tempfile::TempDir;
@@ -27,10 +27,13 @@ use crate::cmd::{Mode, Progress};
 use crate::excerpt::Url;
 use crate::input::Input;
 use crate::server::{
-    self, Address, Data, GRACE, Launch, Listen, ListenerKind, Node, RequestSink, Running, Socket,
-    Supervisor, VERSION,
+    self, Address, Data, GRACE, Launch, Listen, ListenerKind, Node, OwnedDirectory, RequestSink,
+    Running, Socket, Supervisor, VERSION,
 };
 use crate::server_config::image::bitnami::ROOT_PASSWORD;
+
+/// How often a background server checks that its directory is still there.
+const DIRECTORY_CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
 pub(super) struct Plan<'a> {
     pub(super) settings: Settings,
@@ -68,7 +71,7 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     let (log, mut detached) = (plan.log, plan.detached);
     let mut ready_file = settings.ready_file.take().map(ReadyFile::new).transpose()?;
     // Bind first, so that a port in use leaves no data directory behind.
-    let (sockets, endpoint) = bind(&mut settings)?;
+    let (sockets, endpoint) = bind(&mut settings, mode)?;
     let temporary = settings.is_temporary().then(|| temporary_dir(&mut settings)).transpose()?;
     let root = temporary.as_ref().map_or(&*settings.options.data_dir, TempDir::path);
     if root.is_file() {
@@ -90,12 +93,22 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     let (sender, events) = mpsc::channel();
     let startup = signals::forward(signals, sender.clone(), temporary.as_ref().map(TempDir::path))
         .map_err(Error::Thread)?;
-    let password = seed(&settings, mode).map_err(explain)?;
+    let directory = detached.as_ref().and_then(Detached::directory);
+    // Temporary data is elsewhere, in a directory that no other server can get.
+    let guard = directory.as_ref().filter(|_| temporary.is_none());
+    let password = seed(&settings, guard, mode).map_err(explain)?;
     let addresses: Vec<_> = sockets.iter().map(Socket::address).collect();
     let (mut launch, input) =
-        prepare(&settings, root_password.as_deref(), sockets, root, mode).map_err(explain)?;
+        prepare(&settings, root_password.as_deref(), sockets, root, guard, mode)
+            .map_err(explain)?;
     launch.builder = launch.builder.log_requests(request_sink);
-    let password = password.filter(|_| launch.node.auth_enabled());
+    let password = match password {
+        // `ekd env` needs the password of an earlier `--auto-auth`.
+        None if guard.is_some() && mode == Mode::Native => {
+            server::saved_root_password(&launch.node, data_dir)
+        }
+        password => password.filter(|_| launch.node.auth_enabled()),
+    };
     if settings.is_exposed_by_default && !launch.node.auth_enabled() {
         warn_about_open_access(&settings);
     }
@@ -127,7 +140,7 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
             detached.release(&log, &endpoint, &credentials).map_err(Error::Detach)?;
         }
         on_ready();
-        let Some(command) = command else { return Ok(wait_for_signal(&events)) };
+        let Some(command) = command else { return wait_for_signal(&events, directory.as_deref()) };
         let pid = child::spawn(child::command(command, &[&endpoint], &credentials), sender)?;
         Ok(child::supervise(pid, &events, child::KILL_TIMEOUT).map(Ended::Child))
     });
@@ -143,10 +156,14 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     if let Some(Err(error)) = temporary.map(TempDir::close) {
         tracing::warn!(%error, "cannot remove the temporary directory");
     }
-    let ended = ended?;
-    if let Some(detached) = detached.as_mut().filter(|_| stopped.is_err() || ended.is_none()) {
+    let has_failed = match &ended {
+        Ok(ended) => stopped.is_err() || ended.is_none(),
+        Err(error) => matches!(error, Error::DirectoryLost),
+    };
+    if let Some(detached) = detached.as_mut().filter(|_| has_failed) {
         detached.keep_log();
     }
+    let ended = ended?;
     stopped?;
     // `None` means that the server failed, which `stopped` has reported with its reason.
     let unknown = || server::Error::Failed { reason: "no reason was recorded".to_owned() };
@@ -156,11 +173,11 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
 }
 
 /// Returns one socket per listener, and the first client endpoint.
-fn bind(settings: &mut Settings) -> Result<(Vec<Socket>, String), Error> {
+fn bind(settings: &mut Settings, mode: Mode) -> Result<(Vec<Socket>, String), Error> {
     let mut bound = Vec::new();
     let mut urls = Vec::new();
     for listener in &mut settings.listeners {
-        bound.push(sockets::bind(listener, settings.reuse_port)?);
+        bound.push(sockets::bind(listener, settings.reuse_port, mode)?);
         if matches!(listener.kind, ListenerKind::Client | ListenerKind::Grpc) {
             urls.push(sockets::local_url(listener));
         }
@@ -204,13 +221,17 @@ fn log_start(settings: &Settings) {
 }
 
 /// Applies `--seed` and `--auto-auth`. Returns root's password, if it is known.
-fn seed(settings: &Settings, mode: Mode) -> Result<Option<String>, Error> {
+fn seed(
+    settings: &Settings,
+    guard: Option<&Arc<OwnedDirectory>>,
+    mode: Mode,
+) -> Result<Option<String>, Error> {
     let (file, has_store) = (&settings.seed, data_dir::has_store(&settings.options.data_dir));
     let Some(seed) = file.read(settings.auto_auth, has_store)? else {
         return Ok(None);
     };
     let _progress = Progress::start(mode, "loading the seed");
-    let storage = server::on_disk(settings.fsync, false);
+    let storage = server::guarded(server::on_disk(settings.fsync, false), guard);
     server::create_seeded(&storage, &settings.options, &settings.auth, seed)
         .map_err(|error| file.error(error.describe(file.path.as_deref())))
 }
@@ -221,18 +242,18 @@ fn prepare(
     root_password: Option<&str>,
     sockets: Vec<Socket>,
     root: &Path,
+    guard: Option<&Arc<OwnedDirectory>>,
     mode: Mode,
 ) -> Result<(Launch, Option<Input>), Error> {
     let tls = settings.tls.as_ref().map(|tls| tls.load(root)).transpose()?;
     let input = settings.backup.as_ref().map(|backup| backup.unpack(root, mode)).transpose()?;
     let data_dir = &settings.options.data_dir;
-    let (data, node, running) =
-        open(settings, input.as_ref(), mode).map_err(|error| {
-            match settings.backup.as_ref().zip(input.as_ref()) {
-                Some((backup, input)) => backup.explain(error, input, data_dir),
-                None => error.in_data(data_dir, error.to_string()),
-            }
-        })?;
+    let (data, node, running) = open(settings, input.as_ref(), guard, mode).map_err(|error| {
+        match settings.backup.as_ref().zip(input.as_ref()) {
+            Some((backup, input)) => backup.explain(error, input, data_dir),
+            None => error.in_data(data_dir, error.to_string()),
+        }
+    })?;
     if let Err(error) = root_password.map_or(Ok(()), |password| protect(&node, password)) {
         drop(node);
         running.stop()?;
@@ -286,6 +307,7 @@ fn log_serving(settings: &Settings, addresses: &[std::io::Result<Address>]) {
 fn open(
     settings: &Settings,
     backup: Option<&Input>,
+    guard: Option<&Arc<OwnedDirectory>>,
     mode: Mode,
 ) -> Result<(Data, Node, Running), Error> {
     let _progress = Progress::start(mode, "loading the database");
@@ -297,7 +319,10 @@ fn open(
             }
             Data::from_backup(input.path().to_owned(), options, auth)?
         }
-        None => Data::new(server::on_disk(settings.fsync, settings.mlock), options, auth),
+        None => {
+            let storage = server::on_disk(settings.fsync, settings.mlock);
+            Data::new(server::guarded(storage, guard), options, auth)
+        }
     };
     data.lock_timeout = settings.lock_timeout;
     if settings.test_controls {
@@ -329,8 +354,22 @@ fn open(
 }
 
 /// Returns `None` if the server fails first.
-fn wait_for_signal(events: &Receiver<Event>) -> Option<Ended> {
-    let Ok(Event::Signal { signal, .. }) = events.recv() else { return None };
-    tracing::info!(signal = signals::go_name(signal), "received signal; shutting down");
-    Some(Ended::Signal(signal))
+fn wait_for_signal(
+    events: &Receiver<Event>,
+    directory: Option<&OwnedDirectory>,
+) -> Result<Option<Ended>, Error> {
+    let timeout = if directory.is_some() { DIRECTORY_CHECK_INTERVAL } else { Duration::MAX };
+    loop {
+        match events.recv_timeout(timeout) {
+            Ok(Event::Signal { signal, .. }) => {
+                tracing::info!(signal = signals::go_name(signal), "received signal; shutting down");
+                return Ok(Some(Ended::Signal(signal)));
+            }
+            Err(RecvTimeoutError::Timeout) if directory.is_some_and(OwnedDirectory::is_lost) => {
+                return Err(Error::DirectoryLost);
+            }
+            Err(RecvTimeoutError::Timeout) => {}
+            Ok(_) | Err(RecvTimeoutError::Disconnected) => return Ok(None),
+        }
+    }
 }

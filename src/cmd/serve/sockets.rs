@@ -1,15 +1,23 @@
 //! Binds the listening sockets and hands them to the server.
 
+use std::io::ErrorKind;
 use std::net::{Ipv4Addr, Ipv6Addr};
 
+use super::background::port_owner;
 use super::error::Error;
 use super::settings::Listener;
+use crate::cmd::Mode;
 use crate::server::{Address, Listen, ListenerKind, ServerBuilder, Socket, TlsListener};
 
 /// Binds a listener, and replaces its port 0 with the port that the system chose.
-pub(super) fn bind(listener: &mut Listener, reuse_port: bool) -> Result<Socket, Error> {
-    let socket = Socket::bind(&listener.address, reuse_port)
-        .map_err(|source| Error::Bind { address: listener.address.clone(), source })?;
+pub(super) fn bind(listener: &mut Listener, reuse_port: bool, mode: Mode) -> Result<Socket, Error> {
+    let socket = Socket::bind(&listener.address, reuse_port).map_err(|source| {
+        let owner_hint = match (&listener.address, source.kind(), mode) {
+            (Address::Tcp(it), ErrorKind::AddrInUse, Mode::Native) => port_owner::hint(*it),
+            _ => None,
+        };
+        Error::Bind { address: listener.address.clone(), source, owner_hint }
+    })?;
     if let (Address::Tcp(own), Ok(Address::Tcp(bound))) = (&mut listener.address, socket.address())
     {
         own.set_port(bound.port());
@@ -98,7 +106,8 @@ mod tests {
     fn port_in_use_has_the_go_message() {
         let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let address = taken.local_addr().unwrap();
-        let error = bind(&mut listener(Address::Tcp(address), false), false).unwrap_err();
+        let error =
+            bind(&mut listener(Address::Tcp(address), false), false, Mode::Native).unwrap_err();
         assert_eq!(
             error.to_string(),
             format!("listen tcp {address}: bind: address already in use")

@@ -52,24 +52,12 @@ impl Process {
     ///
     /// Returns `None` if that network has no socket on `port`, as under a sandboxing runtime.
     pub(in crate::container) fn is_connected(&self, port: u16, client: u16) -> Option<bool> {
-        let mut has_port = false;
-        for table in ["net/tcp6", "net/tcp"] {
-            let table = self.read(table);
-            let sockets: Vec<_> = table.lines().filter_map(ports).collect();
-            if sockets.iter().any(|(_, remote)| *remote == client) {
-                return Some(true);
-            }
-            has_port |= sockets.iter().any(|(local, _)| *local == port);
+        let sockets = crate::os::procfs::tcp_sockets(self.0);
+        if sockets.iter().any(|socket| socket.remote.port() == client) {
+            return Some(true);
         }
-        has_port.then_some(false)
+        sockets.iter().any(|socket| socket.local.port() == port).then_some(false)
     }
-}
-
-/// Returns the local and the remote port of a line such as `0: 0100007F:094B 0100007F:D2F0 01`.
-fn ports(line: &str) -> Option<(u16, u16)> {
-    let mut addresses = line.split_whitespace().skip(1);
-    let mut port = || u16::from_str_radix(addresses.next()?.split_once(':')?.1, 16).ok();
-    Some((port()?, port()?))
 }
 
 #[cfg(all(test, target_os = "linux"))]

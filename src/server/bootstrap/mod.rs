@@ -7,6 +7,7 @@ pub(crate) mod data;
 pub(crate) mod directory;
 pub(crate) mod error;
 pub(crate) mod from_backup;
+pub(crate) mod owned_directory;
 pub(crate) mod recover;
 pub(crate) mod refused;
 pub(crate) mod root_password;

@@ -1,6 +1,8 @@
-//! Enables authentication in an open store, before the server accepts clients.
+//! Sets or checks root's password in an open store, before the server accepts clients.
 
-use super::seed::change;
+use std::path::Path;
+
+use super::seed::{change, generated_password};
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb as pb;
 use crate::server::blocking::block_on;
@@ -16,13 +18,29 @@ pub(crate) fn require_root_password(node: &Node, password: &str) -> Result<bool,
     block_on(require(node, password)).map_err(Refused::unknown)?
 }
 
+/// Returns the password that an earlier start has generated in `directory`, if root still has it.
+pub(crate) fn saved_root_password(node: &Node, directory: &Path) -> Option<String> {
+    if !node.auth_enabled() {
+        return None;
+    }
+    let password = generated_password(directory)?;
+    matches!(block_on(is_root_password(node, &password)), Ok(Ok(true))).then_some(password)
+}
+
+async fn is_root_password(node: &Node, password: &str) -> Result<bool, Refused> {
+    let state = node.auth().state();
+    let Some(hash) = state.user(ROOT).ok().and_then(|root| root.password_hash()) else {
+        return Ok(false);
+    };
+    node.auth().passwords.verify(password.to_owned(), hash.clone(), None).await
+}
+
 async fn require(node: &Node, password: &str) -> Result<bool, Refused> {
     let (auth, name) = (node.auth(), ROOT.to_owned());
     let state = auth.state();
     let root = state.user(ROOT).ok();
     if state.enabled() {
-        let Some(hash) = root.and_then(|root| root.password_hash()) else { return Ok(false) };
-        return auth.passwords.verify(password.to_owned(), hash.clone(), None).await;
+        return is_root_password(node, password).await;
     }
     auth.check_token_keys()?;
     let hashed_password = auth.passwords.hash(password).await?;

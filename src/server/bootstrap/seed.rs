@@ -119,8 +119,11 @@ pub(crate) fn existing_root_password(directory: &Path, seed: &Seed) -> Option<St
     }
     // Prefer the password file to the seed's password, because the seed may have been edited since
     // the store was created.
-    let generated = fs::read_to_string(directory.join(PASSWORD_FILE));
-    generated.map(|text| text.trim_end().to_owned()).ok().or_else(|| root_password(seed))
+    generated_password(directory).or_else(|| root_password(seed))
+}
+
+pub(super) fn generated_password(directory: &Path) -> Option<String> {
+    Some(fs::read_to_string(directory.join(PASSWORD_FILE)).ok()?.trim_end().to_owned())
 }
 
 fn has_store(member: &Path) -> bool {

@@ -37,13 +37,16 @@ fn follow_pages(prelude: &str) -> Vec<String> {
 #[test]
 fn pages_leave_the_current_context_unchanged() {
     for log in follow_pages("") {
-        assert!(!log.contains("context decoy") && !log.contains("no-server"), "{log}");
+        assert!(!log.contains("context decoy") && !log.contains("ekd-env-failed"), "{log}");
     }
 }
 
 #[test]
 fn pages_leave_the_current_context_unchanged_if_their_server_fails() {
-    for log in follow_pages("ekd() { command ekd --no-such-flag; }") {
+    let failing = r#"ekd() {
+        case $1 in env | stop) command ekd "$@" ;; *) command ekd --no-such-flag ;; esac
+    }"#;
+    for log in follow_pages(failing) {
         assert!(log.contains("no-such-flag"), "{log}");
     }
 }

@@ -48,7 +48,7 @@ pub(super) fn parse(page: &str) -> (Vec<Step<'_>>, String) {
     (steps, script)
 }
 
-/// Passes `script` on stdin, so that a shell which it opens reads the following lines.
+/// Passes `script` on stdin, as a reader who pastes it does.
 fn run(script: &str) -> String {
     let scratch = tempfile::tempdir().unwrap();
     fs::write(scratch.path().join("page.sh"), script).unwrap();
@@ -77,9 +77,7 @@ fn follow(name: &str) {
             None => assert_eq!(found, wanted, "{command}"),
         }
         let code = command.rsplit_once("# exit ").map_or("0", |(_, code)| code);
-        if command != "exit" {
-            assert_eq!(printed.next(), Some(code), "{command}");
-        }
+        assert_eq!(printed.next(), Some(code), "{command}");
     }
 }
 

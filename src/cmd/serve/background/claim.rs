@@ -5,16 +5,21 @@ use std::io::{self, ErrorKind, Write as _};
 use std::mem::ManuallyDrop;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use super::env::Variables;
 use super::error::{Error, at};
 use super::find::{SHORT_TIMEOUT, Server, TIMEOUT, attempts, check_database};
 use super::lock::try_lock;
-use super::record::{Flags, Record, absolute};
+use super::record::{Flags, Record, absolute, input_version};
 use crate::inspect::{LOCK_FILE, LOG_FILE};
 use crate::maintain::{AtomicFile, Owner, is_at};
-use crate::server;
+use crate::server::{self, OwnedDirectory};
 use crate::server_config::Values;
+
+const GITIGNORE: &str = ".gitignore";
+/// The directory is usually in a project, and can hold a password.
+const IGNORE_ALL: &str = "# Created by `ekd start`.\n*\n";
 
 pub(super) enum Claimed {
     New(Claim),
@@ -27,23 +32,39 @@ pub(super) struct Claim {
     directory: PathBuf,
     /// Only the end of the process releases the lock, because `ekd stop` waits for that.
     file: ManuallyDrop<File>,
+    pub(super) owned: Arc<OwnedDirectory>,
     flags: Flags,
+    input_version: Option<String>,
     is_temporary: bool,
     is_new_directory: bool,
     pub(super) keeps_log: bool,
 }
 
 impl Claim {
-    /// Waits for a server that is starting or stopping. A ready one is an error unless `may_reuse`.
-    pub(super) fn acquire(values: &Values, may_reuse: bool) -> Result<Claimed, Error> {
+    /// Waits for a server that is starting or stopping. A ready one is an error unless `is_start`.
+    pub(super) fn acquire(values: &Values, is_start: bool) -> Result<Claimed, Error> {
         let (directory, is_temporary) = (values.data_dir(), values.is_temporary());
         let (flags, is_new_directory) = (Flags::new(values), !directory.exists());
         check_backup(values, &directory)?;
-        for () in attempts(if may_reuse { TIMEOUT } else { SHORT_TIMEOUT }) {
-            if let Some(file) = lock_directory(&directory, !is_temporary)? {
-                let (file, keeps_log) = (ManuallyDrop::new(file), false);
-                let claim =
-                    Self { directory, file, flags, is_temporary, is_new_directory, keeps_log };
+        for () in attempts(if is_start { TIMEOUT } else { SHORT_TIMEOUT }) {
+            let is_new = !directory.exists();
+            let lock = lock_directory(&directory, !is_temporary)?;
+            // Of two simultaneous starts, the one that creates the directory may not get the lock.
+            if is_new && is_start {
+                ignore_in_git(&directory);
+            }
+            if let Some(file) = lock {
+                let owned = OwnedDirectory::new(&file, directory.join(LOCK_FILE));
+                let claim = Self {
+                    owned: owned.map_err(at(&directory))?,
+                    directory,
+                    file: ManuallyDrop::new(file),
+                    flags,
+                    input_version: input_version(values),
+                    is_temporary,
+                    is_new_directory,
+                    keeps_log: false,
+                };
                 claim.withdraw().map_err(at(&claim.directory))?;
                 if !is_temporary {
                     check_database(&claim.directory, File::try_lock)?;
@@ -51,8 +72,8 @@ impl Claim {
                 return Ok(Claimed::New(claim));
             }
             let Some(server) = Server::in_directory(&directory)? else { continue };
-            let Some(record) = server.into_record()? else { continue };
-            if !may_reuse {
+            let Some(record) = server.into_record(&directory)? else { continue };
+            if !is_start {
                 return Err(Error::InUse { directory, pid: record.pid });
             }
             let differences = record.flags.differences(&flags);
@@ -84,6 +105,8 @@ impl Claim {
             is_temporary: self.is_temporary,
             flags: self.flags.clone(),
             variables,
+            directory: self.directory.canonicalize().ok().map(absolute),
+            input_version: self.input_version.clone(),
         };
         // A file that was copied here may have another mode.
         rustix::fs::fchmod(&*self.file, rustix::fs::Mode::RUSR | rustix::fs::Mode::WUSR)?;
@@ -108,9 +131,27 @@ impl Drop for Claim {
         }
         let _ = fs::remove_file(path);
         if self.is_new_directory || self.is_temporary {
-            let _ = fs::remove_dir(&self.directory);
+            remove_unused(&self.directory);
         }
     }
+}
+
+/// The server works without this file, so a failure is no error.
+fn ignore_in_git(directory: &Path) {
+    if let Ok(mut file) = File::create_new(directory.join(GITIGNORE)) {
+        let _ = file.write_all(IGNORE_ALL.as_bytes());
+    }
+}
+
+/// Removes a directory that is empty, apart from the file of [`ignore_in_git`].
+fn remove_unused(directory: &Path) {
+    let path = directory.join(GITIGNORE);
+    if fs::read_dir(directory).is_ok_and(|entries| entries.take(2).count() == 1)
+        && fs::read(&path).is_ok_and(|text| text == IGNORE_ALL.as_bytes())
+    {
+        let _ = fs::remove_file(path);
+    }
+    let _ = fs::remove_dir(directory);
 }
 
 /// `--from` must not modify its input.

@@ -8,15 +8,17 @@ use clap::ArgMatches;
 use clap::error::ErrorKind;
 use serde_json::json;
 
-use super::env::{Syntax, render_failure};
+use super::env::{Syntax, render_failure, render_undo};
 use super::error::Error;
 use super::find::{Server, check_database, ready_server};
 use super::help;
 use super::record::{Record, absolute};
-use crate::cmd::Exit;
+use crate::cmd::config::local_server::{ENDPOINTS, LocalServer, is_same_server};
 use crate::cmd::serve::entry::{print, print_error, print_help, usage_error};
 use crate::cmd::serve::load::load;
-use crate::cmd::serve::log::escape_log_line;
+use crate::cmd::serve::log::{escape_log_line, write_stderr};
+use crate::cmd::{Exit, config};
+use crate::diagnostic::Diagnostic;
 use crate::server_config::Values;
 
 /// The exit code of `pg_ctl status` and of init scripts for a stopped server.
@@ -31,8 +33,9 @@ pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
         Err(error) if error.kind() == ErrorKind::DisplayHelp => return Some(print_help(error)),
         Err(error) => {
             if name == "env" {
-                // fish has `export` too.
-                print("export ETCDCTL_ENDPOINTS=''; false\n");
+                // The text for sh also works in fish.
+                let syntax = if asks_for_plain(args) { Syntax::Plain } else { Syntax::Sh };
+                print(render_failure(syntax, "invalid-arguments"));
             }
             return Some(usage_error(error.to_string().trim_start_matches("error: ")));
         }
@@ -46,6 +49,12 @@ pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
         print_error(&error.diagnostic().to_string());
         Exit::Error
     }))
+}
+
+/// Finds `-w plain` in a command line that cannot be parsed.
+fn asks_for_plain(args: &[OsString]) -> bool {
+    args.iter().any(|arg| arg == "-wplain" || arg == "-w=plain" || arg == "--write-out=plain")
+        || args.windows(2).any(|it| (it[0] == "-w" || it[0] == "--write-out") && it[1] == "plain")
 }
 
 /// Chooses the directory as the server does.
@@ -63,6 +72,7 @@ fn directory(matches: &ArgMatches) -> Result<PathBuf, Error> {
 }
 
 fn stop(matches: &ArgMatches) -> Result<Exit, Error> {
+    let mut record = None;
     let (server, place) = if let Some(path) = matches.get_one::<String>("pid-file") {
         (Server::of_pid_file(path.as_ref())?, format!("with the PID file {path}"))
     } else {
@@ -71,13 +81,26 @@ fn stop(matches: &ArgMatches) -> Result<Exit, Error> {
         if server.is_none() {
             check_database(&directory, File::try_lock_shared)?;
         }
+        record = server.as_ref().and_then(|server| server.read_record(&directory));
         (server, format!("in {}", absolute(&directory)))
     };
     print_error(&match server {
         Some(server) => server.stop().map(|()| format!("stopped process {}", server.pid))?,
         None => format!("no server is running {place}"),
     });
+    if let Some(note) = record.and_then(|record| stale_shell_note(&record.endpoint)) {
+        write_stderr(&format!("{note}\n"));
+    }
     Ok(Exit::Success)
+}
+
+fn stale_shell_note(endpoint: &str) -> Option<Diagnostic> {
+    let selected = config::variable(ENDPOINTS)?;
+    if !is_same_server(endpoint, selected.to_str()?) {
+        return None;
+    }
+    let hint = LocalServer::from_environment().unset_hint(&[ENDPOINTS]);
+    Some(Diagnostic::new(format!("note: {ENDPOINTS} still points at this server")).hint(hint))
 }
 
 fn status(matches: &ArgMatches) -> Result<Exit, Error> {
@@ -117,8 +140,19 @@ fn status_text(directory: &Path, record: Option<&Record>) -> String {
 
 fn env(matches: &ArgMatches) -> Result<Exit, Error> {
     let syntax = matches.get_one("write-out").copied().unwrap_or(Syntax::Sh);
+    if matches.get_flag("unset") {
+        return render_undo(syntax).map(print);
+    }
     let text = directory(matches).and_then(|directory| {
-        ready_server(&directory)?.ok_or(Error::NotRunning(directory))?.variables.render(syntax)
+        let record = ready_server(&directory)?.ok_or(Error::NotRunning(directory))?;
+        record.variables.render_for_shell(syntax)
     });
-    text.map(print).inspect_err(|_| _ = print(render_failure(syntax)))
+    text.map(print).inspect_err(|error| {
+        let reason = match error {
+            Error::NotRunning(_) => "no-server-is-running",
+            Error::Flags(_) | Error::LineBreak(_) => "invalid-arguments",
+            _ => "the-server-is-not-usable",
+        };
+        print(render_failure(syntax, reason));
+    })
 }

@@ -9,6 +9,7 @@ use std::io::{self, BufRead as _, BufReader, Write as _};
 use std::os::fd::{AsFd as _, FromRawFd as _, OwnedFd, RawFd};
 use std::os::unix::process::CommandExt as _;
 use std::process::{Command, Stdio};
+use std::sync::Arc;
 use std::time::Duration;
 
 use nix::libc;
@@ -17,6 +18,7 @@ use tempfile::TempPath;
 
 use super::claim::{Claim, Claimed};
 use super::env::Variables;
+use super::record::{Record, input_version};
 use crate::cmd::serve::child::exit_code;
 use crate::cmd::serve::credentials::Credentials;
 use crate::cmd::serve::entry::{print, print_error};
@@ -24,9 +26,11 @@ use crate::cmd::serve::error::Error;
 use crate::cmd::serve::log::{self, Log};
 use crate::cmd::serve::{context_note, data_dir};
 use crate::cmd::{Exit, config};
-use crate::server::GRACE;
+use crate::diagnostic::Diagnostic;
+use crate::server::{GRACE, OwnedDirectory};
 use crate::server_config::Values;
 use crate::server_config::rules::log_outputs;
+use crate::text::shell::quote_path;
 
 /// Marks the second process.
 const SERVER_VARIABLE: &str = "EKD_DETACHED";
@@ -85,7 +89,7 @@ pub(in crate::cmd::serve) struct Detached {
 /// The result of [`Detached::prepare`].
 pub(in crate::cmd::serve) enum Prepared {
     New(Detached),
-    Running { endpoint: String, pid: i32 },
+    Running { endpoint: String, pid: i32, warning: Option<Diagnostic> },
 }
 
 impl Detached {
@@ -101,7 +105,9 @@ impl Detached {
             match claim_directory(values, is_start)? {
                 Claimed::New(new) => claim = Some(new),
                 Claimed::Running(record) => {
-                    return Ok(Prepared::Running { endpoint: record.endpoint, pid: record.pid });
+                    let warning = changed_input(values, &record);
+                    let Record { endpoint, pid, .. } = record;
+                    return Ok(Prepared::Running { endpoint, pid, warning });
                 }
             }
         }
@@ -127,6 +133,11 @@ impl Detached {
         values.put("log-outputs", &outputs);
         let grace = if is_start { SHORT_GRACE } else { GRACE };
         Ok(Prepared::New(Self { inherited, log_files, temporary_log, own_log, claim, grace }))
+    }
+
+    /// Returns the directory that identifies the server.
+    pub(in crate::cmd::serve) fn directory(&self) -> Option<Arc<OwnedDirectory>> {
+        self.claim.as_ref().map(|claim| Arc::clone(&claim.owned))
     }
 
     /// Sends `log` to the default file, unless the user has named one.
@@ -178,6 +189,22 @@ impl Detached {
             let _ = path.keep();
         }
     }
+}
+
+/// Returns a warning if the running server has loaded another version of the seed or the backup.
+fn changed_input(values: &Values, record: &Record) -> Option<Diagnostic> {
+    if *record.input_version.as_ref()? == input_version(values)? {
+        return None;
+    }
+    let file = quote_path(&values.path("seed").or_else(|| values.path("from"))?);
+    let hint = match record.is_temporary {
+        true => "to load it, stop the server and start it again".to_owned(),
+        false => {
+            format!("a seed applies only to a new store; `ekctl import {file}` writes its keys")
+        }
+    };
+    let text = format!("{file} has changed since the server started, and is not loaded");
+    Some(Diagnostic::warning(text).hint(hint))
 }
 
 fn claim_directory(values: &Values, is_start: bool) -> Result<Claimed, String> {

@@ -29,6 +29,8 @@ pub(super) enum Error {
     OtherSettings { directory: PathBuf, differences: Vec<String> },
     #[error("{} is in use by a process that `ekd start` did not start here", .0.display())]
     Foreign(PathBuf),
+    #[error("the server in {} runs in a container, as process {pid}", directory.display())]
+    InContainer { directory: PathBuf, pid: Pid },
     #[error("the server in {} is still starting or stopping", .0.display())]
     Unsettled(PathBuf),
     #[error("the server is process {0}, but it does not answer")]
@@ -61,6 +63,8 @@ impl Error {
             Self::Foreign(_) => {
                 diagnostic.hint("look for etcd, an ekd in the foreground, or a container")
             }
+            Self::InContainer { .. } => diagnostic
+                .hint("run this command in that container, or end the server with `ekd stop`"),
             Self::StillRunning(pid) => {
                 diagnostic.hint(format!("read its log, or end it with `kill -9 {pid}`"))
             }

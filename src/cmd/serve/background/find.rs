@@ -1,7 +1,7 @@
 //! Finds the server of a data directory or a PID file, and stops it.
 
 use std::fs::{File, TryLockError};
-use std::io::{self, ErrorKind, Read as _};
+use std::io::{self, ErrorKind, Read as _, Seek as _};
 use std::net::{Shutdown, TcpStream};
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -13,6 +13,7 @@ use super::error::{Error, at};
 use super::lock::{Holder, holder};
 use super::record::Record;
 use crate::inspect::LOCK_FILE;
+use crate::os::procfs::innermost_pid;
 use crate::server_config::image::DATABASE;
 
 /// How long a server may take to start or to stop.
@@ -73,12 +74,25 @@ impl Server {
         Ok(holder(&self.file)? == Some(Holder::Process(self.pid)))
     }
 
+    /// Returns what the server has published, without asking whether it still answers.
+    pub(super) fn read_record(&self, directory: &Path) -> Option<Record> {
+        (&self.file).rewind().ok()?;
+        let mut record: Record = serde_json::from_reader(io::BufReader::new(&self.file)).ok()?;
+        record.relocate(directory);
+        Some(record)
+    }
+
     /// Returns `None` while the server starts or stops.
-    pub(super) fn into_record(self) -> Result<Option<Record>, Error> {
-        let record = serde_json::from_reader::<_, Record>(io::BufReader::new(&self.file)).ok();
-        let Some(record) = record.filter(|record| record.pid == self.pid.as_raw()) else {
+    pub(super) fn into_record(self, directory: &Path) -> Result<Option<Record>, Error> {
+        let Some(record) = self.read_record(directory) else { return Ok(None) };
+        if record.pid != self.pid.as_raw() {
+            // The endpoint and the paths of a container can mean something else here.
+            if innermost_pid(self.pid.as_raw()) == Some(record.pid) {
+                return Err(Error::InContainer { directory: directory.to_owned(), pid: self.pid });
+            }
+            // A new server has not yet emptied the file of a killed one.
             return Ok(None);
-        };
+        }
         // A server keeps its lock for a moment after `kill` returns, so wait for a reaction first.
         if let Err(error) = probe(&record.endpoint)
             && matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut)
@@ -118,7 +132,7 @@ pub(super) fn ready_server(directory: &Path) -> Result<Option<Record>, Error> {
         let Some(server) = Server::in_directory(directory)? else {
             return check_database(directory, File::try_lock_shared).map(|()| None);
         };
-        if let Some(record) = server.into_record()? {
+        if let Some(record) = server.into_record(directory)? {
             return Ok(Some(record));
         }
     }

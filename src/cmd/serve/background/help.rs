@@ -1,7 +1,7 @@
 //! The definitions of `ekd start`, `stop`, `status` and `env`.
 
 use clap::builder::NonEmptyStringValueParser;
-use clap::{Arg, Command, value_parser};
+use clap::{Arg, ArgAction, Command, value_parser};
 
 use super::env::Syntax;
 use crate::cmd::serve::help::{described, development_flags};
@@ -9,7 +9,8 @@ use crate::cmd::serve::help::{described, development_flags};
 const START_ABOUT: &str = "Start a server in the background, and print its endpoint
 
 The command returns when the server is ready. The data directory identifies the server, and holds \
-its log, ekd.log. With --ephemeral or --from, <name>.etcd does both, but receives no data.
+its log, ekd.log. With --ephemeral or --from, <name>.etcd does both, but receives no data. The server \
+stops if its directory is removed.
 
 If the server already runs with the same settings, the command prints its endpoint and succeeds. \
 If it runs with other settings, the command fails.";
@@ -31,11 +32,12 @@ another program uses the directory.";
 
 const ENV_ABOUT: &str = "Print the variables that point a shell at the background server
 
-They are those of `ekd run`, and can include root's password. If no server runs, the text empties \
-ETCDCTL_ENDPOINTS and fails.";
+They are those of `ekd run`, and can include root's password. If no server runs, the text sets \
+an endpoint that cannot connect, and fails.";
 
 const ENV_EXAMPLES: &str = "Examples:
   eval \"$(ekd env)\"
+  eval \"$(ekd env --unset)\"
   ekd env -w fish | source
   ekd env -w plain >> \"$GITHUB_ENV\"";
 
@@ -49,6 +51,7 @@ pub(in crate::cmd::serve) fn start_command() -> Command {
 pub(in crate::cmd::serve) fn control_commands() -> [Command; 3] {
     let format = Arg::new("write-out").short('w').long("write-out").value_name("FORMAT");
     let format = format.help("Output format");
+    let unset = Arg::new("unset").long("unset").action(ArgAction::SetTrue);
     [
         control("stop", STOP_ABOUT)
             .override_usage("ekd stop [OPTIONS]")
@@ -65,6 +68,7 @@ pub(in crate::cmd::serve) fn control_commands() -> [Command; 3] {
         control("env", ENV_ABOUT)
             .override_usage("ekd env [OPTIONS]")
             .arg(format.value_parser(value_parser!(Syntax)).default_value("sh"))
+            .arg(unset.help("Print the text that removes the variables again"))
             .after_help(ENV_EXAMPLES),
     ]
 }

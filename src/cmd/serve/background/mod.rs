@@ -11,6 +11,7 @@ mod error;
 mod find;
 pub(super) mod help;
 pub(super) mod lock;
+pub(super) mod port_owner;
 mod record;
 
 pub(super) use find::DATABASE_TIMEOUT;

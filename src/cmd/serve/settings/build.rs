@@ -118,7 +118,8 @@ fn options(values: &Values, election_ms: u64) -> Result<Options, String> {
     options.name = values.is_set("name").then(|| options.new.name.clone());
     options.client_urls = values.list("advertise-client-urls");
     options.client_urls.sort();
-    if (values.is_set("port") || values.for_command) && !values.is_set("advertise-client-urls") {
+    let follows_listeners = values.advertises_listeners && values.is_set("listen-client-urls");
+    if (values.is_set("port") || follows_listeners) && !values.is_set("advertise-client-urls") {
         // Filled in once the port is bound.
         options.client_urls.clear();
     }

@@ -69,7 +69,7 @@ impl TlsSettings {
         Ok(Some(Self { identity, client_auth, client_cert_auth, protocol }))
     }
 
-    pub(super) fn requires_certificate(&self) -> bool {
+    pub(crate) fn requires_certificate(&self) -> bool {
         self.client_auth.is_some() || matches!(self.identity, Identity::Mutual { .. })
     }
 

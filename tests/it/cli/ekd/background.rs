@@ -19,7 +19,7 @@ fn run_in(dir: &Path, script: &str) -> Outcome {
 }
 
 /// Runs a script in a directory whose name needs quotes, and stops the servers that it leaves.
-fn run(script: &str) -> Outcome {
+pub(super) fn run(script: &str) -> Outcome {
     run_in(tempfile::Builder::new().prefix("it's a, $b").tempdir().unwrap().path(), script)
 }
 
@@ -92,19 +92,51 @@ fn start_fails_if_another_server_takes_the_directory_meanwhile() {
 }
 
 #[test]
-fn env_passes_the_credentials_and_fails_without_a_server() {
+fn env_passes_the_credentials() {
     let script = r#"ekd start --port 0 --auto-mtls --auto-auth >&2
         export ETCDCTL_POD=other ETCDCTL_PASSWORD=other
         eval "$(ekd env)"; ekctl user list
         ekd env -w plain | grep -cFx "ETCDCTL_KEY=$ETCDCTL_KEY"
         ekd env -w fish | grep -cF "it\\'s a"
-        grep -rlF -e "${ETCDCTL_USER#root:}" default.etcd | xargs ls -l | cut -c-10
-        ekd stop
-        for flag in --name=default --typo; do
-            ETCDCTL_ENDPOINTS=old; code eval "$(ekd env $flag)"; env | grep ^ETCDCTL_ENDPOINTS
-        done"#;
-    let failed = "1\nETCDCTL_ENDPOINTS=\n".repeat(2);
-    assert_eq!(run(script).ok(), format!("root\n1\n3\n-rw-------\n-rw-------\n{failed}"));
+        grep -rlF -e "${ETCDCTL_USER#root:}" default.etcd | xargs ls -l | cut -c-10"#;
+    assert_eq!(run(script).ok(), "root\n1\n3\n-rw-------\n-rw-------\n");
+}
+
+#[test]
+fn env_passes_a_saved_password_while_root_has_it() {
+    let script = r#"ekd start --port 0 --auto-auth >&2; ekd stop
+        ekd start --port 0 >&2; eval "$(ekd env)"
+        echo changed | ekctl user passwd root --interactive=false; ekd stop
+        ekd start --port 0 >&2; export ETCDCTL_USER=root:changed; eval "$(ekd env)"; ekctl user list"#;
+    assert_eq!(run(script).ok(), "Password updated\nroot\n");
+}
+
+#[test]
+fn start_warns_if_the_seed_has_changed() {
+    let script = r#"start() { ekd start --ephemeral --port 0 --seed seed.yaml 2>&1 | grep -c changed || true; }
+        for color in blue blue green; do echo "color: $color" >seed.yaml; start; done"#;
+    assert_eq!(run(script).ok(), "0\n0\n1\n");
+}
+
+#[test]
+fn start_advertises_its_listen_urls() {
+    let script = r#"url=$(ekd start --listen-client-urls http://127.0.0.1:0)
+        ekctl --endpoints $url member list | grep -cF $url"#;
+    assert_eq!(run(script).ok(), "1\n");
+}
+
+#[test]
+fn unknown_command_gets_a_hint() {
+    for (word, hint) in [
+        ("strat", "did you mean `ekd start`?"),
+        ("logs", "`ekd status` prints the path of the log"),
+        ("list", "`ekd status` shows the server of one data directory"),
+        ("version", "run `ekd --version`"),
+    ] {
+        let error = format!("ekd: unknown command {word:?}\nhint: {hint}\n");
+        run(&format!("ekd {word}")).exits(1).warns(&error);
+    }
+    run("(exec -a etcd ekd logs)").exits(1).warns("is not a valid flag\"");
 }
 
 #[test]

@@ -1,0 +1,141 @@
+//! A shell that `ekd env` or `ekd run` has pointed at a local server.
+
+use super::background::run;
+use crate::support::etcd;
+
+/// Saves a second server, with its own CA and login, as the current context `far`.
+const FAR: &str = r#"far=$(ekd start --name far --port 0 --auto-mtls --auto-auth 2>/dev/null)
+    (eval "$(ekd env --name far)"; ekctl put color blue
+     ekctl context add far --endpoints $far --cacert "$ETCDCTL_CACERT" --cert "$ETCDCTL_CERT" \
+        --key "$ETCDCTL_KEY" --user root --password-file far.etcd/fixtures/root-password) &>/dev/null
+    color() { "$@" get color --print-value-only; }
+"#;
+
+#[test]
+fn context_of_another_server_gets_none_of_the_local_credentials() {
+    let script = r#"local='--port 0 --auto-mtls --auto-auth'
+        color ekd run $local -- ekctl --context far
+        color ekd run $local -- ekd run --auto-tls -- ekctl --context far
+        url=$(ekd start $local 2>exports)
+        (eval "$(grep ^export exports)"; ekctl put color green; color ekctl --context far)
+        eval "$(ekd env)"; color ekctl --context far
+        ekctl context add near --endpoints ${url/127.0.0.1/localhost} &>/dev/null
+        color ekctl --context near; color ekctl --endpoints $url
+        unset ETCDCTL_ENDPOINTS; color ekctl"#;
+    let colors = "blue\nblue\nOK\nblue\nblue\ngreen\ngreen\nblue\n";
+    assert_eq!(run(&format!("{FAR}{script}")).ok(), colors);
+}
+
+#[test]
+fn messages_name_the_variables_in_effect() {
+    let script = r#"ekd start --port 0 --auto-auth &>/dev/null; eval "$(ekd env)"
+        say() { echo "> $*"; env "$@" 2>&1 >/dev/null | grep -E '^(note|warning|hint: run)' || true; }
+        say ETCDCTL_USER=own:wrong ekctl --context far get k
+        say ETCDCTL_CACERT=missing ekctl --context far get k
+        say ekctl context use far
+        say ETCDCTL_USER=own ETCDCTL_ENDPOINTS=own:1 ekctl context show
+        say ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=other ekctl context list
+        say ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=far ETCDCTL_DIAL_TIMEOUT=9s ekctl context list
+        say ekd stop
+        say ekctl get k
+        say ekctl move-leader 1
+        say ekd stop --name far"#;
+    insta::assert_snapshot!(run(&format!("{FAR}{script}")).ok(), @r#"
+    > ETCDCTL_USER=own:wrong ekctl --context far get k
+    note: context far overrides the environment variable for --endpoints, but not ETCDCTL_USER
+    note: the endpoints come from context far
+    note: the login comes from ETCDCTL_USER
+    > ETCDCTL_CACERT=missing ekctl --context far get k
+    note: context far overrides the environment variable for --endpoints, but not ETCDCTL_CACERT
+    note: the TLS settings come from ETCDCTL_CACERT and context far
+    > ekctl context use far
+    warning: ETCDCTL_ENDPOINTS overrides the current context far
+    hint: run `eval "$(ekd env --unset)"`
+    > ETCDCTL_USER=own ETCDCTL_ENDPOINTS=own:1 ekctl context show
+    warning: ETCDCTL_ENDPOINTS overrides the current context far
+    hint: run `unset ETCDCTL_ENDPOINTS`
+    warning: ETCDCTL_USER overrides the credentials of context far
+    hint: run `unset ETCDCTL_USER`
+    > ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=other ekctl context list
+    warning: ETCDCTL_CONTEXT overrides the current context far
+    hint: run `unset ETCDCTL_CONTEXT`
+    > ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=far ETCDCTL_DIAL_TIMEOUT=9s ekctl context list
+    > ekd stop
+    note: ETCDCTL_ENDPOINTS still points at this server
+    hint: run `eval "$(ekd env --unset)"`
+    > ekctl get k
+    note: the endpoints come from ETCDCTL_ENDPOINTS, which ekd has set
+    > ekctl move-leader 1
+    note: the endpoints come from ETCDCTL_ENDPOINTS, which ekd has set
+    > ekd stop --name far
+    "#);
+}
+
+#[test]
+fn env_clears_the_variables_that_would_break_its_login() {
+    let script = r#"socket=unix://$(TMPDIR=/tmp mktemp -u)
+        for flags in '--auto-tls --auto-auth' --auto-mtls --listen-client-urls=$socket; do (
+            export ETCDCTL_CERT=gone ETCDCTL_KEY=gone ETCDCTL_TLS_SERVER_NAME=other
+            export ETCDCTL_AUTH_JWT_TOKEN=other
+            [[ $flags = *unix* ]] || flags+=' --port 0'
+            ekd start --ephemeral $flags >&2
+            mapfile -t plain < <(ekd env -w plain); env "${plain[@]}" ekctl put a b
+            eval "$(ekd env)"; ekctl put a b; ekd stop
+        ) done"#;
+    assert_eq!(run(script).ok(), "OK\n".repeat(6));
+}
+
+#[test]
+fn unset_removes_only_what_env_has_set() {
+    let script = r#"export ETCDCTL_ENDPOINTS=own:1; eval "$(ekd env --unset)"; echo $ETCDCTL_ENDPOINTS
+        unset ETCDCTL_ENDPOINTS; before=$(export -p)
+        ekd start --port 0 --auto-mtls --auto-auth >&2
+        eval "$(ekd env)"; eval "$(ekd env --unset)"; test "$(export -p)" = "$before"
+        eval "$(ekd env)"; ETCDCTL_USER=own; ekd stop; eval "$(ekd env --unset)"
+        env | grep -E '^(EKD_|ETCD.*_(ENDPOINTS?|USER|CACERT|CERT|KEY)=)'"#;
+    assert_eq!(run(script).ok(), "own:1\nETCDCTL_USER=own\n");
+}
+
+/// Without the failure text, these commands would reach the decoy through the old variables.
+#[test]
+fn failed_env_sets_an_endpoint_that_cannot_connect() {
+    let script = r#"ekd start --name decoy --port 0 >&2
+        for flags in '' --typo '-w plain' '--typo -w plain'; do (
+            eval "$(ekd env --name decoy)"
+            case $flags in
+                *plain) export $(ekd env $flags || true) ;;
+                *) if eval "$(ekd env $flags)"; then exit 1; fi ;;
+            esac
+            test "$ETCDCTL_ENDPOINTS" && test "$ETCD_ENDPOINT" = "$ETCDCTL_ENDPOINTS" || exit 1
+            echo $ETCDCTL_ENDPOINTS $EKD_PORT $(code ekctl put a b)
+        ) done"#;
+    let lines = "unix:///ekd-env-failed/no-server-is-running 0 1\n\
+                 unix:///ekd-env-failed/invalid-arguments 0 1\n";
+    assert_eq!(run(script).ok(), lines.repeat(2));
+}
+
+#[test]
+#[ignore = "needs fish and zsh"]
+fn manual_fish_and_zsh_run_the_text_for_sh() {
+    let script = r#"for password in '=ls' 'a\\b\'; do
+            jq -n --arg it "$password" '{users: {root: {password: $it}}}' >users.json
+            ekd start --ephemeral --port 0 --seed users.json >&2
+            for shell in 'fish --no-config' 'zsh -f'; do
+                ETCDCTL_POD=other $shell -c 'eval "$(ekd env)" && ekctl user list &&
+                    eval "$(ekd env --unset)" && ! printenv ETCDCTL_USER' 2>&1
+            done
+            ekd stop
+        done"#;
+    assert_eq!(run(script).ok(), "root\n".repeat(4));
+}
+
+#[test]
+#[ignore = "needs etcd 3.6 or later in ETCDKIT_LIVE"]
+fn manual_missing_certificate_is_named_in_tls_1_2() {
+    let script = format!(
+        "ekd cluster --size 1 --auto-mtls --etcd {} --tls-max-version TLS1.2 -- \
+         env -u ETCDCTL_CERT -u ETCDCTL_KEY ekctl get k",
+        etcd::newest().display()
+    );
+    run(&script).exits(1).warns("hint: pass a client certificate with --cert and --key");
+}
