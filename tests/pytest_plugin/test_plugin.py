@@ -162,6 +162,38 @@ def test_dict(): pass
     assert "2 passed, 1 error" in output and "must be the path of a file, found dict" in output
 
 
+def test_wider_fixture_of_a_marked_test_cannot_reach_the_shells_cluster(tmp_path: Path) -> None:
+    tests = """
+def check(): assert os.environ["ETCDCTL_ENDPOINTS"].startswith("unix:///ekd-") and "ETCDCTL_POD" not in os.environ
+@pytest.fixture(scope="class")
+def app():
+    check()
+    yield
+    check()
+@pytest.mark.ekd(env=True)
+class TestMarked:
+    @pytest.mark.parametrize("turn", [1, 2])
+    def test_own(self, app, ekd, turn): assert os.environ["ETCDCTL_ENDPOINTS"] == ekd.url
+def test_unmarked(): assert os.environ["ETCDCTL_ENDPOINTS"] == os.environ["ETCDCTL_POD"] == "own"
+"""
+    result = run_pytest(tmp_path, tests, ETCDCTL_ENDPOINTS="own", ETCDCTL_POD="own")
+    assert result.returncode == 0 and "3 passed" in result.stdout, result.stdout
+
+
+def test_server_can_be_stopped(ekd_factory: EkdFactory) -> None:
+    server = ekd_factory(flags="--auto-auth --bcrypt-cost=4")
+    assert server.env["EKD_CREDENTIALS"].endswith(server.url)
+    server.stop()
+    server.stop()
+    with pytest.raises(EkdError, match="no reply"):
+        server.reset()
+
+
+def test_missing_seed_is_reported_as_text(ekd_factory: EkdFactory) -> None:
+    with pytest.raises(pytest.fail.Exception, match="^ekd exited with code 1:\nmissing.yaml: No such file[^{]*$"):
+        ekd_factory(seed="missing.yaml")
+
+
 def test_marker_works_beside_other_fixtures(tmp_path: Path) -> None:
     tests = """
 @pytest.fixture

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import shutil
 import subprocess
@@ -16,10 +17,10 @@ from etcdkit.testing import Ekd, EkdError
 # and `read` returns when pytest exits, however early.
 SCRIPT = r"""
 printf '%s\0' "$EKD_ENDPOINT" "$EKD_HOST" "$EKD_PORT" "$ETCDCTL_CACERT" "$ETCDCTL_CERT" "$ETCDCTL_KEY" \
-    "${ETCDCTL_USER#root:}"
+    "${ETCDCTL_USER#root:}" "$EKD_CREDENTIALS"
 read -r line
 """
-FIELDS = 7
+FIELDS = 8
 STOP_TIMEOUT_SECONDS = 30
 
 
@@ -34,6 +35,18 @@ def find_program() -> str:
 
 def is_inherited(variable: str) -> bool:
     return variable == "EKD_LOG_REQUESTS" or not variable.startswith(("ETCD_", "ETCDCTL_", "EKD_"))
+
+
+def describe_failure(log: str) -> str:
+    """Turns the fatal line of a log into text, and keeps the other lines below it."""
+    others = log.splitlines()
+    with suppress(IndexError, KeyError, ValueError):
+        _time, level, _caller, _message, text = others[-1].split("\t")
+        fields = json.loads(text)
+        if level == "fatal":
+            hints = [f"hint: {fields['hint']}"] if "hint" in fields else []
+            return "\n".join([fields["error"], *hints, *others[:-1]])
+    return log
 
 
 class Runner:
@@ -93,12 +106,19 @@ class Runner:
         output = b""
         while output.count(b"\0") < FIELDS:
             if not (chunk := os.read(process.stdout.fileno(), 4096)):
-                raise EkdError(f"ekd exited with code {process.wait()}:\n{self.take_log()}")
+                raise EkdError(f"ekd exited with code {process.wait()}:\n{describe_failure(self.take_log())}")
             output += chunk
         url, host, port, *credentials = os.fsdecode(output).split("\0")[:FIELDS]
         if not url.startswith("http"):
             raise EkdError("the ekd fixture supports neither a Unix socket nor a log on stdout; remove that flag")
-        return Ekd(url, host, int(port), *(value or None for value in credentials))
+        ca, cert, key, password, marker = (value or None for value in credentials)
+
+        def stop() -> None:
+            # A later server may have replaced this one.
+            if self.process is process:
+                self.stop()
+
+        return Ekd(url, host, int(port), ca, cert, key, password, marker, stop)
 
     def take_log(self) -> str:
         """Returns what the servers have logged since the last call."""

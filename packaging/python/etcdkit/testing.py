@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import os
 import ssl
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field
 from http.client import HTTPConnection, HTTPException, HTTPMessage, HTTPSConnection
@@ -25,7 +25,7 @@ class EkdFactory(Protocol):
     """The type of the fixture `ekd_factory`."""
 
     def __call__(self, *, seed: str | os.PathLike[str] | None = None, flags: str | Sequence[str] = ()) -> Ekd:
-        """Starts a server that runs until the session ends."""
+        """Starts a server that runs until it is stopped, or until the session ends."""
 
 
 @dataclass(frozen=True)
@@ -43,6 +43,8 @@ class Ekd:
     """The key of `cert_file`."""
     root_password: str | None = field(repr=False)
     """The password of root, with --auto-auth or a seed that has users."""
+    _marker: str | None = field(default=None, repr=False, compare=False)
+    _stop: Callable[[], None] | None = field(default=None, repr=False, compare=False)
 
     @property
     def env(self) -> dict[str, str]:
@@ -55,8 +57,15 @@ class Ekd:
             "ETCDCTL_CERT": self.cert_file,
             "ETCDCTL_KEY": self.key_file,
             "ETCDCTL_USER": self.root_password and f"root:{self.root_password}",
+            "EKD_CREDENTIALS": self._marker,
         }
         return {name: value for name, value in variables.items() if value}
+
+    def stop(self) -> None:
+        """Ends the server for good, and removes its data. A second call does nothing."""
+        if not self._stop:
+            raise EkdError("only a server from a fixture can be stopped")
+        self._stop()
 
     def reset(self) -> None:
         """Closes every connection, and restores the seed, the backup or the empty store."""
