@@ -3,8 +3,8 @@
 #   docker compose --file compose-cluster.yaml up --wait
 #   ekctl --endpoints 127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379 endpoint health
 #
-# `down` keeps the data, and `down --volumes` removes it.
-name: etcd-cluster
+# `down` keeps the data, and `down --volumes` removes it. The volumes belong to the Compose project,
+# which is named after the directory of this file.
 
 x-member: &member
   image: ${IMAGE_ETCD:-quay.io/coreos/etcd:v3.6.5}
