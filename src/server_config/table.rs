@@ -128,7 +128,7 @@ flags! {
     "Network" {
         Own Uint "port" "2379" "Port on 127.0.0.1; 0 picks a free one"
         Etcd Urls "listen-client-urls" "http://localhost:2379" "Where to listen"
-        Etcd Urls "advertise-client-urls" "http://localhost:2379" "Client URLs in the member list; needed with --listen-client-urls"
+        Etcd Urls "advertise-client-urls" "http://localhost:2379" "URLs at which clients reach this server"
         Etcd Urls "listen-client-http-urls" "" "Serve HTTP here, and only gRPC on the client URLs"
         Etcd Urls "listen-metrics-urls" "" "Extra listeners for /metrics and the health checks"
         Etcd Bool "enable-grpc-gateway" "true" "Serve the JSON API under /v3/"

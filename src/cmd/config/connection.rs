@@ -240,7 +240,11 @@ fn leads_elsewhere(context: &ClusterContext, line: &Inherited, local: &LocalServ
     // `--endpoints` can choose among the context's endpoints.
     let typed = values(line, "endpoints");
     let endpoints = if typed.is_empty() { &context.endpoints } else { &typed };
-    context.selects_cluster() && !endpoints.iter().all(|endpoint| local.is_at(endpoint))
+    let has_tls = context.cacert.is_some()
+        || context.cert.is_some()
+        || context.insecure_skip_tls_verify == Some(true)
+        || context.insecure_transport == Some(false);
+    context.selects_cluster() && !endpoints.iter().all(|endpoint| local.is_at(endpoint, has_tls))
 }
 
 /// Leaves only one way to select the cluster, and returns a note for each variable that it removes.

@@ -10,6 +10,7 @@
 //! Each item has a checksum of the value, so a variable that the user changes later is the user's.
 
 use std::ffi::{OsStr, OsString};
+use std::path::Path;
 
 use super::PREFIX;
 use crate::client::Endpoint;
@@ -24,9 +25,19 @@ const OWN_ENDPOINT: &str = "EKD_ENDPOINT";
 pub(crate) const ENDPOINT_VARIABLES: [&str; 4] =
     [ENDPOINTS, "ETCD_ENDPOINTS", "ETCD_ENDPOINT", OWN_ENDPOINT];
 
+pub(crate) const USER: &str = "ETCDCTL_USER";
+pub(crate) const KEY: &str = "ETCDCTL_KEY";
+
+/// The variables that give a client the CA, its certificate and its key.
+pub(crate) const TLS_VARIABLES: [&str; 3] = ["ETCDCTL_CACERT", "ETCDCTL_CERT", KEY];
+
 /// The variables in which `ekd` passes credentials.
-pub(crate) const CREDENTIAL_VARIABLES: [&str; 4] =
-    ["ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY", "ETCDCTL_USER"];
+pub(crate) const CREDENTIAL_VARIABLES: [&str; 4] = [TLS_VARIABLES[0], TLS_VARIABLES[1], KEY, USER];
+
+/// `ekd env` keeps a value that it replaces or removes under this prefix, for `--unset`.
+pub(crate) const SAVED_PREFIX: &str = "EKD_SAVED_";
+
+pub(crate) const UNDO_COMMAND: &str = r#"eval "$(ekd env --unset)""#;
 
 /// The part of an environment that comes from `ekd`.
 #[derive(Debug, Default)]
@@ -63,29 +74,37 @@ impl LocalServer {
         self.variables.contains(&variable)
     }
 
-    /// Returns the variables that hold the server's credentials.
-    pub(crate) fn credentials(&self) -> impl Iterator<Item = &'static str> {
-        CREDENTIAL_VARIABLES.into_iter().filter(|name| self.has_set(name))
+    /// Returns whether the credentials belong to `endpoint`. `has_tls` is set if it comes with TLS
+    /// settings of its own.
+    pub(crate) fn is_at(&self, endpoint: &str, has_tls: bool) -> bool {
+        self.endpoints.split(',').any(|own| {
+            // A tunnel to a real cluster can take over the port of a stopped server.
+            let uses_tls = Endpoint::parse(own, false).tls;
+            Endpoint::parse(endpoint, has_tls || uses_tls).tls == uses_tls
+                && is_same_server(own, endpoint)
+        })
     }
+}
 
-    /// Returns whether the credentials belong to `endpoint`.
-    pub(crate) fn is_at(&self, endpoint: &str) -> bool {
-        self.endpoints.split(',').any(|own| is_same_server(own, endpoint))
+/// Returns the hint that tells how to remove `variables` from this shell.
+pub(crate) fn unset_hint(variables: &[impl AsRef<str>]) -> String {
+    let local = LocalServer::from_environment();
+    let names = Vec::from_iter(variables.iter().map(AsRef::as_ref));
+    let mut commands = Vec::new();
+    if names.iter().any(|name| local.has_set(name)) {
+        commands.push(UNDO_COMMAND.to_owned());
     }
-
-    /// Returns the hint that tells how to remove `variables` from a shell.
-    pub(crate) fn unset_hint(&self, variables: &[impl AsRef<str>]) -> String {
-        let names = variables.iter().map(AsRef::as_ref);
-        let (own, others): (Vec<_>, Vec<_>) = names.partition(|name| self.has_set(name));
-        let mut commands = Vec::new();
-        if !own.is_empty() {
-            commands.push(r#"eval "$(ekd env --unset)""#.to_owned());
-        }
-        if !others.is_empty() {
-            commands.push(format!("unset {}", others.join(" ")));
-        }
-        format!("run `{}`", commands.join("; "))
+    // That command brings back the user's own values.
+    let remains =
+        |name: &&str| !local.has_set(name) || super::is_set(&format!("{SAVED_PREFIX}{name}"));
+    let own = Vec::from_iter(names.into_iter().filter(remains)).join(" ");
+    if own.is_empty() {
+        return format!("run `{UNDO_COMMAND}`");
     }
+    commands.push(format!("unset {own}"));
+    let may_be_fish = super::variable("SHELL").is_some_and(|it| Path::new(&it).ends_with("fish"));
+    let end = if may_be_fish { "; in fish, write `set -e` for `unset`" } else { "" };
+    format!("run `{}`{end}", commands.join("; "))
 }
 
 /// Like [`same_address`], but `localhost` also stands for its two addresses.
@@ -105,6 +124,19 @@ pub(crate) fn marker(
     let items = CREDENTIAL_VARIABLES.iter().filter_map(|name| Some(item(name, &value_of(name)?)));
     let items = Vec::from_iter(items).join(",");
     (!items.is_empty()).then(|| format!("{items}@{endpoints}"))
+}
+
+/// Returns the value of [`MARKER`] after a change of this environment. `change` yields the new
+/// value of each variable that is set or removed.
+///
+/// The credentials of an earlier server stay marked. They can still work, as on its backup.
+pub(crate) fn marker_after(
+    endpoints: &str,
+    change: impl Fn(&str) -> Option<Option<OsString>>,
+) -> Option<String> {
+    let earlier = LocalServer::from_environment();
+    let inherited = |name: &str| super::variable(name).filter(|_| earlier.has_set(name));
+    marker(endpoints, |name| change(name).unwrap_or_else(|| inherited(name)))
 }
 
 fn item(variable: &str, value: &OsStr) -> String {

@@ -15,7 +15,7 @@ use super::credentials::Credentials;
 use super::error::Error;
 use super::file_limit;
 use super::signals::Event;
-use crate::cmd::config::local_server::{ENDPOINT_VARIABLES, LocalServer};
+use crate::cmd::config::local_server::{ENDPOINT_VARIABLES, MARKER, marker_after};
 use crate::local_cluster::reset_inherited_state;
 use crate::server_config::own_variables;
 
@@ -41,7 +41,7 @@ pub(super) const KILL_TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) fn variables(endpoints: &[&str], credentials: &Credentials) -> Changes {
     let all = endpoints.join(",");
     let first = endpoints.first().copied().unwrap_or_default();
-    let mut changes = credentials.variables(&all);
+    let mut changes = credentials.variables();
     let urls = [&all, &all, first, first].map(|url| Some(url.into()));
     changes.extend(ENDPOINT_VARIABLES.into_iter().zip(urls));
     let address = match tcp_address(first) {
@@ -62,11 +62,10 @@ pub(super) fn command(
 ) -> Command {
     let mut command = Command::new(words.first().cloned().unwrap_or_default());
     command.args(words.iter().skip(1));
-    // The credentials of an earlier server stay with that server.
-    for name in LocalServer::from_environment().credentials() {
-        command.env_remove(name);
-    }
-    for (name, value) in variables(endpoints, credentials) {
+    let mut changes = variables(endpoints, credentials);
+    let marker = marker_after(&endpoints.join(","), |name| changes.get(name).cloned());
+    changes.insert(MARKER, marker.map(Into::into));
+    for (name, value) in changes {
         match value {
             Some(value) => command.env(name, value),
             None => command.env_remove(name),

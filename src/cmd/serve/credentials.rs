@@ -3,14 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use super::child::Changes;
-use super::settings::{Settings, TLS_VARIABLES};
-use crate::cmd::config::local_server::{self, MARKER};
+use super::settings::Settings;
+use crate::cmd::config::local_server::{self, KEY, MARKER, TLS_VARIABLES, USER};
 use crate::server::PASSWORD_FILE;
 use crate::text::shell::{quote, quote_path};
 use crate::tls::MutualTlsFiles;
 
 pub(super) const SERVER_NAME_VARIABLE: &str = "ETCDCTL_TLS_SERVER_NAME";
-const USER_VARIABLE: &str = "ETCDCTL_USER";
 
 #[derive(Default)]
 pub(super) struct Credentials {
@@ -56,8 +55,8 @@ impl Credentials {
         }
     }
 
-    /// Sets the credentials for `endpoints`, and removes the variables that would break them.
-    pub(super) fn variables(&self, endpoints: &str) -> Changes {
+    /// Sets the credentials, and removes the variables that would break them.
+    pub(super) fn variables(&self) -> Changes {
         let mut removed = Vec::new();
         if !self.files.is_empty() {
             removed.push(SERVER_NAME_VARIABLE);
@@ -76,15 +75,13 @@ impl Credentials {
         let mut changes = Changes::from_iter(removed.into_iter().map(|name| (name, None)));
         changes.extend(self.files.iter().map(|(name, path)| (*name, Some(path.into()))));
         if let Some(password) = &self.root_password {
-            changes.insert(USER_VARIABLE, Some(format!("root:{password}").into()));
+            changes.insert(USER, Some(format!("root:{password}").into()));
         }
-        let marker = local_server::marker(endpoints, |name| changes.get(name).cloned().flatten());
-        changes.insert(MARKER, marker.map(Into::into));
         changes
     }
 
     fn has_client_key(&self) -> bool {
-        self.files.iter().any(|(name, _)| *name == "ETCDCTL_KEY")
+        self.files.iter().any(|(name, _)| *name == KEY)
     }
 
     /// Returns shell commands that set the same variables. They contain no secret.
@@ -110,8 +107,8 @@ impl Credentials {
             let file = quote_path(&self.password_file);
             text += &format!("export ETCDCTL_USER=\"root:$(cat {file})\"\n");
         }
-        let variables = self.variables(endpoint);
-        let is_exported = |name: &str| name != USER_VARIABLE || self.has_saved_password();
+        let variables = self.variables();
+        let is_exported = |name: &str| name != USER || self.has_saved_password();
         let value_of = |name: &str| variables.get(name)?.clone().filter(|_| is_exported(name));
         if let Some(marker) = local_server::marker(endpoint, value_of) {
             text += &format!("export {MARKER}={}\n", quote(&marker));

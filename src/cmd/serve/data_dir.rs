@@ -14,6 +14,8 @@ use crate::server::STAGING_DIR;
 use crate::server_config::image::DATABASE;
 use crate::text::shell::quote_path;
 
+pub(super) const GITIGNORE: &str = ".gitignore";
+
 /// Keeps the check quick in a directory with many files.
 const MAX_ENTRIES: usize = 1000;
 
@@ -52,7 +54,7 @@ pub(super) fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<
         return Some("seeding was interrupted, so a new database is created".to_owned());
     }
     let is_expected = |path: &PathBuf| {
-        ["member", "fixtures", "lost+found", ".gitignore", LOCK_FILE, LOG_FILE]
+        ["member", "fixtures", "lost+found", GITIGNORE, LOCK_FILE, LOG_FILE]
             .iter()
             .any(|name| path.ends_with(name))
             || wal_dir.is_some_and(|wal| wal.starts_with(path))

@@ -80,6 +80,15 @@ impl Error {
         Self::Data { message, damaged: self.is_damage().then(|| input.to_owned()) }
     }
 
+    /// Returns whether another process has the address, the ready file or the PID file.
+    pub(super) fn is_in_use(&self) -> bool {
+        match self {
+            Self::Bind { source, .. } => source.kind() == io::ErrorKind::AddrInUse,
+            Self::ReadyFile { source, .. } => source.kind() == io::ErrorKind::ResourceBusy,
+            _ => false,
+        }
+    }
+
     fn is_damage(&self) -> bool {
         use server::Error::{Database, Open, Snap, Store};
         let first: &(dyn std::error::Error + 'static) = self;
@@ -140,7 +149,6 @@ impl Error {
 
 /// Describes a first argument that is probably meant as a command.
 pub(super) fn unknown_command(word: &OsStr) -> Option<Diagnostic> {
-    const COMMANDS: [&str; 7] = ["start", "stop", "status", "env", "run", "cluster", "completion"];
     let word = word.to_str().filter(|word| !Path::new(word).exists())?;
     let hint = match word {
         "log" | "logs" => "`ekd status` prints the path of the log".to_owned(),
@@ -148,7 +156,13 @@ pub(super) fn unknown_command(word: &OsStr) -> Option<Diagnostic> {
         "version" => "run `ekd --version`".to_owned(),
         "help" => "run `ekd --help`".to_owned(),
         "restart" => RESTART_HINT.to_owned(),
-        _ => format!("did you mean `ekd {}`?", closest(word, COMMANDS.into_iter())?),
+        "up" => "did you mean `ekd start`?".to_owned(),
+        "down" => "did you mean `ekd stop`?".to_owned(),
+        _ => {
+            let ekd = super::help::command();
+            let similar = closest(word, ekd.get_subcommands().map(clap::Command::get_name))?;
+            format!("did you mean `ekd {similar}`?")
+        }
     };
     Some(Diagnostic::new(format!("unknown command {word:?}")).hint(hint))
 }

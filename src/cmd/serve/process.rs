@@ -5,7 +5,7 @@
 use std::ffi::OsString;
 use std::fs::{DirBuilder, Permissions};
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::time::{Duration, Instant};
@@ -33,7 +33,10 @@ use crate::server::{
 use crate::server_config::image::bitnami::ROOT_PASSWORD;
 
 /// How often a background server checks that its directory is still there.
-const DIRECTORY_CHECK_INTERVAL: Duration = Duration::from_millis(500);
+const DIRECTORY_CHECK_INTERVAL: Duration = Duration::from_millis(250);
+
+/// How long a server that has lost its directory may keep its address and its files.
+const PREDECESSOR_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub(super) struct Plan<'a> {
     pub(super) settings: Settings,
@@ -66,12 +69,20 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     }
     let Plan { mut settings, root_password, request_sink, command, quiet, mode, on_ready, .. } =
         plan;
+    // After `rm -rf`, the previous server of this directory needs a moment to stop.
+    let directory = plan.detached.as_ref().and_then(Detached::directory);
+    let may_succeed_another =
+        directory.is_some() && !data_dir::has_store(&settings.options.data_dir);
+    let until = if may_succeed_another { started + PREDECESSOR_TIMEOUT } else { started };
+    let claim = |path: &Option<PathBuf>, claim: fn(PathBuf) -> Result<ReadyFile, Error>| {
+        when_free(until, || path.clone().map(claim).transpose())
+    };
     // The PID file is dropped last, so that a script can wait for the end of the cleanup.
-    let mut pid_file = settings.pid_file.take().map(ReadyFile::for_pid).transpose()?;
+    let mut pid_file = claim(&settings.pid_file, ReadyFile::for_pid)?;
     let (log, mut detached) = (plan.log, plan.detached);
-    let mut ready_file = settings.ready_file.take().map(ReadyFile::new).transpose()?;
+    let mut ready_file = claim(&settings.ready_file, ReadyFile::new)?;
     // Bind first, so that a port in use leaves no data directory behind.
-    let (sockets, endpoint) = bind(&mut settings, mode)?;
+    let (sockets, endpoint) = when_free(until, || bind(&mut settings, mode))?;
     let temporary = settings.is_temporary().then(|| temporary_dir(&mut settings)).transpose()?;
     let root = temporary.as_ref().map_or(&*settings.options.data_dir, TempDir::path);
     if root.is_file() {
@@ -93,7 +104,6 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     let (sender, events) = mpsc::channel();
     let startup = signals::forward(signals, sender.clone(), temporary.as_ref().map(TempDir::path))
         .map_err(Error::Thread)?;
-    let directory = detached.as_ref().and_then(Detached::directory);
     // Temporary data is elsewhere, in a directory that no other server can get.
     let guard = directory.as_ref().filter(|_| temporary.is_none());
     let password = seed(&settings, guard, mode).map_err(explain)?;
@@ -170,6 +180,17 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     let ended = ended.ok_or_else(unknown)?;
     tracing::info!(name, %data_dir, "closed etcd server");
     Ok(ended)
+}
+
+/// Repeats `attempt` while another process has what it needs, but not after `until`.
+fn when_free<T>(until: Instant, mut attempt: impl FnMut() -> Result<T, Error>) -> Result<T, Error> {
+    const PAUSE: Duration = Duration::from_millis(50);
+    loop {
+        match attempt() {
+            Err(error) if error.is_in_use() && Instant::now() < until => std::thread::sleep(PAUSE),
+            result => return result,
+        }
+    }
 }
 
 /// Returns one socket per listener, and the first client endpoint.

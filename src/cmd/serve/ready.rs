@@ -99,7 +99,8 @@ impl Drop for ReadyFile {
     fn drop(&mut self) {
         // Another server may have replaced the file. Closing `file` releases the lock that
         // `ekd stop` waits for, so it stays open until the removal.
-        if let Some((written, _)) = &self.written
+        if let Some((written, own)) = &self.written
+            && is_at(own.file(), &self.path)
             && let Ok(file) = File::open(&self.path)
             && io::read_to_string(&file).is_ok_and(|text| text == *written)
             && let Err(error) = fs::remove_file(&self.path)
@@ -130,7 +131,7 @@ fn remove_stale(kind: Kind, path: &Path) -> io::Result<()> {
     if matches!(file.try_lock(), Err(TryLockError::WouldBlock))
         || !is_at(&file, path) && path.exists()
     {
-        return Err(io::Error::other(IN_USE));
+        return Err(io::Error::new(io::ErrorKind::ResourceBusy, IN_USE));
     }
     fs::remove_file(path)
 }

@@ -174,7 +174,9 @@ fn local_login_follows_a_context_only_to_its_own_server() {
     };
     for (context, expected) in [
         (at(&["127.0.0.1:3"]), "ekd"),
-        (at(&["https://localhost:3"]), "ekd"),
+        (at(&["http://localhost:3"]), "ekd"),
+        (at(&["https://127.0.0.1:3"]), "-"),
+        (ClusterContext { cacert: Some("ca".into()), ..at(&["127.0.0.1:3"]) }, "-"),
         (at(&[]), "ekd"),
         (at(&["localhost:4"]), "-"),
         (at(&["127.0.0.2:3"]), "-"),

@@ -318,7 +318,7 @@ impl Context {
         warn_ignored(&surplus, self.behavior);
     }
 
-    /// Reports a variable that could not be  Fails if the mode treats that as fatal.
+    /// Reports a variable that could not be applied. Fails if the mode treats that as fatal.
     fn report_variable(&self, issue: &VariableIssue) -> Result<(), Error> {
         match (issue, self.mode) {
             (VariableIssue::Shadowed { variable, .. }, Mode::Compat) => {

@@ -12,12 +12,12 @@ use super::error::{Error, at};
 use super::find::{SHORT_TIMEOUT, Server, TIMEOUT, attempts, check_database};
 use super::lock::try_lock;
 use super::record::{Flags, Record, absolute, input_version};
+use crate::cmd::serve::data_dir::GITIGNORE;
 use crate::inspect::{LOCK_FILE, LOG_FILE};
 use crate::maintain::{AtomicFile, Owner, is_at};
 use crate::server::{self, OwnedDirectory};
 use crate::server_config::Values;
 
-const GITIGNORE: &str = ".gitignore";
 /// The directory is usually in a project, and can hold a password.
 const IGNORE_ALL: &str = "# Created by `ekd start`.\n*\n";
 

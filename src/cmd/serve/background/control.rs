@@ -8,12 +8,15 @@ use clap::ArgMatches;
 use clap::error::ErrorKind;
 use serde_json::json;
 
-use super::env::{Syntax, render_failure, render_undo};
+use super::env::{render_failure, render_undo};
 use super::error::Error;
 use super::find::{Server, check_database, ready_server};
 use super::help;
 use super::record::{Record, absolute};
-use crate::cmd::config::local_server::{ENDPOINTS, LocalServer, is_same_server};
+use super::script::Syntax;
+use crate::cmd::config::local_server::{
+    ENDPOINTS, LocalServer, UNDO_COMMAND, is_same_server, unset_hint,
+};
 use crate::cmd::serve::entry::{print, print_error, print_help, usage_error};
 use crate::cmd::serve::load::load;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
@@ -99,7 +102,10 @@ fn stale_shell_note(endpoint: &str) -> Option<Diagnostic> {
     if !is_same_server(endpoint, selected.to_str()?) {
         return None;
     }
-    let hint = LocalServer::from_environment().unset_hint(&[ENDPOINTS]);
+    let hint = match LocalServer::from_environment().has_set(ENDPOINTS) {
+        true => format!("run `{UNDO_COMMAND}`"),
+        false => unset_hint(&[ENDPOINTS]),
+    };
     Some(Diagnostic::new(format!("note: {ENDPOINTS} still points at this server")).hint(hint))
 }
 
@@ -141,11 +147,11 @@ fn status_text(directory: &Path, record: Option<&Record>) -> String {
 fn env(matches: &ArgMatches) -> Result<Exit, Error> {
     let syntax = matches.get_one("write-out").copied().unwrap_or(Syntax::Sh);
     if matches.get_flag("unset") {
-        return render_undo(syntax).map(print);
+        return Ok(print(render_undo(syntax)));
     }
     let text = directory(matches).and_then(|directory| {
         let record = ready_server(&directory)?.ok_or(Error::NotRunning(directory))?;
-        record.variables.render_for_shell(syntax)
+        record.variables.render(syntax)
     });
     text.map(print).inspect_err(|error| {
         let reason = match error {

@@ -1,4 +1,4 @@
-//! The variables of `ekd env`, and their syntax in each shell.
+//! The variables that `ekd env` sets, saves and restores.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -6,31 +6,18 @@ use std::ffi::OsString;
 use serde::{Deserialize, Serialize};
 
 use super::error::Error;
+use super::script::{Script, Syntax};
 use crate::cmd::config;
 use crate::cmd::config::local_server::{
-    self, CREDENTIAL_VARIABLES, ENDPOINT_VARIABLES, ENDPOINTS, LocalServer, MARKER,
+    self, CREDENTIAL_VARIABLES, ENDPOINT_VARIABLES, ENDPOINTS, LocalServer, MARKER, SAVED_PREFIX,
+    TLS_VARIABLES,
 };
 use crate::cmd::serve::child::{self, ADDRESS_VARIABLES, Changes};
 use crate::cmd::serve::credentials::{Credentials, SERVER_NAME_VARIABLE};
-use crate::cmd::serve::settings::TLS_VARIABLES;
-use crate::text::shell::quote;
 
 /// Each of these makes a client use TLS on a `unix://` endpoint.
 const TLS_SWITCHES: [&str; 3] =
     [SERVER_NAME_VARIABLE, "ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "ETCDCTL_INSECURE_TRANSPORT"];
-
-/// fish has `export`, but not `unset`. With this line, it also runs the text for sh.
-const UNSET_FOR_FISH: &str = "type unset >/dev/null 2>&1 || alias unset='set -eg';\n";
-
-/// In fish, removing an unset variable fails, and an assignment keeps that status.
-const SUCCESS: &str = "true;\n";
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-pub(super) enum Syntax {
-    Sh,
-    Fish,
-    Plain,
-}
 
 /// A variable without a value is removed.
 #[derive(Serialize, Deserialize)]
@@ -61,14 +48,6 @@ impl Variables {
         Self::of(changes)
     }
 
-    /// Removes what `ekd env` sets, apart from the variables that now have a value of the user's.
-    fn undoing(shell: &LocalServer) -> Self {
-        let shared = ENDPOINT_VARIABLES.into_iter().chain(CREDENTIAL_VARIABLES);
-        let shared = shared.filter(|name| shell.has_set(name) || !config::is_set(name));
-        let names = shared.chain(ADDRESS_VARIABLES).chain([MARKER]);
-        Self(names.map(|name| (name.to_owned(), None)).collect())
-    }
-
     /// Rewrites the values that name files.
     pub(super) fn map_paths(&mut self, map: impl Fn(&str) -> String) {
         for (name, value) in &mut self.0 {
@@ -79,70 +58,68 @@ impl Variables {
         }
     }
 
-    /// Returns the text that points this shell at the server, and away from any earlier one.
-    pub(super) fn render_for_shell(mut self, syntax: Syntax) -> Result<String, Error> {
-        for name in LocalServer::from_environment().credentials() {
-            self.0.entry(name.to_owned()).or_default();
-        }
-        // The recorded marker is outdated if the files have moved, and 0.9.0 records none.
-        let value_of = |name: &str| self.0.get(name).cloned().flatten();
-        let endpoints = value_of(ENDPOINTS).unwrap_or_default();
-        let marker = local_server::marker(&endpoints, |name| value_of(name).map(OsString::from));
-        self.0.insert(MARKER.to_owned(), marker);
-        self.render(syntax)
+    /// Returns the text that points this shell at the server.
+    pub(super) fn render(self, syntax: Syntax) -> Result<String, Error> {
+        Ok(self.script(syntax)?.finish(true))
     }
 
-    fn render(&self, syntax: Syntax) -> Result<String, Error> {
-        let (mut removals, mut assignments) = (String::new(), String::new());
-        for (name, value) in self.0.iter().filter(|(name, _)| is_client_variable(name)) {
-            match (syntax, value) {
-                (Syntax::Sh, None) => removals += &format!("unset {name};\n"),
-                (Syntax::Fish, None) => removals += &format!("set -eg {name};\n"),
-                // This form cannot remove a variable, but clients ignore an empty one.
-                (Syntax::Plain, None) if config::variable(name).is_some() => {
-                    removals += &format!("{name}=\n");
-                }
-                (Syntax::Plain, None) => {}
-                (Syntax::Sh, Some(value)) => {
-                    // Outside quotes, sh and fish read a backslash in the same way.
-                    let value = Vec::from_iter(value.split('\\').map(quote)).join(r"\\");
-                    assignments += &format!("export {name}={value};\n");
-                }
-                (Syntax::Fish, Some(value)) => {
-                    let value = value.replace('\\', r"\\").replace('\'', r"\'");
-                    assignments += &format!("set -gx {name} '{value}';\n");
-                }
-                (Syntax::Plain, Some(value)) if value.contains(['\n', '\r']) => {
-                    return Err(Error::LineBreak(name.clone()));
-                }
-                (Syntax::Plain, Some(value)) => assignments += &format!("{name}={value}\n"),
-            }
+    fn script(mut self, syntax: Syntax) -> Result<Script, Error> {
+        let endpoints = self.0.get(ENDPOINTS).cloned().flatten().unwrap_or_default();
+        let change = |name: &str| Some(self.0.get(name)?.as_ref().map(OsString::from));
+        let marker = local_server::marker_after(&endpoints, change);
+        self.0.insert(MARKER.to_owned(), marker);
+
+        let shell = LocalServer::from_environment();
+        let is_users = |name: &str| {
+            name.starts_with("ETCD") && config::variable(name).is_some() && !shell.has_set(name)
+        };
+        let mut script = Script::new(syntax);
+        self.0.retain(|name, _| is_client_variable(name));
+        for name in self.0.keys().filter(|name| is_users(name)) {
+            script.copy(name, &format!("{SAVED_PREFIX}{name}"));
         }
-        Ok(match syntax {
-            Syntax::Sh => format!("{UNSET_FOR_FISH}{removals}{assignments}{SUCCESS}"),
-            Syntax::Fish => format!("{removals}{assignments}{SUCCESS}"),
-            Syntax::Plain => format!("{removals}{assignments}"),
-        })
+        for (name, _) in self.0.iter().filter(|(_, value)| value.is_none()) {
+            script.remove(name);
+        }
+        for (name, value) in &self.0 {
+            value.as_ref().map_or(Ok(()), |value| script.set(name, value))?;
+        }
+        Ok(script)
     }
 }
 
-/// The names come from a file, and a shell evaluates them.
+/// The names come from a file or from the environment, and a shell evaluates them.
 fn is_client_variable(name: &str) -> bool {
     (name.starts_with("ETCD") || name.starts_with("EKD_"))
         && name.bytes().all(|byte| byte.is_ascii_uppercase() || byte == b'_')
 }
 
-/// Returns the text of `ekd env --unset`.
-pub(super) fn render_undo(syntax: Syntax) -> Result<String, Error> {
-    Variables::undoing(&LocalServer::from_environment()).render(syntax)
+/// Returns the text of `ekd env --unset`. It keeps a value that the user has set since `ekd env`.
+pub(super) fn render_undo(syntax: Syntax) -> String {
+    let shell = LocalServer::from_environment();
+    let is_free = |name: &str| shell.has_set(name) || config::variable(name).is_none();
+    let mut script = Script::new(syntax);
+    let shared = ENDPOINT_VARIABLES.into_iter().chain(CREDENTIAL_VARIABLES);
+    for name in shared.filter(|name| is_free(name)).chain(ADDRESS_VARIABLES).chain([MARKER]) {
+        script.remove(name);
+    }
+    let names = config::whole_environment().filter_map(|(name, _)| name.into_string().ok());
+    for saved in names {
+        let Some(name) = saved.strip_prefix(SAVED_PREFIX).filter(|it| is_client_variable(it))
+        else {
+            continue;
+        };
+        if is_free(name) && config::variable(&saved).is_some() {
+            script.copy(&saved, name);
+        }
+        script.remove(&saved);
+    }
+    script.finish(true)
 }
 
 /// Returns text that sets an endpoint named `reason` and then fails, because `eval` hides our exit
 /// code.
 pub(super) fn render_failure(syntax: Syntax, reason: &str) -> String {
-    let text = Variables::unreachable(reason).render_for_shell(syntax).unwrap_or_default();
-    match text.strip_suffix(SUCCESS) {
-        Some(commands) => format!("{commands}false\n"),
-        None => text,
-    }
+    let script = Variables::unreachable(reason).script(syntax);
+    script.map(|script| script.finish(false)).unwrap_or_default()
 }

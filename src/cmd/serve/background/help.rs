@@ -3,7 +3,7 @@
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Arg, ArgAction, Command, value_parser};
 
-use super::env::Syntax;
+use super::script::Syntax;
 use crate::cmd::serve::help::{described, development_flags};
 
 const START_ABOUT: &str = "Start a server in the background, and print its endpoint
@@ -68,7 +68,7 @@ pub(in crate::cmd::serve) fn control_commands() -> [Command; 3] {
         control("env", ENV_ABOUT)
             .override_usage("ekd env [OPTIONS]")
             .arg(format.value_parser(value_parser!(Syntax)).default_value("sh"))
-            .arg(unset.help("Print the text that removes the variables again"))
+            .arg(unset.help("Print the text that undoes `ekd env`"))
             .after_help(ENV_EXAMPLES),
     ]
 }

@@ -13,5 +13,6 @@ pub(super) mod help;
 pub(super) mod lock;
 pub(super) mod port_owner;
 mod record;
+mod script;
 
 pub(super) use find::DATABASE_TIMEOUT;

@@ -1,7 +1,7 @@
 //! Finds the background server that has a port. Only Linux tells.
 
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use crate::inspect::LOCK_FILE;
 use crate::os::procfs;
@@ -19,18 +19,10 @@ pub(in crate::cmd::serve) fn hint(wanted: SocketAddr) -> Option<String> {
     let mut servers = procfs::processes_named("ekd").map(|pid| (pid, procfs::open_files(pid)));
     let (pid, files) = servers.find(|(_, files)| files.iter().any(|file| names.contains(file)))?;
 
-    let directory_of =
-        |name: &str| files.iter().find(|file| file.ends_with(name)).and_then(|it| Path::parent(it));
-    if let Some(directory) = directory_of(LOCK_FILE).map(quote_path) {
-        return Some(format!(
-            "the ekd in {directory} has this port; to stop it, run `ekd stop --data-dir {directory}`"
-        ));
-    }
-    Some(match directory_of(&format!("{LOCK_FILE} (deleted)")) {
+    let lock = files.iter().find(|file| file.ends_with(LOCK_FILE));
+    Some(match lock.and_then(|lock| lock.parent()).map(quote_path) {
         Some(directory) => format!(
-            "the ekd in {} (process {pid}) has this port; it is stopping because its directory was \
-             removed, so try again in a moment",
-            quote_path(directory)
+            "the ekd in {directory} has this port; to stop it, run `ekd stop --data-dir {directory}`"
         ),
         None => format!("another ekd (process {pid}) has this port"),
     })

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::listeners::Listener;
+use crate::cmd::config::local_server::TLS_VARIABLES;
 use crate::server::{Address, ListenerKind, TlsListener};
 use crate::server_config::Values;
 use crate::server_config::access_lists::{ALLOWED_CN, ALLOWED_HOSTNAME};
@@ -14,8 +15,6 @@ const SELF_SIGNED_DIR: &str = "fixtures/client";
 
 /// The hosts that every generated server certificate covers.
 pub(crate) const LOOPBACK_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
-/// The variables that give a client the CA, its certificate and its key.
-pub(crate) const TLS_VARIABLES: [&str; 3] = ["ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"];
 
 /// The configuration that all TLS listeners share.
 #[derive(Debug)]

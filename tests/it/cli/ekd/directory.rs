@@ -1,6 +1,7 @@
 //! The directory of a background server, which a user can remove, rename or share.
 
 use super::background::run;
+use crate::support::process::free_ports;
 
 /// Waits for the end of the process `$old`, which nobody may have reaped.
 const ENDED: &str = r#"ended() {
@@ -26,6 +27,20 @@ fn server_ends_without_its_directory_and_spares_the_successor() {
         grep -c 'directory of the server was removed or replaced' moved/ekd.log
         ekd start --port 0 --ephemeral >&2; old=$(field pid); rm -r default.etcd; ended; ls tmp"#;
     assert_eq!(run(&format!("{ENDED}{script}")).ok(), "new\n2\nnew\n2\n1\n");
+}
+
+#[test]
+fn new_server_takes_over_the_address_and_the_files_at_once() {
+    let socket = "--listen-client-urls unix://default.etcd/s --ready-file default.etcd/url";
+    let port = format!("--port {} --pid-file p", free_ports(1)[0]);
+    let script = format!(
+        r#"for flags in '{port}' '{socket}'; do
+            ekd start $flags >&2; old=$(field pid); rm -r default.etcd
+            ekd start $flags >&2; ended; ls default.etcd | xargs; ekd stop
+        done"#
+    );
+    let files = "ekd.lock ekd.log member";
+    assert_eq!(run(&format!("{ENDED}{script}")).ok(), format!("{files}\n{files} s url\n"));
 }
 
 #[test]

@@ -28,11 +28,12 @@ fn context_of_another_server_gets_none_of_the_local_credentials() {
 
 #[test]
 fn messages_name_the_variables_in_effect() {
-    let script = r#"ekd start --port 0 --auto-auth &>/dev/null; eval "$(ekd env)"
+    let script = r#"ekd start --port 0 --auto-auth &>/dev/null; unset ETCDCTL_ENDPOINTS; eval "$(ekd env)"
         say() { echo "> $*"; env "$@" 2>&1 >/dev/null | grep -E '^(note|warning|hint: run)' || true; }
         say ETCDCTL_USER=own:wrong ekctl --context far get k
         say ETCDCTL_CACERT=missing ekctl --context far get k
         say ekctl context use far
+        say EKD_SAVED_ETCDCTL_ENDPOINTS=own:1 SHELL=/bin/fish ekctl context list
         say ETCDCTL_USER=own ETCDCTL_ENDPOINTS=own:1 ekctl context show
         say ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=other ekctl context list
         say ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=far ETCDCTL_DIAL_TIMEOUT=9s ekctl context list
@@ -51,6 +52,9 @@ fn messages_name_the_variables_in_effect() {
     > ekctl context use far
     warning: ETCDCTL_ENDPOINTS overrides the current context far
     hint: run `eval "$(ekd env --unset)"`
+    > EKD_SAVED_ETCDCTL_ENDPOINTS=own:1 SHELL=/bin/fish ekctl context list
+    warning: ETCDCTL_ENDPOINTS overrides the current context far
+    hint: run `eval "$(ekd env --unset)"; unset ETCDCTL_ENDPOINTS`; in fish, write `set -e` for `unset`
     > ETCDCTL_USER=own ETCDCTL_ENDPOINTS=own:1 ekctl context show
     warning: ETCDCTL_ENDPOINTS overrides the current context far
     hint: run `unset ETCDCTL_ENDPOINTS`
@@ -96,6 +100,35 @@ fn unset_removes_only_what_env_has_set() {
     assert_eq!(run(script).ok(), "own:1\nETCDCTL_USER=own\n");
 }
 
+#[test]
+fn unset_restores_the_values_that_env_has_replaced() {
+    let script = r#"export ETCDCTL_USER='own:a canary' ETCDCTL_CACERT=ca.pem ETCDCTL_POD=own
+        before=$(export -p); eval "$(ekd env)" || true
+        ekd start --port 0 --auto-auth >&2
+        for syntax in sh fish plain; do ekd env -w $syntax; done | grep -c canary || true
+        eval "$(ekd env)"; eval "$(ekd env)"; ekctl user list
+        eval "$(ekd env --unset)"; test "$(export -p)" = "$before""#;
+    assert_eq!(run(script).ok(), "0\nroot\n");
+}
+
+#[test]
+fn server_of_a_backup_inherits_the_login() {
+    let script = r#"ekd start --port 0 --auto-auth >&2; eval "$(ekd env)"
+        ekctl put color blue; ekctl snapshot save b.db >&2
+        ekd run --from b.db -- ekctl get color"#;
+    assert_eq!(run(script).ok(), "OK\ncolor\nblue\n");
+}
+
+#[test]
+fn context_with_tls_is_not_the_plaintext_server_that_had_its_port() {
+    let script = r#"url=$(ekd start --port 0 --auto-auth); eval "$(ekd env)"; ekd stop
+        url=$(ekd start --name tunnel --port ${url##*:} --auto-tls --auto-auth); cd tunnel.etcd/fixtures
+        ekctl context add tunnel --endpoints $url --cacert client/cert.pem \
+            --user root --password-file root-password >&2
+        cd ../..; ekctl --context tunnel user list"#;
+    assert_eq!(run(script).ok(), "root\n");
+}
+
 /// Without the failure text, these commands would reach the decoy through the old variables.
 #[test]
 fn failed_env_sets_an_endpoint_that_cannot_connect() {
@@ -127,6 +160,17 @@ fn manual_fish_and_zsh_run_the_text_for_sh() {
             ekd stop
         done"#;
     assert_eq!(run(script).ok(), "root\n".repeat(4));
+}
+
+#[test]
+#[ignore = "needs fish"]
+fn manual_fish_hides_a_universal_variable_until_unset() {
+    let script = r#"ekd start --port 0 >&2; fish -c 'set -Ux ETCDCTL_MEMBER other'
+        for syntax in sh fish; do
+            fish -c "ekd env -w $syntax | source; ekctl put a b
+                ekd env -w $syntax --unset | source; printenv ETCDCTL_MEMBER" 2>&1
+        done"#;
+    assert_eq!(run(script).ok(), "OK\nother\n".repeat(2));
 }
 
 #[test]

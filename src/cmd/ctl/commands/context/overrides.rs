@@ -4,7 +4,7 @@ use std::path::Path;
 
 use crate::cmd::config::connection::{context_name, resolve};
 use crate::cmd::config::contexts::{CLUSTER_FLAGS, Contexts, SavedContexts};
-use crate::cmd::config::local_server::LocalServer;
+use crate::cmd::config::local_server::{LocalServer, unset_hint};
 use crate::cmd::config::{self, PREFIX, variable_of};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{single_line, write_stderr_line};
@@ -21,7 +21,7 @@ pub(super) fn warn(all: &Contexts, file: &Path, subject: Option<&str>, context: 
         }
         let verb = if variables.len() == 1 { "overrides" } else { "override" };
         let text = format!("{} {verb} {}", and_list(variables), single_line(&what));
-        write_stderr_line(Diagnostic::warning(text).hint(local.unset_hint(variables)));
+        write_stderr_line(Diagnostic::warning(text).hint(unset_hint(variables)));
     };
     // The flags of this command do not apply to the next one.
     let mut line = context.inherited.clone();
