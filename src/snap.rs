@@ -99,7 +99,7 @@ impl Error {
                 format!("the snapshot is empty: {length} bytes of data, checksum {crc:08x}")
             }
             Self::Crc { stored, computed, length, .. } => format!(
-                "crc mismatch: expected {stored:08x} as stored, found {computed:08x} over {length} bytes"
+                "crc mismatch: stored {stored:08x}, computed {computed:08x} over {length} bytes"
             ),
             Self::Long { length, .. } => format!(
                 "expected a snapshot of at most {MAX_FILE_BYTES} bytes, found a file of {length}"

@@ -66,6 +66,12 @@ impl Lockable {
         self.try_lock(Lock::DatabaseShared).map_err(failed)
     }
 
+    /// Returns whether a server holds the lock of this WAL segment. This takes no lock, because a
+    /// server that cannot lock its WAL fails to start. It is always false outside Linux.
+    pub(crate) fn has_segment_writer(&self) -> bool {
+        is_ofd_locked(&self.file)
+    }
+
     /// Waits for a shared lock, polling every 50 ms like bbolt. A zero `timeout` waits forever.
     pub fn lock_shared_within(&self, path: &Path, timeout: Duration) -> Result<(), Error> {
         const PAUSE: Duration = Duration::from_millis(50);
@@ -109,19 +115,36 @@ fn ofd_lock(file: &File, action: LockAction) -> Result<(), Errno> {
         LockAction::Exclusive => nix::libc::F_WRLCK,
         LockAction::Unlock => nix::libc::F_UNLCK,
     };
-    let whole = nix::libc::flock {
-        l_type: kind as _,
-        l_whence: nix::libc::SEEK_SET as _,
-        l_start: 0,
-        l_len: 0,
-        l_pid: 0,
-    };
-    match fcntl(file, FcntlArg::F_OFD_SETLK(&whole)) {
+    match fcntl(file, FcntlArg::F_OFD_SETLK(&whole_file(kind))) {
         Ok(_) => Ok(()),
         // Old kernels have no OFD locks. Fall back to `flock`, as etcd does.
         Err(nix::errno::Errno::EINVAL) => flock_as(file, action),
         Err(errno) => Err(Errno::from_raw_os_error(errno as i32)),
     }
+}
+
+#[cfg(any(target_os = "linux", target_os = "android"))]
+fn is_ofd_locked(file: &File) -> bool {
+    use nix::fcntl::{FcntlArg, fcntl};
+    let mut lock = whole_file(nix::libc::F_RDLCK);
+    fcntl(file, FcntlArg::F_OFD_GETLK(&mut lock)).is_ok()
+        && i32::from(lock.l_type) != nix::libc::F_UNLCK
+}
+
+#[cfg(any(target_os = "linux", target_os = "android"))]
+fn whole_file(kind: nix::libc::c_int) -> nix::libc::flock {
+    nix::libc::flock {
+        l_type: kind as _,
+        l_whence: nix::libc::SEEK_SET as _,
+        l_start: 0,
+        l_len: 0,
+        l_pid: 0,
+    }
+}
+
+#[cfg(not(any(target_os = "linux", target_os = "android")))]
+fn is_ofd_locked(_file: &File) -> bool {
+    false
 }
 
 #[cfg(not(any(target_os = "linux", target_os = "android")))]

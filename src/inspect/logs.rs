@@ -5,6 +5,9 @@
 //! To see every record of a log that may be damaged, call [`Log::open_all`], [`Log::survey`] and
 //! [`Log::each`]. Memory use does not grow with the number of entries.
 //!
+//! [`Log::open_all`] fixes the end of the log, so every pass sees the same records even if a server
+//! is writing.
+//!
 //! # Examples
 //!
 //! ```
@@ -19,9 +22,14 @@
 //! ```
 
 mod blocks;
+mod end;
+mod entries;
 mod frames;
+mod pin;
+mod source;
 mod superseded;
 mod touches;
+mod verdict;
 
 use std::io;
 use std::ops::RangeInclusive;
@@ -46,10 +54,15 @@ pub use crate::wal::{
 };
 pub use blocks::each_entry;
 pub(crate) use blocks::{try_each_entry, workers};
+pub(crate) use end::{EndProblem, LostEnd, Witnesses, is_truncated};
+pub(crate) use entries::{After, Entries, LogError, Rules, Step};
 pub(crate) use frames::{CrcCheck, FrameEvent, Remainder, StoredFrame};
+pub(crate) use pin::pin;
+pub(crate) use source::Source;
 pub(crate) use superseded::Superseded;
 pub use touches::KeyFilter;
-pub(crate) use touches::each_put;
+pub(crate) use touches::{each_put, find_put_after};
+pub(crate) use verdict::{Health, Verdict};
 
 /// A `.snap` file that could not be read.
 #[derive(Debug)]
@@ -109,10 +122,20 @@ pub(crate) fn expects_snap_files(folder: &Path, no_mmap: bool) -> bool {
 #[derive(Debug)]
 pub struct Log {
     wal: Wal,
-    /// Whether the log is a single segment that was opened without the rest of its directory.
-    is_fragment: bool,
+    extent: Extent,
+    witnesses: Witnesses,
     /// Files in the directory that are neither segments nor `.tmp` files.
     pub ignored: Vec<PathBuf>,
+}
+
+/// How much of a WAL is open.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Extent {
+    Whole,
+    /// The last segments, without the earlier ones.
+    Tail,
+    /// One segment, without the rest of its directory.
+    Segment,
 }
 
 fn ignored(listing: &Listing) -> Vec<PathBuf> {
@@ -146,22 +169,42 @@ impl Log {
     /// Opens the segments that can contain entries after `index`.
     pub fn open(listing: &Listing, index: u64, no_mmap: bool) -> Result<Self, OpenError> {
         let part = listing.select(index)?;
-        let wal = Wal::open(listing, part, access(no_mmap))?;
-        Ok(Self { wal, is_fragment: listing.folder.is_file(), ignored: ignored(listing) })
+        let extent = if part.start == 0 { Extent::Whole } else { Extent::Tail };
+        Ok(Self::listed(Wal::open(listing, part, access(no_mmap))?, listing, extent))
     }
 
     /// Opens all segments. [`Log::survey`] reports those that are missing or unreadable.
     pub fn open_all(listing: &Listing, no_mmap: bool) -> Result<Self, OpenError> {
+        Ok(Self::open_each(listing, no_mmap)?.pinned(false))
+    }
+
+    fn open_each(listing: &Listing, no_mmap: bool) -> Result<Self, OpenError> {
         if listing.segments.is_empty() {
             return Err(OpenError::NoSegment { folder: listing.folder.clone() });
         }
-        let wal = Wal::open_each(listing, access(no_mmap));
-        Ok(Self { wal, is_fragment: listing.folder.is_file(), ignored: ignored(listing) })
+        Ok(Self::listed(Wal::open_each(listing, access(no_mmap)), listing, Extent::Whole))
+    }
+
+    fn listed(wal: Wal, listing: &Listing, extent: Extent) -> Self {
+        let extent = if listing.folder.is_file() { Extent::Segment } else { extent };
+        Self { extent, ignored: ignored(listing), ..Self::of(wal) }
     }
 
     /// Wraps segments that are already open.
     pub fn of(wal: Wal) -> Self {
-        Self { wal, is_fragment: false, ignored: Vec::new() }
+        Self { wal, extent: Extent::Whole, witnesses: Witnesses::default(), ignored: Vec::new() }
+    }
+
+    /// Fixes the end of the log. `is_in_use` says that the caller already knows of a server.
+    fn pinned(self, is_in_use: bool) -> Self {
+        let (wal, is_live) = pin(self.wal, is_in_use);
+        Self { wal, witnesses: Witnesses { is_live, ..self.witnesses }, ..self }
+    }
+
+    /// Fixes the end of the log, and keeps `witnesses` for the verdict.
+    fn with_witnesses(self, witnesses: Witnesses) -> Self {
+        let is_in_use = witnesses.is_live;
+        Self { witnesses, ..self }.pinned(is_in_use)
     }
 
     /// Reads the log as a server that starts from the snapshot `start` would.
@@ -175,22 +218,15 @@ impl Log {
     }
 
     /// Returns the last committed snapshot record, unless the log is damaged.
-    pub(crate) fn last_snapshot(&self) -> Option<SnapshotRecord> {
+    fn last_snapshot(&self) -> Option<SnapshotRecord> {
         wal::valid_snapshots(&self.wal).ok()?.pop()
     }
 
     /// Checks the whole log and returns every finding.
     pub fn survey(&self) -> Report {
         let mut report = wal::check(&self.wal);
-        if self.is_fragment {
-            // A single segment may lack a snapshot record or entries, because they can be in an
-            // earlier segment. Drop the findings that this causes.
-            let has_entries = report.first_index.is_some();
-            report.findings.retain(|finding| match finding.fault {
-                Fault::NoSnapshotRecord => false,
-                Fault::Commit { .. } => has_entries,
-                _ => true,
-            });
+        if self.extent == Extent::Segment {
+            verdict::allow_for_earlier_segments(&mut report);
         }
         report
     }
@@ -198,7 +234,7 @@ impl Log {
     /// Returns the index of the first entry written, and the lowest index of any entry.
     ///
     /// The lowest index is below the first if a new leader rewrote entries of an earlier segment.
-    pub(crate) fn first_and_lowest_index(&self) -> Option<(u64, u64)> {
+    fn first_and_lowest_index(&self) -> Option<(u64, u64)> {
         let mut found = None;
         let mut cursor = wal::Cursor::new(&self.wal);
         while let Some(Ok(located)) = cursor.next() {
@@ -302,11 +338,7 @@ pub fn open_raw(folder: &Path, no_mmap: bool) -> Result<RawLog, OpenError> {
     };
     let count = listing.segments.iter().take_while(opened).count();
     let wal = Wal::open(&listing, 0..count, access(no_mmap))?;
-    Ok(RawLog {
-        log: Log { wal, is_fragment: false, ignored: Vec::new() },
-        unopened,
-        others: listing.ignored,
-    })
+    Ok(RawLog { log: Log::of(wal), unopened, others: listing.ignored })
 }
 
 /// A filter on the index and the keys of an entry.

@@ -7,14 +7,14 @@ use std::time::Duration;
 use super::Error;
 use super::buckets::Buckets;
 use crate::data_dir::DataDir;
-use crate::inspect::verify::LostEnd;
+use crate::inspect::logs::{LostEnd, is_truncated};
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::pb::raftpb::ConfState;
 use crate::schema::{Bucket, LoggedChange, Roster};
 use crate::snap::{self, FileKind, Snap, SnapName};
 use crate::wal::{
-    self, Access, Cursor, Entry, EntryKind, Listing, Located, Metadata, Position, RecordKind,
-    SegmentName, SnapshotRecord, Wal,
+    self, Access, BreakKind, Cursor, Entry, EntryKind, Listing, Located, Metadata, Position,
+    RecordKind, SegmentName, SnapshotRecord, Wal,
 };
 
 /// The waits before the end of a running member's WAL is read again.
@@ -72,6 +72,8 @@ pub(crate) struct Summary {
     /// The highest index in the name of a `.snap` file.
     pub(crate) newest_snap_file: u64,
     lost_end: Option<LostEnd>,
+    /// The last file ends inside a record.
+    is_cut: bool,
     /// The segment and the offset of the first unreadable record in the last segment.
     first_break: Option<(SegmentName, u64)>,
     snapshots: Vec<SnapshotRecord>,
@@ -107,6 +109,7 @@ impl Log {
             }
         }
         summary.closed &= !is_live;
+        summary.is_cut &= !is_live;
         let snapshots = summary.snapshots.iter().map(|record| record.index);
         let last = snapshots.fold(summary.last_index(), u64::max);
         summary.lost_end = LostEnd::find(&wal, summary.closed, last, &snap_files);
@@ -166,6 +169,8 @@ impl Log {
             format!("the WAL is damaged after entry {last}")
         } else if let Some(end) = summary.lost_end {
             end.to_string()
+        } else if summary.is_cut && is_truncated(&self.wal, last, applied) {
+            format!("the last WAL segment may be truncated after entry {last}")
         } else if summary.closed && applied.is_none() {
             format!("a WAL segment may be missing after entry {last}")
         } else {
@@ -336,7 +341,11 @@ impl Summary {
                     }
                 }
                 Err(stop) if stop.at.segment + 1 == count && stop.is_partial_record() => {
-                    summary.mark(Tail::Torn)
+                    summary.is_cut |= matches!(
+                        stop.kind,
+                        BreakKind::CutLength { .. } | BreakKind::CutRecord { .. }
+                    );
+                    summary.mark(Tail::Torn);
                 }
                 Err(_) => summary.mark(Tail::Damaged),
             }

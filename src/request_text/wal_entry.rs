@@ -21,6 +21,47 @@ pub(crate) struct EntryText {
 }
 
 impl EntryText {
+    /// Every value of [`Self::operation`].
+    pub(crate) const OPERATIONS: &[&str] = &[
+        "Put",
+        "Txn",
+        "DeleteRange",
+        "Range",
+        "Compact",
+        "LeaseGrant",
+        "LeaseRevoke",
+        "Alarm",
+        "UserAdd",
+        "UserGet",
+        "UserDelete",
+        "UserChangePassword",
+        "UserGrantRole",
+        "UserRevokeRole",
+        "RoleAdd",
+        "RoleGet",
+        "RoleDelete",
+        "RoleGrantPermission",
+        "RoleRevokePermission",
+        "AuthEnable",
+        "AuthDisable",
+        "AuthStatus",
+        "UserList",
+        "RoleList",
+        "Authenticate",
+        "LeaseCheckpoint",
+        "ClusterVersionSet",
+        "MemberAttrSet",
+        "DowngradeInfoSet",
+        "DowngradeVersionTest",
+        "V2",
+        "MemberPromote",
+        "MemberAdd",
+        "MemberRemove",
+        "MemberUpdate",
+        "Empty",
+        "Unknown",
+    ];
+
     /// Returns only the operation. A common request is recognized by its first tag, and not decoded.
     pub(crate) fn operation(entry: &Entry<'_>) -> &'static str {
         let tag = Wire::new(entry.data()).tag().ok().flatten();
@@ -51,7 +92,9 @@ impl EntryText {
         if operation.is_none() {
             words.field("size", entry.data().len());
         }
-        Self { user, operation: operation.unwrap_or("Unknown"), details: words.text }
+        let operation = operation.unwrap_or("Unknown");
+        debug_assert!(Self::OPERATIONS.contains(&operation), "{operation} is not listed");
+        Self { user, operation, details: words.text }
     }
 }
 

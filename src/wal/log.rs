@@ -529,7 +529,7 @@ pub fn describe(kind: &BreakKind) -> String {
         ),
         BreakKind::NotARecord { bad, .. } => format!("expected a WAL record, found {bad}"),
         BreakKind::Crc { stored, computed, .. } => {
-            format!("expected checksum {stored:08x} as stored, found {computed:08x}")
+            format!("checksum mismatch: stored {stored:08x}, computed {computed:08x}")
         }
         BreakKind::Chain { stored, computed } => format!(
             "expected the checksum of the preceding records, {computed:08x}, found {stored:08x}"

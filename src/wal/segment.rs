@@ -159,6 +159,10 @@ impl Segment {
     pub fn image(&self) -> &dyn Image {
         &*self.image
     }
+
+    pub(crate) fn into_image(self) -> Box<dyn Image> {
+        self.image
+    }
 }
 
 /// Stands in for a segment that could not be opened. Every read returns the original error.
@@ -252,6 +256,10 @@ impl Wal {
 
     pub fn segments(&self) -> &[Segment] {
         &self.segments
+    }
+
+    pub(crate) fn into_segments(self) -> Vec<Segment> {
+        self.segments
     }
 
     /// Returns the path of the segment at the given index.

@@ -45,14 +45,15 @@ pub(super) fn dump(
     out: &mut dyn Write,
     errors: &mut dyn Write,
 ) -> Result<Exit, DumpError> {
-    let listing = paths.list_wal()?;
-    let log = Log::open_all(&listing, options.no_mmap).map_err(DumpError::Open)?;
+    let log = paths.source(options).open_all()?;
     Notes { mode: Mode::Native, paths, out, errors }.segments(&log.ignored)?;
-    let report = log.survey();
+    let mut verdict = log.verdict();
+    // Compatibility mode judges only the records.
+    verdict.end.take_if(|_| mode == Mode::Compat);
     let types = entry_types(options, mode, errors)?;
     let mut all = All {
         log: &log,
-        report: &report,
+        report: &verdict.report,
         table: None,
         to_skip: 0,
         superseded: Superseded::find(&log),
@@ -74,7 +75,7 @@ pub(super) fn dump(
         None if all.json => {}
         None => writeln!(out, "place\trecord\tterm\tindex\tstate\tdata")?,
     }
-    let mut damage = Damage::of(&log, &report, options);
+    let mut damage = Damage::of(&log, &verdict, options);
     log.each(|event| -> Result<(), DumpError> {
         match event {
             Ok(located) => {
@@ -89,7 +90,7 @@ pub(super) fn dump(
         }
     })?;
     damage.write_rest(out)?;
-    exit_for(&report)
+    exit_for(&verdict, paths)
 }
 
 struct All<'a> {

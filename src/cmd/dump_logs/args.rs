@@ -54,7 +54,8 @@ pub struct Cli {
     ///
     /// The types are ConfigChange, Normal, Request, InternalRaftRequest, IRRRange, IRRPut,
     /// IRRDeleteRange, IRRTxn, IRRCompaction, IRRLeaseGrant, IRRLeaseRevoke and IRRLeaseCheckpoint.
-    /// The default is Normal,ConfigChange.
+    /// An operation that `-w table` prints, such as Put or MemberAdd, is also a type. The default
+    /// is Normal,ConfigChange.
     #[arg(long, value_name = "TYPES")]
     entry_type: Option<OsString>,
     /// Decode each entry with this program

@@ -11,7 +11,8 @@ use crate::diagnostic::Diagnostic;
 use crate::go;
 use crate::inspect::DataDirError;
 use crate::inspect::logs::{
-    Break, BreakKind, DiskError, OpenError, Position, ReadAllError, RecordKind, SnapError, describe,
+    Break, BreakKind, DiskError, LogError, OpenError, Position, ReadAllError, RecordKind,
+    SnapError, describe,
 };
 use crate::pb::wire::{Bad, What};
 
@@ -24,28 +25,7 @@ pub(super) enum DumpError {
     Input(crate::input::Error),
     /// A single segment does not start with a record.
     NoRecord(PathBuf),
-    SnapFolder {
-        folder: PathBuf,
-        source: io::Error,
-    },
-    Snap(SnapError),
-    Open(OpenError),
-    Read {
-        file: PathBuf,
-        error: ReadAllError,
-    },
-    StartNotFound {
-        folder: PathBuf,
-        index: u64,
-        /// The first damage in the log, if any was found.
-        why: Option<String>,
-    },
-    /// The log starts at index `first`, which is after the requested `index`.
-    Before {
-        folder: PathBuf,
-        index: u64,
-        first: u64,
-    },
+    Log(LogError),
     /// A segment cannot be opened. The earlier entries have been printed.
     Unopened(DiskError),
     /// A segment became unreadable after it was validated. The earlier entries have been printed.
@@ -59,6 +39,10 @@ pub(super) enum DumpError {
     Damaged {
         findings: usize,
     },
+    /// Entries may be missing, and the reason has already been printed.
+    Inconclusive {
+        has_data_dir: bool,
+    },
     /// `--frames` was given a `.snap` file.
     NoFrames,
 }
@@ -66,6 +50,18 @@ pub(super) enum DumpError {
 impl From<io::Error> for DumpError {
     fn from(error: io::Error) -> Self {
         Self::Output(error)
+    }
+}
+
+impl From<LogError> for DumpError {
+    fn from(error: LogError) -> Self {
+        Self::Log(error)
+    }
+}
+
+impl From<OpenError> for DumpError {
+    fn from(error: OpenError) -> Self {
+        Self::Log(error.into())
     }
 }
 
@@ -79,7 +75,10 @@ impl From<DumpError> for Error {
     fn from(error: DumpError) -> Self {
         let exit = match error {
             DumpError::Decoder { .. }
-            | DumpError::Read { error: ReadAllError::Payload { .. }, .. } => Exit::CannotTell,
+            | DumpError::Inconclusive { .. }
+            | DumpError::Log(LogError::Read { error: ReadAllError::Payload { .. }, .. }) => {
+                Exit::CannotTell
+            }
             _ => Exit::Error,
         };
         let compat_text = error.compat();
@@ -91,49 +90,28 @@ impl From<DumpError> for Error {
     }
 }
 
+const DOCTOR: Option<&str> = Some("run `ekutl doctor` on the data directory");
+const AROUND: Option<&str> = Some("--all lists every record that can be read around the damage");
+
 impl DumpError {
     /// Returns the lines that etcd-dump-logs prints.
     fn compat(&self) -> String {
         match self {
             Self::Output(error) => fatal(&error.to_string()),
-            Self::Input(_) | Self::NoRecord(_) | Self::NoFrames => fatal(&self.diagnostic().text),
+            Self::Input(_) | Self::NoRecord(_) | Self::NoFrames | Self::Inconclusive { .. } => {
+                fatal(&self.diagnostic().text)
+            }
             Self::What(error) => fatal(&error.to_string()),
-            Self::SnapFolder { folder, source } => {
-                fatal(&format!("Failed loading snapshot: {}", go_directory_error(folder, source)))
-            }
-            Self::Snap(error) => fatal(&format!("Failed loading snapshot: {}", go_snap(error))),
-            // Go can open a directory as a file, and fails only on the read.
-            Self::Open(OpenError::Disk(DiskError::Directory { file })) => {
-                fatal(&format!("Failed reading WAL: read {}: is a directory", file.display()))
-            }
-            Self::Open(error) => {
-                fatal(&format!("Failed opening WAL: [openAtIndex] {}", go_open(error)))
-            }
-            Self::Before { folder, index, .. } => {
-                let folder = folder.clone();
-                let index = *index;
-                Self::Open(OpenError::NotFound { folder, index }).compat()
-            }
+            Self::Log(error) => go_log_error(error),
             Self::Unopened(error) => fatal(&format!("Error: Reading failed: {}", go_disk(error))),
             Self::Unreadable(error) => fatal(&format!("Failed reading WAL: {error}")),
-            Self::Read { error: ReadAllError::Payload { bad, kind, .. }, .. } => {
-                // etcd-dump-logs panics in `pbutil.MustUnmarshal`. The stack trace is omitted.
-                format!("panic: unmarshal should never fail ({})\n", go_payload(bad, *kind))
-            }
-            Self::Read { file, error } => {
-                fatal(&format!("Failed reading WAL: {}", go_read_all(file, error)))
-            }
-            Self::StartNotFound { .. } => fatal("Failed reading WAL: wal: snapshot not found"),
             Self::Decoder { original, .. } => format!("{}panic: {original}\n", fatal(original)),
             Self::Damaged { findings } => fatal(&format!("damaged: {findings} findings")),
         }
     }
 
     /// Returns the message and the hint for native mode.
-    pub(super) fn diagnostic(&self) -> Diagnostic {
-        const DOCTOR: Option<&str> = Some("run `ekutl doctor` on the data directory");
-        const AROUND: Option<&str> =
-            Some("--all lists every record that can be read around the damage");
+    fn diagnostic(&self) -> Diagnostic {
         let (text, hint) = match self {
             Self::Output(error) => (format!("writing to stdout: {error}"), None),
             Self::What(error @ DataDirError::NoDataDir { .. }) => {
@@ -144,41 +122,8 @@ impl DumpError {
             }
             Self::Input(error) => return error.diagnostic(),
             Self::What(error) => (error.to_string(), None),
-            Self::SnapFolder { folder, source } => (
-                format!("{}: {source}", folder.display()),
-                Some("--start-index 0 reads the WAL without a snapshot"),
-            ),
-            Self::Snap(error @ SnapError::Disk(_)) => (error.to_string(), None),
-            Self::Snap(error) => (error.to_string(), DOCTOR),
-            Self::Open(error @ OpenError::NotFound { .. }) => (
-                error.to_string(),
-                Some("older segments were purged and no .snap file is usable; try --all"),
-            ),
-            Self::Open(error @ OpenError::Missing { .. }) => (error.to_string(), AROUND),
-            Self::Open(OpenError::Folder { folder, source }) => (
-                format!("{}: {source}", folder.display()),
-                Some("if the WAL is stored elsewhere, use --wal-dir"),
-            ),
-            Self::Open(OpenError::Disk(error))
-            | Self::Unopened(error)
-            | Self::Unreadable(error) => (error.to_string(), AROUND),
-            Self::Open(error) => (error.to_string(), None),
-            Self::Before { folder, index, first } => (
-                format!(
-                    "{}: expected the entries after index {index}, found a log that begins at {first}",
-                    folder.display()
-                ),
-                Some("use --from 1 instead to show every retained entry"),
-            ),
-            Self::Read { file, error } => (native_read_error(file, error), AROUND),
-            Self::StartNotFound { folder, index, why } => {
-                let folder = folder.display();
-                let what = format!("{folder}: the WAL has no snapshot record at index {index}");
-                match why {
-                    Some(why) => (format!("{what}: {why}"), AROUND),
-                    None => (what, Some("--start-index does not need a snapshot record")),
-                }
-            }
+            Self::Log(error) => return diagnose(error),
+            Self::Unopened(error) | Self::Unreadable(error) => (error.to_string(), AROUND),
             Self::Decoder { ours, .. } => (ours.clone(), None),
             Self::NoFrames => {
                 ("--frames needs a WAL, and the input is a .snap file".to_owned(), None)
@@ -187,9 +132,82 @@ impl DumpError {
             Self::Damaged { findings } => {
                 (format!("the log is damaged in {findings} places"), DOCTOR)
             }
+            Self::Inconclusive { has_data_dir } => {
+                let wider = Some("pass the data directory, whose other files may show it");
+                let text = "cannot tell whether entries are missing at the end of the log";
+                (text.to_owned(), if *has_data_dir { DOCTOR } else { wider })
+            }
         };
         Diagnostic::from(text).hints(hint)
     }
+}
+
+/// Returns the message and the hint for native mode.
+pub(super) fn diagnose(error: &LogError) -> Diagnostic {
+    let (text, hint) = match error {
+        LogError::SnapFolder { folder, source } => (
+            format!("{}: {source}", folder.display()),
+            Some("--start-index 0 reads the WAL without a snapshot"),
+        ),
+        LogError::Snap(error @ SnapError::Disk(_)) => (error.to_string(), None),
+        LogError::Snap(error) => (error.to_string(), DOCTOR),
+        LogError::Open(error @ OpenError::NotFound { .. }) => (
+            error.to_string(),
+            Some("older segments were purged and no .snap file is usable; try --all"),
+        ),
+        LogError::Open(error @ (OpenError::Missing { .. } | OpenError::Disk(_))) => {
+            (error.to_string(), AROUND)
+        }
+        LogError::Open(error @ OpenError::Folder { .. }) => {
+            (error.to_string(), Some("if the WAL is stored elsewhere, use --wal-dir"))
+        }
+        LogError::Open(error) => (error.to_string(), None),
+        LogError::Before { folder, index, first } => (
+            format!(
+                "{}: expected the entries after index {index}, found a log that begins at {first}",
+                folder.display()
+            ),
+            Some("use --from 1 instead to show every retained entry"),
+        ),
+        LogError::Read { file, error } => (native_read_error(file, error), AROUND),
+        LogError::StartNotFound { folder, index, why } => {
+            let folder = folder.display();
+            let what = format!("{folder}: the WAL has no snapshot record at index {index}");
+            match why {
+                Some(why) => (format!("{what}: {why}"), AROUND),
+                None => (what, Some("--start-index does not need a snapshot record")),
+            }
+        }
+    };
+    Diagnostic::from(text).hints(hint)
+}
+
+/// Returns the lines that etcd-dump-logs prints.
+fn go_log_error(error: &LogError) -> String {
+    let opening =
+        |error: &OpenError| format!("Failed opening WAL: [openAtIndex] {}", go_open(error));
+    fatal(&match error {
+        LogError::SnapFolder { folder, source } => {
+            format!("Failed loading snapshot: {}", go_directory_error(folder, source))
+        }
+        LogError::Snap(error) => format!("Failed loading snapshot: {}", go_snap(error)),
+        // Go can open a directory as a file, and fails only on the read.
+        LogError::Open(OpenError::Disk(DiskError::Directory { file })) => {
+            format!("Failed reading WAL: read {}: is a directory", file.display())
+        }
+        LogError::Open(error) => opening(error),
+        LogError::Before { folder, index, .. } => {
+            opening(&OpenError::NotFound { folder: folder.clone(), index: *index })
+        }
+        LogError::Read { error: ReadAllError::Payload { bad, kind, .. }, .. } => {
+            // etcd-dump-logs panics in `pbutil.MustUnmarshal`. The stack trace is omitted.
+            return format!("panic: unmarshal should never fail ({})\n", go_payload(bad, *kind));
+        }
+        LogError::Read { file, error } => {
+            format!("Failed reading WAL: {}", go_read_all(file, error))
+        }
+        LogError::StartNotFound { .. } => "Failed reading WAL: wal: snapshot not found".to_owned(),
+    })
 }
 
 /// Formats a message as Go's `log.Fatal` does, but with the date in UTC.

@@ -13,7 +13,8 @@ use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::{Color, fit};
 use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{
-    Content, CrcCheck, FrameEvent, Log, Position, RecordKind, Remainder, Severity, StoredFrame,
+    Content, CrcCheck, FrameEvent, Health, Log, Position, RecordKind, Remainder, Severity,
+    StoredFrame,
 };
 use crate::request_text::EntryText;
 use crate::text::count;
@@ -26,10 +27,10 @@ pub(super) fn dump(
     out: &mut dyn Write,
     errors: &mut dyn Write,
 ) -> Result<Exit, DumpError> {
-    let log = Log::open_all(&paths.list_wal()?, options.no_mmap).map_err(DumpError::Open)?;
+    let log = paths.source(options).open_all()?;
     Notes { mode: Mode::Native, paths, out, errors }.segments(&log.ignored)?;
-    let report = log.survey();
-    let mut damage = Damage::of(&log, &report, options);
+    let verdict = log.verdict();
+    let mut damage = Damage::of(&log, &verdict, options);
     let mut printer = Printer {
         log: &log,
         is_json: options.format.is_json(),
@@ -53,8 +54,8 @@ pub(super) fn dump(
         }
     })?;
     damage.write_rest(out)?;
-    printer.verdict(report.findings.iter().map(|finding| finding.severity).max(), out)?;
-    exit_for(&report)
+    printer.verdict(verdict.health(), out)?;
+    exit_for(&verdict, paths)
 }
 
 struct Printer<'a> {
@@ -125,12 +126,13 @@ impl Printer<'_> {
         }
     }
 
-    fn verdict(&self, worst: Option<Severity>, out: &mut dyn Write) -> io::Result<()> {
+    fn verdict(&self, health: Health, out: &mut dyn Write) -> io::Result<()> {
         let (frames, segments) = (self.frames, self.segments);
-        let (name, color, text) = match worst {
-            None => ("sound", Color::Success, "no damage found"),
-            Some(Severity::Torn) => ("torn", Color::Warning, "the last write is torn"),
-            Some(Severity::Damaged) => ("damaged", Color::Failure, "damaged"),
+        let (name, color, text) = match health {
+            Health::Sound => ("sound", Color::Success, "no damage found"),
+            Health::Torn => ("torn", Color::Warning, "the last write is torn"),
+            Health::Unknown => ("unknown", Color::Warning, "cannot tell"),
+            Health::Damaged => ("damaged", Color::Failure, "damaged"),
         };
         if self.is_json {
             return writeln!(
@@ -180,7 +182,9 @@ fn summary(line: &mut Vec<u8>, frame: &StoredFrame<'_>) -> io::Result<()> {
     }
     match frame.record.as_ref().map(Content::of) {
         Some(Ok(Content::Entry(entry))) => {
-            line.extend_from_slice(b"index ");
+            line.extend_from_slice(b"term ");
+            decimal(line, entry.term);
+            line.extend_from_slice(b", index ");
             decimal(line, entry.index);
             line.extend_from_slice(b": ");
             line.write_all(EntryText::operation(&entry).as_bytes())

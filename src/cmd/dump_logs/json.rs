@@ -9,20 +9,22 @@
 //! IDs that etcd prints in hexadecimal are hex strings. An entry has one of `request`, `v2`,
 //! `conf_change` and `data`. `data` is an undecodable payload in base64, and comes with
 //! `entry_type`. `request` is null for the empty entry of a new leader. `--all` adds the types
-//! `metadata`, `crc`, `state`, `snapshot`, `unknown` and `damage`.
+//! `metadata`, `crc`, `state`, `snapshot`, `unknown`, `damage` and `doubt`.
 
 use std::io::Write;
 
 use crate::cmd::output::ndjson::Fields;
 use crate::cmd::{Exit, Mode};
-use crate::inspect::logs::{ConfChange, Content, Entry, EntryKind, try_each_entry, workers};
+use crate::inspect::logs::{
+    ConfChange, Content, Entry, EntryKind, Health, try_each_entry, workers,
+};
 use crate::pb::fields::ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST;
 use crate::pb::json::{base64, string, write};
 
 use super::all::State;
 use super::args::Options;
 use super::errors::DumpError;
-use super::normal::entry_types;
+use super::normal::{entry_types, finish};
 use super::open::{Notes, conf_state_json, open};
 use super::row::{Shape, V2Request, method};
 use super::{Paths, base, kubernetes, select};
@@ -91,11 +93,7 @@ pub(super) fn dump(
     try_each_entry(log, summary, workers(), line, |block| {
         out.write_all(block).map_err(DumpError::Output)
     })?;
-    if mode == Mode::Native {
-        out.flush()?;
-        opened.note_findings(options, paths, errors)?;
-    }
-    Ok(Exit::Success)
+    finish(&opened, mode, paths, out, errors)
 }
 
 pub(super) fn record(
@@ -151,10 +149,11 @@ pub(super) fn damage(
     out: &mut Vec<u8>,
     segment: &str,
     offset: Option<u64>,
-    torn: bool,
+    health: Health,
     what: &str,
 ) {
-    head(out, "damage", segment, offset);
+    head(out, if health == Health::Unknown { "doubt" } else { "damage" }, segment, offset);
+    let torn = health == Health::Torn;
     out.extend_from_slice(format!(r#","torn":{torn},"what":"#).as_bytes());
     string(out, what);
     out.extend_from_slice(b"}\n");

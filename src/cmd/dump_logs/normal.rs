@@ -4,15 +4,16 @@ use std::io::Write;
 use std::time::SystemTime;
 
 use super::args::Options;
+use super::damage;
 use super::decoder::Decoder;
 use super::errors::DumpError;
-use super::open::{Notes, Opened, open};
+use super::open::{Notes, open};
 use super::row::{self, Shape, Types};
 use super::{Paths, kubernetes, select};
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::{Exit, Mode};
 use crate::go;
-use crate::inspect::logs::{Entry, Position, try_each_entry, workers};
+use crate::inspect::logs::{Entries, Entry, Position, try_each_entry, workers};
 
 pub(super) fn dump(
     options: &Options,
@@ -22,7 +23,7 @@ pub(super) fn dump(
     errors: &mut dyn Write,
 ) -> Result<Exit, DumpError> {
     let opened = open(options, paths, &mut Notes { mode, paths, out, errors }, true)?;
-    let Opened { log, summary, .. } = &opened;
+    let Entries { log, summary, .. } = &opened;
     let metadata = summary.metadata.unwrap_or_default();
     let state = &summary.hard_state;
     writeln!(
@@ -54,7 +55,7 @@ pub(super) fn dump(
         out.flush()?;
         let mut decoder = Decoder::start(command)?;
         let count = decoder.run(log, summary, shape, escape, out)?;
-        let Some(count) = count else { return Ok(Exit::Success) };
+        let Some(count) = count else { return finish(&opened, mode, paths, out, errors) };
         decoder.finish(errors)?;
         count
     } else {
@@ -72,11 +73,24 @@ pub(super) fn dump(
     };
     out.write_all(&[b"\nEntry types (", options.types(), b") count is : "].concat())?;
     writeln!(out, "{count}")?;
-    if mode == Mode::Native {
-        out.flush()?;
-        opened.note_findings(options, paths, errors)?;
+    finish(&opened, mode, paths, out, errors)
+}
+
+/// Ends a listing of entries. In native mode, it reports the verdict on the log.
+pub(super) fn finish(
+    entries: &Entries,
+    mode: Mode,
+    paths: &Paths,
+    out: &mut dyn Write,
+    errors: &mut dyn Write,
+) -> Result<Exit, DumpError> {
+    if mode == Mode::Compat {
+        return Ok(Exit::Success);
     }
-    Ok(Exit::Success)
+    out.flush()?;
+    let torn = entries.summary.torn.as_ref();
+    let noted = torn.map(|torn| (entries.log.file(torn.at), torn.at.offset));
+    damage::conclude(&entries.verdict(), noted, paths, errors)
 }
 
 /// Returns the requested entry types. Like etcd-dump-logs, it warns about unknown types and ignores
@@ -86,7 +100,7 @@ pub(super) fn entry_types(
     mode: Mode,
     errors: &mut dyn Write,
 ) -> Result<Types, DumpError> {
-    let (types, unknown) = Types::parse(options.types());
+    let (types, unknown) = Types::parse(options.types(), mode);
     for word in unknown {
         let message = match mode {
             Mode::Compat => {

@@ -3,12 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use super::args::Options;
-use super::errors::DumpError;
 use crate::cmd::Mode;
 use crate::cmd::input::Opened;
 use crate::cmd::output::escape_controls;
 use crate::inspect;
-use crate::inspect::logs::{Listing, Log};
+use crate::inspect::logs::Source;
 
 pub(super) struct Paths {
     /// `None` if only a WAL was given.
@@ -37,11 +36,9 @@ impl Paths {
         }
     }
 
-    pub(super) fn list_wal(&self) -> Result<Listing, DumpError> {
-        if self.is_segment {
-            return Ok(Log::list_segment(&self.wal));
-        }
-        Log::list(&self.wal).map_err(DumpError::Open)
+    pub(super) fn source(&self, options: &Options) -> Source<'_> {
+        let (wal, snap) = (&self.wal, self.snap.as_deref());
+        Source { wal, is_segment: self.is_segment, snap, no_mmap: options.no_mmap }
     }
 
     pub(super) fn of(options: &Options, mode: Mode, input: Option<Opened>) -> Self {

@@ -13,7 +13,7 @@ use crate::pb::text;
 
 use super::args::Options;
 use super::errors::{DumpError, fatal, go_break, go_disk};
-use super::{Paths, base};
+use super::{Paths, base, damage};
 use crate::cmd::compat::go_error;
 
 pub(super) fn dump(
@@ -23,11 +23,9 @@ pub(super) fn dump(
     out: &mut dyn Write,
     errors: &mut dyn Write,
 ) -> Result<Exit, DumpError> {
-    let opened = if paths.is_segment {
-        let log = Log::open_all(&paths.list_wal()?, options.no_mmap);
-        log.map(|log| RawLog { log, unopened: None, others: Vec::new() })
-    } else {
-        open_raw(&paths.wal, options.no_mmap)
+    let opened = match mode {
+        Mode::Native => paths.source(options).open_raw(),
+        Mode::Compat => open_raw(&paths.wal, options.no_mmap),
     };
     let RawLog { log, unopened, others } = match opened {
         Ok(opened) => opened,
@@ -39,7 +37,7 @@ pub(super) fn dump(
             errors.write_all(fatal(&what).as_bytes())?;
             return Ok(Exit::Error);
         }
-        Err(error) => return Err(DumpError::Open(error)),
+        Err(error) => return Err(error.into()),
     };
     let mut warn = |what: String| -> Result<(), DumpError> {
         let line = match mode {
@@ -110,7 +108,11 @@ pub(super) fn dump(
         None if !end.is_empty() => writeln!(out, "{end}")?,
         None => {}
     }
-    Ok(Exit::Success)
+    if mode == Mode::Compat {
+        return Ok(Exit::Success);
+    }
+    out.flush()?;
+    damage::conclude(&log.verdict(), None, paths, errors)
 }
 
 struct Raw<'a> {

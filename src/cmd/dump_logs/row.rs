@@ -3,11 +3,12 @@
 use std::io::Write as _;
 
 use super::args::Options;
-use crate::cmd::quote;
+use crate::cmd::{Mode, quote};
 use crate::inspect::logs::{ConfChange, ConfChangeType, Entry, EntryKind};
 use crate::pb::fields::{ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST, ETCDSERVERPB_REQUEST as V2};
 use crate::pb::text;
 use crate::pb::wire::{self, Wire};
+use crate::request_text::EntryText;
 
 use crate::calendar::date_time;
 
@@ -42,6 +43,8 @@ enum Filter {
     Shape(Shape),
     /// An `InternalRaftRequest` with this field.
     With(u32),
+    /// An operation as the table names it.
+    Operation(&'static str),
 }
 
 #[derive(Debug, Clone)]
@@ -49,7 +52,7 @@ pub(super) struct Types(Vec<Filter>);
 
 impl Types {
     /// Parses the flag. Also returns the names that are not entry types.
-    pub(super) fn parse(flag: &[u8]) -> (Self, Vec<&[u8]>) {
+    pub(super) fn parse(flag: &[u8], mode: Mode) -> (Self, Vec<&[u8]>) {
         let (mut filters, mut unknown) = (Vec::new(), Vec::new());
         for word in flag.split(|&byte| byte == b',') {
             match std::str::from_utf8(word).unwrap_or("not UTF-8") {
@@ -68,7 +71,10 @@ impl Types {
                 "IRRLeaseGrant" => filters.push(Filter::With(8)),
                 "IRRLeaseRevoke" => filters.push(Filter::With(9)),
                 "IRRLeaseCheckpoint" => filters.push(Filter::With(11)),
-                _ => unknown.push(word),
+                name => match EntryText::OPERATIONS.iter().find(|known| **known == name) {
+                    Some(name) if mode == Mode::Native => filters.push(Filter::Operation(name)),
+                    _ => unknown.push(word),
+                },
             }
         }
         (Self(filters), unknown)
@@ -78,18 +84,23 @@ impl Types {
         self.0.iter().any(|filter| match filter {
             Filter::Shape(wanted) => *wanted == shape,
             Filter::With(number) => shape == Shape::Request && has_field(entry.data(), *number),
+            Filter::Operation(name) => *name == EntryText::operation(entry),
         })
     }
 }
 
-/// Returns whether `--entry-type` selects an entry. Unknown types appear only without that flag.
+/// Returns whether `--entry-type` selects an entry. An entry of an unknown type appears without
+/// that flag, or as the operation `Unknown`.
 pub(super) fn shown(
     options: &Options,
     types: &Types,
     shape: Option<Shape>,
     entry: &Entry<'_>,
 ) -> bool {
-    shape.map_or(options.entry_type.is_none(), |shape| types.have(shape, entry))
+    match shape {
+        Some(shape) => types.have(shape, entry),
+        None => options.entry_type.is_none() || types.0.contains(&Filter::Operation("Unknown")),
+    }
 }
 
 fn has_field(bytes: &[u8], number: u32) -> bool {
@@ -321,16 +332,18 @@ mod tests {
             ("Normal,ConfigChange", true),
             ("IRRPut", true),
             ("IRRTxn", false),
+            ("Put", true),
+            ("Txn,Compact", false),
             ("Request", false),
             ("InternalRaftRequest", true),
             ("ConfigChange", false),
             ("", false),
         ] {
-            let (types, unknown) = Types::parse(flag.as_bytes());
+            let (types, unknown) = Types::parse(flag.as_bytes(), Mode::Native);
             assert_eq!(types.have(Shape::Request, &entry), wanted, "{flag}");
             assert!(unknown.is_empty(), "{flag}");
         }
-        let unknown = Types::parse(b"Foo,IRRPut,,irrput,\xff").1;
+        let unknown = Types::parse(b"Foo,IRRPut,,irrput,\xff", Mode::Native).1;
         assert_eq!(unknown, [&b"Foo"[..], b"", b"irrput", b"\xff"]);
     }
 }

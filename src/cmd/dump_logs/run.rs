@@ -13,7 +13,8 @@ use crate::cmd::output::Escaping;
 use crate::cmd::output::ndjson::{Fields, Lines};
 use crate::cmd::output::{self, OutputOptions, Show};
 use crate::cmd::{Error, Exit, Mode, Output, Progress, completion, input};
-use crate::inspect::logs::Log;
+use crate::input::{Options as InputOptions, Subject};
+use crate::inspect::logs::LogError;
 use crate::inspect::snap::SnapReport;
 use crate::inspect::{PathKind, expect_data_dir};
 
@@ -51,7 +52,8 @@ pub fn run(args: &[OsString]) -> Exit {
     if mode == Mode::Native
         && let Some(path) = &mut options.data_dir
     {
-        match input::open(path, &options.input.options(), mode) {
+        let unpacking = InputOptions { subject: Subject::RaftFiles, ..options.input.options() };
+        match input::open(path, &unpacking, mode) {
             Ok(opened) => {
                 *path = opened.path().to_owned();
                 input = Some(opened);
@@ -131,7 +133,7 @@ fn dump(
 
 /// Rejects a file that is a segment only by its name, which would look like an empty log.
 fn expect_records(paths: &Paths, options: &Options) -> Result<(), DumpError> {
-    let log = Log::open_all(&paths.list_wal()?, options.no_mmap).map_err(DumpError::Open)?;
+    let log = paths.source(options).open_all()?;
     match log.each_seen(|first| Err(first.is_ok())) {
         Err(true) => Ok(()),
         _ => Err(DumpError::NoRecord(paths.wal.clone())),
@@ -147,7 +149,7 @@ fn dump_snap(
 ) -> Result<Exit, DumpError> {
     let name = paths.input.as_ref().and_then(|input| input.name_of(file));
     let report = SnapReport::read(file, name.as_deref().unwrap_or(file), options.no_mmap)
-        .map_err(DumpError::Snap)?;
+        .map_err(LogError::Snap)?;
     match options.format {
         Format::Simple | Format::Table => {
             report.simple(&OutputOptions::of(output::Format::Simple), out)?
@@ -162,5 +164,9 @@ fn dump_snap(
             out.write_all(&Fields::REPORT.convert(&json)?)?;
         }
     }
-    report.errors.into_iter().next().map_or(Ok(Exit::Success), |error| Err(DumpError::Snap(error)))
+    report
+        .errors
+        .into_iter()
+        .next()
+        .map_or(Ok(Exit::Success), |error| Err(LogError::Snap(error).into()))
 }

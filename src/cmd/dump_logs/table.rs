@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use super::all::State;
 use super::args::Options;
 use super::errors::DumpError;
-use super::normal::entry_types;
+use super::normal::{entry_types, finish};
 use super::open::{Notes, open};
 use super::{Paths, row, select};
 use crate::cmd::output::{Color, fit};
@@ -57,32 +57,43 @@ pub(super) fn dump(
         "INDEX", "TERM", "USER", "OPERATION"
     );
     writeln!(out, "{}", Color::Heading.paint(heading))?;
-    let is_committed = opened.commit_test();
+    let (is_committed, terminal) = (opened.commit_test(), fit::terminal_width());
     let line = |entry: &Entry<'_>, at: Position, out: &mut Vec<u8>| {
         if !is_selected(entry) {
             return false;
         }
         let EntryText { user, operation, details } = EntryText::of(entry);
+        let row_start = out.len();
         for (number, width) in [(entry.index, index_width), (entry.term, term_width)] {
             row::padded(out, number, width);
             out.extend_from_slice(&[b' '; GAP]);
         }
         cell(out, if user.is_empty() { "-" } else { &user }, USER_WIDTH);
         cell(out, operation, operation_width);
+        let details_start = out.len();
         out.extend_from_slice(details.as_bytes());
         out.truncate(out.trim_ascii_end().len());
         if !is_committed(entry.index, at) {
             out.extend_from_slice(b" (no commit recorded)");
         }
-        out.push(b'\n');
+        match terminal {
+            Some(width) if out.len() > details_start => wrap(out, row_start, details_start, width),
+            _ => out.push(b'\n'),
+        }
         true
     };
     try_each_entry(log, summary, workers(), line, |block| {
         out.write_all(block).map_err(DumpError::Output)
     })?;
-    out.flush()?;
-    opened.note_findings(options, paths, errors)?;
-    Ok(Exit::Success)
+    finish(&opened, Mode::Native, paths, out, errors)
+}
+
+/// Rewrites the last row of `out`, so that its details wrap at spaces and stay in their column.
+fn wrap(out: &mut Vec<u8>, row_start: usize, details_start: usize, width: usize) {
+    let row = out.split_off(row_start);
+    let (columns, details) = row.split_at(details_start - row_start);
+    let [columns, details] = [columns, details].map(String::from_utf8_lossy);
+    fit::hanging(out, &columns, &details, Some(width)).expect("writing to a vector");
 }
 
 pub(super) fn cell(out: &mut Vec<u8>, text: &str, width: usize) {

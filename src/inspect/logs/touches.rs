@@ -2,9 +2,10 @@
 
 use std::collections::HashMap;
 use std::convert::Infallible;
+use std::path::Path;
 
 use super::{Content, Log};
-use crate::inspect::Keys;
+use crate::inspect::{DataDir, Keys};
 use crate::mvcc::KeyRange;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{PutRequest, TxnRequest};
@@ -98,6 +99,26 @@ impl KeyFilter {
     fn overlaps(&self, key: &[u8], range_end: &[u8]) -> bool {
         self.keys.range().overlaps(KeyRange::new(key, range_end))
     }
+}
+
+/// Returns the last entry after `index` that has a put of `key`, if `path` is a data directory.
+pub(crate) fn find_put_after(path: &Path, key: &[u8], index: u64) -> Option<u64> {
+    let listing = Log::list(DataDir::open(path).ok()?.wal()).ok()?;
+    let log = Log::open(&listing, index, false).ok()?;
+    let summary = log.summarize_across(index).ok()?;
+    let mut found = None;
+    let Ok(_) = summary.visit_above::<Infallible>(&log.wal, index, |entry| {
+        let Some(request) = entry.request() else { return Ok(()) };
+        let mut visit = |put: &PutRequest| {
+            if put.key == key {
+                found = Some(entry.index);
+            }
+        };
+        request.put.iter().for_each(&mut visit);
+        request.txn.iter().for_each(|txn| each_put(txn, &mut visit));
+        Ok(())
+    });
+    found
 }
 
 /// Visits the puts of both branches. The decoder's nesting limit bounds the recursion.

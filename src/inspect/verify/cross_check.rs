@@ -14,10 +14,11 @@ use super::findings::{Cause, Findings};
 use super::run::is_missing;
 use super::single_file::read_snap;
 use super::voters::{self, Sources};
-use super::{DatabaseFacts, LogFacts, LostEnd, Place, Severity};
+use super::{DatabaseFacts, LogFacts, Place, Severity};
 use crate::bolt::check;
 use crate::data_dir::DataDir;
 use crate::disk;
+use crate::inspect::logs::{EndProblem, Witnesses, pin};
 use crate::schema::Bucket;
 use crate::snap::{self, FileKind, Snap};
 use crate::wal::{self, Access, Fault, Listing, Report, SnapshotRecord, Wal};
@@ -48,6 +49,8 @@ struct DirectoryCheck<'r> {
 pub(super) struct RaftFiles {
     snaps: Snaps,
     wal: Wal,
+    /// Whether a server is writing the WAL.
+    is_written: bool,
     report: Report,
     facts: LogFacts,
 }
@@ -60,9 +63,9 @@ impl RaftFiles {
         let mut walk =
             DirectoryCheck { findings, database: None, database_file, segments: Vec::new() };
         let snaps = walk.snap_directory(&directory.snap(), live);
-        let wal = walk.open(directory.wal())?;
-        let (report, facts) = walk.log(&wal, live);
-        Some(Self { snaps, wal, report, facts })
+        let (wal, is_written) = pin(walk.open(directory.wal())?, live);
+        let (report, facts) = walk.log(&wal);
+        Some(Self { snaps, wal, is_written, report, facts })
     }
 
     /// Compares all files with each other.
@@ -81,19 +84,6 @@ impl RaftFiles {
 
 pub(super) fn is_io_error(finding: &wal::Finding) -> bool {
     matches!(finding.fault, Fault::Disk { .. })
-}
-
-/// Returns whether this fault can come from reading a record while a server is writing it.
-fn is_partial_write(fault: &Fault) -> bool {
-    matches!(
-        fault,
-        Fault::Cut { .. }
-            | Fault::Hidden { .. }
-            | Fault::Length { .. }
-            | Fault::NotARecord { .. }
-            | Fault::Synced { .. }
-            | Fault::Crc { whole_after: 0..=2, .. }
-    )
 }
 
 #[derive(Default)]
@@ -129,7 +119,7 @@ fn is_gone(file: &Path, live: bool) -> bool {
 
 impl DirectoryCheck<'_> {
     fn all(&mut self, directory: &DataDir, raft: RaftFiles, live: bool) -> (LogFacts, StartFiles) {
-        let RaftFiles { ref snaps, ref wal, report, facts } = raft;
+        let RaftFiles { ref snaps, ref wal, is_written, report, facts } = raft;
         let start = snaps.start(&report, facts.commit);
         let store = start.and_then(|snap| snap.store().ok());
         let files = StartFiles {
@@ -144,9 +134,10 @@ impl DirectoryCheck<'_> {
         }
         self.snapshots(directory, &report, snaps, facts.commit, live);
         self.received(snaps, &facts, live);
-        self.indexes(directory, &report, &facts, live);
+        self.wal_end(wal, &report, snaps, is_written);
+        // A running server has advanced since the database was read.
         if !live {
-            self.wal_end(wal, &report, &facts, snaps);
+            self.indexes(directory, &report, &facts);
         }
         if !live && !snaps.unread {
             self.recovery(directory, &report, &facts, snaps);
@@ -295,31 +286,18 @@ impl DirectoryCheck<'_> {
     }
 
     /// Checks the WAL without comparing it with other files.
-    fn log(&mut self, wal: &Wal, live: bool) -> (Report, LogFacts) {
+    fn log(&mut self, wal: &Wal) -> (Report, LogFacts) {
         let mut report = wal::check(wal);
         drop_after_io_error(&mut report);
         self.segments = wal.segments().iter().map(|segment| segment.path().to_owned()).collect();
-        let last = self.segments.last().cloned();
         let mut facts = LogFacts::of(&report, self.segments.len());
         facts.exact = true;
         for finding in &report.findings {
-            let mut what = finding.fault.to_string();
-            let severity = match finding.severity {
-                // A running server appends during the read, so a record can look incomplete even
-                // though data follows it. Report that record only as a note.
-                _ if live
-                    && last.as_ref() == Some(&finding.file)
-                    && is_partial_write(&finding.fault) =>
-                {
-                    what.push_str(" (a server is writing here)");
-                    Severity::Note
-                }
-                _ if is_io_error(finding) => Severity::Unread,
-                severity => severity.into(),
-            };
+            let severity =
+                if is_io_error(finding) { Severity::Unread } else { finding.severity.into() };
             facts.exact &= severity < Severity::Unread;
             let cause = Cause::Wal(finding.fault.clone());
-            self.findings.add(severity, cause, &finding.file, finding, what);
+            self.findings.add(severity, cause, &finding.file, finding, finding.fault.to_string());
         }
         (report, facts)
     }
@@ -381,33 +359,10 @@ impl DirectoryCheck<'_> {
         }
     }
 
-    fn indexes(&mut self, directory: &DataDir, report: &Report, facts: &LogFacts, live: bool) {
+    fn indexes(&mut self, directory: &DataDir, report: &Report, facts: &LogFacts) {
         let Some(database) = self.database else { return };
         let db = self.database_file.clone();
         let applied = database.consistent_index;
-        let last = facts.last_index.unwrap_or(facts.snapshot_index);
-        if let Some(applied) = applied
-            && applied > last
-        {
-            let hidden = match (report.beyond, &report.follower) {
-                (Some(beyond), _) => {
-                    format!("; entries up to {beyond} exist after the damaged part")
-                }
-                (None, Some(follower)) => {
-                    format!("; the last segment is closed, so {follower} is probably missing")
-                }
-                (None, None) => String::new(),
-            };
-            let what = format!(
-                "consistent_index {applied} is beyond the last WAL entry, {last}: etcd would skip \
-                 new writes up to that index{hidden}"
-            );
-            self.findings.damaged(Cause::IndexBeyondWal(applied - last), &db, what);
-        }
-        if live {
-            // Skip the other checks, because the server has advanced since the database was read.
-            return;
-        }
         if applied.unwrap_or(0) == 0 && database.revisions > 0 && facts.commit > 0 {
             let what = format!(
                 "expected a positive consistent_index, found {}, although bucket key has {} rows: \
@@ -443,22 +398,19 @@ impl DirectoryCheck<'_> {
         }
     }
 
-    /// Reports a lost end of the WAL, unless a damaged record or the database already shows it.
-    fn wal_end(&mut self, wal: &Wal, report: &Report, facts: &LogFacts, snaps: &Snaps) {
-        let snapshots = report.snapshots.iter().map(|record| record.index);
-        let last = snapshots.chain(facts.last_index).max().unwrap_or(0);
+    /// Reports that entries are missing after the last one, or may be.
+    fn wal_end(&mut self, wal: &Wal, report: &Report, snaps: &Snaps, is_live: bool) {
         let applied = self.database.and_then(|database| database.consistent_index);
-        if facts.exact
-            && applied <= Some(last)
-            && let Some(end) = LostEnd::find(wal, report.follower.is_some(), last, &snaps.files)
-            && let Some(file) = self.segments.last()
-        {
-            let (severity, conclusion) = match end.is_certain() {
-                true => (Severity::Damaged, "the last segment is missing"),
-                false => (Severity::Unread, "later entries are missing, or etcd crashed just then"),
-            };
-            self.findings.add(severity, Cause::WalEnd, file, None, format!("{end}: {conclusion}"));
-        }
+        let witnesses = Witnesses { applied, snap_files: snaps.files.clone(), is_live };
+        let Some(problem) = EndProblem::find(wal, report, &witnesses) else { return };
+        let severity = if problem.is_certain() { Severity::Damaged } else { Severity::Unread };
+        let (cause, file) = match problem {
+            EndProblem::BehindDatabase { applied, last, .. } => {
+                (Cause::IndexBeyondWal(applied - last), &self.database_file)
+            }
+            _ => (Cause::WalEnd, self.segments.last().unwrap_or(&self.database_file)),
+        };
+        self.findings.add(severity, cause, file, None, problem.to_string());
     }
 
     /// Checks that a server could start: the database must have reached the starting snapshot, and
@@ -655,8 +607,8 @@ mod tests {
                 Memory { name: "1.wal".into(), content: content[..frame(frame(0))].to_vec() };
             let next = Segment::new(SegmentName { sequence: 1, index: 719 }, Box::new(file));
             let wal = Wal::new(vec![segment, next]);
-            let (report, facts) = walk.log(&wal, false);
-            let raft = RaftFiles { snaps: Snaps::default(), wal, report, facts };
+            let (report, facts) = walk.log(&wal);
+            let raft = RaftFiles { snaps: Snaps::default(), wal, is_written: false, report, facts };
             let (facts, _) = walk.all(&directory, raft, false);
             let findings: Vec<_> = findings.0.into_iter().map(|(finding, _)| finding).collect();
             let messages: Vec<_> = findings.iter().map(ToString::to_string).collect();

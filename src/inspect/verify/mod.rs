@@ -40,7 +40,6 @@ mod rows;
 mod run;
 mod single_file;
 mod voters;
-mod wal_end;
 mod zeros;
 
 pub(crate) use cross_check::StartFiles;
@@ -48,5 +47,4 @@ pub(crate) use findings::Cause;
 pub use report::{As, DatabaseFacts, Finding, Kind, LogFacts, Place, Report, Severity};
 pub(crate) use run::{Examination, examine};
 pub use run::{VerifyError, verify};
-pub(crate) use wal_end::LostEnd;
 pub(crate) use zeros::{ZeroScan, Zeros};

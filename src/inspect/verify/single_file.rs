@@ -6,6 +6,7 @@ use super::cross_check::{drop_after_io_error, is_io_error};
 use super::findings::{Cause, Findings};
 use super::{LogFacts, Severity, VerifyError};
 use crate::disk;
+use crate::inspect::logs::{EndProblem, pin};
 use crate::snap::{self, Snap, SnapName};
 use crate::wal::{self, Access, Fault, Listing, SegmentName, Wal};
 
@@ -25,7 +26,7 @@ pub(super) fn segment(
         ignored: Vec::new(),
     };
     let wal = match Wal::open(&listing, 0..1, Access::Positioned) {
-        Ok(wal) => wal,
+        Ok(wal) => pin(wal, false).0,
         Err(wal::Error::Disk(error)) => return Err(error.into()),
         Err(error) => {
             findings.damaged(Cause::WalMissing, file, error.to_string());
@@ -45,6 +46,9 @@ pub(super) fn segment(
         let severity = if is_io_error(found) { Severity::Unread } else { found.severity.into() };
         let cause = Cause::Wal(found.fault.clone());
         findings.add(severity, cause, file, found, found.fault.to_string());
+    }
+    if let Some(problem) = EndProblem::find_in_segment(&report) {
+        findings.add(Severity::Unread, Cause::WalEnd, file, None, problem.to_string());
     }
     let what = "this is one segment of a log; run `ekutl verify` on the data directory to check \
          it against the other files";

@@ -38,6 +38,9 @@
 //! A copy can lack the newest WAL segment. If its database is no newer, two signs remain: the last
 //! segment is full and closed, or a `.snap` file is beyond the last entry. Both together are damage.
 //! One alone is inconclusive, because a crash at the wrong moment can also leave it.
+//!
+//! A last segment that ends inside a record, below its preallocated size, is inconclusive too. It
+//! counts as torn only if the database has applied exactly the last entry.
 
 mod run;
 

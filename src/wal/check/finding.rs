@@ -150,7 +150,7 @@ impl fmt::Display for Fault {
                     (RecordKind::Entry, Some(entry)) => write!(f, "the record of entry {entry}")?,
                     (kind, _) => write!(f, "a record of type {kind}")?,
                 }
-                write!(f, ": expected {stored:08x} as stored, found {computed:08x}; ")?;
+                write!(f, ": stored {stored:08x}, computed {computed:08x}; ")?;
                 if let Some(empty) = empty {
                     write!(f, "{}; ", describe_zero_sector(*empty))?;
                 }
@@ -162,10 +162,9 @@ impl fmt::Display for Fault {
             }
             Self::Chain { stored, computed } => write!(
                 f,
-                "crc mismatch between segments: expected {computed:08x} from the previous records, \
-                 found {stored:08x}"
+                "crc mismatch between segments: stored {stored:08x}, computed {computed:08x} from \
+                 the previous records"
             ),
-            Self::Cut { sentence } => write!(f, "torn: {sentence}"),
             Self::Length { record, left, next_frame } => {
                 write!(f, "a length field of {record} exceeds the {left} bytes left in the file")?;
                 match next_frame {
@@ -173,9 +172,10 @@ impl fmt::Display for Fault {
                     None => write!(f, "; no record was found after it"),
                 }
             }
-            Self::NotARecord { sentence } | Self::Hollow { sentence } | Self::Disk { sentence } => {
-                f.write_str(sentence)
-            }
+            Self::Cut { sentence }
+            | Self::NotARecord { sentence }
+            | Self::Hollow { sentence }
+            | Self::Disk { sentence } => f.write_str(sentence),
             Self::Synced { entry, byte } => write!(
                 f,
                 "this is corruption, not a torn write: entry {entry}, at byte {byte}, was written \

@@ -72,18 +72,25 @@ fn frames_report_damage_as_all_does() {
         json!([bad["crc"], bad["crc_matches"], bad["expected_crc"]]),
         json!([crc ^ 1, false, crc])
     );
+    let finding = format!("stored {:08x}, computed {crc:08x}", crc ^ 1);
+    assert!(dump(&wrong_crc, "--frames").stdout.contains(&finding));
     for (bytes, follows, verdict) in [
         (wrong_crc, "zeros", "damaged"),
         (with(middle, &[0; 8]), "zeros", "damaged"),
         (with(middle + 8, &[0xff; 4]), "zeros", "damaged"),
         (with(last, &[0x7f; 8]), "damage", "damaged"),
-        (sound[..last + 12].to_vec(), "torn", "torn"),
+        // A crash does not shorten a preallocated file.
+        (sound[..last + 12].to_vec(), "torn", "unknown"),
         (with(last + 8, &vec![0; end - last - 8]), "torn", "torn"),
         (sound[..end].to_vec(), "nothing", "sound"),
         ([&sound[..], b"leftover"].concat(), "ignored", "sound"),
         (Vec::new(), "nothing", "damaged"),
     ] {
-        let code = i32::from(verdict == "damaged");
+        let code = match verdict {
+            "damaged" => 1,
+            "unknown" => 2,
+            _ => 0,
+        };
         let [ours, all] =
             ["--frames -w json", "--all -w json"].map(|it| dump(&bytes, it).exits(code));
         assert_eq!(
@@ -117,6 +124,8 @@ fn table_of_all_shows_replaced_entries_and_last_counts_selected_ones() {
     4     2  uncommitted  Put            "c" value_size=0
 "#;
     assert_eq!(dump(&log, "--all -w table --last 3").ok(), expected);
+    let frames = dump(&log, "--frames").ok();
+    assert!(frames.contains("term 1, index 3: Put") && frames.contains("term 2, index 3: Put"));
     assert!(dump(&log, "--all -w table --color always").ok().contains("\x1b[31moverridden"));
     for (flags, indexes) in
         [("2", json!([3, 4])), ("1 --key a", json!([2])), ("9 --to 2", json!([1, 2]))]
@@ -138,7 +147,7 @@ fn long_operation_names_keep_the_columns() {
 
 #[test]
 fn listings_fit_80_columns() {
-    for flags in ["--frames", "--all -w table"] {
+    for flags in ["--frames", "--all -w table", "-w table"] {
         let mut command = sandbox::tool(&fixture("wal"), "ek-dump-logs");
         command.args(["3.7.1-auth.wal", "--color=never"]).args(flags.split(' '));
         let screen = run_on_terminal(command, 80, "");

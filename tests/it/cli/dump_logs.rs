@@ -479,14 +479,15 @@ fn damage_that_etcd_ignores_gets_a_note() {
     let at = hidden.len();
     hidden.extend([&[0; 512][..], &whole[at..]].concat());
     let beyond = log(&[fourteen_puts(), vec![state(5708)]].concat());
-    for (segment, message, entries) in [
-        (hidden, "a length field of 0 ends the segment, but 8 records follow", 7),
-        (beyond, "the last hard state commits entry 5708, but the last entry is 14", 14),
+    // A crash can leave the zeros, but cannot commit a missing entry.
+    for (segment, message, exit, entries) in [
+        (hidden, "a length field of 0 ends the segment, but 8 records follow", 0, 7),
+        (beyond, "the last hard state commits entry 5708, but the last entry is 14", 1, 14),
     ] {
         let case = Case::of(&segment);
         for format in ["simple", "json"] {
             let (code, stdout, stderr) = case.native(&["-w", format, "data"]);
-            assert_eq!((code, stdout.matches("put").count()), (0, entries), "{stdout}");
+            assert_eq!((code, stdout.matches("put").count()), (exit, entries), "{stdout}");
             assert!(stderr.starts_with("ek-dump-logs: note: data/member/wal/"), "{stderr}");
             assert!(stderr.contains(message), "{stderr}");
         }

@@ -358,8 +358,8 @@ fn live_member_may_have_a_lagging_database_and_a_partial_record() {
     assert!(report.verdict() < Severity::Damaged, "{:#?}", report.findings);
     drop(held);
 
-    // Simulate a partly written record. On a live member, its checksum mismatch is only a note, and
-    // the WAL summary is still exact.
+    // Simulate a partly written record. On a live member, the log ends before it, and the WAL
+    // summary is still exact.
     let copy = DataCopy::of("data-3.6");
     copy.edit(SEGMENT, |wal| {
         let last = wal.iter().rposition(|&byte| byte != 0).unwrap();
@@ -370,7 +370,7 @@ fn live_member_may_have_a_lagging_database_and_a_partial_record() {
     let held = fs::OpenOptions::new().read(true).write(true).open(copy.path(DB)).unwrap();
     held.lock().unwrap();
     let report = copy.verify();
-    assert_found(&report, Severity::Note, &["crc mismatch", "a server is writing here"]);
+    assert_eq!(report.findings, []);
     assert!(report.log.unwrap().exact);
     drop(held);
 }

@@ -579,7 +579,7 @@ fn torn_tail_is_repaired_and_damage_is_rejected() {
 
     file.write_at(&[8], sizes[1] as u64 - 700).unwrap();
     let error = again().unwrap_err().to_string();
-    assert!(error.contains("0.wal: byte ") && error.contains("expected checksum"), "{error}");
+    assert!(error.contains("0.wal: byte ") && error.contains("checksum mismatch"), "{error}");
     assert_eq!(memory.files().len(), 1, "nothing was copied");
 
     let sector = sizes[1] / 512 * 512 - 512;

@@ -278,13 +278,18 @@ fn quiet_member_of_3_4_is_sound() {
 
 #[test]
 fn cut_wal_record_needs_a_release_that_repairs_it() {
-    let work = Workspace::fixture("killed-3.5").rewritten(|records| {
-        records.push(crate::support::wal_records::entry(0, 99, 9999, &[b'x'; 500]));
-    });
-    work.edit(WAL, |wal| wal.truncate(wal.iter().rposition(|byte| *byte == b'x').unwrap() - 100));
-    assert_eq!(work.json(0, "ekutl doctor data --etcd-version 3.5.7")["verdict"], "torn");
-    let report = work.json(1, "ekutl doctor data --etcd-version 3.5.5");
-    assert!(report["steps"].to_string().contains("3.5.7"), "{report}");
+    // Only a database with the last entry shows that the file lost no more than one record.
+    for (fixture, code, verdict) in [("data-3.5", 0, "torn"), ("killed-3.5", 2, "unknown")] {
+        let work = Workspace::fixture(fixture).rewritten(|records| {
+            records.push(crate::support::wal_records::entry(0, 99, 9999, &[b'x'; 500]));
+        });
+        work.edit(WAL, |wal| {
+            wal.truncate(wal.iter().rposition(|byte| *byte == b'x').unwrap() - 100)
+        });
+        assert_eq!(work.json(code, "ekutl doctor data --etcd-version 3.5.7")["verdict"], verdict);
+        let report = work.json(1, "ekutl doctor data --etcd-version 3.5.5");
+        assert!(report["steps"].to_string().contains("3.5.7"), "{report}");
+    }
 }
 
 #[test]

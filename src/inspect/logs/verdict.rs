@@ -1,0 +1,119 @@
+//! The one judgment of a WAL, which every listing and `verify` report.
+
+use std::path::PathBuf;
+
+use super::{EndProblem, Extent, Fault, Finding, Log, Report, Severity};
+use crate::wal;
+
+/// The condition of a log, from best to worst.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Health {
+    Sound,
+    /// A crash interrupted the last write, and nothing else is wrong.
+    Torn,
+    /// Entries may be missing, but a crash would leave the same signs.
+    Unknown,
+    Damaged,
+}
+
+/// Everything that is wrong with the open segments.
+#[derive(Debug)]
+pub(crate) struct Verdict {
+    pub(crate) report: Report,
+    pub(crate) end: Option<EndProblem>,
+    /// The segment that `end` concerns.
+    pub(crate) last_file: PathBuf,
+}
+
+impl Log {
+    /// Checks the records, and compares their end with the member's other files.
+    pub(crate) fn verdict(&self) -> Verdict {
+        let mut report = wal::check(&self.wal);
+        if self.extent != Extent::Whole {
+            allow_for_earlier_segments(&mut report);
+        }
+        let end = match self.extent {
+            Extent::Segment => EndProblem::find_in_segment(&report),
+            Extent::Whole | Extent::Tail => EndProblem::find(&self.wal, &report, &self.witnesses),
+        };
+        let last_file = self.wal.segments().last().map(|last| last.path().to_owned());
+        Verdict { report, end, last_file: last_file.unwrap_or_default() }
+    }
+}
+
+/// Drops the findings about a snapshot record or entries that an earlier segment can hold.
+pub(super) fn allow_for_earlier_segments(report: &mut Report) {
+    let has_entries = report.first_index.is_some();
+    report.findings.retain(|finding| match finding.fault {
+        Fault::NoSnapshotRecord => false,
+        Fault::Commit { .. } => has_entries,
+        _ => true,
+    });
+}
+
+impl Verdict {
+    pub(crate) fn health(&self) -> Health {
+        match self.end {
+            _ if self.damaged_places() > 0 => Health::Damaged,
+            Some(_) => Health::Unknown,
+            None if self.report.findings.is_empty() => Health::Sound,
+            None => Health::Torn,
+        }
+    }
+
+    /// Counts the findings that are certainly damage.
+    pub(crate) fn damaged_places(&self) -> usize {
+        self.damage().count() + usize::from(self.has_lost_end())
+    }
+
+    /// Returns whether damage keeps entries from a reader.
+    ///
+    /// This is false for a log that has all of its entries, even if etcd rejects one of them.
+    pub(crate) fn is_cut_short(&self) -> bool {
+        self.has_lost_end() || self.damage().any(|finding| loses_entries(&finding.fault))
+    }
+
+    fn has_lost_end(&self) -> bool {
+        self.end.is_some_and(EndProblem::is_certain)
+    }
+
+    fn damage(&self) -> impl Iterator<Item = &Finding> {
+        self.report.findings.iter().filter(|finding| finding.severity == Severity::Damaged)
+    }
+}
+
+fn loses_entries(fault: &Fault) -> bool {
+    match fault {
+        Fault::EmptySegment
+        | Fault::MissingSegments { .. }
+        | Fault::NoRecord
+        | Fault::SameSequence { .. }
+        | Fault::SegmentName { .. }
+        | Fault::Metadata { .. }
+        | Fault::Crc { .. }
+        | Fault::Chain { .. }
+        | Fault::Cut { .. }
+        | Fault::Length { .. }
+        | Fault::NotARecord { .. }
+        | Fault::Synced { .. }
+        | Fault::Hidden { .. }
+        | Fault::UnknownType { .. }
+        | Fault::Payload { .. }
+        | Fault::Gap { .. }
+        | Fault::Commit { .. }
+        | Fault::Hollow { .. }
+        | Fault::Disk { .. }
+        // The findings that are only counted can be of any kind.
+        | Fault::More { .. } => true,
+        Fault::Request { .. }
+        | Fault::Unserved { .. }
+        | Fault::NoIndex
+        | Fault::EntryType { .. }
+        | Fault::Context { .. }
+        | Fault::EntryTerm { .. }
+        | Fault::Back { .. }
+        | Fault::Votes { .. }
+        | Fault::SnapshotTerm { .. }
+        | Fault::NoSnapshotRecord => false,
+    }
+}
