@@ -11,7 +11,7 @@ use super::{Mode, Progress};
 use crate::backup::{self, Environment};
 use crate::cmd::output::{stderr, warn};
 use crate::input::encryption::Identities;
-use crate::input::{self, Input, Options};
+use crate::input::{self, Input, Options, Subject};
 use crate::inspect;
 use crate::os::signals::TerminationHook;
 use crate::server_log::is_server_log;
@@ -130,10 +130,20 @@ pub(crate) fn open(path: &Path, options: &Options, mode: Mode) -> Result<Opened,
     if mode == Mode::Native && is_server_log(input.path()) {
         warn(format_args!("{name} looks like a server log; read it with `ekutl logs`"));
     }
+    if options.subject == Subject::Keys && inspect::is_of_another_program(input.path()) {
+        return Err(input::Error::other_program(input.name()));
+    }
     for warning in input.warnings() {
         warn(format_args!("{name}: {warning}"));
     }
     Ok(Opened { input, backup: choice, _cleanup: cleanup })
+}
+
+/// Warns if a reader of the input's database has to fall back on one meta page.
+pub(crate) fn warn_about_lost_meta(input: &Input) {
+    if let Some(lost) = inspect::LostMeta::find(input.path()) {
+        warn(input.display(&lost.to_string()));
+    }
 }
 
 /// Describes `file` if it is a truncated database.

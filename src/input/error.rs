@@ -10,6 +10,8 @@ use crate::diagnostic::Diagnostic;
 /// The most candidates that an error lists.
 const MAX_LISTED: usize = 50;
 
+pub(super) const V2_BACKUP: &str = "is a v2 backup from `etcdctl backup`, and holds no v3 keys";
+
 /// An input could not be unpacked.
 #[derive(Debug, thiserror::Error)]
 pub(crate) struct Error {
@@ -32,6 +34,10 @@ impl fmt::Display for Error {
 pub(super) enum ErrorKind {
     #[error("is {}", .0.description)]
     Foreign(&'static Foreign),
+    #[error("{V2_BACKUP}")]
+    V2Backup,
+    #[error("is a bbolt database, but not one of etcd: it has other buckets")]
+    OtherProgram,
     /// A missing or wrong identity. The input may be intact.
     #[error("{}", .0.text)]
     Identity(Diagnostic),
@@ -80,6 +86,16 @@ impl Error {
         Self { name: name.to_string(), kind: ErrorKind::Foreign(&SERVER_LOG) }
     }
 
+    /// Reports a bbolt database that etcd did not write.
+    pub(crate) fn other_program(name: impl fmt::Display) -> Self {
+        Self { name: name.to_string(), kind: ErrorKind::OtherProgram }
+    }
+
+    /// Returns whether the packaging is truncated or corrupt.
+    pub(crate) fn is_damage(&self) -> bool {
+        matches!(self.kind, ErrorKind::Truncated | ErrorKind::Corrupt(_))
+    }
+
     /// Returns the message, with what the user can do next.
     pub(crate) fn diagnostic(&self) -> Diagnostic {
         match &self.kind {
@@ -97,6 +113,10 @@ impl Error {
     fn hint(&self) -> Option<&'static str> {
         let hint = match &self.kind {
             ErrorKind::Foreign(foreign) => foreign.hint,
+            ErrorKind::V2Backup => {
+                "use a snapshot from `etcdctl snapshot save`, or the data directory of a member"
+            }
+            ErrorKind::OtherProgram => "`ek-dump-db` lists its buckets and checks its pages",
             ErrorKind::Empty => "check the command that produced it",
             ErrorKind::Terminal => "pipe a backup into the command, or name a file",
             ErrorKind::Truncated | ErrorKind::Corrupt(_) => {

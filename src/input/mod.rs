@@ -9,6 +9,7 @@
 //! directories are created there, so an archive cannot redirect a write with a link.
 //!
 //! A directory that holds one snapshot, and is not part of a data directory, means that snapshot.
+//! The output of `etcdctl backup` does not count as a data directory, because it has no v3 keys.
 
 mod archive;
 mod bundle;
@@ -22,11 +23,13 @@ mod open;
 mod scratch;
 mod select;
 mod text;
+mod v2_backup;
 
 pub(crate) use crate::text::{decode_text, to_utf8};
 pub(crate) use bundle::Bundle;
 pub(crate) use compression::decompress;
 pub(crate) use error::Error;
-pub(crate) use open::{History, Input, Options, open, open_fetched};
+pub(crate) use open::{History, Input, Options, Subject, open, open_fetched};
 pub(crate) use scratch::{Scratch, remove_all_before_exit};
+pub(crate) use select::is_backup;
 pub(crate) use text::{Content, NotText, open_text};

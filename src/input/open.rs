@@ -9,11 +9,12 @@ use std::path::{Path, PathBuf};
 
 use super::archive::{extract_tar, extract_zip};
 use super::encryption::Identities;
-use super::error::{Error, ErrorKind};
+use super::error::{Error, ErrorKind, V2_BACKUP};
 use super::extract::{Extractor, relative_path};
 use super::format::{Format, peek};
 use super::scratch::Scratch;
 use super::select::{choose, siblings, snapshot_in};
+use super::v2_backup::is_v2_backup;
 use super::{decompress, gardener};
 use crate::diagnostic::Diagnostic;
 
@@ -38,6 +39,18 @@ pub(crate) struct Options {
     pub(crate) accepts_json: bool,
     pub(crate) identities: Identities,
     pub(crate) history: History,
+    pub(crate) subject: Subject,
+}
+
+/// What the caller reads. This decides what happens to a database that has no keys of etcd.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Subject {
+    /// The keys. The output of `etcdctl backup` is an error, unless a snapshot is beside it.
+    Keys,
+    /// Any part of a database. That output gets a warning, unless a snapshot is beside it.
+    Buckets,
+    /// The WAL or the `.snap` files. That output gets a warning, because no snapshot has them.
+    RaftFiles,
 }
 
 /// What a snapshot that is built from a continuous backup has of the earlier revisions.
@@ -60,6 +73,7 @@ impl Default for Options {
             accepts_json: false,
             identities: Identities::default(),
             history: History::Keep,
+            subject: Subject::Keys,
         }
     }
 }
@@ -126,10 +140,15 @@ pub(crate) fn open(
     options: &Options,
     progress: OnProgress<'_>,
 ) -> Result<Input, Error> {
-    let inner = if is_stdin(path) { Ok(None) } else { snapshot_in(path) };
+    let is_v2 = is_v2_backup(path);
+    let is_taken_as_is = is_stdin(path) || is_v2 && options.subject == Subject::RaftFiles;
+    let inner = if is_taken_as_is { Ok(None) } else { snapshot_in(path) };
     let inner = inner.map_err(|kind| Error { name: path.display().to_string(), kind })?;
     let path = inner.as_deref().unwrap_or(path);
     let mut warnings = Vec::new();
+    if is_v2 && inner.is_some() {
+        warnings.push(format!("the `member` directory beside it {V2_BACKUP}"));
+    }
     if inner.is_some() || gardener::is_full(path) {
         warnings.extend(gardener::omitted_deltas(path, &siblings(path)));
     }
@@ -168,7 +187,24 @@ fn new_scratch(options: &Options, progress: OnProgress<'_>) -> Result<Scratch, E
         .map_err(|source| ErrorKind::Write { directory: options.temporary.clone(), source })
 }
 
+/// Removes the packaging, and checks that the content has what the caller reads.
 fn unpack(
+    path: &Path,
+    options: &Options,
+    progress: OnProgress<'_>,
+    warnings: &mut Vec<String>,
+) -> Result<(PathBuf, Option<Scratch>), ErrorKind> {
+    let (path, scratch) = remove_layers(path, options, progress, warnings)?;
+    if is_v2_backup(&path) {
+        match options.subject {
+            Subject::Keys => return Err(ErrorKind::V2Backup),
+            Subject::Buckets | Subject::RaftFiles => warnings.push(format!("it {V2_BACKUP}")),
+        }
+    }
+    Ok((path, scratch))
+}
+
+fn remove_layers(
     path: &Path,
     options: &Options,
     progress: OnProgress<'_>,

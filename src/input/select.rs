@@ -16,6 +16,7 @@ use super::error::ErrorKind;
 use super::extract::{Extractor, is_macos_metadata};
 use super::format::{Format, peek};
 use super::gardener;
+use super::v2_backup::is_v2_backup;
 use crate::disk::parent_of;
 use crate::{snap, wal};
 
@@ -96,6 +97,8 @@ pub(super) fn choose(
 /// Returns `None` for a file, for a data directory or a part of one, and if there is no snapshot.
 pub(super) fn snapshot_in(directory: &Path) -> Result<Option<PathBuf>, ErrorKind> {
     let mut files: Vec<_> = names_in(directory).map(|name| directory.join(name)).collect();
+    let v2_backup = Some(directory.join("member")).filter(|member| is_v2_backup(member));
+    files.retain(|file| Some(file) != v2_backup.as_ref());
     let is_server_file = |file: &PathBuf| {
         is_raft_file(file)
             || ["member", "snap", "wal", "db"].iter().any(|name| file.ends_with(name))
@@ -108,8 +111,17 @@ pub(super) fn snapshot_in(directory: &Path) -> Result<Option<PathBuf>, ErrorKind
         return Ok(None);
     }
     add_nested_backups(directory, 0, &mut files);
+    files.retain(|file| !v2_backup.as_ref().is_some_and(|member| file.starts_with(member)));
     files.sort();
     if files.len() > 1 { Err(ErrorKind::SeveralSnapshots(files)) } else { Ok(files.pop()) }
+}
+
+/// Returns whether `path` is a data directory, or a database that may be compressed.
+pub(crate) fn is_backup(path: &Path) -> bool {
+    match path.is_file() {
+        true => rank(path) == Rank::Backup,
+        false => ["member", "snap/db"].iter().any(|name| path.join(name).exists()),
+    }
 }
 
 /// Adds the data directories and the possible backups in the subdirectories of `directory`.

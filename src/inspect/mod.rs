@@ -48,6 +48,7 @@
 mod aged_image;
 pub(crate) mod analysis;
 pub mod db;
+mod first_look;
 mod keyspace;
 mod live;
 pub mod logs;
@@ -66,6 +67,7 @@ pub use crate::disk::Error as DiskError;
 #[doc(hidden)]
 pub use crate::disk::clean;
 pub use crate::mvcc::OutOfRange;
+pub(crate) use first_look::{LostMeta, is_of_another_program, lacks_key_bucket};
 pub use keyspace::get::{Between, Found, GetRequest, Keys, Order, SortBy, get};
 pub use keyspace::hashkv::{HashKvReport, hashkv};
 pub(crate) use keyspace::hashkv::{current_revision, hashkv_after_compaction, oldest_revision};

@@ -7,12 +7,13 @@ use std::path::Path;
 
 use serde::Serialize;
 
-use super::{Buckets, Error, Input, Log, read_buckets, v2_keys};
+use super::database::read_opened_buckets;
+use super::{Buckets, Error, Input, Log, v2_keys};
 use crate::data_dir::{DataDir, Kind};
 use crate::inspect::logs::expects_snap_files;
 use crate::inspect::restored::stored_members;
 use crate::inspect::snap::SnapListing;
-use crate::inspect::{self, Database, OpenError, StatusError};
+use crate::inspect::{self, Database, LostMeta, OpenError, StatusError};
 use crate::schema::{Bucket, Membership, Row};
 use crate::store::Replayed;
 use crate::wal::{Listing, Payload};
@@ -100,8 +101,10 @@ impl Overview {
         let stored = inspect::with_database(input.path, input.opening, |database| {
             Ok::<_, OpenError>(Self::of_database(database))
         });
+        let lost_meta = LostMeta::find(input.path).map(|lost| lost.to_string());
         let Kind::DataDir(directory) = kind else {
             let (mut overview, _) = stored?;
+            overview.problems.extend(lost_meta);
             if matches!(kind, Kind::Snapshot(_)) {
                 overview.kind = InputKind::Snapshot;
             }
@@ -130,6 +133,7 @@ impl Overview {
         {
             overview.problems.push(format!("cannot replay the WAL: {error}"));
         }
+        overview.problems.extend(lost_meta);
         Ok(overview)
     }
 
@@ -140,7 +144,7 @@ impl Overview {
     }
 
     fn of_database(database: &Database<'_>) -> (Self, Buckets) {
-        let buckets = read_buckets(database.reader().image());
+        let buckets = read_opened_buckets(database.reader().image());
         let meta = buckets.are_intact(&[Bucket::Meta]).then(|| buckets.meta());
         let version = buckets.cluster_version().filter(|_| buckets.are_intact(&[Bucket::Cluster]));
         let mut overview = Self {
@@ -282,7 +286,7 @@ impl Overview {
     fn add_replay(&mut self, replayed: &Replayed) -> Result<(), String> {
         let database = Database::of(&*replayed.image).map_err(|error| error.to_string())?;
         let keys = Some(replayed.count().map_err(|error| error.to_string())?);
-        let buckets = read_buckets(database.reader().image());
+        let buckets = read_opened_buckets(database.reader().image());
         self.content = Content { keys, ..Content::of(&database, &buckets) };
         self.replayed_index = Some(replayed.to).filter(|to| Some(*to) > self.consistent_index);
         if self.problems.is_empty() {

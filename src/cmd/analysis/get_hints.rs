@@ -10,6 +10,7 @@ use crate::cmd::output::{stderr, write_hint, write_stderr_line};
 use crate::cmd::selection::RangeArgs;
 use crate::cmd::{Error, Output};
 use crate::diagnostic::Diagnostic;
+use crate::input::is_backup;
 use crate::inspect::{GetRequest, Keys, SortBy};
 use crate::text::shell::quote_path;
 
@@ -17,8 +18,7 @@ use crate::text::shell::quote_path;
 /// plausible keys.
 pub(crate) fn file_as_range_end(end: &OsStr, hint: &str) {
     let path = Path::new(end);
-    let is_data_dir = || ["member", "snap/db"].iter().any(|name| path.join(name).exists());
-    if path.is_file() || (path.is_dir() && is_data_dir()) {
+    if path.is_file() || is_backup(path) {
         let end = escape(end.as_encoded_bytes());
         let text = format_args!("{end} is used as the end of a key range, not as a file");
         write_stderr_line(Diagnostic::warning(text).hint(hint));

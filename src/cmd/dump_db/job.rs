@@ -13,6 +13,7 @@ use crate::cmd::Mode;
 use crate::cmd::input::{self, Opened};
 use crate::cmd::quote::quote;
 use crate::go::flags::GoDuration;
+use crate::input::{Options, Subject};
 use crate::inspect::{Opening, database_path, expect_database};
 
 /// The name under which the tool was started.
@@ -70,9 +71,14 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
                 "the path is empty: expected a data directory, a db file or a saved snapshot",
             ));
         }
-        let opened = input::open(given, &globals.input.options(), Mode::Native)?;
+        let options = Options { subject: Subject::Buckets, ..globals.input.options() };
+        let opened = input::open(given, &options, Mode::Native)?;
         expect_database(opened.path())
             .map_err(|error| failure(opened.display(&error.to_string())))?;
+        // `check` lists an invalid meta page among its findings.
+        if !matches!(command, Command::Check(_)) {
+            input::warn_about_lost_meta(&opened);
+        }
         input = Some(opened);
     }
     let given = input.as_ref().map_or(given, |input| input.path());

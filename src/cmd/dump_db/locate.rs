@@ -1,8 +1,9 @@
 //! `locate`: shows where the revisions of one etcd key are stored.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
+use std::path::Path;
 
 use serde_json::json;
 
@@ -12,8 +13,10 @@ use super::{DumpError, Form, Job, failure, format};
 use crate::cmd::offline::describe_unapplied;
 use crate::cmd::output::{Color, fit, table, write_stderr_line};
 use crate::inspect::db::{KeyRow, KeyRows};
+use crate::inspect::logs::find_put_after;
 use crate::inspect::{applied, unapplied, with_database};
 use crate::text::count;
+use crate::text::shell::quote_path;
 
 pub(super) fn run(job: &Job, args: &[OsString], out: &mut dyn Write) -> Result<(), DumpError> {
     let key = args.get(1).map(|key| key.as_bytes()).unwrap_or_default();
@@ -31,17 +34,34 @@ pub(super) fn run(job: &Job, args: &[OsString], out: &mut dyn Write) -> Result<(
     }
     if found.rows.is_empty() {
         expect_no_problems(&found.problems)?;
-        let compacted = found.compact_revision.map_or_else(String::new, |revision| {
-            format!("; the history is compacted at revision {revision}")
-        });
-        let (file, key) = (job.path.display(), quoted(key));
-        return Err(failure(format!("{file}: no row has the key {key}{compacted}")));
+        return Err(explain_absence(job, key, &found, index));
     }
     match job.form {
         Form::Text => write_text(key, &found, out)?,
         Form::Json => write_json(&found, out)?,
     }
     expect_no_problems(&found.problems)
+}
+
+/// Says where a key without a row can be. The database has applied the entries up to `applied`.
+fn explain_absence(job: &Job, key: &[u8], found: &KeyRows, applied: u64) -> DumpError {
+    let absent = format!("{}: no row has the key {}", job.path.display(), quoted(key));
+    if let Some(input) = &job.input
+        && let Some(entry) = find_put_after(input.path(), key, applied)
+    {
+        let [key, name] = [OsStr::from_bytes(key), input.name().as_ref()].map(Path::new);
+        let (key, name) = (quote_path(key), quote_path(name));
+        return DumpError::Elsewhere {
+            text: format!("{absent}; WAL entry {entry} puts it, and the database lacks that entry"),
+            hint: format!("read it with `ekutl get --replay {key} {name}`"),
+        };
+    }
+    match found.compact_revision {
+        Some(revision) => {
+            failure(format!("{absent}; the history is compacted at revision {revision}"))
+        }
+        None => failure(absent),
+    }
 }
 
 fn generations(found: &KeyRows) -> u64 {

@@ -14,7 +14,8 @@ use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::stderr;
 use crate::go;
 use crate::inspect::db::{
-    Fault, Kind, Meta, Page, PageError, PageHeader, Pgid, Reader, each_page, reachable, read_page,
+    Fault, Headless, Kind, Meta, Page, PageError, PageHeader, Pgid, Reader, Tx, each_page,
+    reachable, read_page,
 };
 use crate::inspect::{OpenError, with_database, with_steady_database};
 use crate::text::count;
@@ -75,7 +76,14 @@ pub(super) fn list(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
             }
             Ok(())
         })?;
-        Ok(out.write_all(&text)?)
+        out.write_all(&text)?;
+        let (listed, expected) = (db.tx().pages_at_most(), db.tx().meta().hwm.0);
+        if job.is_native() && listed < expected {
+            let file = job.path.display();
+            let text = format!("{file}: the file ends after {listed} of its {expected} pages");
+            return Err(DumpError::Found(text));
+        }
+        Ok(())
     })
 }
 
@@ -109,6 +117,17 @@ fn with_location(job: &Job, reader: &Reader<'_>, id: Pgid, fail: DumpError) -> D
         DumpError::Page(error) if job.is_native() => error.placed(reader, id).into(),
         fail => fail,
     }
+}
+
+/// Like [`with_location`], for a page that the user named. It may have no header and be sound.
+fn explain_page(job: &Job, tx: &Tx<'_>, id: Pgid, fail: DumpError) -> DumpError {
+    let lacks_header = job.is_native() && matches!(fail, DumpError::Page(PageError::Id { .. }));
+    let what = match lacks_header.then(|| Headless::explain(tx, id)).flatten() {
+        Some(Headless::Overflow(owner)) => format!("is an overflow page of page {owner}"),
+        Some(Headless::Free) => "is free".to_owned(),
+        None => return with_location(job, tx.reader(), id, fail),
+    };
+    failure(format!("{}: page {id} {what}, and has no header", job.path.display()))
 }
 
 pub(super) fn show(job: &Job, args: &PageArgs, out: &mut dyn Write) -> Result<(), DumpError> {
@@ -156,7 +175,10 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut dyn Write) -> Result<()
                         reached = Some(reachable(&db.tx()).map_err(OpenError::from)?);
                     }
                     let free = headless && reached.as_ref().is_some_and(|tree| !tree.contains(id));
-                    let fail = job.display(with_location(job, reader, id, fail));
+                    let fail = job.display(match args.all {
+                        true => with_location(job, reader, id, fail),
+                        false => explain_page(job, &db.tx(), id, fail),
+                    });
                     match form {
                         Form::Text if free => {
                             writeln!(text, "Page ID:    {id}\nFree page without a header\n")?;
@@ -425,7 +447,7 @@ pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut dyn Write) -> Resul
     let index = usize::try_from(item).unwrap_or(usize::MAX);
     let text = with_database(&job.path, &job.opening, |db| {
         let page = read_page(db.reader(), id)
-            .map_err(|error| with_location(job, db.reader(), id, error.into()))?;
+            .map_err(|error| explain_page(job, &db.tx(), id, error.into()))?;
         let kind = kind_name(page.header());
         if page.is_leaf() && index >= page.count() || index >= page.count() && !job.is_native() {
             let count = page.count();

@@ -33,7 +33,7 @@ fn damage_if(is_damage: bool) -> ErrorKind {
 
 impl From<input::Error> for Error {
     fn from(error: input::Error) -> Self {
-        error.diagnostic().into()
+        Self::from(error.diagnostic()).with_kind(damage_if(error.is_damage()))
     }
 }
 

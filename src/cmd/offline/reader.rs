@@ -11,7 +11,7 @@ use crate::cmd::compat::go_error;
 use crate::cmd::input::{self, Opened, damage_hint};
 use crate::cmd::{Error, ErrorKind, Mode};
 use crate::diagnostic::Diagnostic;
-use crate::input::{History, Options};
+use crate::input::{History, Options, Subject};
 use crate::inspect::{self, Opening};
 
 pub(crate) struct Reader {
@@ -54,10 +54,23 @@ impl Reader {
 
     /// Like [`Reader::input`], and chooses what a continuous backup gives of its history.
     pub(crate) fn input_with(&self, argument: &Path, history: History) -> Result<PathBuf, Error> {
+        self.unpack(argument, &Options { history, ..self.options.clone() })
+    }
+
+    /// Like [`Reader::input`], for a command that reads something other than the keys.
+    pub(crate) fn input_for(
+        &self,
+        argument: impl AsRef<OsStr>,
+        subject: Subject,
+    ) -> Result<PathBuf, Error> {
+        self.unpack(Path::new(&argument), &Options { subject, ..self.options.clone() })
+    }
+
+    fn unpack(&self, argument: &Path, options: &Options) -> Result<PathBuf, Error> {
         if self.mode == Mode::Compat {
             return Ok(argument.to_owned());
         }
-        Ok(self.open(argument, &Options { history, ..self.options.clone() })?.0)
+        Ok(self.open(argument, options)?.0)
     }
 
     /// Like [`Reader::input`], but requires a database, snapshot or data directory.
@@ -65,8 +78,20 @@ impl Reader {
         self.expect_database(self.input(argument)?)
     }
 
-    /// Checks that the path of an opened input is a database, snapshot or data directory.
+    /// Like [`Reader::check_kind`], and warns if the database may be one transaction old.
     pub(crate) fn expect_database(&self, path: PathBuf) -> Result<PathBuf, Error> {
+        self.check_kind(path).inspect(|path| self.warn_about_lost_meta(path))
+    }
+
+    /// Warns if the database of the opened input `path` has only one valid meta page.
+    pub(crate) fn warn_about_lost_meta(&self, path: &Path) {
+        if let Some(input) = self.inputs.borrow().iter().find(|input| input.path() == path) {
+            input::warn_about_lost_meta(input);
+        }
+    }
+
+    /// Checks that the path of an opened input is a database, snapshot or data directory.
+    pub(crate) fn check_kind(&self, path: PathBuf) -> Result<PathBuf, Error> {
         match std::fs::metadata(&path) {
             Ok(_) if self.mode == Mode::Native => inspect::expect_database(&path)?,
             Ok(_) => {}

@@ -9,6 +9,7 @@ use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 use crate::diagnostic::Diagnostic;
 use crate::doctor::data::V2Content;
+use crate::input::Subject;
 use crate::recovery::Input;
 use crate::text::shell::quote_path;
 
@@ -50,7 +51,7 @@ struct V2storeArgs {
 
 pub(super) fn run(args: &CheckArgs, context: &mut Context) -> Result<Exit, Error> {
     let Command::V2store(args) = &args.command;
-    let path = context.reader.input(&args.data_dir)?;
+    let path = context.reader.input_for(&args.data_dir, Subject::RaftFiles)?;
     let wal_dir = args.wal_dir.as_deref().filter(|path| !path.as_os_str().is_empty());
     let content =
         V2Content::read(Input { path: &path, wal_dir, opening: &context.reader.opening })?;

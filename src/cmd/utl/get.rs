@@ -4,7 +4,7 @@ mod print;
 
 use std::ffi::OsString;
 use std::io::Write;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use super::Context;
 use super::analysis::{SourceArgs, explain_order};
@@ -15,6 +15,7 @@ use crate::cmd::parser;
 use crate::cmd::selection::{KeyArgs, RangeArgs};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, Exit, formats};
+use crate::input::is_backup;
 use crate::inspect::{self, Database, GetRequest, Keys};
 use crate::key_file::seed::Verify;
 use crate::pb::errors;
@@ -67,13 +68,28 @@ pub(super) struct GetArgs {
 }
 
 pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
+    expect_one_input(args)?;
     if let [_, end, _] = &args.args[..] {
-        get_hints::file_as_range_end(end, "get reads one file; `ekutl diff` compares two");
+        get_hints::file_as_range_end(end, "get reads only one file; `ekutl diff` compares two");
     }
     if !read(args, context)? && args.strict {
         return Err(Error::new(NO_KEY).with_exit(Exit::Conflict));
     }
     Ok(get_hints::suggest_decoding(&mut context.out)?)
+}
+
+/// Rejects a backup before the last argument, which would be taken for a key.
+fn expect_one_input(args: &GetArgs) -> Result<(), Error> {
+    // Without a selection flag, the first argument is certainly meant as a key.
+    let first = usize::from(!args.keys.is_set());
+    let others = args.args.get(first..args.args.len().saturating_sub(1)).unwrap_or_default();
+    let Some(other) = others.iter().map(Path::new).find(|other| is_backup(other)) else {
+        return Ok(());
+    };
+    let text = format!("get reads only one input, and {} is another one", other.display());
+    Err(Error::usage(text).hint(
+        "run it once for each, as in `for f in *.db; do echo \"$f\"; ekutl get KEY \"$f\"; done`",
+    ))
 }
 
 fn selector(args: &GetArgs) -> Result<Option<Selector>, Error> {

@@ -8,6 +8,7 @@ use super::super::output::{Format, OutputOptions, Show, escape_controls, json, t
 use super::{Context, Exit};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
+use crate::input::Subject;
 use crate::inspect::logs::Metadata;
 use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 
@@ -38,7 +39,8 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Err
     };
     let output = context.output()?;
     let wal = args.wal_dir.as_deref();
-    let path = context.reader.input(input)?;
+    let path = context.reader.input_for(input, Subject::Buckets)?;
+    context.reader.warn_about_lost_meta(&path);
     let report = if path.is_file() {
         inspect::expect_database(&path)?;
         if wal.is_some() {

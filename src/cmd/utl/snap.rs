@@ -10,6 +10,7 @@ use super::{Context, Exit};
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
+use crate::input::Subject;
 use crate::inspect::snap::{FileStatus, Member, Node, SnapFile, SnapListing, SnapReport};
 use crate::inspect::{self, OpenError, PathKind};
 
@@ -41,7 +42,7 @@ pub(super) fn run(args: &SnapArgs, context: &mut Context) -> Result<Exit, Error>
         return Err(Error::usage("snap takes one .snap file or directory"));
     };
     let output = context.output()?;
-    let path = context.reader.input(input)?;
+    let path = context.reader.input_for(input, Subject::RaftFiles)?;
     let errors: Vec<String> = if path.is_dir() {
         if args.data {
             let failure = Error::usage("--data needs a .snap file, not a directory");

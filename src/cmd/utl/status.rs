@@ -47,7 +47,8 @@ pub(super) fn run(args: &StatusArgs, context: &mut Context) -> Result<Exit, Erro
             .hint("for a running cluster, use `ekctl status`"));
     };
     let format = SummaryFormat::of(context.output()?.format);
-    let path = context.reader.database(argument)?;
+    // An invalid meta page is one of the report's problems, so it gets no warning.
+    let path = context.reader.check_kind(context.reader.input(argument)?)?;
     if args.wal_dir.is_some() && !path.is_dir() {
         return Err(Error::usage("--wal-dir is for a data directory, and the input is a file"));
     }

@@ -9,8 +9,9 @@ use super::Context;
 use crate::cmd::offline::PRINTED;
 use crate::cmd::parser;
 use crate::cmd::utl::cli::reader_timeout;
-use crate::cmd::{Error, Exit, Progress, formats};
+use crate::cmd::{Error, ErrorKind, Exit, Progress, formats};
 use crate::diagnostic::Diagnostic;
+use crate::input::Subject;
 use crate::inspect::verify::{As, DatabaseFacts, Kind, LogFacts, Place, Report, Severity};
 use crate::recovery::{Depth, Input, assess};
 use crate::text;
@@ -76,11 +77,15 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Erro
                 worst = worst.max(answer.report.verdict());
                 context.show(&output, &answer)?;
             }
-            Err(error) if args.args.len() == 1 => return Err(error),
             Err(error) => {
-                worst = worst.max(Severity::Unread);
+                let is_damage = *error.kind() == ErrorKind::Damage;
+                if !is_damage && args.args.len() == 1 {
+                    return Err(error);
+                }
+                let verdict = if is_damage { Severity::Damaged } else { Severity::Unread };
+                worst = worst.max(verdict);
                 let reason = context.reader.explain(error).render(context.mode);
-                context.show(&output, &Unchecked { path, reason })?;
+                context.show(&output, &Unopened { path, verdict, reason })?;
             }
         }
         context.out.flush()?;
@@ -99,7 +104,9 @@ fn check(
     taken_for: Option<As>,
     context: &Context,
 ) -> Result<Answer, Error> {
-    let path = context.reader.input(path).map_err(|failure| failure.with_exit(Exit::CannotTell))?;
+    let subject = if taken_for.is_some() { Subject::Buckets } else { Subject::Keys };
+    let path = context.reader.input_for(path, subject);
+    let path = path.map_err(|failure| failure.with_exit(Exit::CannotTell))?;
     let directory = path.is_dir();
     if let Some(named) = args.taken_for.as_ref().filter(|_| directory) {
         return Err(Error::usage(format!(
@@ -129,24 +136,28 @@ fn check(
     Ok(Answer { report, unread, all: args.all })
 }
 
-/// One of several inputs, which could not be opened.
-struct Unchecked<'a> {
+/// An input that could not be opened.
+struct Unopened<'a> {
     path: &'a Path,
+    /// `Damaged` for a truncated or corrupt archive, and otherwise `Unread`.
+    verdict: Severity,
     reason: String,
 }
 
-impl Show for Unchecked<'_> {
+impl Show for Unopened<'_> {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let text = format!("{}\n{}", self.reason, self.path.display());
-        writeln!(out, "{}: {}", escape_controls(&text), Color::Warning.paint("cannot tell"))
+        let word = if self.verdict == Severity::Damaged { "damaged" } else { "cannot tell" };
+        let verdict = color_of(self.verdict, Color::Success).paint(word);
+        writeln!(out, "{}: {verdict}", escape_controls(&text))
     }
 
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let mut object = json::Object::open(out)?;
         json::text(object.member("path")?, self.path.as_os_str().as_encoded_bytes())?;
-        object.always_text("verdict", Severity::Unread.verdict_name())?;
+        object.always_text("verdict", self.verdict.verdict_name())?;
         object.always_text("error", &self.reason)?;
         object.close()
     }

@@ -12,6 +12,34 @@ pub struct PageRow {
     pub header: Option<PageHeader>,
 }
 
+/// Why a page of a sound file has no header.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Headless {
+    /// It continues this page.
+    Overflow(Pgid),
+    Free,
+}
+
+impl Headless {
+    /// Returns `None` for a page that should have a header.
+    pub(crate) fn explain(tx: &Tx<'_>, id: Pgid) -> Option<Self> {
+        let mut found = None;
+        let listed = each_page::<bolt::Error>(tx, |row| {
+            match row.header {
+                None if row.id == id => found = Some(Self::Free),
+                Some(header) if header.id == row.id && row.id < id => {
+                    if id.0 - row.id.0 <= header.overflow.into() {
+                        found = Some(Self::Overflow(row.id));
+                    }
+                }
+                _ => {}
+            }
+            Ok(())
+        });
+        listed.ok().and(found)
+    }
+}
+
 /// Visits each page in order. The overflow pages of an allocated page are skipped.
 ///
 /// A page is free if the stored freelist lists it. If the file stores no freelist, every

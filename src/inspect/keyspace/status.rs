@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use super::history::{History, HistoryError, read_meta};
 use super::key_count::{add_leaf, count_keys};
 use super::leaves::Leaves;
-use crate::bolt::check::{Finding, check_and_scan};
+use crate::bolt::check::{Finding, Problem, check_and_scan};
 use crate::inspect::{Database, OpenError};
 use crate::mvcc::Checksum;
 use crate::os::parallel;
@@ -58,18 +58,28 @@ impl From<OpenError> for StatusError {
 /// # Errors
 /// Fails if the structure is damaged or a row of the `key` bucket cannot be decoded.
 pub fn status(database: &Database<'_>) -> Result<Status, StatusError> {
-    Ok(status_with_usage(database)?.0)
+    Ok(summarize(database, |_| true)?.0)
 }
 
 /// Like [`status`], and also returns the number of bytes in pages that are not free.
+///
+/// It accepts one invalid meta page, as a server does.
 pub(crate) fn status_with_usage(database: &Database<'_>) -> Result<(Status, u64), StatusError> {
+    summarize(database, |finding| !matches!(finding.wrong, Problem::Meta { .. }))
+}
+
+fn summarize(
+    database: &Database<'_>,
+    is_fatal: fn(&Finding) -> bool,
+) -> Result<(Status, u64), StatusError> {
     let image = database.reader().image();
     let tx = database.tx();
     let seed = RandomState::new();
     let key_bucket = Bucket::Key.name().as_bytes();
-    let (report, chunks) =
+    let (mut report, chunks) =
         check_and_scan(image, key_bucket, &|chunk, page| add_leaf(chunk, &tx, page, &seed))
             .map_err(OpenError::from)?;
+    report.findings.retain(is_fatal);
     if !report.findings.is_empty() {
         let file = image.path().to_owned();
         return Err(StatusError::Damaged { file, findings: report.findings });

@@ -15,6 +15,6 @@ mod stale;
 mod tree;
 
 pub(super) use read::{Database, Distrust, MAX_TREES};
-pub(crate) use roots::read_buckets;
+pub(crate) use roots::{read_buckets, read_opened_buckets};
 pub(super) use stale::{Reach, examine_last_commit};
 pub(super) use tree::{Loss, Tree};

@@ -132,6 +132,15 @@ pub(crate) fn read_buckets(image: &dyn Image) -> Buckets {
     buckets
 }
 
+/// Like [`read_buckets`], but reads the commit that etcd opens even if a later one may be lost.
+pub(crate) fn read_opened_buckets(image: &dyn Image) -> Buckets {
+    let pages = Pages::open(image);
+    match pages.meta_roots[..] {
+        [only] => Commit::read(&pages, only).read_buckets(&pages, &Buckets::default()),
+        _ => read_buckets(image),
+    }
+}
+
 /// Returns the known commits, newest first, and the newest readable content of each bucket.
 pub(super) fn read_commits<'i>(pages: &Pages<'i>) -> (Vec<Commit<'i>>, Buckets) {
     let mut commits: Vec<_> =

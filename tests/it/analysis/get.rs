@@ -8,7 +8,7 @@ fn a_file_as_range_end_is_reported() {
     sandbox.script("put /a live");
     assert_eq!(sandbox.ctl("get /a k8s.db").warns("`ekutl get KEY FILE`").ok(), "/a\nlive\n");
     sandbox.ctl("get --prefix /a data").exits(128).warns("`ekutl get KEY FILE`");
-    sandbox.utl("get k k8s.db k8s.db").exits(0).warns("k8s.db is used as the end of a key range");
+    sandbox.utl("get k k8s.db k8s.db").exits(128).warns("get reads only one input, and k8s.db is");
     assert_eq!(sandbox.ctl("get /a /etc").stderr, "");
 }
 

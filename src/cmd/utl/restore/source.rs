@@ -34,6 +34,12 @@ impl Source {
         if wal_dir.is_some() && !path.is_dir() {
             return Err(Error::usage("--source-wal-dir needs a data directory as input"));
         }
+        // A replay would create the bucket, and so turn the input into an empty store.
+        if path.is_dir() && inspect::lacks_key_bucket(&path) {
+            let file = inspect::database_path(&path);
+            return Err(RestoreError::NoBucket { file, bucket: "key" }.into());
+        }
+        context.reader.warn_about_lost_meta(&path);
         let replayed = path.is_dir().then(|| replay(&path, wal_dir, context)).transpose()?;
         Ok(Self { path, replayed })
     }
