@@ -10,3 +10,4 @@ mod dump_tree;
 mod ekd;
 mod usability;
 mod utl;
+mod verdicts;

@@ -1,0 +1,199 @@
+//! The commands of the matrix.
+
+use std::path::Path;
+
+use clap::Command;
+
+use crate::support::sandbox::{self, Outcome};
+use Reads::{Database, Everything, Segments, SnapFiles, Wal};
+use Role::{Judge, Listing, Reader};
+
+/// The files on which a command's answer depends.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Reads {
+    Wal,
+    /// Each segment by itself.
+    Segments,
+    SnapFiles,
+    Database,
+    /// The database, and the WAL at least to see whether it is ahead.
+    Everything,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    /// Exit code 0 means that what the command reads is sound.
+    Judge,
+    /// Exit code 0 means that no line is missing.
+    Listing,
+    Reader,
+}
+
+/// A command line. `@` is the input, `@wal` its WAL directory, and `@segments` the files in that.
+pub(super) struct Column {
+    pub(super) role: Role,
+    pub(super) reads: Reads,
+    pub(super) line: &'static str,
+}
+
+const fn column(role: Role, reads: Reads, line: &'static str) -> Column {
+    Column { role, reads, line }
+}
+
+pub(super) const COLUMNS: &[Column] = &[
+    column(Judge, Wal, "ek-dump-logs @ --frames"),
+    column(Judge, Wal, "ek-dump-logs @ --all --no-mmap"),
+    column(Judge, Wal, "ek-dump-logs @ --all --write-out table --last 3"),
+    column(Listing, Wal, "ek-dump-logs @"),
+    column(Listing, Wal, "ek-dump-logs @ --write-out json"),
+    column(Listing, Wal, "ek-dump-logs @ --write-out table --last 2"),
+    column(Listing, Wal, "ek-dump-logs @ --from 1 --to 9999 --end-index 9999"),
+    column(Listing, Wal, "ek-dump-logs @ --key after"),
+    column(Listing, Wal, "ek-dump-logs @ --prefix s/ --entry-type IRRPut"),
+    column(Listing, Wal, "ek-dump-logs @ --start-index 1"),
+    column(Listing, Wal, "ek-dump-logs @ --raw"),
+    column(Listing, Wal, "ek-dump-logs @ --wal-dir @wal --from 1"),
+    column(Judge, Everything, "ekutl verify @"),
+    column(Judge, Segments, "ekutl verify @segments"),
+    column(Judge, Everything, "ekutl doctor @"),
+    column(Reader, Everything, "ekutl status @"),
+    column(Reader, Everything, "ekutl report @ --out out"),
+    column(Reader, Everything, "ekutl salvage @ --out out"),
+    column(Reader, Everything, "ekutl snapshot restore @ --data-dir out"),
+    column(Reader, Everything, "ekutl members @"),
+    column(Reader, Everything, "ekutl auth show @"),
+    column(Reader, Everything, "ekutl get / --from-key --replay @"),
+    column(Reader, Everything, "ekutl get / --from-key --deleted --from-wal @"),
+    column(Reader, Everything, "ekutl export @ --replay"),
+    column(Reader, Everything, "ekutl history after --who @"),
+    column(Reader, Segments, "ekutl churn @"),
+    column(Reader, SnapFiles, "ekutl snap @"),
+    column(Reader, SnapFiles, "ekutl check v2store --data-dir @"),
+    column(Reader, Everything, "ekutl auth export @"),
+    column(Reader, Database, "ekutl get / --from-key @"),
+    column(Reader, Database, "ekutl get after @"),
+    column(Reader, Database, "ekutl export @"),
+    column(Reader, Database, "ekutl grep a @"),
+    column(Reader, Database, "ekutl tree @"),
+    column(Reader, Database, "ekutl top @"),
+    column(Reader, Database, "ekutl history --last 3 @"),
+    column(Reader, Database, "ekutl diff @ @"),
+    column(Reader, Database, "ekutl hashkv @"),
+    column(Reader, Database, "ekutl snapshot status @"),
+    column(Reader, Database, "ekutl lease list @ --keys"),
+    column(Reader, Database, "ekutl k8s audit @"),
+    column(Reader, Database, "ekutl k8s manifests @"),
+    column(Reader, Database, "ek-dump-db check @"),
+    column(Listing, Database, "ek-dump-db iterate-bucket @ key"),
+    column(Listing, Database, "ek-dump-db keys @ key"),
+    column(Reader, Database, "ek-dump-db scan-keys @ 0"),
+    column(Reader, Database, "ek-dump-db tree @"),
+    column(Reader, Database, "ek-dump-db locate @ after"),
+    column(Reader, Database, "ek-dump-db list-bucket @"),
+    column(Reader, Database, "ek-dump-db buckets @"),
+    column(Reader, Database, "ek-dump-db get @ meta consistent_index"),
+    column(Reader, Database, "ek-dump-db hash @"),
+    column(Reader, Database, "ek-dump-db info @"),
+    column(Reader, Database, "ek-dump-db inspect @"),
+    column(Reader, Database, "ek-dump-db stats @"),
+    column(Listing, Database, "ek-dump-db pages @"),
+    column(Reader, Database, "ek-dump-db page @ --all"),
+    column(Reader, Database, "ek-dump-db page-item @ 2 0"),
+    column(Reader, Database, "ek-dump-db dump @ 2"),
+];
+
+/// The commands and the flags of `ek-dump-logs` that have no column, by reason.
+const LEFT_OUT: &[(&str, &[&str])] = &[
+    (
+        "reads no file of a member",
+        &[
+            "ekutl backup",
+            "ekutl completion",
+            "ekutl k8s decode",
+            "ekutl k8s encode",
+            "ekutl logs",
+            "ekutl version",
+            "ek-dump-db completion",
+            "ek-dump-db version",
+        ],
+    ),
+    ("changes its input", &["ekutl defrag", "ekutl migrate"]),
+    (
+        "opens its input as `get`, `salvage` or `ek-dump-db` does",
+        &["ekutl browse", "ekutl auth reset-root", "ekutl bbolt"],
+    ),
+    (
+        "reads the log as the plain listing does",
+        &[
+            "--start-snap",
+            "--stream-decoder",
+            "--k8s",
+            "--show-secrets",
+            "--encryption-config",
+            "--color",
+            "--version",
+            "--archive-path",
+            "--max-unpacked-size",
+            "--max-archive-entries",
+            "--identity",
+        ],
+    ),
+];
+
+impl Column {
+    pub(super) fn reads_wal(&self) -> bool {
+        self.reads != Database
+    }
+
+    /// Runs the command on `input`, under one name for every input. Returns `None` if the command
+    /// needs a WAL, and the input is a file.
+    pub(super) fn run(&self, input: &Path) -> Option<Outcome> {
+        if input.is_file() && !matches!(self.reads, Database | Everything) {
+            return None;
+        }
+        let dir = tempfile::tempdir().unwrap();
+        std::os::unix::fs::symlink(input, dir.path().join("input")).unwrap();
+        let mut words = self.line.split(' ');
+        let mut command = sandbox::tool(dir.path(), words.next().unwrap());
+        for word in words {
+            match word {
+                "@" => command.arg("input"),
+                "@wal" => command.arg("input/member/wal"),
+                "@segments" => command.args(super::rows::segment_files(input)),
+                word => command.arg(word),
+            };
+        }
+        Some(command.output().unwrap().into())
+    }
+}
+
+fn leaves(name: String, command: &Command) -> Vec<String> {
+    if !command.has_subcommands() {
+        return vec![name];
+    }
+    let of_child = |child: &Command| leaves(format!("{name} {}", child.get_name()), child);
+    command.get_subcommands().flat_map(of_child).collect()
+}
+
+#[test]
+fn every_command_has_a_column() {
+    let has = |line: &str, name: &str| format!("{line} ").starts_with(&format!("{name} "));
+    let is_left_out =
+        |name: &str| LEFT_OUT.iter().flat_map(|(_, all)| *all).any(|left| has(name, left));
+    let mut missing = Vec::new();
+    for tool in etcdkit::cmd::definitions() {
+        let name = tool.get_name();
+        if name == "ek-dump-logs" {
+            let lines = COLUMNS.iter().filter(|column| has(column.line, name));
+            let used: Vec<_> = lines.flat_map(|column| column.line.split(' ')).collect();
+            let flags =
+                tool.get_arguments().filter_map(|arg| Some(format!("--{}", arg.get_long()?)));
+            missing.extend(flags.filter(|flag| !used.contains(&flag.as_str())));
+        } else if !["ekctl", "ekd"].contains(&name) {
+            let has_column = |leaf: &str| COLUMNS.iter().any(|column| has(column.line, leaf));
+            missing.extend(leaves(name.to_owned(), &tool).into_iter().filter(|it| !has_column(it)));
+        }
+    }
+    missing.retain(|name| !is_left_out(name));
+    assert!(missing.is_empty(), "add these to COLUMNS or to LEFT_OUT: {missing:?}");
+}

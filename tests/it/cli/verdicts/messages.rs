@@ -1,0 +1,200 @@
+//! The exact answers for single rows of the matrix.
+
+use std::fs;
+use std::path::Path;
+
+use super::rows::{self, Row, segment_files};
+use crate::support::bolt_builder::{self, Content};
+use crate::support::files::{copy_dir, edit_file};
+use crate::support::fixtures::{copy_data_dir, fixture, read_fixture};
+use crate::support::sandbox::{self, Outcome};
+use crate::support::shell::bash;
+
+/// Runs a command line in `dir`.
+fn run(dir: &Path, line: &str) -> Outcome {
+    let words: Vec<_> = line.split(' ').collect();
+    sandbox::tool(dir, words[0]).args(&words[1..]).output().unwrap().into()
+}
+
+fn input<'a>(rows: &'a [Row], name: &str) -> &'a Path {
+    &rows.iter().find(|row| row.name == name).unwrap().input
+}
+
+#[track_caller]
+fn assert_prints(outcome: &Outcome, text: &str) {
+    assert!(outcome.stdout.contains(text), "expected {text:?} in {outcome:#?}");
+}
+
+#[test]
+fn frames_and_verify_agree_on_the_end_of_the_log() {
+    let dir = tempfile::tempdir().unwrap();
+    let rows = rows::segments(dir.path());
+    for (name, verdict, code, reason) in [
+        ("data-3.6-missing-last", "damaged", 1, "the last segment is closed, so 0000000000000005-"),
+        (
+            "data-3.6-truncated-last",
+            "damaged",
+            1,
+            "consistent_index 718 is beyond the last WAL entry",
+        ),
+        ("killed-3.5-missing-last", "unknown", 2, "with a full segment that no other follows"),
+        ("killed-3.5-truncated-last", "unknown", 2, "is shorter than a preallocated segment"),
+    ] {
+        for line in ["ekutl verify . -w json", "ek-dump-logs . --frames -w json"] {
+            let outcome = run(input(&rows, name), line).exits(code);
+            assert_eq!(outcome.json_lines().pop().unwrap()["verdict"], verdict, "{name}: {line}");
+            assert_prints(&outcome, reason);
+        }
+        run(input(&rows, name), "ek-dump-logs . --last 1").exits(code).warns(reason);
+    }
+}
+
+#[test]
+fn filters_continue_at_the_snapshot_after_a_truncated_segment() {
+    let dir = tempfile::tempdir().unwrap();
+    let rows = rows::segments(dir.path());
+    let outcome = run(input(&rows, "data-3.6-truncated-old"), "ek-dump-logs . --last 2 -w json")
+        .exits(1)
+        .warns("entries before the newest snapshot were skipped");
+    let indexes: Vec<_> = outcome.json_lines()[1..].iter().map(|it| it["index"].clone()).collect();
+    assert_eq!(indexes, [717, 718]);
+}
+
+#[test]
+fn one_truncated_segment_gets_no_promise() {
+    let dir = tempfile::tempdir().unwrap();
+    let rows = rows::segments(dir.path());
+    let segment = &segment_files(input(&rows, "data-3.6-truncated-old"))[0];
+    fs::copy(segment, dir.path().join("part.wal")).unwrap();
+    let outcome = run(dir.path(), "ekutl verify part.wal").exits(2);
+    assert_prints(&outcome, "run `ekutl verify` on the data directory");
+    assert!(outcome.stdout.ends_with("part.wal: cannot tell\n"), "{outcome:#?}");
+    let frames =
+        run(dir.path(), "ek-dump-logs part.wal --frames").exits(2).warns("the data directory");
+    assert!(frames.stdout.lines().all(|line| line.matches("torn:").count() <= 1));
+}
+
+#[test]
+fn status_with_one_meta_page_has_the_figures_of_the_sound_input() {
+    let dir = tempfile::tempdir().unwrap();
+    let sound = run(&fixture("killed-3.7"), "ekutl status . -w json").json();
+    for row in rows::meta_pages(dir.path()) {
+        let status = run(&row.input, "ekutl status . -w json").exits(1).json_lines().remove(0);
+        for field in ["keys", "revision", "leases", "members", "auth_enabled"] {
+            assert_eq!(status[field], sound[field], "{}: {field}", row.name);
+        }
+        let [problem] = &status["problems"].as_array().unwrap()[..] else { panic!("{status}") };
+        assert!(problem.as_str().unwrap().ends_with("may be one transaction old"), "{problem}");
+    }
+}
+
+#[test]
+fn restore_takes_the_snapshot_beside_a_v2_backup() {
+    let dir = tempfile::tempdir().unwrap();
+    let rows = rows::v2_backups(dir.path());
+    for version in ["3.4.23", "3.5.33"] {
+        let backup = input(&rows, &format!("v2-{version}"));
+        run(backup, "ekutl snapshot restore . --data-dir ../new").exits(0);
+        assert_eq!(run(backup, "ekutl get /app/8 ../new").ok(), "/app/8\ngreen\n");
+        for source in ["member", "member/snap/db --skip-hash-check"] {
+            run(backup, &format!("ekutl snapshot restore {source} --in-place --data-dir ../new"))
+                .exits(1)
+                .warns("is a v2 backup from `etcdctl backup`, and holds no v3 keys");
+        }
+        assert_eq!(run(backup, "ekutl get /app/8 ../new").ok(), "/app/8\ngreen\n");
+        fs::remove_dir_all(backup.join("../new")).unwrap();
+        let outcome = run(backup, "ekd --from member --port 0");
+        assert!(outcome.code != 0 && outcome.stderr.contains("holds no v3 keys"), "{outcome:#?}");
+    }
+}
+
+#[test]
+fn data_directory_with_a_snapshot_in_it_is_still_a_data_directory() {
+    let data = copy_data_dir("data-3.6");
+    let snapshot = read_fixture("bolt/compacted-3.6.14.snapshot.db");
+    fs::write(data.path().join("snapshot.db"), snapshot).unwrap();
+    assert_eq!(run(data.path(), "ekutl status . -w json").json()["kind"], "data-dir");
+}
+
+#[test]
+fn restore_refuses_a_directory_without_the_key_bucket() {
+    let dir = tempfile::tempdir().unwrap();
+    copy_dir(&fixture("data-3.6"), &dir.path().join("data"));
+    let content = Content::from(["auth", "lease", "meta"].map(|name| (name.into(), [].into())));
+    fs::write(dir.path().join("data/member/snap/db"), bolt_builder::file(&content, 4)).unwrap();
+    run(dir.path(), "ekutl snapshot restore data --data-dir new")
+        .exits(1)
+        .warns("the required bucket key is missing");
+    assert!(!dir.path().join("new").exists());
+}
+
+#[test]
+fn database_of_another_program_is_not_called_damaged() {
+    let dir = tempfile::tempdir().unwrap();
+    let content = Content::from(["meta", "v1"].map(|name| (name.into(), bolt_builder::rows(3))));
+    fs::write(dir.path().join("other.db"), bolt_builder::file(&content, 4)).unwrap();
+    for (line, code) in [("ekutl verify other.db", 2), ("ekutl lease list other.db", 1)] {
+        run(dir.path(), line)
+            .exits(code)
+            .warns("other.db is a bbolt database, but not one of etcd");
+    }
+    assert_eq!(run(dir.path(), "ek-dump-db list-bucket other.db").ok(), "meta\nv1\n");
+    assert_prints(&run(dir.path(), "ekutl verify --as db other.db").exits(1), "key is missing");
+}
+
+#[test]
+fn truncated_archive_is_damaged() {
+    let dir = tempfile::tempdir().unwrap();
+    bash(dir.path(), "gzip -c $FIXTURES/bolt/compacted-3.6.14.snapshot.db >b.db.gz");
+    edit_file(&dir.path().join("b.db.gz"), |bytes| bytes.truncate(bytes.len() / 2));
+    let outcome = run(dir.path(), "ekutl verify b.db.gz").exits(1);
+    assert_prints(&outcome, "is truncated");
+    assert!(outcome.stdout.ends_with("b.db.gz: damaged\n"), "{outcome:#?}");
+    let reports = run(dir.path(), "ekutl verify b.db.gz absent -w json").exits(1).json_lines();
+    assert_eq!([&reports[0]["verdict"], &reports[1]["verdict"]], ["damaged", "unknown"]);
+}
+
+#[test]
+fn locate_points_to_a_key_that_is_only_in_the_wal() {
+    let dir = fixture("");
+    let outcome = run(&dir, "ek-dump-db locate killed-3.7 after").exits(1).warns("WAL entry");
+    assert!(!outcome.stderr.contains("compacted"), "{outcome:#?}");
+    let advice = outcome.stderr.split('`').nth(1).unwrap();
+    assert_eq!(run(&dir, advice).ok(), "after\ncompaction\n");
+    run(&dir, "ek-dump-db locate killed-3.7 absent").exits(1).warns("compacted at revision 5");
+}
+
+#[test]
+fn overflow_page_names_its_owner() {
+    let dir = tempfile::tempdir().unwrap();
+    let rows = [(b"large".to_vec(), vec![b'v'; 3 * bolt_builder::PAGE])].into();
+    let content = Content::from([(b"key".to_vec(), rows)]);
+    fs::write(dir.path().join("db"), bolt_builder::file(&content, 4)).unwrap();
+    for line in ["ek-dump-db page db 4", "ek-dump-db page-item db 4 0"] {
+        run(dir.path(), line).exits(1).warns("db: page 4 is an overflow page of page 2");
+    }
+}
+
+#[test]
+fn get_rejects_several_snapshots() {
+    for inputs in ["data-3.5 data-3.6", "db/auth-3.7.1.db kubernetes/shop.db.gz data-3.6"] {
+        run(&fixture(""), &format!("ekutl get k {inputs}"))
+            .exits(128)
+            .warns("reads only one input");
+    }
+}
+
+#[test]
+fn entry_type_accepts_each_operation_of_the_table() {
+    let dump = |flags: &str| run(&fixture("wal"), &format!("ek-dump-logs 3.7.1-auth.wal {flags}"));
+    let table = dump("-w table").ok();
+    let operations: Vec<_> =
+        table.lines().skip(1).map(|row| row.split_whitespace().nth(3).unwrap()).collect();
+    for name in ["Put", "MemberAdd", "Empty", "RoleGrantPermission", "Authenticate"] {
+        let expected = operations.iter().filter(|operation| **operation == name).count();
+        let outcome = dump(&format!("--entry-type {name}")).exits(0);
+        assert!(expected > 0 && outcome.stderr.is_empty(), "{outcome:#?}");
+        assert_prints(&outcome, &format!("count is : {expected}\n"));
+    }
+    run(&fixture(""), "etcd-dump-logs -entry-type Put data-3.7").warns("is not a valid entry-type");
+}
