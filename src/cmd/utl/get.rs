@@ -9,12 +9,12 @@ use std::path::{Path, PathBuf};
 use super::Context;
 use super::analysis::{SourceArgs, explain_order};
 use crate::analysis::Selector;
-use crate::cmd::analysis::{ChecksumArgs, KubernetesArgs, NO_KEY, get_hints};
+use crate::cmd::analysis::{ChecksumArgs, KubernetesArgs, get_hints};
 use crate::cmd::offline::{KeyInput, Purpose, Source};
 use crate::cmd::parser;
 use crate::cmd::selection::{KeyArgs, RangeArgs};
 use crate::cmd::utl::cli::reader_timeout;
-use crate::cmd::{Error, Exit, formats};
+use crate::cmd::{Error, formats};
 use crate::input::is_backup;
 use crate::inspect::{self, Database, GetRequest, Keys};
 use crate::key_file::seed::Verify;
@@ -54,7 +54,7 @@ pub(super) struct GetArgs {
     /// With --deleted, also search the WAL for values that were compacted
     #[arg(long, help_heading = parser::NATIVE_ONLY)]
     from_wal: bool,
-    /// Exit with 7 if no key matches
+    /// Exit with 7 if no key matches, or if an --exact-key is missing
     #[arg(long, help_heading = parser::NATIVE_ONLY)]
     strict: bool,
     #[command(flatten)]
@@ -73,7 +73,7 @@ pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
         get_hints::file_as_range_end(end, "get reads only one file; `ekutl diff` compares two");
     }
     if !read(args, context)? && args.strict {
-        return Err(Error::new(NO_KEY).with_exit(Exit::Conflict));
+        return Err(args.keys.strict_error());
     }
     Ok(get_hints::suggest_decoding(&mut context.out)?)
 }
