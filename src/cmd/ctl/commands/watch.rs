@@ -337,7 +337,7 @@ fn print(
                 why = session.name_user(why);
             }
             if let (WatchError::Failed(_), Mode::Native) = (&error, session.mode) {
-                why.under("watch failed").report(session.mode);
+                why.under("watch failed").name_sources(&context.sources).report(session.mode);
                 return Ok(());
             }
             why.print_under("watch was canceled", session.mode);
