@@ -24,6 +24,8 @@ use crate::{snap, wal};
 pub(crate) const LOCK_FILE: &str = "ekd.lock";
 /// The log of `ekd start`, beside `member`.
 pub(crate) const LOG_FILE: &str = "ekd.log";
+/// Hides a directory that `ekd start` created from git.
+pub(crate) const GITIGNORE: &str = ".gitignore";
 
 /// The kind of file or directory at a path.
 #[derive(Debug, Clone, PartialEq, Eq)]

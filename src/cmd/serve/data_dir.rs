@@ -9,12 +9,10 @@ use std::path::{Path, PathBuf};
 use rustix::fs::Access;
 use rustix::io::Errno;
 
-use crate::inspect::{LOCK_FILE, LOG_FILE};
+use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE};
 use crate::server::STAGING_DIR;
 use crate::server_config::image::DATABASE;
 use crate::text::shell::quote_path;
-
-pub(super) const GITIGNORE: &str = ".gitignore";
 
 /// Keeps the check quick in a directory with many files.
 const MAX_ENTRIES: usize = 1000;

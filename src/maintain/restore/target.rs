@@ -18,7 +18,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{Restore, RestoreError};
-use crate::data_dir::{LOCK_FILE, LOG_FILE};
+use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE};
 use crate::disk::{self, Handle, Lock, Open, Owner, Storage, clean, parent_of, with_suffix};
 
 const DIR_MODE: u32 = 0o700;
@@ -115,7 +115,7 @@ impl<'s> Target<'s> {
         };
         let is_ignored = |entry: &disk::Name| {
             let names: &[&str] =
-                if entry.is_dir { &["lost+found"] } else { &[LOCK_FILE, LOG_FILE] };
+                if entry.is_dir { &["lost+found"] } else { &[GITIGNORE, LOCK_FILE, LOG_FILE] };
             adopt && names.iter().any(|name| entry.name == *name)
         };
         let empty = match storage.kind(&target.data_dir)? {

@@ -12,7 +12,7 @@ use super::error::{Error, at};
 use super::find::{SHORT_TIMEOUT, Server, TIMEOUT, attempts, check_database};
 use super::lock::try_lock;
 use super::record::{Flags, Record, absolute, input_version};
-use crate::cmd::serve::data_dir::GITIGNORE;
+use crate::data_dir::GITIGNORE;
 use crate::inspect::{LOCK_FILE, LOG_FILE};
 use crate::maintain::{AtomicFile, Owner, is_at};
 use crate::server::{self, OwnedDirectory};

@@ -51,7 +51,7 @@ fn start_and_stop_can_be_repeated() {
 #[test]
 fn no_log_blocks_a_restore() {
     let script = r#"ekd --detach --port 0 >&2; eval "$(ekd env)"; ekctl snapshot save backup.db >&2
-        ekd stop; ls default.etcd
+        ekd stop; ls default.etcd; rm -r default.etcd
         ekd start --port 0 >&2; ekd stop; mv default.etcd/member old
         ekutl snapshot restore backup.db --data-dir default.etcd >&2; ls default.etcd"#;
     assert_eq!(run(script).ok(), "member\nekd.log\nmember\n");
