@@ -198,7 +198,9 @@ fn unpack(
     if is_v2_backup(&path) {
         match options.subject {
             Subject::Keys => return Err(ErrorKind::V2Backup),
-            Subject::Buckets | Subject::RaftFiles => warnings.push(format!("it {V2_BACKUP}")),
+            Subject::Buckets | Subject::RaftFiles => {
+                warnings.push(format!("the input {V2_BACKUP}"))
+            }
         }
     }
     Ok((path, scratch))
@@ -222,7 +224,15 @@ fn remove_layers(
         let entry = match source.extract(&mut extractor, options)? {
             Some(file) => file,
             None => {
-                let entry = choose(&extractor, selection.as_deref(), &nested)?;
+                let entry = choose(&extractor, selection.as_deref(), &nested, options.subject)?;
+                if extractor.files.contains(&entry)
+                    && is_v2_backup(&extractor.root.join(entry.with_file_name("member")))
+                {
+                    let file = entry.display();
+                    warnings.push(format!(
+                        "reading {file}; the `member` directory beside it {V2_BACKUP}"
+                    ));
+                }
                 warnings.extend(gardener::omitted_deltas(&entry, &extractor.deltas));
                 let rest = wanted.strip_prefix(&entry).ok();
                 selection = rest.filter(|rest| !rest.as_os_str().is_empty()).map(PathBuf::from);

@@ -11,12 +11,12 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use super::decompress;
 use super::error::ErrorKind;
 use super::extract::{Extractor, is_macos_metadata};
 use super::format::{Format, peek};
 use super::gardener;
 use super::v2_backup::is_v2_backup;
+use super::{Subject, decompress};
 use crate::disk::parent_of;
 use crate::{snap, wal};
 
@@ -49,6 +49,7 @@ pub(super) fn choose(
     archive: &Extractor<'_>,
     selection: Option<&Path>,
     nested: &Path,
+    subject: Subject,
 ) -> Result<PathBuf, ErrorKind> {
     let (is_explicit, selection) = (selection.is_some(), selection.unwrap_or(Path::new("")));
     // The selection names a file, or continues inside a nested archive.
@@ -62,6 +63,11 @@ pub(super) fn choose(
             None => (rank(&archive.root.join(file)), file.as_path()),
         };
         ranked.entry(rank).or_default().insert(path);
+    }
+    if let Some(backups) = ranked.get_mut(&Rank::Backup).filter(|_| subject != Subject::RaftFiles) {
+        // The output of `etcdctl backup` is no rival of the snapshot in its directory.
+        let parents: BTreeSet<_> = backups.iter().copied().filter_map(Path::parent).collect();
+        backups.retain(|path| !(parents.contains(path) && is_v2_backup(&archive.root.join(path))));
     }
     if let Some(backups) = ranked.get(&Rank::Backup).or(ranked.get(&Rank::Archive)) {
         let is_rival = |path: &&Path| may_be_backup(&archive.root.join(path));

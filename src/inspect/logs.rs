@@ -54,7 +54,7 @@ pub use crate::wal::{
 };
 pub use blocks::each_entry;
 pub(crate) use blocks::{try_each_entry, workers};
-pub(crate) use end::{EndProblem, LostEnd, Witnesses, is_truncated};
+pub(crate) use end::{EndProblem, LostEnd, MemberFiles, is_truncated};
 pub(crate) use entries::{After, Entries, LogError, Rules, Step};
 pub(crate) use frames::{CrcCheck, FrameEvent, Remainder, StoredFrame};
 pub(crate) use pin::pin;
@@ -123,7 +123,7 @@ pub(crate) fn expects_snap_files(folder: &Path, no_mmap: bool) -> bool {
 pub struct Log {
     wal: Wal,
     extent: Extent,
-    witnesses: Witnesses,
+    member_files: MemberFiles,
     /// Files in the directory that are neither segments nor `.tmp` files.
     pub ignored: Vec<PathBuf>,
 }
@@ -192,19 +192,24 @@ impl Log {
 
     /// Wraps segments that are already open.
     pub fn of(wal: Wal) -> Self {
-        Self { wal, extent: Extent::Whole, witnesses: Witnesses::default(), ignored: Vec::new() }
+        Self {
+            wal,
+            extent: Extent::Whole,
+            member_files: MemberFiles::default(),
+            ignored: Vec::new(),
+        }
     }
 
     /// Fixes the end of the log. `is_in_use` says that the caller already knows of a server.
     fn pinned(self, is_in_use: bool) -> Self {
         let (wal, is_live) = pin(self.wal, is_in_use);
-        Self { wal, witnesses: Witnesses { is_live, ..self.witnesses }, ..self }
+        Self { wal, member_files: MemberFiles { is_live, ..self.member_files }, ..self }
     }
 
-    /// Fixes the end of the log, and keeps `witnesses` for the verdict.
-    fn with_witnesses(self, witnesses: Witnesses) -> Self {
-        let is_in_use = witnesses.is_live;
-        Self { witnesses, ..self }.pinned(is_in_use)
+    /// Fixes the end of the log, and keeps `member_files` for the verdict.
+    fn with_member_files(self, member_files: MemberFiles) -> Self {
+        let is_in_use = member_files.is_live;
+        Self { member_files, ..self }.pinned(is_in_use)
     }
 
     /// Reads the log as a server that starts from the snapshot `start` would.

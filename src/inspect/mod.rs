@@ -48,12 +48,12 @@
 mod aged_image;
 pub(crate) mod analysis;
 pub mod db;
-mod first_look;
 mod keyspace;
 mod live;
 pub mod logs;
 mod members;
 mod open;
+mod precheck;
 mod released;
 pub(crate) mod restored;
 pub(crate) mod snap;
@@ -67,7 +67,6 @@ pub use crate::disk::Error as DiskError;
 #[doc(hidden)]
 pub use crate::disk::clean;
 pub use crate::mvcc::OutOfRange;
-pub(crate) use first_look::{LostMeta, is_of_another_program, lacks_key_bucket};
 pub use keyspace::get::{Between, Found, GetRequest, Keys, Order, SortBy, get};
 pub use keyspace::hashkv::{HashKvReport, hashkv};
 pub(crate) use keyspace::hashkv::{current_revision, hashkv_after_compaction, oldest_revision};
@@ -80,6 +79,7 @@ pub use open::{
     trailer, with_database, with_image, with_steady_database, with_steady_image,
 };
 pub(crate) use open::{consistent_copy, truncation};
+pub(crate) use precheck::{LostMeta, is_of_another_program, lacks_key_bucket};
 pub use unapplied::{Unapplied, UnappliedCount, UnappliedError, applied, unapplied};
 
 #[doc(hidden)]

@@ -169,7 +169,7 @@ impl Log {
             format!("the WAL is damaged after entry {last}")
         } else if let Some(end) = summary.lost_end {
             end.to_string()
-        } else if summary.is_cut && is_truncated(&self.wal, last, applied) {
+        } else if is_truncated(&self.wal, summary.is_cut, summary.closed) && applied != Some(last) {
             format!("the last WAL segment may be truncated after entry {last}")
         } else if summary.closed && applied.is_none() {
             format!("a WAL segment may be missing after entry {last}")

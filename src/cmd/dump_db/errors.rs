@@ -31,7 +31,7 @@ pub(super) enum DumpError {
     Message(String),
     /// A message, and the command that gives the answer.
     #[error("{text}")]
-    Elsewhere { text: String, hint: String },
+    WithHint { text: String, hint: String },
     /// The command finished and has already printed the damage that it found.
     #[error("{0}")]
     Found(String),
@@ -99,7 +99,7 @@ pub(super) fn report(
 /// Returns the next step to suggest in native mode.
 fn hint(command: &Command, fail: &DumpError, input: Option<&Input>) -> Option<String> {
     match fail {
-        DumpError::Elsewhere { hint, .. } => Some(hint.clone()),
+        DumpError::WithHint { hint, .. } => Some(hint.clone()),
         DumpError::Open(OpenError::Bolt(_)) => input.map(damage_hint),
         // A wrong page ID from the user is not damage.
         _ if matches!(command, Command::Dump(_) | Command::Page(_) | Command::PageItem(_)) => None,

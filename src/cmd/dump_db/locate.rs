@@ -51,7 +51,7 @@ fn explain_absence(job: &Job, key: &[u8], found: &KeyRows, applied: u64) -> Dump
     {
         let [key, name] = [OsStr::from_bytes(key), input.name().as_ref()].map(Path::new);
         let (key, name) = (quote_path(key), quote_path(name));
-        return DumpError::Elsewhere {
+        return DumpError::WithHint {
             text: format!("{absent}; WAL entry {entry} puts it, and the database lacks that entry"),
             hint: format!("read it with `ekutl get --replay {key} {name}`"),
         };

@@ -14,7 +14,7 @@ use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::stderr;
 use crate::go;
 use crate::inspect::db::{
-    Fault, Headless, Kind, Meta, Page, PageError, PageHeader, Pgid, Reader, Tx, each_page,
+    Fault, Kind, Meta, MissingHeader, Page, PageError, PageHeader, Pgid, Reader, Tx, each_page,
     reachable, read_page,
 };
 use crate::inspect::{OpenError, with_database, with_steady_database};
@@ -122,9 +122,9 @@ fn with_location(job: &Job, reader: &Reader<'_>, id: Pgid, fail: DumpError) -> D
 /// Like [`with_location`], for a page that the user named. It may have no header and be sound.
 fn explain_page(job: &Job, tx: &Tx<'_>, id: Pgid, fail: DumpError) -> DumpError {
     let lacks_header = job.is_native() && matches!(fail, DumpError::Page(PageError::Id { .. }));
-    let what = match lacks_header.then(|| Headless::explain(tx, id)).flatten() {
-        Some(Headless::Overflow(owner)) => format!("is an overflow page of page {owner}"),
-        Some(Headless::Free) => "is free".to_owned(),
+    let what = match lacks_header.then(|| MissingHeader::explain(tx, id)).flatten() {
+        Some(MissingHeader::Overflow(owner)) => format!("is an overflow page of page {owner}"),
+        Some(MissingHeader::Free) => "is free".to_owned(),
         None => return with_location(job, tx.reader(), id, fail),
     };
     failure(format!("{}: page {id} {what}, and has no header", job.path.display()))

@@ -128,8 +128,5 @@ pub(super) fn conclude(
         let file = paths.display(verdict.last_file.display());
         writeln!(errors, "ek-dump-logs: note: {file}: {end}")?;
     }
-    if verdict.is_cut_short() || verdict.end.is_some() {
-        return exit_for(verdict, paths);
-    }
-    Ok(Exit::Success)
+    if verdict.has_all_entries() { Ok(Exit::Success) } else { exit_for(verdict, paths) }
 }

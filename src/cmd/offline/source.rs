@@ -5,7 +5,7 @@ use std::path::Path;
 use super::Reader;
 use crate::cmd::{Error, ErrorKind, Progress};
 use crate::diagnostic::Diagnostic;
-use crate::inspect::{self, Database, DiskError, Unapplied, UnappliedCount};
+use crate::inspect::{self, DataDir, Database, DiskError, Unapplied, UnappliedCount};
 use crate::maintain::RestoreError;
 use crate::recovery::{self, WalHistory, WalUse, with_wal_history};
 use crate::store::{self, ReplayError, Replayed};
@@ -104,6 +104,9 @@ impl Source<'_> {
         for warning in &replayed.warnings {
             reader.warn(format_args!("{path}: {warning}"));
         }
+        if !is_live {
+            self.warn_about_end(reader);
+        }
         if replayed.to < replayed.last && is_live {
             // A running member records the commit of its last entries only with its next write.
             reader.note(format_args!(
@@ -122,6 +125,17 @@ impl Source<'_> {
             reader.note(Diagnostic::warning(text).hint(hint));
         }
         Ok(replayed)
+    }
+
+    /// Warns if the WAL may have lost its end, which a replay takes for a torn write or for nothing.
+    fn warn_about_end(self, reader: &Reader) {
+        let Ok(directory) = DataDir::open(self.path) else { return };
+        let (snap, no_mmap) = (directory.snap(), reader.opening.no_mmap);
+        let wal = self.wal_dir.unwrap_or(directory.wal());
+        let source = inspect::logs::Source { wal, is_segment: false, snap: Some(&snap), no_mmap };
+        if let Some(end) = source.end_problem() {
+            reader.warn(format_args!("{}: the last writes may be missing: {end}", wal.display()));
+        }
     }
 
     /// Replays onto a copy of a running server's database.

@@ -12,7 +12,8 @@ use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, ErrorKind, Exit, Progress, formats};
 use crate::diagnostic::Diagnostic;
 use crate::input::Subject;
-use crate::inspect::verify::{As, DatabaseFacts, Kind, LogFacts, Place, Report, Severity};
+use crate::inspect::logs::Fault;
+use crate::inspect::verify::{As, Cause, DatabaseFacts, Kind, LogFacts, Place, Report, Severity};
 use crate::recovery::{Depth, Input, assess};
 use crate::text;
 
@@ -127,13 +128,15 @@ fn check(
     let assessment = assess(input, taken_for, Depth::Full)?;
     drop(progress);
     let unread = assessment.unread_files();
+    let is_cut =
+        assessment.causes.iter().any(|cause| matches!(cause, Cause::Wal(Fault::Cut { .. })));
     let mut report = assessment.report;
     report.path = context.reader.name_of(&report.path);
     for finding in &mut report.findings {
         finding.file = context.reader.name_of(&finding.file);
         finding.what = context.reader.display(&finding.what);
     }
-    Ok(Answer { report, unread, all: args.all })
+    Ok(Answer { report, unread, is_cut, all: args.all })
 }
 
 /// An input that could not be opened.
@@ -168,6 +171,8 @@ struct Answer {
     report: Report,
     /// The number of files that could not be read.
     unread: usize,
+    /// Whether the last segment's file ends inside a record.
+    is_cut: bool,
     all: bool,
 }
 
@@ -178,6 +183,11 @@ impl Answer {
         match self.report.verdict() {
             Severity::Note if self.report.without_hash => "sound, no hash".into(),
             Severity::Note => "sound".into(),
+            Severity::Torn if self.is_cut => {
+                "torn: etcd discards the incomplete record at its next start; if this is a copy, \
+                 check that the last segment has the length of the original"
+                    .into()
+            }
             Severity::Torn => {
                 "torn by a crash: etcd discards the incomplete write at its next start, and no \
                  applied data is lost"

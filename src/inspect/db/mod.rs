@@ -29,7 +29,7 @@ pub use hash::database_hash;
 pub(crate) use layout::{Layout, PageUsage, TreePage};
 pub(crate) use locate::{KeyRow, KeyRows};
 pub use page::{PageError, read_page};
-pub(crate) use pages::Headless;
+pub(crate) use pages::MissingHeader;
 pub use pages::{PageRow, each_page};
 pub use rows::{Direction, Row, RowPlace, Rows, render};
 pub use scan::{ScanPlace, Scanned, scan_keys};

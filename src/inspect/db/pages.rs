@@ -14,13 +14,13 @@ pub struct PageRow {
 
 /// Why a page of a sound file has no header.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Headless {
+pub(crate) enum MissingHeader {
     /// It continues this page.
     Overflow(Pgid),
     Free,
 }
 
-impl Headless {
+impl MissingHeader {
     /// Returns `None` for a page that should have a header.
     pub(crate) fn explain(tx: &Tx<'_>, id: Pgid) -> Option<Self> {
         let mut found = None;

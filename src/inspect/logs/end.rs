@@ -13,9 +13,12 @@ use crate::wal::{Fault, Report, SegmentName, Severity, Wal};
 /// The size that etcd preallocates, and at which it closes a segment.
 const SEGMENT_BYTES: u64 = 64_000_000;
 
+/// A copy that is interrupted ends at a multiple of this size.
+const BLOCK_BYTES: u64 = 512;
+
 /// What the member's other files say about its WAL.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Witnesses {
+pub(crate) struct MemberFiles {
     /// The consistent index of the database, which was read before the WAL.
     pub(crate) applied: Option<u64>,
     /// The files in the `snap` directory.
@@ -37,7 +40,7 @@ pub(crate) enum EndProblem {
         follower: Option<SegmentName>,
     },
     Lost(LostEnd),
-    /// The last file ends inside the record after entry `last`. See [`is_truncated`].
+    /// The last file is cut off after entry `last`. See [`is_truncated`].
     Truncated {
         last: u64,
     },
@@ -47,32 +50,38 @@ pub(crate) enum EndProblem {
 
 impl EndProblem {
     /// Examines the last segments of a WAL, or all of them. `report` is the result of their check.
-    pub(crate) fn find(wal: &Wal, report: &Report, witnesses: &Witnesses) -> Option<Self> {
+    pub(crate) fn find(wal: &Wal, report: &Report, member_files: &MemberFiles) -> Option<Self> {
         let last = last_index(wal, report);
-        if let Some(applied) = witnesses.applied.filter(|applied| *applied > last) {
+        if let Some(applied) = member_files.applied.filter(|applied| *applied > last) {
             let (beyond, follower) = (report.beyond, report.follower);
             return Some(Self::BehindDatabase { applied, last, beyond, follower });
         }
         // A running server closes a segment before it creates the next, and damage explains itself.
         let is_damaged = report.findings.iter().any(|found| found.severity == Severity::Damaged);
-        if witnesses.is_live || is_damaged {
+        if member_files.is_live || is_damaged {
             return None;
         }
         let highest = report.snapshots.iter().map(|record| record.index).fold(last, u64::max);
         let is_closed = report.follower.is_some();
-        if let Some(end) = LostEnd::find(wal, is_closed, highest, &witnesses.snap_files) {
+        if let Some(end) = LostEnd::find(wal, is_closed, highest, &member_files.snap_files) {
             return Some(Self::Lost(end));
         }
         let is_cut = report.findings.iter().any(|found| matches!(found.fault, Fault::Cut { .. }));
-        (is_cut && is_truncated(wal, last, witnesses.applied)).then_some(Self::Truncated { last })
+        let is_confirmed = member_files.applied == Some(last);
+        (is_truncated(wal, is_cut, is_closed) && !is_confirmed).then_some(Self::Truncated { last })
     }
 
     /// Examines a segment that was read without the rest of its WAL.
     ///
     /// A crash tears only the last segment, and one file does not show whether it is the last.
-    pub(crate) fn find_in_segment(report: &Report) -> Option<Self> {
-        let worst = report.findings.iter().map(|finding| finding.severity).max();
-        (worst == Some(Severity::Torn)).then_some(Self::IncompleteSegment)
+    pub(crate) fn find_in_segment(wal: &Wal, report: &Report, is_live: bool) -> Option<Self> {
+        match report.findings.iter().map(|finding| finding.severity).max() {
+            Some(Severity::Torn) => Some(Self::IncompleteSegment),
+            None if !is_live && is_truncated(wal, false, report.follower.is_some()) => {
+                Some(Self::Truncated { last: last_index(wal, report) })
+            }
+            None | Some(Severity::Damaged) => None,
+        }
     }
 
     /// Returns whether no crash explains the problem.
@@ -121,8 +130,8 @@ impl fmt::Display for EndProblem {
             }
             Self::Truncated { last } => write!(
                 f,
-                "the file ends inside a record after entry {last}, and is shorter than a \
-                 preallocated segment: it was truncated, or etcd crashed after an earlier repair"
+                "the file ends after entry {last}, and is shorter than a preallocated segment: it \
+                 was truncated, or etcd crashed after an earlier repair"
             ),
             Self::IncompleteSegment => f.write_str(
                 "the last record is incomplete, and one segment cannot show whether a crash \
@@ -132,12 +141,15 @@ impl fmt::Display for EndProblem {
     }
 }
 
-/// Returns whether a last segment that ends inside a record may have lost more than that record.
+/// Returns whether the last segment looks like an interrupted copy. `is_cut` says that its file ends
+/// inside a record, and `is_closed` that it ends with one.
 ///
-/// A crash leaves a preallocated file at its length. Only a segment that etcd has repaired is
-/// shorter. A database that has applied exactly the `last` entry confirms that the log ended there.
-pub(crate) fn is_truncated(wal: &Wal, last: u64, applied: Option<u64>) -> bool {
-    !is_full(wal) && applied != Some(last)
+/// A crash leaves a preallocated file at its length. A segment that etcd has repaired is shorter
+/// and closed, but it rarely ends with a block.
+pub(crate) fn is_truncated(wal: &Wal, is_cut: bool, is_closed: bool) -> bool {
+    let ends_with_block =
+        wal.segments().last().is_some_and(|last| last.image().len().is_multiple_of(BLOCK_BYTES));
+    !is_full(wal) && (is_cut || is_closed && ends_with_block)
 }
 
 /// Returns whether the last segment has the length at which a server closes it.

@@ -3,13 +3,11 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use super::source::LIST_ATTEMPTS;
 use super::{
     Found, Listing, Log, OpenError, Position, ReadAllError, Snap, SnapError, SnapshotRecord,
     Source, Start, Summary, Superseded, Verdict, expects_snap_files, find_snapshot,
 };
-
-/// How often the segments are listed, if a running server purges one before it is opened.
-const LIST_ATTEMPTS: usize = 3;
 
 /// Where the caller wants the entries to start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -253,7 +251,7 @@ impl Search<'_> {
         let log = self.open(|_| start.index)?;
         let summary = log.summarize(start).map_err(|error| read_error(&log, error))?;
         // A running server writes a `.snap` file before it logs the snapshot record.
-        let is_pending = log.witnesses.is_live && snapshot.is_some();
+        let is_pending = log.member_files.is_live && snapshot.is_some();
         if !summary.found_start && !is_pending {
             let (folder, index) = (self.source.wal.to_owned(), start.index);
             let why = log.survey().findings.first().map(ToString::to_string);
@@ -278,7 +276,7 @@ impl Search<'_> {
         if self.rules == Rules::EtcdDumpLogs {
             return open(&self.source.list()?);
         }
-        let witnesses = self.source.witnesses();
+        let member_files = self.source.member_files();
         let mut attempt = 1;
         loop {
             match open(&self.source.list()?) {
@@ -287,7 +285,7 @@ impl Search<'_> {
                 {
                     attempt += 1;
                 }
-                log => return Ok(log?.with_witnesses(witnesses)),
+                log => return Ok(log?.with_member_files(member_files)),
             }
         }
     }

@@ -33,8 +33,12 @@ impl Log {
             allow_for_earlier_segments(&mut report);
         }
         let end = match self.extent {
-            Extent::Segment => EndProblem::find_in_segment(&report),
-            Extent::Whole | Extent::Tail => EndProblem::find(&self.wal, &report, &self.witnesses),
+            Extent::Segment => {
+                EndProblem::find_in_segment(&self.wal, &report, self.member_files.is_live)
+            }
+            Extent::Whole | Extent::Tail => {
+                EndProblem::find(&self.wal, &report, &self.member_files)
+            }
         };
         let last_file = self.wal.segments().last().map(|last| last.path().to_owned());
         Verdict { report, end, last_file: last_file.unwrap_or_default() }
@@ -66,11 +70,15 @@ impl Verdict {
         self.damage().count() + usize::from(self.has_lost_end())
     }
 
-    /// Returns whether damage keeps entries from a reader.
-    ///
-    /// This is false for a log that has all of its entries, even if etcd rejects one of them.
-    pub(crate) fn is_cut_short(&self) -> bool {
-        self.has_lost_end() || self.damage().any(|finding| loses_entries(&finding.fault))
+    /// Returns whether a reader is known to get every entry. etcd may still reject one of them.
+    pub(crate) fn has_all_entries(&self) -> bool {
+        // Without any snapshot record, nothing stands in for the entries before the first one.
+        let starts_late = self.report.first_index > Some(1);
+        let loses = |finding: &Finding| match &finding.fault {
+            Fault::NoSnapshotRecord => starts_late,
+            fault => loses_entries(fault),
+        };
+        self.end.is_none() && !self.damage().any(loses)
     }
 
     fn has_lost_end(&self) -> bool {

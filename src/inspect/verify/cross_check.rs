@@ -18,7 +18,7 @@ use super::{DatabaseFacts, LogFacts, Place, Severity};
 use crate::bolt::check;
 use crate::data_dir::DataDir;
 use crate::disk;
-use crate::inspect::logs::{EndProblem, Witnesses, pin};
+use crate::inspect::logs::{EndProblem, MemberFiles, pin};
 use crate::schema::Bucket;
 use crate::snap::{self, FileKind, Snap};
 use crate::wal::{self, Access, Fault, Listing, Report, SnapshotRecord, Wal};
@@ -401,8 +401,8 @@ impl DirectoryCheck<'_> {
     /// Reports that entries are missing after the last one, or may be.
     fn wal_end(&mut self, wal: &Wal, report: &Report, snaps: &Snaps, is_live: bool) {
         let applied = self.database.and_then(|database| database.consistent_index);
-        let witnesses = Witnesses { applied, snap_files: snaps.files.clone(), is_live };
-        let Some(problem) = EndProblem::find(wal, report, &witnesses) else { return };
+        let member_files = MemberFiles { applied, snap_files: snaps.files.clone(), is_live };
+        let Some(problem) = EndProblem::find(wal, report, &member_files) else { return };
         let severity = if problem.is_certain() { Severity::Damaged } else { Severity::Unread };
         let (cause, file) = match problem {
             EndProblem::BehindDatabase { applied, last, .. } => {

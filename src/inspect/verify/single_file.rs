@@ -25,8 +25,8 @@ pub(super) fn segment(
         segments: vec![(parsed.unwrap_or(SegmentName { sequence: 0, index: 0 }), file.to_owned())],
         ignored: Vec::new(),
     };
-    let wal = match Wal::open(&listing, 0..1, Access::Positioned) {
-        Ok(wal) => pin(wal, false).0,
+    let (wal, is_live) = match Wal::open(&listing, 0..1, Access::Positioned) {
+        Ok(wal) => pin(wal, false),
         Err(wal::Error::Disk(error)) => return Err(error.into()),
         Err(error) => {
             findings.damaged(Cause::WalMissing, file, error.to_string());
@@ -47,7 +47,7 @@ pub(super) fn segment(
         let cause = Cause::Wal(found.fault.clone());
         findings.add(severity, cause, file, found, found.fault.to_string());
     }
-    if let Some(problem) = EndProblem::find_in_segment(&report) {
+    if let Some(problem) = EndProblem::find_in_segment(&wal, &report, is_live) {
         findings.add(Severity::Unread, Cause::WalEnd, file, None, problem.to_string());
     }
     let what = "this is one segment of a log; run `ekutl verify` on the data directory to check \

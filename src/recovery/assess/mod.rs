@@ -39,8 +39,8 @@
 //! segment is full and closed, or a `.snap` file is beyond the last entry. Both together are damage.
 //! One alone is inconclusive, because a crash at the wrong moment can also leave it.
 //!
-//! A last segment that ends inside a record, below its preallocated size, is inconclusive too. It
-//! counts as torn only if the database has applied exactly the last entry.
+//! A last segment that is shorter than its preallocated size is inconclusive too, if it ends inside a
+//! record or with a block. The exception is a database that has applied exactly the last entry.
 
 mod run;
 

@@ -7,6 +7,7 @@ use super::common::{self, SourceArgs, abridge, colored_section, paragraph, secti
 use super::doctor_node::NodeArgs;
 use super::node_report::{verdict_color, write_checks, write_heading, write_slow_requests};
 use super::{Context, Error, Exit};
+use crate::cmd::ErrorKind;
 use crate::cmd::Progress;
 use crate::cmd::output::{Color, Format, OutputOptions, Show, escape_controls, humanize, table};
 use crate::cmd::parser;
@@ -80,7 +81,11 @@ fn diagnose_files(
     version: Option<EtcdVersion>,
     context: &Context,
 ) -> Result<Diagnosis, Error> {
-    let path = source.unpack(context)?;
+    // A truncated archive is a finding, as in `verify`.
+    let path = source.unpack(context).map_err(|error| match error.kind() {
+        ErrorKind::Damage => error.with_exit(Exit::Error),
+        _ => error,
+    })?;
     let archive = context.reader.is_unpacked(&path).then_some(source.argument()?);
     let _progress = Progress::start(context.mode, "diagnosing");
     let (wal, mut input) = (adjacent_wal(&path), source.input(&path, context));

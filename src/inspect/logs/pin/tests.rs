@@ -91,5 +91,5 @@ fn damage_before_the_end_of_a_live_log_is_still_found() {
     segment[2048..2560].fill(0);
     fs::write(dir.path().join(NAME), segment).unwrap();
     let log = Log::of(open(&dir.path().join(NAME))).pinned(true);
-    assert!(log.verdict().is_cut_short());
+    assert!(!log.verdict().has_all_entries());
 }

@@ -39,6 +39,7 @@ fn frames_and_verify_agree_on_the_end_of_the_log() {
         ),
         ("killed-3.5-missing-last", "unknown", 2, "with a full segment that no other follows"),
         ("killed-3.5-truncated-last", "unknown", 2, "is shorter than a preallocated segment"),
+        ("killed-3.5-truncated-between-records", "unknown", 2, "the file ends after entry 15"),
     ] {
         for line in ["ekutl verify . -w json", "ek-dump-logs . --frames -w json"] {
             let outcome = run(input(&rows, name), line).exits(code);
@@ -47,6 +48,34 @@ fn frames_and_verify_agree_on_the_end_of_the_log() {
         }
         run(input(&rows, name), "ek-dump-logs . --last 1").exits(code).warns(reason);
     }
+}
+
+#[test]
+fn replay_admits_that_the_last_writes_may_be_missing() {
+    let dir = tempfile::tempdir().unwrap();
+    let rows = rows::segments(dir.path());
+    for row in rows.iter().filter(|row| row.etcd == rows::Etcd::Loses) {
+        for line in ["ekutl get after --replay .", "ekutl snapshot restore . --data-dir new"] {
+            run(&row.input, line).exits(0).warns("the last writes may be missing");
+        }
+    }
+}
+
+#[test]
+fn record_cut_off_at_the_applied_entry_gets_no_promise() {
+    let data = copy_data_dir("data-3.6");
+    // The last record, a hard state, starts at byte 96336.
+    edit_file(&segment_files(data.path())[0], |bytes| bytes.truncate(96_350));
+    let verdict = run(data.path(), "ekutl verify .").ok();
+    assert!(verdict.ends_with("has the length of the original\n"), "{verdict}");
+}
+
+#[test]
+fn filters_fail_if_no_snapshot_precedes_the_first_segment() {
+    let dir = tempfile::tempdir().unwrap();
+    let data = rows::split(dir.path(), "killed-3.5", 1 << 9);
+    fs::remove_file(&segment_files(&data)[0]).unwrap();
+    run(&data, "ek-dump-logs . --from 1").exits(1).warns("the WAL has no snapshot record");
 }
 
 #[test]
@@ -94,6 +123,10 @@ fn restore_takes_the_snapshot_beside_a_v2_backup() {
     let rows = rows::v2_backups(dir.path());
     for version in ["3.4.23", "3.5.33"] {
         let backup = input(&rows, &format!("v2-{version}"));
+        bash(backup, &format!("tar -cSf ../packed.tar -C .. {version}"));
+        let packed =
+            run(backup, "ekutl get /app/8 ../packed.tar").warns("/snapshot.db; the `member`");
+        assert_eq!(packed.ok(), "/app/8\ngreen\n");
         run(backup, "ekutl snapshot restore . --data-dir ../new").exits(0);
         assert_eq!(run(backup, "ekutl get /app/8 ../new").ok(), "/app/8\ngreen\n");
         for source in ["member", "member/snap/db --skip-hash-check"] {
@@ -150,6 +183,7 @@ fn truncated_archive_is_damaged() {
     let outcome = run(dir.path(), "ekutl verify b.db.gz").exits(1);
     assert_prints(&outcome, "is truncated");
     assert!(outcome.stdout.ends_with("b.db.gz: damaged\n"), "{outcome:#?}");
+    run(dir.path(), "ekutl doctor b.db.gz").exits(1).warns("is truncated");
     let reports = run(dir.path(), "ekutl verify b.db.gz absent -w json").exits(1).json_lines();
     assert_eq!([&reports[0]["verdict"], &reports[1]["verdict"]], ["damaged", "unknown"]);
 }

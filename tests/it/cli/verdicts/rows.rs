@@ -5,7 +5,9 @@ use std::path::{Path, PathBuf};
 
 use crate::support::files::{copy_dir, edit_file};
 use crate::support::fixtures::{fixture, read_fixture};
-use crate::support::wal_records::{Record, RewrittenWal, decoded, encode};
+use crate::support::wal_records::{
+    Field, Record, RewrittenWal, decoded, encode, entry_position, message,
+};
 
 /// What a server does with an input. `live::manual_etcd_does_what_the_rows_record` checks it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -101,6 +103,20 @@ pub(super) fn segments(dir: &Path) -> Vec<Row> {
             }));
         }
     }
+    // An interrupted copy ends with a block, and here a record ends there too.
+    let (source, kind) = (fixture("killed-3.5"), (Harm::Wal, Loses));
+    rows.push(Row::changed(dir, &source, "truncated-between-records", kind, |input| {
+        let mut records = RewrittenWal::of("killed-3.5", |_| {}).records();
+        records.truncate(entry_position(&records, 16));
+        // The decoder skips this unknown field of the hard state.
+        let padded = |length: usize| {
+            let mut records = records.clone();
+            records.last_mut().unwrap().data.extend(message(&[Field::Bytes(9, &vec![1; length])]));
+            encode(&records)
+        };
+        let segment = (0..512).map(padded).find(|bytes| bytes.len() % 512 == 0).unwrap();
+        fs::write(&segment_files(input)[0], segment).unwrap();
+    }));
     rows
 }
 
