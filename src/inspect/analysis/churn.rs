@@ -7,9 +7,9 @@ use serde::Serialize;
 
 use crate::analysis::{Churn, ChurnCounter, OnProgress};
 use crate::data_dir::{self, DataDir, Kind};
-use crate::inspect::logs::{Content, Fault, Log, Severity};
+use crate::inspect::logs::{Content, Fault, Log, Severity, Source, Verdict};
 use crate::pb::etcdserverpb::{InternalRaftRequest, RequestOp, TxnRequest, request_op::Request};
-use crate::wal::{self, Listing, SegmentName};
+use crate::wal;
 
 #[derive(Debug, Serialize)]
 pub(crate) struct WalChurn {
@@ -34,16 +34,14 @@ pub(crate) enum OpenWalError {
 
 /// Opens the WAL of a data directory, a WAL directory, or a single segment.
 pub(crate) fn open_wal(path: &Path, no_mmap: bool) -> Result<Log, OpenWalError> {
-    let listing = if path.is_dir() {
-        Listing::read(DataDir::open(path).as_ref().map_or(path, DataDir::wal))?
-    } else if let Kind::Segment(file) = Kind::of(path)? {
-        let name = file.file_name().and_then(|name| SegmentName::parse(name.to_str()?));
-        let segments = vec![(name.unwrap_or(SegmentName { sequence: 0, index: 0 }), file)];
-        Listing { folder: path.to_owned(), segments, ignored: Vec::new() }
-    } else {
+    let is_segment = !path.is_dir();
+    if is_segment && !matches!(Kind::of(path)?, Kind::Segment(_)) {
         return Err(OpenWalError::OtherFile(path.to_owned()));
-    };
-    Ok(Log::open_all(&listing, no_mmap)?)
+    }
+    let directory = DataDir::open(path).ok();
+    let wal = directory.as_ref().map_or(path, DataDir::wal);
+    let snap = directory.as_ref().map(DataDir::snap);
+    Ok(Source { wal, is_segment, snap: snap.as_deref(), no_mmap }.open_all()?)
 }
 
 /// Counts the writes in every intact entry, except entries that a later leader replaced.
@@ -52,7 +50,7 @@ pub(crate) fn churn(
     mut counter: ChurnCounter<'_>,
     progress: OnProgress<'_>,
 ) -> WalChurn {
-    let survey = log.survey();
+    let Verdict { report: survey, end, last_file } = log.verdict();
     let (mut first_index, mut last_index, mut entries, mut records) = (None, 0, 0, 0);
     let Ok(()) = log.each_seen::<Infallible>(|event| {
         records += 1;
@@ -79,12 +77,13 @@ pub(crate) fn churn(
                 Fault::NoSnapshotRecord | Fault::Commit { .. } | Fault::SegmentName { .. }
             )
     });
+    let end = end.map(|end| format!("{}: {end}", last_file.display()));
     WalChurn {
         first_index: first_index.unwrap_or(0),
         last_index,
         entries,
         churn: counter.finish(),
-        damage: damage.map(ToString::to_string).collect(),
+        damage: damage.map(ToString::to_string).chain(end).collect(),
     }
 }
 

@@ -66,7 +66,7 @@ pub(super) const COLUMNS: &[Column] = &[
     column(Reader, Everything, "ekutl get / --from-key --deleted --from-wal @"),
     column(Reader, Everything, "ekutl export @ --replay"),
     column(Reader, Everything, "ekutl history after --who @"),
-    column(Reader, Segments, "ekutl churn @"),
+    column(Reader, Wal, "ekutl churn @"),
     column(Reader, SnapFiles, "ekutl snap @"),
     column(Reader, SnapFiles, "ekutl check v2store --data-dir @"),
     column(Reader, Everything, "ekutl auth export @"),
