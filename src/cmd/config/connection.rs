@@ -67,10 +67,13 @@ pub(crate) fn resolve(
     let mut replaced = Vec::new();
     if let Some((name, context)) = &selected {
         replaced = connection.replace_target(name, context, line).map_err(Error::usage)?;
-        if leads_elsewhere(context, line, local) {
-            let is_local = |flag: &str| !line.is_given(flag) && local.has_set(&variable_of(flag));
-            connection.flags.given.retain(|given| !is_local(&given.name));
-        }
+        let is_elsewhere = leads_elsewhere(context, line, local);
+        let is_misplaced = |variable: &str| match local.has_inherited(variable) {
+            true => context.selects_cluster(),
+            false => is_elsewhere && local.has_set(variable),
+        };
+        let stays = |flag: &str| line.is_given(flag) || !is_misplaced(&variable_of(flag));
+        connection.flags.given.retain(|given| stays(&given.name));
     }
     connection.password =
         password::choose_file(&mut connection.flags, line, &mut connection.notes)?;

@@ -8,6 +8,7 @@
 //! ```
 //!
 //! Each item has a checksum of the value, so a variable that the user changes later is the user's.
+//! An item that ends in `:inherited` belongs to an earlier server, and not to these endpoints.
 
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
@@ -19,6 +20,7 @@ use crate::sha256::Sha256;
 
 pub(crate) const MARKER: &str = "EKD_CREDENTIALS";
 pub(crate) const ENDPOINTS: &str = "ETCDCTL_ENDPOINTS";
+const INHERITED: &str = ":inherited";
 const OWN_ENDPOINT: &str = "EKD_ENDPOINT";
 
 /// The variables in which clients look for endpoints. The last two hold only one.
@@ -46,6 +48,8 @@ pub(crate) struct LocalServer {
     endpoints: String,
     /// The variables that still have the value that `ekd` gave them.
     variables: Vec<&'static str>,
+    /// Those of `variables` that an earlier server has left.
+    inherited: Vec<&'static str>,
 }
 
 impl LocalServer {
@@ -62,12 +66,21 @@ impl LocalServer {
             let first = value.split(',').next().unwrap_or_default();
             !first.is_empty() && (value == endpoints || first == own_endpoint)
         };
-        let is_own_credential = |name: &&'static str| {
-            variable(name).is_some_and(|value| items.split(',').any(|it| it == item(name, &value)))
+        let listed = |suffix: &str| {
+            let is_listed = |name: &&'static str| {
+                let wanted = variable(name).map(|value| item(name, &value) + suffix);
+                wanted.is_some_and(|wanted| items.split(',').any(|it| it == wanted))
+            };
+            Vec::from_iter(CREDENTIAL_VARIABLES.into_iter().filter(is_listed))
         };
+        let inherited = listed(INHERITED);
         let mut variables = Vec::from_iter(ENDPOINT_VARIABLES.into_iter().filter(is_own_endpoint));
-        variables.extend(CREDENTIAL_VARIABLES.into_iter().filter(is_own_credential));
-        Self { endpoints: endpoints.to_owned(), variables }
+        variables.extend(listed("").into_iter().chain(inherited.iter().copied()));
+        Self { endpoints: endpoints.to_owned(), variables, inherited }
+    }
+
+    pub(crate) fn has_inherited(&self, variable: &str) -> bool {
+        self.inherited.contains(&variable)
     }
 
     pub(crate) fn has_set(&self, variable: &str) -> bool {
@@ -90,21 +103,20 @@ impl LocalServer {
 pub(crate) fn unset_hint(variables: &[impl AsRef<str>]) -> String {
     let local = LocalServer::from_environment();
     let names = Vec::from_iter(variables.iter().map(AsRef::as_ref));
-    let mut commands = Vec::new();
     if names.iter().any(|name| local.has_set(name)) {
-        commands.push(UNDO_COMMAND.to_owned());
-    }
-    // That command brings back the user's own values.
-    let remains =
-        |name: &&str| !local.has_set(name) || super::is_set(&format!("{SAVED_PREFIX}{name}"));
-    let own = Vec::from_iter(names.into_iter().filter(remains)).join(" ");
-    if own.is_empty() {
+        let is_saved =
+            |name: OsString| name.as_encoded_bytes().starts_with(SAVED_PREFIX.as_bytes());
+        let restores = super::whole_environment().any(|(name, _)| is_saved(name));
+        if restores || !names.iter().all(|name| local.has_set(name)) {
+            return format!(
+                "run `{UNDO_COMMAND}`, and then check your own variables with `ekctl context show`"
+            );
+        }
         return format!("run `{UNDO_COMMAND}`");
     }
-    commands.push(format!("unset {own}"));
     let may_be_fish = super::variable("SHELL").is_some_and(|it| Path::new(&it).ends_with("fish"));
     let end = if may_be_fish { "; in fish, write `set -e` for `unset`" } else { "" };
-    format!("run `{}`{end}", commands.join("; "))
+    format!("run `unset {}`{end}", names.join(" "))
 }
 
 /// Like [`same_address`], but `localhost` also stands for its two addresses.
@@ -121,9 +133,7 @@ pub(crate) fn marker(
     endpoints: &str,
     value_of: impl Fn(&str) -> Option<OsString>,
 ) -> Option<String> {
-    let items = CREDENTIAL_VARIABLES.iter().filter_map(|name| Some(item(name, &value_of(name)?)));
-    let items = Vec::from_iter(items).join(",");
-    (!items.is_empty()).then(|| format!("{items}@{endpoints}"))
+    join(endpoints, |name| Some(item(name, &value_of(name)?)))
 }
 
 /// Returns the value of [`MARKER`] after a change of this environment. `change` yields the new
@@ -135,8 +145,16 @@ pub(crate) fn marker_after(
     change: impl Fn(&str) -> Option<Option<OsString>>,
 ) -> Option<String> {
     let earlier = LocalServer::from_environment();
-    let inherited = |name: &str| super::variable(name).filter(|_| earlier.has_set(name));
-    marker(endpoints, |name| change(name).unwrap_or_else(|| inherited(name)))
+    join(endpoints, |name| match change(name) {
+        Some(value) => Some(item(name, &value?)),
+        None if earlier.has_set(name) => Some(item(name, &super::variable(name)?) + INHERITED),
+        None => None,
+    })
+}
+
+fn join(endpoints: &str, item_of: impl Fn(&str) -> Option<String>) -> Option<String> {
+    let items = Vec::from_iter(CREDENTIAL_VARIABLES.into_iter().filter_map(item_of)).join(",");
+    (!items.is_empty()).then(|| format!("{items}@{endpoints}"))
 }
 
 fn item(variable: &str, value: &OsStr) -> String {

@@ -48,15 +48,12 @@ impl Script {
     }
 
     pub(super) fn remove(&mut self, name: &str) {
-        self.text += &match (self.syntax, config::variable(name).is_some()) {
-            (Syntax::Sh, _) => format!("unset {name};\n"),
-            (Syntax::Fish, false) => format!("set -eg {name};\n"),
-            (Syntax::Fish, true) => {
-                format!("set -eg {name};\nset -q {name}; and set -gx {name} '';\n")
-            }
-            (Syntax::Plain, false) => return,
+        self.text += &match self.syntax {
+            Syntax::Sh => format!("unset {name};\n"),
+            Syntax::Fish => format!("set -eg {name}; set -q {name}; and set -gx {name} '';\n"),
             // This form cannot remove a variable, but clients ignore an empty one.
-            (Syntax::Plain, true) => format!("{name}=\n"),
+            Syntax::Plain if config::variable(name).is_some() => format!("{name}=\n"),
+            Syntax::Plain => return,
         };
     }
 

@@ -33,9 +33,9 @@ fn messages_name_the_variables_in_effect() {
         say ETCDCTL_USER=own:wrong ekctl --context far get k
         say ETCDCTL_CACERT=missing ekctl --context far get k
         say ekctl context use far
-        say EKD_SAVED_ETCDCTL_ENDPOINTS=own:1 SHELL=/bin/fish ekctl context list
+        say EKD_SAVED_ETCDCTL_USER=own ekctl context list
         say ETCDCTL_USER=own ETCDCTL_ENDPOINTS=own:1 ekctl context show
-        say ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=other ekctl context list
+        say ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=other SHELL=/bin/fish ekctl context list
         say ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=far ETCDCTL_DIAL_TIMEOUT=9s ekctl context list
         say ekd stop
         say ekctl get k
@@ -52,17 +52,17 @@ fn messages_name_the_variables_in_effect() {
     > ekctl context use far
     warning: ETCDCTL_ENDPOINTS overrides the current context far
     hint: run `eval "$(ekd env --unset)"`
-    > EKD_SAVED_ETCDCTL_ENDPOINTS=own:1 SHELL=/bin/fish ekctl context list
+    > EKD_SAVED_ETCDCTL_USER=own ekctl context list
     warning: ETCDCTL_ENDPOINTS overrides the current context far
-    hint: run `eval "$(ekd env --unset)"; unset ETCDCTL_ENDPOINTS`; in fish, write `set -e` for `unset`
+    hint: run `eval "$(ekd env --unset)"`, and then check your own variables with `ekctl context show`
     > ETCDCTL_USER=own ETCDCTL_ENDPOINTS=own:1 ekctl context show
     warning: ETCDCTL_ENDPOINTS overrides the current context far
     hint: run `unset ETCDCTL_ENDPOINTS`
     warning: ETCDCTL_USER overrides the credentials of context far
     hint: run `unset ETCDCTL_USER`
-    > ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=other ekctl context list
+    > ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=other SHELL=/bin/fish ekctl context list
     warning: ETCDCTL_CONTEXT overrides the current context far
-    hint: run `unset ETCDCTL_CONTEXT`
+    hint: run `unset ETCDCTL_CONTEXT`; in fish, write `set -e` for `unset`
     > ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=far ETCDCTL_DIAL_TIMEOUT=9s ekctl context list
     > ekd stop
     note: ETCDCTL_ENDPOINTS still points at this server
@@ -120,6 +120,16 @@ fn server_of_a_backup_inherits_the_login() {
 }
 
 #[test]
+fn inherited_login_goes_to_no_context() {
+    let script = r#"url=$(ekd start --name own --port 0); echo own >password
+        ekctl --endpoints $url user add root:own >&2; ekctl --endpoints $url auth enable >&2
+        ekctl context add own --endpoints $url --user root --password-file password >&2
+        ekd start --port 0 --auto-auth >&2; eval "$(ekd env)"
+        for _ in 1 2; do eval "$(ekd env --name own)"; ekctl --context own put a b; done"#;
+    assert_eq!(run(script).ok(), "OK\nOK\n");
+}
+
+#[test]
 fn context_with_tls_is_not_the_plaintext_server_that_had_its_port() {
     let script = r#"url=$(ekd start --port 0 --auto-auth); eval "$(ekd env)"; ekd stop
         url=$(ekd start --name tunnel --port ${url##*:} --auto-tls --auto-auth); cd tunnel.etcd/fixtures
@@ -167,7 +177,7 @@ fn manual_fish_and_zsh_run_the_text_for_sh() {
 fn manual_fish_hides_a_universal_variable_until_unset() {
     let script = r#"ekd start --port 0 >&2; fish -c 'set -Ux ETCDCTL_MEMBER other'
         for syntax in sh fish; do
-            fish -c "ekd env -w $syntax | source; ekctl put a b
+            fish -c "ekd env -w $syntax | source; ekd env -w $syntax | source; ekctl put a b
                 ekd env -w $syntax --unset | source; printenv ETCDCTL_MEMBER" 2>&1
         done"#;
     assert_eq!(run(script).ok(), "OK\nother\n".repeat(2));
