@@ -14,7 +14,8 @@ pub(super) const FOR_DELETED: LongReplay =
     LongReplay::Announce(|revisions| announce(revisions, "export --deleted"));
 
 fn announce(revisions: i64, offline: &str) {
-    let text = format!("etcd must search {revisions} revisions, which can stall its writes");
+    let text =
+        format!("etcd must search at least {revisions} revisions, which can stall its writes");
     let hint = format!("`ekutl {offline}` reads the same history from a snapshot");
     warn(Diagnostic::new(text).hint(hint));
 }
