@@ -139,7 +139,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("etcd", type=Path, help="directory with etcd, etcdctl and etcdutl")
     parser.add_argument("--etcdkit", type=Path, default=TARGET / "release", help="default: target/release")
-    parser.add_argument("--revisions", type=int, nargs="+", default=[100_000, 1_000_000], help="default: 100000 1000000")
+    parser.add_argument("--revisions", type=int, nargs="+", default=[100_000, 1_000_000], help="default: %(default)s")
     parser.add_argument("--value-size", type=int, default=100, help="default: 100")
     parser.add_argument("--only", default="", metavar="REGEX", help="run the commands that match")
     args = parser.parse_args()
