@@ -64,11 +64,6 @@ pub(super) fn choose(
         };
         ranked.entry(rank).or_default().insert(path);
     }
-    if let Some(backups) = ranked.get_mut(&Rank::Backup).filter(|_| subject != Subject::RaftFiles) {
-        // The output of `etcdctl backup` is no rival of the snapshot in its directory.
-        let parents: BTreeSet<_> = backups.iter().copied().filter_map(Path::parent).collect();
-        backups.retain(|path| !(parents.contains(path) && is_v2_backup(&archive.root.join(path))));
-    }
     if let Some(backups) = ranked.get(&Rank::Backup).or(ranked.get(&Rank::Archive)) {
         let is_rival = |path: &&Path| may_be_backup(&archive.root.join(path));
         let rivals: Vec<_> = ranked.values().flatten().copied().filter(is_rival).collect();
@@ -76,7 +71,8 @@ pub(super) fn choose(
         ranked.insert(Rank::Backup, all);
     }
     let best = ranked.pop_first().filter(|(rank, paths)| *rank != Rank::Other || paths.len() == 1);
-    let candidates: Vec<&Path> = best.into_iter().flat_map(|(_, paths)| paths).collect();
+    let mut candidates: Vec<&Path> = best.into_iter().flat_map(|(_, paths)| paths).collect();
+    merge_v2_backups(&mut candidates, &archive.root, subject);
     let is_selected = is_explicit && candidates.contains(&selection);
     let chosen = match (&candidates[..], archive.links.first()) {
         _ if is_selected => selection,
@@ -96,6 +92,18 @@ pub(super) fn choose(
         Some(link) => Err(ErrorKind::Link(link.clone())),
         None => Ok(chosen.to_owned()),
     }
+}
+
+/// Counts the output of `etcdctl backup` and the snapshot in its directory as one candidate.
+fn merge_v2_backups(candidates: &mut Vec<&Path>, root: &Path, subject: Subject) {
+    let is_v2_directory =
+        |path: &&Path| candidates.contains(path) && is_v2_backup(&root.join(path));
+    let parents = candidates.iter().copied().filter_map(Path::parent);
+    let directories: Vec<&Path> = parents.filter(is_v2_directory).collect();
+    candidates.retain(|path| match subject {
+        Subject::Keys | Subject::Buckets => !directories.contains(path),
+        Subject::RaftFiles => path.parent().is_none_or(|parent| !directories.contains(&parent)),
+    });
 }
 
 /// Returns the only snapshot directly inside a backup directory, as OpenShift and kOps write them.

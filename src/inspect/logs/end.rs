@@ -145,11 +145,11 @@ impl fmt::Display for EndProblem {
 /// inside a record, and `is_closed` that it ends with one.
 ///
 /// A crash leaves a preallocated file at its length. A segment that etcd has repaired is shorter
-/// and closed, but it rarely ends with a block.
+/// and closed, but its length is rarely a multiple of 512 bytes.
 pub(crate) fn is_truncated(wal: &Wal, is_cut: bool, is_closed: bool) -> bool {
-    let ends_with_block =
+    let is_block_aligned =
         wal.segments().last().is_some_and(|last| last.image().len().is_multiple_of(BLOCK_BYTES));
-    !is_full(wal) && (is_cut || is_closed && ends_with_block)
+    !is_full(wal) && (is_cut || is_closed && is_block_aligned)
 }
 
 /// Returns whether the last segment has the length at which a server closes it.

@@ -40,7 +40,8 @@
 //! One alone is inconclusive, because a crash at the wrong moment can also leave it.
 //!
 //! A last segment that is shorter than its preallocated size is inconclusive too, if it ends inside a
-//! record or with a block. The exception is a database that has applied exactly the last entry.
+//! record or its length is a multiple of 512 bytes. The exception is a database that has applied
+//! exactly the last entry.
 
 mod run;
 

@@ -127,6 +127,7 @@ fn restore_takes_the_snapshot_beside_a_v2_backup() {
         let packed =
             run(backup, "ekutl get /app/8 ../packed.tar").warns("/snapshot.db; the `member`");
         assert_eq!(packed.ok(), "/app/8\ngreen\n");
+        run(backup, "ek-dump-logs ../packed.tar --frames").exits(0).warns("holds no v3 keys");
         run(backup, "ekutl snapshot restore . --data-dir ../new").exits(0);
         assert_eq!(run(backup, "ekutl get /app/8 ../new").ok(), "/app/8\ngreen\n");
         for source in ["member", "member/snap/db --skip-hash-check"] {

@@ -103,7 +103,7 @@ pub(super) fn segments(dir: &Path) -> Vec<Row> {
             }));
         }
     }
-    // An interrupted copy ends with a block, and here a record ends there too.
+    // An interrupted copy ends at a multiple of 512 bytes, and here a record ends there too.
     let (source, kind) = (fixture("killed-3.5"), (Harm::Wal, Loses));
     rows.push(Row::changed(dir, &source, "truncated-between-records", kind, |input| {
         let mut records = RewrittenWal::of("killed-3.5", |_| {}).records();
