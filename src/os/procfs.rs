@@ -64,7 +64,7 @@ fn tcp_socket(line: &str) -> Option<TcpSocket> {
     })
 }
 
-/// The kernel prints an address as 32-bit words in the machine's byte order.
+#[expect(clippy::host_endian_bytes, reason = "the kernel prints 32-bit words in that order")]
 fn socket_address(text: &str) -> Option<SocketAddr> {
     let (ip, port) = text.split_once(':')?;
     let word = |at: usize| Some(u32::from_str_radix(ip.get(at..at + 8)?, 16).ok()?.to_ne_bytes());

@@ -27,10 +27,12 @@ impl MissingHeader {
         let listed = each_page::<bolt::Error>(tx, |row| {
             match row.header {
                 None if row.id == id => found = Some(Self::Free),
-                Some(header) if header.id == row.id && row.id < id => {
-                    if id.0 - row.id.0 <= header.overflow.into() {
-                        found = Some(Self::Overflow(row.id));
-                    }
+                Some(header)
+                    if header.id == row.id
+                        && row.id < id
+                        && id.0 - row.id.0 <= header.overflow.into() =>
+                {
+                    found = Some(Self::Overflow(row.id));
                 }
                 _ => {}
             }
