@@ -6,7 +6,7 @@ use serde::ser::SerializeMap as _;
 use serde::{Serialize, Serializer};
 
 use super::node::NodeReport;
-use super::repair::Step;
+use super::repair::Procedure;
 use super::{Finding, Start};
 use crate::release::EtcdVersion;
 
@@ -29,7 +29,7 @@ pub(crate) struct Diagnosis {
     pub(crate) upgrade_blockers: Vec<String>,
     pub(crate) warnings: Vec<String>,
     /// What to do, safest first.
-    pub(crate) steps: Vec<Step>,
+    pub(crate) steps: Vec<Procedure>,
     /// What was read besides the data. Without it, only the files were judged.
     pub(crate) node: Option<NodeReport>,
     #[serde(skip)]

@@ -3,7 +3,7 @@
 use serde::{Serialize, Serializer};
 
 use super::cluster::Check;
-use super::repair::Step;
+use super::repair::Procedure;
 use crate::causes::{CauseId, Group};
 
 /// What a check found. `C` is a command of its repair, by default as a line for a shell.
@@ -24,7 +24,7 @@ pub(crate) struct Finding<C = String> {
     pub(crate) effect: Start,
     /// Its first instruction never removes a member.
     #[serde(skip)]
-    pub(crate) repair: Option<Step<C>>,
+    pub(crate) repair: Option<Procedure<C>>,
     /// The IDs of the members that a cluster check's repair removes.
     #[serde(skip)]
     pub(crate) removes: Vec<u64>,
@@ -69,7 +69,7 @@ impl<C> Finding<C> {
     }
 
     /// Converts the repair.
-    pub(crate) fn map<D>(self, convert: impl FnOnce(Step<C>) -> Step<D>) -> Finding<D> {
+    pub(crate) fn map<D>(self, convert: impl FnOnce(Procedure<C>) -> Procedure<D>) -> Finding<D> {
         let Self { check, severity, cause, message, effect, repair, removes, snapshot_receiver } =
             self;
         let repair = repair.map(convert);

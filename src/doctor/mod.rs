@@ -8,7 +8,7 @@
 //! | [`repair`] | Writes the steps that both doctors print |
 //!
 //! None of them changes anything. Every cause is a [`Finding`], and every repair is a
-//! [`repair::Step`]. The other modules hold the rules that several checks use, and do no I/O.
+//! [`repair::Procedure`]. The other modules hold the rules that several checks use, and do no I/O.
 
 mod agreement;
 mod certificate;

@@ -2,7 +2,9 @@
 
 use super::survey::{Member, State, Survey};
 use crate::client::Cause;
-use crate::doctor::repair::{self, ClusterFacts, Disk, Identity, Presence, Process, QuorumView};
+use crate::doctor::repair::{
+    self, ClusterFacts, Disk, Identity, MemberState, Presence, QuorumView,
+};
 use crate::release::Version;
 use crate::schema::quorum;
 
@@ -69,13 +71,13 @@ impl Member {
             } else {
                 repair::Site { manager: self.site.manager.clone(), ..Default::default() }
             },
-            process: Process {
+            state: MemberState {
                 presence,
                 id: self.id,
                 version,
                 revision: state.map(State::revision),
                 disk: state.map(State::disk).unwrap_or_default(),
-                ..Process::default()
+                ..MemberState::default()
             },
         }
     }

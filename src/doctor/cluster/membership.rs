@@ -6,7 +6,7 @@ use super::revision::lowest_revision;
 use super::survey::{Member, Survey, names};
 use crate::client::Cause;
 use crate::doctor::Severity;
-use crate::doctor::repair::{self, Command, Fix, Kind, Plan, Repair, Replace, unique_name};
+use crate::doctor::repair::{self, Command, Fix, Plan, Repair, Replace, unique_name};
 use crate::excerpt::Url;
 use crate::ops::survey::Roles;
 use crate::schema::quorum as majority;
@@ -171,9 +171,12 @@ pub(super) fn replace(
     let leader = targets.iter().find(|member| member.is_leader());
     let transfer =
         leader.map(|leader| Command::new(Fix::MoveLeader { to: staying[0].id }, &[leader]));
-    let kind = if condition.is_empty() { Kind::Note } else { Kind::Option };
-    let heading = Plan::note(format!("{condition}replace {} as follows", names(targets)));
-    finding = finding.then(Plan { kind, ..heading });
+    let heading = format!("{condition}replace {} as follows", names(targets));
+    finding = finding.then(if condition.is_empty() {
+        Plan::note(heading)
+    } else {
+        Plan::option(heading)
+    });
     if transfer.is_some() {
         finding = finding.step(format!("Make {} the leader.", staying[0].name), transfer);
     }
@@ -208,7 +211,7 @@ fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) ->
     let mut standby = without(learners, targets);
     for target in targets {
         let mut member = target.for_repair();
-        member.process.cluster = survey.facts(target, leader);
+        member.state.cluster = survey.facts(target, leader);
         let shares_name =
             survey.members.iter().filter(|other| other.name == target.name).count() > 1;
         if shares_name {

@@ -7,8 +7,8 @@ use super::evidence::Removal;
 use super::subject::Subject;
 use crate::doctor::Start;
 use crate::doctor::repair::{
-    Command, Effect, Files, Fix, FreeSpace, Identity, Member, Plan, Presence, RaiseQuota, Remedy,
-    Repair, Replace, Step, check, find_missing_keys, rename, unused,
+    Command, Effect, Files, Fix, FreeSpace, Identity, Member, Plan, Presence, Procedure,
+    RaiseQuota, Remedy, Repair, Replace, check, find_missing_keys, rename, unused,
 };
 use crate::inspect::verify::{Cause, Severity};
 use crate::ops::space::{fits, is_fragmented};
@@ -20,7 +20,7 @@ pub(super) fn choose(
     subject: &Subject<'_>,
     causes: &Causes<'_>,
     warnings: &mut Vec<String>,
-) -> Vec<Step> {
+) -> Vec<Procedure> {
     let evidence = &subject.evidence;
     let (verdict, alarms) = (evidence.report.verdict(), evidence.alarms());
     let damaged = verdict == Severity::Damaged;
@@ -29,18 +29,21 @@ pub(super) fn choose(
     let remedies = causes.blockers.iter().filter(|_| !damaged).map(|blocker| &*blocker.remedy);
     let unread = "Make all files readable, for example by running as etcd's user, and try again.";
     let prerequisites = remedies.chain(evidence.has_unread_file.then_some(unread));
-    let first = prerequisites.map(|text| Step::new(text, [])).reduce(Step::then);
+    let first = prerequisites.map(|text| Procedure::new(text, [])).reduce(Procedure::then);
     let mut steps = Vec::new();
     let removal = evidence.removal().filter(|_| !evidence.other_voters().is_empty());
     if evidence.has(&Cause::UnknownVersion) {
-        steps.push(Step::new("Keep the files unchanged, and check them with a newer etcdkit.", []));
+        steps.push(Procedure::new(
+            "Keep the files unchanged, and check them with a newer etcdkit.",
+            [],
+        ));
     } else if let Some(old) = evidence.etcd_2_version() {
         warnings
             .push(format!("etcd {old} wrote this directory, and doctor covers only 3.4 and later"));
         let advice = format!(
             "Start etcd {old}. To upgrade, go to 3.0 and then one minor version at a time."
         );
-        return vec![Step::new(advice, [])];
+        return vec![Procedure::new(advice, [])];
     } else if let Some(removal) = removal {
         steps = vec![add_again(subject, removal)];
         if damaged && removal != Removal::Committed {
@@ -74,14 +77,14 @@ pub(super) fn choose(
 }
 
 /// Recommends ways to get rid of damage.
-fn recover(subject: &Subject<'_>) -> Vec<Step> {
+fn recover(subject: &Subject<'_>) -> Vec<Procedure> {
     let evidence = &subject.evidence;
     let rebuild =
         |text: &str, uses_backup| subject.rebuild(text, subject, &[], Vec::new(), uses_backup);
     let salvage = |text: &str| rebuild(text, false);
     if evidence.directory.is_none() {
         return vec![
-            Step::new("Copy the file again from its source, or use another backup.", []),
+            Procedure::new("Copy the file again from its source, or use another backup.", []),
             salvage("Otherwise, recover what this file still holds."),
         ];
     }
@@ -94,8 +97,8 @@ fn recover(subject: &Subject<'_>) -> Vec<Step> {
             false => "",
         };
         // The plan saves a snapshot from the process, and salvages with that.
-        let process = &subject.process;
-        let is_rescued = process.runs() && process.has_lost_file && !process.needs_export();
+        let state = &subject.state;
+        let is_rescued = state.runs() && state.has_lost_file && !state.needs_export();
         if is_rescued || !subject.expects_loss() {
             return vec![salvage(introduction)];
         }
@@ -118,14 +121,14 @@ fn recover(subject: &Subject<'_>) -> Vec<Step> {
 }
 
 /// Recommends how a member with an empty directory gets its data.
-pub(super) fn fill_empty(subject: &Subject<'_>) -> Vec<Step> {
+pub(super) fn fill_empty(subject: &Subject<'_>) -> Vec<Procedure> {
     let replace = Plan::note(
         "If the member has run before, replace it. The others remember its old log, so it cannot \
          return under its old ID.",
     )
     .then(rejoin(Some(subject), subject.member(), Some(subject.selector())));
     vec![
-        Step::new(
+        Procedure::new(
             "Check that this is the right directory, and pass --wal-dir if the WAL is elsewhere. \
              If the member is new, `sudo ekutl doctor` on its node says why it did not join.",
             [],
@@ -135,14 +138,14 @@ pub(super) fn fill_empty(subject: &Subject<'_>) -> Vec<Step> {
 }
 
 /// Recommends what to do if the WAL may have lost its end, but the files do not prove that.
-fn find_wal_end(subject: &Subject<'_>) -> Step {
+fn find_wal_end(subject: &Subject<'_>) -> Procedure {
     let otherwise = match subject.evidence.other_voters().is_empty() {
         true => "If this is the original, etcd probably crashed there, and you can start it.",
         false => {
             "Otherwise, compare the members with `ekutl doctor DIR DIR...` before you start it."
         }
     };
-    Step::new(
+    Procedure::new(
         format!(
             "If this directory is a copy, copy it again with all WAL segments while etcd is \
              stopped. {otherwise}"
@@ -151,7 +154,7 @@ fn find_wal_end(subject: &Subject<'_>) -> Step {
     )
 }
 
-fn set_snap_files_aside(subject: &Subject<'_>) -> Step {
+fn set_snap_files_aside(subject: &Subject<'_>) -> Procedure {
     let mut files: Vec<_> = subject.evidence.damage().map(|(finding, _)| &finding.file).collect();
     files.dedup();
     let commands = files.into_iter().map(|file| rename(file, &unused(file, ".broken")));
@@ -162,7 +165,7 @@ fn set_snap_files_aside(subject: &Subject<'_>) -> Step {
 
 fn is_running(subject: &Subject<'_>) -> bool {
     // A copy of a container's data has no lock.
-    subject.process.runs()
+    subject.state.runs()
         || subject.evidence.report.live
         || subject.settings.state.as_ref().is_some_and(|it| it.is_running)
 }
@@ -222,7 +225,7 @@ pub(crate) fn compare_first(member: &Member) -> Plan {
 
 /// Checks the files of a stopped member whose data differs. Every plan checks a running one.
 pub(super) fn check_keys(member: &Member) -> Plan {
-    let data = readable_data(member).filter(|_| !member.process.runs());
+    let data = readable_data(member).filter(|_| !member.state.runs());
     data.map_or_else(Plan::empty, |data| find_missing_keys(member, data))
 }
 
@@ -232,7 +235,7 @@ fn readable_data(member: &Member) -> Option<PathBuf> {
     Some(if wal.is_some() { data.join("member/snap/db") } else { data.clone() })
 }
 
-fn replace(subject: &Subject<'_>, introduction: &str) -> Step {
+fn replace(subject: &Subject<'_>, introduction: &str) -> Procedure {
     let evidence = &subject.evidence;
     let configured = Identity::stored(&subject.settings.member_facts());
     // A removal by the ID in a copy would remove the healthy original.
@@ -246,7 +249,7 @@ fn replace(subject: &Subject<'_>, introduction: &str) -> Step {
              are a copy, replace {name}: `sudo ekutl doctor` on its node prints the steps. \
              Otherwise, correct the settings, and run the doctor again."
         );
-        return Step::new(text, []);
+        return Procedure::new(text, []);
     }
     if evidence.other_voters().len() < quorum(evidence.voters().len()) {
         let plan = Plan::note(
@@ -279,7 +282,7 @@ fn replace(subject: &Subject<'_>, introduction: &str) -> Step {
 fn check_index(subject: &Subject<'_>) -> Plan {
     let evidence = &subject.evidence;
     let (claimed, proven) = (evidence.wal.highest_committed, evidence.proven_commit());
-    if claimed == 0 || subject.process.runs() {
+    if claimed == 0 || subject.state.runs() {
         return Plan::empty();
     }
     let (index, doubt) = match claimed <= proven.max(evidence.wal.last_logged) {
@@ -305,7 +308,7 @@ fn disarm() -> Plan {
 }
 
 /// Recommends how a removed member joins its cluster again.
-fn add_again(subject: &Subject<'_>, removal: Removal) -> Step {
+fn add_again(subject: &Subject<'_>, removal: Removal) -> Procedure {
     let id = subject.evidence.own_id.unwrap_or_default();
     let introduction = match removal {
         Removal::Committed => {
@@ -321,7 +324,7 @@ fn add_again(subject: &Subject<'_>, removal: Removal) -> Step {
 }
 
 /// Recommends how to clear a CORRUPT alarm, which every member stores, on undamaged files.
-fn resolve_corruption(subject: &Subject<'_>) -> Vec<Step> {
+fn resolve_corruption(subject: &Subject<'_>) -> Vec<Procedure> {
     let evidence = &subject.evidence;
     let alarmed = evidence.alarmed(AlarmType::Corrupt);
     let names_this = evidence.own_id.is_some_and(|id| alarmed.contains(&id));
@@ -353,24 +356,24 @@ fn resolve_corruption(subject: &Subject<'_>) -> Vec<Step> {
 }
 
 /// Sends a plan that needs all voters to them.
-fn via_voters(subject: &Subject<'_>, introduction: &str, plan: Plan) -> Step {
+fn via_voters(subject: &Subject<'_>, introduction: &str, plan: Plan) -> Procedure {
     let evidence = &subject.evidence;
-    let condition =
-        match evidence.other_voters().is_empty() || subject.process.cluster.view.is_some() {
-            true => "",
-            false => " This needs every voter. If one stays down, follow `ekctl doctor` instead.",
-        };
+    let condition = match evidence.other_voters().is_empty() || subject.state.cluster.view.is_some()
+    {
+        true => "",
+        false => " This needs every voter. If one stays down, follow `ekctl doctor` instead.",
+    };
     let text = Plan::note(format!("{introduction}{condition}").trim_start());
     subject.connection().via(&evidence.voters(), text.then(plan))
 }
 
 /// Says why this node has no plan that makes room.
-fn space_obstacle(subject: &Subject<'_>) -> Option<Step> {
-    let process = &subject.process;
-    let is_incomplete = process.cluster.view.is_some_and(|it| !it.all_voters_answer);
+fn space_obstacle(subject: &Subject<'_>) -> Option<Procedure> {
+    let state = &subject.state;
+    let is_incomplete = state.cluster.view.is_some_and(|it| !it.all_voters_answer);
     let text = if subject.evidence.own_facts.is_learner {
         "This member is a learner. To make room, run `ekctl doctor` on a voter."
-    } else if is_incomplete || process.presence == Presence::Silent {
+    } else if is_incomplete || state.presence == Presence::Silent {
         "To make room, every voter must answer. If one stays down, `ekctl doctor` prints steps \
          that leave it out."
     } else {
@@ -379,11 +382,16 @@ fn space_obstacle(subject: &Subject<'_>) -> Option<Step> {
     Some(subject.connection().via_member(Plan::refusal(text, "database-full")))
 }
 
-fn make_room(subject: &Subject<'_>, introduction: &str, remedy: Remedy, has_alarm: bool) -> Step {
+fn make_room(
+    subject: &Subject<'_>,
+    introduction: &str,
+    remedy: Remedy,
+    has_alarm: bool,
+) -> Procedure {
     let has_peers = !subject.evidence.other_voters().is_empty();
     let (mut member, senders) = (subject.member(), subject.snapshot_senders.clone());
     // The estimate reads the whole database, so it is made only if it can allow the repair.
-    let disk = &mut member.process.disk;
+    let disk = &mut member.state.disk;
     if matches!(remedy, Remedy::Compact) && disk.free.data.is_some_and(|free| free < disk.in_use) {
         disk.in_use = subject.size_after_compaction().unwrap_or(disk.in_use);
     }
@@ -393,7 +401,7 @@ fn make_room(subject: &Subject<'_>, introduction: &str, remedy: Remedy, has_alar
 }
 
 /// Recommends how to clear a NOSPACE alarm. The files do not record the quota.
-fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Step> {
+fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Procedure> {
     let Some(facts) = &subject.evidence.report.database else { return Vec::new() };
     if let Some(obstacle) = space_obstacle(subject) {
         return vec![obstacle];

@@ -17,7 +17,7 @@ use super::divergence::DataComparison;
 use super::evidence::{Evidence, Removal};
 use super::subject::Subject;
 use crate::deployment::Settings;
-use crate::doctor::repair::Step;
+use crate::doctor::repair::Procedure;
 use crate::doctor::{Diagnosis, Start};
 use crate::excerpt::Url;
 use crate::inspect::verify::{Cause, Severity};
@@ -36,7 +36,7 @@ pub(crate) struct ClusterDiagnosis {
     pub(crate) differences: Vec<String>,
     pub(crate) warnings: Vec<String>,
     /// What to do, safest first.
-    pub(crate) steps: Vec<Step>,
+    pub(crate) steps: Vec<Procedure>,
     /// Some files could not be read or compared.
     #[serde(skip)]
     pub(crate) is_incomplete: bool,
@@ -395,7 +395,7 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
         let compare = "Run doctor again with every member's directory. If there are no more, list \
             the keys that differ.";
         let choose = "Choose a directory, and run `ekutl doctor --quorum-lost DIR` on it alone.";
-        return result.steps.push(Step::new(compare, diffs).then(Step::new(choose, [])));
+        return result.steps.push(Procedure::new(compare, diffs).then(Procedure::new(choose, [])));
     };
     let newer = ranked.iter().filter(|(_, member)| recency(member) > recency(best));
     for (_, member) in newer.clone().filter(|(_, member)| member.state == State::Diverged) {

@@ -6,7 +6,7 @@ use super::advice::check_keys;
 use super::comparison::State;
 use super::evidence::Removal;
 use super::subject::Subject;
-use crate::doctor::repair::{Fix, Plan, Repair, Replace, Step, await_answer, check};
+use crate::doctor::repair::{Fix, Plan, Procedure, Repair, Replace, await_answer, check};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::MAX_BASES;
 use crate::schema::quorum;
@@ -25,7 +25,7 @@ pub(super) struct Planner<'a> {
 
 impl<'a> Planner<'a> {
     /// Returns alternatives, safest first.
-    pub(super) fn plan(&self, quorum_lost: bool, warnings: &mut Vec<String>) -> Vec<Step> {
+    pub(super) fn plan(&self, quorum_lost: bool, warnings: &mut Vec<String>) -> Vec<Procedure> {
         let mut usable = Vec::new();
         let mut absent = Vec::new();
         for id in &self.voters {
@@ -109,7 +109,7 @@ impl<'a> Planner<'a> {
     }
 
     /// Starts the intact members, and replaces the others through them.
-    fn restart(&self, usable: &[u64], absent: &[u64]) -> Step {
+    fn restart(&self, usable: &[u64], absent: &[u64]) -> Procedure {
         let evidence = &self.keeper.evidence;
         let running = [usable, absent].concat();
         let facts: Vec<_> = running.iter().filter_map(|id| evidence.members.get(id)).collect();
@@ -197,7 +197,7 @@ impl<'a> Planner<'a> {
     }
 
     /// Restores the best data as a new cluster, and adds the other members to it.
-    fn rebuild(&self, introduction: &str) -> Step {
+    fn rebuild(&self, introduction: &str) -> Procedure {
         let keeper = self.keeper;
         let evidence = &self.keeper.evidence;
         let is_source = |subject: &Subject<'_>| std::ptr::eq(subject, self.source);
@@ -218,7 +218,8 @@ impl<'a> Planner<'a> {
         let description = format!("{introduction} If a member has a new host, change its URL.");
         if evidence.own_id.is_none() {
             let step = keeper.rebuild(&description, self.source, &bases, Vec::new(), false);
-            return step.then(Step::new("Add the other members as learners, one at a time.", []));
+            return step
+                .then(Procedure::new("Add the other members as learners, one at a time.", []));
         }
         let mut others: Vec<_> = evidence.members.iter().collect();
         others.retain(|(id, member)| {

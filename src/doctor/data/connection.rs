@@ -7,7 +7,7 @@ use super::subject::Subject;
 use crate::client::Endpoint;
 use crate::container::Workload;
 use crate::deployment::{Settings, local_endpoint, tls_flags};
-use crate::doctor::repair::{Fix, Identity, Plan, Presence, Process, Route, Step};
+use crate::doctor::repair::{Fix, Identity, Member, MemberState, Plan, Presence, Procedure, Route};
 use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
 use crate::text::shell::quote;
@@ -16,7 +16,7 @@ use crate::text::shell::quote;
 pub(crate) struct Connection<'a> {
     settings: &'a Settings,
     subject: Option<&'a Subject<'a>>,
-    process: &'a Process,
+    state: &'a MemberState,
     /// The addresses in the settings lead to the examined member from this machine.
     is_local: bool,
 }
@@ -34,9 +34,9 @@ impl<'a> Connection<'a> {
     pub(crate) fn new(
         settings: &'a Settings,
         subject: Option<&'a Subject<'a>>,
-        process: &'a Process,
+        state: &'a MemberState,
     ) -> Self {
-        let is_local = match subject.map(|it| it.process.presence) {
+        let is_local = match subject.map(|it| it.state.presence) {
             Some(Presence::Displaced) => false,
             Some(Presence::Answers) => true,
             _ => {
@@ -46,7 +46,7 @@ impl<'a> Connection<'a> {
                     && subject.is_none_or(Subject::is_configured)
             }
         };
-        Self { settings, subject, process, is_local }
+        Self { settings, subject, state, is_local }
     }
 
     fn evidence(self) -> Option<&'a Evidence> {
@@ -54,14 +54,17 @@ impl<'a> Connection<'a> {
     }
 
     /// Returns the `ekctl doctor` command for the member, with any note about its flags.
-    pub(crate) fn cluster_doctor(self) -> Step {
-        let step = self.via_member(Plan::ekctl("", [Fix::Diagnose]));
-        let commands = step.parts().flat_map(|it| it.commands.clone());
-        Step::new(step.description.clone(), commands)
+    pub(crate) fn cluster_doctor(self) -> Procedure {
+        self.via_member(Plan::ekctl("", [Fix::Diagnose]))
+    }
+
+    /// Sends the commands to the other voters, if they can serve while `member` restarts.
+    pub(crate) fn around_restart(self, member: &Member, plan: Plan) -> Procedure {
+        if member.is_always_needed() { self.via_member(plan) } else { self.via_peers(plan) }
     }
 
     /// Sends the commands to the examined member.
-    pub(crate) fn via_member(self, plan: Plan) -> Step {
+    pub(crate) fn via_member(self, plan: Plan) -> Procedure {
         // A repair of the settings can change the listener, so mere checks do not use it.
         let target = if plan.only_reports() { self.own_target() } else { self.direct_target() };
         self.complete(self.with_revision(plan), target)
@@ -121,7 +124,7 @@ impl<'a> Connection<'a> {
     }
 
     /// Sends the commands to the other voters.
-    pub(crate) fn via_peers(self, plan: Plan) -> Step {
+    pub(crate) fn via_peers(self, plan: Plan) -> Procedure {
         let own = Identity::stored(&self.settings.member_facts());
         let peers =
             self.evidence().map(|it| it.voters_except(it.listed_id(&own))).unwrap_or_default();
@@ -136,7 +139,7 @@ impl<'a> Connection<'a> {
     }
 
     /// Sends the commands to these members of the examined member's cluster.
-    pub(crate) fn via(self, members: &[&MemberFacts], plan: Plan) -> Step {
+    pub(crate) fn via(self, members: &[&MemberFacts], plan: Plan) -> Procedure {
         match self.settings.workload {
             Some(_) => self.via_member(plan),
             None if self.is_local && self.evidence().is_some_and(|it| it.members.len() == 1) => {
@@ -170,7 +173,7 @@ impl<'a> Connection<'a> {
             .collect()
     }
 
-    fn complete(self, plan: Plan, target: Target) -> Step {
+    fn complete(self, plan: Plan, target: Target) -> Procedure {
         let usual = OnceCell::new();
         plan.finish(&|fix, via| {
             let target = match via.first().map_or_else(|| target.clone(), |id| self.target_of(*id))
@@ -195,7 +198,7 @@ impl<'a> Connection<'a> {
     fn route(self, fix: &Fix, target: Target) -> Route {
         let (credentials, note) = self.credentials(&target);
         let mut route = Route { credentials, notes: Vec::from_iter(note), ..Route::default() };
-        let is_unseen = self.subject.is_none() && self.process.presence != Presence::Answers;
+        let is_unseen = self.subject.is_none() && self.state.presence != Presence::Answers;
         if is_unseen && !self.needs_login() && matches!(fix, Fix::Remove { .. }) {
             let note = "If the cluster has passwords, add --user root to the ekctl commands.";
             route.notes.push(note.to_owned());
@@ -225,7 +228,7 @@ impl<'a> Connection<'a> {
     }
 
     fn needs_login(self) -> bool {
-        self.process.cluster.needs_login
+        self.state.cluster.needs_login
             || self.evidence().is_some_and(|evidence| evidence.buckets.auth_enabled())
     }
 

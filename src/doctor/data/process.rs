@@ -5,10 +5,10 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::evidence::Evidence;
-use crate::doctor::repair::{Disk, FreeBytes, Presence, Process};
+use crate::doctor::repair::{Disk, FreeBytes, MemberState, Presence};
 
 /// `data` is the data directory, if it is on this machine.
-pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> Process {
+pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> MemberState {
     let is_locked = evidence.is_some_and(|it| it.report.live);
     let open_file = data.filter(|_| !is_locked).and_then(find_deleted_database);
     let is_held = open_file.is_some();
@@ -25,13 +25,13 @@ pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> Proce
     let file = open_file.clone().or(data.map(|it| it.join("member/snap/db")));
     let length = file.and_then(|it| it.metadata().ok()).map_or(0, |it| it.len());
     let (size, unused) = evidence.map(Evidence::sizes).filter(|it| it.0 > 0).unwrap_or((length, 0));
-    Process {
+    MemberState {
         presence,
         disk: Disk { size, in_use: size - unused, free: FreeBytes::measure(data) },
         id: evidence.and_then(|it| it.own_id).unwrap_or_default(),
         has_lost_file: is_held || is_missing,
         open_file,
-        ..Process::default()
+        ..MemberState::default()
     }
 }
 

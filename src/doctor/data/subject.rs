@@ -9,8 +9,8 @@ use super::process::observe;
 use crate::analysis::{Grouping, NO_PROGRESS, Query, Selector};
 use crate::deployment::{Settings, connection_settings, service};
 use crate::doctor::repair::{
-    ClusterFacts, Identity, Member, Plan, Presence, Process, REVISION_BUMP, Repair, Restore,
-    Salvage, Step, find_site, new_token, unique_name,
+    ClusterFacts, Identity, Member, MemberState, Plan, Presence, Procedure, REVISION_BUMP, Repair,
+    Restore, Salvage, find_site, new_token, unique_name,
 };
 use crate::excerpt::Url;
 use crate::inspect::Database;
@@ -27,7 +27,7 @@ pub(crate) struct Subject<'a> {
     pub(crate) archive: Option<&'a Path>,
     /// The member's settings, which may be empty.
     pub(crate) settings: &'a Settings,
-    pub(crate) process: Process,
+    pub(crate) state: MemberState,
     /// The names of the members that are sending a snapshot to a client.
     pub(crate) snapshot_senders: Vec<String>,
 }
@@ -39,8 +39,8 @@ impl<'a> Subject<'a> {
         settings: &'a Settings,
     ) -> Result<Self, Error> {
         let evidence = Evidence::gather(input, Depth::Full)?;
-        let process = observe(data_dir(&evidence, archive).as_deref(), Some(&evidence));
-        Ok(Self { evidence, input, archive, settings, process, snapshot_senders: Vec::new() })
+        let state = observe(data_dir(&evidence, archive).as_deref(), Some(&evidence));
+        Ok(Self { evidence, input, archive, settings, state, snapshot_senders: Vec::new() })
     }
 
     /// Returns whether the settings name this directory as their data directory.
@@ -63,12 +63,12 @@ impl<'a> Subject<'a> {
         }
         let data = data_dir(evidence, self.archive);
         let site = find_site(self.settings, data.as_deref(), self.input.wal_dir);
-        let mut process = Process { cluster: self.cluster(), ..self.process.clone() };
-        if !process.is_up() && !self.is_configured() {
+        let mut state = MemberState { cluster: self.cluster(), ..self.state.clone() };
+        if !state.is_up() && !self.is_configured() {
             // The disk of a copy says nothing about the member's own.
-            process.disk.free.data = None;
+            state.disk.free.data = None;
         }
-        Member { identity, site, process }
+        Member { identity, site, state }
     }
 
     /// Estimates what a defragmentation writes after a compaction.
@@ -82,7 +82,7 @@ impl<'a> Subject<'a> {
     }
 
     fn cluster(&self) -> ClusterFacts {
-        let seen = self.process.cluster;
+        let seen = self.state.cluster;
         ClusterFacts {
             voters: self.evidence.voters().len(),
             needs_login: seen.needs_login || self.evidence.buckets.auth_enabled(),
@@ -120,7 +120,7 @@ impl<'a> Subject<'a> {
             let mut peer = Member { site: site.unwrap_or_default(), ..self.peer(*id, facts) };
             if let Some(found) = found {
                 let is_running = found.workload.state().is_running;
-                peer.process.presence = if is_running { Presence::Runs } else { Presence::Down };
+                peer.state.presence = if is_running { Presence::Runs } else { Presence::Down };
             }
             (name, peer)
         });
@@ -132,8 +132,9 @@ impl<'a> Subject<'a> {
     /// Returns another member, whose files are elsewhere.
     pub(crate) fn peer(&self, id: u64, facts: &MemberFacts) -> Member {
         let cluster = ClusterFacts { view: None, ..self.cluster() };
-        let process = Process { presence: Presence::Unknown, id, cluster, ..Process::default() };
-        Member { identity: self.identity(id, facts), site: self.member().site.of_peer(), process }
+        let state =
+            MemberState { presence: Presence::Unknown, id, cluster, ..MemberState::default() };
+        Member { identity: self.identity(id, facts), site: self.member().site.of_peer(), state }
     }
 
     fn identity(&self, id: u64, member: &MemberFacts) -> Identity {
@@ -153,7 +154,7 @@ impl<'a> Subject<'a> {
     }
 
     pub(crate) fn connection(&self) -> Connection<'_> {
-        Connection::new(self.settings, Some(self), &self.process)
+        Connection::new(self.settings, Some(self), &self.state)
     }
 
     /// Returns a sentence about another learner that would keep this member from joining.
@@ -176,7 +177,7 @@ impl<'a> Subject<'a> {
         bases: &[&Self],
         others: Vec<Member>,
         uses_backup: bool,
-    ) -> Step {
+    ) -> Procedure {
         let wal = &source.evidence.wal;
         let has_peers = !source.evidence.other_voters().is_empty();
         let old_cluster = wal.writer.map_or(wal.last_index, |writer| writer.cluster_id);

@@ -79,7 +79,7 @@ pub(super) fn conditions(subject: &Subject<'_>) -> Vec<String> {
         warnings.push(format!(
             "a running process has locked the database, so a second etcd would wait for it; no \
              request was tried, so run `{}` to learn whether it answers",
-            subject.connection().cluster_doctor().commands.concat()
+            subject.connection().cluster_doctor().commands().cloned().collect::<String>()
         ));
     }
     if !evidence.other_voters().is_empty() && evidence.removal().is_none() && !evidence.is_empty() {

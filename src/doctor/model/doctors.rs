@@ -14,7 +14,7 @@ use crate::doctor::data::diagnosis::assess;
 use crate::doctor::data::evidence::Evidence;
 use crate::doctor::data::subject::Subject;
 use crate::doctor::node::{Answer, Node, Reply, presence};
-use crate::doctor::repair::{Disk, Presence, Process, Repair, Route, Step, find_site};
+use crate::doctor::repair::{Disk, MemberState, Presence, Procedure, Repair, Route, find_site};
 use crate::excerpt::Url;
 use crate::inspect::verify::{Cause, DatabaseFacts, Finding, Kind, Report, Severity};
 use crate::inspect::{MemberFacts, Opening};
@@ -32,7 +32,7 @@ static POD: LazyLock<Pod> = LazyLock::new(|| Pod {
     ..recorded::pod("etcd-1")
 });
 
-pub(super) fn plans(situation: &Situation) -> Vec<Step> {
+pub(super) fn plans(situation: &Situation) -> Vec<Procedure> {
     let settings = settings(situation);
     match situation.doctor {
         Doctor::Cluster => of_cluster(situation, &settings),
@@ -41,7 +41,7 @@ pub(super) fn plans(situation: &Situation) -> Vec<Step> {
     }
 }
 
-fn of_cluster(situation: &Situation, settings: &Settings) -> Vec<Step> {
+fn of_cluster(situation: &Situation, settings: &Settings) -> Vec<Procedure> {
     let mut survey = survey(situation);
     survey.members[0].site = find_site(settings, None, None);
     let route = |_: &_, via: &[u64]| Route {
@@ -53,7 +53,7 @@ fn of_cluster(situation: &Situation, settings: &Settings) -> Vec<Step> {
     repairs.map(|plan| plan.finish(&route)).collect()
 }
 
-pub(super) fn of_node(situation: &Situation, subject: &Subject<'_>) -> Vec<Step> {
+pub(super) fn of_node(situation: &Situation, subject: &Subject<'_>) -> Vec<Procedure> {
     match situation.fault {
         Fault::Outage => {
             let others = subject.evidence.members.iter().skip(1);
@@ -128,13 +128,13 @@ fn container(labels: &serde_json::Value) -> Workload {
 
 pub(super) fn subject<'a>(situation: &Situation, settings: &'a Settings) -> Subject<'a> {
     let has_lost_file = situation.fault == Fault::LostFile;
-    let seen = Process {
+    let seen = MemberState {
         presence: if situation.members[0] == Run::Down { Presence::Down } else { Presence::Runs },
         id: 1,
         has_lost_file,
         open_file: has_lost_file.then(|| "/proc/7/fd/9".into()),
         disk: Disk { size: SIZE, in_use: IN_USE, free: situation.free_bytes() },
-        ..Process::default()
+        ..MemberState::default()
     };
     let answer = (situation.doctor == Doctor::Node).then(|| answer(situation));
     let node = Node {
@@ -155,7 +155,7 @@ pub(super) fn subject<'a>(situation: &Situation, settings: &'a Settings) -> Subj
         input: Input { path: data_dir(situation).as_ref(), wal_dir: None, opening: &OPENING },
         archive: None,
         settings,
-        process: presence::refine(seen, &node),
+        state: presence::refine(seen, &node),
         snapshot_senders: Vec::new(),
     }
 }

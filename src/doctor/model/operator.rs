@@ -6,7 +6,7 @@ use super::cluster::Failure::{self, *};
 use super::cluster::{Cluster, RARE_KEY, require};
 use super::doctors::LISTENER;
 use super::situation::{Doctor, Fault, IN_USE, ROOMS, Run, SIZE, Situation, Supervisor};
-use crate::doctor::repair::Step;
+use crate::doctor::repair::Procedure;
 
 /// What happens between the diagnosis and the repair.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -25,7 +25,7 @@ impl Surprise {
         [Self::None, Self::VoterFails, Self::MemberReturns, Self::AddressTaken];
 
     /// Returns whether this can happen.
-    fn apply(self, situation: &Situation, plan: &Step, cluster: &mut Cluster) -> bool {
+    fn apply(self, situation: &Situation, plan: &Procedure, cluster: &mut Cluster) -> bool {
         let is_down = situation.members[0] == Run::Down;
         match self {
             Self::None => true,
@@ -35,7 +35,7 @@ impl Surprise {
             }
             Self::MemberReturns => {
                 (cluster.members[0].runs, cluster.members[0].can_start) = (true, true);
-                let mut commands = plan.parts().flat_map(|it| &it.commands);
+                let mut commands = plan.steps().flat_map(|it| &it.commands);
                 is_down && commands.any(|it| it.starts_with("ekctl member remove 1"))
             }
             Self::AddressTaken => is_down && situation.fault == Fault::Full,
@@ -66,7 +66,7 @@ struct Operator<'a> {
     saved: Vec<usize>,
 }
 
-pub(super) fn follow(situation: &Situation, plan: &Step, surprise: Surprise) -> Outcome {
+pub(super) fn follow(situation: &Situation, plan: &Procedure, surprise: Surprise) -> Outcome {
     let mut cluster = Cluster::new(situation);
     if !plan.has_commands() || !surprise.apply(situation, plan, &mut cluster) {
         return Outcome::Finished;
@@ -74,7 +74,7 @@ pub(super) fn follow(situation: &Situation, plan: &Step, surprise: Surprise) -> 
     let keys = cluster.all_keys();
     let (read, saved) = (String::new(), Vec::new());
     let mut user = Operator { situation, surprise, cluster, read, subject: 0, spare: None, saved };
-    let mut steps = plan.parts().peekable();
+    let mut steps = plan.steps().peekable();
     while let Some(step) = steps.next() {
         let (text, command) = (&step.description, step.commands.first());
         let next = steps.peek().map_or("", |it| &it.description);

@@ -5,11 +5,11 @@ use super::situation::Doctor::{Cluster, Config, Files, Node};
 use super::situation::Fault::{Damaged, Diverged, Full, LostFile, Moved, Outage};
 use super::situation::{ROOMS, Situation, Supervisor};
 use crate::doctor::cluster::tests::situation::{findings, survey};
-use crate::doctor::repair::{Kind, Route, Step};
+use crate::doctor::repair::{Kind, Procedure, Route};
 
-pub(super) fn render(plan: &Step) -> String {
+pub(super) fn render(plan: &Procedure) -> String {
     let mut text = String::new();
-    for part in plan.parts() {
+    for part in plan.steps() {
         let mark = if matches!(part.kind, Kind::Note | Kind::Option) { ' ' } else { '-' };
         text += &format!("{mark} {}\n", part.description);
         text.extend(part.commands.iter().map(|command| format!("    $ {command}\n")));
@@ -79,8 +79,8 @@ fn full_databases() {
     insta::assert_snapshot!(text);
 }
 
-fn commands(plan: &Step) -> Vec<&String> {
-    plan.parts().flat_map(|part| &part.commands).collect()
+fn commands(plan: &Procedure) -> Vec<&String> {
+    plan.steps().flat_map(|part| &part.commands).collect()
 }
 
 #[test]

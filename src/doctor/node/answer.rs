@@ -10,7 +10,7 @@ use super::member::Member;
 use super::supervisor;
 use crate::causes::CauseId;
 use crate::doctor::cluster::Check;
-use crate::doctor::repair::{Fix, Plan, QuorumView, Step};
+use crate::doctor::repair::{Fix, Plan, Procedure, QuorumView};
 use crate::doctor::{Diagnosis, Finding, Start};
 
 /// What came of asking the member.
@@ -125,8 +125,8 @@ pub(super) fn check(
             if !serves && let Some((cause, check)) = problems.next().filter(is_new) {
                 let repair = match &check.repair {
                     _ if !data.alarms.is_empty() && !data.steps.is_empty() => None,
-                    Some(repair) => as_sentences(repair),
-                    None => Some(Step::new(cause.entry().repair, [])),
+                    Some(repair) => Some(repair.clone().into_sentences()),
+                    None => Some(Procedure::new(cause.entry().repair, [])),
                 };
                 found.fault(cause, Start::Starts, check.labelled(), repair);
             }
@@ -153,7 +153,7 @@ fn report_alarm(member: &Member<'_>, alarm: &str, data: &Diagnosis, found: &mut 
     };
     let repair = data.alarms.is_empty().then(|| {
         let plan = Plan::ekctl("Log in, and follow the advice of this command.", [Fix::Diagnose]);
-        Step { is_complete: true, ..member.connection().via_member(plan) }
+        member.connection().via_member(plan).complete()
     });
     let text = format!("{} has an active {alarm} alarm, so it {effect}", member.name);
     found.fault(cause, Start::Starts, text, repair);
@@ -172,7 +172,7 @@ fn check_defragmentation(member: &Member<'_>, reply: Option<&Reply>, found: &mut
         Some(Reply::None(_)) => {
             let wait = "Wait until it has finished. If a backup of this member has stalled, end \
                         that backup, because the defragmentation waits for it.";
-            found.fault(CauseId::NoAnswer, Start::Starts, text, Step::new(wait, []));
+            found.fault(CauseId::NoAnswer, Start::Starts, text, Procedure::new(wait, []));
         }
         _ => found.warnings.push(text),
     }
@@ -183,22 +183,13 @@ fn is_transfer(finding: &Finding, id: u64) -> bool {
     finding.check == Some(Check::Reads) && finding.snapshot_receiver == Some(id)
 }
 
-/// The hints of `ekctl doctor` have no final period.
-fn as_sentences(repair: &Step) -> Option<Step> {
-    let steps = repair.parts().map(|step| Step {
-        description: format!("{}.", step.description.trim_end_matches('.')),
-        ..step.alone()
-    });
-    Some(Step { is_complete: repair.is_complete, ..steps.reduce(Step::then)? })
-}
-
 fn is_another_process(member: &Member<'_>, id: u64) -> bool {
     let is_read = member.subject.is_some() || member.is_empty;
     let writer = member.data().and_then(|data| data.wal.writer);
     is_read && !member.is_running() || writer.is_some_and(|writer| writer.node_id != id)
 }
 
-fn trust_again(member: &Member<'_>) -> Step {
+fn trust_again(member: &Member<'_>) -> Procedure {
     let mut text = "etcd reads --trusted-ca-file only at its start. If that CA was replaced by \
         mistake, put the old CA and certificates back. If it was replaced on purpose, restart etcd."
         .to_owned();
@@ -208,11 +199,11 @@ fn trust_again(member: &Member<'_>) -> Step {
     if member.settings.is_set("client-crl-file") {
         text.insert_str(0, "First check that --client-crl-file is a valid list in DER form. ");
     }
-    Step::new(text, [])
+    Procedure::new(text, [])
 }
 
 /// Silence has several causes, and the state of the process tells them apart.
-fn examine_process(member: &Member<'_>) -> Step {
+fn examine_process(member: &Member<'_>) -> Procedure {
     let text = format!(
         "State T means that it is paused, D that it waits for the disk, and pipe_write that \
          nothing reads its log. If none appears, look for a firewall on the client port, or for \
@@ -220,7 +211,10 @@ fn examine_process(member: &Member<'_>) -> Step {
         supervisor::log_of(member)
     );
     let list = "ps -L -C etcd,k3s-server -o pid,stat,wchan:20,pcpu".to_owned();
-    Step::new("Keep the data. If etcd has just started, wait until it has loaded its database.", [])
-        .then(Step::new("Otherwise, list its threads on its host.", [list]))
-        .then(Step::new(text, []))
+    Procedure::new(
+        "Keep the data. If etcd has just started, wait until it has loaded its database.",
+        [],
+    )
+    .then(Procedure::new("Otherwise, list its threads on its host.", [list]))
+    .then(Procedure::new(text, []))
 }

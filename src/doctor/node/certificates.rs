@@ -12,7 +12,7 @@ use crate::client::Endpoint;
 use crate::deployment::Installer;
 use crate::doctor::Start;
 use crate::doctor::certificate::{Defect, Expiry, Requirements, defects};
-use crate::doctor::repair::Step;
+use crate::doctor::repair::Procedure;
 use crate::excerpt::{Url, is_key_data};
 use crate::release::EtcdVersion;
 use crate::tls::{self, Chain, PemFile, Revoked, Roots, Usage};
@@ -78,7 +78,7 @@ pub(super) fn check(member: &Member<'_>, version: Option<EtcdVersion>, found: &m
                     CauseId::UnusableCertificate,
                     Start::Fails,
                     text,
-                    Step::new(repair, []),
+                    Procedure::new(repair, []),
                 );
             }
             _ => {}
@@ -170,7 +170,7 @@ impl Check<'_> {
                 "Save that content as a PEM file, and set --{flag} to its path in {}.",
                 settings.place()
             );
-            let step = Step::new(repair, []);
+            let step = Procedure::new(repair, []);
             self.found.fault(CauseId::UnusableCertificate, Start::Fails, text, step);
             return None;
         }
@@ -217,7 +217,12 @@ impl Check<'_> {
                     );
                 }
                 let effect = if is_list { Start::Starts } else { Start::Fails };
-                self.found.fault(CauseId::UnusableCertificate, effect, text, Step::new(repair, []));
+                self.found.fault(
+                    CauseId::UnusableCertificate,
+                    effect,
+                    text,
+                    Procedure::new(repair, []),
+                );
             }
         }
         None
@@ -281,12 +286,15 @@ impl Check<'_> {
     }
 
     fn report(&mut self, text: String, defect: &Defect, file: &Path, chain: &Chain) {
-        let repair = reissue::plan(self.member.settings, self.role.name(), defect, file, chain);
+        let target = self.member.for_repair();
+        let plan =
+            reissue::plan(&target, self.member.settings, self.role.name(), defect, file, chain);
+        let repair = self.member.connection().around_restart(&target, plan);
         let is_unused = self.role != Role::Server && !self.member.has_peers();
         if !defect.is_fatal() || is_unused {
-            let remedy = match &repair.commands[..] {
-                [command] => format!("run `{command}`"),
-                _ => defect.remedy(),
+            let remedy = match repair.only_command() {
+                Some(command) => format!("run `{command}`"),
+                None => format!("{}, as docs/guides/maintenance.md describes", defect.remedy()),
             };
             return self.found.warnings.push(format!("{text}; {remedy}"));
         }

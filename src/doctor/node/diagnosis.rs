@@ -20,7 +20,7 @@ use crate::causes::{CauseId, Group};
 use crate::deployment::{Installer, NEXT_VERSION_FLAG, Settings};
 use crate::doctor::data::diagnosis::assess;
 use crate::doctor::data::process::observe;
-use crate::doctor::repair::{Effect, Kind, Presence, Repair, Step, check};
+use crate::doctor::repair::{Effect, Kind, Presence, Procedure, Repair, check};
 use crate::doctor::{Diagnosis, Finding, Start};
 use crate::inspect::Opening;
 use crate::release::EtcdVersion;
@@ -64,7 +64,7 @@ pub(crate) struct NodeReport {
     pub(crate) condition: Option<&'static str>,
     /// The `ekctl doctor` command for this member.
     #[serde(skip)]
-    pub(crate) cluster_doctor: Step,
+    pub(crate) cluster_doctor: Procedure,
     #[serde(skip)]
     pub(crate) lists_all_checks: bool,
     #[serde(skip)]
@@ -88,14 +88,14 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         .map_err(String::clone)
         .and_then(|(data, wal)| read_data(node, data, wal.as_deref()));
     let seen = match &subject {
-        Ok(Some(subject)) => subject.process.clone(),
+        Ok(Some(subject)) => subject.state.clone(),
         _ => observe(directories.as_ref().ok().map(|(data, _)| data.as_path()), None),
     };
-    let process = presence::refine(seen.clone(), node);
-    let runs_without_file = seen.has_lost_file
-        && (seen.runs() || seen.id != 0 && process.presence == Presence::Answers);
+    let state = presence::refine(seen.clone(), node);
+    let runs_without_file =
+        seen.has_lost_file && (seen.runs() || seen.id != 0 && state.presence == Presence::Answers);
     if let Ok(Some(subject)) = &mut subject {
-        subject.process = process.clone();
+        subject.state = state.clone();
         subject.snapshot_senders = presence::snapshot_senders(node);
     }
     found.skipped.extend(subject.as_ref().err().map(|reason| format!("the data: {reason}")));
@@ -125,7 +125,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         now: node.now,
         is_known_by_answer,
         runs_without_file,
-        process,
+        state,
         lock_holder: process::find(settings, subject, &mut found),
     };
     if node.log.is_some() && member.log.is_none() {
@@ -291,35 +291,36 @@ fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
     if let Some(first) =
         diagnosis.steps.first_mut().filter(|_| member.settings.root.directory().is_some())
     {
-        *first = Step::note("Work on the node itself, with its own paths.").then(first.clone());
+        *first =
+            Procedure::note("Work on the node itself, with its own paths.").then(first.clone());
     }
     diagnosis.warnings.extend(distinct(found.warnings));
 }
 
 /// Returns whether the data needs a repair of its own after that of the node.
-fn is_prerequisite(repair: &Step, data: &Diagnosis) -> bool {
+fn is_prerequisite(repair: &Procedure, data: &Diagnosis) -> bool {
     !repair.is_complete && (data.damaged || data.start >= Start::Hangs)
 }
 
-/// Joins the repairs into one step, because steps are alternatives and every fault needs its repair.
-fn combine(member: &Member<'_>, faults: &[Finding], data: &Diagnosis) -> Option<Step> {
+/// Joins the repairs into one procedure, because the procedures of a report are alternatives.
+fn combine(member: &Member<'_>, faults: &[Finding], data: &Diagnosis) -> Option<Procedure> {
     let has_new_settings = faults.iter().any(|fault| !fault.is_logged_in(Group::KeepsSettings));
     // A start could change damaged files, or remove the other members.
     let must_stay_down = faults
         .iter()
         .any(|it| it.is_logged_in(Group::Data) || it.cause == Some(CauseId::LeftoverForceFlag));
-    let mut repairs: Vec<Step> = Vec::new();
+    let mut repairs: Vec<Procedure> = Vec::new();
     for repair in faults.iter().filter_map(|fault| fault.repair.clone()) {
         if !repairs.contains(&repair) {
             repairs.push(repair);
         }
     }
     repairs.sort_by_key(|repair| repair.is_complete);
-    let mut repair = repairs.into_iter().reduce(Step::then)?;
+    let mut repair = repairs.into_iter().reduce(Procedure::then)?;
     let target = &member.for_repair();
     if !repair.is_complete && member.is_running() && member.has_peers() {
         let name = quote(&target.identity.name);
-        let caution = Step::note(format!(
+        let caution = Procedure::note(format!(
             "Before any restart, run `ekctl status --can-stop {name}` with the endpoint and the \
              credentials of a member that serves. If it says not to stop, the restart stops the \
              whole cluster."
@@ -329,15 +330,15 @@ fn combine(member: &Member<'_>, faults: &[Finding], data: &Diagnosis) -> Option<
     // Advice in sentences declares no effect, but a change to a running member can restart it.
     if !repair.is_complete
         && member.is_running()
-        && member.process.presence == Presence::Answers
-        && repair.parts().all(|part| part.kind != Kind::Backup)
+        && member.state.presence == Presence::Answers
+        && repair.steps().all(|part| part.kind != Kind::Backup)
     {
         repair = member.connection().via_member(target.declare(Effect::Restart)).then(repair);
     }
     let ending = match member.is_running() {
         _ if repair.is_complete || is_prerequisite(&repair, data) => return Some(repair),
         _ if must_stay_down => {
-            return Some(repair.then(Step::new("Then run the doctor again.", [])));
+            return Some(repair.then(Procedure::new("Then run the doctor again.", [])));
         }
         true => check(),
         false => Repair::Restart { member: target, has_new_settings, then: None }.plan(),

@@ -9,7 +9,7 @@ use crate::causes::CauseId;
 use crate::deployment::logged_wal_dir;
 use crate::doctor::Start;
 use crate::doctor::data::subject::{Subject, adjacent_wal};
-use crate::doctor::repair::Step;
+use crate::doctor::repair::Procedure;
 use crate::recovery::Input;
 
 /// Returns the data directory, and the WAL directory if it is elsewhere.
@@ -43,7 +43,12 @@ pub(super) fn locate_data(
                          from {}.",
                         settings.place()
                     );
-                    found.fault(CauseId::WrongWalDir, Start::Fails, text, Step::new(repair, []));
+                    found.fault(
+                        CauseId::WrongWalDir,
+                        Start::Fails,
+                        text,
+                        Procedure::new(repair, []),
+                    );
                     inside
                 }
                 None => match node.log.and_then(|log| logged_wal_dir(settings, log, &data)) {
@@ -64,7 +69,7 @@ pub(super) fn locate_data(
 }
 
 /// Returns what to rule out before a member with a separate WAL directory counts as damaged.
-pub(super) fn find_wal(data: &Path, wal: &Path) -> Option<Step> {
+pub(super) fn find_wal(data: &Path, wal: &Path) -> Option<Procedure> {
     let usual = data.join("member/wal");
     let text = if !usual.is_symlink() && has_segments(&usual) {
         format!(
@@ -77,7 +82,7 @@ pub(super) fn find_wal(data: &Path, wal: &Path) -> Option<Step> {
     } else {
         return None;
     };
-    Some(Step::new(text, []))
+    Some(Procedure::new(text, []))
 }
 
 /// A directory that cannot be read may have some.

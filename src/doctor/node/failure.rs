@@ -9,7 +9,7 @@ use super::member::Member;
 use super::membership::{correct_initial_cluster, recover_lost_data, replace, restore};
 use crate::causes::{CauseId, Group};
 use crate::deployment::Installer;
-use crate::doctor::repair::{Deployment, Step};
+use crate::doctor::repair::{Deployment, Procedure};
 use crate::doctor::{Diagnosis, Start};
 use crate::release::EtcdVersion;
 use crate::server_log::{Phase, Problem, Time};
@@ -73,11 +73,11 @@ pub(super) fn check(
         InvalidSettings => {
             let text =
                 format!("Correct or remove that setting in {}.", member.settings.all_places());
-            (failure.meaning, Step::new(text, []))
+            (failure.meaning, Procedure::new(text, []))
         }
         UnknownFatal if member.settings.installer == Some(Installer::K3s) => (
             "k3s, which embeds etcd, hit a fatal error",
-            Step::new("Read the log at that line.", []),
+            Procedure::new("Read the log at that line.", []),
         ),
         // The usual next step for these is to run the doctor.
         _ if (kind.is_in(Group::Damage) || matches!(kind, UnknownFatal | StorageError))
@@ -85,14 +85,14 @@ pub(super) fn check(
         {
             let text = "The member's files do not explain this error, so keep them. Read the log at \
                 that line. If the error concerns a file, look for disk errors in `dmesg`.";
-            (failure.meaning, Step::new(text, []))
+            (failure.meaning, Procedure::new(text, []))
         }
-        _ => (failure.meaning, Step::new(failure.next_step, [])),
+        _ => (failure.meaning, Procedure::new(failure.next_step, [])),
     };
     if member.settings.files.iter().any(|file| member.has_changed(file, failure.span.last)) {
         let retry = "The configuration has changed since that failure. If that was the repair, start \
             etcd and skip the rest.";
-        repair = Step::note(retry).then(repair);
+        repair = Procedure::note(retry).then(repair);
         if !kind.is_in(Group::Data) {
             effect = Start::Unknown;
         }
@@ -100,20 +100,20 @@ pub(super) fn check(
     found.fault(kind, effect, format!("{event}: {meaning} {}", cite(failure)), repair);
 }
 
-fn recover_unread(member: &Member<'_>, found: &mut Findings) -> Step {
+fn recover_unread(member: &Member<'_>, found: &mut Findings) -> Procedure {
     let site = member.for_repair().site;
     match site.deployment {
         // The template of a StatefulSet that was scaled down still lists the old members.
         Deployment::StatefulSet(_) if member.has_peers() && member.settings.peers.is_empty() => {
             found.last_resort = Some(restore(member, "If this is the only member, salvage it."));
-            Step::note("If this is the only member, use the last option.")
+            Procedure::note("If this is the only member, use the last option.")
                 .then(replace(member, CauseId::DamagedDatabase))
         }
         _ if member.has_peers() || !member.settings.peers.is_empty() => {
             replace(member, CauseId::DamagedDatabase)
         }
         Deployment::StatefulSet(_) => restore(member, "No other member has this data."),
-        _ => Step::new(
+        _ => Procedure::new(
             "Keep the data, and run `sudo ekutl doctor DIR` on its directory, on the node.",
             [],
         ),

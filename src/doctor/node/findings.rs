@@ -1,7 +1,7 @@
 //! Collects the results of the checks of a node.
 
 use crate::causes::CauseId;
-use crate::doctor::repair::Step;
+use crate::doctor::repair::Procedure;
 use crate::doctor::{Finding, Start};
 
 #[derive(Default)]
@@ -9,7 +9,7 @@ pub(super) struct Findings {
     /// A fault has no repair if the advice for the data is its repair.
     pub(super) faults: Vec<Finding>,
     /// What to do if the repairs of the faults are impossible.
-    pub(super) last_resort: Option<Step>,
+    pub(super) last_resort: Option<Procedure>,
     pub(super) warnings: Vec<String>,
     /// The checks that did not run, each with the reason.
     pub(super) skipped: Vec<String>,
@@ -33,7 +33,7 @@ impl Findings {
         cause: CauseId,
         effect: Start,
         text: String,
-        repair: impl Into<Option<Step>>,
+        repair: impl Into<Option<Procedure>>,
     ) {
         if self.faults.iter().all(|fault| fault.message != text) {
             let fault = Finding::fault(cause, effect, text);

@@ -5,7 +5,7 @@ use super::member::Member;
 use crate::causes::CauseId;
 use crate::deployment::{CommandLine, Installer, Rejection};
 use crate::doctor::Start;
-use crate::doctor::repair::Step;
+use crate::doctor::repair::Procedure;
 use crate::doctor::upgrade::find_flags;
 use crate::release::{EtcdVersion, RELEASED};
 use crate::server_config::legacy::{first_release, newer_log_level};
@@ -22,7 +22,7 @@ pub(super) fn check(
     let etcd = version.map_or("etcd".to_owned(), |version| format!("etcd {version}"));
     let place = settings.all_places();
     let mut reject = |text: String, repair: String| {
-        let repair = Step::new(format!("In {place}, {repair}."), []);
+        let repair = Procedure::new(format!("In {place}, {repair}."), []);
         found.fault(CauseId::InvalidSettings, Start::Fails, text, repair);
     };
     let removed =
@@ -136,7 +136,7 @@ fn check_forced_cluster(member: &Member<'_>, found: &mut Findings) {
             "Unless the others are lost for good, remove that setting from {place} before the \
              next start."
         );
-        found.fault(CauseId::LeftoverForceFlag, Start::Starts, text, Step::new(repair, []));
+        found.fault(CauseId::LeftoverForceFlag, Start::Starts, text, Procedure::new(repair, []));
     } else {
         found.warnings.push(format!(
             "{text}; remove it from {place}, and if former members still run, check for a split \

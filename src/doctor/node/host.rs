@@ -10,7 +10,7 @@ use super::findings::Findings;
 use super::member::Member;
 use crate::causes::CauseId;
 use crate::doctor::Start;
-use crate::doctor::repair::Step;
+use crate::doctor::repair::Procedure;
 use crate::snap::FileKind;
 use crate::text::count;
 use crate::text::shell::quote_path;
@@ -74,7 +74,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
         name.ends_with(".tmp") && file.metadata().is_ok_and(|it| it.blocks() * 512 >= SEGMENT_BYTES)
     });
     if is_read_only_for_etcd && !member.may_be_copy() {
-        let repair = Step::new(
+        let repair = Procedure::new(
             "Look for disk errors in `dmesg`, and repair the file system if there are any. Then \
              make it writable.",
             [format!("mount -o remount,rw {quoted}")],
@@ -96,14 +96,14 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
                 bytes.div_ceil(1_000_000)
             ),
         };
-        let repair = Step::new(
+        let repair = Procedure::new(
             format!(
                 "Free some space there, or enlarge the file system. {deletion} in etcd's `member` \
                  and WAL directories."
             ),
             [],
         )
-        .then(Step::new(
+        .then(Procedure::new(
             "List what takes the most space.",
             [format!("du -x {unit} {quoted} | sort -rh | head -20")],
         ));
@@ -213,7 +213,7 @@ fn check_access(member: &Member<'_>, data_dir: &Path, user: u32, found: &mut Fin
             commands.push(command);
         }
     }
-    let repair = Step::each("Give etcd's user access to its files.", commands);
+    let repair = Procedure::each("Give etcd's user access to its files.", commands);
     found.fault(CauseId::PermissionDenied, Start::Fails, text, repair);
 }
 

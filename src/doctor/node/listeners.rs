@@ -10,7 +10,7 @@ use super::{Answer, Reply};
 use crate::causes::CauseId;
 use crate::client::Endpoint;
 use crate::doctor::Start;
-use crate::doctor::repair::Step;
+use crate::doctor::repair::Procedure;
 use crate::excerpt::Url;
 use crate::text::host::is_loopback;
 
@@ -41,7 +41,7 @@ pub(super) fn check(member: &Member<'_>, answer: Option<&Answer>, found: &mut Fi
                 settings.place()
             );
             let text = format!("{text}, so every remote client is refused");
-            let repair = Step::new(repair, []);
+            let repair = Procedure::new(repair, []);
             return found.fault(CauseId::WrongClientUrl, Start::Starts, text, repair);
         }
     }

@@ -31,7 +31,7 @@ pub(super) struct Member<'a> {
     pub(super) runs_without_file: bool,
     /// The process on this machine that has locked the database.
     pub(super) lock_holder: Option<Process>,
-    pub(super) process: repair::Process,
+    pub(super) state: repair::MemberState,
 }
 
 impl Member<'_> {
@@ -41,7 +41,7 @@ impl Member<'_> {
     }
 
     pub(super) fn connection(&self) -> Connection<'_> {
-        Connection::new(self.settings, self.subject, &self.process)
+        Connection::new(self.settings, self.subject, &self.state)
     }
 
     /// Describes the member for a plan. Its settings come first, because its data may be another's.
@@ -53,7 +53,7 @@ impl Member<'_> {
             return repair::Member {
                 identity: Identity::stored(&facts),
                 site,
-                process: self.process.clone(),
+                state: self.state.clone(),
             };
         };
         let mut member = subject.member();

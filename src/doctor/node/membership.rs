@@ -8,7 +8,9 @@ use crate::causes::{CauseId, Group};
 use crate::client::Endpoint;
 use crate::doctor::Start;
 use crate::doctor::data::advice::{compare_first, rejoin};
-use crate::doctor::repair::{Effect, Fix, Plan, Presence, Repair, Restore, Step, revision_bump};
+use crate::doctor::repair::{
+    Effect, Fix, Plan, Presence, Procedure, Repair, Restore, revision_bump,
+};
 use crate::excerpt::Url;
 
 pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings) {
@@ -31,7 +33,7 @@ pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings)
     match other_owner(member) {
         Some(owner) => {
             let text = format!("{name} is configured with the data of another member, {owner}");
-            let repair = Step::new(
+            let repair = Procedure::new(
                 "Do not run etcd on these files. If its own data still exists, use that and skip \
                  the rest.",
                 [],
@@ -97,7 +99,12 @@ fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) 
              old address. Otherwise, replace this server, or if no quorum is left, stop {program} \
              and run `{program} server --cluster-reset`."
         );
-        return found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, Step::new(repair, []));
+        return found.fault(
+            CauseId::WrongPeerUrl,
+            Start::Unknown,
+            text,
+            Procedure::new(repair, []),
+        );
     }
     if !member.has_peers() {
         return found.warnings.extend((has_moved || has_other_address).then(|| {
@@ -113,9 +120,9 @@ fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) 
             "Add that address to --listen-peer-urls in {}, and restart etcd.",
             settings.place()
         );
-        found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, Step::new(repair, []));
+        found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, Procedure::new(repair, []));
     } else if has_moved && !is_served && !is_hidden {
-        let note = Step::note(format!(
+        let note = Procedure::note(format!(
             "If {name} has not moved, correct --listen-peer-urls and --data-dir in {} instead.",
             settings.place()
         ));
@@ -169,9 +176,11 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
         let text = format!("{state}, although {reason}");
         let mut repair = recover_lost_data(member, found);
         if !has_served {
-            repair =
-                Step::new("If the cluster is new, start all its members and skip the rest.", [])
-                    .then(repair);
+            repair = Procedure::new(
+                "If the cluster is new, start all its members and skip the rest.",
+                [],
+            )
+            .then(repair);
         }
         found.fault(CauseId::LostEntries, Start::Unknown, text, repair);
     } else if member.runs_without_file
@@ -206,7 +215,7 @@ pub(super) fn check_replaced(member: &Member<'_>, found: &mut Findings) {
 
 fn report_lost_file(member: &Member<'_>, text: String, found: &mut Findings) {
     let mut target = member.for_repair();
-    target.process.presence = Presence::Runs;
+    target.state.presence = Presence::Runs;
     let condition = match member.has_peers() {
         true => {
             let check = Fix::CanStop { member: target.identity.name.clone() };
@@ -223,7 +232,7 @@ fn report_lost_file(member: &Member<'_>, text: String, found: &mut Findings) {
     found.fault(CauseId::LostEntries, Start::Unknown, text, member.connection().via_member(repair));
 }
 
-pub(super) fn recover_lost_data(member: &Member<'_>, found: &mut Findings) -> Step {
+pub(super) fn recover_lost_data(member: &Member<'_>, found: &mut Findings) -> Procedure {
     let find = "If the data is on a volume that is not mounted, or in another directory, correct \
         that and skip the rest.";
     // The settings of a cluster's first member often list no other.
@@ -235,11 +244,11 @@ pub(super) fn recover_lost_data(member: &Member<'_>, found: &mut Findings) -> St
             "If this was the only member, use the last option."
         }
     };
-    Step::new(format!("{find} {otherwise}"), []).then(replace(member, CauseId::LostEntries))
+    Procedure::new(format!("{find} {otherwise}"), []).then(replace(member, CauseId::LostEntries))
 }
 
 /// Plans the restore of a member whose data is gone or out of reach.
-pub(super) fn restore(member: &Member<'_>, introduction: &str) -> Step {
+pub(super) fn restore(member: &Member<'_>, introduction: &str) -> Procedure {
     let restore = Restore {
         member: member.for_repair(),
         salvage: None,
@@ -257,7 +266,7 @@ pub(super) fn restore(member: &Member<'_>, introduction: &str) -> Step {
 }
 
 /// Plans how the member joins under a new ID, after a problem of this kind.
-pub(super) fn replace(member: &Member<'_>, kind: CauseId) -> Step {
+pub(super) fn replace(member: &Member<'_>, kind: CauseId) -> Procedure {
     use CauseId::{ClusterIdMismatch, Divergence, RemovedMember};
     let target = member.for_repair();
     let may_be_ahead =
@@ -268,7 +277,7 @@ pub(super) fn replace(member: &Member<'_>, kind: CauseId) -> Step {
     member.connection().via_peers(first.then(rejoin(member.subject, target, selector)))
 }
 
-pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Step {
+pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Procedure {
     let text = format!(
         "Set --initial-cluster in {} to NAME=PEER_URL for every member, including this one with \
          its --name and --initial-advertise-peer-urls. A running cluster must list exactly those \

@@ -9,7 +9,7 @@ use super::membership::replace;
 use crate::causes::{CauseId, Group};
 use crate::client::Endpoint;
 use crate::doctor::Start;
-use crate::doctor::repair::{Fix, Plan, Step, rescue};
+use crate::doctor::repair::{Fix, Plan, Procedure, rescue};
 use crate::excerpt::Url;
 use crate::schema::quorum;
 use crate::server_log::Problem;
@@ -25,7 +25,12 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
     if let Some(problem) = log.find(CauseId::LockedData).filter(|_| member.is_running()) {
         let mut text = format!("{name} waits, because {} {}", problem.meaning, cite(problem));
         text.extend(member.lock_holder.as_ref().map(|it| format!("; {it} holds the lock")));
-        return found.fault(problem.kind, Start::Hangs, text, Step::new(problem.next_step, []));
+        return found.fault(
+            problem.kind,
+            Start::Hangs,
+            text,
+            Procedure::new(problem.next_step, []),
+        );
     }
     if let Some(time) = log.receiving_since() {
         found.is_starting = true;
@@ -78,7 +83,7 @@ fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: 
             "{name} has no data, and derives another cluster ID than its peers {}",
             cite(problem)
         );
-        let compare = Step::new(
+        let compare = Procedure::new(
             "Compare --initial-cluster and --initial-cluster-token on all members. If the \
              cluster is new, make them equal, rename this member's `member` directory, restart \
              it, and skip the rest. If the others have served without it, replace it.",
@@ -97,7 +102,7 @@ fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: 
         }
         false => (Start::Hangs, "and its peers belong to different clusters"),
     };
-    let decide = Step::new(
+    let decide = Procedure::new(
         format!(
             "Keep clients away from {name}. If you restored it on purpose, keep {name} and replace \
              the others instead. If each member was restored with another token or member list, \
@@ -131,11 +136,11 @@ fn failed_tls(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
                  under {}, but handshakes with {peer} fail",
                 ca.display()
             ),
-            Step::new(
+            Procedure::new(
                 "Compare this checksum on all nodes.",
                 [format!("sha256sum {}", quote_path(&ca))],
             )
-            .then(Step::new(
+            .then(Procedure::new(
                 "Give the node that differs the cluster's CA certificate, reissue its peer \
                  and server certificates from that CA, and restart it. Keep its data. If none \
                  differs, restart the members one at a time, because etcd reads its CA files \
@@ -145,7 +150,7 @@ fn failed_tls(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
         ),
         _ => (
             format!("{name} cannot connect with {peer}: {}", problem.meaning),
-            Step::new(problem.next_step, []),
+            Procedure::new(problem.next_step, []),
         ),
     };
     found.fault(problem.kind, Start::Hangs, format!("{text} {}", cite(problem)), repair);
@@ -171,7 +176,7 @@ fn not_joined(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
         "Ask the other members whether they have a quorum and reach its peer URL.",
         [Fix::Diagnose],
     ));
-    let repair = Step { is_complete: true, ..member.connection().via_peers(repair) };
+    let repair = member.connection().via_peers(repair).complete();
     found.fault(CauseId::NotJoined, Start::Unknown, text, repair);
 }
 
@@ -194,19 +199,18 @@ fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
         text += &format!("; the voter at {} was added, but has not started", Url::join(&urls, ","));
     }
     if let Some(plan) = rescue(&member.for_repair().site).filter(|_| member.is_running()) {
-        let repair = Step { is_complete: true, ..member.connection().via_member(plan) };
+        let repair = member.connection().via_member(plan).complete();
         return found.fault(CauseId::LostQuorum, Start::Unknown, text, repair);
     }
-    let mut repair = Step::new(
+    let mut repair = String::from(
         "Keep this member's data. Start the other members; `sudo ekutl doctor` on their nodes \
          says why they are down. If they run, open the network between the peer URLs in both \
          directions.",
-        [],
     );
     if member.data().is_some() {
-        repair.description += " Only if no majority can ever start, because data is lost or an added peer URL \
+        repair += " Only if no majority can ever start, because data is lost or an added peer URL \
                                is wrong, run `ekutl doctor --quorum-lost DIR...` on all data directories that \
                                are left.";
     }
-    found.fault(CauseId::LostQuorum, Start::Unknown, text, repair);
+    found.fault(CauseId::LostQuorum, Start::Unknown, text, Procedure::new(repair, []));
 }

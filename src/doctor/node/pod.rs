@@ -11,7 +11,7 @@ use crate::container::Workload;
 use crate::deployment::Installer;
 use crate::disk::parent_of;
 use crate::doctor::Start;
-use crate::doctor::repair::{Step, rename, unused};
+use crate::doctor::repair::{Procedure, rename, unused};
 use crate::excerpt::Url;
 
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
@@ -43,7 +43,7 @@ fn check_probes(member: &Member<'_>, found: &mut Findings) {
             "In {}, add {url} to --listen-metrics-urls, or correct the probes.",
             settings.all_places()
         );
-        found.fault(CauseId::FailedProbe, Start::Starts, text, Step::new(repair, []));
+        found.fault(CauseId::FailedProbe, Start::Starts, text, Procedure::new(repair, []));
     }
 }
 
@@ -76,10 +76,15 @@ fn check_mounts(member: &Member<'_>, found: &mut Findings) {
             let text = format!("{text}, so etcd loses that directory at every restart");
             let repair =
                 format!("If etcd runs, first save its data with `ekctl snapshot save`. {repair}");
-            found.fault(CauseId::NoVolume, Start::Unknown, text, Step::new(repair, []));
+            found.fault(CauseId::NoVolume, Start::Unknown, text, Procedure::new(repair, []));
         } else if settings.installer == Some(Installer::Kubeadm) {
             // Another installer's image could contain the file.
-            found.fault(CauseId::UnusableCertificate, Start::Fails, text, Step::new(repair, []));
+            found.fault(
+                CauseId::UnusableCertificate,
+                Start::Fails,
+                text,
+                Procedure::new(repair, []),
+            );
         }
     }
 }
@@ -102,7 +107,7 @@ fn check_manifests(member: &Member<'_>, found: &mut Findings) {
         let repair = if *its_data == own_data {
             let outside = directory.with_file_name(rival.file_name().unwrap_or_default());
             let command = rename(rival, &unused(&outside, ".unused"));
-            Step::new("Move the second manifest out of the directory.", [command])
+            Procedure::new("Move the second manifest out of the directory.", [command])
         } else {
             let [its, own] = [its_data, &own_data]
                 .map(|it| it.as_deref().unwrap_or(Path::new("an unknown one")).display());
@@ -111,7 +116,7 @@ fn check_manifests(member: &Member<'_>, found: &mut Findings) {
                  `ekutl diff`. Keep the manifest whose data you want, and move the other one out \
                  of the directory."
             );
-            Step::new(text, [])
+            Procedure::new(text, [])
         };
         found.fault(CauseId::SecondManifest, Start::Unknown, text, repair);
     }

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use super::{Node, Reply, runtime};
-use crate::doctor::repair::{ClusterFacts, Presence, Process};
+use crate::doctor::repair::{ClusterFacts, MemberState, Presence};
 use crate::release::Version;
 
 /// etcd warns about a long snapshot transfer every 30 seconds.
 const MAX_WARNING_AGE: Duration = Duration::from_secs(60);
 
 /// `seen` is what the files and `/proc` show.
-pub(in crate::doctor) fn refine(seen: Process, node: &Node<'_>) -> Process {
+pub(in crate::doctor) fn refine(seen: MemberState, node: &Node<'_>) -> MemberState {
     let runs = seen.runs() || runtime::is_up(node.settings, node.now);
     let mut version = match node.log.map(|log| &log.members[..]) {
         Some([only]) => only.version.as_deref(),
@@ -46,7 +46,7 @@ pub(in crate::doctor) fn refine(seen: Process, node: &Node<'_>) -> Process {
         },
         ..seen.cluster
     };
-    Process { presence, cluster, version: version.and_then(Version::parse), ..seen }
+    MemberState { presence, cluster, version: version.and_then(Version::parse), ..seen }
 }
 
 /// Returns the names of the members that are sending a snapshot to a client.

@@ -13,7 +13,7 @@ use crate::client::{Endpoint, Proxy};
 use crate::deployment::Settings;
 use crate::doctor::Start;
 use crate::doctor::data::subject::Subject;
-use crate::doctor::repair::Step;
+use crate::doctor::repair::Procedure;
 use crate::server_log::Time;
 use crate::text::count;
 use crate::tls::io_text;
@@ -52,7 +52,7 @@ pub(super) fn check_lock(member: &Member<'_>, found: &mut Findings) {
         return;
     }
     found.has_foreign_lock = true;
-    let step = Step::new(
+    let step = Procedure::new(
         format!(
             "Wait until {process} has finished, or end it. An etcd that waits for the lock then continues."
         ),

@@ -4,17 +4,18 @@ use std::path::Path;
 
 use crate::deployment::{Installer, Settings};
 use crate::doctor::certificate::Defect;
-use crate::doctor::repair::{Kubeadm, Step, as_one, set_aside};
+use crate::doctor::repair::{Deployment, Kubeadm, Member, Plan, as_one, set_aside};
 use crate::text::shell::quote_path;
 use crate::tls::Chain;
 
 pub(super) fn plan(
+    member: &Member,
     settings: &Settings,
     role: &str,
     defect: &Defect,
     file: &Path,
     chain: &Chain,
-) -> Step {
+) -> Plan {
     let is_kubeadms = kubeadm_can_sign(settings, role, file);
     let pki = file.ancestors().nth(2).unwrap_or(file);
     let cert_dir = match pki.ends_with("etc/kubernetes/pki") {
@@ -24,39 +25,33 @@ pub(super) fn plan(
     let client_has_expired = |now| {
         Chain::read(&pki.join("apiserver-etcd-client.crt")).is_ok_and(|it| it.leaf.not_after < now)
     };
-    let supervisor = settings.installer.and_then(|it| Some((it.name(), it.supervisor()?)));
-    match (defect, supervisor) {
-        (Defect::AuthorityExpiry(_), _) => Step::new(
+    match (defect, &member.site.deployment) {
+        (Defect::AuthorityExpiry(_), _) => Plan::manual(
             "Renew the CA certificate with its existing key, copy it to every member and client, \
              and restart the members.",
-            [],
         ),
-        (Defect::NotYetValid(_), _) => Step::new(
+        (Defect::NotYetValid(_), _) => Plan::manual(
             "Correct this node's clock. If the clock is right, reissue the certificate.",
-            [],
         ),
-        (Defect::NotAllowed { flag, names }, _) => Step::new(
-            format!(
-                "Reissue {} from the cluster's CA with {} as {}, and with its present hosts and \
+        (Defect::NotAllowed { flag, names }, _) => Plan::manual(format!(
+            "Reissue {} from the cluster's CA with {} as {}, and with its present hosts and \
                  usages. A running etcd loads it without a restart.",
-                file.display(),
-                names.join(" or "),
-                if flag.ends_with("-cn") { "its common name" } else { "an alternative name" }
-            ),
-            [],
-        ),
+            file.display(),
+            names.join(" or "),
+            if flag.ends_with("-cn") { "its common name" } else { "an alternative name" }
+        )),
         // kubeadm issues its certificates together, so they usually expire together.
         (Defect::Expiry(expiry), _) if is_kubeadms && client_has_expired(expiry.now) => {
-            Step::new(
+            Plan::shell(
                 "The API server's certificate for etcd has expired too, so renew all certificates.",
                 [format!("kubeadm certs renew all{cert_dir}")],
             )
-            .then(Kubeadm::of(settings).map_or(Step::new("Restart the control plane.", []), |it| {
+            .then(Kubeadm::of(settings).map_or(Plan::manual("Restart the control plane."), |it| {
                 it.restart_control_plane()
             }))
-            .then(Step::new("Replace any copies of admin.conf.", []))
+            .then(Plan::manual("Replace any copies of admin.conf."))
         }
-        (Defect::Expiry(_), _) if is_kubeadms => Step::new(
+        (Defect::Expiry(_), _) if is_kubeadms => Plan::shell(
             format!(
                 "Renew the {role} certificate. `kubeadm certs check-expiration` lists any others \
                  that are due."
@@ -69,21 +64,14 @@ pub(super) fn plan(
             let text = format!(
                 "Create a new {role} certificate. Add --config if you have a kubeadm configuration."
             );
-            Step::new("Check that ca.crt is the same as on the other nodes.", [])
-                .then(Step::new("Set the old certificate and its key aside.", [as_one(&old)]))
-                .then(Step::new(text, [format!("kubeadm init phase certs etcd-{role}{cert_dir}")]))
-        }
-        (_, Some((program, service))) => {
-            Step::new(format!("Stop {program}."), [format!("systemctl stop {service}")])
-                .then(Step::new(
-                    "Rotate etcd's certificates.",
-                    [format!("{program} certificate rotate --service etcd")],
-                ))
-                .then(Step::new(
-                    format!("Start {program}."),
-                    [format!("systemctl start {service}")],
+            Plan::manual("Check that ca.crt is the same as on the other nodes.")
+                .then(Plan::shell("Set the old certificate and its key aside.", [as_one(&old)]))
+                .then(Plan::shell(
+                    text,
+                    [format!("kubeadm init phase certs etcd-{role}{cert_dir}")],
                 ))
         }
+        (_, Deployment::Rancher(rancher)) => rancher.rotate_certificates(member),
         _ => {
             let mut names = chain.leaf.names();
             if let Defect::WrongName { wanted, .. } = defect {
@@ -104,7 +92,7 @@ pub(super) fn plan(
                  usages serverAuth and clientAuth. A running etcd loads it without a restart.",
                 file.display()
             );
-            Step::new(text, [])
+            Plan::manual(text)
         }
     }
 }

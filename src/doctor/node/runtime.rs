@@ -7,7 +7,7 @@ use super::member::Member;
 use crate::causes::CauseId;
 use crate::deployment::Settings;
 use crate::doctor::Start;
-use crate::doctor::repair::Step;
+use crate::doctor::repair::Procedure;
 use crate::server_log::Time;
 
 /// The kubelet also regards a crash loop as over when the container has run for this long.
@@ -36,7 +36,7 @@ pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Finding
     let Some(state) = &member.settings.state else { return };
     let subject = member.settings.workload.as_ref().map_or("the Pod".into(), ToString::to_string);
     let fault = |found: &mut Findings, cause, effect, text: String, repair: &str| {
-        found.fault(cause, effect, text, Step::new(repair, []));
+        found.fault(cause, effect, text, Procedure::new(repair, []));
     };
     if let Some(obstacle) = &state.obstacle {
         let repair = "Correct what that message names. This failure does not concern etcd's data.";

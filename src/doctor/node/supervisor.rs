@@ -7,7 +7,7 @@ use crate::causes::CauseId;
 use crate::container::Workload;
 use crate::deployment::Installer;
 use crate::doctor::Start;
-use crate::doctor::repair::Step;
+use crate::doctor::repair::Procedure;
 use crate::server_log::StarterError;
 use crate::text::shell::quote;
 
@@ -57,7 +57,7 @@ pub(super) fn check_starter(
     }
     let repair =
         format!("{} The details are in {}.", CauseId::StarterFailed.entry().repair, log_of(member));
-    found.fault(CauseId::StarterFailed, Start::Unknown, text, Step::new(repair, []));
+    found.fault(CauseId::StarterFailed, Start::Unknown, text, Procedure::new(repair, []));
 }
 
 /// Judges a member whose files and log show no fault.
@@ -96,5 +96,5 @@ pub(super) fn check_down(member: &Member<'_>, found: &mut Findings) {
     };
     let text = format!("{name} is not running, and the doctor found no cause; {evidence}");
     let repair = format!("Keep the data. Read {next}, and look for a kill in `journalctl -k`.");
-    found.fault(CauseId::MemberDown, Start::Unknown, text, Step::new(repair, []));
+    found.fault(CauseId::MemberDown, Start::Unknown, text, Procedure::new(repair, []));
 }

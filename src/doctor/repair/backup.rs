@@ -18,11 +18,11 @@ enum Chance {
 
 /// A plan that `stops_cluster` is also meant for a cluster without a quorum.
 fn chance(member: &Member, stops_cluster: bool) -> Chance {
-    let (process, cluster) = (&member.process, member.process.cluster);
-    let is_only_copy = process.has_lost_file || matches!(member.site.storage, Storage::Volatile(_));
+    let (state, cluster) = (&member.state, member.state.cluster);
+    let is_only_copy = state.has_lost_file || matches!(member.site.storage, Storage::Volatile(_));
     let lacks_quorum =
         cluster.view.map_or(stops_cluster && cluster.voters > 1, |it| !it.has_quorum);
-    match process.presence {
+    match state.presence {
         Presence::Down | Presence::Displaced | Presence::Silent => Chance::None,
         // A learner rejects logins.
         _ if cluster.needs_login && member.identity.is_learner => Chance::None,
@@ -33,7 +33,7 @@ fn chance(member: &Member, stops_cluster: bool) -> Chance {
 }
 
 pub(super) fn save(member: &Member, stops_cluster: bool) -> Plan {
-    let (name, process) = (&member.identity.name, &member.process);
+    let (name, state) = (&member.identity.name, &member.state);
     let by_hand = |condition: &str, otherwise: &str| {
         let text = format!(
             "If {name} still {condition}, save its data with `ekctl {}` and its client URL in \
@@ -50,33 +50,33 @@ pub(super) fn save(member: &Member, stops_cluster: bool) -> Plan {
             let otherwise = " Otherwise, no password login works, so go on: its files are kept.";
             return by_hand("answers with a quorum", otherwise);
         }
-        _ if process.has_lost_file => {
+        _ if state.has_lost_file => {
             " Do not stop it before that, because its database file is gone."
         }
-        _ if process.presence == Presence::Runs => " Skip this only if it answers no client.",
+        _ if state.presence == Presence::Runs => " Skip this only if it answers no client.",
         Chance::Good => "",
     };
     Plan::ekctl(format!("Save the data of {name}.{remark}"), [member.backup()])
-        .via(&[process.id])
+        .via(&[state.id])
         .then(copy_open_file(member))
 }
 
 /// Saves a member that answers by now, even if the plan had to start it.
 pub(super) fn save_history(member: &Member) -> Plan {
-    let remark = match member.process.disk.free.data {
+    let remark = match member.state.disk.free.data {
         Some(_) => "",
         None => " Use another disk than etcd's if you can, because the next step needs room there.",
     };
     let text = format!("Save the data of {}.{remark}", member.identity.name);
-    Plan::ekctl(text, [member.backup()]).via(&[member.process.id])
+    Plan::ekctl(text, [member.backup()]).via(&[member.state.id])
 }
 
 /// An export and a login need a quorum. Without one, nothing changes the database, so a copy is
 /// consistent.
 fn copy_open_file(member: &Member) -> Plan {
-    let process = &member.process;
-    let needs_quorum = process.needs_export() || process.cluster.needs_login;
-    process.open_file.as_ref().filter(|_| needs_quorum).map_or_else(Plan::empty, |file| {
+    let state = &member.state;
+    let needs_quorum = state.needs_export() || state.cluster.needs_login;
+    state.open_file.as_ref().filter(|_| needs_quorum).map_or_else(Plan::empty, |file| {
         Plan::note(format!(
             "Run `cp {} {}` instead if that fails for lack of a quorum, and give the copy to \
              `ekutl salvage` with --base.",
@@ -91,7 +91,7 @@ pub(super) fn compare(member: &Member, stops_cluster: bool) -> Plan {
     let name = &member.identity.name;
     match chance(member, stops_cluster) {
         Chance::Good => find_missing_keys(member, member.backup_file()),
-        Chance::IfQuorum if member.process.runs() => Plan::manual(format!(
+        Chance::IfQuorum if member.state.runs() => Plan::manual(format!(
             "If you saved {name}, check that the other members have its keys with `ekctl {}`.",
             Fix::FindMissing { data: member.backup_file() }
         )),
@@ -103,7 +103,7 @@ pub(super) fn compare(member: &Member, stops_cluster: bool) -> Plan {
 pub(crate) fn find_missing_keys(member: &Member, data: PathBuf) -> Plan {
     let name = &member.identity.name;
     let mut check = format!("Check that the other members have every key of {name}.");
-    if member.process.presence == Presence::Runs && !member.process.has_lost_file {
+    if member.state.presence == Presence::Runs && !member.state.has_lost_file {
         check += " Skip this if you had to skip its backup.";
     }
     Plan::ekctl(check, [Fix::FindMissing { data }]).then(Plan::note(format!(

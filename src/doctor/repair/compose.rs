@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::Plan;
 use super::container::{Container, is_anonymous};
-use super::step::or_fail;
+use super::shell::or_fail;
 use crate::container::ComposeFile;
 use crate::container::inspect::{Inspect, Mount, MountKind};
 use crate::text::shell::quote;

@@ -221,7 +221,7 @@ mod tests {
 
     use super::*;
     use crate::container::inspect::Inspect;
-    use crate::doctor::repair::{Identity, Member, Presence, Process, Repair, Route};
+    use crate::doctor::repair::{Identity, Member, MemberState, Presence, Repair, Route};
 
     #[test]
     fn unknown_supervisor_gets_a_backup_and_sentences() {
@@ -249,13 +249,14 @@ mod tests {
             let member = &Member {
                 identity: Identity::new(Some("m0"), &[], false),
                 site: site_with(&found, volumes, Some("/etcd".as_ref())),
-                process: Process { presence: Presence::Answers, ..Process::default() },
+                state: MemberState { presence: Presence::Answers, ..MemberState::default() },
             };
             let plan = Repair::Restart { member, has_new_settings: false, then: None }
                 .plan()
                 .finish(&|_, _| Route::default());
-            assert!(plan.commands[0].starts_with("ekctl snapshot save"), "{plan:?}");
-            let next = format!("{}{}\n", plan.then[0].description, plan.then[0].commands.concat());
+            assert!(plan.steps[0].commands[0].starts_with("ekctl snapshot save"), "{plan:?}");
+            let next =
+                format!("{}{}\n", plan.steps[1].description, plan.steps[1].commands.concat());
             assert!(next.contains(expected), "{label}: {next}");
         }
     }

@@ -1,6 +1,6 @@
 //! Turns a plan into lines for a shell. No doctor can print a plan in another way.
 
-use super::{Command, Fix, Kind, Plan, Step, disk, safeguards};
+use super::{Command, Fix, Kind, Plan, Procedure, Step, disk, safeguards};
 use crate::excerpt::Url;
 
 /// How an `ekctl` command reaches its members.
@@ -31,13 +31,13 @@ impl Route {
 
 impl Plan {
     /// Adds the safeguards, and the flags that `route` gives for a command and its members.
-    pub(crate) fn finish(self, route: &dyn Fn(&Fix, &[u64]) -> Route) -> Step {
+    pub(crate) fn finish(self, route: &dyn Fn(&Fix, &[u64]) -> Route) -> Procedure {
         let plan = safeguards::apply(self);
         // The checks and the backup must reach the same etcd as the change.
         let needs_certainty = !plan.only_reports();
-        let mut result = Step { is_complete: plan.is_complete, ..Step::empty() };
+        let mut result = Procedure { is_complete: plan.is_complete, ..Procedure::empty() };
         let mut noted = Vec::new();
-        for part in plan.parts() {
+        for part in plan.steps() {
             let (mut lines, mut connection) = (Vec::new(), String::new());
             for command in &part.commands {
                 let (fix, via) = match command {
@@ -54,7 +54,7 @@ impl Plan {
                 }
                 found.notes.extend(fix.saved_file().and_then(disk::placeholder_note));
                 found.notes.retain(|note| !noted.contains(note));
-                result = result.then(Step::note(found.notes.join(" ")));
+                result = result.then(Procedure::note(found.notes.join(" ")));
                 noted.extend(found.notes);
                 connection = format!(" {}{}", found.target, found.credentials);
                 lines.push(format!("ekctl {fix}{connection}"));
@@ -63,7 +63,8 @@ impl Plan {
                 Some(Fix::Backup { .. } | Fix::Export { .. }) => Kind::Backup,
                 _ => part.kind.clone(),
             };
-            result = result.then(Step { kind, connection, ..Step::new(&part.description, lines) });
+            let step = Step { connection, ..Step::new(kind, &part.description, lines) };
+            result = result.then(step.into());
         }
         result
     }

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::{Command, Plan, Step, rename, unused};
+use super::{Plan, rename, unused};
 use crate::deployment::{Installer, Settings};
 use crate::disk::parent_of;
 use crate::text::shell::{quote, quote_path};
@@ -27,15 +27,15 @@ impl Kubeadm {
         Plan::note(format!(
             "The next commands stop {name} and the API server. Run them as root on its node."
         ))
-        .then(self.stop_pods(&["kube-apiserver", "etcd"]).map(&Command::Shell))
+        .then(self.stop_pods(&["kube-apiserver", "etcd"]))
     }
 
     pub(super) fn start(&self) -> Plan {
-        self.start_pods(&["etcd", "kube-apiserver"]).map(&Command::Shell)
+        self.start_pods(&["etcd", "kube-apiserver"])
     }
 
     /// Restarts the other static Pods, which read some certificates only at their start.
-    pub(crate) fn restart_control_plane(&self) -> Step {
+    pub(crate) fn restart_control_plane(&self) -> Plan {
         let pods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
         self.stop_pods(&pods).then(self.start_pods(&pods))
     }
@@ -65,25 +65,25 @@ impl Kubeadm {
             .then(Plan::shell("Check that the manifest has changed.", [check]))
     }
 
-    fn stop_pods(&self, pods: &[&str]) -> Step {
+    fn stop_pods(&self, pods: &[&str]) -> Plan {
         let moves = self.present(pods).map(|(pod, active, parked)| {
-            Step::new(
+            Plan::shell(
                 format!("Take the manifest of {pod} away from the kubelet."),
                 [rename(&active, &parked)],
             )
         });
-        let wait = Step::new("Wait until the kubelet has noticed.", [AWAIT_KUBELET.to_owned()]);
-        moves.fold(Step::empty(), Step::then).then(wait)
+        let wait = Plan::shell("Wait until the kubelet has noticed.", [AWAIT_KUBELET.to_owned()]);
+        moves.fold(Plan::empty(), Plan::then).then(wait)
     }
 
-    fn start_pods(&self, pods: &[&str]) -> Step {
+    fn start_pods(&self, pods: &[&str]) -> Plan {
         let moves = self.present(pods).map(|(pod, active, parked)| {
-            Step::new(
+            Plan::shell(
                 format!("Put the manifest back, which starts {pod}."),
                 [rename(&parked, &active)],
             )
         });
-        moves.fold(Step::empty(), Step::then)
+        moves.fold(Plan::empty(), Plan::then)
     }
 
     /// Returns each Pod with both places of its manifest. The node of an external etcd has only etcd's.

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{Deployment, Effect, Plan, Process, container, stateful_set};
+use super::{Deployment, Effect, MemberState, Plan, container, stateful_set};
 use crate::container::Workload;
 use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
@@ -15,13 +15,13 @@ const UNKNOWN_URLS: &str = "PEER_URLS";
 pub(crate) struct Member {
     pub(crate) identity: Identity,
     pub(crate) site: Site,
-    pub(crate) process: Process,
+    pub(crate) state: MemberState,
 }
 
 /// Two values are equal if they stand for the same process. A plan can change a member's name.
 impl PartialEq for Member {
     fn eq(&self, other: &Self) -> bool {
-        self.process.id == other.process.id && self.site.files == other.site.files
+        self.state.id == other.state.id && self.site.files == other.site.files
     }
 }
 
@@ -158,7 +158,7 @@ impl Site {
             "{reason}. Give it a lasting volume, and restore its backup there, as the guide \
              \"Back up and restore\" describes (docs/guides/backup-restore.md)."
         );
-        Some(Plan { is_complete: true, ..Plan::manual(text) })
+        Some(Plan::manual(text).complete())
     }
 
     /// Stops the member `name`, and saves data that would not outlive its container.

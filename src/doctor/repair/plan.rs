@@ -1,10 +1,10 @@
 //! The repairs that the doctors choose from.
 
-use super::{Command, Effect, Fix, FreeSpace, Member, RaiseQuota, Replace, Restore, Step};
+use super::{Command, Effect, Fix, FreeSpace, Member, Procedure, RaiseQuota, Replace, Restore};
 use crate::excerpt::Url;
 
 /// A procedure whose `ekctl` commands have no connection flags yet.
-pub(crate) type Plan = Step<Command>;
+pub(crate) type Plan = Procedure<Command>;
 
 pub(crate) enum Repair<'a> {
     /// Restart a member whose files or settings were corrected, and continue with `then`.
@@ -58,7 +58,7 @@ fn relocate(member: &Member, id: u64, peer_urls: Vec<Url>) -> Plan {
     let mut conditions = "The update needs a quorum of the other members. Without one, start each \
         member with its stored peer URL, or run `ekutl doctor --quorum-lost DIR...`."
         .to_owned();
-    if member.process.cluster.hides_metrics {
+    if member.state.cluster.hides_metrics {
         conditions += " Add the leader's metrics URL to the update with --metrics-urls, or it \
             cannot tell whether it is safe.";
     }
@@ -92,8 +92,5 @@ pub(super) fn check_all(added: &[Member]) -> Plan {
 
 fn check_after(text: &str, whole_cluster: bool) -> Plan {
     let verify = Plan::ekctl("Check the result.", [Fix::Verify { revision: 0 }]);
-    Plan {
-        is_complete: true,
-        ..Plan::ekctl(text, [Fix::AwaitHealth { whole_cluster }]).then(verify)
-    }
+    Plan::ekctl(text, [Fix::AwaitHealth { whole_cluster }]).then(verify).complete()
 }

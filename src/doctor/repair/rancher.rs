@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::deployment::systemctl;
-use super::{Plan, set_aside, unused};
+use super::{Effect, Fix, Member, Plan, check, set_aside, unused};
 use crate::text::shell::{quote, quote_path};
 
 #[derive(Debug, Clone)]
@@ -79,6 +79,39 @@ impl Rancher {
         ))
     }
 
+    /// Replaces etcd's certificates. A member that is down stays down, for its other repairs.
+    pub(crate) fn rotate_certificates(&self, member: &Member) -> Plan {
+        let (program, name) = (self.program, &member.identity.name);
+        let command =
+            format!("{program} certificate rotate --service etcd{}", self.data_dir_flag());
+        let rotate = self.stop(name).then(Plan::shell("Rotate etcd's certificates.", [command]));
+        if !member.state.may_be_up() {
+            return rotate;
+        }
+        let restart = rotate.then(member.site.start(program));
+        if member.is_always_needed() {
+            return member.declare(Effect::Interrupt).then(restart).then(check());
+        }
+        let exception = Plan::note(
+            "If that check fails because other certificates have expired too, go on, and rotate \
+             them on each server. The cluster can be down until you have finished.",
+        );
+        let wait = Fix::AwaitMember { name: name.clone() };
+        member
+            .declare(Effect::Interrupt)
+            .then(exception)
+            .then(restart)
+            .then(Plan::ekctl(format!("Wait until {name} answers."), [wait]))
+            .then(check())
+    }
+
+    fn data_dir_flag(&self) -> String {
+        match self.root.ends_with(Path::new("var/lib/rancher").join(self.program)) {
+            true => String::new(),
+            false => format!(" --data-dir={}", quote_path(&self.root)),
+        }
+    }
+
     /// A reset renames etcd's data directory before it reads the snapshot, so the file is outside.
     pub(super) fn snapshot_file(&self) -> PathBuf {
         unused(&self.root.join("server/db/salvaged"), ".db")
@@ -86,13 +119,11 @@ impl Rancher {
 
     pub(super) fn reset(&self, snapshot: &Path) -> Plan {
         let program = self.program;
-        let mut command = format!(
-            "{program} server --cluster-reset --etcd-s3=false --cluster-reset-restore-path={}",
-            quote_path(snapshot)
+        let command = format!(
+            "{program} server --cluster-reset --etcd-s3=false --cluster-reset-restore-path={}{}",
+            quote_path(snapshot),
+            self.data_dir_flag()
         );
-        if !self.root.ends_with(Path::new("var/lib/rancher").join(program)) {
-            command += &format!(" --data-dir={}", quote_path(&self.root));
-        }
         let note = format!(
             "For the next command, remove any `server` setting from /etc/rancher/{program}/config.yaml, \
              and add the service's other flags. If an older release fails on the damaged data, rename \

@@ -2,7 +2,7 @@
 
 use super::member::access_note;
 use super::plan::check_all;
-use super::step::or_fail;
+use super::shell::or_fail;
 use super::{
     Command, Deployment, Effect, Files, Fix, Identity, Member, Plan, Site, Storage, check,
     set_aside, unused, without_quorum,
@@ -36,7 +36,7 @@ impl Replace {
         }
         // With three voters, the quorum already needs both of the others.
         let has_spare =
-            |it: &Member| it.process.cluster.voters + usize::from(it.identity.is_learner) > 3;
+            |it: &Member| it.state.cluster.voters + usize::from(it.identity.is_learner) > 3;
         let limit = match self.add.iter().any(has_spare) {
             true => " etcd can refuse a new member while another voter is down.",
             false => "",
@@ -55,13 +55,13 @@ impl Replace {
 fn remove(member: &Member, selector: &str) -> Plan {
     let name = &member.identity.name;
     // `--if-safe` would always refuse a member that still runs, or whose stop it cannot see.
-    let keeps_running = !member.site.can_stop_alone() && member.process.is_up();
-    let if_safe = !keeps_running && !member.process.cluster.hides_metrics;
+    let keeps_running = !member.site.can_stop_alone() && member.state.is_up();
+    let if_safe = !keeps_running && !member.state.cluster.hides_metrics;
     let declaration = member.declare(Effect::Remove(selector.to_owned()));
     if let Deployment::Rancher(rancher) = &member.site.deployment {
         return declaration.then(rancher.remove(name));
     }
-    let could_hit_successor = selector == name && (member.process.is_up() || !if_safe);
+    let could_hit_successor = selector == name && (member.state.is_up() || !if_safe);
     let guard = if could_hit_successor { refuse_second_run(&member.site) } else { Plan::empty() };
     let removal = Fix::Remove { member: selector.to_owned(), if_safe };
     guard.then(declaration).then(Plan::ekctl(format!("Remove {name} from the cluster."), [removal]))
@@ -184,9 +184,9 @@ mod tests {
             let member = Member {
                 identity,
                 site: Site { storage, ..Site::default() },
-                process: Default::default(),
+                state: Default::default(),
             };
-            let note = Replace { add: vec![member], ..Replace::default() }.plan().description;
+            let note = Replace { add: vec![member], ..Replace::default() }.plan().text(" ");
             assert_eq!(note.contains("stop all members"), stops, "{note}");
             assert_eq!(note.contains("snapshot save"), !stops, "{note}");
         }

@@ -130,19 +130,19 @@ impl Restore<'_> {
 
     /// Returns the file that the plan saves from a process whose database file is gone.
     fn rescued(&self) -> Option<PathBuf> {
-        let process = &self.member.process;
-        (process.runs() && process.has_lost_file).then(|| self.member.backup_file())
+        let state = &self.member.state;
+        (state.runs() && state.has_lost_file).then(|| self.member.backup_file())
     }
 
     /// Returns the rescued snapshot, if no WAL and no other member can add anything to it.
     fn only_copy(&self) -> Option<PathBuf> {
         let is_alone = self.salvage.as_ref().is_some_and(|it| it.bases.is_empty());
-        self.rescued().filter(|_| is_alone && self.lacks_wal && !self.member.process.needs_export())
+        self.rescued().filter(|_| is_alone && self.lacks_wal && !self.member.state.needs_export())
     }
 
     /// An export cannot be a base of the salvage, so its keys return after the start.
     fn import(&self) -> Plan {
-        let Some(file) = self.rescued().filter(|_| self.member.process.needs_export()) else {
+        let Some(file) = self.rescued().filter(|_| self.member.state.needs_export()) else {
             return Plan::empty();
         };
         Plan::manual(format!(
@@ -226,7 +226,7 @@ impl Restore<'_> {
         if salvage.include_uncommitted {
             command += " --include-uncommitted";
         }
-        let rescued = self.rescued().filter(|_| !self.member.process.needs_export());
+        let rescued = self.rescued().filter(|_| !self.member.state.needs_export());
         let note = if salvage.uses_backup && rescued.is_none() { BACKUP_NOTE } else { "" };
         let backup = rescued.or(salvage.uses_backup.then(|| "BACKUP".into()));
         command.extend(backup.map(|file| format!(" --base {}", quote_path(&file))));

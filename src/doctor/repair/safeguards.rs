@@ -12,7 +12,7 @@
 //! - Before it changes the data of a member that it has started, it checks who answers.
 
 use super::disk::MAX_COPIES;
-use super::{Command, Fix, Kind, Member, Plan, backup};
+use super::{Command, Fix, Kind, Member, Plan, Step, backup};
 use crate::excerpt::Url;
 use crate::text::shell::quote;
 
@@ -45,17 +45,17 @@ pub(crate) enum Effect {
 
 impl Member {
     pub(crate) fn declare(&self, effect: Effect) -> Plan {
-        Plan { kind: Kind::Effect(effect, Box::new(self.clone())), ..Plan::empty() }
+        Step::new(Kind::Effect(effect, Box::new(self.clone())), "", Vec::new()).into()
     }
 
     /// Returns whether even a healthy cluster has no quorum without this member.
-    fn is_always_needed(&self) -> bool {
+    pub(crate) fn is_always_needed(&self) -> bool {
         !self.identity.is_learner
-            && (1..MIN_VOTERS_TO_SPARE_ONE).contains(&self.process.cluster.voters)
+            && (1..MIN_VOTERS_TO_SPARE_ONE).contains(&self.state.cluster.voters)
     }
 
     fn is_needed_now(&self) -> bool {
-        self.process.cluster.view.is_some_and(|view| view.is_needed)
+        self.state.cluster.view.is_some_and(|view| view.is_needed)
     }
 }
 
@@ -68,28 +68,28 @@ pub(super) fn apply(plan: Plan) -> Plan {
     let mut guards = Guards { stops_cluster, ..Guards::default() };
     let mut result = Plan { is_complete: plan.is_complete, ..Plan::empty() };
     let mut is_prepared = false;
-    for (at, part) in plan.parts().enumerate() {
+    for (at, part) in plan.steps().enumerate() {
         let Kind::Effect(effect, member) = &part.kind else {
             debug_assert!(
                 is_prepared || !part.fix().is_some_and(Fix::changes_membership),
                 "a membership change must declare its effect"
             );
             let stop = guards.late_stop.take().unwrap_or_else(Plan::empty);
-            result = result.then(part.alone()).then(stop);
+            result = result.then(part.clone().into()).then(stop);
             continue;
         };
         if !std::mem::replace(&mut is_prepared, true) {
             let backups = save_all(&plan, &result, stops_cluster);
             result = result.then(announce_outage(&plan)).then(make_room(&plan)).then(backups);
         }
-        let next = plan.parts().nth(at + 1).and_then(Plan::fix);
+        let next = plan.steps().nth(at + 1).and_then(Step::fix);
         result = result.then(guards.before(effect, member, next, next_recipients(&plan, at)));
     }
     result
 }
 
 fn effects(plan: &Plan) -> impl Iterator<Item = (&Effect, &Member)> {
-    plan.parts().filter_map(|part| match &part.kind {
+    plan.steps().filter_map(|part| match &part.kind {
         Kind::Effect(effect, member) => Some((effect, &**member)),
         _ => None,
     })
@@ -100,7 +100,7 @@ fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
     let name = &member.identity.name;
     let (condition, guide) = match effect {
         Effect::Defragment | Effect::Compact => {
-            let shortage = member.process.disk.shortage(name, 1)?;
+            let shortage = member.state.disk.shortage(name, 1)?;
             (format!("{shortage} Then run the doctor again."), "database-full")
         }
         Effect::Move if member.is_always_needed() => {
@@ -112,7 +112,8 @@ fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
             );
             (text, "lost-quorum")
         }
-        Effect::Move | Effect::Remove(_) if member.is_needed_now() => {
+        Effect::Interrupt if member.is_always_needed() => return None,
+        Effect::Interrupt | Effect::Move | Effect::Remove(_) if member.is_needed_now() => {
             let text = format!(
                 "Do not stop {name}, because the quorum needs it. Save it with `ekctl snapshot \
                  save`. Start, replace or add other voters until they have a quorum without it, \
@@ -128,7 +129,7 @@ fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
 fn announce_outage(plan: &Plan) -> Plan {
     let stopped = effects(plan).filter(|(effect, _)| **effect == Effect::Stop).count();
     let is_outage = effects(plan).any(|(effect, member)| match effect {
-        Effect::Stop => member.process.may_be_up() || member.process.cluster.voters > stopped,
+        Effect::Stop => member.state.may_be_up() || member.state.cluster.voters > stopped,
         Effect::Interrupt => member.is_always_needed(),
         _ => false,
     });
@@ -151,7 +152,7 @@ fn make_room(plan: &Plan) -> Plan {
             Effect::Join => 1,
             _ => return None,
         };
-        member.process.disk.shortage(&member.identity.name, copies)
+        member.state.disk.shortage(&member.identity.name, copies)
     });
     shortages.map(Plan::manual).fold(Plan::empty(), Plan::then)
 }
@@ -163,7 +164,7 @@ fn save_all(plan: &Plan, earlier: &Plan, stops_cluster: bool) -> Plan {
         let keeps_running = matches!(effect, Effect::Disarm | Effect::Defragment | Effect::Compact);
         if !keeps_running
             && insert(&mut members, member)
-            && earlier.parts().filter_map(Plan::fix).all(|fix| *fix != member.backup())
+            && earlier.steps().filter_map(Step::fix).all(|fix| *fix != member.backup())
         {
             backups = backups.then(backup::save(member, stops_cluster));
         }
@@ -190,7 +191,7 @@ impl<'p> Guards<'p> {
         next: Option<&Fix>,
         via: &[u64],
     ) -> Plan {
-        let id = match member.process.id {
+        let id = match member.state.id {
             0 => member.identity.name.clone(),
             id => format!("{id:x}"),
         };
@@ -239,12 +240,12 @@ impl<'p> Guards<'p> {
 /// For a member that was not seen to run, the removal is the live check. It fails if the member has
 /// returned or has been replaced, so the plan then stops nothing.
 fn is_removed_first(member: &Member, removal: Option<&Fix>) -> bool {
-    matches!(removal, Some(Fix::Remove { if_safe: true, .. })) && !member.process.is_up()
+    matches!(removal, Some(Fix::Remove { if_safe: true, .. })) && !member.state.is_up()
 }
 
 /// A voter can fail, or a learner can be promoted, between the diagnosis and the stop.
 fn check_quorum(member: &Member, selector: &str) -> Plan {
-    if member.process.may_be_up() { can_stop(member, selector) } else { Plan::empty() }
+    if member.state.may_be_up() { can_stop(member, selector) } else { Plan::empty() }
 }
 
 fn can_stop(member: &Member, selector: &str) -> Plan {
@@ -254,8 +255,8 @@ fn can_stop(member: &Member, selector: &str) -> Plan {
 
 /// Another etcd can have taken the address of a member that was down.
 fn identify(member: &Member) -> Plan {
-    let id = member.process.id;
-    if id == 0 || member.process.runs() {
+    let id = member.state.id;
+    if id == 0 || member.state.runs() {
         return Plan::empty();
     }
     let text = format!("Check that {} answers, and not another etcd.", member.identity.name);
@@ -264,7 +265,7 @@ fn identify(member: &Member) -> Plan {
 
 /// Returns the members that receive the first `ekctl` command after instruction `at`.
 fn next_recipients(plan: &Plan, at: usize) -> &[u64] {
-    let mut commands = plan.parts().skip(at).flat_map(|part| &part.commands);
+    let mut commands = plan.steps().skip(at).flat_map(|part| &part.commands);
     let found = commands.find_map(|command| match command {
         Command::Ekctl { via, .. } => Some(via.as_slice()),
         Command::Shell(_) => None,

@@ -27,7 +27,7 @@ impl FreeSpace {
     pub(super) fn plan(self) -> Plan {
         let (move_leader, disarm) = (self.has_peers, self.has_alarm);
         let reclaim = |compact| Fix::Reclaim { compact, move_leader, disarm };
-        let room = format!("up to {} free on its disk", megabytes(self.member.process.disk.in_use));
+        let room = format!("up to {} free on its disk", megabytes(self.member.state.disk.in_use));
         let (effect, text, fix) = match self.remedy {
             Remedy::Disarm => return clear_alarm(&self.member),
             Remedy::Defragment => {
@@ -74,9 +74,9 @@ pub(crate) struct RaiseQuota {
 impl RaiseQuota {
     pub(super) fn plan(self) -> Plan {
         let Self { bytes, mut members, is_running } = self;
-        let process = &mut members[0].1.process;
-        if is_running && !process.is_up() {
-            process.presence = Presence::Runs;
+        let state = &mut members[0].1.state;
+        if is_running && !state.is_up() {
+            state.presence = Presence::Runs;
         }
         let setting = format!("a --quota-backend-bytes of at least {bytes}");
         if let Some(obstacle) =
@@ -107,11 +107,11 @@ impl RaiseQuota {
         }
         // Without a quorum, a member that has started does not answer. So all start before any wait.
         let (running, stopped): (Vec<_>, Vec<_>) =
-            members.iter().partition(|(_, member)| member.process.may_be_up());
+            members.iter().partition(|(_, member)| member.state.may_be_up());
         for (name, member) in &stopped {
             plan = plan.then(edit_one(name)).then(member.restart(name, true));
         }
-        if !is_running && running.iter().any(|(_, member)| !member.process.is_up()) {
+        if !is_running && running.iter().any(|(_, member)| !member.state.is_up()) {
             plan = plan.then(Plan::manual("Start any other member that is stopped."));
         }
         plan = stopped.iter().map(|(name, _)| wait(name)).fold(plan, Plan::then);

@@ -200,8 +200,8 @@ fn with_findings(failure: Error, mut findings: Vec<Finding>) -> Error {
     findings.retain(|finding| finding.severity == Severity::Error);
     findings.sort_by_key(Finding::check_name);
     let lines = findings.iter().map(|finding| match &finding.repair {
-        Some(step) => {
-            format!("\n{}; {}", single_line(&finding.message), single_line(&step.description))
+        Some(repair) => {
+            format!("\n{}; {}", single_line(&finding.message), single_line(&repair.text("; ")))
         }
         None => format!("\n{}", single_line(&finding.message)),
     });

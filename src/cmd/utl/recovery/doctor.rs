@@ -14,7 +14,7 @@ use crate::cmd::parser;
 use crate::deployment::{self, Root, Settings};
 use crate::doctor::data::subject::adjacent_wal;
 use crate::doctor::data::{ClusterDiagnosis, compare_members, diagnose};
-use crate::doctor::repair::{Kind, Step};
+use crate::doctor::repair::{Kind, Procedure};
 use crate::doctor::{Diagnosis, Start};
 use crate::release::{EtcdVersion, READABLE};
 
@@ -265,9 +265,9 @@ impl Show for ClusterDiagnosis {
     }
 }
 
-fn write_steps(out: &mut dyn Write, options: &[Step]) -> io::Result<()> {
+fn write_steps(out: &mut dyn Write, options: &[Procedure]) -> io::Result<()> {
     let rule =
-        if options.iter().any(Step::has_commands) { " (stop if a command fails)" } else { "" };
+        if options.iter().any(Procedure::has_commands) { " (stop if a command fails)" } else { "" };
     match options {
         [] => Ok(()),
         [only] => {
@@ -285,9 +285,9 @@ fn write_steps(out: &mut dyn Write, options: &[Step]) -> io::Result<()> {
 }
 
 /// Numbers the actions. A note has no number.
-fn write_procedure(out: &mut dyn Write, procedure: &Step) -> io::Result<()> {
+fn write_procedure(out: &mut dyn Write, procedure: &Procedure) -> io::Result<()> {
     let mut number = 0;
-    for part in procedure.parts() {
+    for part in procedure.steps() {
         if matches!(part.kind, Kind::Note | Kind::Option) {
             paragraph(out, if number == 0 { "  " } else { "     " }, &part.description)?;
             continue;

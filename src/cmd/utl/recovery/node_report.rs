@@ -136,9 +136,6 @@ pub(super) fn write_checks(
         _ => return Ok(()),
     };
     writeln!(out)?;
-    paragraph(out, "", format!("{text} {}", node.cluster_doctor.description).trim_end())?;
-    node.cluster_doctor
-        .commands
-        .iter()
-        .try_for_each(|it| writeln!(out, "  {}", escape_controls(it)))
+    paragraph(out, "", format!("{text} {}", node.cluster_doctor.text(" ")).trim_end())?;
+    node.cluster_doctor.commands().try_for_each(|it| writeln!(out, "  {}", escape_controls(it)))
 }

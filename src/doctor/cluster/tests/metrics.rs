@@ -225,7 +225,8 @@ fn snapshot_transfer_ends_before_a_defragmentation() {
         survey.members[2].state.as_mut().unwrap().status.db_size_in_use = 1;
         survey.members[2].metrics = Some(sampled(|m| m.other_lines = lines, |_| {}));
         let found = diagnose(&survey).into_iter().find(|it| it.check_name() == "fragmentation");
-        let first = found.unwrap().repair.unwrap().finish(&|_, _| Default::default()).description;
+        let repair = found.unwrap().repair.unwrap().finish(&|_, _| Default::default());
+        let first = &repair.steps().next().unwrap().description;
         assert!(first.starts_with(expected), "{first}");
     }
 }

@@ -13,7 +13,7 @@ use super::survey::State;
 use super::{Finding, LocalCertificates, Member, Survey};
 use crate::doctor::Severity;
 use crate::doctor::agreement::Relation;
-use crate::doctor::repair::{Route, Step};
+use crate::doctor::repair::{Procedure, Route};
 use crate::doctor::upgrade::parse_target;
 use crate::excerpt::Url;
 use crate::ops::survey::Metrics;
@@ -139,16 +139,17 @@ fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
     };
     let repairs: Vec<_> =
         diagnose(&survey).into_iter().filter_map(|it| Some(it.repair?.finish(&route))).collect();
-    let lines = repairs.iter().flat_map(Step::parts).flat_map(|step| &step.commands).map(|line| {
-        let (fix, via) = line.strip_prefix("ekctl ").unwrap().rsplit_once(' ').unwrap();
-        let text = match fix.split(' ').next().unwrap() {
-            "snapshot" => "backup".to_owned(),
-            "diff" => "diff".to_owned(),
-            "defrag" => fix.replace(" --command-timeout=10m", ""),
-            _ => fix.split(" --").next().unwrap().replace("member ", ""),
-        };
-        format!("{text} {via}")
-    });
+    let lines =
+        repairs.iter().flat_map(Procedure::steps).flat_map(|step| &step.commands).map(|line| {
+            let (fix, via) = line.strip_prefix("ekctl ").unwrap().rsplit_once(' ').unwrap();
+            let text = match fix.split(' ').next().unwrap() {
+                "snapshot" => "backup".to_owned(),
+                "diff" => "diff".to_owned(),
+                "defrag" => fix.replace(" --command-timeout=10m", ""),
+                _ => fix.split(" --").next().unwrap().replace("member ", ""),
+            };
+            format!("{text} {via}")
+        });
     lines.collect::<Vec<_>>().join(", ")
 }
 

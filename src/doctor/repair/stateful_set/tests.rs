@@ -3,7 +3,9 @@
 use super::*;
 use crate::container::manifest::Manifest;
 use crate::container::recorded;
-use crate::doctor::repair::{Identity, Member, Presence, Process, Repair, Replace, Restore, Route};
+use crate::doctor::repair::{
+    Identity, Member, MemberState, Presence, Repair, Replace, Restore, Route,
+};
 
 fn pod(owner: &str, container: &Value) -> Pod {
     let metadata = json!({"ownerReferences": [{"kind": owner, "name": "etcd"}]});
@@ -24,7 +26,7 @@ fn managed_member_gets_no_membership_commands() {
         let member = Member {
             identity: Identity::new(None, &[], false),
             site: site(&pod(owner, &container), None),
-            process: Default::default(),
+            state: Default::default(),
         };
         let plan = Repair::Replace(Replace { add: vec![member], ..Replace::default() }).plan();
         assert_eq!(format!("{plan:?}").contains("AddLearner"), !is_managed, "{container}");
@@ -92,10 +94,10 @@ fn printed(presence: Presence, repair: impl Fn(Member) -> Repair<'static>) -> St
     let member = Member {
         identity: Identity::new(Some("etcd-1"), &[], false),
         site: Site { deployment: Deployment::StatefulSet(Box::new(set)), ..Site::default() },
-        process: Process { presence, ..Process::default() },
+        state: MemberState { presence, ..MemberState::default() },
     };
     let plan = repair(member).plan().finish(&|_, _| Route::default());
-    Vec::from_iter(plan.parts().flat_map(|it| it.commands.clone())).join("\n")
+    Vec::from_iter(plan.steps().flat_map(|it| it.commands.clone())).join("\n")
 }
 
 #[test]

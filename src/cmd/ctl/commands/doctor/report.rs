@@ -8,7 +8,7 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::output::{Color, Format, OutputOptions, Show, fit, humanize, single_line, table};
 use crate::container::Routes;
 use crate::doctor::cluster::{self, Finding, Member, Survey};
-use crate::doctor::repair::{Fix, Kind, Route, Step};
+use crate::doctor::repair::{Fix, Kind, Procedure, Route};
 use crate::doctor::{self, Severity};
 use crate::excerpt::Url;
 use crate::ops::survey::Roles;
@@ -156,8 +156,8 @@ impl Show for Report {
             let check = finding.check_name();
             fit::paragraph(out, &format!("{severity:<8} {check:<14} "), &message, width)?;
             let repair = self.for_shell(finding).repair;
-            let has_commands = repair.as_ref().is_some_and(Step::has_commands);
-            for (at, step) in repair.iter().flat_map(Step::parts).enumerate() {
+            let has_commands = repair.as_ref().is_some_and(Procedure::has_commands);
+            for (at, step) in repair.iter().flat_map(Procedure::steps).enumerate() {
                 let label = match step.kind {
                     _ if at == 0 => "hint:",
                     Kind::Option => "option:",
@@ -193,15 +193,15 @@ impl Show for Report {
     fn json(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let finding_json = |finding: &Finding| {
             let repair = self.for_shell(finding).repair;
-            let hint = repair.as_ref().map(|step| step.description.clone());
-            let Step { commands, then, .. } = repair.unwrap_or(Step::new("", []));
+            let mut steps = repair.iter().flat_map(Procedure::steps);
+            let first = steps.next();
             json!({
                 "check": finding.check,
                 "status": finding.severity,
                 "message": finding.message,
-                "hint": hint,
-                "commands": commands,
-                "then": then,
+                "hint": first.map(|step| &step.description),
+                "commands": first.map(|step| step.commands.clone()).unwrap_or_default(),
+                "then": Vec::from_iter(steps),
                 "cause_id": finding.cause,
             })
         };

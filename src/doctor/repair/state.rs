@@ -9,7 +9,7 @@ use crate::release::patches::SNAPSHOT_OF_DELETED_FILE;
 
 /// What the doctor has seen of a member's etcd.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Process {
+pub(crate) struct MemberState {
     pub(crate) presence: Presence,
     /// The ID by which a command selects the member, or 0 if it is unknown.
     pub(crate) id: u64,
@@ -40,7 +40,7 @@ pub(crate) enum Presence {
     Answers,
 }
 
-impl Process {
+impl MemberState {
     /// Returns whether it was seen to run, even without an answer.
     pub(crate) fn is_up(&self) -> bool {
         self.runs() || self.presence == Presence::Silent
@@ -66,12 +66,12 @@ impl Member {
     /// Returns the command that saves the data of the running member.
     pub(crate) fn backup(&self) -> Fix {
         let file = self.backup_file();
-        if self.process.needs_export() { Fix::Export { file } } else { Fix::Backup { file } }
+        if self.state.needs_export() { Fix::Export { file } } else { Fix::Backup { file } }
     }
 
     /// Returns an unused path outside the member's volume.
     pub(super) fn backup_file(&self) -> PathBuf {
-        let Process { id, revision, disk, .. } = self.process;
+        let MemberState { id, revision, disk, .. } = self.state;
         let name = self.identity.name.replace(|c: char| !c.is_ascii_alphanumeric(), "-");
         let mut stem = format!("backup-{name}");
         stem.extend((id != 0).then(|| format!("-{id:x}")));
@@ -81,7 +81,7 @@ impl Member {
             false => ("", disk.free.current),
         };
         let directory = if disk.fits_backup(free) { directory } else { OTHER_DISK };
-        let suffix = if self.process.needs_export() { ".ndjson" } else { ".db" };
+        let suffix = if self.state.needs_export() { ".ndjson" } else { ".db" };
         unused(&Path::new(directory).join(stem), suffix)
     }
 
