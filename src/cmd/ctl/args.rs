@@ -6,7 +6,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::Instant;
 
-use super::session::{Behavior, Session};
+use super::session::{Behavior, Rpc, Session};
 use crate::client::{self, RecipeError, Session as Lease};
 use crate::cmd::output::{warn, write_stderr};
 use crate::cmd::{Error, Exit};
@@ -63,7 +63,7 @@ pub(crate) async fn grant_ordered_lease(
             // Another client or a retry of this request took the ID. Try a new one.
             Err(error) if error.is(errors::LEASE_EXISTS) => {}
             Err(error) => {
-                return Err(session.failed("Lease/LeaseGrant", &session.explained(error).await));
+                return Err(session.failed(Rpc::LEASE_GRANT, &session.explained(error).await));
             }
         }
     }
@@ -72,7 +72,7 @@ pub(crate) async fn grant_ordered_lease(
 /// Converts an error from a lock or an election.
 pub(crate) fn recipe_failure(error: &RecipeError, session: &Session) -> Error {
     match error {
-        RecipeError::Call(error) => session.failed("KV/Txn", error),
+        RecipeError::Call(error) => session.failed(Rpc::TXN, error),
         other => Error::new(other.to_string()),
     }
 }

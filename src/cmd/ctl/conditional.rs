@@ -9,7 +9,10 @@ use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::compare::CompareResult::Equal;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
-use crate::pb::etcdserverpb::{Compare, RangeRequest, ResponseHeader, TxnRequest, TxnResponse};
+use crate::pb::etcdserverpb::{
+    Compare, DeleteRangeRequest, DeleteRangeResponse, PutRequest, PutResponse, RangeRequest,
+    ResponseHeader, TxnRequest, TxnResponse,
+};
 
 /// The condition that a key must meet.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -56,9 +59,39 @@ impl Condition {
     }
 }
 
+/// Writes a key if the condition holds.
+pub(super) fn put(
+    request: PutRequest,
+    condition: &Condition,
+    client: &Client,
+    session: &Session,
+) -> Result<PutResponse, Error> {
+    let key = request.key.clone();
+    Ok(match apply(&key, condition, Request::RequestPut(request), client, session)? {
+        (Some(Response::ResponsePut(put)), header) => PutResponse { header, ..put },
+        (_, header) => PutResponse { header, ..Default::default() },
+    })
+}
+
+/// Deletes a key if the condition holds.
+pub(super) fn delete(
+    request: DeleteRangeRequest,
+    condition: &Condition,
+    client: &Client,
+    session: &Session,
+) -> Result<DeleteRangeResponse, Error> {
+    let key = request.key.clone();
+    Ok(match apply(&key, condition, Request::RequestDeleteRange(request), client, session)? {
+        (Some(Response::ResponseDeleteRange(deleted)), header) => {
+            DeleteRangeResponse { header, ..deleted }
+        }
+        (_, header) => DeleteRangeResponse { header, ..Default::default() },
+    })
+}
+
 /// Runs `request` if the condition holds, and returns its response with the transaction's header.
 /// Otherwise fails with `Exit::Conflict` and describes the key's current state.
-pub(super) async fn apply(
+fn apply(
     key: &Bytes,
     condition: &Condition,
     request: Request,
@@ -68,7 +101,7 @@ pub(super) async fn apply(
     // Omit the value, which may be large.
     let output = RangeRequest { keys_only: true, ..RangeRequest::new(key) };
     let txn = TxnRequest::new().when(condition.compare(key)).then(request).otherwise(output);
-    let reply = session.call("KV/Txn", client.txn(txn)).await?;
+    let reply = session.run(client.txn(txn))?;
     let answer = reply.responses.first().and_then(|first| first.response.clone());
     if reply.succeeded {
         return Ok((answer, reply.header));

@@ -132,11 +132,7 @@ pub(crate) fn name_permission(failure: Error, needed: &str) -> Error {
 
 pub(crate) fn explain(error: EditError, session: &Session) -> Error {
     let (exit, hint) = match error {
-        EditError::Rpc(error) => {
-            let call = session.call::<std::convert::Infallible>("KV/Txn", async { Err(error) });
-            let Err(failure) = session.block_on(call);
-            return failure;
-        }
+        EditError::Rpc(error) => return session.explain_request(error),
         EditError::Source(error) => return session.explain(error),
         EditError::Input(_) => (Exit::Error, "do not change the file while it is imported"),
         EditError::Spool(_) => (Exit::Error, "set TMPDIR to a directory with enough free space"),

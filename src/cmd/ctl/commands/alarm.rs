@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use crate::client::Client;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::{Error, formats};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::{AlarmRequest, AlarmResponse, AlarmType};
@@ -49,7 +49,7 @@ pub(crate) fn run(args: &Alarm, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
     let response = session.block_on(async {
-        let list = session.call("Maintenance/Alarm", client.alarm(every())).await?;
+        let list = session.run_logged_async(Rpc::ALARM, client.alarm(every())).await?;
         if disarm { clear(&session, &client, list).await } else { Ok(list) }
     })?;
     context.show(&session.output, &response)
@@ -68,7 +68,7 @@ async fn clear(
             member_id: alarm.member_id,
             alarm: alarm.alarm,
         };
-        let response = session.call("Maintenance/Alarm", client.alarm(request)).await?;
+        let response = session.run_logged_async(Rpc::ALARM, client.alarm(request)).await?;
         cleared.alarms.extend(response.alarms);
     }
     Ok(cleared)

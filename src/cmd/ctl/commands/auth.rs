@@ -10,7 +10,7 @@ use std::io::Write;
 use std::time::Instant;
 
 use crate::client;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::{Format, warn};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
@@ -101,7 +101,7 @@ fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
     no_args(args, "status")?;
     let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
-    let answer = session.block_on(session.call("Auth/AuthStatus", client.auth_status()))?;
+    let answer = session.run_logged(Rpc::AUTH_STATUS, client.auth_status())?;
     context.show(&session.output, &answer)
 }
 
@@ -119,15 +119,15 @@ fn enable(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
             let enabled = client.auth_enable().await;
             let Err(error) = enabled else { return Ok(()) };
             let error = session.explained(error).await;
-            let failure = session.failed("Auth/AuthEnable", &error);
+            let failure = session.failed(Rpc::AUTH_ENABLE, &error);
             if !lacks_root_role(&error) {
                 return Err(failure);
             }
             let role = AuthRoleAddRequest { name: "root".to_owned() };
-            session.call("Auth/RoleAdd", client.role_add(role)).await?;
+            session.run_logged_async(Rpc::ROLE_ADD, client.role_add(role)).await?;
             let grant =
                 AuthUserGrantRoleRequest { user: "root".to_owned(), role: "root".to_owned() };
-            session.call("Auth/UserGrantRole", client.user_grant_role(grant)).await?;
+            session.run_logged_async(Rpc::USER_GRANT_ROLE, client.user_grant_role(grant)).await?;
         }
     })?;
     if let Some(Err(problem)) = login.map(|login| admin_login::confirm(login, &session)) {
@@ -144,7 +144,7 @@ fn disable(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
     no_args(args, "disable")?;
     let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
-    session.block_on(session.call("Auth/AuthDisable", client.auth_disable()))?;
+    session.run_logged(Rpc::AUTH_DISABLE, client.auth_disable())?;
     Ok(context.out.write_all(b"Authentication Disabled\n")?)
 }
 
@@ -159,7 +159,7 @@ fn export(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
 
 fn read_cluster(session: &Session) -> Result<Accounts, Error> {
     let client = session.client_with_timeout();
-    session.block_on(session.call("Auth/UserList", read_accounts(&client))).map_err(|error| {
+    session.run(read_accounts(&client)).map_err(|error| {
         if error.is(errors::PERMISSION_DENIED) {
             return error.without_hints().hint("only a user with the root role can list users");
         }

@@ -62,7 +62,7 @@ pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Resu
             return Err(Error::new(error)
                 .hint("without a selection, `ekctl browse` shows the keys that you can read"));
         }
-        Err(error) => return Err(session.failed("/etcdserverpb.KV/Range", &error)),
+        Err(error) => return Err(session.advise(&error)),
     }
     setup.pin.mute();
     let name = client.endpoints().join(",");

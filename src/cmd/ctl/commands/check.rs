@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use crate::client::Client;
 use crate::cmd::ctl::load::{Samples, raise_open_file_limit};
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::quote::quote;
 use crate::cmd::{Error, formats};
@@ -107,7 +107,7 @@ fn clients(count: usize, context: &mut Context) -> Result<(Session, Vec<Client>)
     let session = setup.connect(&setup.globals.endpoints)?;
     // A check would otherwise count rejected writes for a minute before it reports them.
     if let Some(by) = setup.read_only.clone() {
-        return Err(session.failed("KV/Put", &crate::client::Error::ReadOnly { by, method: "Put" }));
+        return Err(session.advise(&crate::client::Error::ReadOnly { by, method: "Put" }));
     }
     raise_open_file_limit(count * setup.globals.endpoints.len());
     let mut clients = vec![session.client.clone()];
@@ -132,7 +132,7 @@ fn is_used(prefix: &[u8], session: &Session) -> Result<bool, Error> {
         ..Default::default()
     };
     let client = session.client_with_timeout();
-    let found = session.block_on(session.call("KV/Range", client.range(request)))?;
+    let found = session.run_logged(Rpc::RANGE, client.range(request))?;
     Ok(!found.kvs.is_empty())
 }
 
@@ -152,7 +152,7 @@ fn compact(revision: i64, session: &Session, context: &mut Context) -> Result<()
     context.out.flush()?;
     let client = session.client.within(CLEANUP_TIMEOUT);
     let request = CompactionRequest { revision, physical: true };
-    session.block_on(session.call("KV/Compact", client.compact(request)))?;
+    session.run_logged(Rpc::COMPACT, client.compact(request))?;
     writeln!(context.out, "Compacted with revision {revision}")?;
     Ok(())
 }
@@ -165,7 +165,7 @@ fn defragment(session: &Session, context: &mut Context) -> Result<(), Error> {
         writeln!(context.out, "Defragmenting {name}")?;
         context.out.flush()?;
         let client = session.client.at(&endpoint).within(CLEANUP_TIMEOUT);
-        session.block_on(session.call("Maintenance/Defragment", client.defragment()))?;
+        session.run_logged(Rpc::DEFRAGMENT, client.defragment())?;
         writeln!(context.out, "Defragmented {name}")?;
     }
     Ok(())

@@ -5,7 +5,7 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::choice::revision_read;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
 use crate::go;
@@ -50,7 +50,7 @@ pub(crate) fn run(args: &CompactionArgs, context: &mut Context) -> Result<(), Er
     }
     let client = session.client.within(session.timeout());
     let request = CompactionRequest { revision, physical: args.physical };
-    session.block_on(session.call("KV/Compact", client.compact(request)))?;
+    session.run_logged(Rpc::COMPACT, client.compact(request))?;
     writeln!(context.out, "compacted revision {revision}")?;
     Ok(())
 }
@@ -73,7 +73,7 @@ fn keep(kept: u64, args: &CompactionArgs, context: &mut Context) -> Result<(), E
             result => result.map(|_| true),
         }
     };
-    if revision > 0 && session.block_on(session.call("KV/Compact", compact))? {
+    if revision > 0 && session.run(compact)? {
         writeln!(context.out, "compacted revision {revision}")?;
     } else {
         writeln!(context.out, "nothing to compact at revision {current}")?;
@@ -115,7 +115,7 @@ fn span(first: i64, last: i64) -> String {
 
 fn current_revision(session: &Session) -> Result<i64, Error> {
     let client = session.client_with_timeout();
-    let reply = session.block_on(session.call("KV/Range", client.range(revision_read())))?;
+    let reply = session.run(client.range(revision_read()))?;
     Ok(reply.header.unwrap_or_default().revision)
 }
 
@@ -130,7 +130,7 @@ fn oldest_revision(current: i64, session: &Session) -> Result<i64, Error> {
                 result => result.map(|_| true),
             }
         };
-        if session.block_on(session.call("KV/Range", is_readable))? {
+        if session.run(is_readable)? {
             high = revision;
         } else {
             low = revision + 1;

@@ -19,7 +19,7 @@ use crate::cmd::analysis::{escape, get_hints};
 use crate::cmd::ctl::bulk::warn_about_volumes;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::write_stderr;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::selection::KeyArgs;
@@ -28,11 +28,7 @@ use crate::cmd::{Error, Exit, Mode, formats};
 use crate::go::flags::quoted;
 use crate::ops::analysis;
 use crate::ops::edit::{VolumesAtRisk, Written};
-use crate::pb::etcdserverpb::request_op::Request;
-use crate::pb::etcdserverpb::response_op::Response;
-use crate::pb::etcdserverpb::{
-    DeleteRangeRequest, DeleteRangeResponse, RangeRequest, RangeResponse,
-};
+use crate::pb::etcdserverpb::{DeleteRangeRequest, RangeRequest, RangeResponse};
 use crate::text;
 use dry_run::KeyList;
 use pattern::Pattern;
@@ -189,8 +185,7 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client_with_deadline(deadline);
-    let response =
-        session.block_on(session.call("KV/DeleteRange", client.delete_range(request)))?;
+    let response = session.run_logged(Rpc::DELETE_RANGE, client.delete_range(request))?;
     context.show(&session.output, &response)
 }
 
@@ -232,7 +227,7 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
             limit: PREVIEW_KEYS as i64,
             ..range_to_delete(&request)
         };
-        let first = session.block_on(session.call("KV/Range", client.range(first)))?;
+        let first = session.run(client.range(first))?;
         if is_risky || first.count > 1 {
             is_confirmed = confirm(&question(args, &first, &session))?;
             if !is_confirmed {
@@ -244,18 +239,8 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
         args.warn_and_wait();
     }
     let response = match condition {
-        None => session.block_on(session.call("KV/DeleteRange", client.delete_range(request)))?,
-        Some(condition) => {
-            let key = request.key.clone();
-            let delete = Request::RequestDeleteRange(request);
-            let done = conditional::apply(&key, &condition, delete, &client, &session);
-            match session.block_on(done)? {
-                (Some(Response::ResponseDeleteRange(deleted)), header) => {
-                    DeleteRangeResponse { header, ..deleted }
-                }
-                (_, header) => DeleteRangeResponse { header, ..Default::default() },
-            }
-        }
+        None => session.run(client.delete_range(request))?,
+        Some(condition) => conditional::delete(request, &condition, &client, &session)?,
     };
     context.show(&session.output, &response)?;
     context.out.flush()?;
@@ -294,7 +279,7 @@ async fn list_keys(
     let keys = RangeRequest { keys_only: true, ..range_to_delete(request) };
     let mut pages = client.pages(keys, None).expect("the range is in ascending key order");
     let mut list = KeyList::new(session.output.format);
-    while let Some(page) = session.call("KV/Range", pages.next()).await? {
+    while let Some(page) = session.run_async(pages.next()).await? {
         for pair in &page.kvs {
             list.write_key(&pair.key, &mut context.out)?;
         }

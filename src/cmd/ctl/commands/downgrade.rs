@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use crate::cmd::ctl::args::text;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::{Context, Rpc};
 use crate::cmd::output::{Note, write_stderr_line};
 use crate::cmd::{Error, formats};
 use crate::diagnostic::Diagnostic;
@@ -54,7 +54,7 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
     let client = session.client_with_deadline(context.deadline());
     let request = DowngradeRequest { action: action as i32, version };
     let answer = client.downgrade(request);
-    let answer = session.block_on(session.call("Maintenance/Downgrade", answer))?;
+    let answer = session.run_logged(Rpc::DOWNGRADE, answer)?;
     let line = format!("Downgrade {name} success, cluster version {}", answer.version);
     context.show(&session.output, &Note { line, message: &answer })
 }

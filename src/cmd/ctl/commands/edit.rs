@@ -59,7 +59,7 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Error> {
     let format = SummaryFormat::of(session.output.format);
     let client = session.client_with_timeout();
     let range = RangeRequest { key: key.clone(), ..Default::default() };
-    let current = session.block_on(session.call("KV/Range", client.range(range)))?.kvs.pop();
+    let current = session.run(client.range(range))?.kvs.pop();
     let object = current.as_ref().map(StoredObject::open).transpose()?.flatten();
     let (old, extension) = match (&object, &current) {
         (Some(object), _) => object.text(),
@@ -149,7 +149,7 @@ fn save(change: Change, session: &Session) -> Result<(), Error> {
     session.block_on(async {
         let mut writer = Writer::new(&client);
         let mut done = |it: Change| action = it.action();
-        let write = session.call("KV/Txn", writer.write(vec![change], &mut done));
+        let write = session.run_async(writer.write(vec![change], &mut done));
         Stop::listen()?.clean_up(write).await?
     })?;
     match action {

@@ -7,7 +7,7 @@ use std::os::unix::ffi::OsStrExt;
 use crate::client::{Election, Observer, Session as Lease};
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::reader::Reader;
-use crate::cmd::ctl::session::{Context, Session, monitor_leader};
+use crate::cmd::ctl::session::{Context, Rpc, Session, monitor_leader};
 use crate::cmd::{Error, Mode, formats};
 use crate::pb::etcdserverpb::RangeRequest;
 
@@ -114,7 +114,7 @@ async fn lead(
         }
     }
     let request = RangeRequest::new(election.key());
-    let own = session.call("KV/Range", session.client.range(request)).await?;
+    let own = session.run_logged_async(Rpc::RANGE, session.client.range(request)).await?;
     context.show(&session.output, &own)?;
     context.out.flush()?;
     tokio::select! {

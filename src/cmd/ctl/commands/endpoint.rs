@@ -8,7 +8,7 @@ use tokio::task::JoinSet;
 
 use super::alarm;
 use crate::client::{self, Client};
-use crate::cmd::ctl::session::{Context, Session, Setup, Target, runtime};
+use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, Target, runtime};
 use crate::cmd::output::endpoint::{self as output, Hashes, Health, Healths, Statuses};
 use crate::cmd::output::{Format, write_stderr};
 use crate::cmd::{Error, Exit, Mode, formats};
@@ -164,7 +164,7 @@ fn verdict(session: &Session, target: &Target, checked: Checked) -> Health {
     let sender = target.check_sender(checked.commit.as_ref().ok().copied().flatten());
     let mut error = sender.err().map(|failure| failure.render(session.mode)).unwrap_or_default();
     if let Err(cause) = &checked.commit {
-        let text = session.failed("KV/Range", cause).render(session.mode);
+        let text = session.failed(Rpc::RANGE, cause).render(session.mode);
         if !healthy {
             error = text;
         }
@@ -181,7 +181,7 @@ fn verdict(session: &Session, target: &Target, checked: Checked) -> Health {
             }
         }
         Some(Err(cause)) => {
-            session.failed("Maintenance/Alarm", &cause);
+            session.failed(Rpc::ALARM, &cause);
             error.push_str("Unable to fetch the alarm list");
         }
         _ => {}
@@ -218,7 +218,7 @@ fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
         let endpoint = target.endpoint.clone();
         let session = setup.anonymous(std::slice::from_ref(&endpoint), &runtime, "etcd-client")?;
         session.log_in()?;
-        let call = session.call("Maintenance/Status", member_status(setup, &session, &endpoint));
+        let call = session.run_logged_async(Rpc::STATUS, member_status(setup, &session, &endpoint));
         match ask(&session, &target, call, |response| response.header) {
             Ok(response) => list.push(output::Status { endpoint, response }),
             Err(failure) => {
@@ -263,7 +263,8 @@ fn hashkv(
         let session = setup.anonymous(std::slice::from_ref(&endpoint), &runtime, "etcd-client")?;
         session.log_in()?;
         let client = session.client.within(session.timeout());
-        let call = session.call("Maintenance/HashKV", client.hash_kv(HashKvRequest { revision }));
+        let call =
+            session.run_logged_async(Rpc::HASH_KV, client.hash_kv(HashKvRequest { revision }));
         match ask(&session, &target, call, |response| response.header) {
             Ok(response) => list.push(output::Hash { endpoint, response }),
             Err(failure) => {

@@ -42,11 +42,7 @@ pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut Context) -> Resu
 /// Converts the error of an online analysis to a message with a hint.
 pub(in crate::cmd::ctl) fn explain(error: AnalysisError, session: &Session) -> Error {
     let hint = match error {
-        AnalysisError::Rpc(error) => {
-            let call = session.call::<std::convert::Infallible>("KV/Range", async { Err(error) });
-            let Err(failure) = session.block_on(call);
-            return failure;
-        }
+        AnalysisError::Rpc(error) => return session.explain_request(error),
         AnalysisError::Output(error) => return error.into(),
         AnalysisError::Watch(error) => return session.advise_watch(&error),
         AnalysisError::Proxy => {

@@ -9,7 +9,7 @@ use std::io::Write;
 use crate::analysis::Selector;
 use crate::client::{self, Client, Code, RangeReader};
 use crate::cmd::analysis::{KubernetesArgs, get_hints};
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::{Format, OutputOptions, write_count, write_stderr};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::selection::{KeyArgs, RangeArgs};
@@ -201,7 +201,7 @@ fn read_compat(
     let client = session.client_with_deadline(context.deadline());
     let response = match args.stream {
         true => session.block_on(stream(&client, &request)).map_err(|error| Error::from(&error))?,
-        false => session.block_on(session.call("KV/Range", client.range(request)))?,
+        false => session.run_logged(Rpc::RANGE, client.range(request))?,
     };
     if args.range.count_only && session.output.format != Format::Fields {
         return Err(Error::usage("--count-only is only for `--write-out=fields`"));
@@ -239,7 +239,7 @@ fn read_native(
         }
     }
     if args.no_paging || !RangeReader::can_read(&request) {
-        let response = session.block_on(session.call("KV/Range", client.range(request)))?;
+        let response = session.run(client.range(request))?;
         return args.show(&response, session, context);
     }
     // The number of pages is unknown, so each request gets the full timeout.

@@ -7,7 +7,7 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{Client, KeepAliveError};
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::lease::{Revoked, TimeToLive};
 use crate::cmd::output::{Format, write_stderr_line};
@@ -122,9 +122,17 @@ fn id_of(args: &[OsString], arity: &str) -> Result<OsString, Error> {
 }
 
 /// Returns a hint for a rejected lease ID that is decimal, as `-w json` prints it.
-pub(super) fn decimal_hint(id: &[u8]) -> Option<String> {
+fn decimal_hint(id: &[u8]) -> Option<String> {
     let id = go::flags::int(id, 10).ok()?;
     Some(format!("this ID looks decimal; in hex, it is {}", lease_hex(id)))
+}
+
+/// Parses the hexadecimal lease ID of a put. etcdctl words this error differently.
+pub(crate) fn lease_id(text: &[u8]) -> Result<i64, Error> {
+    go::flags::int(text, 16).map_err(|error| {
+        Error::usage(format!("bad lease ID ({error}), expecting ID in Hex"))
+            .hints(decimal_hint(text))
+    })
 }
 
 fn parse_id(id: &OsString) -> Result<i64, Error> {
@@ -162,9 +170,9 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
     let id = args.id.as_ref().map_or(Ok(0), parse_chosen_id)?;
     let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
-    let call = session.call("Lease/LeaseGrant", client.lease_grant(LeaseGrantRequest { ttl, id }));
-    let response =
-        session.block_on(call).map_err(|failure| failure.under("failed to grant lease"))?;
+    let reply =
+        session.run_logged(Rpc::LEASE_GRANT, client.lease_grant(LeaseGrantRequest { ttl, id }));
+    let response = reply.map_err(|failure| failure.under("failed to grant lease"))?;
     context.show(&session.output, &response)
 }
 
@@ -172,9 +180,9 @@ fn revoke(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
     let id = parse_id(&id_of(&args.args, "lease revoke command needs 1 argument")?)?;
     let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
-    let call = session.call("Lease/LeaseRevoke", client.lease_revoke(LeaseRevokeRequest { id }));
-    let response =
-        session.block_on(call).map_err(|failure| failure.under("failed to revoke lease"))?;
+    let reply =
+        session.run_logged(Rpc::LEASE_REVOKE, client.lease_revoke(LeaseRevokeRequest { id }));
+    let response = reply.map_err(|failure| failure.under("failed to revoke lease"))?;
     if session.output.format == Format::Protobuf {
         // etcdctl fails here too, because its response type is not a protobuf message.
         return Err(Error::with(Exit::Unsupported, Revoked::unmarshalled(&response)));
@@ -194,11 +202,10 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Erro
     };
     let request = LeaseTimeToLiveRequest { id, keys: args.keys };
     let client = session.client_with_timeout();
-    let call = session.call_current("Lease/LeaseTimeToLive", &client, async |member| {
+    let reply = session.run_current(Rpc::LEASE_TIME_TO_LIVE, &client, async |member| {
         member.lease_time_to_live(request).await
     });
-    let response =
-        session.block_on(call).map_err(|failure| failure.with_exit(Exit::BadConnection))?;
+    let response = reply.map_err(|failure| failure.with_exit(Exit::BadConnection))?;
     if session.behavior.warns && response.granted_ttl == 0 && parse_id(&word).is_ok() {
         warn_if_leased_key(word.as_bytes(), &session);
     }
@@ -218,8 +225,7 @@ fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Error> {
     let request = RangeRequest::new(key);
     let name = go::flags::quoted(key);
     let unknown = format!("bad lease ID arg {name}, expecting ID in Hex or an existing key");
-    let reply =
-        session.block_on(session.call("KV/Range", session.client_with_timeout().range(request)));
+    let reply = session.run(session.client_with_timeout().range(request));
     let reply = reply.map_err(|failure| {
         failure.under(&format!("failed to read key {name}")).with_exit(Exit::BadConnection)
     })?;
@@ -234,7 +240,7 @@ fn list(context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let response = session
-        .block_on(session.call_current("Lease/LeaseLeases", &client, Client::lease_leases))
+        .run_current(Rpc::LEASE_LEASES, &client, Client::lease_leases)
         .map_err(|failure| failure.with_exit(Exit::BadConnection))?;
     context.show(&session.output, &response)
 }
@@ -246,8 +252,7 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Error> 
     let refused = |gone: KeepAliveError| renewal_error(&gone).with_exit(Exit::BadConnection);
     // The renewal task logs in without a deadline, and cannot say why a login stalls.
     if !session.behavior.logs_in_early {
-        let login = session
-            .block_on(session.call("Auth/Authenticate", session.client_with_timeout().log_in()));
+        let login = session.run(session.client_with_timeout().log_in());
         login.map_err(|failure| failure.with_exit(Exit::BadConnection))?;
     }
     if args.once {

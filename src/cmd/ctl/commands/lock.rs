@@ -16,7 +16,7 @@ use crate::client::{Mutex, RecipeError, Session as Lease};
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::log::Field;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::{write_stderr, write_stderr_line};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
@@ -210,7 +210,7 @@ async fn with_lease(
         };
     }
     let request = RangeRequest::new(key);
-    let own = session.call("KV/Range", session.client.range(request)).await?;
+    let own = session.run_logged_async(Rpc::RANGE, session.client.range(request)).await?;
     if own.kvs.is_empty() {
         return Err(Error::new("lock lost on init"));
     }

@@ -10,7 +10,7 @@ use std::time::Duration;
 use crate::client::choice::revision_read;
 use crate::client::members::same_address;
 use crate::client::{self, Identity, Tls, WatchError};
-use crate::cmd::ctl::session::{Context, Session, Setup, monitor_leader, runtime};
+use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, monitor_leader, runtime};
 use crate::cmd::output::{write_stderr, write_stderr_line};
 use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, Mode, formats};
@@ -239,13 +239,13 @@ fn explain(error: MirrorError, source: &Session, destination: &Session) -> Error
     let native = source.mode == Mode::Native;
     match error {
         MirrorError::Read(error @ client::Error::Login(_)) => {
-            source.failed("Auth/Authenticate", &error).with_exit(Exit::BadConnection)
+            source.failed(Rpc::AUTHENTICATE, &error).with_exit(Exit::BadConnection)
         }
-        MirrorError::Read(error) => source.failed("KV/Range", &error),
+        MirrorError::Read(error) => source.failed(Rpc::RANGE, &error),
         MirrorError::Watch(error @ WatchError::Compacted { .. }) => {
             Error::new(error).with_compat_text(errors::COMPACTED.to_owned())
         }
-        MirrorError::Watch(WatchError::Failed(error)) => source.failed("Watch/Watch", &error),
+        MirrorError::Watch(WatchError::Failed(error)) => source.failed(Rpc::WATCH, &error),
         MirrorError::Watch(error) => Error::new(error),
         MirrorError::Put { key, value_size, source: error }
             if native && error.is_request_too_large() =>
@@ -257,14 +257,14 @@ fn explain(error: MirrorError, source: &Session, destination: &Session) -> Error
             ))
         }
         MirrorError::Put { source: error, .. } => {
-            destination_failure("KV/Put", &error, destination)
+            destination_failure(Rpc::PUT, &error, destination)
         }
-        MirrorError::Txn(error) => destination_failure("KV/Txn", &error, destination),
+        MirrorError::Txn(error) => destination_failure(Rpc::TXN, &error, destination),
     }
 }
 
 /// Converts an error of the destination. Its hints name the `--dest-` flags.
-fn destination_failure(method: &str, error: &client::Error, destination: &Session) -> Error {
+fn destination_failure(rpc: Rpc, error: &client::Error, destination: &Session) -> Error {
     const FLAGS: [(&str, &str); 5] = [
         ("--cacert", "--dest-cacert"),
         ("--cert", "--dest-cert"),
@@ -272,7 +272,7 @@ fn destination_failure(method: &str, error: &client::Error, destination: &Sessio
         ("--user", "--dest-user"),
         ("--endpoints", "the destination argument"),
     ];
-    destination.failed(method, error).map_diagnostic(|mut diagnostic| {
+    destination.failed(rpc, error).map_diagnostic(|mut diagnostic| {
         // `--container` and `--pod` select only the source.
         diagnostic.hints.retain(|hint| hint != CONTAINER_HINT);
         for hint in &mut diagnostic.hints {

@@ -6,7 +6,7 @@ use std::time::Instant;
 use crate::client::Client;
 use crate::client::choice::{Candidate, Standing};
 use crate::client::members::Topology;
-use crate::cmd::ctl::session::{Context, MemberRef, Session, runtime};
+use crate::cmd::ctl::session::{Context, MemberRef, Rpc, Session, runtime};
 use crate::cmd::output::Note;
 use crate::cmd::rpc_error::{NO_LEADER, suspects};
 use crate::cmd::{Error, Mode, formats};
@@ -50,7 +50,7 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Er
         let session = setup.anonymous(std::slice::from_ref(endpoint), &runtime, "etcd-client")?;
         session.log_in()?;
         let client = session.client_with_deadline(by);
-        let status = session.block_on(session.call("Maintenance/Status", client.status()))?;
+        let status = session.run_logged(Rpc::STATUS, client.status())?;
         let leader = status.leader;
         if status.header.unwrap_or_default().member_id != leader {
             continue;
@@ -71,8 +71,7 @@ impl Context {
     ) -> Result<(), Error> {
         let target_id = target.resolve(session, None)?;
         let request = MoveLeaderRequest { target_id };
-        let call = session.call("Maintenance/MoveLeader", client.move_leader(request));
-        let message = &session.block_on(call)?;
+        let message = &session.run_logged(Rpc::MOVE_LEADER, client.move_leader(request))?;
         let line = format!("Leadership transferred from {leader:x} to {target_id:x}");
         self.show(&session.output, &Note { line, message })
     }
@@ -80,9 +79,7 @@ impl Context {
 
 /// Returns the leader's endpoint and ID. Tries the given endpoints, and then the member list.
 async fn find(session: &Session, by: Instant) -> Result<(String, u64), Error> {
-    let candidates = session
-        .call("Maintenance/Status", session.client_with_deadline(by).choose_member())
-        .await?;
+    let candidates = session.run_async(session.client_with_deadline(by).choose_member()).await?;
     let Some(current) = candidates.first().filter(|best| best.is_current()) else {
         return Err(no_current_member(session, &candidates));
     };
@@ -93,7 +90,7 @@ async fn find(session: &Session, by: Instant) -> Result<(String, u64), Error> {
     }
     let client = session.client.within(session.timeout());
     let member = client.at(&current.endpoint);
-    let leader = session.call("Maintenance/Status", member.status()).await?.leader;
+    let leader = session.run_async(member.status()).await?.leader;
     let leads = |each: &&Candidate| each.is_current() && each.view.member_id == leader;
     if let Some(found) = candidates.iter().find(leads) {
         return Ok((found.endpoint.clone(), leader));
@@ -102,7 +99,7 @@ async fn find(session: &Session, by: Instant) -> Result<(String, u64), Error> {
         candidates.iter().filter(|each| each.is_in_cluster() && each.view.member_id != 0);
     let responding: Vec<_> = responding.map(|each| each.endpoint.clone()).collect();
     session.client.set_endpoints(&responding);
-    let topology = session.call("Maintenance/Status", Topology::discover(&client)).await?;
+    let topology = session.run_async(Topology::discover(&client)).await?;
     let Some(member) = topology.members.iter().find(|member| member.id == leader) else {
         return Err(no_current_member(session, &candidates));
     };

@@ -4,19 +4,18 @@ use std::ffi::OsString;
 use std::io::{self, IsTerminal, Read};
 use std::os::unix::ffi::OsStringExt;
 
-use super::lease::{decimal_hint, parse_ttl};
+use futures_util::TryFutureExt;
+
+use super::lease::{lease_id, parse_ttl};
 use crate::client::{Client, Outcome};
 use crate::cmd::analysis::k8s::warn_of_defects;
 use crate::cmd::ctl::args::report_failed_revoke;
 use crate::cmd::ctl::conditional::{self, Condition};
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::write_stderr;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, ErrorKind, Mode, formats};
-use crate::go;
 use crate::kubernetes::validate_value;
-use crate::pb::etcdserverpb::request_op::Request;
-use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest, PutResponse};
 
 #[derive(Debug, clap::Args)]
@@ -67,15 +66,16 @@ pub struct PutArgs {
 
 const ARITY: &str = "put command needs 1 argument and input from stdin or 2 arguments";
 
-/// Parses a hexadecimal lease ID.
-pub(crate) fn lease_id(text: &[u8]) -> Result<i64, Error> {
-    go::flags::int(text, 16).map_err(|error| {
-        Error::usage(format!("bad lease ID ({error}), expecting ID in Hex"))
-            .hints(decimal_hint(text))
-    })
-}
-
 impl PutArgs {
+    fn condition(&self) -> Result<Option<Condition>, Error> {
+        let value = self.if_value.clone().map(|value| value.into_vec().into());
+        Condition::of(self.if_rev, self.if_absent, value)
+    }
+
+    fn reads_stdin(&self) -> bool {
+        self.args.len() == 1 && !self.ignore_value
+    }
+
     fn ttl(&self) -> Result<Option<i64>, Error> {
         let Some(text) = &self.ttl else { return Ok(None) };
         if self.lease != "0" || self.ignore_lease {
@@ -98,16 +98,7 @@ impl PutArgs {
         let value = match self.args.get(1) {
             _ if self.ignore_value => Vec::new(),
             Some(value) => value.clone().into_vec(),
-            None => {
-                let mut value = Vec::new();
-                match stdin.read_to_end(&mut value) {
-                    Ok(read) if read > 0 => value,
-                    _ => {
-                        return Err(Error::usage(ARITY)
-                            .hint("stdin was empty; to store an empty value, pass ''"));
-                    }
-                }
-            }
+            None => read_value(stdin)?,
         };
         Ok(PutRequest {
             key: key.clone().into_vec().into(),
@@ -121,17 +112,13 @@ impl PutArgs {
 }
 
 pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
-    let value = args.if_value.clone().map(|value| value.into_vec().into());
-    let condition = Condition::of(args.if_rev, args.if_absent, value)?;
+    let condition = args.condition()?;
     let ttl = args.ttl()?;
-    if context.behavior.warns
-        && args.args.len() == 1
-        && !args.ignore_value
-        && io::stdin().is_terminal()
-    {
+    if context.behavior.warns && args.reads_stdin() && io::stdin().is_terminal() {
         write_stderr("Type the value, then press Ctrl-D. A final newline is part of the value.\n");
     }
-    let mut request = args.request(&mut io::stdin().lock())?;
+    let request = args.request(&mut io::stdin().lock())?;
+
     let session = context.connect()?;
     // The time spent waiting for stdin does not count in native mode.
     let client = session.client_with_deadline(match session.mode {
@@ -141,56 +128,71 @@ pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
     if session.behavior.warns {
         warn_of_defects(&validate_value(&request.key, &request.value));
     }
-    if let Some(ttl) = ttl {
-        request.lease = grant(ttl, &client, &session)?;
-    }
-    let id = request.lease;
-    let (response, is_rejected) = session.block_on(send(request, condition, &client, &session));
-    // If the put may have been applied, revoking its lease would delete the key.
-    if ttl.is_some()
-        && is_rejected
-        && let Err(error) = session.block_on(client.lease_revoke(LeaseRevokeRequest { id }))
-    {
-        report_failed_revoke(&error);
-    }
-    context.show(&session.output, &response?)
+    let response = match ttl {
+        Some(ttl) => put_with_ttl(request, ttl, condition, &client, &session)?,
+        None => put(request, condition, &client, &session).map_err(|failure| failure.error)?,
+    };
+    context.show(&session.output, &response)
 }
 
-fn grant(ttl: i64, client: &Client, session: &Session) -> Result<i64, Error> {
-    let grant = client.lease_grant(LeaseGrantRequest { ttl, id: 0 });
-    let lease = session.block_on(session.call("Lease/LeaseGrant", grant))?;
+fn read_value(stdin: &mut dyn Read) -> Result<Vec<u8>, Error> {
+    let mut value = Vec::new();
+    match stdin.read_to_end(&mut value) {
+        Ok(1..) => Ok(value),
+        _ => Err(Error::usage(ARITY).hint("stdin was empty; to store an empty value, pass ''")),
+    }
+}
+
+struct Failure {
+    error: Error,
+    /// The put certainly had no effect.
+    is_rejected: bool,
+}
+
+fn put(
+    request: PutRequest,
+    condition: Option<Condition>,
+    client: &Client,
+    session: &Session,
+) -> Result<PutResponse, Failure> {
+    if let Some(condition) = condition {
+        return conditional::put(request, &condition, client, session).map_err(|error| Failure {
+            is_rejected: *error.kind() == ErrorKind::ConditionFailed,
+            error,
+        });
+    }
+    let mut is_rejected = false;
+    let put = client
+        .put(request)
+        .inspect_err(|error| is_rejected = error.outcome() == Outcome::NotApplied);
+    session.run_logged(Rpc::PUT, put).map_err(|error| Failure { error, is_rejected })
+}
+
+/// Writes the key with a lease of its own.
+fn put_with_ttl(
+    request: PutRequest,
+    ttl: i64,
+    condition: Option<Condition>,
+    client: &Client,
+    session: &Session,
+) -> Result<PutResponse, Error> {
+    let lease = session.run(client.lease_grant(LeaseGrantRequest { ttl, id: 0 }))?;
     if lease.ttl > ttl {
         write_stderr(&format!(
             "note: the server raised the TTL to its minimum of {}s\n",
             lease.ttl
         ));
     }
-    Ok(lease.id)
-}
-
-/// Sends the put. Also returns whether it certainly had no effect.
-async fn send(
-    request: PutRequest,
-    condition: Option<Condition>,
-    client: &Client,
-    session: &Session,
-) -> (Result<PutResponse, Error>, bool) {
-    let Some(condition) = condition else {
-        let mut is_rejected = false;
-        let put = async {
-            let response = client.put(request).await;
-            response.inspect_err(|error| is_rejected = error.outcome() == Outcome::NotApplied)
-        };
-        return (session.call("KV/Put", put).await, is_rejected);
+    let failure = match put(PutRequest { lease: lease.id, ..request }, condition, client, session) {
+        Ok(response) => return Ok(response),
+        Err(failure) => failure,
     };
-    let key = request.key.clone();
-    let put = Request::RequestPut(request);
-    match conditional::apply(&key, &condition, put, client, session).await {
-        Ok((Some(Response::ResponsePut(put)), header)) => {
-            (Ok(PutResponse { header, ..put }), false)
+    // If the put may have been applied, revoking its lease would delete the key.
+    if failure.is_rejected {
+        let revoke = client.lease_revoke(LeaseRevokeRequest { id: lease.id });
+        if let Err(error) = session.block_on(revoke) {
+            report_failed_revoke(&error);
         }
-        Ok((_, header)) => (Ok(PutResponse { header, prev_kv: None }), false),
-        Err(error) if *error.kind() == ErrorKind::ConditionFailed => (Err(error), true),
-        Err(error) => (Err(error), false),
     }
+    Err(failure.error)
 }

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::cmd::ctl::args::{text, warn_ignored};
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::Note;
 pub(super) use crate::cmd::output::permission::RoleView;
 use crate::cmd::output::permission::prefix_end;
@@ -110,7 +110,7 @@ fn add(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthRoleAddRequest { name: name.clone() };
-    let answer = session.block_on(session.call("Auth/RoleAdd", client.role_add(request)))?;
+    let answer = session.run_logged(Rpc::ROLE_ADD, client.role_add(request))?;
     let line = format!("Role {name} created");
     context.show(&session.output, &Note { line, message: &answer })
 }
@@ -120,7 +120,7 @@ fn delete(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthRoleDeleteRequest { role: role.clone() };
-    let answer = session.block_on(session.call("Auth/RoleDelete", client.role_delete(request)))?;
+    let answer = session.run_logged(Rpc::ROLE_DELETE, client.role_delete(request))?;
     let line = format!("Role {role} deleted");
     context.show(&session.output, &Note { line, message: &answer })
 }
@@ -138,7 +138,7 @@ pub(crate) fn show(role: &str, session: &Session, context: &mut Context) -> Resu
 pub(super) fn read(role: &str, session: &Session) -> Result<AuthRoleGetResponse, Error> {
     let client = session.client_with_timeout();
     let request = AuthRoleGetRequest { role: role.to_owned() };
-    session.block_on(session.call("Auth/RoleGet", client.role_get(request)))
+    session.run_logged(Rpc::ROLE_GET, client.role_get(request))
 }
 
 fn list(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
@@ -147,7 +147,7 @@ fn list(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
     }
     let session = context.connect()?;
     let client = session.client_with_timeout();
-    let answer = session.block_on(session.call("Auth/RoleList", client.role_list()))?;
+    let answer = session.run_logged(Rpc::ROLE_LIST, client.role_list())?;
     context.show(&session.output, &answer)
 }
 
@@ -175,7 +175,7 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
         Permission { perm_type: perm_type as i32, key: key.into(), range_end: range_end.into() };
     let request = AuthRoleGrantPermissionRequest { name: role.clone(), perm: Some(perm) };
     let answer = client.role_grant_permission(request);
-    let answer = session.block_on(session.call("Auth/RoleGrantPermission", answer))?;
+    let answer = session.run_logged(Rpc::ROLE_GRANT_PERMISSION, answer)?;
     if context.behavior.warns && keys[0].as_bytes().contains(&b'*') {
         warn("* is not a wildcard in a permission, so it matches only that character");
         write_hint("to grant every key that starts with P, pass P --prefix, without the *");
@@ -206,7 +206,7 @@ fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Error> {
         range_end: range_end.clone().into(),
     };
     let answer = client.role_revoke_permission(request);
-    let answer = session.block_on(session.call("Auth/RoleRevokePermission", answer))?;
+    let answer = session.run_logged(Rpc::ROLE_REVOKE_PERMISSION, answer)?;
     let line = revoked(&role, typed.as_bytes(), &range_end);
     context.show(&session.output, &Note { line, message: &answer })
 }

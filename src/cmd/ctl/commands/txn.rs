@@ -7,7 +7,7 @@ use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
 use crate::cmd::ctl::parse::txn_file;
 use crate::cmd::ctl::parse::txn_lines::TxnReader;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::{Context, Rpc};
 use crate::cmd::output::{warn, write_stderr, write_stderr_line};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, config, formats};
@@ -80,7 +80,7 @@ fn from_file(file: &OsStr, interactive: bool, context: &mut Context) -> Result<(
     })?;
     let session = context.connect()?;
     let client = session.client_with_timeout();
-    let response = session.block_on(session.call("KV/Txn", client.txn(request)))?;
+    let response = session.run(client.txn(request))?;
     context.show(&session.output, &response)
 }
 
@@ -118,6 +118,6 @@ pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Error> {
         std::thread::sleep(super::del::GRACE);
     }
     let client = session.client_with_timeout();
-    let response = session.block_on(session.call("KV/Txn", client.txn(request)))?;
+    let response = session.run_logged(Rpc::TXN, client.txn(request))?;
     context.show(&session.output, &response)
 }

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::role;
 use crate::analysis::json::member;
 use crate::cmd::ctl::args::text;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::permission::UserView;
 use crate::cmd::output::{Format, Note, write_stderr_line};
 use crate::cmd::{Error, Mode, formats, password};
@@ -154,8 +154,7 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
         options: Some(UserAddOptions { no_password: args.no_password }),
         ..Default::default()
     };
-    let answer = session.call("Auth/UserAdd", client.user_add(request));
-    let answer = session.block_on(answer)?;
+    let answer = session.run_logged(Rpc::USER_ADD, client.user_add(request))?;
     let line = format!("User {name} created");
     context.show(&session.output, &Note { line, message: &answer })
 }
@@ -228,8 +227,7 @@ fn delete(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserDeleteRequest { name: name.clone() };
-    let answer = session.call("Auth/UserDelete", client.user_delete(request));
-    let answer = session.block_on(answer)?;
+    let answer = session.run_logged(Rpc::USER_DELETE, client.user_delete(request))?;
     let line = format!("User {name} deleted");
     context.show(&session.output, &Note { line, message: &answer })
 }
@@ -239,8 +237,7 @@ fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let request = AuthUserGetRequest { name: name.clone() };
     let client = session.client_with_timeout();
-    let answer = session.call("Auth/UserGet", client.user_get(request));
-    let answer = session.block_on(answer)?;
+    let answer = session.run_logged(Rpc::USER_GET, client.user_get(request))?;
     if !args.detail {
         return context.show(&session.output, &UserView { user: &name, response: &answer });
     }
@@ -279,7 +276,7 @@ fn list(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     }
     let session = context.connect()?;
     let client = session.client_with_timeout();
-    let answer = session.block_on(session.call("Auth/UserList", client.user_list()))?;
+    let answer = session.run_logged(Rpc::USER_LIST, client.user_list())?;
     context.show(&session.output, &answer)
 }
 
@@ -298,7 +295,7 @@ fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Error> {
     let client = session.client_with_timeout();
     let request = AuthUserChangePasswordRequest { name, password, ..Default::default() };
     let answer = client.user_change_password(request);
-    let answer = session.block_on(session.call("Auth/UserChangePassword", answer))?;
+    let answer = session.run_logged(Rpc::USER_CHANGE_PASSWORD, answer)?;
     context.show(&session.output, &Note { line: "Password updated".to_owned(), message: &answer })
 }
 
@@ -313,8 +310,7 @@ fn grant(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserGrantRoleRequest { user: user.clone(), role: role.clone() };
-    let answer = session.call("Auth/UserGrantRole", client.user_grant_role(request));
-    let answer = session.block_on(answer)?;
+    let answer = session.run_logged(Rpc::USER_GRANT_ROLE, client.user_grant_role(request))?;
     let line = format!("Role {role} is granted to user {user}");
     context.show(&session.output, &Note { line, message: &answer })
 }
@@ -330,8 +326,7 @@ fn revoke(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserRevokeRoleRequest { name: name.clone(), role: role.clone() };
-    let answer = session.call("Auth/UserRevokeRole", client.user_revoke_role(request));
-    let answer = session.block_on(answer)?;
+    let answer = session.run_logged(Rpc::USER_REVOKE_ROLE, client.user_revoke_role(request))?;
     let line = format!("Role {role} is revoked from user {name}");
     context.show(&session.output, &Note { line, message: &answer })
 }

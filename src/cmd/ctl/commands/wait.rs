@@ -60,7 +60,7 @@ pub(in crate::cmd::ctl) fn run(args: &WaitArgs, context: &mut Context) -> Result
     let client = session.client_with_timeout();
     let started = Instant::now();
     // The first read is not retried, so that a wrong endpoint is an error and not an endless wait.
-    let first = session.block_on(session.call("KV/Range", client.range(RangeRequest::new(key))))?;
+    let first = session.run(client.range(RangeRequest::new(key)))?;
     if first.kvs.is_empty() && key.contains(&b'*') {
         warn("* is not a wildcard here; `ekctl watch --glob` follows a pattern");
     }

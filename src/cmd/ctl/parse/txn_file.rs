@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use serde::Deserialize;
 
-use crate::cmd::ctl::commands::put::lease_id;
+use crate::cmd::ctl::commands::lease::lease_id;
 use crate::cmd::output::decode_base64;
 use crate::cmd::output::permission::prefix_end;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};

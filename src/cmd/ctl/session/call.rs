@@ -7,7 +7,7 @@ use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use super::attempt_log::{NEVER_READY, balancer_text, log_attempt, target};
 use super::leader::MIN_PROBE_TIMEOUT;
-use super::{Behavior, CommandRuntime};
+use super::{Behavior, CommandRuntime, Rpc};
 use crate::client::{self, Cause, Client, Identity, LoggedIn};
 use crate::cmd::config::connection::Sources;
 use crate::cmd::ctl::globals::Globals;
@@ -71,7 +71,6 @@ impl Session {
 
     /// Like `log_in`, for use inside the runtime.
     pub(crate) async fn log_in_async(&self) -> Result<(), Error> {
-        const METHOD: &str = "Auth/Authenticate";
         if !self.behavior.logs_in_early || !self.logs_in {
             return Ok(());
         }
@@ -79,31 +78,81 @@ impl Session {
             Ok(LoggedIn::NotEnabled) => {
                 let error = "rpc error: code = FailedPrecondition desc = \
                              etcdserver: authentication is not enabled";
-                self.log_attempt(METHOD, self.client.endpoints().first(), error);
+                self.log_attempt(Rpc::AUTHENTICATE, self.client.endpoints().first(), error);
                 Ok(())
             }
             Ok(_) => Ok(()),
-            Err(error) => Err(self.failed(METHOD, &error).with_exit(Exit::BadConnection)),
+            Err(error) => {
+                Err(self.failed(Rpc::AUTHENTICATE, &error).with_exit(Exit::BadConnection))
+            }
         }
     }
 
-    /// Awaits a request. A failure is logged as etcd's client logs it, and becomes a message.
-    pub(crate) async fn call<T>(
+    /// Runs the requests of a command or flag that etcdctl lacks. A failure becomes a message.
+    pub(crate) fn run<T>(
         &self,
-        method: &str,
-        call: impl Future<Output = Result<T, client::Error>>,
+        request: impl Future<Output = Result<T, client::Error>>,
+    ) -> Result<T, Error> {
+        self.block_on(self.run_async(request))
+    }
+
+    /// Like `run`, for use inside the runtime.
+    pub(crate) async fn run_async<T>(
+        &self,
+        request: impl Future<Output = Result<T, client::Error>>,
+    ) -> Result<T, Error> {
+        debug_assert!(!self.behavior.logs_as_clientv3, "compatibility mode needs `run_logged`");
+        match request.await {
+            Ok(reply) => Ok(reply),
+            Err(error) => Err(self.convert(None, error).await),
+        }
+    }
+
+    /// Runs a request that etcdctl also sends. Compatibility mode logs a failure as etcdctl does.
+    pub(crate) fn run_logged<T>(
+        &self,
+        rpc: Rpc,
+        request: impl Future<Output = Result<T, client::Error>>,
+    ) -> Result<T, Error> {
+        self.block_on(self.run_logged_async(rpc, request))
+    }
+
+    /// Like `run_logged`, for use inside the runtime.
+    pub(crate) async fn run_logged_async<T>(
+        &self,
+        rpc: Rpc,
+        request: impl Future<Output = Result<T, client::Error>>,
     ) -> Result<T, Error> {
         self.attempts.store(0, Ordering::Relaxed);
-        let error = match call.await {
-            Ok(answer) => return Ok(answer),
-            Err(error) => self.explained(error).await,
-        };
-        Err(match &error {
-            client::Error::Login(_) => {
-                self.failed("Auth/Authenticate", &error).with_exit(Exit::BadConnection)
-            }
-            _ => self.failed(method, &error),
-        })
+        match request.await {
+            Ok(reply) => Ok(reply),
+            Err(error) => Err(self.convert(Some(rpc), error).await),
+        }
+    }
+
+    /// Like `run_logged_async`, with the name of the RPC.
+    pub(crate) async fn call<T>(
+        &self,
+        method: &'static str,
+        request: impl Future<Output = Result<T, client::Error>>,
+    ) -> Result<T, Error> {
+        self.run_logged_async(Rpc(method), request).await
+    }
+
+    /// Converts the error of a request that has already ended, as `run` would.
+    pub(crate) fn explain_request(&self, error: client::Error) -> Error {
+        self.block_on(self.convert(None, error))
+    }
+
+    async fn convert(&self, rpc: Option<Rpc>, error: client::Error) -> Error {
+        let error = self.explained(error).await;
+        if matches!(error, client::Error::Login(_)) {
+            return self.failed(Rpc::AUTHENTICATE, &error).with_exit(Exit::BadConnection);
+        }
+        match rpc {
+            Some(rpc) => self.failed(rpc, &error),
+            None => self.advise(&error),
+        }
     }
 
     /// With `--wait-for-ready`, waits for an endpoint to respond, up to `--command-timeout`.
@@ -111,7 +160,7 @@ impl Session {
     /// Call this before a step that has a shorter timeout of its own, or that does not retry.
     pub(crate) async fn wait_until_ready(&self) -> Result<(), Error> {
         if self.globals.wait_for_ready {
-            self.call("Maintenance/Status", self.client.within(self.timeout()).view()).await?;
+            self.run_async(self.client.within(self.timeout()).view()).await?;
         }
         Ok(())
     }
@@ -119,9 +168,19 @@ impl Session {
     /// Sends a read that etcd answers from a member's local state, however old that is.
     ///
     /// Native mode first finds a member that is current. If there is none, it warns.
+    pub(crate) fn run_current<T>(
+        &self,
+        rpc: Rpc,
+        client: &Client,
+        read: impl AsyncFn(&Client) -> Result<T, client::Error>,
+    ) -> Result<T, Error> {
+        self.block_on(self.call_current(rpc.0, client, read))
+    }
+
+    /// Like `run_current`, for use inside the runtime.
     pub(crate) async fn call_current<T>(
         &self,
-        method: &str,
+        method: &'static str,
         client: &Client,
         read: impl AsyncFn(&Client) -> Result<T, client::Error>,
     ) -> Result<T, Error> {
@@ -181,10 +240,10 @@ impl Session {
     }
 
     /// Logs a failed unary request and converts its error.
-    pub(crate) fn failed(&self, method: &str, error: &client::Error) -> Error {
+    pub(crate) fn failed(&self, rpc: Rpc, error: &client::Error) -> Error {
         if self.behavior.logs_as_clientv3 {
             let (endpoint, text) = self.attempt(error);
-            self.log_attempt(method, endpoint.as_ref(), &text);
+            self.log_attempt(rpc, endpoint.as_ref(), &text);
         }
         self.advise(error)
     }
@@ -276,13 +335,13 @@ impl Session {
     }
 
     /// Logs the last attempt of a call.
-    fn log_attempt(&self, method: &str, endpoint: Option<&String>, error: &str) {
+    fn log_attempt(&self, rpc: Rpc, endpoint: Option<&String>, error: &str) {
         if !self.behavior.logs_as_clientv3 {
             return;
         }
         let first = self.client.endpoints().first().cloned().unwrap_or_default();
         let peer = endpoint.and_then(|endpoint| self.client.peer(endpoint));
-        let method = format!("/etcdserverpb.{method}");
+        let method = rpc.path();
         let number = self.attempts.swap(0, Ordering::Relaxed);
         log_attempt(self.logger, &target(&first, &self.attempts), peer, &method, number, error);
     }

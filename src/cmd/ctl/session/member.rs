@@ -47,7 +47,7 @@ impl MemberRef {
         session.block_on(async {
             loop {
                 let list = client.real_member_list(MemberListRequest { linearizable: false });
-                let members = match session.call("Cluster/MemberList", list).await {
+                let members = match session.run_async(list).await {
                     Ok(list) => list.members,
                     Err(failure) => return as_id.ok_or(failure),
                 };
@@ -91,9 +91,9 @@ impl Setup {
     ) -> Result<Result<Vec<(String, u64)>, Error>, Error> {
         let client = session.client.within(session.timeout().min(MAX_LOOKUP_TIMEOUT));
         let client = client.wait_for_ready(false);
-        let topology = session.call("Maintenance/Status", Topology::discover(&client)).await?;
+        let topology = session.run_async(Topology::discover(&client)).await?;
         if let Some(error) = &topology.list_error {
-            let failure = session.failed("Cluster/MemberList", error);
+            let failure = session.advise(error);
             return Err(
                 failure.map_text(|text| format!("--member: cannot list the members: {text}"))
             );

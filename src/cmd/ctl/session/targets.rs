@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::{CommandRuntime, Context, Setup};
+use super::{CommandRuntime, Context, Rpc, Setup};
 use crate::client::members::{OUTSIDE_HINT, Topology, display_name, is_outside};
 use crate::cmd::output::write_stderr_line;
 use crate::cmd::{Error, Exit, Mode};
@@ -77,13 +77,13 @@ impl Setup {
         session.log_in().map_err(|failure| failure.with_exit(Exit::Error))?;
         let client = session.client.within(session.timeout());
         let request = MemberListRequest { linearizable: true };
-        let list = session.call("Cluster/MemberList", async {
+        let reply = session.run_logged(Rpc::MEMBER_LIST, async {
             match self.mode {
                 Mode::Compat => client.member_list(request).await,
                 Mode::Native => client.real_member_list(request).await,
             }
         });
-        let list = session.block_on(list).map_err(|failure| {
+        let list = reply.map_err(|failure| {
             failure.map_text(|text| {
                 format!("failed to fetch endpoints from etcd cluster member list: {text}")
             })
@@ -96,8 +96,7 @@ impl Setup {
             let urls = list.members.into_iter().flat_map(|member| member.client_ur_ls);
             return Ok(urls.map(Target::at).collect());
         }
-        let located = session.call("Maintenance/Status", Topology::locate_all(&client, list));
-        let located = session.block_on(located)?;
+        let located = session.run(Topology::locate_all(&client, list))?;
         let is_outside = is_outside(located.iter().map(|(_, location)| location));
         if is_outside {
             let text = "this machine is outside the cluster's network, so it cannot use the members' own URLs";

@@ -275,11 +275,10 @@ fn send(
     session.block_on(async {
         let mut stop = Stop::listen()?;
         for change in changes {
-            let method = format!("Auth/{}", change.method());
             tokio::select! {
                 biased;
                 () = stop.wanted() => return Err(Error::with(Exit::Status(130), "interrupted")),
-                sent = session.call(&method, change.send(&client, passwords)) => sent?,
+                sent = session.run_async(change.send(&client, passwords)) => sent?,
             }
             *applied += 1;
             progress.update(*applied as u64, changes.len() as u64);

@@ -17,7 +17,7 @@ use crate::ops::auth::Caller;
 pub(super) fn run(context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_timeout();
-    let caller = session.block_on(session.call("Auth/UserGet", Caller::read(&client)))?;
+    let caller = session.run(Caller::read(&client))?;
     let login = match &client.config().identity {
         _ if !caller.auth_enabled => "none",
         Identity::Token(_) => "token",

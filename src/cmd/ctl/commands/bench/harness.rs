@@ -34,8 +34,7 @@ impl Harness {
         let mut endpoints = session.client.endpoints();
         if endpoints.len() > 1 {
             let choice = session.client.within(session.timeout());
-            let ranked =
-                session.block_on(session.call("Maintenance/Status", choice.choose_member()))?;
+            let ranked = session.run(choice.choose_member())?;
             endpoints
                 .retain(|url| ranked.iter().any(|it| it.endpoint == *url && it.is_in_cluster()));
         }

@@ -32,8 +32,7 @@ pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> 
             let mut leases = Vec::new();
             for client in &harness.clients {
                 let request = LeaseGrantRequest { ttl: TTL, id: 0 };
-                leases
-                    .push(session.call("Lease/LeaseGrant", client.lease_grant(request)).await?.id);
+                leases.push(session.run_async(client.lease_grant(request)).await?.id);
             }
             let free = Rc::new(RefCell::new(leases.clone()));
             let load = async move |client: &Client, _turn: u64| {
@@ -47,7 +46,7 @@ pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> 
             let samples = harness.drive(turns, args.total, load).await;
             for id in leases {
                 let request = LeaseRevokeRequest { id };
-                session.call("Lease/LeaseRevoke", session.client.lease_revoke(request)).await?;
+                session.run_async(session.client.lease_revoke(request)).await?;
             }
             Ok(samples)
         }))

@@ -80,14 +80,13 @@ async fn compact(harness: &Harness, every: Duration, delta: i64) -> Error {
     loop {
         tokio::time::sleep(every).await;
         let request = RangeRequest::new("foo");
-        let revision = match harness.session.call("KV/Range", client.range(request)).await {
+        let revision = match harness.session.run_async(client.range(request)).await {
             Ok(reply) => reply.header.unwrap_or_default().revision - delta,
             Err(failure) => return failure,
         };
         if revision > 0 {
             let request = CompactionRequest { revision, physical: false };
-            if let Err(failure) = harness.session.call("KV/Compact", client.compact(request)).await
-            {
+            if let Err(failure) = harness.session.run_async(client.compact(request)).await {
                 return failure;
             }
         }
@@ -101,12 +100,9 @@ fn hash(harness: &Harness, context: &mut Context) -> Result<(), Error> {
     let client = harness.session.client.at(&endpoint);
     let began = std::time::Instant::now();
     let request = HashKvRequest { revision: 0 };
-    let hash = harness
-        .session
-        .block_on(harness.session.call("Maintenance/HashKV", client.hash_kv(request)))?;
+    let hash = harness.session.run(client.hash_kv(request))?;
     let took = GoDuration::from(began.elapsed());
-    let status =
-        harness.session.block_on(harness.session.call("Maintenance/Status", client.status()))?;
+    let status = harness.session.run(client.status())?;
     let size = humanize(u64::try_from(status.db_size).unwrap_or_default());
     // Keep this text out of JSON output.
     let text = format!(

@@ -103,7 +103,7 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Error> {
         if locker != Locker::Nothing {
             for client in &harness.clients {
                 let session = Session::new(client, TTL);
-                sessions.push(harness.session.call("Lease/LeaseGrant", session).await?);
+                sessions.push(harness.session.run_async(session).await?);
             }
         }
         let free = Rc::new(RefCell::new(sessions));
@@ -135,7 +135,7 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Error> {
         };
         let samples = harness.drive(Turns::new(args.total, args.rate), args.total, load).await;
         for session in free.take() {
-            harness.session.call("Lease/LeaseRevoke", session.close()).await?;
+            harness.session.run_async(session.close()).await?;
         }
         Ok::<_, Error>(samples)
     }))?;

@@ -163,7 +163,7 @@ impl Arrivals {
 /// Returns the current revision. Watches start after it, so that none has to fetch its own.
 async fn revision(harness: &Harness) -> Result<i64, Error> {
     let request = RangeRequest { key: "foo".into(), limit: 1, ..Default::default() };
-    let found = harness.session.call("KV/Range", harness.session.client.range(request)).await?;
+    let found = harness.session.run_async(harness.session.client.range(request)).await?;
     Ok(found.header.unwrap_or_default().revision)
 }
 

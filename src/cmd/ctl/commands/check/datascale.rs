@@ -12,7 +12,7 @@ use super::{
 };
 use crate::client::Client;
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::quote::quote;
 use crate::cmd::{Error, Exit};
 use crate::pb::etcdserverpb::PutRequest;
@@ -56,7 +56,7 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Err
 
     let after = memory(&session, "after", context)?;
     let deleted = session.client.delete_range(delete_all(&prefix));
-    let deleted = session.block_on(session.call("KV/DeleteRange", deleted))?;
+    let deleted = session.run_logged(Rpc::DELETE_RANGE, deleted)?;
     if args.auto_compact {
         compact(deleted.header.unwrap_or_default().revision, &session, context)?;
     }

@@ -64,10 +64,10 @@ fn open(cluster: &ClusterContext, context: &Context) -> Result<Session, Error> {
 fn ask(cluster: &ClusterContext, session: &Session) -> Result<(Identity, bool), Error> {
     let client = session.client.wait_for_ready(false).within(TIMEOUT);
     session.block_on(async {
-        let view = session.call("Maintenance/Status", client.view()).await?;
+        let view = session.run_async(client.view()).await?;
         let list = client.member_list(MemberListRequest::default()).await;
         if cluster.password_file.is_some() && list.is_err() {
-            session.call("Auth/Authenticate", client.log_in()).await?;
+            session.run_async(client.log_in()).await?;
         }
         let members = list.map(|list| list.members).unwrap_or_default();
         let own = members.iter().find(|member| member.id == view.member_id);

@@ -56,7 +56,7 @@ pub(super) fn delete(
                 warn(format_args!("skipped {}: {reason}", escape(&change.key)));
             }
         };
-        session.block_on(session.call("KV/Txn", writer.write(changes.collect(), &mut done)))?;
+        session.run(writer.write(changes.collect(), &mut done))?;
         all.header.get_or_insert_default().revision = writer.revision();
         Ok(())
     });

@@ -81,7 +81,7 @@ fn delete(
         Targets::Ranges(scopes) => {
             let client = session.client_with_timeout();
             let deletion = ranges::delete(scopes, args.prev_kv, &mut all, &mut written, &client);
-            session.block_on(session.call("KV/Txn", deletion)).map(|()| 0)
+            session.run(deletion).map(|()| 0)
         }
     };
     let skipped = match result {

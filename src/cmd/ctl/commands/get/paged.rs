@@ -19,8 +19,8 @@ pub(crate) async fn show(
 ) -> Result<bool, Error> {
     let page_size = i64::try_from(page_size).ok().filter(|size| *size > 0);
     let open = RangeReader::open(client, request, page_size);
-    let mut reader = session.call("KV/RangeStream", open).await?;
-    let mut chunk = session.call("KV/Range", reader.next()).await?;
+    let mut reader = session.run_async(open).await?;
+    let mut chunk = session.run_async(reader.next()).await?;
     let out = &mut context.out;
     let header = chunk.as_ref().and_then(|chunk| chunk.header.as_ref());
     let mut writer = RangeWriter::begin(output, header, out)?;
@@ -32,7 +32,7 @@ pub(crate) async fn show(
             None => writer.pairs(&pairs, out)?,
         }
         drop(pairs);
-        let next = session.call("KV/Range", reader.next()).await;
+        let next = session.run_async(reader.next()).await;
         chunk = next.map_err(|failure| with_resume_hint(failure, &reader))?;
     }
     writer.end(reader.more(), reader.count(), out)?;

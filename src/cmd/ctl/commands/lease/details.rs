@@ -30,7 +30,7 @@ pub(super) fn list(context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format);
     let client = session.client_with_timeout();
-    let leases = session.block_on(session.call("Lease/LeaseLeases", read_all(&client)));
+    let leases = session.run(read_all(&client));
     let leases = leases.map_err(|failure| failure.with_exit(Exit::BadConnection))?;
     if session.output.format == Format::Ndjson {
         return Ok(leases

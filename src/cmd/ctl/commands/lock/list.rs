@@ -47,14 +47,14 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
         };
         let mut pages = client.pages(request, None).expect("the range is in ascending key order");
         let mut found = Vec::new();
-        while let Some(page) = session.call("KV/Range", pages.next()).await? {
+        while let Some(page) = session.run_async(pages.next()).await? {
             found.extend(page.kvs.into_iter().filter_map(contender));
         }
         sort_into_queues(&mut found);
         for each in &mut found {
             let request = LeaseTimeToLiveRequest { id: each.lease, keys: false };
             let lease = client.lease_time_to_live(request);
-            each.left = session.call("Lease/LeaseTimeToLive", lease).await?.ttl;
+            each.left = session.run_async(lease).await?.ttl;
         }
         Ok::<_, Error>(found)
     })?;

@@ -35,10 +35,8 @@ impl Target {
             }
         }
         let client = session.client_with_timeout();
-        let reads =
-            session.block_on(session.call("KV/Range", readable_scopes(&client, &selector)))?;
-        let watches =
-            session.block_on(session.call("KV/Range", scopes_to_watch(&client, &reads)))?;
+        let reads = session.run(readable_scopes(&client, &selector))?;
+        let watches = session.run(scopes_to_watch(&client, &reads))?;
         Ok(Self {
             reads: reads.iter().map(range_of).collect(),
             watches: watches.iter().map(range_of).collect(),
