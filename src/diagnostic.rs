@@ -26,6 +26,11 @@ impl Diagnostic {
         format!("hint: {hint}").into()
     }
 
+    /// A note that does not belong to another message.
+    pub(crate) fn lone_note(note: impl Display) -> Self {
+        format!("note: {note}").into()
+    }
+
     pub(crate) fn hint(self, hint: impl Display) -> Self {
         self.hints([hint])
     }

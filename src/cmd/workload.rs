@@ -2,8 +2,9 @@
 
 use std::ffi::OsString;
 
-use super::output::{warn, write_stderr};
+use super::output::warn;
 use super::{Error, Exit, config};
+use crate::cmd::output::write_note;
 use crate::container::{self, Container, Origin, Runner, Selector, Service, Workload};
 use crate::deployment;
 use crate::diagnostic::Diagnostic;
@@ -69,7 +70,7 @@ pub(super) fn warn_about_repeated_targets(words: &[OsString]) {
 /// Says which container a name was taken for, unless that is obvious.
 pub(super) fn report_choice(workload: &Workload) {
     if let Workload::Container(Container { note: Some(note), .. }) = workload {
-        write_stderr(&format!("note: {note}\n"));
+        write_note(note);
     }
 }
 

@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use super::{KubernetesPrinter, count, escape};
 use crate::analysis::Selector;
-use crate::cmd::output::{Format, OutputOptions, Show, json, kv, stderr, warn};
+use crate::cmd::output::{Format, OutputOptions, Show, json, kv, warn, write_note};
 use crate::inspect::GetRequest;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
 use crate::pb::mvccpb::KeyValue;
@@ -17,10 +17,9 @@ pub(crate) fn warn_compacted<R>(found: &DeletedKeys<R>, compacted: i64) {
         let keys = count(found.compacted, "deleted key");
         warn(format_args!("left out {keys} whose last value was compacted"));
     } else if found.count == 0 && compacted > 0 {
-        let _ = writeln!(
-            stderr(),
-            "note: keys deleted up to revision {compacted} were compacted; try an older snapshot"
-        );
+        write_note(format_args!(
+            "keys deleted up to revision {compacted} were compacted; try an older snapshot"
+        ));
     }
 }
 

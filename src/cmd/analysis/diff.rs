@@ -15,7 +15,7 @@ use crate::analysis::{
 };
 use crate::cmd::Exit;
 use crate::cmd::output::diff::{color_of, write_marked};
-use crate::cmd::output::{Color, warn, write_stderr_line, yaml};
+use crate::cmd::output::{Color, warn, write_note, write_stderr_line, yaml};
 use crate::cmd::selection::SelectorArgs;
 use crate::inspect::analysis::Divergence;
 use crate::key_file::seed::Verify;
@@ -243,8 +243,8 @@ impl DiffPrinter<'_> {
         // Whoever goes back to A because of its extra keys loses these.
         if totals.removed > 0 && !examples.is_empty() {
             let DiffTotals { added, changed, .. } = ignored;
-            write_stderr_line(format!(
-                "note: --removed ignores {added} added and {changed} changed, such as:"
+            write_note(format_args!(
+                "--removed ignores {added} added and {changed} changed, such as:"
             ));
             examples.into_iter().for_each(write_stderr_line);
         }

@@ -336,7 +336,7 @@ impl Export<'_> {
     }
 
     fn report(&self, findings: &Findings) -> Result<(), SourceError> {
-        findings.rewound.print("note: exported an earlier revision of");
+        findings.rewound.print(Diagnostic::lone_note("exported an earlier revision of"));
         findings
             .terminating
             .print(Diagnostic::warning("after an import, Kubernetes will again delete"));

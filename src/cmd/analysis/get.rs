@@ -5,10 +5,10 @@ use std::slice;
 
 use bytes::Bytes;
 
+use super::KubernetesPrinter;
 use super::deleted::{DeletedView, has_exact_keys, warn_compacted};
-use super::{KubernetesPrinter, note};
 use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source, SourceError, sort_and_limit};
-use crate::cmd::output::{OutputOptions, RangeWriter, ShowError, write_count};
+use crate::cmd::output::{OutputOptions, RangeWriter, ShowError, write_count, write_note};
 use crate::cmd::selection::Coverage;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys, arrange};
 use crate::inspect::{GetRequest, Order, SortBy};
@@ -134,8 +134,8 @@ impl Get<'_> {
         let found = arrange(all, request, load)?;
         warn_compacted(&found, 0);
         if found.count == 0 {
-            note(
-                "note: found no deleted keys; those deleted before the last compaction need a backup",
+            write_note(
+                "found no deleted keys; those deleted before the last compaction need a backup",
             );
         }
         let view = DeletedView { revision: self.header.revision, load, request, found, printer };

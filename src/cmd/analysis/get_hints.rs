@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
 use super::escape;
-use crate::cmd::output::{stderr, write_hint, write_stderr_line};
+use crate::cmd::output::{write_hint, write_note, write_stderr_line};
 use crate::cmd::selection::RangeArgs;
 use crate::cmd::{Error, Output};
 use crate::diagnostic::Diagnostic;
@@ -61,7 +61,7 @@ fn quote_key(key: &[u8]) -> String {
 
 /// Explains an empty result of two arguments, which may have been meant as two keys.
 pub(crate) fn empty_range(start: &[u8], end: &[u8]) {
-    super::note("note: no keys match; two arguments are the start and the end of a range");
+    write_note("no keys match; two arguments are the start and the end of a range");
     let [start, end] = [start, end].map(quote_key);
     write_hint(format_args!("to read both keys, use --exact-key {start} --exact-key {end}"));
 }
@@ -69,17 +69,14 @@ pub(crate) fn empty_range(start: &[u8], end: &[u8]) {
 /// Explains an empty result. `key` is the single key, or else the start of the range.
 pub(crate) fn not_found(key: &[u8], is_single: bool) {
     if let Some(hint) = glob_hint(key) {
-        super::note("note: no keys match, and * is not a wildcard");
+        write_note("no keys match, and * is not a wildcard");
         return write_hint(hint);
     }
     if !is_single {
-        return super::note("note: no keys match");
+        return write_note("no keys match");
     }
     let key = escape(key);
-    let _ = writeln!(
-        stderr(),
-        "note: key {key} not found; add --prefix for the keys that start with it"
-    );
+    write_note(format_args!("key {key} not found; add --prefix for the keys that start with it"));
 }
 
 /// Suggests a decoded format if a terminal received an escaped Kubernetes object.

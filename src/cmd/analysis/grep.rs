@@ -9,10 +9,10 @@ use std::sync::{Mutex, PoisonError};
 use serde_json::{Value, json};
 
 use super::tally::Tally;
-use super::{KubernetesArgs, SummaryFormat, check_revision, count, escape, load_decoder, note};
+use super::{KubernetesArgs, SummaryFormat, check_revision, count, escape, load_decoder};
 use crate::analysis::json::member;
 use crate::analysis::{Fetch, Found, MatchOptions, Matcher, Selector, Source, SourceError};
-use crate::cmd::output::{Color, color, escape_controls};
+use crate::cmd::output::{Color, color, escape_controls, write_note};
 use crate::cmd::selection::{Coverage, SelectorArgs};
 use crate::cmd::{Exit, Mode, Progress};
 use crate::diagnostic::Diagnostic;
@@ -237,11 +237,11 @@ impl Grep<'_> {
             coverage.warn();
         }
         if has_hidden {
-            note("note: pass --show-managed-fields to see the matches in metadata.managedFields");
+            write_note("pass --show-managed-fields to see the matches in metadata.managedFields");
         }
         if let (secrets @ 1.., false) = (masked.into_inner(), flags.quiet) {
-            note(format_args!(
-                "note: pass --show-secrets to search the data of {}",
+            write_note(format_args!(
+                "pass --show-secrets to search the data of {}",
                 count(secrets, "Secret")
             ));
         }

@@ -6,11 +6,12 @@ use std::io::{self, IsTerminal, Write};
 use super::who::{write_unproven_json, write_unproven_text};
 use super::{
     ChangeTable, FindWho, KubernetesArgs, KubernetesFormat, KubernetesPrinter, escape, get_hints,
-    load_decoder, note,
+    load_decoder,
 };
 use crate::analysis::{KeyHistory, Recent, Scope, Selector, SourceError};
 use crate::cmd::output::{
-    Color, Format, OutputOptions, Show, diff, json, kv, warn, write_hint, write_stderr_line,
+    Color, Format, OutputOptions, Show, diff, json, kv, warn, write_hint, write_note,
+    write_stderr_line,
 };
 use crate::cmd::selection::{Positional, SelectorArgs};
 use crate::diagnostic::Diagnostic;
@@ -210,7 +211,7 @@ impl HistoryView<'_> {
     /// Prints that notice on stderr, for the formats that have no place for it.
     fn note_compaction(&self) {
         if let Some(notice) = self.compaction_notice() {
-            note(format_args!("note: {notice}"));
+            write_note(notice);
         }
     }
 
@@ -254,7 +255,7 @@ impl Show for HistoryView<'_> {
     fn table(&self, out: &mut dyn Write) -> io::Result<()> {
         self.note_compaction();
         if self.history.len == 0 {
-            note("note: no changes match");
+            write_note("no changes match");
             self.style.empty_hint.iter().for_each(write_hint);
         }
         let mut table = ChangeTable::new(&self.style.root);

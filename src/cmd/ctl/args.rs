@@ -8,7 +8,7 @@ use tokio::time::Instant;
 
 use super::session::{Behavior, Rpc, Session};
 use crate::client::{self, RecipeError, Session as Lease};
-use crate::cmd::output::{warn, write_stderr};
+use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
@@ -80,8 +80,8 @@ pub(crate) fn recipe_failure(error: &RecipeError, session: &Session) -> Error {
 /// Reports a failed revocation, unless the lease no longer exists.
 pub(crate) fn report_failed_revoke(error: &client::Error) {
     if !error.is(errors::LEASE_NOT_FOUND) {
-        write_stderr(&format!(
-            "note: could not revoke the lease, so it will expire on its own: {error}\n"
+        write_note(format_args!(
+            "could not revoke the lease, so it will expire on its own: {error}"
         ));
     }
 }

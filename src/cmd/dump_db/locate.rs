@@ -11,7 +11,7 @@ use super::errors::expect_no_problems;
 use super::row::{open_rows, quoted};
 use super::{DumpError, Form, Job, failure, format};
 use crate::cmd::offline::describe_unapplied;
-use crate::cmd::output::{Color, fit, table, write_stderr_line};
+use crate::cmd::output::{Color, fit, table, write_note};
 use crate::inspect::db::{KeyRow, KeyRows};
 use crate::inspect::logs::find_put_after;
 use crate::inspect::{applied, unapplied, with_database};
@@ -30,7 +30,7 @@ pub(super) fn run(job: &Job, args: &[OsString], out: &mut dyn Write) -> Result<(
         && let Some(beyond) = unapplied(input.path(), None, index)
         && let Some(message) = describe_unapplied(&beyond)
     {
-        write_stderr_line(format_args!("note: {}", job.display(message)));
+        write_note(job.display(message));
     }
     if found.rows.is_empty() {
         expect_no_problems(&found.problems)?;

@@ -10,6 +10,7 @@ use crate::cmd::analysis::{key_file_hint, may_be_error_message, misnamed_map};
 use crate::cmd::input::InputArgs;
 use crate::cmd::output::escape_controls;
 use crate::cmd::{Error, Exit, Mode};
+use crate::diagnostic::Diagnostic;
 use crate::input::Options;
 use crate::inspect::Opening;
 use crate::inspect::analysis::{FileSource, Rows};
@@ -61,8 +62,8 @@ impl KeyInput {
             return Err(Error::new(format_args!("{name}: {reason}")).hint(hint));
         }
         if may_be_error_message(&file, &name) {
-            reader
-                .note(format_args!("note: {name} is not a snapshot; reading it as a map of keys"));
+            let text = format!("{name} is not a snapshot; reading it as a map of keys");
+            reader.note(Diagnostic::lone_note(text));
         }
         if let Some(doubts) = file.doubts() {
             reader.warn(format_args!("{name}: {doubts}"));

@@ -36,8 +36,8 @@ pub use range::RangeWriter;
 pub(crate) use range::write_count;
 pub use stdout::Output;
 pub(crate) use terminal::{
-    Escaping, escape_for_terminal, escape_stderr, stderr, warn, write_hint, write_stderr,
-    write_stderr_line,
+    Escaping, escape_for_terminal, escape_stderr, stderr, warn, write_hint, write_note,
+    write_stderr, write_stderr_line,
 };
 pub use text::{escape_controls, humanize};
 pub(crate) use text::{printable_bytes, single_line};

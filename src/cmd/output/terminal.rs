@@ -202,6 +202,11 @@ pub(crate) fn warn(text: impl Display) {
     write_stderr_line(escape_controls(&Diagnostic::warning(text).to_string()));
 }
 
+/// Prints a note on stderr.
+pub(crate) fn write_note(note: impl Display) {
+    write_stderr_line(Diagnostic::lone_note(note));
+}
+
 /// Prints a hint on stderr.
 pub(crate) fn write_hint(hint: impl Display) {
     write_stderr_line(escape_controls(&Diagnostic::lone_hint(hint).to_string()));

@@ -4,6 +4,7 @@ use std::ffi::OsString;
 
 use super::{Grammar, Message};
 use crate::cmd::Exit;
+use crate::diagnostic::Diagnostic;
 
 /// The flag that reserves exit code 1 for results.
 const STRICT_EXIT: &str = "strict-exit";
@@ -30,10 +31,11 @@ impl Grammar<'_> {
             _ if is_strict => message.exit = Exit::BadArgs,
             "diff" | "grep" => message.exit = Exit::CannotTell,
             "verify" | "doctor" | "salvage" | "members" | "snap" if has_flag => {
-                message.stderr.push_str(
-                    "note: nothing was checked; with --strict-exit, a usage error exits with 128 \
-                     instead of 1\n",
+                let note = Diagnostic::lone_note(
+                    " nothing was checked; with --strict-exit, a usage error exits with 128 \
+                     instead of 1",
                 );
+                message.stderr.push_str(&format!("{note}\n"));
             }
             _ => {}
         }

@@ -8,7 +8,8 @@ use super::PatternArgs;
 use crate::analysis::{ObjectFilter, Selector};
 use crate::backup;
 use crate::client::prefix_end;
-use crate::cmd::analysis::{escape, note};
+use crate::cmd::analysis::escape;
+use crate::cmd::output::write_note;
 use crate::cmd::parser::{BARE_PREFIX, NATIVE_ONLY};
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{ResourceName, Root};
@@ -242,7 +243,7 @@ impl ObjectArgs {
         if self.k8s_root.is_empty() && (needs_root || filter.is_set()) {
             let mut notes: Vec<_> = prefixes.iter().filter_map(|it| describe_guess(it)).collect();
             notes.dedup();
-            notes.iter().for_each(note);
+            notes.iter().for_each(write_note);
             filter.root = Root::for_prefixes(prefixes);
         }
         let has_objects = |prefix: &[u8]| {
@@ -264,9 +265,9 @@ fn describe_guess(prefix: &[u8]) -> Option<String> {
     let next = prefix[root.len()..].split(|byte| *byte == b'/').find(|name| !name.is_empty());
     Some(if next.is_some_and(|name| name.contains(&b'.')) {
         let prefix = escape(prefix);
-        format!("note: guessing the Kubernetes root of the keys in {prefix}; --k8s-root sets it")
+        format!("guessing the Kubernetes root of the keys in {prefix}; --k8s-root sets it")
     } else {
-        format!("note: assuming the Kubernetes root {}; --k8s-root sets another", escape(root))
+        format!("assuming the Kubernetes root {}; --k8s-root sets another", escape(root))
     })
 }
 

@@ -14,10 +14,10 @@ pub(super) fn print(endpoints: &str) {
     if io::stderr().is_terminal()
         && let Some(name) = other_context(endpoints)
     {
-        let note = format!("note: ekctl uses the saved context {}", single_line(&name));
+        let note = format!("ekctl uses the saved context {}", single_line(&name));
         let hint =
             format!("to reach this server, run `export ETCDCTL_ENDPOINTS={}`", quote(endpoints));
-        write_stderr_line(Diagnostic::new(note).hint(hint));
+        write_stderr_line(Diagnostic::lone_note(note).hint(hint));
     }
 }
 

@@ -8,6 +8,7 @@ use std::time::Duration;
 use super::background::lock;
 use super::error::Error;
 use crate::cmd::{Output, systemd};
+use crate::diagnostic::Diagnostic;
 use crate::maintain::{AtomicFile, is_at};
 
 const IN_USE: &str = "a running server uses it; stop that server, or choose another path";
@@ -139,7 +140,8 @@ fn remove_stale(kind: Kind, path: &Path) -> io::Result<()> {
 /// Warns a user at a terminal. The note is not in the ready line, because scripts parse that line.
 pub(super) fn note_discarded_writes() {
     if io::stderr().is_terminal() {
-        let _ = writeln!(io::stderr(), "note: writes to this backup are discarded on exit");
+        let note = Diagnostic::lone_note("writes to this backup are discarded on exit");
+        let _ = writeln!(io::stderr(), "{note}");
     }
 }
 

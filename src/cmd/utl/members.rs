@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use super::super::output::{Format, OutputOptions, Show, escape_controls, json, table};
 use super::{Context, Exit};
+use crate::cmd::output::write_note;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 use crate::input::Subject;
@@ -49,8 +50,8 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Err
         let report = with_names(MembersReport::of_file(&path, &context.reader.opening)?, context);
         context.show(&output, &FileMembers(&report))?;
         if report.database.iter().flat_map(|it| it.members.values()).any(|it| it.is_learner) {
-            context.note(
-                "note: some etcd releases do not record a promotion in the database, so a \
+            write_note(
+                " some etcd releases do not record a promotion in the database, so a \
                  learner may be a voter",
             );
         }

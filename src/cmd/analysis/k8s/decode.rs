@@ -9,8 +9,8 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use super::TaskError;
 use super::task::object_format;
 use crate::analysis::audit::NOT_AN_OBJECT;
-use crate::cmd::analysis::{KubernetesArgs, note};
-use crate::cmd::output::warn;
+use crate::cmd::analysis::KubernetesArgs;
+use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit};
 use crate::kubernetes::{Warning, mask_secret};
 
@@ -80,7 +80,7 @@ pub(super) fn read(file: &OsStr) -> Result<Vec<u8>, TaskError> {
     let mut bytes = Vec::new();
     let read = if file == "-" {
         if io::stdin().is_terminal() {
-            note("note: reading the value from stdin; end it with Ctrl-D");
+            write_note("reading the value from stdin; end it with Ctrl-D");
         }
         io::stdin().take(MAX_INPUT_BYTES).read_to_end(&mut bytes)
     } else {

@@ -14,7 +14,7 @@ use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, SummaryFormat, c
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
 use crate::cmd::ctl::session::Session;
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{write_note, write_stderr};
 use crate::cmd::selection::Checked;
 use crate::cmd::{Error, Exit, Progress};
 use crate::key_file::seed::KeyFile;
@@ -144,16 +144,16 @@ impl<'a> Bulk<'a> {
         let is_split = Cell::new(false);
         let on_split = || {
             if !is_split.replace(true) {
-                write_stderr(&format!("note: if this is interrupted, {resume}\n"));
+                write_note(format_args!("if this is interrupted, {resume}"));
             }
         };
         let mut summary = Summary::default();
         if let Err(failure) = self.apply(plan, &mut summary, None, &on_split) {
             let all = count(plan.summary.written(), "change");
-            let made = format!("note: made at least {} of {all}", summary.written());
+            let made = format!("made at least {} of {all}", summary.written());
             match failure.is(errors::PERMISSION_DENIED) {
-                false if is_split.get() => write_stderr(&format!("{made}; to finish, {resume}\n")),
-                true if summary.written() > 0 => write_stderr(&format!("{made}\n")),
+                false if is_split.get() => write_note(format_args!("{made}; to finish, {resume}")),
+                true if summary.written() > 0 => write_note(made),
                 _ => {}
             }
             return Err(failure);

@@ -17,7 +17,7 @@ use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::analysis::k8s::{bypass_warning, warn_of_defects};
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{write_stderr, write_stderr_line};
+use crate::cmd::output::{write_note, write_stderr_line};
 use crate::cmd::{Error, Exit, formats};
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
@@ -90,7 +90,7 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Error> {
         save(change, &session).map(|()| true)
     });
     if saved.is_err() && draft.has_work(old) {
-        write_stderr(&format!("note: your text is in {}\n", quote_path(&draft.keep())));
+        write_note(format_args!("your text is in {}", quote_path(&draft.keep())));
     }
     let changed = saved?;
     let text =

@@ -10,7 +10,7 @@ use crate::analysis::Selector;
 use crate::client::{self, Client, Code, RangeReader};
 use crate::cmd::analysis::{KubernetesArgs, get_hints};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
-use crate::cmd::output::{Format, OutputOptions, write_count, write_stderr};
+use crate::cmd::output::{Format, OutputOptions, write_count, write_note};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::selection::{KeyArgs, RangeArgs};
 use crate::cmd::{Error, Exit, Mode, formats};
@@ -231,9 +231,9 @@ fn read_native(
     if args.stream {
         match session.block_on(stream(&client, &request)) {
             Ok(response) => return args.show(&response, session, context),
-            Err(error) if error.code() == Code::Unimplemented => write_stderr(
-                "note: --stream needs etcd 3.7 or later, key order and no revision filter; \
-                 using ordinary requests instead\n",
+            Err(error) if error.code() == Code::Unimplemented => write_note(
+                "--stream needs etcd 3.7 or later, key order and no revision filter; \
+                 using ordinary requests instead",
             ),
             Err(error) => return Err(Error::from(&session.block_on(session.explained(error)))),
         }

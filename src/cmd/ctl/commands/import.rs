@@ -12,7 +12,7 @@ use crate::cmd::ctl::bulk::{
     Ask, Bulk, BulkArgs, Report, list_protected, list_skipped, name_permission,
 };
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{stderr, warn, write_stderr, write_stderr_line};
+use crate::cmd::output::{stderr, warn, write_note, write_stderr_line};
 use crate::cmd::selection::{Keys, Positional, SelectorArgs, check_write};
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::diagnostic::Diagnostic;
@@ -174,9 +174,7 @@ fn merge(
         write(import, plan, &bulk, session, &mut summary).inspect_err(|_| {
             if let written @ 1.. = summary.written() {
                 let keys = count(written, "key");
-                write_stderr(&format!(
-                    "note: wrote at least {keys}; run the import again to finish\n"
-                ));
+                write_note(format_args!("wrote at least {keys}; run the import again to finish"));
             }
         })?;
         Report::finished("Imported", &summary, None).write(bulk.format, out)?;

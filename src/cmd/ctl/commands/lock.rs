@@ -17,7 +17,7 @@ use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, repo
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::log::Field;
 use crate::cmd::ctl::session::{Context, Rpc, Session};
-use crate::cmd::output::{write_stderr, write_stderr_line};
+use crate::cmd::output::{write_note, write_stderr, write_stderr_line};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
@@ -84,7 +84,7 @@ pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Error> {
     }
     write_stderr(&context.inherited.warnings);
     if context.behavior.warns && name == "list" {
-        write_stderr("note: taking a lock named \"list\"; to list locks, run `ekctl lock ls`\n");
+        write_note("taking a lock named \"list\"; to list locks, run `ekctl lock ls`");
     }
     if args.wait.is_some_and(|wait| wait.0 < 0) {
         return Err(Error::usage("--wait cannot be negative"));

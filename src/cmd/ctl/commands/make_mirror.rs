@@ -11,7 +11,7 @@ use crate::client::choice::revision_read;
 use crate::client::members::same_address;
 use crate::client::{self, Identity, Tls, WatchError};
 use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, monitor_leader, runtime};
-use crate::cmd::output::{write_stderr, write_stderr_line};
+use crate::cmd::output::{write_note, write_stderr_line};
 use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
@@ -127,7 +127,7 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
         batch_existing: native,
         retry: native,
     };
-    let note = |text: &str| write_stderr(&format!("note: {text}\n"));
+    let note = |text: &str| write_note(text);
     let mirror = Mirror::new(&source.client, &destination.client, options, &note, &RESUME_REVISION);
     let _hook = native.then(|| TerminationHook::install(note_resume_revision));
     source.block_on(async {
@@ -172,7 +172,7 @@ fn resume_revision() -> Option<i64> {
 
 fn note_resume_revision() {
     if let Some(revision) = resume_revision() {
-        write_stderr(&format!("note: --rev {revision} resumes the mirror from here\n"));
+        write_note(format_args!("--rev {revision} resumes the mirror from here"));
     }
 }
 

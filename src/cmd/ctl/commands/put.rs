@@ -12,7 +12,7 @@ use crate::cmd::analysis::k8s::warn_of_defects;
 use crate::cmd::ctl::args::report_failed_revoke;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::{write_note, write_stderr};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, ErrorKind, Mode, formats};
 use crate::kubernetes::validate_value;
@@ -178,10 +178,7 @@ fn put_with_ttl(
 ) -> Result<PutResponse, Error> {
     let lease = session.run(client.lease_grant(LeaseGrantRequest { ttl, id: 0 }))?;
     if lease.ttl > ttl {
-        write_stderr(&format!(
-            "note: the server raised the TTL to its minimum of {}s\n",
-            lease.ttl
-        ));
+        write_note(format_args!("the server raised the TTL to its minimum of {}s", lease.ttl));
     }
     let failure = match put(PutRequest { lease: lease.id, ..request }, condition, client, session) {
         Ok(response) => return Ok(response),

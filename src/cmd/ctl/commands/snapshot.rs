@@ -14,7 +14,7 @@ use crate::cmd::compat::go_error;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::ctl::session::{Context, Session, runtime};
 use crate::cmd::input::{environment, identities};
-use crate::cmd::output::{humanize, write_stderr, write_stderr_line};
+use crate::cmd::output::{humanize, write_note, write_stderr_line};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
 use crate::diagnostic::Diagnostic;
@@ -189,7 +189,7 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
         }
     }
     if let Some(error) = saved.unsynced.filter(|_| session.behavior.warns) {
-        write_stderr(&format!("note: a power loss may remove the file; cannot sync {error}\n"));
+        write_note(format_args!("a power loss may remove the file; cannot sync {error}"));
     }
     Ok(())
 }

@@ -20,7 +20,9 @@ use crate::cmd::config::{self, PREFIX, VariableIssue};
 use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
-use crate::cmd::output::{Format, Output, OutputOptions, Show, stderr, warn, write_stderr};
+use crate::cmd::output::{
+    Format, Output, OutputOptions, Show, stderr, warn, write_note, write_stderr,
+};
 use crate::cmd::parser::Inherited;
 use crate::cmd::{Error, Exit, Mode, formats, password};
 use crate::container::{Routes, Workload};
@@ -291,7 +293,7 @@ impl Context {
         let (local, saved) = (LocalServer::from_environment(), SavedContexts::load());
         let mut connection = connection::resolve(&self.inherited, flags, &local, saved)?;
         for note in &connection.notes {
-            write_stderr(&format!("note: {note}\n"));
+            write_note(note);
         }
         self.sources = connection.sources.clone();
         if let Some(password) = connection.password.take() {
@@ -334,7 +336,7 @@ impl Context {
                 return Err(Error::reported(Exit::Error));
             }
             (VariableIssue::Shadowed { variable, flag }, Mode::Native) => {
-                write_stderr(&format!("note: --{flag} overrides {variable}\n"));
+                write_note(format_args!("--{flag} overrides {variable}"));
             }
             (VariableIssue::Unrecognized(text), Mode::Compat) => LogLine {
                 level: "warn",
@@ -348,7 +350,7 @@ impl Context {
             (VariableIssue::Unrecognized(text), Mode::Native) => {
                 let (name, value) = text.split_once('=').unwrap_or((text, ""));
                 if name != "ETCDCTL_API" && !value.is_empty() {
-                    write_stderr(&format!("note: ignoring {name}, which matches no global flag\n"));
+                    write_note(format_args!("ignoring {name}, which matches no global flag"));
                 }
             }
             (VariableIssue::Unreadable { .. }, Mode::Compat) => {}

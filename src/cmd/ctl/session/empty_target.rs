@@ -8,7 +8,7 @@ use super::Setup;
 use crate::client::ChangeHook;
 use crate::cmd::config::local_server::ENDPOINTS;
 use crate::cmd::config::{self, connection};
-use crate::cmd::output::{single_line, warn, write_stderr_line};
+use crate::cmd::output::{single_line, warn, write_note};
 use crate::cmd::parser::Inherited;
 
 const CONTEXT: &str = "ETCDCTL_CONTEXT";
@@ -36,9 +36,9 @@ pub(super) fn guard(setup: &mut Setup, context: &str, line: &Inherited) {
                 Some("give the variable a value, unset it, or name a context with --context");
         }
     } else if let Some(empty) = empty {
-        let note = format!("note: {empty} is empty, so this change goes to context {context}");
+        let note = format!("{empty} is empty, so this change goes to context {context}");
         let once = Once::new();
-        let announce = move || once.call_once(|| write_stderr_line(&note));
+        let announce = move || once.call_once(|| write_note(&note));
         setup.on_change = Some(ChangeHook(Arc::new(announce)));
     }
 }

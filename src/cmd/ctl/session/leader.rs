@@ -7,7 +7,7 @@ use tokio::task::JoinSet;
 
 use super::Session;
 use crate::client::{Client, Error};
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::write_note;
 
 /// The interval between checks for a reachable leader. The first is after `--command-timeout`.
 const MONITOR_INTERVAL: Duration = Duration::from_secs(10);
@@ -25,13 +25,13 @@ pub(crate) async fn monitor_leader(session: &Session, subject: &str) -> Infallib
         tokio::time::sleep(pause).await;
         match diagnose_no_leader(&session.client, timeout).await {
             Some(why) if !has_warned => {
-                write_stderr(&format!(
-                    "note: no reachable member has a leader; {subject} keeps retrying ({why})\n"
+                write_note(format_args!(
+                    "no reachable member has a leader; {subject} keeps retrying ({why})"
                 ));
                 has_warned = true;
             }
             None if has_warned => {
-                write_stderr("note: a member with a leader is reachable again\n");
+                write_note("a member with a leader is reachable again");
                 has_warned = false;
             }
             _ => {}

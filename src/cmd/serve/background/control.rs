@@ -106,7 +106,7 @@ fn stale_shell_note(endpoint: &str) -> Option<Diagnostic> {
         true => format!("run `{UNDO_COMMAND}`"),
         false => unset_hint(&[ENDPOINTS]),
     };
-    Some(Diagnostic::new(format!("note: {ENDPOINTS} still points at this server")).hint(hint))
+    Some(Diagnostic::lone_note(format!("{ENDPOINTS} still points at this server")).hint(hint))
 }
 
 fn status(matches: &ArgMatches) -> Result<Exit, Error> {

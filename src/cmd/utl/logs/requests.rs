@@ -8,7 +8,8 @@ use serde_json::{Value, json};
 use super::clock;
 use crate::cmd::output::fit::{paragraph, terminal_width};
 use crate::cmd::output::ndjson::Fields;
-use crate::cmd::output::{Format, OutputOptions, humanize, single_line, table, write_stderr};
+use crate::cmd::output::{Format, OutputOptions, humanize, single_line, table, write_note};
+use crate::diagnostic::Diagnostic;
 use crate::server_log::{Coverage, RequestReport, RequestRow};
 use crate::text::count;
 
@@ -26,7 +27,7 @@ pub(super) fn write(
         Format::Simple => write_text(report, all, out),
         Format::Ndjson => {
             for note in notes(report) {
-                write_stderr(&format!("note: {}\n", single_line(&note)));
+                write_note(single_line(&note));
             }
             for row in rows {
                 output.write_document(&serde_json::to_vec(&row)?, Fields::NONE, out)?;
@@ -73,7 +74,8 @@ fn write_text(report: &RequestReport, all: bool, out: &mut dyn Write) -> io::Res
     }
     writeln!(out)?;
     let width = terminal_width().unwrap_or(usize::MAX);
-    notes(report).iter().try_for_each(|note| paragraph(out, "note: ", &single_line(note), width))
+    let label = Diagnostic::lone_note("").text;
+    notes(report).iter().try_for_each(|note| paragraph(out, &label, &single_line(note), width))
 }
 
 fn cells(row: &RequestRow) -> Vec<String> {

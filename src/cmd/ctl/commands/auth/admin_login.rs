@@ -5,7 +5,7 @@ use std::path::Path;
 use crate::client::{self, Identity};
 use crate::cmd::Error;
 use crate::cmd::ctl::session::Session;
-use crate::cmd::output::{warn, write_stderr_line};
+use crate::cmd::output::{warn, write_note};
 use crate::diagnostic::Diagnostic;
 use crate::key_file::seed::{PasswordReader, Seed};
 use crate::ops::auth::{AdminLogin, Change, find_admin_login, is_auth_enabled};
@@ -70,7 +70,7 @@ pub(super) fn confirm(login: AdminLogin, session: &Session) -> Result<(), Diagno
     if !has_stored_password {
         return Err(problem.map_text(|text| format!("authentication is on, but {text}")));
     }
-    write_stderr_line(format_args!("note: {}; pass --user", problem.text));
+    write_note(format_args!("{}; pass --user", problem.text));
     warn_about_wrong_password(session);
     Ok(())
 }

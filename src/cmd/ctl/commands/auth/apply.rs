@@ -13,7 +13,7 @@ use crate::cmd::analysis::count;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{warn, write_stderr_line};
+use crate::cmd::output::{warn, write_note, write_stderr_line};
 use crate::cmd::{Error, Exit, Progress, config};
 use crate::diagnostic::Diagnostic;
 use crate::input::decompress;
@@ -165,12 +165,10 @@ fn rejected(name: &Path, error: &seed::Error) -> Error {
 
 fn note_ignored_input(file: &Seed) {
     if !file.keys.is_empty() {
-        write_stderr_line(
-            "note: ignored the keys section; `ekctl import` loads keys from a file of their own",
-        );
+        write_note("ignored the keys section; `ekctl import` loads keys from a file of their own");
     }
     if file.roles.iter().any(|role| role.name == ROOT && !role.permissions.is_empty()) {
-        write_stderr_line("note: ignored the permissions of role root, which permits everything");
+        write_note("ignored the permissions of role root, which permits everything");
     }
 }
 
@@ -185,13 +183,13 @@ fn note_auth_state(file: &Seed, cluster: &Accounts, changes: &[Change<'_>]) {
         return;
     }
     if changes.iter().any(|change| matches!(change, Change::SetPassword { .. })) {
-        write_stderr_line(
-            "note: passwords cannot be checked while authentication is off, and etcd ignores a \
+        write_note(
+            "passwords cannot be checked while authentication is off, and etcd ignores a \
              password for a user who was created without one",
         );
     }
     if !changes.contains(&Change::EnableAuth) {
-        write_stderr_line("note: authentication stays off; to turn it on, set `auth: true`");
+        write_note("authentication stays off; to turn it on, set `auth: true`");
     }
 }
 

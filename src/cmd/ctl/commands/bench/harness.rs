@@ -11,7 +11,7 @@ use crate::client::{self, Client};
 use crate::cmd::Error;
 use crate::cmd::ctl::load::{Samples, Turns, drive, locally, raise_open_file_limit};
 use crate::cmd::ctl::session::{Context, Session, diagnose_no_leader};
-use crate::cmd::output::write_stderr;
+use crate::cmd::output::write_note;
 use crate::go::flags::GoDuration;
 
 /// The clients of a benchmark and their session.
@@ -81,7 +81,7 @@ impl Harness {
                 let why = diagnose_no_leader(&self.session.client, timeout).await;
                 let why = why.map_or_else(String::new, |why| format!(" ({why})"));
                 let timeout = GoDuration::from(timeout);
-                write_stderr(&format!("note: no request has succeeded after {timeout}{why}\n"));
+                write_note(format_args!("no request has succeeded after {timeout}{why}"));
             }
         };
         let mut late = std::pin::pin!(late);

@@ -13,7 +13,7 @@ use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::{warn, write_stderr};
+use crate::cmd::output::{warn, write_note};
 use crate::cmd::workload::{report_choice, runner};
 use crate::container::{Origin, Selector, Workload, api_server};
 use crate::excerpt::Url;
@@ -168,8 +168,8 @@ fn without_logins(given: &[String]) -> Vec<String> {
         return Url::list(&given.join(",")).iter().map(Url::address).collect();
     }
     if endpoints != given {
-        write_stderr(
-            "note: the login and query of an endpoint have no effect and are not saved; log in with --user\n",
+        write_note(
+            "the login and query of an endpoint have no effect and are not saved; log in with --user",
         );
     }
     endpoints
@@ -204,10 +204,10 @@ fn report_unsaved(context: &Context) {
         let is_output = matches!(flag, "color" | "debug" | "hex" | "write-out");
         match (is_output, context.inherited.is_given(flag)) {
             (true, true) => {
-                write_stderr(&format!("note: --{flag} is not a connection flag and is not saved\n"))
+                write_note(format_args!("--{flag} is not a connection flag and is not saved"))
             }
             (false, false) if config::variable(&variable).is_some() => {
-                write_stderr(&format!("note: {variable} is not saved; pass --{flag} to save it\n"));
+                write_note(format_args!("{variable} is not saved; pass --{flag} to save it"));
             }
             _ => {}
         }

@@ -10,7 +10,7 @@ use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::{warn, write_stderr};
+use crate::cmd::output::{warn, write_note};
 use crate::cmd::workload::{CONTAINER_HINT, runner};
 use crate::container::Origin;
 use crate::deployment::{self, Installer, Process, Root, Settings};
@@ -54,7 +54,7 @@ pub(super) fn import(
         })?,
     };
     for other in &settings.other_configurations {
-        write_stderr(&format!("note: skipped {other}\n"));
+        write_note(format_args!("skipped {other}"));
     }
     if is_guessed {
         cluster.endpoints.push(endpoint(&settings));
@@ -83,13 +83,9 @@ pub(super) fn import(
             ["endpoints", "container", "pod", "tls-server-name", "cacert", "cert", "key"];
         is_shown.contains(&&*name).then(|| format!("  {name}: {value}\n"))
     });
-    write_stderr(&format!(
-        "note: read {}\n{}{outcome}\n",
-        source(&settings),
-        String::from_iter(found)
-    ));
+    write_note(format_args!("read {}\n{}{outcome}", source(&settings), String::from_iter(found)));
     if config::variable("SUDO_USER").is_some() {
-        write_stderr("note: this context belongs to root, so run ekctl with sudo to use it\n");
+        write_note("this context belongs to root, so run ekctl with sudo to use it");
     }
     let name =
         settings.installer.map(Installer::name).or(settings.workload.as_ref().map(|it| it.name()));
@@ -168,7 +164,7 @@ fn endpoint(settings: &Settings) -> String {
     deployment::local_endpoint(settings).map(|url| url.address()).unwrap_or_else(|| {
         let uses_tls = settings.is_set("cert-file") || settings.is_set("trusted-ca-file");
         let default = format!("{}://127.0.0.1:2379", if uses_tls { "https" } else { "http" });
-        write_stderr(&format!("note: found no client URL; assuming {default}\n"));
+        write_note(format_args!("found no client URL; assuming {default}"));
         default
     })
 }

@@ -47,10 +47,10 @@ pub(super) fn connect(
             "connected, but cannot confirm without a login that this is the configured member{}",
             if lacks_login { "; import with --user to save one" } else { "" }
         ))),
-        _ if lacks_login => Ok(Diagnostic::new(format!(
-            "note: connected to {who}, which requires a login; import with --user to save one"
+        _ if lacks_login => Ok(Diagnostic::lone_note(format!(
+            " connected to {who}, which requires a login; import with --user to save one"
         ))),
-        _ => Ok(Diagnostic::new(format!("note: connected to {who}"))),
+        _ => Ok(Diagnostic::lone_note(format!("connected to {who}"))),
     }
 }
 

@@ -9,7 +9,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use super::DelArgs;
 use crate::cmd::ctl::session::{Context, Setup};
-use crate::cmd::output::{write_hint, write_stderr_line};
+use crate::cmd::output::{write_hint, write_note};
 use crate::cmd::printable;
 use crate::ops::edit::Written;
 use crate::text::shell::quote;
@@ -44,9 +44,7 @@ impl Undo {
         let mut revisions = written.revisions.clone();
         revisions.push(revision + 1..=i64::MAX);
         self.print(&Written { revisions, ..Written::default() });
-        write_stderr_line(
-            "note: that covers the failed request, and also what others delete before you run it",
-        );
+        write_note("that covers the failed request, and also what others delete before you run it");
     }
 
     pub(super) fn print(&self, written: &Written) {
@@ -56,9 +54,7 @@ impl Undo {
             "to undo this before the next compaction, run:\n  ekctl revert {flags}"
         ));
         if written.includes_others {
-            write_stderr_line(
-                "note: a reply was lost, so that also recreates what others deleted at that time",
-            );
+            write_note("a reply was lost, so that also recreates what others deleted at that time");
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::client::{Client, WatchError};
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::reader::Reader;
 use crate::cmd::output::kv::event_name;
-use crate::cmd::output::{warn, write_stderr};
+use crate::cmd::output::{warn, write_note};
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
 use crate::ops::analysis::MergedWatch;
@@ -85,14 +85,14 @@ impl Task {
                 Ok(None) => return Ok(()),
                 Ok(Some(response)) => self.deliver(response).await?,
                 Err(WatchError::Compacted { wanted, compacted, .. }) if self.resync => {
-                    write_stderr(&format!(
-                        "note: revisions {wanted} to {} were compacted; printing the current keys, without the deletions in that gap\n",
+                    write_note(format_args!(
+                        "revisions {wanted} to {} were compacted; printing the current keys, without the deletions in that gap",
                         compacted - 1
                     ));
                     watcher = self.deliver_current().await?;
                 }
                 Err(error) if self.resync && error.needs_new_read() => {
-                    write_stderr(&format!("note: {error}; printing the current keys\n"));
+                    write_note(format_args!("{error}; printing the current keys"));
                     watcher = self.deliver_current().await?;
                 }
                 Err(error) => return Err(self.fail(error).await),
