@@ -1,4 +1,4 @@
-//! The sets of output formats that several commands share.
+//! The sets of output formats that the commands accept.
 //!
 //! A command declares its set with `#[command(arg = formats::report())]`. Help, completion,
 //! [`check`] and the hint for a rejected `-w` all use that declaration. A test runs every command
@@ -6,10 +6,47 @@
 
 use clap::Arg;
 
+use self::Name::{Fields, Json, K8sJson, K8sYaml, Ndjson, Protobuf, Raw, Simple, Table, Yaml};
 use super::Error;
 use super::output::{Format, ShowError};
-use super::parser::Inherited;
+use super::parser::{self, Inherited};
 pub(super) use super::parser::{formats as of, with_variant};
+
+/// A value of `-w`. The released [`Format`] cannot gain the Kubernetes formats.
+#[derive(Debug, Clone, Copy)]
+enum Name {
+    Fields,
+    Json,
+    Protobuf,
+    Simple,
+    Table,
+    Ndjson,
+    Yaml,
+    Raw,
+    K8sJson,
+    K8sYaml,
+}
+
+impl Name {
+    const fn as_str(self) -> &'static str {
+        match self {
+            Fields => "fields",
+            Json => "json",
+            Protobuf => "protobuf",
+            Simple => "simple",
+            Table => "table",
+            Ndjson => "ndjson",
+            Yaml => "yaml",
+            Raw => "raw",
+            K8sJson => "k8s-json",
+            K8sYaml => "k8s-yaml",
+        }
+    }
+}
+
+fn set(names: &[Name]) -> Arg {
+    parser::formats(&Vec::from_iter(names.iter().map(|name| name.as_str())))
+}
 
 /// Rejects a format that the command does not declare. Only native mode calls this, because etcd's
 /// tools fail after they have done their work.
@@ -22,32 +59,75 @@ pub(super) fn check(name: &str, command: &Inherited) -> Result<(), Error> {
 }
 
 /// Every value of `ekctl -w` in native mode, apart from the Kubernetes formats.
-pub(super) const ALL: &[&str] =
-    &["fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "raw"];
+pub(super) const ALL: &[&str] = &[
+    Fields.as_str(),
+    Json.as_str(),
+    Protobuf.as_str(),
+    Simple.as_str(),
+    Table.as_str(),
+    Ndjson.as_str(),
+    Yaml.as_str(),
+    Raw.as_str(),
+];
+
+/// Every value of `ekutl -w` in native mode.
+pub(super) fn offline() -> Arg {
+    set(&[Fields, Json, K8sJson, K8sYaml, Ndjson, Protobuf, Raw, Simple, Table, Yaml])
+}
+
+/// The key that holds a lock or leads an election.
+pub(super) fn holder() -> Arg {
+    parser::formats(ALL)
+}
+
+/// The key that holds a lock, or the list of locks.
+pub(super) fn locks() -> Arg {
+    with_variant(holder(), "ls", &summary())
+}
 
 /// A protobuf message.
 pub(super) fn message() -> Arg {
-    of(&["json", "protobuf", "simple", "ndjson", "yaml"])
+    set(&[Json, Protobuf, Simple, Ndjson, Yaml])
 }
 
 /// A protobuf message that also has the `fields` format.
 pub(super) fn response() -> Arg {
-    of(&["fields", "json", "protobuf", "simple", "ndjson", "yaml"])
+    set(&[Fields, Json, Protobuf, Simple, Ndjson, Yaml])
 }
 
 /// A response that also fits a table.
 pub(super) fn list() -> Arg {
-    of(&["fields", "json", "protobuf", "simple", "table", "ndjson", "yaml"])
+    set(&[Fields, Json, Protobuf, Simple, Table, Ndjson, Yaml])
 }
 
 /// A result that etcd has no message for.
 pub(super) fn report() -> Arg {
-    of(&["json", "simple", "ndjson", "yaml"])
+    set(&[Json, Simple, Ndjson, Yaml])
 }
 
 /// A report that also accepts `table`.
 pub(super) fn summary() -> Arg {
-    of(&["json", "simple", "table", "ndjson", "yaml"])
+    set(&[Json, Simple, Table, Ndjson, Yaml])
+}
+
+/// A status or a hash, which etcd's tools cannot print as protobuf.
+pub(super) fn status() -> Arg {
+    set(&[Fields, Json, Simple, Table, Ndjson, Yaml])
+}
+
+/// The response to the revocation of a lease, which etcdctl cannot print as protobuf.
+pub(super) fn revocation() -> Arg {
+    set(&[Fields, Json, Simple, Ndjson, Yaml])
+}
+
+/// Lines of text, or their JSON.
+pub(super) fn listing() -> Arg {
+    set(&[Json, Simple, Ndjson])
+}
+
+/// The response to a deletion, or the keys of its dry run.
+pub(super) fn deletion() -> Arg {
+    with_variant(response(), "--dry-run", &listing())
 }
 
 /// The response to a change of membership, or the report of its dry run.
@@ -57,22 +137,34 @@ pub(super) fn member_change() -> Arg {
 
 /// Keys with their values. etcd has no message for deleted keys.
 pub(super) fn keys() -> Arg {
-    let live = of(&[
-        "fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "raw", "k8s-json",
-        "k8s-yaml",
-    ]);
-    let deleted = of(&["json", "simple", "table", "ndjson", "yaml", "raw", "k8s-json", "k8s-yaml"]);
+    let live = set(&[Fields, Json, Protobuf, Simple, Table, Ndjson, Yaml, Raw, K8sJson, K8sYaml]);
+    let deleted = set(&[Json, Simple, Table, Ndjson, Yaml, Raw, K8sJson, K8sYaml]);
     with_variant(live, "--deleted", &deleted)
+}
+
+/// The value of one key.
+pub(super) fn value() -> Arg {
+    set(&[Json, Simple, Ndjson, Yaml, Raw])
+}
+
+/// The events of a watch.
+pub(super) fn events() -> Arg {
+    set(&[Fields, Json, Protobuf, Simple, Table, Ndjson, Yaml, K8sJson, K8sYaml])
+}
+
+/// Past revisions of keys.
+pub(super) fn history() -> Arg {
+    set(&[Json, Simple, Table, Ndjson, Yaml, K8sJson, K8sYaml])
 }
 
 /// Kubernetes objects.
 pub(super) fn objects() -> Arg {
-    of(&["json", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml"])
+    set(&[Json, Simple, Ndjson, Yaml, K8sJson, K8sYaml])
 }
 
 /// As in etcdctl, the command accepts any format and prints text.
 pub(super) fn text_only() -> Arg {
-    of(&["simple"])
+    set(&[Simple])
 }
 
 /// Like [`text_only`], and the help says so.
@@ -82,5 +174,5 @@ pub(super) fn no_effect() -> Arg {
 
 /// Scripts read the text that `-w json` prints, so JSON needs `--json` or `-w ndjson`.
 pub(super) fn json_flag() -> Arg {
-    of(&["ndjson", "simple"]).help("ndjson equals --json; other formats have no effect")
+    set(&[Ndjson, Simple]).help("ndjson equals --json; other formats have no effect")
 }

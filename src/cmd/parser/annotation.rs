@@ -14,7 +14,7 @@ pub(super) const WRITE_OUT: &str = "write-out";
 const VARIANT: &str = "variant:";
 
 /// Lists the formats that a command and its subcommands accept.
-pub(in crate::cmd) fn formats(names: &'static [&'static str]) -> Arg {
+pub(in crate::cmd) fn formats(names: &[&'static str]) -> Arg {
     annotation("annotation:write-out").value_names(names)
 }
 

@@ -10,7 +10,7 @@ use crate::cmd::formats;
     override_usage = "bbolt <command> <file>",
     after_help = "`ek-dump-db --help` lists the commands and their flags, which replace those of ekutl.",
     after_long_help = "  ekutl bbolt check backup.db\n  ekutl bbolt buckets backup.db",
-    arg = formats::of(&["json", "simple", "ndjson"])
+    arg = formats::listing()
 )]
 pub(super) struct BboltArgs {
     #[arg(hide = true)]

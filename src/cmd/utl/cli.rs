@@ -20,7 +20,7 @@ use clap::Arg;
     after_long_help = "  sudo ekutl doctor\n  ekutl verify backup.db.gz\n  \
         ekutl get /app/ --prefix /var/lib/etcd"
 )]
-#[command(mut_subcommands = parser::with_data_dir_flag, arg = formats::of(FORMATS))]
+#[command(mut_subcommands = parser::with_data_dir_flag, arg = formats::offline())]
 pub struct Utl {
     #[command(flatten)]
     pub(super) globals: Globals,
@@ -125,12 +125,6 @@ pub(super) struct Ignored {
     #[arg(hide = true)]
     pub(super) args: Vec<OsString>,
 }
-
-/// Every value of `-w` in native mode.
-const FORMATS: &[&str] = &[
-    "fields", "json", "k8s-json", "k8s-yaml", "ndjson", "protobuf", "raw", "simple", "table",
-    "yaml",
-];
 
 /// The help layout and completion values of `ekutl`.
 pub const STYLE: Style = Style {

@@ -18,7 +18,7 @@ use crate::inspect::{self, HashKvReport};
     override_usage = "hashkv <filename>",
     after_long_help = "  ekutl hashkv /var/lib/etcd --rev 1200",
     arg = reader_timeout(),
-    arg = formats::of(&["fields", "json", "simple", "table", "ndjson", "yaml"])
+    arg = formats::status()
 )]
 pub(super) struct HashkvArgs {
     /// Hash the history up to this revision instead of the latest

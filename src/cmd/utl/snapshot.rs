@@ -46,7 +46,7 @@ enum Command {
         override_usage = "status <filename>",
         after_long_help = "  ekutl snapshot status backup.db -w table",
         arg = reader_timeout(),
-        arg = formats::of(&["fields", "json", "simple", "table", "ndjson", "yaml"])
+        arg = formats::status()
     )]
     Status(StatusArgs),
 }

@@ -44,11 +44,7 @@ use undo::Undo;
         "  ekctl del --glob 'session:*:tmp' --exclude session:admin:\n",
         "  ekctl del --namespace shop --resource events",
     ),
-    arg = formats::with_variant(
-        formats::response(),
-        "--dry-run",
-        &formats::of(&["json", "simple", "ndjson"])
-    )
+    arg = formats::deletion()
 )]
 pub struct DelArgs {
     /// Delete every key that starts with the given key

@@ -18,7 +18,7 @@ use crate::pb::etcdserverpb::RangeRequest;
         "  ekctl elect scheduler web-1\n",
         "  ekctl elect scheduler --listen",
     ),
-    arg = formats::of(formats::ALL)
+    arg = formats::holder()
 )]
 pub struct ElectArgs {
     /// Print each new leader instead of campaigning

@@ -19,7 +19,7 @@ use crate::pb::etcdserverpb::{
 };
 
 #[derive(Debug, clap::Args)]
-#[command(arg = formats::of(&["fields", "json", "simple", "table", "ndjson", "yaml"]))]
+#[command(arg = formats::status())]
 pub struct Endpoint {
     #[command(subcommand)]
     pub command: EndpointCommand,

@@ -10,7 +10,7 @@ use crate::cmd::{Error, formats};
 #[command(
     override_usage = "history [options] <key | prefix... --prefix | --last N>",
     after_long_help = "  ekctl history /app/config --diff\n  ekctl history --last 20 -w table",
-    arg = formats::of(&["json", "simple", "table", "ndjson", "yaml", "k8s-json", "k8s-yaml"])
+    arg = formats::history()
 )]
 pub struct HistoryArgs {
     #[command(flatten)]

@@ -37,7 +37,7 @@ pub enum LeaseCommand {
     /// End a lease and delete its keys
     #[command(
         override_usage = "revoke <leaseID>",
-        arg = formats::of(&["fields", "json", "simple", "ndjson", "yaml"])
+        arg = formats::revocation()
     )]
     #[command(after_long_help = "  ekctl lease revoke 694d5765fc71500b")]
     Revoke(LeaseArgs),

@@ -42,7 +42,7 @@ const CLEANUP_GRACE: Duration = Duration::from_secs(1);
         "  ekctl lock scheduler --ttl 1m --on-loss stop -- ./scheduler\n",
         "  ekctl lock ls",
     ),
-    arg = formats::with_variant(formats::of(formats::ALL), "ls", &formats::summary())
+    arg = formats::locks()
 )]
 pub struct LockArgs {
     /// Seconds until the lock is released if this process dies

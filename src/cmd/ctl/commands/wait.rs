@@ -19,7 +19,7 @@ use crate::pb::etcdserverpb::RangeRequest;
     after_long_help = "  ekctl wait /app/ready\n  \
                        ekctl wait /jobs/17 --value done --timeout 5m\n  \
                        ekctl wait /app/maintenance --absent",
-    arg = formats::of(&["json", "simple", "ndjson", "yaml", "raw"])
+    arg = formats::value()
 )]
 pub struct WaitArgs {
     /// Wait until the key has exactly this value

@@ -47,9 +47,7 @@ use task::{Message, Stop, Task};
         "  ekctl watch --prefix=/app/ --prefix=/jobs/ --only delete -w table\n",
         "  ekctl watch /app/config -- ./reload.sh",
     ),
-    arg = formats::of(&[
-        "fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "k8s-json", "k8s-yaml",
-    ])
+    arg = formats::events()
 )]
 pub struct WatchArgs {
     /// Read watch and progress commands from stdin

@@ -75,7 +75,7 @@ pub(in crate::cmd::utl) enum Command {
         after_long_help = "  ekutl history --diff /registry/deployments/shop/web backup.db\n  \
                            ekutl history --last 20 -w table backup.db",
         arg = reader_timeout(),
-        arg = formats::of(&["json", "k8s-json", "k8s-yaml", "ndjson", "simple", "table", "yaml"])
+        arg = formats::history()
     )]
     History(history::HistoryArgs),
     /// Compare two snapshots, members or revisions

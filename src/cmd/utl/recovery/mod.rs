@@ -35,7 +35,7 @@ pub(super) enum Command {
                            ekutl doctor /var/lib/etcd\n  ekutl doctor data --etcd-version 3.7\n  \
                            ekutl doctor etcd-1.tar.gz etcd-2.tar.gz etcd-3.tar.gz",
         arg = reader_timeout(),
-        arg = formats::of(&["json", "ndjson", "simple", "table", "yaml"])
+        arg = formats::summary()
     )]
     Doctor(doctor::DoctorArgs),
     /// Recover the keys of a damaged directory or file into a new snapshot
