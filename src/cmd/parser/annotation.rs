@@ -1,4 +1,4 @@
-//! Lets a command say what a global flag means for it, such as which formats `-w` accepts.
+//! Lets a command tell the parser about itself, such as which formats `-w` accepts.
 //!
 //! clap has no stable place for custom data on a command. An annotation is therefore a hidden flag
 //! whose name starts with [`PREFIX`]. The parser and the help never treat it as a flag.
@@ -10,6 +10,7 @@ use super::{Here, Parsed, Style};
 
 const PREFIX: &str = "annotation:";
 pub(super) const WRITE_OUT: &str = "write-out";
+const RUNS_PROGRAM: &str = "annotation:runs-program";
 /// Separates the values of a command from the name and the values of its variant.
 const VARIANT: &str = "variant:";
 
@@ -32,11 +33,23 @@ pub(in crate::cmd) fn timeout_help(text: &'static str) -> Arg {
     annotation("annotation:timeout").help(text)
 }
 
+/// Declares that the arguments after the first are a program's command line, even without `--`.
+///
+/// The parser then reports the flags that it takes from that line.
+pub(in crate::cmd) fn runs_program() -> Arg {
+    annotation(RUNS_PROGRAM)
+}
+
+/// Returns whether `command` has the annotation [`runs_program`].
+pub(super) fn takes_program(command: &Command) -> bool {
+    command.get_arguments().any(|arg| arg.get_id() == RUNS_PROGRAM)
+}
+
 fn annotation(name: &'static str) -> Arg {
     Arg::new(name).long(name).hide(true)
 }
 
-/// Returns the global flag that `arg` describes, if `arg` is an annotation.
+/// Returns what `arg` describes, such as a global flag, if `arg` is an annotation.
 pub(super) fn target(arg: &Arg) -> Option<&str> {
     arg.get_long()?.strip_prefix(PREFIX)
 }

@@ -21,25 +21,23 @@ pub(crate) const PREFIX_BOOLEAN: &str = "prefix-boolean";
 pub(crate) const PREFIX_SOURCE: &str = "prefix-source";
 
 impl<'c> Flags<'c> {
-    /// Returns the flag that records a boolean after `--prefix=`, which may be meant as a prefix.
-    pub(super) fn prefix_recorder(&self, flag: &Flag<'_>, value: &[u8]) -> Option<&Flag<'c>> {
-        let is_boolean = flag.name == "prefix" && go::flags::boolean(value).is_ok();
-        is_boolean.then(|| self.find(PREFIX_BOOLEAN.as_bytes())).flatten()
-    }
-
-    /// Returns the flag that takes `value` instead of `flag`. A boolean stays with the switch.
-    pub(super) fn prefix_receiver(
-        &self,
-        flag: &Flag<'_>,
+    /// Returns the flags that receive the value of `--flag=value`.
+    pub(super) fn receivers<'f>(
+        &'f self,
+        flag: &'f Flag<'c>,
         value: &[u8],
         parsed: &Parsed,
-    ) -> Option<&Flag<'c>> {
-        if flag.name != "prefix" || go::flags::boolean(value).is_ok() {
-            return None;
+    ) -> Vec<&'f Flag<'c>> {
+        if flag.name != "prefix" {
+            return vec![flag];
+        }
+        // A boolean stays with the switch. It is also recorded, because it may be meant as a prefix.
+        if go::flags::boolean(value).is_ok() {
+            return self.find(PREFIX_BOOLEAN.as_bytes()).into_iter().chain([flag]).collect();
         }
         // In `mv A --prefix=B`, either prefix could be meant as the source.
         let source = self.find(PREFIX_SOURCE.as_bytes()).filter(|_| parsed.args.is_empty());
-        source.or_else(|| self.find(PREFIX_VALUE.as_bytes()))
+        vec![source.or_else(|| self.find(PREFIX_VALUE.as_bytes())).unwrap_or(flag)]
     }
 
     /// Returns whether `flag` is the selector's `--prefix`, and only flags or nothing follow it.

@@ -5,7 +5,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use clap::Command;
 
-use super::annotation::{Annotation, WRITE_OUT};
+use super::annotation::{Annotation, WRITE_OUT, takes_program};
 use super::native_help::Detail;
 use super::pflag::Parsed;
 use super::{
@@ -46,7 +46,7 @@ impl<'c> Grammar<'c> {
             .parse(&found.words)
             .map_err(|error| self.reject(&found.path, UsageError::Flag(error)))?;
         let mut warnings = String::new();
-        if self.is_native() && found.command().get_name() == "lock" {
+        if self.is_native() && takes_program(found.command()) {
             let checked = lock_flags::check(&found.words, &flags, &parsed).map_err(|error| {
                 let stderr = format!("Error: {error}\n");
                 Message { stdout: String::new(), stderr, exit: Exit::BadArgs }

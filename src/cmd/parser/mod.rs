@@ -31,7 +31,7 @@ mod usage;
 mod verdict;
 
 pub(crate) use after_exclude::AFTER_EXCLUDE;
-pub(in crate::cmd) use annotation::{formats, timeout_help, with_variant};
+pub(in crate::cmd) use annotation::{formats, runs_program, timeout_help, with_variant};
 pub(crate) use bare_prefix::{BARE_PREFIX, PREFIX_BOOLEAN, PREFIX_SOURCE, PREFIX_VALUE};
 pub(in crate::cmd) use complete::{Slot, complete, is_completion_request};
 pub(in crate::cmd) use data_dir::with_data_dir_flag;

@@ -410,11 +410,10 @@ impl<'c> Flags<'c> {
             b"help" => HELP.to_owned().into(),
             _ => FlagError::UnknownLong(shown.to_string()),
         })?;
-        if let Some(value) = value
-            && let Some(recorder) = self.prefix_recorder(flag, value)
-        {
-            set(recorder, value, parsed)?;
-        }
+        let receivers = match value {
+            Some(value) => self.receivers(flag, value, parsed),
+            None => vec![flag],
+        };
         let value = match value {
             Some(value) => value,
             None if flag.kind == Kind::Bool => b"true",
@@ -423,11 +422,13 @@ impl<'c> Flags<'c> {
                 words.next().ok_or_else(|| format!("flag needs an argument: --{shown}"))?.as_bytes()
             }
         };
-        let flag = self.prefix_receiver(flag, value, parsed).unwrap_or(flag);
-        set(flag, value, parsed).map_err(|error| match (flag.name, flag.kind) {
-            ("prefix", Kind::Bool) => FlagError::PrefixSwitch(error.to_string()),
-            _ => error,
-        })
+        for flag in receivers {
+            set(flag, value, parsed).map_err(|error| match (flag.name, flag.kind) {
+                ("prefix", Kind::Bool) => FlagError::PrefixSwitch(error.to_string()),
+                _ => error,
+            })?;
+        }
+        Ok(())
     }
 
     fn shorts(

@@ -2,7 +2,7 @@
 
 use clap::Command;
 
-use super::annotation::target;
+use super::annotation::{takes_program, target};
 use super::{DASH_HINT, FlagError, Grammar, usage};
 use crate::cmd::definitions::sibling;
 
@@ -127,7 +127,7 @@ impl<'c> Grammar<'c> {
         let may_be_argument = matches!(error, FlagError::Syntax(_))
             || (matches!(error, FlagError::UnknownShort { .. }) && hints.is_empty())
             || (unknown.is_some() && usage::usage_line(command).contains("[value]"));
-        if unknown.is_some() && command.get_name() == "lock" {
+        if unknown.is_some() && takes_program(command) {
             hints.push(super::lock_flags::HINT.to_owned());
         } else if may_be_argument && !command.has_subcommands() {
             hints.push(DASH_HINT.to_owned());

@@ -18,7 +18,7 @@ use crate::cmd::ctl::exec;
 use crate::cmd::ctl::log::Field;
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::{write_note, write_stderr, write_stderr_line};
-use crate::cmd::parser::NATIVE_ONLY;
+use crate::cmd::parser::{NATIVE_ONLY, runs_program};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::GoDuration;
@@ -42,7 +42,8 @@ const CLEANUP_GRACE: Duration = Duration::from_secs(1);
         "  ekctl lock scheduler --ttl 1m --on-loss stop -- ./scheduler\n",
         "  ekctl lock ls",
     ),
-    arg = formats::locks()
+    arg = formats::locks(),
+    arg = runs_program()
 )]
 pub struct LockArgs {
     /// Seconds until the lock is released if this process dies
