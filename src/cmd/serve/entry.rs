@@ -6,8 +6,11 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 
+use rustix::process::Pid;
+
 use super::background::detach::{self, Detached, Prepared};
-use super::error::Error;
+use super::error::{Error, stray_argument};
+use super::invocation::{Form, Invocation};
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
@@ -18,7 +21,7 @@ use crate::cmd::{Exit, Mode, Output, completion};
 use crate::diagnostic::Diagnostic;
 use crate::server::{self, RequestSink};
 use crate::server_config::rules::NO_ADVERTISED_URL;
-use crate::server_config::{self, Parsed, Values};
+use crate::server_config::{self, Values};
 
 /// Runs `ekd` until it is stopped. The first argument is the program name.
 pub fn main(args: impl Iterator<Item = OsString>) -> ExitCode {
@@ -35,166 +38,157 @@ pub fn main_with(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> Ex
 
 fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit> {
     let as_etcd = Path::new(program).file_name() == Some(OsStr::new("etcd"));
-    let parent = rustix::process::getppid();
-    if let Some(name @ ("grpc-proxy" | "gateway")) = args.first().and_then(|arg| arg.to_str()) {
-        let error = Diagnostic::new(format_args!(
-            "the {name} command is not supported: ekd provides only the server"
-        ))
-        .hint(format_args!(
-            "connect clients to ekd directly, or run `etcd {name}` from an etcd release"
-        ));
-        print_error(&error.to_string());
-        return Err(Exit::Error);
-    }
-    if !as_etcd && let Some(exit) = completion::intercept("ekd", help::command, args) {
-        return Ok(exit);
-    }
-    if !as_etcd && args.first().is_some_and(|first| first == "cluster") {
-        return Ok(cluster::main(&args[1..]));
-    }
-    if !as_etcd && let Some(exit) = background::control::intercept(args) {
-        return Ok(exit);
-    }
-    let is_start = !as_etcd && args.first().is_some_and(|first| first == "start");
-    let (flags, command) =
-        if is_start { (&args[1..], None) } else { split_command(args).map_err(usage_error)? };
-    let has_subcommand = is_start || command.is_some();
-    let reject = |error| reject(error, has_subcommand || detach::is_server());
-    let subcommand = if is_start { background::help::start_command } else { help::run_command };
-    let mut values = match server_config::parse(flags) {
-        Parsed::Values(values) => values,
-        Parsed::ShortHelp if has_subcommand => return Ok(print_help(subcommand().render_help())),
-        Parsed::Help if has_subcommand => return Ok(print_help(subcommand().render_long_help())),
-        Parsed::ShortHelp if !as_etcd => return Ok(print_short_help(help::command())),
-        Parsed::Help | Parsed::ShortHelp => {
-            let mut help = help::command().mut_subcommands(|it| {
-                let is_hidden = as_etcd && it.get_name() != "run";
-                it.hide(is_hidden)
-            });
-            return Ok(print_help(help.render_long_help()));
-        }
-        Parsed::Version => return Ok(print(help::version(as_etcd))),
-        Parsed::Usage(error) => {
-            let usage = help::USAGE;
-            return Err(usage_error(&format!("{error}\n\nUsage: {usage}\n\nSee `ekd --help`.")));
-        }
-        Parsed::Stray(arg) => {
-            if !as_etcd
-                && args.first() == Some(&arg)
-                && let Some(error) = super::error::unknown_command(&arg)
-            {
-                print_error(&error.to_string());
-                return Err(Exit::Error);
-            }
-            return Err(reject(super::error::stray_argument(&arg)));
-        }
-    };
-    if is_start {
-        values.put("detach", "true");
-    }
-    let detaches = values.boolean("detach");
-    if detaches && command.is_some() {
-        return Err(usage_error(
-            "`ekd run` stops its server when the command exits; remove --detach",
-        ));
-    }
-    if detaches && !detach::is_server() {
-        return Ok(detach::launch(program, args));
-    }
-    let (mut values, root_password) = load::load(values, command.is_some()).map_err(reject)?;
-    if values.boolean("detach") && !detaches {
-        return Err(reject("a config file cannot set detach; pass --detach".to_owned()));
-    }
-    values.advertises_listeners |= is_start;
-    let settings = Settings::new(&mut values).map_err(|error| {
-        // Programs match on the message in a JSON log.
-        let hint = (!as_etcd && Log::early().is_plain_text() && error == NO_ADVERTISED_URL)
-            .then_some("set it to the URL that clients use, or replace both flags with --port");
-        reject(Diagnostic::new(error).hints(hint).to_string())
-    })?;
-    let prepared = detaches.then(|| Detached::prepare(&mut values, is_start));
-    let mut detached = match prepared.transpose().map_err(reject)? {
-        Some(Prepared::Running { endpoint, pid, warning }) => {
-            print_error(&format!("the server is already running as process {pid}"));
-            if let Some(warning) = warning {
-                print_error(&warning.to_string());
-            }
-            return Ok(print(format_args!("{endpoint}\n")));
-        }
-        Some(Prepared::New(detached)) => Some(detached),
-        None => None,
-    };
-    let mut log = Log::new(&values, as_etcd).map_err(|error| match error {
-        LogError::Level(_) => usage_error(&error.to_string()),
-        LogError::Other(text) => reject(text),
-    })?;
-    if let Some(detached) = &mut detached {
-        detached.attach(&mut log);
-    }
-    let signals = signals::block(settings.is_temporary() || command.is_some())
-        .map_err(|error| reject(format!("cannot block signals: {error}")))?;
-    crate::os::signals::discard_nonfatal_signals();
-    file_limit::raise();
-
-    let quiet = command.is_some() || log.uses_stdout() || as_etcd || detaches;
-    let has_log_flags = values.is_set("log-format") || values.is_set("log-outputs");
-    let plain = log.is_plain_text() || detaches || command.is_some() && !has_log_flags;
-    log.echo_warnings(detaches);
-    let log = Arc::new(log);
-    let request_sink = values.boolean("log-requests").then(|| {
-        let log = Arc::clone(&log);
-        RequestSink(Arc::new(move |entry| log.write_request(entry)))
-    });
-    // This fails only if the calling program has its own subscriber.
-    let _ = tracing::subscriber::set_global_default(Arc::clone(&log));
-    log_configuration(&values, as_etcd);
-    if values.boolean("exit-with-parent") {
-        parent::terminate_after(parent)
-            .map_err(|error| reject(Error::Thread(error).to_string()))?;
-    }
     let mode = if as_etcd { Mode::Compat } else { Mode::Native };
-    let plan = Plan {
-        settings,
-        root_password,
-        request_sink,
-        log,
-        detached,
-        command,
-        quiet,
-        mode,
-        on_ready,
-    };
-    match process::run(plan, signals) {
-        Ok(Ended::Signal(signal)) => signals::die_by(signal),
-        Ok(Ended::Child(status)) => Ok(Exit::Status(status)),
-        Err(Error::Command { program, source }) => Err(report_exec_failure(&program, &source)),
-        Err(error) => {
-            report_failure(&error, plain, as_etcd);
+    let parent = rustix::process::getppid();
+    if !as_etcd && let Some(exit) = run_subcommand(args) {
+        return Ok(exit);
+    }
+    match Invocation::parse(args, mode).map_err(|error| usage_error(&error))? {
+        Invocation::Help(page) => Ok(print_help(page)),
+        Invocation::Version => Ok(print(help::version(as_etcd))),
+        Invocation::UnknownCommand(error) => {
+            print_error(&error.to_string());
             Err(Exit::Error)
+        }
+        Invocation::StrayArgument(form, arg) => Err(reject(stray_argument(&arg), form)),
+        Invocation::Serve(form, values) => {
+            let detaches = values.boolean("detach");
+            if detaches && !detach::is_server() {
+                return Ok(detach::launch(program, args));
+            }
+            Startup { form, mode, detaches, parent, on_ready }.serve(*values)
         }
     }
 }
 
-/// Splits `run [flags] -- command` into flags and command. Without `run` there is no command.
-fn split_command(args: &[OsString]) -> Result<(&[OsString], Option<&[OsString]>), &'static str> {
-    let dashes = args.iter().position(|arg| arg == "--");
-    if args.first().is_none_or(|first| first != "run") {
-        if dashes.is_some_and(|at| args[..at].iter().any(|arg| arg == "run")) {
-            return Err("`run` must come first: ekd run [OPTIONS] -- COMMAND...");
-        }
-        return Ok((args, None));
+/// Runs a subcommand that does not take etcd's flags. Returns `None` for any other line.
+fn run_subcommand(args: &[OsString]) -> Option<Exit> {
+    if let Some(exit) = completion::intercept("ekd", help::command, args) {
+        return Some(exit);
     }
-    let (flags, command) = match dashes {
-        Some(at) => (&args[1..at], &args[at + 1..]),
-        None if args.get(1).is_some_and(|arg| arg.to_string_lossy().starts_with('-')) => {
-            (&args[1..], &[][..])
-        }
-        None => (&[][..], &args[1..]),
-    };
-    if command.is_empty() && !flags.iter().any(|flag| flag == "--help" || flag == "-h") {
-        return Err("missing command: ekd run [OPTIONS] -- COMMAND...");
+    if args.first().is_some_and(|first| first == "cluster") {
+        return Some(cluster::main(&args[1..]));
     }
-    Ok((flags, Some(command)))
+    background::control::intercept(args)
+}
+
+/// The steps from the flags to a server that runs in this process.
+struct Startup<'a> {
+    form: Form<'a>,
+    mode: Mode,
+    detaches: bool,
+    /// The parent at the start of the process, which may have exited since.
+    parent: Option<Pid>,
+    on_ready: fn(),
+}
+
+impl Startup<'_> {
+    fn serve(&self, flags: Values) -> Result<Exit, Exit> {
+        let Self { form, mode, detaches, on_ready, .. } = *self;
+        let reject = |error| reject(error, form);
+        let command = form.command();
+        let (mut values, root_password) = load::load(flags, command.is_some()).map_err(reject)?;
+        let settings = self.validate(&mut values).map_err(reject)?;
+
+        let mut detached = None;
+        if detaches {
+            match Detached::prepare(&mut values, form == Form::Start).map_err(reject)? {
+                Prepared::New(new) => detached = Some(new),
+                Prepared::Running { endpoint, pid, warning } => {
+                    return Ok(report_running(&endpoint, pid, warning));
+                }
+            }
+        }
+        let log = self.open_log(&values, detached.as_mut())?;
+
+        // A thread inherits the signal mask, so no thread may start before this.
+        let signals = signals::block(settings.is_temporary() || command.is_some())
+            .map_err(|error| reject(format!("cannot block signals: {error}")))?;
+        crate::os::signals::discard_nonfatal_signals();
+        file_limit::raise();
+
+        // This fails only if the calling program has its own subscriber.
+        let _ = tracing::subscriber::set_global_default(Arc::clone(&log));
+        log_configuration(&values, self.as_etcd());
+        if values.boolean("exit-with-parent") {
+            parent::terminate_after(self.parent)
+                .map_err(|error| reject(Error::Thread(error).to_string()))?;
+        }
+
+        let plain = self.reports_as_text(&values, &log);
+        let plan = Plan {
+            request_sink: values.boolean("log-requests").then(|| request_sink(Arc::clone(&log))),
+            quiet: command.is_some() || log.uses_stdout() || self.as_etcd() || detaches,
+            settings,
+            root_password,
+            log,
+            detached,
+            command,
+            mode,
+            on_ready,
+        };
+        self.finish(process::run(plan, signals), plain)
+    }
+
+    fn as_etcd(&self) -> bool {
+        self.mode == Mode::Compat
+    }
+
+    fn validate(&self, values: &mut Values) -> Result<Settings, String> {
+        if values.boolean("detach") && !self.detaches {
+            return Err("a config file cannot set detach; pass --detach".to_owned());
+        }
+        values.advertises_listeners |= self.form == Form::Start;
+        Settings::new(values).map_err(|error| {
+            // Programs match on the message in a JSON log.
+            let allows_hint = !self.as_etcd() && Log::early().is_plain_text();
+            let hint = (allows_hint && error == NO_ADVERTISED_URL)
+                .then_some("set it to the URL that clients use, or replace both flags with --port");
+            Diagnostic::new(error).hints(hint).to_string()
+        })
+    }
+
+    fn open_log(&self, values: &Values, detached: Option<&mut Detached>) -> Result<Arc<Log>, Exit> {
+        let mut log = Log::new(values, self.as_etcd()).map_err(|error| match error {
+            LogError::Level(_) => usage_error(&error.to_string()),
+            LogError::Other(text) => reject(text, self.form),
+        })?;
+        if let Some(detached) = detached {
+            detached.attach(&mut log);
+        }
+        log.echo_warnings(self.detaches);
+        Ok(Arc::new(log))
+    }
+
+    /// Returns whether a failure is printed as text instead of being logged.
+    fn reports_as_text(&self, values: &Values, log: &Log) -> bool {
+        let has_log_flags = values.is_set("log-format") || values.is_set("log-outputs");
+        log.is_plain_text() || self.detaches || self.form.command().is_some() && !has_log_flags
+    }
+
+    fn finish(&self, ended: Result<Ended, Error>, plain: bool) -> Result<Exit, Exit> {
+        match ended {
+            Ok(Ended::Signal(signal)) => signals::die_by(signal),
+            Ok(Ended::Child(status)) => Ok(Exit::Status(status)),
+            Err(Error::Command { program, source }) => Err(report_exec_failure(&program, &source)),
+            Err(error) => {
+                report_failure(&error, plain, self.as_etcd());
+                Err(Exit::Error)
+            }
+        }
+    }
+}
+
+fn request_sink(log: Arc<Log>) -> RequestSink {
+    RequestSink(Arc::new(move |entry| log.write_request(entry)))
+}
+
+fn report_running(endpoint: &str, pid: i32, warning: Option<Diagnostic>) -> Exit {
+    print_error(&format!("the server is already running as process {pid}"));
+    if let Some(warning) = warning {
+        print_error(&warning.to_string());
+    }
+    print(format_args!("{endpoint}\n"))
 }
 
 fn log_configuration(values: &Values, as_etcd: bool) {
@@ -256,11 +250,11 @@ pub(super) fn usage_error(error: &str) -> Exit {
     Exit::CannotTell
 }
 
-/// Reports an invalid configuration: as text if `is_plain` or on a terminal, otherwise as etcd's
-/// log line.
-fn reject(error: String, is_plain: bool) -> Exit {
+/// Reports an invalid configuration. A plain start in the foreground writes etcd's log line,
+/// unless stderr is a terminal.
+fn reject(error: String, form: Form<'_>) -> Exit {
     let log = Log::early();
-    if is_plain || log.is_plain_text() {
+    if form != Form::Plain || detach::is_server() || log.is_plain_text() {
         print_error(&error);
     } else {
         log.write_line("warn", "failed to verify flags", &[("error", &error)]);
@@ -290,28 +284,4 @@ pub(super) fn print(text: impl std::fmt::Display) -> Exit {
 pub(super) fn print_error(text: &str) {
     let lines: Vec<_> = text.lines().map(log::escape_log_line).collect();
     log::write_stderr(&format!("ekd: {}\n", lines.join("\n")));
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn args(line: &str) -> Vec<OsString> {
-        line.split_whitespace().map(OsString::from).collect()
-    }
-
-    #[test]
-    fn command_follows_two_dashes_or_run() {
-        let line = args("run --port 5 -- cargo test -- --nocapture");
-        let (flags, command) = split_command(&line).unwrap();
-        assert_eq!(flags, args("--port 5"));
-        assert_eq!(command.unwrap(), args("cargo test -- --nocapture"));
-        let line = args("run cargo test");
-        assert_eq!(split_command(&line).unwrap(), (&[][..], Some(&line[1..])));
-        let line = args("--name a");
-        assert_eq!(split_command(&line).unwrap(), (&line[..], None));
-        for line in ["run", "run --", "run --port 5", "--port 5 run -- true"] {
-            assert!(split_command(&args(line)).is_err(), "{line}");
-        }
-    }
 }

@@ -2,7 +2,8 @@
 //!
 //! ```text
 //! command line, environment, config file
-//!   -> load       merges them into `server_config::Values`
+//!   -> invocation decides whether the line asks for a server
+//!   -> load       merges the three sources into `server_config::Values`
 //!   -> settings   validates the values and builds the server's options
 //!   -> process    binds sockets, opens the data, and serves until a signal or a failure
 //! ```
@@ -22,6 +23,7 @@ mod entry;
 mod error;
 mod file_limit;
 mod help;
+mod invocation;
 mod load;
 mod log;
 mod network;

@@ -1,0 +1,161 @@
+//! Decides what a command line with etcd's flags asks for: a server, help or the version.
+
+use std::ffi::OsString;
+
+use super::error::unknown_command;
+use super::{background, help};
+use crate::cmd::{Mode, output};
+use crate::diagnostic::Diagnostic;
+use crate::server_config::{self, Parsed, Values};
+
+/// The three ways to start a server.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Form<'a> {
+    /// `ekd [OPTIONS]`
+    Plain,
+    /// `ekd start [OPTIONS]`
+    Start,
+    /// `ekd run [OPTIONS] -- COMMAND...`
+    Run(&'a [OsString]),
+}
+
+impl<'a> Form<'a> {
+    /// Returns the command of `ekd run`.
+    pub(super) fn command(self) -> Option<&'a [OsString]> {
+        match self {
+            Self::Run(command) => Some(command),
+            Self::Plain | Self::Start => None,
+        }
+    }
+}
+
+/// A parsed command line.
+pub(super) enum Invocation<'a> {
+    Serve(Form<'a>, Box<Values>),
+    /// Holds the page to print.
+    Help(String),
+    Version,
+    UnknownCommand(Diagnostic),
+    /// etcd reports this as an invalid configuration, and not as a usage error.
+    StrayArgument(Form<'a>, OsString),
+}
+
+impl<'a> Invocation<'a> {
+    /// Fails with the text of a usage error.
+    pub(super) fn parse(args: &'a [OsString], mode: Mode) -> Result<Self, String> {
+        let (form, flags) = match args.first().and_then(|arg| arg.to_str()) {
+            Some(name @ ("grpc-proxy" | "gateway")) => {
+                return Ok(Self::UnknownCommand(unsupported_command(name)));
+            }
+            Some("start") if mode == Mode::Native => (Form::Start, &args[1..]),
+            _ => {
+                let (flags, command) = split_command(args)?;
+                (command.map_or(Form::Plain, Form::Run), flags)
+            }
+        };
+        match server_config::parse(flags) {
+            Parsed::Values(values) => Self::serve(form, values),
+            Parsed::ShortHelp => Ok(Self::Help(short_help(form, mode))),
+            Parsed::Help => Ok(Self::Help(long_help(form, mode))),
+            Parsed::Version => Ok(Self::Version),
+            Parsed::Usage(error) => {
+                Err(format!("{error}\n\nUsage: {}\n\nSee `ekd --help`.", help::USAGE))
+            }
+            Parsed::Stray(arg) => {
+                let may_be_command = mode == Mode::Native && args.first() == Some(&arg);
+                if may_be_command && let Some(error) = unknown_command(&arg) {
+                    return Ok(Self::UnknownCommand(error));
+                }
+                Ok(Self::StrayArgument(form, arg))
+            }
+        }
+    }
+
+    fn serve(form: Form<'a>, mut values: Values) -> Result<Self, String> {
+        if form == Form::Start {
+            values.put("detach", "true");
+        }
+        if form.command().is_some() && values.boolean("detach") {
+            return Err("`ekd run` stops its server when the command exits; remove --detach".into());
+        }
+        Ok(Self::Serve(form, Box::new(values)))
+    }
+}
+
+/// Splits `run [flags] -- command` into flags and command. Without `run` there is no command.
+fn split_command(args: &[OsString]) -> Result<(&[OsString], Option<&[OsString]>), &'static str> {
+    let dashes = args.iter().position(|arg| arg == "--");
+    if args.first().is_none_or(|first| first != "run") {
+        if dashes.is_some_and(|at| args[..at].iter().any(|arg| arg == "run")) {
+            return Err("`run` must come first: ekd run [OPTIONS] -- COMMAND...");
+        }
+        return Ok((args, None));
+    }
+    let (flags, command) = match dashes {
+        Some(at) => (&args[1..at], &args[at + 1..]),
+        None if args.get(1).is_some_and(|arg| arg.to_string_lossy().starts_with('-')) => {
+            (&args[1..], &[][..])
+        }
+        None => (&[][..], &args[1..]),
+    };
+    if command.is_empty() && !flags.iter().any(|flag| flag == "--help" || flag == "-h") {
+        return Err("missing command: ekd run [OPTIONS] -- COMMAND...");
+    }
+    Ok((flags, Some(command)))
+}
+
+fn unsupported_command(name: &str) -> Diagnostic {
+    let text = format!("the {name} command is not supported: ekd provides only the server");
+    let hint =
+        format!("connect clients to ekd directly, or run `etcd {name}` from an etcd release");
+    Diagnostic::new(text).hint(hint)
+}
+
+fn short_help(form: Form<'_>, mode: Mode) -> String {
+    let page = || definition(form, mode).render_help().to_string();
+    match (form, mode) {
+        (Form::Plain, Mode::Native) => output::help::short(&page()),
+        // etcd has only one help page.
+        (Form::Plain, Mode::Compat) => long_help(form, mode),
+        (Form::Start | Form::Run(_), _) => page(),
+    }
+}
+
+fn long_help(form: Form<'_>, mode: Mode) -> String {
+    definition(form, mode).render_long_help().to_string()
+}
+
+fn definition(form: Form<'_>, mode: Mode) -> clap::Command {
+    match form {
+        Form::Start => background::help::start_command(),
+        Form::Run(_) => help::run_command(),
+        Form::Plain => help::command().mut_subcommands(|command| {
+            let is_hidden = mode == Mode::Compat && command.get_name() != "run";
+            command.hide(is_hidden)
+        }),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn args(line: &str) -> Vec<OsString> {
+        line.split_whitespace().map(OsString::from).collect()
+    }
+
+    #[test]
+    fn command_follows_two_dashes_or_run() {
+        let line = args("run --port 5 -- cargo test -- --nocapture");
+        let (flags, command) = split_command(&line).unwrap();
+        assert_eq!(flags, args("--port 5"));
+        assert_eq!(command.unwrap(), args("cargo test -- --nocapture"));
+        let line = args("run cargo test");
+        assert_eq!(split_command(&line).unwrap(), (&[][..], Some(&line[1..])));
+        let line = args("--name a");
+        assert_eq!(split_command(&line).unwrap(), (&line[..], None));
+        for line in ["run", "run --", "run --port 5", "--port 5 run -- true"] {
+            assert!(split_command(&args(line)).is_err(), "{line}");
+        }
+    }
+}
