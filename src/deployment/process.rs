@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::{self, ErrorKind};
+use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::error::unreadable;
 use super::{Error, Root};
+use crate::os::procfs::{self, command_line, entry, mounts};
 
 /// The files below these directories go away with a process, its unit or its Pod.
 const TRANSIENT: [&str; 4] = ["/proc", "/dev/fd", "/run/credentials", "/var/lib/kubelet/pods"];
@@ -25,16 +26,14 @@ pub(crate) struct Process {
 impl Process {
     /// Returns the IDs of the etcd servers on this machine, in order.
     pub(crate) fn list() -> Vec<u32> {
-        let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
-        let pids = entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
         let mut pids: Vec<u32> =
-            pids.filter(|pid| words(*pid, "cmdline").is_ok_and(|it| is_server(&it))).collect();
+            procfs::pids().filter(|pid| command_line(pid).is_ok_and(|it| is_server(&it))).collect();
         pids.sort_unstable();
         pids
     }
 
     pub(super) fn open(pid: u32) -> Result<Self, Error> {
-        let command = words(pid, "cmdline").map_err(|error| match error.kind() {
+        let command = command_line(pid).map_err(|error| match error.kind() {
             ErrorKind::NotFound => Error::NoProcess(pid),
             _ => unreadable(&entry(pid, "cmdline"), error),
         })?;
@@ -43,7 +42,7 @@ impl Process {
         }
         let link = |path: PathBuf| fs::read_link(&path).map_err(|error| unreadable(&path, error));
         let (root, directory) = (link(entry(pid, "root"))?, link(entry(pid, "cwd"))?);
-        if link(entry(pid, "ns/net"))? != link("/proc/self/ns/net".into())? {
+        if link(entry(pid, "ns/net"))? != link(entry("self", "ns/net"))? {
             return Err(Error::OtherNetwork(pid));
         }
         let directory = Path::new("/").join(directory.strip_prefix(&root).unwrap_or(&directory));
@@ -51,10 +50,8 @@ impl Process {
     }
 
     pub(super) fn variables(&self) -> Result<BTreeMap<String, String>, Error> {
-        let words = words(self.pid, "environ")
-            .map_err(|error| unreadable(&entry(self.pid, "environ"), error))?;
-        let pairs = words.iter().filter_map(|word| word.split_once('='));
-        Ok(pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect())
+        procfs::environment(self.pid)
+            .map_err(|error| unreadable(&entry(self.pid, "environ"), error))
     }
 
     /// Translates an absolute path of the process into one that works while the process runs.
@@ -76,27 +73,16 @@ impl Process {
 
     /// Returns the local paths that a file on a volume of the process may have.
     fn mount_sources(&self, path: &Path) -> Vec<PathBuf> {
-        let local = mounts(Path::new("/proc/self/mountinfo"));
+        let local = mounts("self");
         let mut sources = Vec::new();
         // A container's root file system is removed with the container.
-        for volume in
-            mounts(&entry(self.pid, "mountinfo")).iter().filter(|it| it.point.parent().is_some())
-        {
+        for volume in mounts(self.pid).iter().filter(|it| it.point.parent().is_some()) {
             let Some(on_device) = rebase(path, &volume.point, &volume.root) else { continue };
             let same = local.iter().filter(|it| it.device == volume.device);
             sources.extend(same.filter_map(|it| rebase(&on_device, &it.root, &it.point)));
         }
         sources
     }
-}
-
-fn entry(pid: u32, name: &str) -> PathBuf {
-    format!("/proc/{pid}/{name}").into()
-}
-
-fn words(pid: u32, name: &str) -> io::Result<Vec<String>> {
-    let bytes = fs::read(entry(pid, name))?;
-    Ok(String::from_utf8_lossy(&bytes).split_terminator('\0').map(str::to_owned).collect())
 }
 
 /// The program's name can end in a version, as in `etcd-v3.6.1`.
@@ -114,26 +100,4 @@ fn is_transient(path: &Path) -> bool {
 
 fn rebase(path: &Path, from: &Path, to: &Path) -> Option<PathBuf> {
     Some(to.iter().chain(path.strip_prefix(from).ok()?).collect())
-}
-
-/// The directory `root` of a device, mounted at `point`.
-struct MountEntry {
-    device: String,
-    root: PathBuf,
-    point: PathBuf,
-}
-
-fn mounts(table: &Path) -> Vec<MountEntry> {
-    let parse = |line: &str| {
-        let mut fields = line.split(' ').skip(2).map(|field| field.replace(r"\040", " "));
-        Some(MountEntry {
-            device: fields.next()?,
-            root: fields.next()?.into(),
-            point: fields.next()?.into(),
-        })
-    };
-    String::from_utf8_lossy(&fs::read(table).unwrap_or_default())
-        .lines()
-        .filter_map(parse)
-        .collect()
 }

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::data_dir::has_store;
+use crate::os::procfs::{self, Mount};
 use crate::server_config::image::bitnami;
 use crate::text::shell::quote_path;
 
@@ -35,23 +36,20 @@ pub(super) struct Volumes {
 impl Volumes {
     /// Finds no volumes outside a container.
     pub(super) fn read(is_drop_in: bool) -> Self {
-        let table = fs::read("/proc/self/mountinfo").unwrap_or_default();
         let has_marker =
             ["/.dockerenv", "/run/.containerenv"].iter().any(|it| Path::new(it).exists());
         // The drop-in image declares no volume, so the user has added even the anonymous ones.
-        Self::parse(&String::from_utf8_lossy(&table), has_marker, is_drop_in)
+        Self::select(procfs::mounts("self"), has_marker, is_drop_in)
     }
 
-    fn parse(table: &str, has_marker: bool, counts_anonymous: bool) -> Self {
+    fn select(mounts: Vec<Mount>, has_marker: bool, counts_anonymous: bool) -> Self {
         let mut volumes = Self { is_container: has_marker, ..Self::default() };
-        for line in table.lines() {
-            let fields: Vec<_> = line.split(' ').collect();
-            let [_, _, _, source, point, options, ..] = fields[..] else { continue };
-            if point == "/" {
+        for mount in mounts {
+            if mount.point == Path::new("/") {
                 // containerd creates no marker file.
-                volumes.is_container |= line.contains(" - overlay ");
-            } else if options.starts_with("rw") && (counts_anonymous || !is_anonymous(source)) {
-                volumes.mount_points.push(point.replace(r"\040", " ").into());
+                volumes.is_container |= mount.file_system == "overlay";
+            } else if mount.is_writable && (counts_anonymous || !is_anonymous(&mount.root)) {
+                volumes.mount_points.push(mount.point);
             }
         }
         if volumes.is_container { volumes } else { Self::default() }
@@ -96,7 +94,8 @@ impl Volumes {
 }
 
 /// An image's `VOLUME` gets 64 random hex digits as its name, and the next container gets another.
-fn is_anonymous(source: &str) -> bool {
+fn is_anonymous(source: &Path) -> bool {
+    let source = source.to_string_lossy();
     let name = source.trim_end_matches("/_data").rsplit('/').next().unwrap_or_default();
     name.len() == 64 && name.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
@@ -138,7 +137,8 @@ mod tests {
              6 1 8:1 /containers/c/volumes/{anonymous} /containerd rw - ext4 /dev/sda1 rw\n"
         );
         let points = |root: &str, has_marker| {
-            Volumes::parse(&format!("1 0 0:9 / / rw - {root} rw\n{mounts}"), has_marker, false)
+            let table = format!("1 0 0:9 / / rw - {root} rw\n{mounts}");
+            Volumes::select(table.lines().filter_map(Mount::parse).collect(), has_marker, false)
                 .mount_points
         };
         let expected = ["/named", "/bind mount"].map(PathBuf::from);

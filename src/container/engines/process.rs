@@ -6,7 +6,7 @@ use std::os::unix::fs::MetadataExt as _;
 use super::inspect::Inspect;
 use crate::calendar::Timestamp;
 use crate::container::{Container, State};
-use crate::os::procfs::process_age;
+use crate::os::procfs::{self, Stat, entry, process_age};
 
 /// How far the engine's record of a start can be from the kernel's, in seconds.
 const START_TOLERANCE: f64 = 10.0;
@@ -19,9 +19,7 @@ impl Container {
         let pid = self.inspect.state.pid?;
         let age = Timestamp::now().since(State::of_container(&self.inspect).started?).as_secs_f64();
         let is_own = (process_age(pid)? - age).abs() < START_TOLERANCE;
-        is_own.then(|| {
-            Process(pid).read("cmdline").split_terminator('\0').map(str::to_owned).collect()
-        })
+        is_own.then(|| procfs::command_line(pid).unwrap_or_default())
     }
 }
 
@@ -31,20 +29,16 @@ pub(in crate::container) struct Process(u64);
 impl Process {
     /// Returns `None` if this machine has no such process, as with a remote engine.
     pub(in crate::container) fn of(inspect: &Inspect) -> Option<Self> {
-        let process = Self(inspect.state.pid?);
-        process.read("cgroup").contains(inspect.id.as_ref()?).then_some(process)
-    }
-
-    fn read(&self, file: &str) -> String {
-        fs::read_to_string(format!("/proc/{}/{file}", self.0)).unwrap_or_default()
+        let pid = inspect.state.pid?;
+        let groups = fs::read_to_string(entry(pid, "cgroup")).unwrap_or_default();
+        groups.contains(inspect.id.as_ref()?).then_some(Self(pid))
     }
 
     /// Returns whether the engine's process that started this one is in our network namespace.
     pub(in crate::container) fn has_engine_in_our_network(&self) -> bool {
         // Each network namespace has its own inodes under /proc/PID/net.
-        let network = |pid: &str| Some(fs::metadata(format!("/proc/{pid}/net/dev")).ok()?.ino());
-        let status = self.read("status");
-        let parent = status.lines().find_map(|line| network(line.strip_prefix("PPid:")?.trim()));
+        let network = |pid: &str| Some(fs::metadata(entry(pid, "net/dev")).ok()?.ino());
+        let parent = Stat::read(self.0).and_then(|stat| network(&stat.parent.to_string()));
         parent.is_some() && parent == network("self")
     }
 
@@ -52,7 +46,7 @@ impl Process {
     ///
     /// Returns `None` if that network has no socket on `port`, as under a sandboxing runtime.
     pub(in crate::container) fn is_connected(&self, port: u16, client: u16) -> Option<bool> {
-        let sockets = crate::os::procfs::tcp_sockets(self.0);
+        let sockets = procfs::tcp_sockets(self.0);
         if sockets.iter().any(|socket| socket.remote.port() == client) {
             return Some(true);
         }

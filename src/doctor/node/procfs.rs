@@ -8,7 +8,7 @@ use std::{fmt, fs, io, thread};
 
 use serde::Serialize;
 
-use crate::os::procfs::process_age;
+use crate::os::procfs::{self, Flock, Stat, Status, process_age, program_name};
 use crate::server_log::Time;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
@@ -32,42 +32,38 @@ impl fmt::Display for Process {
 impl Process {
     /// Finds another process with an `flock` on `file`, if this PID namespace has it.
     pub(super) fn locking(file: &Path) -> Option<Self> {
-        let metadata = file.metadata().ok()?;
-        let device = metadata.dev() as rustix::fs::Dev;
-        let inode = format!(":{}", metadata.ino());
-        let id =
-            format!("{:02x}:{:02x}{inode}", rustix::fs::major(device), rustix::fs::minor(device));
-        fs::read_to_string("/proc/locks").ok()?.lines().find_map(|line| {
-            // The line of a waiting process has a further field, `->`.
-            let [_, "FLOCK", _, kind, pid, locked, ..] =
-                Vec::from_iter(line.split_whitespace())[..]
-            else {
-                return None;
-            };
-            let pid = pid
-                .parse()
-                .ok()
-                .filter(|pid| *pid != std::process::id() && locked.ends_with(&inode))?;
-            let name =
-                |pid| Some(fs::read_to_string(format!("/proc/{pid}/comm")).ok()?.trim().to_owned());
-            let pid = if name(pid).is_some() { pid } else { heir(locked)? };
-            let name = name(pid)?;
-            let process = Self { pid, name, is_reader: kind == "READ" };
-            // btrfs and overlayfs report another device to `stat` than they list here.
-            let is_same = |open: &PathBuf| {
-                open.metadata()
-                    .is_ok_and(|it| (it.dev(), it.ino()) == (metadata.dev(), metadata.ino()))
-            };
-            (locked == id || process.descriptors().ok()?.iter().any(is_same)).then_some(process)
+        let file = file.metadata().ok()?;
+        let mut locks = procfs::flocks();
+        locks.retain(|lock| lock.pid != std::process::id() && lock.has_inode(file.ino()));
+        locks.iter().find_map(|lock| {
+            let process = Self::holding(lock)?;
+            // btrfs and overlayfs report another device to `stat` than they list for a lock.
+            let is_same = lock.has_device(file.dev() as rustix::fs::Dev) || process.has_open(&file);
+            is_same.then_some(process)
         })
     }
 
-    fn path(&self, name: &str) -> PathBuf {
-        format!("/proc/{}/{name}", self.pid).into()
+    fn holding(lock: &Flock) -> Option<Self> {
+        let pid = match program_name(lock.pid) {
+            Some(_) => lock.pid,
+            // That process has exited, and another one has inherited its lock.
+            None => {
+                procfs::pids().find(|pid| *pid != std::process::id() && lock.is_held_by(*pid))?
+            }
+        };
+        Some(Self { pid, name: program_name(pid)?, is_reader: lock.is_shared })
+    }
+
+    fn has_open(&self, file: &fs::Metadata) -> bool {
+        let mut open = self.descriptors().unwrap_or_default().into_iter().flat_map(fs::metadata);
+        open.any(|open| (open.dev(), open.ino()) == (file.dev(), file.ino()))
     }
 
     fn list(&self, directory: &str) -> io::Result<Vec<PathBuf>> {
-        Ok(fs::read_dir(self.path(directory))?.flatten().map(|entry| entry.path()).collect())
+        Ok(fs::read_dir(procfs::entry(self.pid, directory))?
+            .flatten()
+            .map(|entry| entry.path())
+            .collect())
     }
 
     fn descriptors(&self) -> io::Result<Vec<PathBuf>> {
@@ -83,14 +79,11 @@ impl Process {
 
     /// Returns the variables with which the process started. Their values can be secrets.
     pub(super) fn variables(&self) -> io::Result<BTreeMap<String, String>> {
-        let bytes = fs::read(self.path("environ"))?;
-        let text = String::from_utf8_lossy(&bytes);
-        let pairs = text.split('\0').filter_map(|pair| pair.split_once('='));
-        Ok(pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect())
+        procfs::environment(self.pid)
     }
 
     pub(super) fn is_stopped(&self) -> bool {
-        fs::read_to_string(self.path("status")).is_ok_and(|text| text.contains("\nState:\tT"))
+        Stat::read(self.pid).is_some_and(|stat| stat.state == 'T')
     }
 
     pub(super) fn started(&self, now: Time) -> Option<Time> {
@@ -103,9 +96,8 @@ impl Process {
     /// Every fsync is such a wait, so a thread counts only if it never runs in that time.
     pub(super) fn blocked_threads(&self, period: Duration) -> Vec<String> {
         let switches_if_blocked = |task: &Path| {
-            let status = fs::read_to_string(task.join("status")).ok()?;
-            let switches = status.lines().filter(|line| line.contains("ctxt_switches"));
-            status.contains("\nState:\tD").then(|| switches.collect::<String>())
+            let status = Status::read(&task.join("status"))?;
+            status.is_in_uninterruptible_wait().then(|| status.context_switches())
         };
         let tasks = self.list("task").unwrap_or_default().into_iter();
         let mut blocked: Vec<_> =
@@ -118,17 +110,4 @@ impl Process {
         let function = |task: &Path| fs::read_to_string(task.join("wchan")).unwrap_or_default();
         blocked.iter().map(|(_, task)| function(task)).collect()
     }
-}
-
-/// Finds a process that has inherited a lock from one that has exited. `id` names the file.
-fn heir(id: &str) -> Option<u32> {
-    let list = |directory: &Path| fs::read_dir(directory).into_iter().flatten().flatten();
-    let id = format!(" {id} ");
-    let has_lock =
-        |info: fs::DirEntry| fs::read_to_string(info.path()).is_ok_and(|it| it.contains(&id));
-    list("/proc".as_ref()).find_map(|process| {
-        let pid =
-            process.file_name().to_str()?.parse().ok().filter(|it| *it != std::process::id())?;
-        list(&process.path().join("fdinfo")).any(has_lock).then_some(pid)
-    })
 }

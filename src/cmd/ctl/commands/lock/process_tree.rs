@@ -5,15 +5,16 @@
 //! orphans, so that a background job whose parent has exited is found too.
 
 use std::collections::BTreeSet;
+use std::io;
 use std::os::unix::process::ExitStatusExt as _;
 use std::process::{Command, ExitStatus};
-use std::{fs, io};
 
 use rustix::io::Errno;
 use rustix::process::{Pid, Signal, WaitOptions, kill_process};
 
 use crate::client::run_on_thread;
 use crate::container::forwarding_processes;
+use crate::os::procfs::{self, Stat};
 
 /// A process that is not a zombie.
 #[derive(Debug, Clone, Copy)]
@@ -125,18 +126,15 @@ fn descendants(
 }
 
 fn list() -> Vec<Process> {
-    if cfg!(target_os = "linux") { list_from_proc() } else { list_from_ps() }.unwrap_or_default()
+    if cfg!(target_os = "linux") { list_from_proc() } else { list_from_ps().unwrap_or_default() }
 }
 
-fn list_from_proc() -> Option<Vec<Process>> {
-    let read = |entry: fs::DirEntry| {
-        let pid = entry.file_name().to_str()?.parse().ok()?;
-        let stat = fs::read(entry.path().join("stat")).ok()?;
-        // The line is `PID (NAME) STATE PARENT ...`, and the name can hold any bytes.
-        let rest = str::from_utf8(stat.rsplit(|byte| *byte == b')').next()?).ok()?;
-        parse(pid, rest)
+fn list_from_proc() -> Vec<Process> {
+    let read = |pid: u32| {
+        let stat = Stat::read(pid)?;
+        unless_zombie(pid.cast_signed(), stat.state, stat.parent)
     };
-    Some(fs::read_dir("/proc").ok()?.flatten().filter_map(read).collect())
+    procfs::pids().filter_map(read).collect()
 }
 
 fn list_from_ps() -> Option<Vec<Process>> {
@@ -148,15 +146,14 @@ fn list_from_ps() -> Option<Vec<Process>> {
     // The thread in `wait` may reap it first.
     let _ = ps.wait();
     let read = |line: &str| {
-        let (pid, rest) = line.trim().split_once(' ')?;
-        parse(pid.parse().ok().filter(|pid| *pid != ps.id().cast_signed())?, rest)
+        let mut fields = line.split_whitespace();
+        let pid = fields.next()?.parse().ok().filter(|pid| *pid != ps.id().cast_signed())?;
+        let state = fields.next()?.chars().next()?;
+        unless_zombie(pid, state, fields.next()?.parse().ok()?)
     };
     Some(text.lines().filter_map(read).collect())
 }
 
-/// Parses `STATE PARENT ...`. Returns `None` for a zombie.
-fn parse(pid: i32, fields: &str) -> Option<Process> {
-    let mut fields = fields.split_whitespace();
-    fields.next().filter(|state| !state.starts_with(['Z', 'X']))?;
-    Some(Process { pid, parent: fields.next()?.parse().ok()? })
+fn unless_zombie(pid: i32, state: char, parent: i32) -> Option<Process> {
+    (!matches!(state, 'Z' | 'X')).then_some(Process { pid, parent })
 }
