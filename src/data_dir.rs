@@ -12,6 +12,8 @@
 //! Numbers have 16 hexadecimal digits. `--wal-dir` can place the WAL elsewhere. A server locks the
 //! database itself.
 
+pub(crate) mod layout;
+
 use std::fmt;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -83,10 +85,10 @@ impl UnexpectedFile {
             | Kind::Snapshot(file) => file.as_path(),
             Kind::DataDir(_) => Path::new(""),
         };
-        let dir = if matches!(kind, Kind::Segment(_)) { "wal" } else { "snap" };
+        let dir = if matches!(kind, Kind::Segment(_)) { layout::WAL } else { layout::SNAP };
         let directory = file
             .parent()
-            .filter(|parent| parent.ends_with(Path::new("member").join(dir)))
+            .filter(|parent| parent.ends_with(dir))
             .and_then(|parent| parent.ancestors().nth(2))
             .map(|above| if above.as_os_str().is_empty() { Path::new(".") } else { above })
             .map(Path::to_owned);
@@ -223,22 +225,24 @@ impl DataDir {
             let found = UnexpectedFile::new(Kind::of(path)?);
             return Err(Error::File { path: path.to_owned(), found });
         }
-        let mut member = path.join("member");
+        let mut member = path.join(layout::MEMBER);
         if !is_directory(&member)? {
-            if !(is_directory(&path.join("snap"))? || is_directory(&path.join("wal"))?) {
+            if !(is_directory(&path.join(layout::SNAP_NAME))?
+                || is_directory(&path.join(layout::WAL_NAME))?)
+            {
                 let above = enclosing_data_dir(path);
                 return Err(Error::NoDataDir { path: path.to_owned(), above });
             }
             member = path.to_owned();
         }
-        let wal = member.join("wal");
+        let wal = member.join(layout::WAL_NAME);
         Ok(Self { member, wal })
     }
 
     /// Returns the layout for a data directory at `path`, without accessing the filesystem.
     pub fn at(path: &Path) -> Self {
-        let member = path.join("member");
-        let wal = member.join("wal");
+        let member = path.join(layout::MEMBER);
+        let wal = member.join(layout::WAL_NAME);
         Self { member, wal }
     }
 
@@ -259,11 +263,11 @@ impl DataDir {
 
     /// Returns the directory that holds the database and the `.snap` files.
     pub fn snap(&self) -> PathBuf {
-        self.member.join("snap")
+        self.member.join(layout::SNAP_NAME)
     }
 
     pub fn database(&self) -> PathBuf {
-        self.snap().join("db")
+        self.snap().join(layout::DATABASE_NAME)
     }
 
     /// Returns the WAL directory.
@@ -275,8 +279,8 @@ impl DataDir {
 /// Returns the enclosing data directory, if `path` is its `member/snap` or `member/wal`.
 fn enclosing_data_dir(path: &Path) -> Option<PathBuf> {
     let path = std::fs::canonicalize(path).ok()?;
-    let inner = path.file_name().is_some_and(|name| name == "snap" || name == "wal");
-    let member = path.parent().filter(|parent| inner && parent.ends_with("member"))?;
+    let inner = path.ends_with(layout::SNAP_NAME) || path.ends_with(layout::WAL_NAME);
+    let member = path.parent().filter(|parent| inner && parent.ends_with(layout::MEMBER))?;
     member.parent().map(Path::to_owned)
 }
 

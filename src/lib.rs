@@ -72,10 +72,12 @@ mod server_log;
 #[doc(hidden)]
 pub mod store;
 
-// What the files hold: key selection and analysis, directories, archives, and etcd's buckets.
+// Key selection and analysis, and the unpacking of archives.
 mod analysis;
-pub mod data_dir;
 mod input;
+
+// The layout of a data directory, and etcd's buckets.
+pub mod data_dir;
 pub mod schema;
 
 // etcd's file formats and revisions, and the formats and conventions of other programs.

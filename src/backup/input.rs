@@ -14,6 +14,7 @@ use super::{
     Backup, Environment, Error, Keyring, OnProgress, RemoteFile, RestoreOptions, Target, Time,
     WriteTimes, is_url,
 };
+use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
 use crate::disk::AtomicFile;
 use crate::input::{self, Input, Options};
@@ -138,7 +139,7 @@ fn parse_target(text: &str) -> Result<Target, Error> {
 /// Returns whether `path` is the directory of a continuous backup.
 pub(crate) fn is_backup(path: &Path) -> bool {
     // A data directory keeps its meaning if someone stores a backup inside it.
-    let Some(entries) = path.read_dir().ok().filter(|_| !path.join("member").exists()) else {
+    let Some(entries) = path.read_dir().ok().filter(|_| !path.join(layout::MEMBER).exists()) else {
         return false;
     };
     let mut names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::Settings;
+use crate::data_dir::layout;
 use crate::excerpt::Url;
 use crate::inspect::restored::stored_members;
 use crate::inspect::{self, Opening};
@@ -64,7 +65,7 @@ pub(crate) fn logged_wal_dir(
     log: &Report,
     data_dir: &Path,
 ) -> Option<PathBuf> {
-    if settings.is_complete || settings.is_set("wal-dir") || data_dir.join("member/wal").exists() {
+    if settings.is_complete || settings.is_set("wal-dir") || data_dir.join(layout::WAL).exists() {
         return None;
     }
     let member = logged_member(settings, log)?;

@@ -11,6 +11,7 @@ use super::error::ErrorKind;
 use super::open::OnProgress;
 use super::scratch::Scratch;
 use super::{Options, gardener};
+use crate::data_dir::layout;
 
 /// Files are written in blocks of this size. A block of zeros becomes a hole.
 const BLOCK_SIZE: usize = 128 << 10;
@@ -43,7 +44,10 @@ impl<'a> Extractor<'a> {
         progress: OnProgress<'a>,
     ) -> Self {
         // Commands look at the WAL next to a member's database, so keep the whole member.
-        let member = selection.ancestors().nth(2).filter(|_| selection.ends_with("snap/db"));
+        let member = selection
+            .ancestors()
+            .nth(2)
+            .filter(|_| selection.ends_with(layout::DATABASE_IN_MEMBER));
         Self {
             root: scratch.path().join(depth.to_string()),
             files: BTreeSet::new(),

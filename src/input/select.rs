@@ -17,6 +17,7 @@ use super::format::{Format, peek};
 use super::gardener;
 use super::v2_backup::is_v2_backup;
 use super::{Subject, decompress};
+use crate::data_dir::layout;
 use crate::disk::parent_of;
 use crate::{snap, wal};
 
@@ -111,11 +112,13 @@ fn merge_v2_backups(candidates: &mut Vec<&Path>, root: &Path, subject: Subject) 
 /// Returns `None` for a file, for a data directory or a part of one, and if there is no snapshot.
 pub(super) fn snapshot_in(directory: &Path) -> Result<Option<PathBuf>, ErrorKind> {
     let mut files: Vec<_> = names_in(directory).map(|name| directory.join(name)).collect();
-    let v2_backup = Some(directory.join("member")).filter(|member| is_v2_backup(member));
+    let v2_backup = Some(directory.join(layout::MEMBER)).filter(|member| is_v2_backup(member));
     files.retain(|file| Some(file) != v2_backup.as_ref());
     let is_server_file = |file: &PathBuf| {
         is_raft_file(file)
-            || ["member", "snap", "wal", "db"].iter().any(|name| file.ends_with(name))
+            || [layout::MEMBER, layout::SNAP_NAME, layout::WAL_NAME, layout::DATABASE_NAME]
+                .iter()
+                .any(|name| file.ends_with(name))
     };
     if files.iter().any(is_server_file) {
         return Ok(None);
@@ -134,14 +137,17 @@ pub(super) fn snapshot_in(directory: &Path) -> Result<Option<PathBuf>, ErrorKind
 pub(crate) fn is_backup(path: &Path) -> bool {
     match path.is_file() {
         true => rank(path) == Rank::Backup,
-        false => ["member", "snap/db"].iter().any(|name| path.join(name).exists()),
+        false => {
+            [layout::MEMBER, layout::DATABASE_IN_MEMBER].iter().any(|name| path.join(name).exists())
+        }
     }
 }
 
 /// Adds the data directories and the possible backups in the subdirectories of `directory`.
 fn add_nested_backups(directory: &Path, depth: usize, found: &mut Vec<PathBuf>) {
     for path in names_in(directory).map(|name| directory.join(name)) {
-        if path.join("member").is_dir() || depth > 0 && path.is_file() && may_be_backup(&path) {
+        if path.join(layout::MEMBER).is_dir() || depth > 0 && path.is_file() && may_be_backup(&path)
+        {
             found.push(path);
         } else if path.is_dir() && depth < MAX_DEPTH {
             if !path.is_symlink() {
@@ -236,20 +242,21 @@ fn names_in(directory: &Path) -> impl Iterator<Item = PathBuf> {
 /// Returns the data directory that `file` belongs to.
 fn data_directory(file: &Path) -> Option<&Path> {
     let directory = file.parent()?;
-    let in_member = directory.parent()?.ends_with("member");
+    let in_member = directory.parent()?.ends_with(layout::MEMBER);
     // Without a `member` directory above them, `snap` and `wal` could be anything.
-    let is_known =
-        file.ends_with("db") || file.to_string_lossy().ends_with(".snap.db") || is_raft_file(file);
+    let is_known = file.ends_with(layout::DATABASE_NAME)
+        || file.to_string_lossy().ends_with(".snap.db")
+        || is_raft_file(file);
     owner(directory).filter(|_| in_member || is_known)
 }
 
 /// Returns the data directory that has `directory` as its `snap` or `wal` directory.
 fn owner(directory: &Path) -> Option<&Path> {
-    if !directory.ends_with("snap") && !directory.ends_with("wal") {
+    if !directory.ends_with(layout::SNAP_NAME) && !directory.ends_with(layout::WAL_NAME) {
         return None;
     }
     let member = directory.parent()?;
-    if member.ends_with("member") { member.parent() } else { Some(member) }
+    if member.ends_with(layout::MEMBER) { member.parent() } else { Some(member) }
 }
 
 fn is_raft_file(file: &Path) -> bool {

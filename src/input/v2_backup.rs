@@ -7,6 +7,7 @@
 use std::path::Path;
 
 use crate::bolt::{self, Reader};
+use crate::data_dir::layout;
 use crate::disk::{self, Image};
 
 /// The buckets that the command of etcd 3.5 writes. That of etcd 3.4 writes only `meta`.
@@ -14,7 +15,8 @@ const BUCKETS: [&[u8]; 4] = [b"cluster", b"members", b"members_removed", b"meta"
 
 /// Returns whether `path` is such a directory, its `member` subdirectory or its database.
 pub(super) fn is_v2_backup(path: &Path) -> bool {
-    let places = [path.join("member/snap/db"), path.join("snap/db"), path.to_owned()];
+    let places =
+        [path.join(layout::DATABASE), path.join(layout::DATABASE_IN_MEMBER), path.to_owned()];
     let Some(database) = places.iter().find(|place| place.is_file()) else { return false };
     let image = disk::open_read_only(database).and_then(|file| disk::image(database, &file, true));
     // The reader that opens an unreadable database reports the error.

@@ -37,6 +37,7 @@ use std::path::{Path, PathBuf};
 
 use super::keyspace::history::read_meta;
 use super::{Opening, with_database};
+use crate::data_dir::layout;
 use crate::disk;
 use crate::pb::raftpb::HardState;
 use crate::pb::wire::Bad;
@@ -112,7 +113,7 @@ pub fn find_snapshot(folder: &Path) -> io::Result<Found> {
 /// etcd 3.8 writes none. It keeps the storage version 3.7 until every member is upgraded.
 pub(crate) fn expects_snap_files(folder: &Path, no_mmap: bool) -> bool {
     let opening = Opening { no_mmap, ..Opening::default() };
-    let version = with_database(&folder.join("db"), &opening, |database| {
+    let version = with_database(&folder.join(layout::DATABASE_NAME), &opening, |database| {
         Ok::<_, super::OpenError>(read_meta(&database.tx())?.0.version())
     });
     !matches!(version, Ok(StorageVersion::Stored(it)) if (it.major, it.minor) >= (3, 7))

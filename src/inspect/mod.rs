@@ -62,7 +62,6 @@ pub mod verify;
 
 pub use crate::bolt::Error as BoltError;
 pub use crate::data_dir::{DataDir, Error as DataDirError};
-pub(crate) use crate::data_dir::{Kind as PathKind, LOCK_FILE, LOG_FILE};
 pub use crate::disk::Error as DiskError;
 #[doc(hidden)]
 pub use crate::disk::clean;

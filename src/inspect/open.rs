@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use super::live::{MAX_ATTEMPTS, read_consistently};
 use crate::bolt::{self, Pgid, Reader, Tx, trailer};
-use crate::data_dir::{self, DataDir};
+use crate::data_dir::{self, DataDir, layout};
 use crate::disk::{self, Image, Lockable};
 
 /// Options for opening a database.
@@ -114,9 +114,9 @@ pub fn database_path(path: &Path) -> PathBuf {
     match DataDir::open(path) {
         Ok(found) => found.database(),
         // `snap/db` is a directory instead of a file. Keep the path, so that the error names it.
-        Err(_) if path.ends_with("snap/db") => path.to_owned(),
+        Err(_) if path.ends_with(layout::DATABASE_IN_MEMBER) => path.to_owned(),
         // Return the usual path, so that the caller's error names the missing database file.
-        Err(_) => path.join("member").join("snap").join("db"),
+        Err(_) => path.join(layout::DATABASE),
     }
 }
 

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::{OpenError, Opening, applied, with_database};
-use crate::data_dir::{self, DataDir};
+use crate::data_dir::{self, DataDir, layout};
 use crate::disk;
 use crate::snap::{self, FileKind, Snap, Store};
 use crate::wal::{self, Access, Listing, Start, Wal};
@@ -151,7 +151,9 @@ impl SnapListing {
         let error = last_applied(path).err().map(|error| error.to_string());
         let status = if error.is_some() {
             FileStatus::Damaged
-        } else if starts.contains(&index) && last_applied(&self.directory.join("db")).ok() < index {
+        } else if starts.contains(&index)
+            && last_applied(&self.directory.join(layout::DATABASE_NAME)).ok() < index
+        {
             FileStatus::ReplacesDb
         } else {
             FileStatus::Unused

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::binary::Etcd;
 use super::error::Error;
+use crate::data_dir::layout;
 use crate::disk::{self, OnDisk, Storage};
 use crate::inspect::{self, Database, OpenError, Opening};
 use crate::maintain::{InitialCluster, Restore, RestoreError, RestoreOptions, SEGMENT_BYTES};
@@ -63,7 +64,7 @@ impl Facts {
 
 /// Returns whether etcd has run in `data_dir`, or data was restored to it.
 pub(super) fn has_data(data_dir: &Path) -> bool {
-    data_dir.join("member/wal").exists()
+    data_dir.join(layout::WAL).exists()
 }
 
 /// A snapshot, a database file or a stopped member, opened only for reading.

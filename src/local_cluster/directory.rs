@@ -20,6 +20,7 @@ use super::binary::Etcd;
 use super::data::{Facts, Source, has_data};
 use super::error::Error;
 use super::{flags, ports};
+use crate::data_dir::layout;
 use crate::disk::AtomicFile;
 use crate::maintain::{InitialCluster, RestoreError};
 
@@ -94,7 +95,7 @@ pub(crate) struct Directory {
 impl Directory {
     /// Opens the cluster in `root`, or plans a new one with `size` members.
     pub(crate) fn open(root: &Path, size: Option<usize>) -> Result<Self, Error> {
-        if has_data(root) || root.join("snap/db").exists() {
+        if has_data(root) || root.join(layout::DATABASE_IN_MEMBER).exists() {
             return Err(Error::ForeignData(root.to_owned()));
         }
         DirBuilder::new().recursive(true).mode(0o700).create(root).map_err(Error::at(root))?;
@@ -229,7 +230,7 @@ fn read_layout(root: &Path) -> Result<Option<Layout>, Error> {
 /// Any file in a member's directory may be the user's. It stays, and the next step reports it.
 fn remove_members(root: &Path, unfinished: &Layout) -> Result<(), Error> {
     for seat in &unfinished.members {
-        for path in ["member/snap", "member", ""] {
+        for path in [layout::SNAP, layout::MEMBER, ""] {
             let _ = fs::remove_dir(root.join(&seat.name).join(path));
         }
     }

@@ -14,6 +14,7 @@ use super::collect::requests::{RequestReport, Requests};
 use super::history::replay;
 use super::report::Member;
 use super::{Report, Time};
+use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
 use crate::input::{self, Bundle, Content, NotText, open_text};
 use crate::release::Version;
@@ -131,7 +132,7 @@ impl LogReader {
     }
 
     fn list(&mut self, directory: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
-        if directory.ends_with("member")
+        if directory.ends_with(layout::MEMBER)
             && ["snap", "wal"].iter().any(|it| directory.join(it).is_dir())
         {
             self.data_dir = directory

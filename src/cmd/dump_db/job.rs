@@ -12,6 +12,7 @@ use super::{DumpError, failure};
 use crate::cmd::Mode;
 use crate::cmd::input::{self, Opened};
 use crate::cmd::quote::quote;
+use crate::data_dir::layout;
 use crate::go::flags::GoDuration;
 use crate::input::{Options, Subject};
 use crate::inspect::{Opening, database_path, expect_database};
@@ -97,7 +98,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
     // etcd-dump-db treats a path that ends in "db" as a file, and any other as a data directory.
     let path = match name {
         Name::EtcdDumpDb if !given.as_os_str().as_bytes().ends_with(b"db") => {
-            given.join("member").join("snap").join("db")
+            given.join(layout::DATABASE)
         }
         Name::Bbolt => given.to_owned(),
         Name::EtcdDumpDb | Name::Native => database_path(given),

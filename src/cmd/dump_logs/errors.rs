@@ -7,9 +7,9 @@ use std::time::SystemTime;
 use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::{Error, Exit};
+use crate::data_dir::Error as DataDirError;
 use crate::diagnostic::Diagnostic;
 use crate::go;
-use crate::inspect::DataDirError;
 use crate::inspect::logs::{
     Break, BreakKind, DiskError, LogError, OpenError, Position, ReadAllError, RecordKind,
     SnapError, describe,

@@ -6,6 +6,7 @@ use super::args::Options;
 use crate::cmd::Mode;
 use crate::cmd::input::Opened;
 use crate::cmd::output::escape_controls;
+use crate::data_dir::layout;
 use crate::inspect;
 use crate::inspect::logs::Source;
 
@@ -43,18 +44,21 @@ impl Paths {
 
     pub(super) fn of(options: &Options, mode: Mode, input: Option<Opened>) -> Self {
         let member = options.data_dir.as_ref().map(|folder| {
-            let member = folder.join("member");
+            let member = folder.join(layout::MEMBER);
             // Native mode also accepts the `member` directory itself.
             let below = |name: &str| folder.join(name).is_dir();
-            if mode == Mode::Native && !member.is_dir() && (below("wal") || below("snap")) {
+            if mode == Mode::Native
+                && !member.is_dir()
+                && (below(layout::WAL_NAME) || below(layout::SNAP_NAME))
+            {
                 folder.clone()
             } else {
                 member
             }
         });
         let below = |name| member.as_ref().map(|member| path_for_mode(mode, member.join(name)));
-        let wal = options.wal_dir.clone().or_else(|| below("wal")).unwrap_or_default();
-        Self { snap: below("snap"), wal, is_segment: false, input }
+        let wal = options.wal_dir.clone().or_else(|| below(layout::WAL_NAME)).unwrap_or_default();
+        Self { snap: below(layout::SNAP_NAME), wal, is_segment: false, input }
     }
 }
 

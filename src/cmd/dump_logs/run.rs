@@ -13,10 +13,11 @@ use crate::cmd::output::Escaping;
 use crate::cmd::output::ndjson::{Fields, Lines};
 use crate::cmd::output::{self, OutputOptions, Show};
 use crate::cmd::{Error, Exit, Mode, Output, Progress, completion, input};
+use crate::data_dir::Kind as PathKind;
 use crate::input::{Options as InputOptions, Subject};
+use crate::inspect::expect_data_dir;
 use crate::inspect::logs::LogError;
 use crate::inspect::snap::SnapReport;
-use crate::inspect::{PathKind, expect_data_dir};
 
 /// Runs `ek-dump-logs`. The first argument is the program name, which selects the mode.
 pub fn run(args: &[OsString]) -> Exit {

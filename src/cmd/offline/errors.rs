@@ -7,11 +7,10 @@ use std::path::Path;
 use crate::cmd::compat::go_error;
 use crate::cmd::output::escape_controls;
 use crate::cmd::{Error, ErrorKind, Exit};
+use crate::data_dir::Error as DataDirError;
 use crate::go::flags::quoted;
 use crate::inspect::verify::VerifyError;
-use crate::inspect::{
-    DataDirError, DiskError, HistoryError, OpenError, OutOfRange, RowFault, StatusError,
-};
+use crate::inspect::{DiskError, HistoryError, OpenError, OutOfRange, RowFault, StatusError};
 use crate::maintain::{ClusterError, DefragError, MigrateError, Occupant, RestoreError};
 use crate::store::ReplayError;
 use crate::{backup, input, recovery};

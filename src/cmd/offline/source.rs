@@ -4,8 +4,9 @@ use std::path::Path;
 
 use super::Reader;
 use crate::cmd::{Error, ErrorKind, Progress};
+use crate::data_dir::DataDir;
 use crate::diagnostic::Diagnostic;
-use crate::inspect::{self, DataDir, Database, DiskError, Unapplied, UnappliedCount};
+use crate::inspect::{self, Database, DiskError, Unapplied, UnappliedCount};
 use crate::maintain::RestoreError;
 use crate::recovery::{self, WalHistory, WalUse, with_wal_history};
 use crate::store::{self, ReplayError, Replayed};

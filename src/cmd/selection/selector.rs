@@ -11,6 +11,7 @@ use crate::client::prefix_end;
 use crate::cmd::analysis::escape;
 use crate::cmd::output::write_note;
 use crate::cmd::parser::{BARE_PREFIX, NATIVE_ONLY};
+use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{ResourceName, Root};
 
@@ -312,8 +313,9 @@ fn has_files(word: &OsString) -> bool {
 /// Returns whether an argument names stdin, a URL, a file, a data directory or a continuous backup.
 pub(crate) fn is_input(word: &OsString) -> bool {
     let path = Path::new(word);
-    let has_database =
-        || ["member/snap/db", "snap/db"].iter().any(|name| path.join(name).is_file());
+    let has_database = || {
+        [layout::DATABASE, layout::DATABASE_IN_MEMBER].iter().any(|name| path.join(name).is_file())
+    };
     word == "-"
         || word.as_bytes().starts_with(b"s3://")
         || backup::is_backup(backup::split_location(path).0)

@@ -7,6 +7,7 @@ use super::error::Error;
 use crate::backup::open_input;
 use crate::cmd::input::{environment, identities, parse_size};
 use crate::cmd::{Mode, Progress};
+use crate::data_dir::layout;
 use crate::input::{self, Input};
 use crate::server;
 use crate::server_config::Values;
@@ -83,13 +84,13 @@ impl Backup {
 }
 
 fn replace_overlay_path(text: &str, overlay: &Path, backup: &Path) -> String {
-    let is_member = backup.is_dir() && !backup.join("member").is_dir();
-    let overlay = if is_member { overlay.join("member") } else { overlay.to_owned() };
+    let is_member = backup.is_dir() && !backup.join(layout::MEMBER).is_dir();
+    let overlay = if is_member { overlay.join(layout::MEMBER) } else { overlay.to_owned() };
     let overlay = overlay.display().to_string();
     let name = backup.display().to_string();
     let mut text = text.to_owned();
     if !backup.is_dir() {
-        for member in ["member.unfinished", "member"] {
+        for member in ["member.unfinished", layout::MEMBER] {
             text = text.replace(&format!("{overlay}/{member}/snap/db"), &name);
         }
     }

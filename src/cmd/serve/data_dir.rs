@@ -9,16 +9,15 @@ use std::path::{Path, PathBuf};
 use rustix::fs::Access;
 use rustix::io::Errno;
 
-use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE};
+use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
 use crate::server::STAGING_DIR;
-use crate::server_config::image::DATABASE;
 use crate::text::shell::quote_path;
 
 /// Keeps the check quick in a directory with many files.
 const MAX_ENTRIES: usize = 1000;
 
 pub(super) fn has_store(data_dir: &Path) -> bool {
-    data_dir.join(DATABASE).is_file()
+    data_dir.join(layout::DATABASE).is_file()
 }
 
 pub(super) fn check(data_dir: &Path, mistake: Option<&str>) {
@@ -26,7 +25,7 @@ pub(super) fn check(data_dir: &Path, mistake: Option<&str>) {
         tracing::warn!(data_dir = %data_dir.display(), "{mistake}");
     }
     check_permissions(data_dir);
-    check_permissions(&data_dir.join("member"));
+    check_permissions(&data_dir.join(layout::MEMBER));
 }
 
 /// Must run before the server creates its log, sockets and ready file, which may be in `data_dir`.
@@ -35,11 +34,11 @@ pub(super) fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<
     if text.starts_with('~') || text.contains('$') {
         return Some("ekd does not expand ~ or $ in --data-dir; write the full path".to_owned());
     }
-    let is_member = |path: &Path| path.join("snap/db").is_file();
+    let is_member = |path: &Path| path.join(layout::DATABASE_IN_MEMBER).is_file();
     let absolute = fs::canonicalize(data_dir).ok()?;
     // The path is `member`, or `snap` or `wal` below it.
     if let Some(member) = absolute.ancestors().take(2).find(|path| is_member(path)) {
-        let advice = match member.parent().filter(|_| member.ends_with("member")) {
+        let advice = match member.parent().filter(|_| member.ends_with(layout::MEMBER)) {
             Some(parent) => format!("use --data-dir {}", parent.display()),
             None => "move snap and wal into a directory named member".to_owned(),
         };
@@ -52,7 +51,7 @@ pub(super) fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<
         return Some("seeding was interrupted, so a new database is created".to_owned());
     }
     let is_expected = |path: &PathBuf| {
-        ["member", "fixtures", "lost+found", GITIGNORE, LOCK_FILE, LOG_FILE]
+        [layout::MEMBER, "fixtures", "lost+found", GITIGNORE, LOCK_FILE, LOG_FILE]
             .iter()
             .any(|name| path.ends_with(name))
             || wal_dir.is_some_and(|wal| wal.starts_with(path))
@@ -80,8 +79,8 @@ pub(super) fn access_hint(
     wal_dir: Option<&Path>,
     is_container: bool,
 ) -> Option<String> {
-    let wal_dir = wal_dir.map_or_else(|| data_dir.join("member/wal"), Path::to_owned);
-    let (path, errno) = [data_dir.join("member/snap/db"), wal_dir].iter().find_map(|path| {
+    let wal_dir = wal_dir.map_or_else(|| data_dir.join(layout::WAL), Path::to_owned);
+    let (path, errno) = [data_dir.join(layout::DATABASE), wal_dir].iter().find_map(|path| {
         // The server creates what is missing, so the last part that exists must be writable.
         let path = std::path::absolute(path).ok()?;
         let existing = path.ancestors().find(|path| path.exists())?;

@@ -24,6 +24,7 @@ use super::signals::{self, Event};
 use super::volumes::Volumes;
 use super::{child, data_dir, sockets};
 use crate::cmd::{Mode, Progress};
+use crate::data_dir::layout;
 use crate::excerpt::Url;
 use crate::input::Input;
 use crate::server::{
@@ -232,7 +233,7 @@ fn log_start(settings: &Settings) {
         name = options.new.name,
         data_dir = %options.data_dir.display(),
         advertise_client_urls = Url::join(&client_urls, ","),
-        member_initialized = options.data_dir.join("member").exists(),
+        member_initialized = options.data_dir.join(layout::MEMBER).exists(),
         force_new_cluster = options.force_new_cluster || settings.backup.is_some(),
         quota_backend_bytes = options.quota.unwrap_or_default(),
         snapshot_catchup_entries = settings.catchup_entries,

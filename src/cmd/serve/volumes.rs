@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::data_dir::has_store;
+use crate::data_dir::layout;
 use crate::os::procfs::{self, Mount};
 use crate::server_config::image::bitnami;
 use crate::text::shell::quote_path;
@@ -57,7 +58,7 @@ impl Volumes {
 
     /// Returns whether a data directory is stored on a volume, even if it does not exist yet.
     pub(super) fn hold(&self, data_dir: &Path) -> bool {
-        let member = resolve(data_dir).join("member");
+        let member = resolve(data_dir).join(layout::MEMBER);
         self.mount_points.iter().any(|point| member.starts_with(point))
     }
 

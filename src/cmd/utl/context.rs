@@ -9,7 +9,8 @@ use crate::cmd::output::ndjson::Fields;
 use crate::cmd::output::{Format, OutputOptions, Show};
 use crate::cmd::parser;
 use crate::cmd::{Error, Mode, Output, formats};
-use crate::inspect::{self, DataDir};
+use crate::data_dir::DataDir;
+use crate::inspect;
 
 pub(super) struct Context {
     pub(super) mode: Mode,

@@ -21,6 +21,7 @@ use super::etcd_log::log;
 use super::{Context, Mode};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Progress};
+use crate::data_dir::layout;
 use crate::maintain::{
     ClusterError, InitialCluster, Occupant, OnDisk, PeerUrl, Release, Resolver, Restore,
     RestoreError, RestoreOptions, Restored, SEGMENT_BYTES, Storage,
@@ -281,7 +282,7 @@ fn name_contents(error: RestoreError) -> Error {
     };
     let hint = format!("{found}; move the old data aside, or choose a new or empty directory");
     let in_place = data_dir
-        .join("member")
+        .join(layout::MEMBER)
         .is_dir()
         .then_some("to replace a stopped member's data and keep the old files, add --in-place");
     Error::from(error).without_hints().hint(hint).hints(in_place)
@@ -291,7 +292,7 @@ fn name_contents(error: RestoreError) -> Error {
 fn warn_about_owner(data_dir: &Path, context: &Context) {
     let owner =
         |name: &str| data_dir.join(name).metadata().ok().map(|found| (found.uid(), found.gid()));
-    if let Some((0, _)) = owner("member")
+    if let Some((0, _)) = owner(layout::MEMBER)
         && let Some((user, group)) =
             [".", ".."].into_iter().filter_map(owner).find(|ids| ids.0 != 0)
     {

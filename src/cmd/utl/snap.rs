@@ -10,9 +10,10 @@ use super::{Context, Exit};
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
+use crate::data_dir::Kind as PathKind;
 use crate::input::Subject;
 use crate::inspect::snap::{FileStatus, Member, Node, SnapFile, SnapListing, SnapReport};
-use crate::inspect::{self, OpenError, PathKind};
+use crate::inspect::{self, OpenError};
 
 /// Print a raft .snap file, or list those of a data directory
 ///

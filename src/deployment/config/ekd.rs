@@ -7,9 +7,10 @@ use std::path::{Path, PathBuf};
 use super::launch::{Launch, Purpose};
 use super::load::{MAX_FILE_BYTES, read_named};
 use crate::container::Workload;
+use crate::data_dir::layout;
 use crate::deployment::command_line::Argument;
 use crate::deployment::{CommandLine, Settings, UNKNOWN};
-use crate::server_config::image::{DATABASE, OwnImage};
+use crate::server_config::image::OwnImage;
 use crate::server_config::{Files, Kind, Parsed, Support, Values, flag, merge, parse, rules};
 
 /// Returns `None` and changes nothing if a setting is unknown, or if `ekd` rejects it.
@@ -118,11 +119,11 @@ impl Files for WorkloadFiles<'_> {
 
     fn has_store(&self, data_dir: &Path) -> bool {
         // Looking for a database can copy it, and a connection does not depend on the answer.
-        self.purpose == Purpose::Diagnosis && self.is_file(&data_dir.join(DATABASE))
+        self.purpose == Purpose::Diagnosis && self.is_file(&data_dir.join(layout::DATABASE))
     }
 
     fn is_on_volume(&self, data_dir: &Path) -> bool {
-        let member = self.absolute(data_dir).join("member");
+        let member = self.absolute(data_dir).join(layout::MEMBER);
         self.mount_points().any(|point| member.starts_with(point))
     }
 }

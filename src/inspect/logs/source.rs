@@ -4,6 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use super::{EndProblem, Listing, Log, MemberFiles, OpenError, RawLog, open_raw};
+use crate::data_dir::layout;
 use crate::inspect::{self, Opening, with_database};
 use crate::snap;
 
@@ -62,7 +63,7 @@ impl Source<'_> {
         // The database of a running member is not read, because that can wait for a compaction.
         let timeout = Some(Duration::from_nanos(1));
         let opening = Opening { no_mmap: self.no_mmap, timeout, ..Opening::default() };
-        let applied = with_database(&folder.join("db"), &opening, |database| {
+        let applied = with_database(&folder.join(layout::DATABASE_NAME), &opening, |database| {
             Ok::<_, inspect::OpenError>(inspect::applied(database))
         });
         let snap_files = snap::list(folder).unwrap_or_default();

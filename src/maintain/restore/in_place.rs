@@ -17,7 +17,7 @@ use std::time::Duration;
 
 use super::target::Target;
 use super::{Restore, RestoreError, RestoreOptions, Restored, build_member};
-use crate::data_dir::DataDir;
+use crate::data_dir::{DataDir, layout};
 use crate::disk::{self, Exchange, Handle, Lock, Open, Storage, parent_of, unused_path};
 use crate::maintain::lock::{Access, LockError, lock_database};
 
@@ -91,7 +91,7 @@ impl RestoreOptions {
         plan: &Restore<'_>,
     ) -> Result<(Restored, Option<PathBuf>), InPlaceError> {
         let storage: Arc<dyn Storage> = Arc::new(disk.clone());
-        let member = plan.data_dir.join("member");
+        let member = plan.data_dir.join(layout::MEMBER);
         let is_taken = |path: &Path| disk.exists(path).unwrap_or(false);
         let old = disk.exists(&member)?.then(|| unused_path(&member, ".old", is_taken));
         let mut target = Target::inside(disk, plan.data_dir, old.as_ref().unwrap_or(&member));

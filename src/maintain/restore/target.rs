@@ -18,7 +18,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{Restore, RestoreError};
-use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE};
+use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
 use crate::disk::{self, Handle, Lock, Open, Owner, Storage, clean, parent_of, with_suffix};
 
 const DIR_MODE: u32 = 0o700;
@@ -85,7 +85,7 @@ impl<'s> Target<'s> {
     }
 
     fn new(storage: &'s dyn Storage, data_dir: &Path) -> Self {
-        let member = data_dir.join("member");
+        let member = data_dir.join(layout::MEMBER);
         Self {
             storage,
             requested: data_dir.to_owned(),
@@ -129,7 +129,7 @@ impl<'s> Target<'s> {
         if let Some(requested) = plan.wal_dir {
             let wal_dir = clean(requested);
             let at = |path: &Path| storage.resolve(path);
-            if at(&wal_dir) != at(&target.member.join("wal")) {
+            if at(&wal_dir) != at(&target.member.join(layout::WAL_NAME)) {
                 target.check_wal_dir(requested, &wal_dir)?;
                 target.wal_dir = Some(wal_dir);
             }
@@ -184,17 +184,17 @@ impl<'s> Target<'s> {
     }
 
     pub(super) fn snap(&self) -> PathBuf {
-        self.staging.join("snap")
+        self.staging.join(layout::SNAP_NAME)
     }
 
     pub(super) fn db(&self) -> PathBuf {
-        self.snap().join("db")
+        self.snap().join(layout::DATABASE_NAME)
     }
 
     pub(super) fn wal(&self) -> PathBuf {
         match &self.wal_dir {
             Some(wal_dir) => unfinished(wal_dir).join("log"),
-            None => self.staging.join("wal"),
+            None => self.staging.join(layout::WAL_NAME),
         }
     }
 

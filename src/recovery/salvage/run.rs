@@ -6,6 +6,7 @@ use super::assemble::Assembly;
 use super::hidden_keys::{self, ShortTree};
 use super::report::Weight;
 use super::{Revisions, SalvageReport, history, output, problems, repair, uncommitted, verdict};
+use crate::data_dir::layout;
 use crate::disk::parent_of;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::Distrust;
@@ -203,7 +204,7 @@ fn start_report(
     if report.omitted_v2_keys > 0 {
         report.notes.push(v2_keys::describe("salvage", report.omitted_v2_keys));
     }
-    if input.path.ends_with("snap/db") {
+    if input.path.ends_with(layout::DATABASE_IN_MEMBER) {
         report.notes.push(
             "the WAL was not read; pass the data directory to include the writes in it".into(),
         );

@@ -9,6 +9,7 @@ use super::create::DIR_MODE;
 use super::error::Error;
 use super::from_backup::{self, at, copy_except, on_backup};
 use super::start::{Parts, start_with_auth};
+use crate::data_dir::layout;
 use crate::disk::{OnDisk, Storage};
 use crate::release::{READABLE, WRITABLE};
 use crate::server::auth::AuthOptions;
@@ -69,15 +70,19 @@ impl Data {
     ///
     /// A copy keeps the generated password, and spares each reset the hashing of passwords.
     pub(crate) fn save_initial(&self) -> Result<(), from_backup::Error> {
-        if self.backup.is_some() { Ok(()) } else { self.copy_if_present("member", INITIAL_DIR) }
+        if self.backup.is_some() {
+            Ok(())
+        } else {
+            self.copy_if_present(layout::MEMBER, INITIAL_DIR)
+        }
     }
 
     /// Returns a temporary directory to its state before the first start. No server may use it.
     pub(crate) fn reset(&mut self) -> Result<(), from_backup::Error> {
         let (disk, directory) = (OnDisk::default(), &self.options.data_dir);
         let Some(backup) = &self.backup else {
-            disk.remove_all(&directory.join("member"))?;
-            return self.copy_if_present(INITIAL_DIR, "member");
+            disk.remove_all(&directory.join(layout::MEMBER))?;
+            return self.copy_if_present(INITIAL_DIR, layout::MEMBER);
         };
         disk.remove_all(directory)?;
         disk.create_dir(directory, DIR_MODE)?;

@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use crate::bolt::trailer;
 use crate::data_dir;
+use crate::data_dir::layout;
 use crate::disk::{self, OnDisk, Storage, Unsynced};
 use crate::maintain::{self, InitialCluster, Restore};
 use crate::pb::write::Release;
@@ -61,7 +62,7 @@ pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, E
     let kind = data_dir::Kind::with_database(backup)?;
     let file = kind.file();
     let length = fs::metadata(&file).map_err(at(&file))?.len();
-    let member = options.data_dir.join("member");
+    let member = options.data_dir.join(layout::MEMBER);
     let open_overlay = |length, place: &Path| {
         OverlayFs::new(Unsynced(OnDisk::default()), &file, length, place).map_err(|error| {
             match error {
@@ -71,7 +72,7 @@ pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, E
         })
     };
     if let data_dir::Kind::DataDir(_) = kind {
-        let overlay = open_overlay(length, &member.join("snap/db"))?;
+        let overlay = open_overlay(length, &member.join(layout::DATABASE_IN_MEMBER))?;
         // The user may have named either the data directory or its `member` directory.
         let source = file.ancestors().nth(2).unwrap_or(backup);
         copy_except(source, &member, Some(&file))?;

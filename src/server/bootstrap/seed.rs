@@ -12,6 +12,7 @@ use futures_util::future::try_join_all;
 
 use super::create::DIR_MODE;
 use super::start::start_with_auth;
+use crate::data_dir::layout;
 use crate::disk::{self, AtomicFile, Storage, parent_of};
 use crate::key_file::seed::{self, Password, Role, Seed, User};
 use crate::pb::authpb::UserAddOptions;
@@ -72,7 +73,7 @@ pub(crate) fn create_seeded(
     mut seed: Seed,
 ) -> Result<Option<String>, SeedError> {
     let directory = &options.data_dir;
-    let member = directory.join("member");
+    let member = directory.join(layout::MEMBER);
     let staging = directory.join(STAGING_DIR);
     storage.create_dir_all(directory, DIR_MODE)?;
     // Lock the data directory, because another process may be using the staging directory.
@@ -98,7 +99,7 @@ pub(crate) fn create_seeded(
     let staged =
         Options { data_dir: staging.clone(), ahead: wal::Preallocation::Never, ..options.clone() };
     let built = build(storage, &staged, auth, &seed).and_then(|()| {
-        storage.rename(&staging.join("member"), &member)?;
+        storage.rename(&staging.join(layout::MEMBER), &member)?;
         Ok(storage.sync_dir(directory)?)
     });
     let removed = storage.remove_all(&staging);
@@ -128,8 +129,8 @@ pub(super) fn generated_password(directory: &Path) -> Option<String> {
 
 fn has_store(member: &Path) -> bool {
     // A failed start can leave empty directories. `remove_dir` removes only empty ones.
-    if !member.join("wal").exists() {
-        let _ = fs::remove_dir(member.join("snap"));
+    if !member.join(layout::WAL_NAME).exists() {
+        let _ = fs::remove_dir(member.join(layout::SNAP_NAME));
         let _ = fs::remove_dir(member);
     }
     member.exists()

@@ -11,6 +11,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use crate::data_dir::DataDir;
 use crate::disk::Storage;
 use crate::pb::write::Release;
 use crate::release::{Minors, WRITABLE};
@@ -59,10 +60,8 @@ pub(crate) fn start_with_auth(
     versions: Minors,
     lock_timeout: Option<Duration>,
 ) -> Result<Parts, Error> {
-    let member = options.data_dir.join("member");
-    let snap = member.join("snap");
-    let wal = options.wal_dir.clone().unwrap_or_else(|| member.join("wal"));
-    let paths = Paths { db: snap.join("db"), snap, wal };
+    let data = DataDir::at(&options.data_dir).with_wal_in(options.wal_dir.as_deref());
+    let paths = Paths { db: data.database(), snap: data.snap(), wal: data.wal().to_owned() };
     storage.create_dir_all(&paths.snap, DIR_MODE)?;
     let opened = match (
         recover::recover(storage, options, &paths, versions, lock_timeout)?,

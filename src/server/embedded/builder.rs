@@ -12,6 +12,7 @@ use tempfile::TempDir;
 
 use super::{Error, Server};
 use crate::client::{Config, Identity, Tls};
+use crate::data_dir::layout;
 use crate::input::{self, Input};
 use crate::key_file::seed::Seed;
 use crate::server::auth::AuthOptions;
@@ -235,7 +236,7 @@ impl Builder {
             let temporary = temporary.map_err(Error::TempDir)?;
             return Ok((temporary.path().to_owned(), Some(temporary)));
         };
-        if stays_locked(&path.join("member/snap/db")) {
+        if stays_locked(&path.join(layout::DATABASE)) {
             return Err(Error::InUse(path.clone()));
         }
         Ok((path.clone(), None))

@@ -12,9 +12,6 @@ pub(crate) mod cfg_variables;
 pub(super) mod default_host;
 pub(super) mod drop_in;
 
-/// The file that shows that a data directory is in use.
-pub(crate) const DATABASE: &str = "member/snap/db";
-
 /// Returns the data directory of a member without `--data-dir`.
 pub(crate) fn default_data_dir(name: &str) -> String {
     format!("{name}.etcd")

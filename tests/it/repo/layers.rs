@@ -4,11 +4,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The layers, lowest first. A module may use only lower layers.
-const LAYERS: [&[&str]; 11] = [
+const LAYERS: [&[&str]; 12] = [
     &["causes", "diagnostic", "excerpt", "os", "release", "sha256", "text"],
     &["disk", "pb", "calendar", "framing"],
     &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls", "container", "go", "password"],
-    &["schema", "data_dir", "input", "analysis"],
+    &["schema", "data_dir"],
+    &["input", "analysis"],
     &["store", "inspect", "maintain", "client", "server_log", "key_file", "request_text"],
     &["ops"],
     &["server", "recovery", "backup", "local_cluster"],

@@ -12,8 +12,7 @@ use super::error::{Error, at};
 use super::find::{SHORT_TIMEOUT, Server, TIMEOUT, attempts, check_database};
 use super::lock::try_lock;
 use super::record::{Flags, Record, absolute, input_version};
-use crate::data_dir::GITIGNORE;
-use crate::inspect::{LOCK_FILE, LOG_FILE};
+use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
 use crate::maintain::{AtomicFile, Owner, is_at};
 use crate::server::{self, OwnedDirectory};
 use crate::server_config::Values;
@@ -126,7 +125,7 @@ impl Drop for Claim {
         if !is_at(&self.file, &path) {
             return;
         }
-        if !self.keeps_log && !self.directory.join("member").exists() {
+        if !self.keeps_log && !self.directory.join(layout::MEMBER).exists() {
             let _ = fs::remove_file(self.directory.join(LOG_FILE));
         }
         let _ = fs::remove_file(path);

@@ -12,9 +12,8 @@ use nix::unistd::Pid;
 use super::error::{Error, at};
 use super::lock::{Holder, holder};
 use super::record::Record;
-use crate::inspect::LOCK_FILE;
+use crate::data_dir::{LOCK_FILE, layout};
 use crate::os::procfs::innermost_pid;
-use crate::server_config::image::DATABASE;
 
 /// How long a server may take to start or to stop.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(60);
@@ -144,7 +143,7 @@ pub(super) fn check_database(
     directory: &Path,
     try_lock: fn(&File) -> Result<(), TryLockError>,
 ) -> Result<(), Error> {
-    let Some(file) = open(&directory.join(DATABASE))? else { return Ok(()) };
+    let Some(file) = open(&directory.join(layout::DATABASE))? else { return Ok(()) };
     let is_free = |()| !matches!(try_lock(&file), Err(TryLockError::WouldBlock));
     if attempts(DATABASE_TIMEOUT).any(is_free) {
         return Ok(());

@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use crate::inspect::LOCK_FILE;
+use crate::data_dir::LOCK_FILE;
 use crate::os::procfs;
 use crate::text::shell::quote_path;
 

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use super::Context;
 use crate::cmd::Progress;
 use crate::container::Workload;
+use crate::data_dir::layout;
 use crate::deployment::Settings;
 use crate::diagnostic::Diagnostic;
 use crate::doctor::node::{Node, diagnose_node};
@@ -49,7 +50,7 @@ pub(super) fn copy(settings: &Settings, context: &Context) -> Result<Option<Data
     let Some(directory) = settings.own_data_dir() else { return Ok(None) };
     // An empty volume proves nothing, because some drivers mount it only while it is in use.
     let volume = settings.data_dir().ok();
-    if volume.as_ref().is_some_and(|path| fs::read_dir(path.join("member")).is_ok()) {
+    if volume.as_ref().is_some_and(|path| fs::read_dir(path.join(layout::MEMBER)).is_ok()) {
         return Ok(None);
     }
     let name = PathBuf::from(format!("{}:{}", container.name, directory.display()));
@@ -59,7 +60,7 @@ pub(super) fn copy(settings: &Settings, context: &Context) -> Result<Option<Data
     let mut fetch = |scratch: &Path| {
         let path = scratch.join("member.tar");
         let mut file = File::create(&path).map_err(Diagnostic::new)?;
-        exists = container.archive(&directory.join("member"), &mut file)?;
+        exists = container.archive(&directory.join(layout::MEMBER), &mut file)?;
         if exists { Ok((path, Vec::new())) } else { Err(Diagnostic::new("found no data there")) }
     };
     let options = &context.reader.options;

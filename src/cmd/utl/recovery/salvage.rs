@@ -8,6 +8,7 @@ use super::{Context, Error, Exit};
 use crate::cmd::Progress;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls};
 use crate::cmd::parser;
+use crate::data_dir::layout;
 use crate::doctor::repair::{Identity, REVISION_BUMP, Rancher};
 use crate::inspect::restored::{current_members, only_member, stored_members};
 use crate::recovery::{
@@ -104,7 +105,7 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Err
 
 /// Returns the flags that restore the input in place, if it is the whole directory of an only member.
 fn own_directory(args: &SalvageArgs, path: &Path, context: &Context) -> Option<String> {
-    let is_whole = args.source.wal_dir().is_none() && path.join("member/wal").is_dir();
+    let is_whole = args.source.wal_dir().is_none() && path.join(layout::WAL).is_dir();
     let is_usable = is_whole && !context.reader.is_unpacked(path) && Rancher::of(path).is_none();
     let stored = current_members(path, &context.reader.opening).filter(|_| is_usable)?;
     let own = Identity::stored(stored_members(&stored).get(&only_member(&stored)?)?);

@@ -6,6 +6,7 @@ use std::path::Path;
 use super::source::Source;
 use super::{Context, RestoreArgs, advice, parse_cluster, plan, report};
 use crate::cmd::{Error, Progress};
+use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
 use crate::doctor::repair::{Identity, new_token, revision_bump};
 use crate::inspect::restored::{
@@ -48,7 +49,7 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
     })?;
     report(&plan, &restored, context);
     match old {
-        Some(old) => show_way_back(&data_dir.join("member"), &old, context),
+        Some(old) => show_way_back(&data_dir.join(layout::MEMBER), &old, context),
         None => context.warn(format_args!(
             "{} had no member directory; check that it is etcd's --data-dir",
             data_dir.display()
@@ -87,7 +88,8 @@ fn check_layout(args: &RestoreArgs, data_dir: &Path) -> Result<(), Error> {
         Error::new(format_args!("{}: {}", data_dir.display(), crate::tls::io_text(&error)))
             .hint("--in-place needs the member's existing data directory")
     })?;
-    let [member, snap, wal] = ["member", "member/snap", "member/wal"].map(|it| data_dir.join(it));
+    let [member, snap, wal] =
+        [layout::MEMBER, layout::SNAP, layout::WAL].map(|it| data_dir.join(it));
     let user = rustix::process::geteuid();
     let owner = member.metadata().map_or(top.uid(), |it| it.uid());
     if !user.is_root() && user.as_raw() != owner {

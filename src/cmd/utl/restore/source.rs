@@ -6,6 +6,7 @@ use super::{Context, Mode, RestoreArgs};
 use crate::cmd::Error;
 use crate::cmd::input::describe_truncation;
 use crate::cmd::offline::{self, Purpose, describe_unapplied};
+use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
 use crate::input::History;
 use crate::inspect::{self, Database, OpenError, Opening};
@@ -86,7 +87,10 @@ impl Source {
     /// Returns the `member` directory, if the input is the database inside one.
     fn member_directory(&self) -> Option<PathBuf> {
         let spellings = [std::path::absolute(&self.path), self.path.canonicalize()];
-        let database = spellings.into_iter().flatten().find(|path| path.ends_with("snap/db"))?;
+        let database = spellings
+            .into_iter()
+            .flatten()
+            .find(|path| path.ends_with(layout::DATABASE_IN_MEMBER))?;
         database.ancestors().nth(2).map(Path::to_owned)
     }
 
