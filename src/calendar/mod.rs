@@ -9,7 +9,7 @@ mod timestamp;
 
 pub(crate) use days::utc_minute;
 pub use days::{date, date_time, day};
-pub(crate) use timestamp::Timestamp;
+pub(crate) use timestamp::{Timestamp, unix_time};
 
 #[doc(hidden)]
 pub use released::*;

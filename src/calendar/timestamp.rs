@@ -99,6 +99,11 @@ impl Timestamp {
     }
 }
 
+/// Returns the time since the Unix epoch, or zero if the clock is set to an earlier time.
+pub(crate) fn unix_time() -> Duration {
+    UNIX_EPOCH.elapsed().unwrap_or_default()
+}
+
 impl From<SystemTime> for Timestamp {
     fn from(time: SystemTime) -> Self {
         Self(match time.duration_since(UNIX_EPOCH) {

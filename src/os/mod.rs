@@ -1,5 +1,6 @@
-//! The operating system's processes, threads and signals. Files are in `disk`.
+//! The operating system's processes, threads, signals and errors. Files are in `disk`.
 
+pub(crate) mod error;
 pub(crate) mod parallel;
 pub(crate) mod procfs;
 pub(crate) mod signals;

@@ -2,11 +2,12 @@
 
 use std::fmt;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use super::cluster::features::{FEATURES, Feature};
 use super::cluster::members::Rules;
 use super::write::batch::{LeaseHook, RangeFn};
+use crate::calendar::unix_time;
 use crate::pb::write::Release;
 use crate::{bolt, data_dir, store, wal};
 
@@ -155,6 +156,5 @@ impl Options {
 }
 
 pub(crate) fn unix_millis() -> u64 {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
+    u64::try_from(unix_time().as_millis()).unwrap_or(u64::MAX)
 }

@@ -1,9 +1,10 @@
 //! Compaction metrics.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use super::durations::Durations;
+use crate::calendar::unix_time;
 
 /// Compaction metrics, which the commit thread updates.
 #[derive(Debug)]
@@ -38,8 +39,7 @@ impl Compactions {
 
     pub(super) fn finished(&self, took: Duration) {
         self.totals.record(took);
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        self.last.store(now.as_secs(), Ordering::Relaxed);
+        self.last.store(unix_time().as_secs(), Ordering::Relaxed);
     }
 
     /// Returns the number of rows deleted so far.

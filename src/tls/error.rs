@@ -9,6 +9,8 @@ use tokio_rustls::rustls::{
     PeerMisbehaved,
 };
 
+use crate::os::error::strip_error_number;
+
 /// Why a TLS configuration cannot be built.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Error {
@@ -42,8 +44,8 @@ impl Error {
 /// Formats an I/O error without Rust's `(os error 2)` suffix.
 pub(crate) fn io_text(error: &io::Error) -> String {
     let text = error.to_string();
-    match text.split_once(" (os error") {
-        Some((message, _)) => message.to_lowercase(),
+    match strip_error_number(&text) {
+        Some(message) => message.to_lowercase(),
         None => text,
     }
 }

@@ -2,10 +2,12 @@
 
 use std::io;
 
+use crate::os::error::strip_error_number;
+
 /// Formats `error` as Go does: in lower case, and without the error number.
 pub(crate) fn go_error(error: &io::Error) -> String {
     let text = error.to_string();
-    let text = text.split(" (os error").next().unwrap_or(&text);
+    let text = strip_error_number(&text).unwrap_or(&text);
     let mut letters = text.chars();
     letters.next().map_or_else(String::new, |first| first.to_lowercase().chain(letters).collect())
 }

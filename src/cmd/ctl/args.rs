@@ -1,12 +1,13 @@
 //! Helpers that commands share: argument checks, ordered lease IDs and shutdown signals.
 
 use std::ffi::{OsStr, OsString};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::Instant;
 
 use super::session::{Behavior, Rpc, Session};
+use crate::calendar::unix_time;
 use crate::client::{self, RecipeError, Session as Lease};
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit};
@@ -56,8 +57,8 @@ pub(crate) async fn grant_ordered_lease(
     let granting = by.map_or(granting.clone(), |by| granting.by(by));
     loop {
         let sent = Instant::now();
-        let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        let request = LeaseGrantRequest { ttl, id: ordered_lease_id(since, fastrand::u64(..)) };
+        let request =
+            LeaseGrantRequest { ttl, id: ordered_lease_id(unix_time(), fastrand::u64(..)) };
         match granting.lease_grant(request).await {
             Ok(lease) => return Ok(Lease::adopt(&client, lease.id, lease.ttl, sent)),
             // Another client or a retry of this request took the ID. Try a new one.

@@ -3,10 +3,11 @@
 //! A login writes no WAL entry. etcd writes one only to share a simple token with other members.
 
 use std::sync::{Arc, Mutex};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::Instant;
 
 use super::sessions::{Session, Sessions};
 use super::{Auth, TokenProvider};
+use crate::calendar::unix_time;
 use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
 use crate::server::sync::lock;
@@ -132,8 +133,4 @@ pub(crate) fn random_secret() -> Result<String, Refused> {
     }
     secret.truncate(LETTERS);
     Ok(secret)
-}
-
-fn unix_time() -> Duration {
-    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default()
 }

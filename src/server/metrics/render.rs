@@ -4,12 +4,13 @@
 //! that this server does not measure are omitted.
 
 use std::sync::atomic::Ordering;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use super::super::node::Node;
 use super::calls::{BOUNDS, CODES, Kind, METHODS, Totals};
 use super::process::Process;
 use super::text::{SECOND, Text};
+use crate::calendar::unix_time;
 use crate::pb::etcdserverpb::AlarmType;
 use crate::pb::status::Code;
 use crate::server::cluster::version::VERSION;
@@ -439,7 +440,7 @@ pub(in super::super) fn variables(node: &Node) -> String {
     let facts = node.facts();
     let ids = node.ids();
     let limit = rustix::process::getrlimit(rustix::process::Resource::Nofile).current;
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
+    let now = unix_time().as_secs();
     format!(
         "{{\n\"file_descriptor_limit\": {},\n\"raft.status\": {{\"id\":\"{:x}\",\"term\":{},\"vote\":\"{:x}\",\"commit\":{},\"lead\":\"{:x}\",\"raftState\":\"{}\",\"applied\":{}}},\n\"time\": {now}\n}}\n",
         limit.unwrap_or(u64::MAX),

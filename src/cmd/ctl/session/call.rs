@@ -3,11 +3,12 @@
 use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::time::{Duration, Instant, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
 use super::attempt_log::{NEVER_READY, balancer_text, log_attempt, target};
 use super::leader::MIN_PROBE_TIMEOUT;
 use super::{Behavior, CommandRuntime, Rpc};
+use crate::calendar::Timestamp;
 use crate::client::{self, Cause, Client, Identity, LoggedIn};
 use crate::cmd::config::connection::Sources;
 use crate::cmd::ctl::globals::Globals;
@@ -278,7 +279,7 @@ impl Session {
         }
         let failures = error.failures();
         failures.iter().find(|it| matches!(it.cause, Cause::ClientCertificate(_)))?;
-        let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed();
+        let now = Timestamp::now().unix_seconds();
         (read()?.not_after < now)
             .then(|| format!("the client certificate {} has expired; renew it", path.display()))
     }

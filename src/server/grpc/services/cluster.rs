@@ -3,8 +3,8 @@
 //! As in etcd, its response headers have no revision.
 
 use std::rc::Rc;
-use std::time::{SystemTime, UNIX_EPOCH};
 
+use crate::calendar::unix_time;
 use crate::pb::etcdserverpb::{
     Member, MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse,
     MemberPromoteRequest, MemberPromoteResponse, MemberRemoveRequest, MemberRemoveResponse,
@@ -42,7 +42,7 @@ async fn add(
     call: Call,
     request: MemberAddRequest,
 ) -> Result<MemberAddResponse, Refused> {
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
+    let now = unix_time().as_secs();
     let change =
         MemberChange::Add { peer_urls: request.peer_ur_ls, learner: request.is_learner, now };
     // etcd reports invalid URLs before it looks at the caller.
