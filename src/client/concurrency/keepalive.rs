@@ -345,22 +345,16 @@ impl Task {
 
     /// Opens a stream after the backoff. Returns `None` if the client was dropped.
     fn open(&self) -> Option<Opening<LeaseKeepAliveRequest>> {
+        const MAX_DELAY: Duration = Duration::from_millis(500);
         let core = self.core.upgrade()?;
         let old = self.log_in.then(|| self.used.clone());
-        let pause = match self.breaks {
-            0 | 1 => Duration::ZERO,
-            n => {
-                let grown = 0.01 * 1.5f64.powi(n.min(40).cast_signed() - 2);
-                Duration::from_secs_f64(grown.min(0.5) * (0.5 + 0.5 * fastrand::f64()))
-            }
-        };
         // Require a leader. Otherwise a leaderless member renews nothing and reports no error.
         let options = Options {
             require_leader: Some(true),
             wait_for_ready: Some(false),
             ..Options::default()
         };
-        Some(core.open_duplex(pause, old, options))
+        Some(core.open_duplex(self.breaks, MAX_DELAY, old, options))
     }
 
     fn command(&mut self, command: Command) {

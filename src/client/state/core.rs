@@ -197,14 +197,17 @@ impl Core {
         self.execute(Request { call, token }, attempt).await
     }
 
-    /// Opens a bidirectional stream after `delay`. If `rejected` holds a token that the server
-    /// rejected, the stream uses a newer token.
+    /// Opens a bidirectional stream that has failed `breaks` times in a row, after a backoff of at
+    /// most `max_delay`. If `rejected` holds a token that the server rejected, the
+    /// stream uses a newer token.
     pub(in crate::client) fn open_duplex<R: DuplexRpc>(
         self: Arc<Self>,
-        delay: Duration,
+        breaks: u32,
+        max_delay: Duration,
         rejected: Option<Token>,
         options: Options,
     ) -> Opening<R> {
+        let delay = reopen_delay(breaks, max_delay);
         if !delay.is_zero() {
             let delay_seconds = delay.as_secs_f64();
             tracing::debug!(method = R::METHOD.path, delay_seconds, "reopening stream");
@@ -345,6 +348,15 @@ impl Drop for Core {
     fn drop(&mut self) {
         self.balancer.shared.tasks.stop();
     }
+}
+
+/// Returns zero after the first failure, and then a growing delay with jitter.
+fn reopen_delay(breaks: u32, max_delay: Duration) -> Duration {
+    if breaks < 2 {
+        return Duration::ZERO;
+    }
+    let grown = Duration::from_secs_f64(0.01 * 1.5f64.powi(breaks.min(40).cast_signed() - 2));
+    grown.min(max_delay).mul_f64(0.5 + 0.5 * fastrand::f64())
 }
 
 #[cfg(test)]

@@ -207,20 +207,10 @@ impl Hub {
 
     /// Opens a stream after the backoff. Returns `None` if the client was dropped.
     fn open(&self) -> Option<Opening<WatchRequest>> {
+        const MAX_DELAY: Duration = Duration::from_secs(1);
         let core = self.core.upgrade()?;
         let old = self.log_in.then(|| self.used.clone());
-        Some(core.open_duplex(self.pause(), old, self.options.clone()))
-    }
-
-    /// Returns the backoff: zero after the first failure, then growing to a second, with jitter.
-    fn pause(&self) -> Duration {
-        match self.breaks {
-            0 | 1 => Duration::ZERO,
-            n => {
-                let grown = 0.01 * 1.5f64.powi(n.min(40).cast_signed() - 2);
-                Duration::from_secs_f64(grown.min(1.0) * (0.5 + 0.5 * fastrand::f64()))
-            }
-        }
+        Some(core.open_duplex(self.breaks, MAX_DELAY, old, self.options.clone()))
     }
 
     fn command(&mut self, command: Command) {

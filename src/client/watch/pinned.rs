@@ -28,7 +28,7 @@ impl Client {
     pub(crate) async fn pinned_watch(&self) -> Result<PinnedWatch, Error> {
         let mut options = self.options.clone();
         (options.deadline, options.timeout) = (None, None);
-        self.core.clone().open_duplex(Default::default(), None, options).await.map(PinnedWatch)
+        self.core.clone().open_duplex(0, Default::default(), None, options).await.map(PinnedWatch)
     }
 }
 

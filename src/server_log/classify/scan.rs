@@ -125,6 +125,10 @@ pub(crate) fn scan(
     for program in &mut scanner.programs {
         program.finish_crash(scanner.collector);
     }
+    if let Some(requests) = &mut scanner.collector.requests {
+        let is_silent = |program: &&Program| program.has_records && program.request_rate.is_empty();
+        requests.silent_logs += scanner.programs.iter().filter(is_silent).count() as u64;
+    }
     let has_etcd =
         |source: &str| scanner.programs.iter().any(|it| it.source == source && it.has_records);
     scanner.collector.starters.close(file, has_etcd);
@@ -227,12 +231,6 @@ impl Scanner<'_> {
             if program.crash.is_some() && (record.format != Format::Bare || known.is_some()) {
                 program.finish_crash(self.collector);
             }
-            if let Some(requests) = &mut self.collector.requests
-                && !program.has_records
-                && program.request_rate.is_empty()
-            {
-                requests.silent_logs += 1;
-            }
             (program.follows_etcd, program.has_records) = (true, true);
             self.collector.starters.record(prefix.source);
             program.line = prefix.line;
@@ -251,12 +249,6 @@ impl Scanner<'_> {
         let index = self.find_or_add(prefix);
         let (program, options) = (&mut self.programs[index], self.collector.options);
         let time = program.clock.time_of(record, prefix.stamp, options.now);
-        if let Some(requests) = &mut self.collector.requests
-            && program.has_records
-            && program.request_rate.is_empty()
-        {
-            requests.silent_logs = requests.silent_logs.saturating_sub(1);
-        }
         let is_sampled = program.request_rate.reaches_limit(record, time);
         self.collector.lines.etcd += 1;
         self.collector.lacks_zone |= record.format == Format::Capnslog;
