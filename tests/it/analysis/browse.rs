@@ -278,7 +278,7 @@ fn follows_the_prefix_of_a_restricted_user(sandbox: KubernetesSandbox) {
 
 #[test]
 fn restricted_user_on_ekd() {
-    follows_the_prefix_of_a_restricted_user(KubernetesSandbox::with_ekd("--bcrypt-cost=4"));
+    follows_the_prefix_of_a_restricted_user(KubernetesSandbox::with_ekd(""));
 }
 
 #[test]

@@ -303,7 +303,7 @@ fn a_selection_without_keys_is_reported() {
 
 #[test]
 fn a_denied_read_names_the_range_and_the_readable_keys() {
-    let sandbox = KubernetesSandbox::with_ekd("--bcrypt-cost=4");
+    let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script(
         "user add root:pw; user add app:pw; role add app; user grant-role app app; \
          role grant-permission app read /app/db --prefix; auth enable",

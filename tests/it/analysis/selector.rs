@@ -130,7 +130,7 @@ fn check_restricted_user(sandbox: &KubernetesSandbox) {
 
 #[test]
 fn ekd_and_its_snapshot_match_the_model() {
-    check_selections(&KubernetesSandbox::with_ekd("--bcrypt-cost=4"));
+    check_selections(&KubernetesSandbox::with_ekd(""));
 }
 
 #[test]

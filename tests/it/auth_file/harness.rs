@@ -112,7 +112,6 @@ impl Cluster {
     pub(super) fn command(&self, script: &str) -> Command {
         let mut command = bash_command(self.directory.path(), script);
         command.env("ETCDCTL_ENDPOINTS", &self.server.endpoint);
-        command.envs([("ETCDCTL_DIAL_TIMEOUT", "30s"), ("ETCDCTL_COMMAND_TIMEOUT", "30s")]);
         match self.tls {
             Some(_) => command.envs([
                 ("ETCDCTL_CACERT", "ca.crt"),

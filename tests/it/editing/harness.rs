@@ -16,7 +16,6 @@ use crate::support::shell::bash_command;
 pub(super) fn shell(directory: &Path, endpoints: &str, script: &str) -> Command {
     let mut command = bash_command(directory, script);
     command.env("TMPDIR", directory).env("ETCDCTL_ENDPOINTS", endpoints);
-    command.env("ETCDCTL_DIAL_TIMEOUT", "60s").env("ETCDCTL_COMMAND_TIMEOUT", "60s");
     command
 }
 

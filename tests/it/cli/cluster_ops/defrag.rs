@@ -12,7 +12,7 @@ fn start(directory: &Path, flags: &[&str]) -> Server {
 
 fn run(directory: &Path, endpoints: &str, script: &str) -> Outcome {
     let mut command = bash_command(directory, script);
-    command.env("ETCDCTL_ENDPOINTS", endpoints).env("ETCDCTL_COMMAND_TIMEOUT", "60s");
+    command.env("ETCDCTL_ENDPOINTS", endpoints);
     command.output().unwrap().into()
 }
 

@@ -75,7 +75,7 @@ fn sizes_take_units() {
 
 #[test]
 fn password_file_is_global() {
-    let home = Home::with_server(&["--bcrypt-cost", "4"]);
+    let home = Home::with_server(&[]);
     home.ok(
         r"ekctl user add root:pw; ekctl auth enable; printf '\xef\xbb\xbfpw\r\nx' > pw; : > empty",
     );

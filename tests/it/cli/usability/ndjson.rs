@@ -27,7 +27,7 @@ fn offline_reports_have_hex_ids_and_snake_case_names() {
 
 #[test]
 fn keys_and_names_are_text() {
-    let home = Home::with_server(&["--bcrypt-cost", "4"]);
+    let home = Home::with_server(&[]);
     let lease = home.ok("ekctl lease grant 600 | cut -d' ' -f2");
     let lease = lease.trim().trim_start_matches('0');
     home.ok(&format!(

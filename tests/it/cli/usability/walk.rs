@@ -222,7 +222,7 @@ fn cases(name: &str, command: &Command) -> Vec<Case> {
 /// which the script `setup` has run.
 pub(super) fn walk(setup: &str, check: fn(&Home, &Case) -> Vec<String>) -> Vec<String> {
     let walk_tool = |tool: &Command| -> Vec<String> {
-        let home = Home::with_server(&["--bcrypt-cost", "4"]);
+        let home = Home::with_server(&[]);
         home.ok(&format!(
             "{setup}
              ekctl snapshot save a.db; ekctl user add x:pw; ekctl role add x

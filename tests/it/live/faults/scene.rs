@@ -27,8 +27,7 @@ pub(super) struct Scene {
 /// Runs a script in the cluster's directory, with these endpoints.
 pub(super) fn run_at(cluster: &Cluster, endpoints: &str, script: &str) -> Outcome {
     let mut command = bash_command(cluster.directory(), script);
-    command.env("ETCDCTL_ENDPOINTS", endpoints).env("ETCDCTL_COMMAND_TIMEOUT", "60s");
-    command.env("ETCDCTL_DIAL_TIMEOUT", "60s").output().unwrap().into()
+    command.env("ETCDCTL_ENDPOINTS", endpoints).output().unwrap().into()
 }
 
 /// Starts `etcd grpc-proxy` in front of all members, and waits until it serves.

@@ -212,7 +212,7 @@ fn assert_attributions(server: &str, data_dir: &Path, log: &BTreeMap<i64, Record
 fn no_attribution_is_wrong_on_ekd() {
     let directory = tempfile::tempdir().unwrap();
     let data_dir = directory.path().join("data");
-    let server = Server::start(EKD.as_ref(), &data_dir, &["--bcrypt-cost=4", "--unsafe-no-fsync"]);
+    let server = Server::start(EKD.as_ref(), &data_dir, &["--unsafe-no-fsync"]);
     block_on(server.get("ready"));
     bash(directory.path(), &format!("export ETCDCTL_ENDPOINTS={}{ACCOUNTS}", server.endpoint));
     let log = block_on(run_users(std::slice::from_ref(&server.endpoint)));
