@@ -32,7 +32,7 @@ impl Grammar<'_> {
             "diff" | "grep" => message.exit = Exit::CannotTell,
             "verify" | "doctor" | "salvage" | "members" | "snap" if has_flag => {
                 let note = Diagnostic::lone_note(
-                    " nothing was checked; with --strict-exit, a usage error exits with 128 \
+                    "nothing was checked; with --strict-exit, a usage error exits with 128 \
                      instead of 1",
                 );
                 message.stderr.push_str(&format!("{note}\n"));

@@ -51,7 +51,7 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Err
         context.show(&output, &FileMembers(&report))?;
         if report.database.iter().flat_map(|it| it.members.values()).any(|it| it.is_learner) {
             write_note(
-                " some etcd releases do not record a promotion in the database, so a \
+                "some etcd releases do not record a promotion in the database, so a \
                  learner may be a voter",
             );
         }

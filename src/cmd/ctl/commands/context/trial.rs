@@ -48,7 +48,7 @@ pub(super) fn connect(
             if lacks_login { "; import with --user to save one" } else { "" }
         ))),
         _ if lacks_login => Ok(Diagnostic::lone_note(format!(
-            " connected to {who}, which requires a login; import with --user to save one"
+            "connected to {who}, which requires a login; import with --user to save one"
         ))),
         _ => Ok(Diagnostic::lone_note(format!("connected to {who}"))),
     }
