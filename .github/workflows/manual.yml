@@ -16,7 +16,7 @@ jobs:
       image: rust:1.95-bookworm
       # The scripts in tests/hosts create namespaces and cgroups.
       options: --init --privileged
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - run: apt-get update && apt-get install -y jq python3-pip
       - uses: actions/checkout@v7
