@@ -184,6 +184,8 @@ pub(crate) struct HistoryView<'a> {
     pub(crate) logged: Option<&'a dyn Fn(usize) -> Option<Logged>>,
     pub(crate) who: Option<&'a dyn FindWho>,
     pub(crate) style: &'a HistoryStyle,
+    /// A member's database can be behind its WAL, and the WAL can have lost its end.
+    pub(crate) may_lack_last_writes: bool,
 }
 
 impl HistoryView<'_> {
@@ -281,6 +283,7 @@ impl Show for HistoryView<'_> {
             }
             (0, _) if self.style.is_by_revision => writeln!(out, "no changes match")?,
             (0, _) if self.style.names_keys => writeln!(out, "no keys match")?,
+            (0, _) if self.may_lack_last_writes => writeln!(out, "no revision was found")?,
             (0, 0) => writeln!(out, "the key was never put")?,
             (0, _) => {
                 writeln!(out, "key not found: it never existed, or its deletion was compacted")?

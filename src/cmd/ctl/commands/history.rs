@@ -30,5 +30,6 @@ pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Res
         None => source.changes(&selector, NO_PROGRESS),
     };
     let history = history.map_err(|error| session.explain(error))?;
-    context.show(&session.output, &HistoryView { history, logged: None, who: None, style })
+    let view = HistoryView { history, logged: None, who: None, style, may_lack_last_writes: false };
+    context.show(&session.output, &view)
 }

@@ -60,7 +60,8 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
         );
     };
     let times = if args.who { read_times(&path, context)? } else { None };
-    let printer = Printer { selector: &selector, output, style, decoder, times };
+    let printer =
+        Printer { selector: &selector, output, style, decoder, times, is_data_dir: path.is_dir() };
     let usage = if args.who { WalUse::Attribution } else { WalUse::Changes };
     if args.from_wal {
         return args.source.at(&path).read_wal_for(usage, context, |wal, context| {
@@ -122,6 +123,7 @@ struct Printer<'a> {
     /// Present with `--who`.
     decoder: Option<Decoder>,
     times: Option<WriteTimes>,
+    is_data_dir: bool,
 }
 
 impl Printer<'_> {
@@ -146,6 +148,7 @@ impl Printer<'_> {
             logged: changes.is_some().then_some(&logged),
             who: who.as_ref().map(|who| who as &dyn FindWho),
             style: &self.style,
+            may_lack_last_writes: self.is_data_dir,
         };
         self.output.show(&view, &mut context.out)?;
         Ok(Exit::Success)

@@ -62,6 +62,19 @@ fn replay_admits_that_the_last_writes_may_be_missing() {
 }
 
 #[test]
+fn history_does_not_deny_a_lost_write() {
+    let dir = tempfile::tempdir().unwrap();
+    let rows = rows::segments(dir.path());
+    for name in ["killed-3.5-missing-last", "killed-3.5-truncated-last"] {
+        for line in ["ekutl history after .", "ekutl history after --replay ."] {
+            let outcome = run(input(&rows, name), line).exits(0);
+            assert_eq!(outcome.stdout, "no revision was found\n", "{name}: {line}");
+            outcome.warns("WAL");
+        }
+    }
+}
+
+#[test]
 fn record_cut_off_at_the_applied_entry_gets_no_promise() {
     let data = copy_data_dir("data-3.6");
     // The last record, a hard state, starts at byte 96336.
