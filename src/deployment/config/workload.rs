@@ -92,41 +92,64 @@ fn running_settings(workload: &Workload) -> Settings {
     settings
 }
 
+/// Chooses the address, the port and the TLS name for a client. Where the settings are unknown, it
+/// uses what the workload declares, and then the usual values.
 fn describe(settings: &Settings, workload: Workload) -> Service {
-    let urls = |flag| {
-        let list = settings.values.get(flag).into_iter().flat_map(|list| list.split(','));
-        list.map(|url| Endpoint::parse(url, false)).filter(|url| url.port().is_some())
+    let listener = best_listener(settings, &workload);
+    let advertised = best_advertised_url(settings);
+    let host = match &listener {
+        Some(url) if !url.name.contains(UNKNOWN) => url.name.clone(),
+        _ => "0.0.0.0".to_owned(),
     };
-    // A forward arrives on the loopback interface, and a connection to a container does not.
-    let is_pod = matches!(workload, Workload::Pod(_));
-    let is_usable = |host: &str| is_wildcard(host) || is_loopback(host) == is_pod;
-    let listener = urls("listen-client-urls").min_by_key(|url| (!is_usable(&url.name), !url.tls));
-    let advertised = urls("advertise-client-urls")
-        .filter(|url| !url.name.contains(UNKNOWN) && !is_wildcard(&url.name))
-        .min_by_key(|url| !url.tls);
+    let port = match &listener {
+        Some(url) => url.port(),
+        None => declared_port(&workload),
+    };
+    // The certificate is issued for the name that clients are told to use.
+    let server_name = match &advertised {
+        Some(url) => url.name.clone(),
+        None => cluster_name(&workload).unwrap_or("localhost".to_owned()),
+    };
     let peer_urls = settings.urls("initial-advertise-peer-urls");
-    let initial = settings.initial_cluster().into_iter().map(|(_, url)| url);
-    let host = listener.as_ref().map(|url| url.name.clone()).filter(|it| !it.contains(UNKNOWN));
+    let initial_urls = settings.initial_cluster().into_iter().map(|(_, url)| url);
+    // A setting that cannot be read may name other members.
+    let is_list_unknown =
+        settings.is_set("initial-cluster") && !settings.is_known("initial-cluster");
     Service {
         identity: identity(settings),
-        listener: host.unwrap_or("0.0.0.0".to_owned()),
-        port: (listener.as_ref().and_then(Endpoint::port))
-            .or_else(|| declared_port(&workload))
-            .unwrap_or(DEFAULT_PORT),
-        uses_tls: listener.as_ref().or(advertised.as_ref()).map(|url| url.tls),
-        server_name: (advertised.map(|url| url.name))
-            .or_else(|| cluster_name(&workload))
-            .unwrap_or("localhost".to_owned()),
+        listener: host,
+        port: port.unwrap_or(DEFAULT_PORT),
+        uses_tls: listener.or(advertised).map(|url| url.tls),
+        server_name,
+        // With a CA, etcd asks for a certificate even without `--client-cert-auth`.
         requires_client_certificate: settings.is_set("trusted-ca-file"),
-        initial_peers: initial.filter(|url| !url.is_among(&peer_urls)).collect(),
-        starts_alone: settings.is_complete
-            && settings.is_set("initial-cluster") == settings.is_known("initial-cluster")
-            && !settings.has_peers(),
+        initial_peers: initial_urls.filter(|url| !url.is_among(&peer_urls)).collect(),
+        starts_alone: settings.is_complete && !is_list_unknown && !settings.has_peers(),
         peer_urls,
         workload,
         read_settings: target_service,
         read_log: logged_identity,
     }
+}
+
+/// Prefers a client listener that can be reached from outside, and then one with TLS.
+fn best_listener(settings: &Settings, workload: &Workload) -> Option<Endpoint> {
+    // A forward arrives on the loopback interface, and a connection to a container does not.
+    let is_pod = matches!(workload, Workload::Pod(_));
+    let is_reachable = |host: &str| is_wildcard(host) || is_loopback(host) == is_pod;
+    tcp_urls(settings, "listen-client-urls").min_by_key(|url| (!is_reachable(&url.name), !url.tls))
+}
+
+/// Returns an advertised URL that names a host, and prefers one with TLS.
+fn best_advertised_url(settings: &Settings) -> Option<Endpoint> {
+    let names_host = |url: &Endpoint| !url.name.contains(UNKNOWN) && !is_wildcard(&url.name);
+    tcp_urls(settings, "advertise-client-urls").filter(names_host).min_by_key(|url| !url.tls)
+}
+
+/// Returns the URLs of a flag whose port is known, even if their host is not.
+fn tcp_urls(settings: &Settings, flag: &str) -> impl Iterator<Item = Endpoint> {
+    let list = settings.values.get(flag).into_iter().flat_map(|list| list.split(','));
+    list.map(|url| Endpoint::parse(url, false)).filter(|url| url.port().is_some())
 }
 
 /// Returns the name and the client URLs that a member with these settings publishes.

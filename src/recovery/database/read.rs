@@ -108,32 +108,46 @@ impl Database {
         found
     }
 
-    /// Adds the orphaned rows of the ranges that no tree covers.
+    /// Adds the orphaned rows of the ranges that no tree covers, and estimates what remains lost.
     fn add_orphans(&mut self, mut orphans: Orphans, holes: &RangeSet<Revision>) {
+        // Where a tree is readable, it decides. An orphaned row that it lacks was compacted.
         let is_covered = |row: &mut Row| {
             !holes.contains(&row.revision()) || self.trees.iter().any(|tree| tree.covers(row.main))
         };
-        let is_compacted = |row: &Row| row.is_evidence() && row.copy_in(&self.rows).is_none();
-        self.free_rows = orphans.rows.extract_if(.., is_covered).filter(is_compacted).collect();
+        for row in orphans.rows.extract_if(.., is_covered) {
+            if row.is_evidence() && row.copy_in(&self.rows).is_none() {
+                self.free_rows.push(row);
+            }
+        }
         self.free_rows.append(&mut orphans.compacted);
-        for loss in self.losses.iter_mut().filter(|loss| loss.leaves.is_none()) {
-            let rest = orphans.rows.partition_point(|row| row.revision() < loss.rows.start);
-            let has_leaves =
-                orphans.rows.get(rest).is_some_and(|row| row.revision() < loss.rows.end);
-            if has_leaves && !orphans.has_large_damage {
+
+        // If the damage is small and a lost range has orphans, only their branch page is gone.
+        for loss in &mut self.losses {
+            let first = orphans.rows.partition_point(|row| row.revision() < loss.rows.start);
+            let has_orphans =
+                orphans.rows.get(first).is_some_and(|row| row.revision() < loss.rows.end);
+            if loss.leaves.is_none() && has_orphans && !orphans.has_large_damage {
                 loss.leaves = Some(0);
             }
         }
         self.spanned = orphans.spanned;
         merge(&mut self.rows, orphans.rows);
+
         // Below a lost branch, assume that the unreadable pages held as many rows as the others.
-        let expected = (self.rows.len() as u64 * orphans.unreadable_pages)
-            .checked_div(orphans.readable_pages)
-            .filter(|_| !self.rows.is_empty() && orphans.has_known_size);
+        let rows = self.rows.len() as u64;
+        if rows > 0 && orphans.has_known_size && orphans.readable_pages > 0 {
+            self.spread_lost_rows(rows * orphans.unreadable_pages / orphans.readable_pages);
+        }
+    }
+
+    /// Gives each loss without an estimate an equal part of what the others leave of `total`.
+    fn spread_lost_rows(&mut self, total: u64) {
         let counted: u64 = self.losses.iter().filter_map(|loss| loss.estimate).sum();
-        let open = self.losses.iter().filter(|loss| loss.estimate.is_none()).count() as u64;
-        for loss in self.losses.iter_mut().filter(|loss| loss.estimate.is_none()) {
-            loss.estimate = expected.map(|rows| rows.saturating_sub(counted) / open);
+        let parts = self.losses.iter().filter(|loss| loss.estimate.is_none()).count() as u64;
+        for loss in &mut self.losses {
+            if loss.estimate.is_none() {
+                loss.estimate = Some(total.saturating_sub(counted) / parts);
+            }
         }
     }
 }

@@ -152,55 +152,89 @@ fn lacks_newest_rows(
 ) -> Option<String> {
     let last = reach.revision;
     let compacted = buckets.compacted();
-    // A restore lowers the index, and keeps the later pages of the history that it abandons. Such a
-    // page can have a put of the compacted revision, or rows that a healthy tree has compacted.
-    let index = buckets.meta().consistent_index;
-    let may_be_restored = index.is_some_and(|index| compacted.cast_unsigned() > index);
-    let missing_row = || {
-        let deletion = RowKey { revision: Revision::new(compacted, 0), tombstone: true };
-        let starts_at_deletion = RowKey::decode(root.key(0)?).is_ok_and(|first| first == deletion);
-        index.filter(|_| !may_be_restored && !starts_at_deletion)?;
-        missing_row_in_later_page(pages, root, last, compacted)
-    };
     if last < compacted {
-        // Older releases remove the tombstones of the compacted revision, so a healthy tree can end
-        // below it. They keep a put of that revision.
-        let is_covered = |newest: &i64| {
-            let covers = |index| newest.cast_unsigned() <= index && !has_later_commit(pages, index);
-            *newest > compacted && (!is_last || index.is_some_and(covers))
-        };
-        let kept = newest_row(pages, compacted, |row| row.main == compacted && !row.tombstone)
-            .filter(|_| !(may_be_restored && is_last))
-            .or_else(|| newest_revision(pages).filter(is_covered))
-            .or_else(missing_row)?;
+        let kept = row_kept_by_compaction(pages, buckets, is_last)
+            .or_else(|| missing_row(pages, root, buckets, last))?;
         return Some(format!(
             "the tree ends at revision {last}, before the compaction at {compacted}, but an \
              unreachable page has revision {kept}"
         ));
     }
-    let index = index?;
+    // The remaining checks scan the whole file, so they run only if most of it is unreachable.
     if reach.pages * 2 >= pages.high_water_mark {
         return None;
     }
-    if let Some(missing) = missing_row()
+    // An entry adds at most one revision, so a revision above the index is not from this commit.
+    let index = buckets.meta().consistent_index?;
+    if let Some(missing) = missing_row(pages, root, buckets, last)
         && newest_revision(pages).is_some_and(|newest| newest.cast_unsigned() <= index)
     {
         return Some(format!("the tree lacks revision {missing}, but a later page still has it"));
     }
-    // An entry adds at most one revision. Most rows can be hidden only if the index leaves room for
-    // them.
+    // Most rows can be hidden only if the index leaves room for them.
     let hidden = last.cast_unsigned() + reach.rows.max(MIN_LATER_REVISIONS)..=index;
     if hidden.is_empty() {
         return None;
     }
     let newest = newest_revision(pages)?;
-    let is_excused = || is_last && has_later_commit(pages, index);
-    (hidden.contains(&newest.cast_unsigned()) && !is_excused()).then(|| {
-        format!(
-            "the tree ends at revision {last} after {index} entries, but an unreachable page has \
-             revision {newest}"
-        )
-    })
+    if !hidden.contains(&newest.cast_unsigned()) {
+        return None;
+    }
+    // The later rows can belong to a commit that has no meta page.
+    if is_last && has_later_commit(pages, index) {
+        return None;
+    }
+    Some(format!(
+        "the tree ends at revision {last} after {index} entries, but an unreachable page has \
+         revision {newest}"
+    ))
+}
+
+/// Returns the revision of a row in the file that the commit's compaction cannot have removed.
+///
+/// Older releases remove the tombstones of the compacted revision, so a healthy tree can end below
+/// it. They keep a put of that revision, and every later row.
+fn row_kept_by_compaction(pages: &Pages<'_>, buckets: &Buckets, is_last: bool) -> Option<i64> {
+    let compacted = buckets.compacted();
+    let put = newest_row(pages, compacted, |row| row.main == compacted && !row.tombstone);
+    if put.is_some() && !(is_last && may_be_restored(buckets)) {
+        return put;
+    }
+    let newest = newest_revision(pages)?;
+    if newest <= compacted {
+        return None;
+    }
+    // The last commit need not have a row that was written after it.
+    if is_last {
+        let index = buckets.meta().consistent_index?;
+        if newest.cast_unsigned() > index || has_later_commit(pages, index) {
+            return None;
+        }
+    }
+    Some(newest)
+}
+
+/// Returns whether the file may have pages of an abandoned history.
+///
+/// A restore lowers the index, and keeps the later pages of the history that it abandons. Such a
+/// page can have a put of the compacted revision, or rows that a healthy tree has compacted.
+fn may_be_restored(buckets: &Buckets) -> bool {
+    let index = buckets.meta().consistent_index;
+    index.is_some_and(|index| buckets.compacted().cast_unsigned() > index)
+}
+
+/// Calls [`missing_row_in_later_page`], unless a healthy tree could lack such a row.
+fn missing_row(pages: &Pages<'_>, root: &Page<'_>, buckets: &Buckets, last: i64) -> Option<i64> {
+    if buckets.meta().consistent_index.is_none() || may_be_restored(buckets) {
+        return None;
+    }
+    // A tree starts like this after all keys were deleted and compacted.
+    let compacted = buckets.compacted();
+    let deletion = RowKey { revision: Revision::new(compacted, 0), tombstone: true };
+    if RowKey::decode(root.key(0)?).is_ok_and(|first| first == deletion) {
+        return None;
+    }
+    missing_row_in_later_page(pages, root, last, compacted)
 }
 
 /// Returns a revision that the tree lacks, although a page from a later commit still has it.

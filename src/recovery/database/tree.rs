@@ -80,6 +80,8 @@ pub(super) struct Walk {
 }
 
 impl Walk {
+    /// Reads the rows of a commit, and decides in which ranges it may lack some.
+    ///
     /// Returns `None` if the commit has no bucket `key`. A commit that `may_be_stale` can name
     /// pages that were reused since.
     pub(super) fn read<'i>(
@@ -89,64 +91,49 @@ impl Walk {
         may_be_stale: bool,
     ) -> Option<Self> {
         let root = commit.buckets.get(&Bucket::Key)?;
-        let mut used = vec![false; pages.count() as usize];
-        let (mut rows, mut losses, has_misplaced_page) = read_rows(pages, root, &[], &mut used);
+        let mut leaves = Leaves::read(pages, root, &[]);
         let buckets = commit.read_buckets(pages, fallback);
-        let (meta, mut compacted) = (buckets.meta(), buckets.compacted());
-        let meta_is_intact = buckets.are_intact(&[Bucket::Meta]);
-
+        let meta = buckets.meta();
+        let mut compacted = buckets.compacted();
         let finished = meta.finished_compact.map_or(0, |mark| mark.revision.main.min(compacted));
-        let is_old_tombstone = |row: &Row| row.tombstone && row.main < finished;
-        // A leaf that holds a compacted row is an old copy, and may lack rows too. Finding all such
-        // rows takes another pass, so that needs a first sign of stale pages.
-        if meta_is_intact && (has_misplaced_page || rows.iter().any(is_old_tombstone)) {
-            let next = pages.links(&rows).map(|links| links.next).unwrap_or_default();
-            let is_compacted = |(row, next): &(&Row, u32)| {
-                is_old_tombstone(row)
-                    || rows.get(*next as usize).is_some_and(|next| next.main <= finished)
-            };
-            let old = rows.iter().zip(next).filter(is_compacted).map(|(row, _)| row.revision());
-            let old: Vec<_> = old.collect();
-            used.fill(false);
-            (rows, losses, _) = read_rows(pages, root, &old, &mut used);
+
+        // Both checks for outdated pages compare the rows with bucket `meta`, so they need it intact.
+        let meta_is_intact = buckets.are_intact(&[Bucket::Meta]);
+        if meta_is_intact {
+            leaves.reject_old_copies(pages, root, finished);
         }
-        let reach = Reach {
-            revision: rows.last().map_or(1, |row| row.main),
-            rows: rows.len() as u64,
-            pages: used.iter().filter(|used| **used).count() as u64,
+        let reach = leaves.reach();
+        let state = if meta_is_intact && !leaves.may_end_anywhere() {
+            root_state(pages, commit, &buckets, reach)
+        } else {
+            RootState::Unknown
         };
-        // The rows after a lost page are unknown, so such a tree may end anywhere.
-        let is_cut = losses.last().is_some_and(|loss| loss.rows.end == END) && !has_misplaced_page;
-        let state = match is_cut || !meta_is_intact {
-            true => RootState::Unknown,
-            false => root_state(pages, commit, &buckets, reach),
-        };
-        let mut holes: Vec<_> = losses.iter().map(|loss| loss.rows.clone()).collect();
-        let gaps = gaps(&rows, compacted);
-        // The row after a gap is suspect too, because its own revision may be corrupt.
-        holes
-            .extend(gaps.iter().map(|gap| gap.start..Revision::new(gap.end.main, gap.end.sub + 1)));
+
+        let gaps = gaps(&leaves.rows, compacted);
         let signs = Signs {
             may_be_stale,
             has_gap: !gaps.is_empty(),
-            has_loss: !losses.is_empty(),
-            has_misplaced_page,
+            has_loss: !leaves.losses.is_empty(),
+            has_misplaced_page: leaves.has_misplaced_page,
             compacted,
         };
-        if may_be_subtree(pages, root, &rows, reach, &state, signs) {
-            let first = rows.first().map_or(END, Row::revision);
-            holes.extend([START..first, rows.last().map_or(END, Row::successor)..END]);
-        }
-        // `RangeSet` panics on an empty range.
-        let holes: RangeSet<_> = holes.into_iter().filter(|hole| !hole.is_empty()).collect();
+        let is_partial = may_be_subtree(pages, root, &leaves.rows, reach, &state, signs);
+        let holes = leaves.holes(&gaps, is_partial);
+
+        // A compaction can remove the newest rows if they are tombstones.
+        let last = reach.revision.max(compacted);
         let is_open_ended = holes.last().is_some_and(|hole| hole.end == END);
-        let last = rows.last().map_or(1, |row| row.main).max(compacted);
+        // Without bucket `meta`, any gap may be the work of a compaction.
         if !meta_is_intact && let Some(gap) = gaps.last() {
             compacted = gap.end.main;
         }
-        // etcd 3.4 stores no index before the first write.
-        let unused = rows.is_empty() && losses.is_empty();
-        let index = meta.consistent_index.or(unused.then_some(0)).filter(|_| meta_is_intact);
+        let Leaves { rows, losses, used, .. } = leaves;
+        let index = match meta.consistent_index {
+            _ if !meta_is_intact => None,
+            // etcd 3.4 stores no index before the first write.
+            None if rows.is_empty() && losses.is_empty() => Some(0),
+            stored => stored,
+        };
         let damaged = commit.damaged || !buckets.damaged.is_empty() || !holes.is_empty();
         let tree = Tree {
             buckets,
@@ -161,6 +148,7 @@ impl Walk {
             file: 0,
         };
         let mut walk = Self { tree, rows, holes, losses, is_last: commit.is_last, damaged, used };
+        // An outdated root shows another moment than the other buckets do.
         if matches!(state, RootState::Stale(_)) {
             walk.discard();
         }
@@ -191,52 +179,112 @@ impl Walk {
     }
 }
 
-/// Returns the rows of the intact leaves, the ranges of the other pages, and whether one of those
-/// is a valid page that belongs elsewhere. A leaf with one of the sorted `rejected` rows counts as lost.
-fn read_rows<'i>(
-    pages: &Pages<'i>,
-    root: &Root<'i>,
-    rejected: &[Revision],
-    used: &mut [bool],
-) -> (Vec<Row>, Vec<Loss>, bool) {
-    let (mut rows, mut leaf, mut next) = (Vec::new(), Vec::new(), START);
-    // Each lost range with the depths of its pages.
-    let (mut lost, mut depths, mut leaf_depth) = (Vec::new(), Vec::new(), None);
-    let mut has_misplaced_page = false;
-    let mut leaf_count = 0;
-    pages.walk(root, &mut |step, depth| {
-        has_misplaced_page |= matches!(step, Step::Lost(_, Some(page)) if page.is_well_formed());
-        let Step::Leaf(page) = step else { return depths.push(depth) };
-        leaf_depth = Some(depth);
-        if leaf_rows(page, Source::Tree, next, &mut leaf).is_none()
-            || leaf.iter().any(|row| rejected.binary_search(&row.revision()).is_ok())
-        {
-            return depths.push(depth);
-        }
-        leaf_count += 1;
-        let id = page.id().0 as usize;
-        if let Some(used) = used.get_mut(id..=id + page.header().overflow as usize) {
-            used.fill(true);
-        }
-        if let Some((first, last)) = leaf.first().zip(leaf.last()) {
-            if !depths.is_empty() {
-                lost.push((next..first.revision(), std::mem::take(&mut depths)));
+/// What is readable below the root of bucket `key`.
+struct Leaves {
+    /// The rows of the intact leaves.
+    rows: Vec<Row>,
+    /// The pages of those leaves.
+    used: Vec<bool>,
+    /// The ranges of the other pages.
+    losses: Vec<Loss>,
+    /// One of the other pages is valid, but belongs elsewhere.
+    has_misplaced_page: bool,
+}
+
+impl Leaves {
+    /// A leaf with one of the sorted `rejected` rows counts as lost.
+    fn read<'i>(pages: &Pages<'i>, root: &Root<'i>, rejected: &[Revision]) -> Self {
+        let mut used = vec![false; pages.count() as usize];
+        let (mut rows, mut leaf, mut next) = (Vec::new(), Vec::new(), START);
+        // Each lost range with the depths of its pages.
+        let (mut lost, mut depths, mut leaf_depth) = (Vec::new(), Vec::new(), None);
+        let mut has_misplaced_page = false;
+        let mut leaf_count = 0;
+        pages.walk(root, &mut |step, depth| {
+            has_misplaced_page |=
+                matches!(step, Step::Lost(_, Some(page)) if page.is_well_formed());
+            let Step::Leaf(page) = step else { return depths.push(depth) };
+            leaf_depth = Some(depth);
+            if leaf_rows(page, Source::Tree, next, &mut leaf).is_none()
+                || leaf.iter().any(|row| rejected.binary_search(&row.revision()).is_ok())
+            {
+                return depths.push(depth);
             }
-            next = last.successor();
-            rows.extend_from_slice(&leaf);
+            leaf_count += 1;
+            let id = page.id().0 as usize;
+            if let Some(used) = used.get_mut(id..=id + page.header().overflow as usize) {
+                used.fill(true);
+            }
+            if let Some((first, last)) = leaf.first().zip(leaf.last()) {
+                if !depths.is_empty() {
+                    lost.push((next..first.revision(), std::mem::take(&mut depths)));
+                }
+                next = last.successor();
+                rows.extend_from_slice(&leaf);
+            }
+        });
+        if !depths.is_empty() {
+            lost.push((next..END, depths));
         }
-    });
-    if !depths.is_empty() {
-        lost.push((next..END, depths));
+        let row_count = rows.len() as u64;
+        let losses = lost.into_iter().map(|(rows, depths)| {
+            let only_leaves = depths.iter().all(|depth| Some(*depth) == leaf_depth);
+            let leaves = only_leaves.then_some(depths.len() as u64);
+            let estimate = leaves.and_then(|leaves| (leaves * row_count).checked_div(leaf_count));
+            Loss { rows, leaves, estimate }
+        });
+        Self { rows, used, losses: losses.collect(), has_misplaced_page }
     }
-    let row_count = rows.len() as u64;
-    let losses = lost.into_iter().map(|(rows, depths)| {
-        let only_leaves = depths.iter().all(|depth| Some(*depth) == leaf_depth);
-        let leaves = only_leaves.then_some(depths.len() as u64);
-        let estimate = leaves.and_then(|leaves| (leaves * row_count).checked_div(leaf_count));
-        Loss { rows, leaves, estimate }
-    });
-    (rows, losses.collect(), has_misplaced_page)
+
+    /// Counts a leaf as lost if it has a row that the compaction at revision `finished` removed.
+    /// Such a leaf is an old copy, and may lack rows too.
+    fn reject_old_copies<'i>(&mut self, pages: &Pages<'i>, root: &Root<'i>, finished: i64) {
+        let is_old_tombstone = |row: &Row| row.tombstone && row.main < finished;
+        // Finding all such rows takes another pass, so that needs a first sign of stale pages.
+        if !self.has_misplaced_page && !self.rows.iter().any(is_old_tombstone) {
+            return;
+        }
+        let successors = pages.links(&self.rows).map(|links| links.next).unwrap_or_default();
+        let mut removed = Vec::new();
+        for (row, successor) in self.rows.iter().zip(successors) {
+            let successor = self.rows.get(successor as usize);
+            if is_old_tombstone(row) || successor.is_some_and(|next| next.main <= finished) {
+                removed.push(row.revision());
+            }
+        }
+        *self = Self::read(pages, root, &removed);
+    }
+
+    fn reach(&self) -> Reach {
+        Reach {
+            revision: self.rows.last().map_or(1, |row| row.main),
+            rows: self.rows.len() as u64,
+            pages: self.used.iter().filter(|used| **used).count() as u64,
+        }
+    }
+
+    /// Returns whether a lost last page explains why the rows end early. A misplaced page is no
+    /// such explanation, because an outdated root leads to pages that were reused.
+    fn may_end_anywhere(&self) -> bool {
+        let lacks_last_page = self.losses.last().is_some_and(|loss| loss.rows.end == END);
+        lacks_last_page && !self.has_misplaced_page
+    }
+
+    /// Returns the ranges whose true set of rows is unknown. `gaps` are the missing revisions.
+    /// If the tree `is_partial`, rows can also lie before its first row and after its last.
+    fn holes(&self, gaps: &[Range<Revision>], is_partial: bool) -> RangeSet<Revision> {
+        let mut holes: Vec<_> = self.losses.iter().map(|loss| loss.rows.clone()).collect();
+        for gap in gaps {
+            // The row after a gap is suspect too, because its own revision may be corrupt.
+            holes.push(gap.start..Revision::new(gap.end.main, gap.end.sub + 1));
+        }
+        if is_partial {
+            holes.push(START..self.rows.first().map_or(END, Row::revision));
+            holes.push(self.rows.last().map_or(END, Row::successor)..END);
+        }
+        // `RangeSet` panics on an empty range.
+        holes.into_iter().filter(|hole| !hole.is_empty()).collect()
+    }
 }
 
 /// Fills `rows` with the rows of a leaf. Returns `None` unless all are valid and ascend from `next`.

@@ -44,6 +44,7 @@ mod assemble;
 mod estimate;
 mod hidden_keys;
 mod history;
+mod implausible;
 mod output;
 mod problems;
 mod repair;

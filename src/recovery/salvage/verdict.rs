@@ -1,20 +1,14 @@
 //! Decides the final state of each key, and names every key that may be wrong.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::HashSet;
 
 use super::SalvageReport;
+use super::implausible::drop_implausible;
 use crate::recovery::Error;
-use crate::recovery::database::Tree;
-use crate::recovery::rows::{Row, Source, gaps};
+use crate::recovery::rows::{Source, gaps};
 use crate::recovery::span::{Span, UNBOUNDED};
 use crate::recovery::timeline::{KeyId, KeyState, Origin, Replay, Timeline};
-use crate::schema::Bucket;
 
-/// bbolt splits a leaf that exceeds both of these.
-const LEAF_BYTES: u64 = 4096;
-const LEAF_ROWS: u64 = 4;
-/// The space that a row takes in a leaf besides its `KeyValue`: an element and a revision.
-const ROW_OVERHEAD: u64 = 33;
 /// Fewer free rows than this say nothing about the age of the free pages.
 const MIN_FREE_ROWS: usize = 8;
 
@@ -25,7 +19,7 @@ pub(super) struct Verdict {
     pub(super) key: Option<KeyId>,
     pub(super) state: KeyState,
     /// A source has the key, but it was probably deleted since.
-    is_implausible: bool,
+    pub(super) is_implausible: bool,
 }
 
 /// Returns a verdict for each key of the journal, in order, and then those for other keys.
@@ -58,79 +52,7 @@ pub(super) fn decide(replay: &Replay<'_>) -> Result<Vec<Verdict>, Error> {
     Ok(verdicts)
 }
 
-/// Leaves out the keys that another source suggests, but that were probably deleted.
-///
-/// An old backup, or an old part of the WAL, can have a put from a range that the input has lost.
-/// That put was either in a lost page, or it was deleted and compacted long before.
-fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) -> Result<(), Error> {
-    let buckets = replay.buckets();
-    let (sources, coverage) = (replay.journal.sources, &replay.journal.coverage);
-    let last = sources.table.rows.iter().rfind(|row| row.file == 0).map_or(0, |row| row.main);
-    let is_current = |tree: &Tree| tree.checksummed && tree.revision.low >= replay.revision();
-    let is_old = |row: &Row| row.file != 0 && !coverage.select(row.trees).any(is_current);
-    let (mut dropped, mut by_loss) = (Vec::new(), BTreeMap::<usize, (Vec<usize>, u64)>::new());
-    for (number, Verdict { state, .. }) in verdicts.iter().enumerate() {
-        let span = match state.origin {
-            _ if state.is_proven || !state.exists => continue,
-            Origin::Write(write) if !replay.findings.replaced.contains_key(&write) => {
-                replay.span_of(&replay.writes[write])
-            }
-            Origin::Row(row) if is_old(&sources.table.rows[row]) && !sources.has_conflict(row) => {
-                Span::one(sources.table.rows[row].main)
-            }
-            _ => continue,
-        };
-        if span.high > last {
-            continue;
-        }
-        let size = |span: Span| span.high - span.low + 1;
-        let pieces = coverage.pieces(span).filter(|piece| piece.1 > replay.now.low);
-        let loss =
-            sources.losses.partition_point(|loss| Span::overlapping(&loss.rows).high < span.low);
-        let (lease, length) = match state.origin {
-            Origin::Row(row) => {
-                let row = &sources.table.rows[row];
-                (sources.table.read(row, |kv| kv.lease)?, row.length)
-            }
-            _ => (0, 0),
-        };
-        let has_expired =
-            lease != 0 && !buckets.has_lease(lease) && buckets.are_intact(&[Bucket::Lease]);
-        if has_expired
-            || span.parts_of(&sources.spanned).next() == Some(span)
-            || size(span) > 2 * pieces.map(|piece| size(piece.0)).sum::<i64>() + 1
-        {
-            dropped.push(number);
-        } else if sources.losses.get(loss).is_some_and(|loss| loss.rows.start.main <= span.high) {
-            let (puts, bytes) = by_loss.entry(loss).or_default();
-            puts.push(number);
-            *bytes += ROW_OVERHEAD + u64::from(length);
-        }
-    }
-    for (loss, (puts, bytes)) in by_loss {
-        // If the lost leaves cannot have held half of the puts, most of these keys were deleted.
-        let is_overfull =
-            |leaves| puts.len() as u64 > 2 * leaves * LEAF_ROWS && bytes > 2 * leaves * LEAF_BYTES;
-        if sources.losses[loss].leaves.is_some_and(is_overfull) {
-            dropped.extend(puts);
-        }
-    }
-    for number in dropped {
-        let Verdict { key, state, is_implausible } = &mut verdicts[number];
-        // If the end of the WAL is lost, the input's rows may come from several moments.
-        *is_implausible = sources.end_problem.is_none();
-        // A guessed put may simply have failed, which leaves the input's row current.
-        let earlier = key.map(|key| replay.state_without_guess(key));
-        let earlier = earlier.filter(|earlier| matches!(earlier.origin, Origin::Row(row) if sources.table.rows[row].file == 0));
-        *state = KeyState {
-            is_questioned: true,
-            ..earlier.unwrap_or(KeyState { exists: false, ..*state })
-        };
-    }
-    Ok(())
-}
-
-/// Fills the key lists of the report.
+/// Puts each key that is not exact into the report's list for the most serious doubt about it.
 pub(super) fn name_keys(
     timeline: &Timeline<'_>,
     verdicts: &[Verdict],
@@ -156,33 +78,37 @@ pub(super) fn name_keys(
             Origin::Row(row) => (table.rows[row].main, Some(&table.rows[row])),
             Origin::Write(write) => (replay.revision_of(&replay.writes[write]), None),
         };
-        let is_suspect = !state.is_proven
-            && state.exists
-            && row.is_none_or(|row| row.trees & newest == 0)
-            && replay.unlogged_revisions().any(|span| {
-                !span.after(revision).intersect(Span::at_most(last_loss - 1)).is_empty()
-            });
-        let is_renumbered = matches!(state.origin, Origin::Write(write) if {
-            let write = &replay.writes[write];
-            write.record.is_some_and(|record| !record.counters_are_exact || replay.span_of(write).exact().is_none())
-        });
-        let list = match (is_disputed || state.is_questioned, is_suspect) {
-            (true, _) if !state.exists => &mut report.missing_keys,
-            (false, true)
-                if free_pages_are_recent
-                    && row.is_some_and(|row| row.source == Source::OrphanPage) =>
-            {
+        // Neither the newest tree nor the WAL shows that the key survived the revisions after its put.
+        let is_in_newest_tree = row.is_some_and(|row| row.trees & newest != 0);
+        let may_be_outdated = state.exists
+            && !state.is_proven
+            && !is_in_newest_tree
+            && has_unlogged_revision(replay, Span::new(revision + 1, last_loss - 1));
+
+        let list = if is_disputed || state.is_questioned {
+            // Some evidence points at this very key.
+            if state.exists { &mut report.uncertain_keys } else { &mut report.missing_keys }
+        } else if may_be_outdated {
+            // The WAL would show the deletion of a row in a page that was freed recently.
+            let is_orphan = row.is_some_and(|row| row.source == Source::OrphanPage);
+            if is_orphan && free_pages_are_recent {
                 &mut report.unconfirmed_keys
+            } else {
+                &mut report.uncertain_keys
             }
-            (true, _) | (_, true) => &mut report.uncertain_keys,
-            _ if state.is_disputed => &mut report.corrected_keys,
-            _ if state.exists && is_renumbered => &mut report.renumbered_keys,
-            _ => continue,
+        } else if state.is_disputed {
+            // The replay has overruled a tree.
+            &mut report.corrected_keys
+        } else if state.exists && has_estimated_numbers(replay, state.origin) {
+            &mut report.renumbered_keys
+        } else {
+            continue;
         };
-        let is_deleted = !state.exists
-            && !is_disputed
-            && state.is_questioned
-            && (*is_implausible || key.is_some_and(|key| ends_in_delete[key.index()]));
+
+        // The report marks a missing key that a client probably deleted, because that is no loss.
+        let is_missing = !state.exists && state.is_questioned;
+        let suggests_delete = *is_implausible || key.is_some_and(|key| ends_in_delete[key.index()]);
+        let is_deleted = is_missing && suggests_delete && !is_disputed;
         match (key, row) {
             (Some(key), _) => list.add_marked(keys.name(*key), revision, is_deleted),
             (None, Some(row)) => {
@@ -192,6 +118,19 @@ pub(super) fn name_keys(
         }
     }
     name_differing_rows(replay, report)
+}
+
+/// Returns whether the WALs and the table may both lack one of these revisions.
+fn has_unlogged_revision(replay: &Replay<'_>, revisions: Span) -> bool {
+    replay.unlogged_revisions().any(|unlogged| !unlogged.intersect(revisions).is_empty())
+}
+
+/// Returns whether `origin` is a replayed put whose revisions or version are not proven.
+fn has_estimated_numbers(replay: &Replay<'_>, origin: Origin) -> bool {
+    let Origin::Write(write) = origin else { return false };
+    let write = &replay.writes[write];
+    let Some(record) = write.record else { return false };
+    !record.counters_are_exact || replay.span_of(write).exact().is_none()
 }
 
 /// Counts the recovered keys that an unverified revision may have changed or deleted, apart from

@@ -49,6 +49,18 @@ pub(in crate::recovery) struct UnprovenBase {
     pub(in crate::recovery) has_wanted: bool,
 }
 
+/// What the input and the proven bases hold. One unproven base must not vouch for another, so each
+/// is compared with this.
+struct ProvenState {
+    /// The checksums of a backup or of the WAL cover every write of the result.
+    is_checksummed: bool,
+    /// The input shows no damage, and gives the result on its own.
+    is_healthy: bool,
+    last_index: u64,
+    last_revision: Option<i64>,
+    members: Members,
+}
+
 impl<'i> Base<'i> {
     fn read((path, image, log): Opened<'i>, distrust: Distrust) -> Result<Self, Error> {
         let distrust = match distrust {
@@ -131,11 +143,34 @@ impl<'i> Sources<'i> {
             let content = (base.revision(), base.index(), base.table.rows.len());
             (base.logs.all.is_empty(), content, base.path)
         });
+        let proofs = self.add_proven_bases(&mut waiting, wanted)?;
+        let proven = self.proven_state(wanted);
+        for (base, proof) in waiting.into_iter().zip(proofs) {
+            self.add_unproven_base(base, proof?, &proven, wanted)?;
+        }
+
+        let continues_tree = self.last_state().is_some_and(|state| self.reaches(state.index));
+        if self.has_whole_wal() || continues_tree {
+            // The replay finds the revision of each entry, so it needs no estimate.
+            self.lowest_revisions.retain(|(index, _)| *index == 0);
+        }
+        // A base that may be newer than the WAL leaves the last revision open.
+        self.is_open_ended |= self.lowest_revisions.iter().any(|(index, _)| *index == AFTER_WAL);
+        Ok(())
+    }
+
+    /// Moves the proven bases out of `waiting`. Returns the verdict on each one that remains.
+    fn add_proven_bases(
+        &mut self,
+        waiting: &mut Vec<Base<'i>>,
+        wanted: Option<i64>,
+    ) -> Result<Vec<Result<PartialProof, Error>>, Error> {
         let mut verdicts = Vec::new();
         while let Some(base) = waiting.get(verdicts.len()) {
             match judge(self, base, wanted)? {
                 Trust::Proven(position) => {
                     self.add_base(waiting.remove(verdicts.len()), position)?;
+                    // The new source can change the earlier verdicts, so start again.
                     verdicts.clear();
                 }
                 Trust::Unknown(proof) => verdicts.push(Ok(proof)),
@@ -144,53 +179,63 @@ impl<'i> Sources<'i> {
                 }
             }
         }
-        let suffices = |tree: &&Tree| self.suffices(tree, wanted);
-        let has_backup = self.trees.iter().filter(suffices).any(|tree| tree.checksummed);
-        let is_covered = has_backup || self.has_whole_wal();
-        let is_healthy = !self.damaged && self.suffices(&self.trees[0], wanted);
-        let (last_index, last_row) = (self.last_index, self.table.rows.last().map(|row| row.main));
-        let members = Members::read(self.members.iter().copied(), &self.buckets, &self.logs);
-        for (mut base, verdict) in waiting.into_iter().zip(verdicts) {
-            let PartialProof { position, through: proven, fork } = verdict?;
-            let (path, revision) = (base.path.to_owned(), base.revision());
-            let other_members = Members::read([], &base.buckets, &base.logs)
-                .contrast(&members)
-                .filter(|_| proven == 0);
-            let is_inside = matches!(position, Position::Stored) && base.index() <= last_index;
-            let has_later_entries = matches!(position, Position::Stored) && !is_inside;
-            let mut is_newer = !is_inside && wanted.is_none() && Some(base.revision()) > last_row;
-            // An unproven backup must not replace a whole result. Its checksum can still expose a
-            // changed byte in a database that looks healthy.
-            let is_needed = !(is_covered || is_healthy && !is_inside)
-                || is_newer && self.end_problem.is_some()
-                || !base.logs.all.is_empty();
-            let file = is_needed.then_some(self.table.files.len() as u8);
-            let is_rewound = fork.is_some_and(|put| put.revision < base.revision());
-            let has_wanted = wanted.is_some_and(|wanted| base.holds(wanted));
+        Ok(verdicts)
+    }
+
+    fn proven_state(&self, wanted: Option<i64>) -> ProvenState {
+        let has_backup =
+            self.trees.iter().any(|tree| tree.checksummed && self.suffices(tree, wanted));
+        ProvenState {
+            is_checksummed: has_backup || self.has_whole_wal(),
+            is_healthy: !self.damaged && self.suffices(&self.trees[0], wanted),
+            last_index: self.last_index,
+            last_revision: self.table.rows.last().map(|row| row.main),
+            members: Members::read(self.members.iter().copied(), &self.buckets, &self.logs),
+        }
+    }
+
+    /// Records an unproven base for the report, and uses it only if the proven sources need it.
+    fn add_unproven_base(
+        &mut self,
+        mut base: Base<'i>,
+        proof: PartialProof,
+        proven: &ProvenState,
+        wanted: Option<i64>,
+    ) -> Result<(), Error> {
+        let PartialProof { position, through, fork } = proof;
+        let revision = base.revision();
+        let is_at_index = matches!(position, Position::Stored);
+        let is_inside = is_at_index && base.index() <= proven.last_index;
+        let mut record = UnprovenBase {
+            path: base.path.to_owned(),
+            file: None,
+            proven: through,
+            revision,
+            is_newer: !is_inside && wanted.is_none() && Some(revision) > proven.last_revision,
+            has_later_entries: is_at_index && !is_inside,
+            other_members: None,
+            is_rewound: fork.is_some_and(|put| put.revision < revision),
+            has_wanted: wanted.is_some_and(|wanted| base.holds(wanted)),
+        };
+        if through == 0 {
+            let members = Members::read([], &base.buckets, &base.logs);
+            record.other_members = members.contrast(&proven.members);
+        }
+
+        // An unproven backup must not replace a whole result. The checksum of an older one can
+        // still expose a changed byte in a database that looks healthy.
+        let adds_nothing = proven.is_checksummed || (proven.is_healthy && !is_inside);
+        let may_have_lost_end = record.is_newer && self.end_problem.is_some();
+        let has_own_wal = !base.logs.all.is_empty();
+        if !adds_nothing || may_have_lost_end || has_own_wal {
             if fork.is_some() {
                 base.distrust_buckets();
             }
-            if is_needed {
-                self.add_base(base, fork.map_or(position, Position::Found))?;
-                is_newer |= self.last_index > last_index;
-            }
-            self.unproven_bases.push(UnprovenBase {
-                path,
-                file,
-                proven,
-                revision,
-                is_newer,
-                has_later_entries,
-                other_members,
-                is_rewound,
-                has_wanted,
-            });
+            record.file = Some(self.table.files.len() as u8);
+            self.add_base(base, fork.map_or(position, Position::Found))?;
+            record.is_newer |= self.last_index > proven.last_index;
         }
-        if self.has_whole_wal() || self.last_state().is_some_and(|it| self.reaches(it.index)) {
-            // The replay finds the revision of each entry, so it needs no estimate.
-            self.lowest_revisions.retain(|(index, _)| *index == 0);
-        }
-        self.is_open_ended |= self.lowest_revisions.iter().any(|(index, _)| *index == AFTER_WAL);
+        self.unproven_bases.push(record);
         Ok(())
     }
 

@@ -58,74 +58,169 @@ pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Opt
     Ok(is_confirmed.then_some(Trace { put, last, is_certain }))
 }
 
+/// Decides at which entry of the input's WAL a base stands. The strongest evidence comes first.
 pub(super) fn find(
     input: &Sources<'_>,
     base: &Base<'_>,
     writes: &Writes<'_>,
     trace: Option<Trace>,
 ) -> Result<Position, Error> {
-    let (logs, tree, index, end) = (&input.logs, &base.trees[0], base.index(), base.revision());
-    let has_term = logs.has_term_of(tree)?;
-    let wrote_last_row = |after: u64, last: u64| {
-        let after = writes.next_after(after).map_or(after, |next| next - 1);
-        let revision = base.table.rows.last().map_or(0, |row| row.main - 1);
-        writes.follow(Match { index: after, revision }, last).map(|it| it.index > after)
-    };
-    let mut known = input.last_state();
-    if let Some(Trace { put, last, .. }) = trace {
-        known = known.filter(|it| it.revision >= last.revision).or(Some(last));
-        let is_whole = last.revision == end;
-        let is_exact = !base.is_rebuilt && (is_whole || index <= input.last_index);
-        if has_term && (is_exact || is_whole && writes.is_last(last, index)) {
-            return Ok(Position::Stored);
-        } else if is_whole && base.holds(put.revision) {
-            // The replay repeats the writes after the put, whose entries are less certain.
-            return Ok(Position::Found(put));
-        }
-    } else if input.trees.iter().all(|own| end <= own.revision.high) {
-        // A restore restarts the indexes, so a base from before it can have any index.
-        let is_before_wal = if logs.starts_restored() {
-            // Only a restored database has more revisions than entries.
-            let is_fresh = writes.count_puts(0..=index) == 0 && end > index.cast_signed();
-            index > logs.last_index() || !(is_fresh || wrote_last_row(0, base.highest_index())?)
-        } else {
-            // A purge can hide a restore.
-            !logs.starts_empty()
-                && writes.shared(0..=index).count() < MIN_PUTS
-                && writes.names_later_revisions(tree)?
-        };
-        if is_before_wal {
-            return Ok(Position::Unplaced { revision: end, latest: Some(0) });
-        }
+    let search = Search { input, base, writes, trace };
+    let revision = base.revision();
+    // Another term at the same index means that the index counts the entries of another log.
+    let has_term = input.logs.has_term_of(&base.trees[0])?;
+
+    if let Some(position) = search.place_by_shared_put(has_term) {
+        return Ok(position);
     }
-    let may_have_more = writes.count_puts(index + 1..=base.highest_index()) > 0;
-    let latest = may_have_more.then(|| writes.latest_end(tree)).transpose()?;
-    let may_have_all = latest == Some(AFTER_WAL);
+    if trace.is_none() && search.precedes_restore()? {
+        return Ok(Position::Unplaced { revision, latest: Some(0) });
+    }
+
     // No shared put places the base, so its index stands unless the input refutes it.
-    let may_lag = may_have_all
-        || writes.shared(index + 1..=base.highest_index()).next().is_some()
-        || wrote_last_row(index, base.highest_index())?;
-    let mut trusted = input.trees.iter().filter(|own| own.is_intact || index > input.last_index);
-    if has_term && !may_lag && trusted.all(|own| is_reachable(own, tree)) {
+    let latest = search.latest_possible_entry()?;
+    let may_have_all = latest == Some(AFTER_WAL);
+    let index_may_lag = may_have_all || search.has_write_after_index()?;
+    if has_term && !index_may_lag && search.fits_input_trees() {
         #[cfg(test)]
-        if trace.is_none() && writes.count_puts(0..=index) >= MIN_PUTS {
+        if trace.is_none() && writes.count_puts(0..=base.index()) >= MIN_PUTS {
             cov_mark::hit!(base_shares_none_of_the_earlier_puts);
         }
         return Ok(Position::Stored);
     }
-    let known = known.filter(|it| input.reaches(it.index));
-    if let Some(known) = known.filter(|it| it.revision < end)
-        && (may_have_all || writes.count_puts(known.index + 1..=input.last_index) < MIN_PUTS)
-        && !wrote_last_row(known.index, input.last_index)?
+
+    let known = search.last_known_revision();
+    if let Some(known) = known
+        && search.is_after_wal(known, may_have_all)?
     {
-        // Each revision after the end of the WAL took at least one entry.
-        let last = logs.newest().map_or(0, |(_, log)| log.last_index()).max(input.last_index);
-        let index = last + end.abs_diff(trace.map_or(known, |it| it.put).revision);
-        return Ok(Position::Found(Match { index, revision: end }));
+        return Ok(Position::Found(search.estimate_after_wal(known)));
     }
-    // A failed request makes `latest` too early, so a known revision is the better guide.
-    let latest = latest.filter(|_| if may_have_all { input.ends_by(end) } else { known.is_none() });
-    Ok(Position::Unplaced { revision: end, latest })
+    let is_latest_reliable = if may_have_all {
+        // The base cannot have every write if the input has a later row.
+        input.ends_by(revision)
+    } else {
+        // A failed request makes `latest` too early, so a known revision is the better guide.
+        known.is_none()
+    };
+    Ok(Position::Unplaced { revision, latest: if is_latest_reliable { latest } else { None } })
+}
+
+/// The evidence about the position of one base.
+struct Search<'a> {
+    input: &'a Sources<'a>,
+    base: &'a Base<'a>,
+    writes: &'a Writes<'a>,
+    trace: Option<Trace>,
+}
+
+impl Search<'_> {
+    /// Places a base that shares a put with the WAL, if that put settles its position.
+    fn place_by_shared_put(&self, has_term: bool) -> Option<Position> {
+        let Self { input, base, writes, trace } = *self;
+        let Trace { put, last, .. } = trace?;
+        let matches_to_end = last.revision == base.revision();
+        let index_holds = if base.is_rebuilt {
+            // Its index is only a lower bound, so its last write must be the last one up to there.
+            matches_to_end && writes.is_last(last, base.index())
+        } else {
+            matches_to_end || base.index() <= input.last_index
+        };
+        if has_term && index_holds {
+            return Some(Position::Stored);
+        }
+        // The replay repeats the writes after the put, whose entries are less certain.
+        if matches_to_end && base.holds(put.revision) {
+            return Some(Position::Found(put));
+        }
+        None
+    }
+
+    /// Returns whether the input was restored after the base was taken. A restore restarts the
+    /// indexes, so such a base can have any index.
+    fn precedes_restore(&self) -> Result<bool, Error> {
+        let Self { input, base, writes, .. } = *self;
+        let is_newer = input.trees.iter().any(|own| base.revision() > own.revision.high);
+        if is_newer || input.logs.starts_empty() {
+            return Ok(false);
+        }
+        let index = base.index();
+        if !input.logs.starts_restored() {
+            // A purge can hide a restore. The revisions that clients name can still reveal it.
+            let shares_few_puts = writes.shared(0..=index).count() < MIN_PUTS;
+            return Ok(shares_few_puts && writes.names_later_revisions(&base.trees[0])?);
+        }
+        if index > input.logs.last_index() {
+            return Ok(true);
+        }
+        // Only a restored database has more revisions than entries.
+        let is_just_restored =
+            writes.count_puts(0..=index) == 0 && base.revision() > index.cast_signed();
+        Ok(!is_just_restored && !self.wrote_last_row(0, base.highest_index())?)
+    }
+
+    /// Returns the last entry that the base can reflect, if it can have puts from after its index.
+    fn latest_possible_entry(&self) -> Result<Option<u64>, Error> {
+        let Self { base, writes, .. } = *self;
+        if writes.count_puts(base.index() + 1..=base.highest_index()) == 0 {
+            return Ok(None);
+        }
+        writes.latest_end(&base.trees[0]).map(Some)
+    }
+
+    /// Returns whether a row of the base matches an entry after its index.
+    fn has_write_after_index(&self) -> Result<bool, Error> {
+        let (index, highest) = (self.base.index(), self.base.highest_index());
+        let shares_later_put = self.writes.shared(index + 1..=highest).next().is_some();
+        Ok(shares_later_put || self.wrote_last_row(index, highest)?)
+    }
+
+    /// Returns whether the index and the revision of the base fit those of the input's trees.
+    fn fits_input_trees(&self) -> bool {
+        // A damaged tree is weak evidence, but nothing else can check an index after the WAL.
+        let claims_to_be_newer = self.base.index() > self.input.last_index;
+        let mut trusted = self.input.trees.iter().filter(|own| own.is_intact || claims_to_be_newer);
+        trusted.all(|own| is_reachable(own, &self.base.trees[0]))
+    }
+
+    /// Returns the newest entry whose revision is known, if the WAL has every entry after it.
+    fn last_known_revision(&self) -> Option<Match> {
+        let newest = match (self.input.last_state(), self.trace) {
+            (Some(stored), Some(trace)) if stored.revision >= trace.last.revision => stored,
+            (_, Some(trace)) => trace.last,
+            (stored, None) => stored?,
+        };
+        self.input.reaches(newest.index).then_some(newest)
+    }
+
+    /// Returns whether the base has a revision after `known` that no later entry can have written.
+    /// `may_have_all` says that the base lacks no request of the WAL.
+    fn is_after_wal(&self, known: Match, may_have_all: bool) -> Result<bool, Error> {
+        if self.base.revision() <= known.revision {
+            return Ok(false);
+        }
+        let last = self.input.last_index;
+        // A newer base can lack a few of the puts, because they may have failed.
+        if !may_have_all && self.writes.count_puts(known.index + 1..=last) >= MIN_PUTS {
+            return Ok(false);
+        }
+        Ok(!self.wrote_last_row(known.index, last)?)
+    }
+
+    /// Returns an index after the WAL that leaves one entry for each further revision of the base.
+    fn estimate_after_wal(&self, known: Match) -> Match {
+        let last_logged = self.input.logs.newest().map_or(0, |(_, log)| log.last_index());
+        let from = self.trace.map_or(known, |trace| trace.put);
+        let revision = self.base.revision();
+        let index = last_logged.max(self.input.last_index) + revision.abs_diff(from.revision);
+        Match { index, revision }
+    }
+
+    /// Returns whether an entry after `after`, up to `last`, can have written the base's last row.
+    fn wrote_last_row(&self, after: u64, last: u64) -> Result<bool, Error> {
+        let index = self.writes.next_after(after).map_or(after, |next| next - 1);
+        let revision = self.base.table.rows.last().map_or(0, |row| row.main - 1);
+        Ok(self.writes.follow(Match { index, revision }, last)?.index > index)
+    }
 }
 
 /// Returns whether the entries between two trees can account for their revisions.

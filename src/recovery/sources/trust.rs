@@ -28,19 +28,11 @@ pub(super) struct PartialProof {
     pub(super) fork: Option<Match>,
 }
 
-/// Compares a base with the input and the bases that are proven so far.
+/// Compares a base with the input and the bases that are proven so far. `wanted` is the revision
+/// to recover, if that is not the last one.
 pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result<Trust, Error> {
-    if let Some(log) = base.logs.all.first() {
-        let cluster = |log: &Log| log.summary.metadata.map(|metadata| metadata.cluster_id);
-        let ids = input.logs.all.iter().find_map(cluster).zip(cluster(log));
-        if let Some((own, other)) = ids.filter(|(own, other)| own != other) {
-            return Ok(Trust::Contradicted(format!("its cluster ID is {other:x}, not {own:x}")));
-        }
-        match input.logs.compare(log, 0..=log.committed(&base.buckets))? {
-            Err(index) => return Ok(Trust::Contradicted(format!("WAL entry {index} differs"))),
-            Ok(1..) => return Ok(Trust::Proven(Position::Stored)),
-            Ok(0) => {}
-        }
+    if let Some(trust) = judge_by_wal(input, base)? {
+        return Ok(trust);
     }
     let Some(tree) = base.trees.first() else {
         let position = Position::Stored;
@@ -55,36 +47,82 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
         Position::Unplaced { .. } => 0,
     };
     let is_older = index <= input.last_index && base.logs.last_index() <= base.index();
-    // A request between two matches must have failed, which only a replay from the put can check.
-    let logged = trace.map(|Trace { put, last, .. }| {
-        let is_replayed =
-            is_older && last.revision == base.revision() && tree.compacted <= put.revision;
-        if is_replayed || writes.is_unbroken(put, last) { last } else { put }
-    });
-    let through = logged.map_or(0, |it| it.revision);
+
+    // The input's WAL proves the base up to some revision, and the input's rows can prove more.
+    let logged = trace.map(|trace| last_proven_write(base, &writes, trace, is_older));
+    let through = logged.map_or(0, |write| write.revision);
     let (through, difference) = compare_rows(&input.table, &base.table, &writes, through)?;
-    let is_whole = is_older && through >= base.revision();
-    if is_whole && !has_other_auth(input, base, &writes, trace)?
-        || continues(input, base, &writes, logged, through)?
-    {
+
+    // The two share one history if either has the last writes of the other.
+    let is_inside_input = is_older && through >= base.revision();
+    if is_inside_input && !has_other_auth(input, base, &writes, trace)? {
         return Ok(Trust::Proven(position));
-    } else if wanted.is_some_and(|wanted| (tree.compacted..=through).contains(&wanted)) {
+    }
+    if continues(input, base, &writes, logged, through)? {
+        return Ok(Trust::Proven(position));
+    }
+    // What follows the wanted revision does not matter.
+    if wanted.is_some_and(|wanted| (tree.compacted..=through).contains(&wanted)) {
         return Ok(Trust::Proven(Position::Unplaced { revision: through, latest: None }));
     }
-    // Unproven writes must not replace those that the WAL has after the shared put.
-    let fork = trace.filter(|Trace { put, last, is_certain }| {
-        let goes_on = is_older || writes.count_puts(last.index + 1..=input.last_index) >= MIN_PUTS;
-        let can_rewind = base.holds(put.revision) && base.logs.all.is_empty();
-        #[cfg(test)]
-        if goes_on && can_rewind && !is_certain {
-            cov_mark::hit!(uncertain_put_could_rewind_the_base);
-        }
-        goes_on && can_rewind && *is_certain
-    });
+    let fork = trace.and_then(|trace| find_fork(input, base, &writes, trace, is_older));
     Ok(match difference {
         Some(at) => Trust::Contradicted(format!("their writes differ from revision {at} on")),
-        None => Trust::Unknown(PartialProof { position, through, fork: fork.map(|it| it.put) }),
+        None => Trust::Unknown(PartialProof { position, through, fork }),
     })
+}
+
+/// Judges a base by its own WAL. Returns `None` if it has none, or if the two WALs do not overlap.
+fn judge_by_wal(input: &Sources, base: &Base) -> Result<Option<Trust>, Error> {
+    let Some(log) = base.logs.all.first() else { return Ok(None) };
+    let cluster_id = |log: &Log| log.summary.metadata.map(|metadata| metadata.cluster_id);
+    if let Some(own) = input.logs.all.iter().find_map(cluster_id)
+        && let Some(other) = cluster_id(log)
+        && own != other
+    {
+        return Ok(Some(Trust::Contradicted(format!("its cluster ID is {other:x}, not {own:x}"))));
+    }
+    // The members of one cluster have the same committed entries.
+    let shared_entries = input.logs.compare(log, 0..=log.committed(&base.buckets))?;
+    Ok(match shared_entries {
+        Err(index) => Some(Trust::Contradicted(format!("WAL entry {index} differs"))),
+        Ok(1..) => Some(Trust::Proven(Position::Stored)),
+        Ok(0) => None,
+    })
+}
+
+/// Returns the last write of a base that the input's WAL proves.
+fn last_proven_write(base: &Base, writes: &Writes, trace: Trace, is_older: bool) -> Match {
+    let Trace { put, last, .. } = trace;
+    // A request between two matches must have failed, which only a replay from the put can check.
+    let is_replayed =
+        is_older && last.revision == base.revision() && base.trees[0].compacted <= put.revision;
+    if is_replayed || writes.is_unbroken(put, last) { last } else { put }
+}
+
+/// Returns the shared put to which an unproven base is rewound, so that its later writes do not
+/// replace those of the WAL.
+fn find_fork(
+    input: &Sources,
+    base: &Base,
+    writes: &Writes,
+    trace: Trace,
+    is_older: bool,
+) -> Option<Match> {
+    let wal_goes_on =
+        is_older || writes.count_puts(trace.last.index + 1..=input.last_index) >= MIN_PUTS;
+    // Rewinding needs the keys as of that put, and would discard the base's own WAL.
+    let can_rewind = base.holds(trace.put.revision) && base.logs.all.is_empty();
+    if !wal_goes_on || !can_rewind {
+        return None;
+    }
+    // A match by chance would discard good writes.
+    if !trace.is_certain {
+        #[cfg(test)]
+        cov_mark::hit!(uncertain_put_could_rewind_the_base);
+        return None;
+    }
+    Some(trace.put)
 }
 
 /// Returns whether the WAL lacks an auth change that the base made after the shared put. A replay

@@ -63,6 +63,16 @@ pub(in crate::recovery) struct KeyState {
     pub(in crate::recovery) is_ambiguous: bool,
 }
 
+/// What the trees say about an [`Origin`].
+struct Anchor {
+    /// The revision of its row, or 0 without one.
+    revision: i64,
+    /// One bit for each tree that holds the row.
+    trees: u32,
+    /// The revision by which it was superseded, according to the trees that lack it.
+    superseded_by: i64,
+}
+
 /// Holds the values of the last request that was read, because a transaction has many.
 #[derive(Default)]
 pub(in crate::recovery) struct ValueCache {
@@ -161,60 +171,94 @@ impl Replay<'_> {
             && self.bounds.adds[end].high == 0
     }
 
-    /// Looks for a change that may be hidden after `origin`.
+    /// Decides whether a key is still as `origin` left it, or whether a later change may be hidden.
     fn check(&self, origin: Origin, slot: Slot) -> KeyState {
-        let (coverage, rows) = (&self.journal.coverage, &self.journal.sources.table.rows);
-        let proven = slot.proven.map(|write| &self.writes[write as usize]);
-        let of_row =
-            |row: usize| (rows[row].main, rows[row].trees, coverage.superseded_by(&rows[row]));
-        let (after, trees, superseded_by) = match origin {
-            Origin::None => (0, 0, UNBOUNDED),
-            Origin::Row(row) => of_row(row),
-            Origin::Write(write) => match self.findings.replaced.get(&write) {
-                Some(row) => of_row(*row),
-                None => (0, 0, coverage.horizon(self.span_of(&self.writes[write]))),
-            },
-        };
-        let clip = |span: Span| span.after(after).intersect(Span::at_most(self.limit()));
-        let doubtful =
-            slot.doubtful.map(|(first, last)| self.bounds.written(first as usize, last as usize));
-        // A proven write with an inexact revision may have come after the row.
-        let unordered =
-            proven.filter(|_| matches!(origin, Origin::Row(_))).map(|write| self.span_of(write));
-        let own = [doubtful, unordered].into_iter().flatten().map(clip);
-        let first_step = proven.map_or(0, |write| write.step as usize);
-        let gaps_before = |end: usize| {
-            let later = self.gaps.iter().rev().take_while(move |gap| gap.0 >= first_step);
-            later.filter(move |gap| gap.0 < end).map(move |gap| clip(gap.1))
-        };
-        let gaps = gaps_before(usize::MAX);
+        let coverage = &self.journal.coverage;
+        let Anchor { revision, trees, superseded_by } = self.anchor(origin);
 
+        // A change can lie in a step that names the key, or in a gap of the WAL.
+        let since_origin = |span: Span| span.after(revision).intersect(Span::at_most(self.limit()));
+        let own_steps = || self.doubtful_revisions(origin, slot).map(since_origin);
+        let gaps_before = |step: usize| self.gaps_since_proven_write(slot, step).map(since_origin);
+        let gaps = || gaps_before(usize::MAX);
+        let can_hide_successor = |span: Span| !coverage.shows_successor(trees, span);
+
+        // A tree that lacks a put shows that something superseded it. The key counts as deleted if
+        // that change can be hidden somewhere. Otherwise, the sources contradict each other.
         let is_put = self.is_put(origin);
         let is_superseded = is_put && superseded_by <= self.now.low;
-        let hides_change = |span: Span| !coverage.shows_successor(trees, span);
-        let exists =
-            is_put && !(is_superseded && own.clone().chain(gaps.clone()).any(hides_change));
-        let is_open = |span: Span| {
-            if exists { hides_change(span) } else { coverage.horizon(span) > self.now.low }
+        let is_deleted = is_superseded && own_steps().chain(gaps()).any(can_hide_successor);
+        let exists = is_put && !is_deleted;
+
+        let can_change_state = |span: Span| {
+            if exists {
+                can_hide_successor(span)
+            } else {
+                // Only a lost put that is still current can bring an absent key back.
+                coverage.horizon(span) > self.now.low
+            }
         };
-        let is_unreliable = matches!(origin, Origin::Row(row) if !rows[row].is_evidence() && !self.findings.confirmed[row]);
-        let has_own_doubt = is_unreliable || own.into_iter().any(is_open);
-        let is_proven = !has_own_doubt && !gaps.clone().any(is_open);
+        let has_own_doubt = self.is_unreliable(origin) || own_steps().any(can_change_state);
+        let is_proven = !has_own_doubt && !gaps().any(can_change_state);
+
         // A gap puts every key in doubt. These conditions single out this key.
-        let has_lost_successor = || {
-            is_superseded
-                && gaps.clone().any(|gap| is_open(gap.intersect(Span::at_most(superseded_by))))
-        };
-        let is_singled_out =
-            || gaps_before(slot.questioned as usize).any(is_open) || has_lost_successor();
+        let mut is_questioned = has_own_doubt;
+        if !is_proven && !is_questioned {
+            let is_compared_after_gap = gaps_before(slot.questioned as usize).any(can_change_state);
+            let until_superseded = |gap: Span| gap.intersect(Span::at_most(superseded_by));
+            let has_successor_in_gap =
+                is_superseded && gaps().map(until_superseded).any(can_change_state);
+            is_questioned = is_compared_after_gap || has_successor_in_gap;
+        }
         KeyState {
             origin,
             exists,
             is_proven,
-            is_questioned: has_own_doubt || !is_proven && is_singled_out(),
+            is_questioned,
             is_disputed: is_superseded && exists,
             is_ambiguous: false,
         }
+    }
+
+    fn anchor(&self, origin: Origin) -> Anchor {
+        let coverage = &self.journal.coverage;
+        let without_row = |superseded_by| Anchor { revision: 0, trees: 0, superseded_by };
+        let number = match origin {
+            Origin::None => return without_row(UNBOUNDED),
+            Origin::Row(number) => number,
+            Origin::Write(write) => match self.findings.replaced.get(&write) {
+                // A write that corrects a row takes that row's place in the trees.
+                Some(number) => *number,
+                None => return without_row(coverage.horizon(self.span_of(&self.writes[write]))),
+            },
+        };
+        let row = &self.journal.sources.table.rows[number];
+        Anchor { revision: row.main, trees: row.trees, superseded_by: coverage.superseded_by(row) }
+    }
+
+    /// Returns the revisions at which a logged request may have changed a key after `origin`.
+    fn doubtful_revisions(&self, origin: Origin, slot: Slot) -> impl Iterator<Item = Span> {
+        let unknown_outcome =
+            slot.doubtful.map(|(first, last)| self.bounds.written(first as usize, last as usize));
+        let unknown_order = match (origin, slot.proven) {
+            // A proven write with an inexact revision may have come after the row.
+            (Origin::Row(_), Some(write)) => Some(self.span_of(&self.writes[write as usize])),
+            _ => None,
+        };
+        unknown_outcome.into_iter().chain(unknown_order)
+    }
+
+    /// Returns the revisions of the gaps between a key's last proven write and step `end`.
+    fn gaps_since_proven_write(&self, slot: Slot, end: usize) -> impl Iterator<Item = Span> {
+        let start = slot.proven.map_or(0, |write| self.writes[write as usize].step as usize);
+        let later = self.gaps.iter().rev().take_while(move |(step, _)| *step >= start);
+        later.filter(move |(step, _)| *step < end).map(|(_, revisions)| *revisions)
+    }
+
+    /// Returns whether `origin` is a row that may be corrupt, and that the replay has not confirmed.
+    fn is_unreliable(&self, origin: Origin) -> bool {
+        let Origin::Row(row) = origin else { return false };
+        !self.journal.sources.table.rows[row].is_evidence() && !self.findings.confirmed[row]
     }
 
     pub(in crate::recovery) fn is_put(&self, origin: Origin) -> bool {
