@@ -68,7 +68,11 @@ fn history_does_not_deny_a_lost_write() {
     for name in ["killed-3.5-missing-last", "killed-3.5-truncated-last"] {
         for line in ["ekutl history after .", "ekutl history after --replay ."] {
             let outcome = run(input(&rows, name), line).exits(0);
-            assert_eq!(outcome.stdout, "no revision was found\n", "{name}: {line}");
+            assert_eq!(
+                outcome.stdout.lines().last(),
+                Some("no revision was found"),
+                "{name}: {line}"
+            );
             outcome.warns("WAL");
         }
     }

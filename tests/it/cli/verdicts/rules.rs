@@ -73,7 +73,7 @@ impl Cell<'_> {
             return Ok(());
         }
         require(!self.says("no applied data is lost"), "denies a loss")?;
-        require(!self.says("never put"), "denies a write")?;
+        require(!self.says("never put") && !self.says("never existed"), "denies a write")?;
         require(!self.says("verify: sound"), "calls it sound")?;
         // A segment can be sound although another one is missing.
         let judges = match self.column.reads {
