@@ -9,6 +9,7 @@
 //!
 //! Each item has a checksum of the value, so a variable that the user changes later is the user's.
 //! An item that ends in `:inherited` belongs to an earlier server, and not to these endpoints.
+//! So do the items of any earlier values, which pasted commands append after a semicolon.
 
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
@@ -60,22 +61,25 @@ impl LocalServer {
     pub(crate) fn from_variables(variable: impl Fn(&str) -> Option<OsString>) -> Self {
         let text = |name| variable(name).unwrap_or_default().to_string_lossy().into_owned();
         let (marker, own_endpoint) = (text(MARKER), text(OWN_ENDPOINT));
-        let (items, endpoints) = marker.split_once('@').unwrap_or_default();
+        let current = marker.split(';').next().unwrap_or_default();
+        let (items, endpoints) = current.split_once('@').unwrap_or_default();
         let is_own_endpoint = |name: &&'static str| {
             let value = text(name);
             let first = value.split(',').next().unwrap_or_default();
             !first.is_empty() && (value == endpoints || first == own_endpoint)
         };
-        let listed = |suffix: &str| {
-            let is_listed = |name: &&'static str| {
-                let wanted = variable(name).map(|value| item(name, &value) + suffix);
-                wanted.is_some_and(|wanted| items.split(',').any(|it| it == wanted))
-            };
-            Vec::from_iter(CREDENTIAL_VARIABLES.into_iter().filter(is_listed))
-        };
-        let inherited = listed(INHERITED);
         let mut variables = Vec::from_iter(ENDPOINT_VARIABLES.into_iter().filter(is_own_endpoint));
-        variables.extend(listed("").into_iter().chain(inherited.iter().copied()));
+        let mut inherited = Vec::new();
+        for name in CREDENTIAL_VARIABLES {
+            let Some(value) = variable(name) else { continue };
+            let wanted = item(name, &value);
+            if items.split(',').any(|listed| listed == wanted) {
+                variables.push(name);
+            } else if marker.contains(&wanted) {
+                variables.push(name);
+                inherited.push(name);
+            }
+        }
         Self { endpoints: endpoints.to_owned(), variables, inherited }
     }
 

@@ -111,7 +111,9 @@ impl Credentials {
         let is_exported = |name: &str| name != USER || self.has_saved_password();
         let value_of = |name: &str| variables.get(name)?.clone().filter(|_| is_exported(name));
         if let Some(marker) = local_server::marker(endpoint, value_of) {
-            text += &format!("export {MARKER}={}\n", quote(&marker));
+            // The shell that gets these lines may hold the login of another server, which must stay
+            // marked. `printenv` works in fish, and under `set -u`.
+            text += &format!("export {MARKER}={}\";$(printenv {MARKER})\"\n", quote(&marker));
         }
         text
     }

@@ -130,6 +130,18 @@ fn inherited_login_goes_to_no_context() {
 }
 
 #[test]
+fn pasted_exports_keep_an_earlier_login_away_from_contexts() {
+    let script = r#"url=$(ekd start --name own --port 0); echo own >password
+        ekctl --endpoints $url user add root:own >&2; ekctl --endpoints $url auth enable >&2
+        ekctl context add own --endpoints $url --user root --password-file password >&2
+        exports=$(ekd start --name tls --port 0 --auto-mtls 2>&1 | grep '^export')
+        ekd start --port 0 --auto-auth >&2; eval "$(ekd env)"
+        eval "$exports"; ekctl --context own put a b
+        eval "$(ekd env --unset)"; echo "${ETCDCTL_USER-no login}""#;
+    assert_eq!(run(script).ok(), "OK\nno login\n");
+}
+
+#[test]
 fn context_with_tls_is_not_the_plaintext_server_that_had_its_port() {
     let script = r#"url=$(ekd start --port 0 --auto-auth); eval "$(ekd env)"; ekd stop
         url=$(ekd start --name tunnel --port ${url##*:} --auto-tls --auto-auth); cd tunnel.etcd/fixtures
