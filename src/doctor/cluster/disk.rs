@@ -114,49 +114,64 @@ fn stalls(member: &Member, now: i64) -> Option<(String, bool)> {
     Some((text, uptime.is_some_and(|uptime| uptime.per_day(stalls) >= 1)))
 }
 
+/// Reports the disks that are slow or stuck now, and then those that were slow earlier.
 pub(super) fn fsync(survey: &Survey, now: i64) -> Vec<Finding> {
     let warning = |message| Finding::new(Check::Fsync, Severity::Warning, message);
-    let is_judged = |member: &Member| !is_paused(survey, member);
-    let judged = || survey.members.iter().filter(|member| is_judged(member));
-    let slow = judged().filter_map(slowness);
-    let mut findings: Vec<_> = slow.map(|message| warning(message).hint(DISK_HINT)).collect();
-    let hung = describe(survey, |it, state| is_hung(survey, it, state).then(|| it.name.clone()));
-    findings.extend(hung.map(|names| {
-        let message = format!(
-            "the disk of {names} may be stuck: no fsync ended there, while the cluster went \
-             on"
-        );
-        Finding::new(Check::Fsync, Severity::Error, message).hint(
-            "check its volume and the kernel's log for I/O errors; if they are fine, check \
-             the network",
-        )
-    }));
-    let stuck =
-        describe(survey, |it, _| it.sample().is_some_and(is_stuck).then(|| it.name.clone()));
-    findings.extend(stuck.map(|names| {
-        warning(format!(
-            "writes are waiting on {names}, and no fsync ended there during the sample"
-        ))
-        .hint("a disk is stuck there or on the leader, or the peers are unreachable")
-    }));
+    // A pause of the process lengthens its fsyncs too, so they say nothing about its disk.
+    let judged: Vec<_> =
+        survey.members.iter().filter(|member| !is_paused(survey, member)).collect();
+    let mut findings = Vec::new();
     let mut history = Vec::new();
-    for member in judged().filter(|member| slowness(member).is_none()) {
-        let frequent = stalls(member, now).filter(|(_, is_frequent)| *is_frequent);
-        history.extend(frequent.map(|(text, _)| text).or_else(|| {
-            let seconds = p99(member).filter(|seconds| *seconds > MAX_FSYNC_P99)?;
-            Some(format!("p99 is {:.1} ms on {} since its start", seconds * 1000.0, member.name))
-        }));
+    for member in &judged {
+        match slowness(member) {
+            Some(message) => findings.push(warning(message).hint(DISK_HINT)),
+            None => history.extend(past_slowness(member, now)),
+        }
     }
+    findings.extend(hung_disks(survey));
+    findings.extend(waiting_writes(survey));
     if !history.is_empty() {
-        findings.push(
-            warning(history.join("; "))
-                .hint(format!("{DISK_HINT}; a CPU limit can also lengthen some fsyncs")),
-        );
+        let hint = format!("{DISK_HINT}; a CPU limit can also lengthen some fsyncs");
+        findings.push(warning(history.join("; ")).hint(hint));
     }
     if findings.is_empty() {
-        findings.push(summary(survey, &judged().collect::<Vec<_>>(), now));
+        findings.push(summary(survey, &judged, now));
     }
     findings
+}
+
+/// Describes the slow fsyncs since the start. Stalls come first, because they can cause elections.
+fn past_slowness(member: &Member, now: i64) -> Option<String> {
+    if let Some((text, is_frequent)) = stalls(member, now)
+        && is_frequent
+    {
+        return Some(text);
+    }
+    let seconds = p99(member).filter(|seconds| *seconds > MAX_FSYNC_P99)?;
+    Some(format!("p99 is {:.1} ms on {} since its start", seconds * 1000.0, member.name))
+}
+
+/// The other members make progress, so the fault is on these.
+fn hung_disks(survey: &Survey) -> Option<Finding> {
+    let names = describe(survey, |member, state| {
+        is_hung(survey, member, state).then(|| member.name.clone())
+    })?;
+    let message = format!(
+        "the disk of {names} may be stuck: no fsync ended there, while the cluster went on"
+    );
+    Some(Finding::new(Check::Fsync, Severity::Error, message).hint(
+        "check its volume and the kernel's log for I/O errors; if they are fine, check the network",
+    ))
+}
+
+/// This is only a warning, because the cause can be on another member.
+fn waiting_writes(survey: &Survey) -> Option<Finding> {
+    let names =
+        describe(survey, |member, _| is_stuck(member.sample()?).then(|| member.name.clone()))?;
+    let message =
+        format!("writes are waiting on {names}, and no fsync ended there during the sample");
+    let hint = "a disk is stuck there or on the leader, or the peers are unreachable";
+    Some(Finding::new(Check::Fsync, Severity::Warning, message).hint(hint))
 }
 
 /// States what was measured, given that nothing is slow.

@@ -3,67 +3,107 @@
 use super::checks::{Check, group, note_unchecked};
 use super::finding::Finding;
 use super::peers::list_differences;
-use super::survey::{Survey, names};
+use super::survey::{Member, Survey, names};
 use crate::doctor::Severity;
 use crate::release::faults::{authorization_fix, later_fixes, production_warning};
 use crate::release::skipped_minor;
 use crate::schema::Version;
 
+/// Reports mixed versions, and releases with serious known faults.
 pub(super) fn check(survey: &Survey) -> Vec<Finding> {
-    let finding = |severity, message| Finding::new(Check::Versions, severity, message);
-    let mut groups =
-        group(survey.members.iter().filter_map(|it| Some((survey.version_of(it)?, it))));
-    groups.sort_by_key(|(text, _)| Version::parse(text).map(|it| (it.major, it.minor, it.patch)));
+    let groups = group_by_version(survey);
     let list = groups.iter().map(|(text, _)| *text).collect::<Vec<_>>().join(", ");
-    let releases: Vec<_> = groups
-        .iter()
-        .filter_map(|(text, members)| Some((Version::parse(text)?, names(members))))
-        .collect();
+    let mut releases = Vec::new();
+    for (text, members) in &groups {
+        if let Some(version) = Version::parse(text) {
+            releases.push(Release { text, version, members });
+        }
+    }
+
     let mut findings = Vec::new();
-    if let [(old, behind), .., (new, ahead)] = &releases[..]
-        && let Some(next) = skipped_minor(old.minor, new.minor)
-    {
-        let message =
-            format!("a minor version was skipped: {new} runs on {ahead}, and {old} on {behind}");
-        findings.push(finding(Severity::Error, message).hint(format!(
-            "etcd upgrades by one minor version at a time, and {new} can panic when an older \
-             member restarts; run 3.{next} on {ahead} first, and then on {behind}"
-        )));
+    if let Some(skipped) = skipped_version(&releases) {
+        findings.push(skipped);
     } else if groups.len() > 1 {
-        let found = finding(Severity::Warning, format!("members run different versions: {list}"));
-        findings.push(match list_differences(&survey.members).is_empty() {
-            true => found.hint("finish the upgrade, one member at a time"),
-            false => found,
-        });
-    }
-    for (version, members) in &releases {
-        findings.extend(production_warning(version).map(|message| {
-            let hint = format!(
-                "upgrade {members} to the latest patch of a maintained version, one at a time"
-            );
-            finding(Severity::Warning, message).hint(hint)
-        }));
-    }
-    for (version, members) in &groups {
-        if members.iter().any(|it| it.state.as_ref().is_ok_and(|state| state.has_auth_bypass))
-            && let Some(fix) = Version::parse(version).and_then(|it| authorization_fix(&it))
-        {
-            let message =
-                format!("authentication is on, but {version} has known authorization bypasses");
-            let hint =
-                format!("upgrade {} to {fix} or a later patch, one at a time", names(members));
-            findings.push(finding(Severity::Warning, message).hint(hint));
+        let mut mixed =
+            finding(Severity::Warning, format!("members run different versions: {list}"));
+        // Members that disagree about the membership must be repaired before they are upgraded.
+        if list_differences(&survey.members).is_empty() {
+            mixed = mixed.hint("finish the upgrade, one member at a time");
         }
+        findings.push(mixed);
     }
+    findings.extend(releases.iter().filter_map(unfit_for_production));
+    findings.extend(releases.iter().filter_map(authorization_bypass));
     if findings.is_empty() {
-        let unknown: Vec<_> =
-            survey.members.iter().filter(|it| survey.version_of(it).is_none()).collect();
-        let mut found = note_unchecked(finding(Severity::Ok, list), &unknown);
-        let fixes: Vec<_> = releases.iter().flat_map(|(version, _)| later_fixes(version)).collect();
-        if !fixes.is_empty() {
-            found = found.hint(format!("later patch releases fix data loss: {}", fixes.join("; ")));
-        }
-        findings.push(found);
+        findings.push(summary(survey, list, &releases));
     }
     findings
+}
+
+/// The members that report one version.
+struct Release<'a> {
+    text: &'a str,
+    version: Version,
+    members: &'a [&'a Member],
+}
+
+fn finding(severity: Severity, message: String) -> Finding {
+    Finding::new(Check::Versions, severity, message)
+}
+
+/// The oldest version comes first.
+fn group_by_version(survey: &Survey) -> Vec<(&str, Vec<&Member>)> {
+    let known =
+        survey.members.iter().filter_map(|member| Some((survey.version_of(member)?, member)));
+    let mut groups = group(known);
+    groups.sort_by_key(|(text, _)| {
+        Version::parse(text).map(|version| (version.major, version.minor, version.patch))
+    });
+    groups
+}
+
+fn skipped_version(releases: &[Release<'_>]) -> Option<Finding> {
+    let [oldest, .., newest] = releases else { return None };
+    let (old, behind) = (&oldest.version, names(oldest.members));
+    let (new, ahead) = (&newest.version, names(newest.members));
+    let next = skipped_minor(old.minor, new.minor)?;
+    let message =
+        format!("a minor version was skipped: {new} runs on {ahead}, and {old} on {behind}");
+    Some(finding(Severity::Error, message).hint(format!(
+        "etcd upgrades by one minor version at a time, and {new} can panic when an older member \
+         restarts; run 3.{next} on {ahead} first, and then on {behind}"
+    )))
+}
+
+fn unfit_for_production(release: &Release<'_>) -> Option<Finding> {
+    let message = production_warning(&release.version)?;
+    let members = names(release.members);
+    let hint =
+        format!("upgrade {members} to the latest patch of a maintained version, one at a time");
+    Some(finding(Severity::Warning, message).hint(hint))
+}
+
+/// A bypass matters only if the cluster relies on authentication.
+fn authorization_bypass(release: &Release<'_>) -> Option<Finding> {
+    let Release { text, version, members } = release;
+    let mut states = members.iter().flat_map(|member| &member.state);
+    if !states.any(|state| state.has_auth_bypass) {
+        return None;
+    }
+    let fix = authorization_fix(version)?;
+    let message = format!("authentication is on, but {text} has known authorization bypasses");
+    let hint = format!("upgrade {} to {fix} or a later patch, one at a time", names(members));
+    Some(finding(Severity::Warning, message).hint(hint))
+}
+
+/// States the version in `list`, given that nothing is wrong with it.
+fn summary(survey: &Survey, list: String, releases: &[Release<'_>]) -> Finding {
+    let unknown: Vec<_> =
+        survey.members.iter().filter(|member| survey.version_of(member).is_none()).collect();
+    let found = note_unchecked(finding(Severity::Ok, list), &unknown);
+    let fixes: Vec<_> = releases.iter().flat_map(|release| later_fixes(&release.version)).collect();
+    if fixes.is_empty() {
+        return found;
+    }
+    found.hint(format!("later patch releases fix data loss: {}", fixes.join("; ")))
 }

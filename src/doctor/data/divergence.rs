@@ -21,48 +21,49 @@ pub(super) struct DataComparison {
 }
 
 impl DataComparison {
+    /// Compares each pair of intact databases, and marks the wrong ones where the files prove that.
+    ///
     /// `voters` has the IDs of the cluster's voters.
     pub(super) fn of(subjects: &[Subject<'_>], voters: &[u64]) -> Self {
         let mut this = Self::default();
-        let inputs = || (0_u64..).zip(subjects);
-        let intact = inputs().filter(|(_, subject)| {
-            subject.evidence.report.database.as_ref().is_some_and(|facts| facts.exact)
-                && !subject.evidence.is_empty()
-        });
-        for a in intact.clone() {
-            intact.clone().filter(|b| b.0 > a.0).for_each(|b| this.compare(a, b));
-        }
-        // A voter has one vote however many copies of it there are, and none without a copy.
-        let position = |id: &u64| {
-            let copies = inputs().filter(|(_, one)| one.evidence.own_id == Some(*id));
-            copies.max_by_key(|(at, one)| {
-                (intact.clone().any(|other| other.0 == *at), one.evidence.wal.committed)
-            })
-        };
-        let votes: Vec<_> =
-            voters.iter().map(|id| position(id).map_or(u64::MAX, |at| at.0)).collect();
-        this.wrong = this.agreement.outvoted(&votes);
-        // Writes that the majority lacks may have been acknowledged, so the operator must decide.
-        // The same holds for a member that --force-new-cluster removed, leaving a majority of one.
-        let is_removed = |at: &u64| subjects[*at as usize].evidence.removal().is_some();
-        if this.shortfalls.iter().any(|[_, ahead]| this.wrong.contains(ahead))
-            || (voters.len() == 1 && this.wrong.iter().any(is_removed))
-        {
-            this.wrong.clear();
-            return this;
-        }
-        this.wrong.extend(this.shortfalls.iter().map(|[behind, _]| behind));
-        let is_damaged =
-            |at: u64| subjects[at as usize].evidence.report.verdict() == Severity::Damaged;
-        for ([a, b], _) in this.agreement.differences() {
-            if is_damaged(a) != is_damaged(b)
-                && !this.wrong.contains(&a)
-                && !this.wrong.contains(&b)
-            {
-                this.wrong.insert(if is_damaged(a) { a } else { b });
+        let inputs = (0_u64..).zip(subjects);
+        let intact: Vec<_> = inputs.filter(|(_, subject)| is_comparable(subject)).collect();
+        for (at, one) in intact.iter().enumerate() {
+            for other in &intact[at + 1..] {
+                this.compare(*one, *other);
             }
         }
+        // A voter has one vote however many copies of it there are, and none without a copy.
+        let votes: Vec<_> =
+            voters.iter().map(|id| best_copy(subjects, *id).unwrap_or(u64::MAX)).collect();
+        let outvoted = this.agreement.outvoted(&votes);
+
+        // Writes that the majority lacks may have been acknowledged, so the operator must decide.
+        let majority_lacks_writes =
+            this.shortfalls.iter().any(|[_, ahead]| outvoted.contains(ahead));
+        // The same holds for a member that --force-new-cluster removed, leaving a majority of one.
+        let is_removed = |at: &u64| subjects[*at as usize].evidence.removal().is_some();
+        let majority_was_forced = voters.len() == 1 && outvoted.iter().any(is_removed);
+        if majority_lacks_writes || majority_was_forced {
+            return this;
+        }
+        this.wrong = outvoted;
+        // A database that lacks the writes of its applied entries is wrong without a vote.
+        this.wrong.extend(this.shortfalls.iter().map(|[behind, _]| behind));
+        this.blame_damaged_sides(subjects);
         this
+    }
+
+    /// Settles each remaining difference between a damaged member and an undamaged one.
+    fn blame_damaged_sides(&mut self, subjects: &[Subject<'_>]) {
+        let is_damaged =
+            |at: u64| subjects[at as usize].evidence.report.verdict() == Severity::Damaged;
+        for ([one, other], _) in self.agreement.differences() {
+            let is_settled = self.wrong.contains(&one) || self.wrong.contains(&other);
+            if !is_settled && is_damaged(one) != is_damaged(other) {
+                self.wrong.insert(if is_damaged(one) { one } else { other });
+            }
+        }
     }
 
     fn compare(&mut self, (i, a): (u64, &Subject<'_>), (j, b): (u64, &Subject<'_>)) {
@@ -100,6 +101,20 @@ impl DataComparison {
         };
         self.agreement.record(i, j, relation);
     }
+}
+
+/// Returns whether a member has data, and all its rows are readable.
+fn is_comparable(subject: &Subject<'_>) -> bool {
+    let database = subject.evidence.report.database.as_ref();
+    database.is_some_and(|facts| facts.exact) && !subject.evidence.is_empty()
+}
+
+/// Returns the position of the input that speaks for a member: a comparable one, and then the newest.
+fn best_copy(subjects: &[Subject<'_>], id: u64) -> Option<u64> {
+    let copies = (0_u64..).zip(subjects).filter(|(_, copy)| copy.evidence.own_id == Some(id));
+    let (position, _) =
+        copies.max_by_key(|(_, copy)| (is_comparable(copy), copy.evidence.wal.committed))?;
+    Some(position)
 }
 
 fn read(a: &Subject<'_>, b: &Subject<'_>) -> Result<(Divergence, [Progress; 2]), HistoryError> {

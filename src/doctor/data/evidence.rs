@@ -10,7 +10,7 @@ use crate::doctor::repair::Identity;
 use crate::excerpt::{Excerpt, Origin};
 use crate::inspect::restored::stored_members;
 use crate::inspect::verify::{Cause, Examination, Finding, Report, Severity, StartFiles};
-use crate::inspect::{self, MemberFacts, MembersReport};
+use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::recovery::{Buckets, Depth, Error, Input, assess, infer_auth_flag, read_buckets};
@@ -85,32 +85,24 @@ impl Evidence {
         Ok(evidence)
     }
 
+    /// Decides who the members are, and which of them owns the directory.
     fn read_members(&mut self, report: MembersReport) {
-        let sources = || [&report.log, &report.database, &report.snap].into_iter().flatten();
+        // The readable sources, starting with the one that is usually the newest.
+        let sources: Vec<_> =
+            [&report.log, &report.database, &report.snap].into_iter().flatten().collect();
         self.members = stored_members(&report);
-        self.members_index = sources().find(|it| !it.members.is_empty()).map_or(0, |it| it.index);
+        let newest = sources.iter().find(|source| !source.members.is_empty());
+        self.members_index = newest.map_or(0, |source| source.index);
         // The WAL's commit index is not synced, so the database can know of a later change.
         if let Ok(database) = &report.database
             && database.index > self.members_index
         {
-            self.members.retain(|id, _| {
-                database.members.contains_key(id) || !database.removed.contains(id)
-            });
-            for (id, facts) in &database.members {
-                if self.wal.late_changes.contains(id) {
-                    self.members.entry(*id).or_insert_with(|| facts.clone());
-                }
-            }
-            self.members_index = database.index;
+            self.apply_later_changes(database);
         }
-        self.removed = sources().flat_map(|source| &source.removed).copied().collect();
-        let only = self.members.keys().next().copied().filter(|_| self.members.len() == 1);
-        let writer = self.start_files.as_ref().and_then(|files| files.member_id);
-        self.own_id = writer.or(self.own_id).or(only);
-        let records = sources().filter_map(|source| source.members.get(&self.own_id?));
-        let mut records = records.chain([&self.wal.own_facts]);
-        self.own_facts = records.next().cloned().unwrap_or_default();
-        records.for_each(|other| self.own_facts.fill_in(other));
+        // etcd never reuses a removed ID, so a removal in any source is final.
+        self.removed = sources.iter().flat_map(|source| &source.removed).copied().collect();
+
+        self.identify_owner(&sources);
         if let Ok(database) = &report.database
             && self.has(&Cause::OtherCluster)
             && self.report.verdict() == Severity::Damaged
@@ -118,7 +110,38 @@ impl Evidence {
             self.take_former_id(&database.members);
         }
         self.disagreements =
-            report.disagreements.iter().map(|it| Excerpt::new(it, Origin::Setting)).collect();
+            report.disagreements.iter().map(|text| Excerpt::new(text, Origin::Setting)).collect();
+    }
+
+    fn apply_later_changes(&mut self, database: &Membership) {
+        for id in &database.removed {
+            if !database.members.contains_key(id) {
+                self.members.remove(id);
+            }
+        }
+        // A database can list stale members, so an addition also needs its entry in the WAL.
+        for (id, facts) in &database.members {
+            if self.wal.late_changes.contains(id) {
+                self.members.entry(*id).or_insert_with(|| facts.clone());
+            }
+        }
+        self.members_index = database.index;
+    }
+
+    fn identify_owner(&mut self, sources: &[&Membership]) {
+        // Only the WAL names the owner. Without one, a single member is the only candidate.
+        if let Some(id) = self.start_files.as_ref().and_then(|files| files.member_id) {
+            self.own_id = Some(id);
+        } else if self.own_id.is_none() && self.members.len() == 1 {
+            self.own_id = self.members.keys().next().copied();
+        }
+        // The newest record counts, and the others fill in what it lacks.
+        let records = sources.iter().filter_map(|source| source.members.get(&self.own_id?));
+        let mut records = records.chain([&self.wal.own_facts]);
+        self.own_facts = records.next().cloned().unwrap_or_default();
+        for older in records {
+            self.own_facts.fill_in(older);
+        }
     }
 
     /// Finds this member among the `stored` ones, if etcd has written a new WAL under another ID.

@@ -1,7 +1,7 @@
 //! Judges the error with which the member's last process exited.
 
 use std::os::unix::fs::MetadataExt as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::findings::Findings;
 use super::log::{Log, cite, on};
@@ -142,27 +142,27 @@ fn is_gone(
     use CauseId::*;
     let settings = member.settings;
     let error = failure.detail.as_deref().unwrap_or_default();
-    let has_changed = |file: &std::path::PathBuf| member.has_changed(file, failure.span.last);
+    let has_changed = |file: &PathBuf| member.has_changed(file, failure.span.last);
     let exit = latest_time(failure);
     let has_new_wal = member.data().is_some()
         && member.wal_files().iter().any(|file| member.has_changed(file, exit));
+    // The doctor's own check for this cause has run, and has found nothing.
     let is_ruled_out = found.ruled_out.contains(&failure.kind);
     match failure.kind {
         // The running process can be the obstacle.
         CannotListen | LockedData => false,
+        // A later process has got past its start.
         _ if member.is_running() && has_new_wal => true,
+        // Those checks see the free space and the mount options, but no user quota or I/O error.
         DiskFull => is_ruled_out && !error.contains("quota"),
         StorageError => is_ruled_out && error.contains("read-only"),
         // SELinux denies access with the same error, so the file must have changed too.
-        PermissionDenied => {
-            let paths = error.split([' ', ':', '"']).filter(|word| word.starts_with('/'));
-            let mut paths = paths.flat_map(|path| settings.locate(path));
-            is_ruled_out
-                && paths.any(|path| path.ancestors().take(2).any(|it| has_changed(&it.to_owned())))
-        }
+        PermissionDenied => is_ruled_out && paths_in(member, error).iter().any(has_changed),
+        // etcd can reject a file that the doctor accepts, so something must have changed too.
         UnusableCertificate => {
             is_ruled_out && member.tls_files().iter().chain(&settings.files).any(has_changed)
         }
+        // Only the whole command line shows that a flag is gone.
         InvalidSettings if settings.command_line.is_none() || !settings.is_complete => false,
         InvalidSettings => match error.split_once("not defined: -") {
             Some((_, flag)) => !settings.has_argument(flag),
@@ -170,30 +170,45 @@ fn is_gone(
                 error.contains("conflicting environment") && settings.files.iter().any(has_changed)
             }
         },
-        kind if kind.is_in(Group::Version) => {
-            let failed = log.member.version.as_deref().and_then(EtcdVersion::parse);
-            let stored = member.data().map(|data| data.written_by().minor());
-            // A change of version failed, and the image now has another one, which the data allows.
-            failed.is_some_and(|failed| Some(failed.minor()) != stored)
-                && settings
-                    .version
-                    .is_some_and(|image| Some(image.minor()) != failed.map(EtcdVersion::minor))
-        }
+        kind if kind.is_in(Group::Version) => has_left_failed_version(member, log),
+        // The damaged files were removed or replaced. The caller has found no damage in new ones.
         kind if kind.is_in(Group::Damage) => {
-            member.is_empty || has_new_wal && !data.is_inconclusive
+            member.is_empty || (has_new_wal && !data.is_inconclusive)
         }
+        // etcd makes these checks only when it starts without data.
         AlreadyBootstrapped | WrongInitialCluster => member.data().is_some(),
-        RemovedMember | LostEntries => match member.data().and_then(|data| data.wal.writer) {
-            Some(writer) => {
-                log.member.id.is_some_and(|id| id.0 != writer.node_id)
-                    || log.member.cluster_id.is_some_and(|id| id.0 != writer.cluster_id)
-                    || error.contains("[lastIndex(0)]")
-            }
-            // A start with the old flags writes a new WAL under the removed ID.
-            None => {
-                member.is_empty && member.wal_files().is_empty() && failure.kind == RemovedMember
-            }
-        },
+        RemovedMember | LostEntries => has_other_wal(member, log, failure.kind, error),
         _ => false,
     }
+}
+
+/// Returns each path that an error names, and its directory.
+fn paths_in(member: &Member<'_>, error: &str) -> Vec<PathBuf> {
+    let named = error.split([' ', ':', '"']).filter(|word| word.starts_with('/'));
+    let mut paths = Vec::new();
+    for path in named.flat_map(|path| member.settings.locate(path)) {
+        paths.extend(path.ancestors().take(2).map(Path::to_owned));
+    }
+    paths
+}
+
+/// Returns whether a change of version failed, and the image now has another one. The caller has
+/// checked that the data allows that one.
+fn has_left_failed_version(member: &Member<'_>, log: &Log<'_>) -> bool {
+    let failed = log.member.version.as_deref().and_then(EtcdVersion::parse);
+    let (Some(failed), Some(image)) = (failed, member.settings.version) else { return false };
+    let stored = member.data().map(|data| data.written_by().minor());
+    Some(failed.minor()) != stored && failed.minor() != image.minor()
+}
+
+/// Returns whether the member no longer has the WAL with which the cluster rejected it.
+fn has_other_wal(member: &Member<'_>, log: &Log<'_>, cause: CauseId, error: &str) -> bool {
+    let Some(writer) = member.data().and_then(|data| data.wal.writer) else {
+        // A start with the old flags writes a new WAL under the removed ID.
+        return cause == CauseId::RemovedMember && member.is_empty && member.wal_files().is_empty();
+    };
+    let was_added_again = log.member.id.is_some_and(|id| id.0 != writer.node_id);
+    let was_restored = log.member.cluster_id.is_some_and(|id| id.0 != writer.cluster_id);
+    let failed_with_empty_log = error.contains("[lastIndex(0)]");
+    was_added_again || was_restored || failed_with_empty_log
 }

@@ -25,6 +25,31 @@ pub(super) struct Log<'a> {
     end: Time,
 }
 
+/// Finds this member among the writers of a log, by its name or by the ID in its data.
+fn own_records<'a>(
+    report: &'a Report,
+    name: &str,
+    data: Option<&Evidence>,
+) -> Option<&'a server_log::Member> {
+    let own_id = data.and_then(|data| data.own_id);
+    let is_own = |writer: &&server_log::Member| {
+        writer.name == name || writer.id.is_some_and(|id| Some(id.0) == own_id)
+    };
+    // A member that was replaced keeps its name, so take the latest match.
+    if let Some(latest) = report.members.iter().filter(is_own).max_by_key(|writer| writer.last) {
+        return Some(latest);
+    }
+    // An excerpt may not name its writer. It counts as this member's unless it has a peer's ID.
+    let [only] = &report.members[..] else { return None };
+    if let (Some(id), Some(data)) = (only.id, data)
+        && own_id.is_some()
+        && data.members.contains_key(&id.0)
+    {
+        return None;
+    }
+    Some(only)
+}
+
 impl<'a> Log<'a> {
     /// Returns `None` if the records are from other members.
     pub(super) fn of(
@@ -35,26 +60,19 @@ impl<'a> Log<'a> {
         reply: Option<&Reply>,
         now: Time,
     ) -> Option<Self> {
-        let id = |member: &server_log::Member| member.id.map(|id| id.0);
-        let own_id = data.and_then(|data| data.own_id);
-        let own = report
-            .members
-            .iter()
-            .filter(|it| it.name == name || own_id.is_some() && id(it) == own_id);
-        let is_peer =
-            |id| own_id.is_some() && data.is_some_and(|data| data.members.contains_key(&id));
-        let member = own.max_by_key(|member| member.last).or(match &report.members[..] {
-            [only] if !id(only).is_some_and(is_peer) => Some(only),
-            _ => None,
-        })?;
+        let member = own_records(report, name, data)?;
         let end = if is_running { now } else { member.last };
         let log = Self { report, member, is_running, has_joined: false, end };
         let has_joined = match reply {
             _ if !is_running => false,
+            // Another etcd can have the member's port, so the reply must have its ID.
             Some(Reply::Status { id, quorum: QuorumView { has_quorum, .. }, .. }) => {
+                let own_id = data.and_then(|data| data.own_id);
                 *has_quorum && own_id.is_none_or(|own| own == *id)
             }
-            _ => member.last_start.is_none() && log.has_stopped_waiting(data),
+            // A log that records the start would also record the join.
+            _ if member.last_start.is_some() => false,
+            _ => log.has_stopped_waiting(data),
         };
         Some(Self { has_joined, ..log })
     }

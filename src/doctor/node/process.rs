@@ -1,6 +1,6 @@
 //! Checks the process that has locked the database, if it runs on this machine.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::Request;
@@ -107,29 +107,44 @@ fn check_proxy(member: &Member<'_>, process: &Process, found: &mut Findings) {
             return found.skipped.push(reason);
         }
     };
-    let variable = |name: &str| {
-        let spellings = [name.to_owned(), name.to_lowercase()];
-        spellings.iter().filter_map(|it| variables.get_key_value(it)).find(|it| !it.1.is_empty())
-    };
-    let exceptions = Proxy::new("", variable("NO_PROXY").map_or("", |it| it.1));
+    let no_proxy = proxy_variable(&variables, "NO_PROXY").map_or("", |(_, hosts)| hosts);
+    let exceptions = Proxy::new("", no_proxy);
     let peers = data.members.iter().filter(|(id, _)| Some(**id) != data.own_id);
     let urls = peers.flat_map(|(_, peer)| peer.peer_urls.iter().flatten());
     let urls: Vec<_> = urls.map(|url| Endpoint::parse(url, false)).collect();
     for (name, uses_tls) in [("HTTP_PROXY", false), ("HTTPS_PROXY", true)] {
-        let Some((name, _)) = variable(name) else { continue };
-        let caught = urls.iter().filter(|url| {
-            url.tls == uses_tls
-                && url.port().is_some_and(|port| !exceptions.bypasses(&url.name, port))
-        });
-        let hosts = Vec::from_iter(BTreeSet::from_iter(caught.map(|url| url.name.as_str())));
-        found.warnings.extend((!hosts.is_empty()).then(|| {
-            format!(
+        let Some((name, _)) = proxy_variable(&variables, name) else { continue };
+        let mut proxied = BTreeSet::new();
+        for url in &urls {
+            // A Unix socket has no port, and never goes through a proxy.
+            let Some(port) = url.port() else { continue };
+            if url.tls == uses_tls && !exceptions.bypasses(&url.name, port) {
+                proxied.insert(url.name.as_str());
+            }
+        }
+        if !proxied.is_empty() {
+            found.warnings.push(format!(
                 "{process} has {name} set, so it dials its peers through that proxy; unless you \
                  intend that, add {} to its NO_PROXY, and restart it",
-                hosts.join(",")
-            )
-        }));
+                Vec::from_iter(proxied).join(",")
+            ));
+        }
     }
+}
+
+/// Returns the name and the value that Go uses. It tries upper case first, and skips an empty value.
+fn proxy_variable<'a>(
+    variables: &'a BTreeMap<String, String>,
+    name: &str,
+) -> Option<(String, &'a str)> {
+    for spelling in [name.to_owned(), name.to_lowercase()] {
+        if let Some(value) = variables.get(&spelling)
+            && !value.is_empty()
+        {
+            return Some((spelling, value));
+        }
+    }
+    None
 }
 
 /// etcd reads a CA only at its start. A new certificate or key matters only if something fails.

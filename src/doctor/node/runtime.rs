@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use super::findings::Findings;
 use super::member::Member;
+use crate::calendar::Timestamp;
 use crate::causes::CauseId;
+use crate::container::State;
 use crate::deployment::Settings;
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
@@ -35,67 +37,77 @@ pub(super) fn is_paused(settings: &Settings) -> bool {
 pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Findings) {
     let Some(state) = &member.settings.state else { return };
     let subject = member.settings.workload.as_ref().map_or("the Pod".into(), ToString::to_string);
-    let fault = |found: &mut Findings, cause, effect, text: String, repair: &str| {
-        found.fault(cause, effect, text, Procedure::new(repair, []));
-    };
+    // In these two states, etcd does not get to run, so its earlier exits do not matter.
     if let Some(obstacle) = &state.obstacle {
+        let text = format!("{subject} cannot start: {obstacle}");
         let repair = "Correct what that message names. This failure does not concern etcd's data.";
-        return fault(
-            found,
-            CauseId::StarterFailed,
-            Start::Fails,
-            format!("{subject} cannot start: {obstacle}"),
-            repair,
-        );
+        return found.fault(CauseId::StarterFailed, Start::Fails, text, Procedure::new(repair, []));
     }
     if is_paused(member.settings) {
         found.is_inconclusive = true;
         return found.warnings.push(format!("{subject} is paused, so etcd serves no clients"));
     }
     if state.status == "exited" && member.data().is_some_and(|data| data.report.live) {
-        found
-            .warnings
-            .push(format!("{subject} has exited, but another process has locked its database"));
+        let text = format!("{subject} has exited, but another process has locked its database");
+        found.warnings.push(text);
     }
-    found.warnings.extend(state.failing_check.map(|it| format!("{subject} fails its {it}")));
+    if let Some(check) = state.failing_check {
+        found.warnings.push(format!("{subject} fails its {check}"));
+    }
 
     let now = member.now.utc().unwrap_or_default();
-    let is_recent = |time| now.since(time) < STABLE_UPTIME;
-    let is_unstable =
-        !state.is_running || state.restarts > 1 && state.started.is_some_and(is_recent);
+    let is_looping = state.restarts > 1 && state.started.is_some_and(|time| is_recent(time, now));
+    let is_unstable = !state.is_running || is_looping;
     let history = format!("{subject} {}", state.history());
-    let kill = if state.last_exit.is_some_and(|exit| exit.is_out_of_memory) {
-        Some((
-            CauseId::OutOfMemory,
-            format!("{history}; it was killed because it ran out of memory"),
-            "Raise its memory limit. When etcd runs again, `ekctl doctor` shows the size of the \
-             database and any heavy reads.",
-        ))
-    } else {
-        state.fatal_probe.filter(|(_, time)| is_recent(*time)).map(|(probe, _)| {
-            (
-                CauseId::FailedProbe,
-                format!("{history}; the kubelet stopped it because its {probe} failed"),
-                CauseId::FailedProbe.entry().repair,
-            )
-        })
-    };
-    let has_failed = state.is_restarting
-        || !state.is_running
-            && state.last_exit.is_some_and(|it| (1..SIGNAL_BASE).contains(&it.code));
-    match kill {
-        Some((cause, text, repair)) if is_unstable && !is_explained => {
-            fault(found, cause, Start::Unknown, text, repair);
+    if let Some(Kill { cause, reason, repair }) = last_kill(state, now) {
+        let text = format!("{history}; {reason}");
+        // A kill is only a symptom if another fault is known, and it is over if etcd runs steadily.
+        if is_unstable && !is_explained {
+            found.fault(cause, Start::Unknown, text, Procedure::new(repair, []));
+        } else {
+            found.warnings.push(text);
         }
-        Some((_, text, _)) => found.warnings.push(text),
-        None if has_failed && !is_explained => fault(
-            found,
-            CauseId::MemberDown,
-            Start::Unknown,
-            format!("{history}; the doctor found no error of etcd that explains this"),
-            "Read the end of the container's log. A start script may fail before it runs etcd.",
-        ),
-        None if is_unstable => found.warnings.push(history),
-        None => {}
+    } else if has_failed(state) && !is_explained {
+        let text = format!("{history}; the doctor found no error of etcd that explains this");
+        let repair =
+            "Read the end of the container's log. A start script may fail before it runs etcd.";
+        found.fault(CauseId::MemberDown, Start::Unknown, text, Procedure::new(repair, []));
+    } else if is_unstable {
+        found.warnings.push(history);
     }
+}
+
+/// An end that the kernel or the kubelet forced on etcd.
+struct Kill {
+    cause: CauseId,
+    reason: String,
+    repair: &'static str,
+}
+
+fn last_kill(state: &State, now: Timestamp) -> Option<Kill> {
+    if state.last_exit.is_some_and(|exit| exit.is_out_of_memory) {
+        return Some(Kill {
+            cause: CauseId::OutOfMemory,
+            reason: "it was killed because it ran out of memory".to_owned(),
+            repair: "Raise its memory limit. When etcd runs again, `ekctl doctor` shows the size \
+                of the database and any heavy reads.",
+        });
+    }
+    // An old event can concern an earlier exit.
+    let (probe, _) = state.fatal_probe.filter(|(_, time)| is_recent(*time, now))?;
+    Some(Kill {
+        cause: CauseId::FailedProbe,
+        reason: format!("the kubelet stopped it because its {probe} failed"),
+        repair: CauseId::FailedProbe.entry().repair,
+    })
+}
+
+/// An end by a signal does not count, because that is how an operator stops a container.
+fn has_failed(state: &State) -> bool {
+    let has_error_code = state.last_exit.is_some_and(|exit| (1..SIGNAL_BASE).contains(&exit.code));
+    state.is_restarting || (!state.is_running && has_error_code)
+}
+
+fn is_recent(time: Timestamp, now: Timestamp) -> bool {
+    now.since(time) < STABLE_UPTIME
 }
