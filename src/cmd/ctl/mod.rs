@@ -5,6 +5,7 @@
 
 mod args;
 mod bulk;
+mod catch_up;
 mod cli;
 pub(crate) mod commands;
 mod complete;

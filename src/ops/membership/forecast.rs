@@ -1,7 +1,9 @@
 //! Computes the voters, the quorum and the risks after a membership change.
 
 use super::observe::{Observation, Presence};
+use super::upgrade::Upgrade;
 use crate::client::members::display_name;
+use crate::ops::survey::{Lag, Readiness};
 use crate::pb::etcdserverpb::Member;
 use crate::release::patches::UPDATE_KEEPS_LEARNER;
 use crate::schema::quorum;
@@ -40,6 +42,7 @@ pub(crate) struct Voter {
     /// `None` for the member that the change adds.
     pub(crate) member: Option<Member>,
     pub(crate) presence: Presence,
+    pub(crate) readiness: Readiness,
 }
 
 /// The cluster after a change.
@@ -49,6 +52,8 @@ pub(crate) struct Forecast {
     pub(crate) risks: Vec<Risk>,
     /// The names of the listed voters that report themselves as learners.
     pub(crate) mislisted: Vec<String>,
+    /// The upgrade that the change finishes. That is no risk, because a repair can require it.
+    pub(crate) upgrade: Option<Upgrade>,
     /// Why there may be other risks.
     pub(crate) doubt: Option<String>,
 }
@@ -68,6 +73,7 @@ impl Forecast {
             voters: voters_after(cluster, proposal),
             risks: Vec::new(),
             mislisted: mislisted.map(display_name).collect(),
+            upgrade: None,
             doubt: None,
         };
         if !cluster.has_leader {
@@ -76,13 +82,16 @@ impl Forecast {
         }
         let owner = listed().find(|member| proposal.takes_url_of(member));
         forecast.risks.extend(owner.map(|it| Risk::DuplicateUrl { owner: display_name(it) }));
-        // The present voters have a quorum, so only a change of their number can lose it.
-        if forecast.voters.len() != cluster.voters().count() {
+        // A read proves that enough of the present voters run, but not that they have caught up.
+        if forecast.voters.len() != cluster.voters().count() || !forecast.lagging().is_empty() {
             forecast.check_quorum(cluster);
         }
         if let Proposal::Remove(id) | Proposal::Update(id, _) = proposal {
             let target = cluster.members.iter().find(|(member, _)| member.id == id);
             forecast.check_target(cluster, target.ok_or(UnknownMember(id))?, proposal);
+        }
+        if let Proposal::Remove(id) = proposal {
+            forecast.upgrade = Upgrade::after_removal(cluster, id);
         }
         Ok(forecast)
     }
@@ -91,20 +100,31 @@ impl Forecast {
         quorum(self.voters.len())
     }
 
-    /// Returns how many voters can be running. It is exact unless a presence is unknown.
-    pub(crate) fn most_running(&self) -> usize {
-        self.count(Presence::Connected) + self.count(Presence::Unknown)
+    /// Returns how many voters may be able to store a new entry. It is exact unless one is unknown.
+    pub(crate) fn most_ready(&self) -> usize {
+        self.count(Readiness::Ready) + self.count(Readiness::Unknown)
     }
 
-    fn count(&self, presence: Presence) -> usize {
-        self.voters.iter().filter(|voter| voter.presence == presence).count()
+    pub(crate) fn lagging(&self) -> Vec<(&Member, Lag)> {
+        self.voters.iter().filter_map(|it| it.member.as_ref().zip(it.readiness.lag())).collect()
+    }
+
+    /// Returns whether the quorum lacks only voters that are connected, and have not caught up.
+    pub(crate) fn needs_catch_up(&self) -> bool {
+        let connected = self.voters.iter().filter(|it| it.presence == Presence::Connected).count();
+        let is_in_question = self.risks.contains(&Risk::LosesQuorum) || self.doubt.is_some();
+        is_in_question && self.count(Readiness::Ready) < self.quorum() && connected >= self.quorum()
+    }
+
+    fn count(&self, readiness: Readiness) -> usize {
+        self.voters.iter().filter(|voter| voter.readiness == readiness).count()
     }
 
     fn check_quorum(&mut self, cluster: &Observation) {
-        if self.most_running() < self.quorum() {
+        if self.most_ready() < self.quorum() {
             self.risks.push(Risk::LosesQuorum);
-        } else if self.count(Presence::Connected) < self.quorum() {
-            self.doubt.clone_from(&cluster.obstacle);
+        } else if self.count(Readiness::Ready) < self.quorum() {
+            self.doubt = Some(cluster.doubt_about_voters().to_owned());
         }
     }
 
@@ -118,7 +138,7 @@ impl Forecast {
         if let Proposal::Update(_, urls) = proposal {
             keeps_urls = target.peer_ur_ls.iter().all(|url| urls.contains(url));
             let is_affected = |version| UPDATE_KEEPS_LEARNER.nearest_after(version).is_some();
-            if target.is_learner && cluster.versions.iter().any(is_affected) {
+            if target.is_learner && cluster.versions.values().any(is_affected) {
                 self.risks.push(Risk::BreaksLearner(display_name(target)));
             }
         }
@@ -132,7 +152,9 @@ impl Forecast {
                 name: display_name(target),
                 can_stop: cluster.can_stop(target.id),
             }),
-            Presence::Disconnected | Presence::Unknown => self.doubt.clone_from(&cluster.obstacle),
+            Presence::Disconnected | Presence::Unknown => {
+                self.doubt = cluster.obstacle.clone().or(self.doubt.take());
+            }
         }
     }
 }
@@ -152,10 +174,17 @@ impl Proposal<'_> {
 
 fn voters_after(cluster: &Observation, proposal: Proposal<'_>) -> Vec<Voter> {
     let staying = cluster.voters().filter(|it| proposal != Proposal::Remove(it.0.id));
-    let added = matches!(proposal, Proposal::AddVoter(_))
-        .then_some(Voter { member: None, presence: Presence::Disconnected });
+    let added = matches!(proposal, Proposal::AddVoter(_)).then_some(Voter {
+        member: None,
+        presence: Presence::Disconnected,
+        readiness: Readiness::Disconnected,
+    });
     staying
-        .map(|(member, presence)| Voter { member: Some(member.clone()), presence: *presence })
+        .map(|(member, presence)| Voter {
+            member: Some(member.clone()),
+            presence: *presence,
+            readiness: cluster.readiness(member.id),
+        })
         .chain(added)
         .collect()
 }

@@ -5,6 +5,11 @@
 
 mod forecast;
 mod observe;
+mod upgrade;
 
 pub(crate) use forecast::{Forecast, Proposal, Risk};
-pub(crate) use observe::{Presence, THOROUGH_SILENCE, observe};
+pub(crate) use observe::{Observation, Presence, THOROUGH_SILENCE, observe};
+pub(crate) use upgrade::Upgrade;
+
+#[cfg(test)]
+mod tests;

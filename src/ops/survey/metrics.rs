@@ -89,6 +89,18 @@ impl Metrics {
             .any(|name| self.page.sum(name, &[("To", &id)]) > 0.0)
     }
 
+    /// Returns whether this member is sending a raft snapshot to `peer`.
+    pub(crate) fn sends_snapshot_to(&self, peer: u64) -> bool {
+        let id = format!("{peer:x}");
+        self.page.sum("etcd_network_snapshot_send_inflights_total", &[("To", &id)]) > 0.0
+    }
+
+    /// Returns whether this member is sending a snapshot to a client.
+    pub(crate) fn sends_backup(&self) -> bool {
+        let count = |name| self.page.sum(name, &[("grpc_method", "Snapshot")]);
+        count("grpc_server_started_total") > count("grpc_server_handled_total")
+    }
+
     /// Takes the second reading, at least `interval` after the first.
     pub(crate) async fn read_again(&mut self, client: &Client, interval: Duration) {
         sleep_until(self.read_at + interval).await;

@@ -5,11 +5,13 @@
 mod debug_vars;
 mod metrics;
 mod overview;
+mod readiness;
 mod roles;
 mod status;
 
-pub(crate) use debug_vars::{fetch_arguments, find_zombies};
+pub(crate) use debug_vars::{CATCH_UP_TIME, fetch_arguments, find_missing_entries, find_zombies};
 pub(crate) use metrics::{FSYNC, METRICS_HINT, Metrics, Sample};
 pub(crate) use overview::{Activity, MemberView, Overview};
+pub(crate) use readiness::{Lag, Readiness, Replication};
 pub(crate) use roles::{Roles, Testimony};
 pub(crate) use status::{alarmed, check_sender, fetch_status, is_cut_off, lag};

@@ -12,6 +12,7 @@ use checks::CheckArgs;
 use super::get::serializable;
 use crate::client::choice::is_proxy_list;
 use crate::client::{self, Client, reconfigure};
+use crate::cmd::ctl::catch_up::reject_placeholder;
 use crate::cmd::ctl::session::{Context, MemberRef, Session};
 use crate::cmd::output::member::Changed;
 use crate::cmd::output::{Format, warn};
@@ -178,6 +179,7 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
     let change = Change::new("Cluster/MemberAdd", "added", args.wait)?;
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
+    reject_placeholder(&session)?;
     check_urls(&peer_ur_ls)?;
     let proposal = if args.learner {
         Proposal::AddLearner(&peer_ur_ls)
@@ -224,6 +226,7 @@ fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Error> {
     let change = Change::new("Cluster/MemberRemove", "removed", args.wait)?;
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
+    reject_placeholder(&session)?;
     let id = member.resolve(&session, None)?;
     if args.checks.run(Proposal::Remove(id), change.deadline(), &session, context)?.is_break() {
         return Ok(());
@@ -294,6 +297,7 @@ fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {
     let change = Change::new("Cluster/MemberPromote", "promoted", args.wait)?;
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
+    reject_placeholder(&session)?;
     let id = member.resolve(&session, change.deadline())?;
     let send = async |client: &Client| match args.wait {
         Some(_) => reconfigure::promote(client, id).await,

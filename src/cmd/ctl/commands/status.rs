@@ -6,7 +6,7 @@ mod settings;
 
 use std::ffi::OsString;
 use std::io::{self, Write};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use report::Report;
 use serde_json::{Value, json};
@@ -53,6 +53,9 @@ pub struct StatusArgs {
     /// Only check that the other voters have a quorum without this member
     #[arg(long, value_name = "member")]
     can_stop: Option<String>,
+    /// With --can-stop, repeat the check for this long until it passes
+    #[arg(long, value_name = "duration")]
+    wait: Option<GoDuration>,
     /// Read metrics from these URLs, for members whose client port does not serve them
     #[arg(long, value_name = "strings")]
     metrics_urls: Vec<String>,
@@ -79,6 +82,13 @@ impl StatusArgs {
             _ if self.can_stop.is_some() && (self.watch || self.settings) => {
                 Err(Error::usage("--can-stop cannot be used with --watch or --settings"))
             }
+            _ if self.wait.is_some() && self.can_stop.is_none() => {
+                Err(Error::usage("--wait requires --can-stop")
+                    .hint("to wait for an endpoint, use --wait-for-ready"))
+            }
+            _ if self.wait.is_some_and(|wait| wait.0 < 0) => {
+                Err(Error::usage("--wait cannot be negative"))
+            }
             _ => Ok(()),
         }
     }
@@ -95,7 +105,8 @@ pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut Context) -> Resu
     session.block_on(session.wait_until_ready()).map_err(|it| it.with_exit(Exit::BadConnection))?;
     let metrics_urls = &Url::list(&args.metrics_urls.join(","));
     if let Some(member) = &args.can_stop {
-        return can_stop::run(member, metrics_urls, &session, context);
+        let until = args.wait.map(|wait| Instant::now() + wait.wait());
+        return can_stop::run(member, until, metrics_urls, &session, context);
     }
     let overview = take(&session, args.watch || args.settings, metrics_urls)?;
     if args.watch {

@@ -81,3 +81,12 @@ fn endpoint_of_another_cluster_fails_the_status() {
     assert_eq!(report["ok"], false);
     assert_eq!(report["foreign_endpoints"], serde_json::json!([foreign]));
 }
+
+#[test]
+fn wait_does_not_retry_a_mistake() {
+    let home = Home::with_server(&[]);
+    let flags = "--wait 1m --endpoints CLIENT_URLS";
+    home.run(&format!("ekctl member remove 1234 {flags}")).exits(1).warns("is a placeholder");
+    home.run(&format!("ekctl status --can-stop m0 {flags}")).exits(2).warns("is a placeholder");
+    home.run("ekctl status --wait 1m").exits(128).warns("--wait requires --can-stop");
+}

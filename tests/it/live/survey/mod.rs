@@ -63,6 +63,31 @@ fn learner_neither_votes_nor_proves_a_leader() {
 }
 
 #[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn voter_counts_only_after_it_has_caught_up() {
+    run(etcd::newest_version(), &["--snapshot-count=200", "--unsafe-no-fsync"], "lagging.sh");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE, and takes a minute"]
+fn manual_member_of_a_busy_cluster_can_stop() {
+    run(etcd::newest_version(), &[], "busy.sh");
+    run(etcd::newest_version(), &SECURE, "busy.sh");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn removal_of_the_last_old_member_only_warns() {
+    run("3.4", &[], &format!("last_old.sh '{}'", etcd::binary("3.5.1", "etcd").display()));
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn defragmentation_does_not_queue_behind_a_backup() {
+    run(etcd::newest_version(), &["--size=1", "--unsafe-no-fsync"], "backup.sh");
+}
+
+#[test]
 #[ignore = "needs etcd 3.6 in ETCDKIT_LIVE"]
 fn manual_checks_read_a_separate_metrics_listener() {
     let ports: Vec<_> = free_ports(12).iter().map(u16::to_string).collect();

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 
 use crate::client::members::display_name;
-use crate::client::reconfigure::RETRY_INTERVAL;
+use crate::cmd::ctl::catch_up;
 use crate::cmd::ctl::commands::del::GRACE;
 use crate::cmd::ctl::confirm::is_interactive;
 use crate::cmd::ctl::session::{Context, Session};
@@ -16,8 +16,10 @@ use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
 use crate::excerpt::Url;
-use crate::ops::membership::{Forecast, Presence, Proposal, Risk, THOROUGH_SILENCE, observe};
-use crate::ops::survey::{METRICS_HINT, Roles};
+use crate::ops::membership::{
+    Forecast, Observation, Presence, Proposal, Risk, THOROUGH_SILENCE, Upgrade, observe,
+};
+use crate::ops::survey::{METRICS_HINT, Readiness, Roles};
 use crate::text::count;
 
 /// The longest delay from a check that the user did not ask for.
@@ -44,7 +46,8 @@ pub(super) struct CheckArgs {
 }
 
 impl CheckArgs {
-    /// Returns `Break` after a dry run. A requested check waits for a leader `until` that time.
+    /// Returns `Break` after a dry run. The check waits for lagging voters `until` that time, and a
+    /// requested check also waits for a leader.
     pub(super) fn run(
         &self,
         proposal: Proposal<'_>,
@@ -70,11 +73,11 @@ impl CheckArgs {
         }
         let started = Instant::now();
         if self.if_safe {
-            Report::request(proposal, metrics_urls, until, session)?
-                .refusal()
-                .map_or(Ok(()), Err)?;
+            let report = Report::request(proposal, metrics_urls, until, session)?;
+            report.refusal().map_or(Ok(()), Err)?;
+            report.warning().into_iter().for_each(warn);
         } else if !matches!(proposal, Proposal::AddLearner(_)) {
-            check_quickly(proposal, metrics_urls, session)?;
+            check_quickly(proposal, metrics_urls, until, session)?;
         }
         context.extend_deadline(started.elapsed());
         Ok(ControlFlow::Continue(()))
@@ -85,13 +88,18 @@ impl CheckArgs {
 fn check_quickly(
     proposal: Proposal<'_>,
     metrics_urls: &[Url],
+    until: Option<Instant>,
     session: &Session,
 ) -> Result<(), Error> {
-    let deadline = Instant::now() + QUICK_TIMEOUT.min(session.timeout());
-    let client = session.client_with_deadline(deadline).wait_for_ready(false);
-    let Ok(cluster) = session.block_on(observe(&client, metrics_urls, QUICK_SILENCE)) else {
-        return Ok(());
+    let check = async || {
+        let deadline = Instant::now() + QUICK_TIMEOUT.min(session.timeout());
+        let client = session.client_with_deadline(deadline).wait_for_ready(false);
+        observe(&client, metrics_urls, QUICK_SILENCE).await
     };
+    let cluster = catch_up::repeat(until, check, |cluster| {
+        cluster.as_ref().is_ok_and(|cluster| needs_catch_up(cluster, proposal))
+    });
+    let Ok(cluster) = session.block_on(cluster) else { return Ok(()) };
     let Ok(forecast) = Forecast::new(&cluster, proposal) else { return Ok(()) };
     let report = Report { proposal, forecast };
     for risk in &report.forecast.risks {
@@ -108,11 +116,14 @@ fn check_quickly(
             Risk::LosesQuorum => warn(report.explain(risk)),
         }
     }
-    let Forecast { risks, doubt, .. } = &report.forecast;
+    report.warning().into_iter().for_each(warn);
+    let Forecast { risks, doubt, upgrade, .. } = &report.forecast;
     if let Some(doubt) = doubt {
         warn(format!("{CANNOT_TELL}: {}", single_line(doubt)));
     }
-    if (risks.contains(&Risk::LosesQuorum) || doubt.is_some()) && is_interactive() {
+    if (risks.contains(&Risk::LosesQuorum) || doubt.is_some() || upgrade.is_some())
+        && is_interactive()
+    {
         let seconds = GRACE.as_secs();
         write_stderr_line(format!(
             "Press Ctrl-C within {seconds} seconds to cancel. --force avoids this delay."
@@ -120,6 +131,10 @@ fn check_quickly(
         std::thread::sleep(GRACE);
     }
     Ok(())
+}
+
+fn needs_catch_up(cluster: &Observation, proposal: Proposal<'_>) -> bool {
+    Forecast::new(cluster, proposal).is_ok_and(|forecast| forecast.needs_catch_up())
 }
 
 struct Report<'a> {
@@ -136,26 +151,31 @@ impl<'a> Report<'a> {
     ) -> Result<Self, Error> {
         session.block_on(session.wait_until_ready())?;
         let client = session.client.within(session.timeout()).wait_for_ready(false);
-        let cluster = session.block_on(session.call("Cluster/MemberList", async {
-            loop {
-                let cluster = observe(&client, metrics_urls, THOROUGH_SILENCE).await;
-                let may_recover =
-                    cluster.as_ref().map_or_else(|it| it.is_transient(), |it| !it.has_leader);
-                if !may_recover
-                    || until.is_none_or(|until| Instant::now() + RETRY_INTERVAL >= until)
-                {
-                    return cluster;
-                }
-                tokio::time::sleep(RETRY_INTERVAL).await;
-            }
-        }));
+        let check = async || observe(&client, metrics_urls, THOROUGH_SILENCE).await;
+        let cluster = catch_up::repeat(until, check, |cluster| match cluster {
+            Ok(cluster) => !cluster.has_leader || needs_catch_up(cluster, proposal),
+            Err(error) => error.is_transient(),
+        });
+        let cluster = session.block_on(session.call("Cluster/MemberList", cluster));
         let cluster =
             cluster.map_err(|error| error.map_text(|text| format!("{CANNOT_TELL}: {text}")))?;
         Ok(Self { proposal, forecast: Forecast::new(&cluster, proposal).map_err(Error::new)? })
     }
 
+    fn warning(&self) -> Option<Diagnostic> {
+        let Upgrade { from, to } = self.forecast.upgrade?;
+        let text = format!(
+            "this removal finishes the upgrade from etcd 3.{from} to 3.{to}, because all other \
+             members run 3.{to}"
+        );
+        Some(Diagnostic::new(text).hint(format!(
+            "a new member must run 3.{to}, and a return to 3.{from} needs etcd's downgrade procedure"
+        )))
+    }
+
     fn explain(&self, risk: &Risk) -> Diagnostic {
         let forecast = &self.forecast;
+        let running = forecast.most_ready() + forecast.lagging().len();
         match risk {
             Risk::NoLeader => {
                 Diagnostic::new("no endpoint has a working leader, and the change needs a quorum")
@@ -164,14 +184,24 @@ impl<'a> Report<'a> {
             Risk::LosesQuorum if forecast.voters.is_empty() => {
                 Diagnostic::new("the change leaves no voter")
             }
-            Risk::LosesQuorum => Diagnostic::new(format!(
-                "the change leaves {} of {} running, but a quorum needs {}",
-                forecast.most_running(),
+            Risk::LosesQuorum if running >= forecast.quorum() => Diagnostic::new(format!(
+                "{}, so the change leaves {} of {} up to date, but a quorum needs {}",
+                catch_up::describe(&forecast.lagging()),
+                forecast.most_ready(),
                 count(forecast.voters.len() as u64, "voter"),
                 forecast.quorum()
             ))
             .hint(match self.proposal {
-                Proposal::AddVoter(_) if forecast.most_running() + 1 < forecast.voters.len() => {
+                Proposal::Update(..) => "try again when the voters have caught up",
+                _ => catch_up::WAIT_HINT,
+            }),
+            Risk::LosesQuorum => Diagnostic::new(format!(
+                "the change leaves {running} of {} running, but a quorum needs {}",
+                count(forecast.voters.len() as u64, "voter"),
+                forecast.quorum()
+            ))
+            .hint(match self.proposal {
+                Proposal::AddVoter(_) if running + 1 < forecast.voters.len() => {
                     "first repair the voters that are down, and then use --learner"
                 }
                 Proposal::AddVoter(_) => {
@@ -206,6 +236,8 @@ impl<'a> Report<'a> {
         let forecast = &self.forecast;
         if can_stop {
             "stop it first; if you did, you stopped a copy of it or another member"
+        } else if !forecast.lagging().is_empty() {
+            "keep it running until the other voters have caught up"
         } else if forecast.voters.iter().all(|it| it.presence == Presence::Connected) {
             "keep it running, because the quorum needs it; if it is the right member, make the \
              change without --if-safe"
@@ -237,17 +269,18 @@ impl Show for Report<'_> {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
     fn simple(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        let Forecast { voters, risks, mislisted, doubt } = &self.forecast;
+        let Forecast { voters, risks, mislisted, doubt, .. } = &self.forecast;
         let names = voters.iter().map(|voter| {
             let Some(member) = &voter.member else {
                 return "the new member (not started)".to_owned();
             };
-            single_line(&display_name(member))
-                + match voter.presence {
-                    Presence::Connected => "",
-                    Presence::Unknown => " (unknown)",
-                    Presence::Disconnected | Presence::Zombie => " (not connected)",
-                }
+            let name = single_line(&display_name(member));
+            match voter.readiness {
+                Readiness::Ready => name,
+                Readiness::Lagging(lag) => format!("{name} ({lag})"),
+                Readiness::Unknown => format!("{name} (unknown)"),
+                Readiness::Disconnected => format!("{name} (not connected)"),
+            }
         });
         let names = if voters.is_empty() {
             "none".to_owned()
@@ -258,6 +291,9 @@ impl Show for Report<'_> {
         writeln!(out, "Quorum: {}", self.forecast.quorum())?;
         for name in mislisted {
             writeln!(out, "{} {}.", single_line(name), Roles::MISLISTED)?;
+        }
+        if let Some(warning) = self.warning() {
+            writeln!(out, "Warning: {warning}")?;
         }
         for risk in risks {
             writeln!(out, "Risk: {}", self.explain(risk))?;
@@ -275,6 +311,7 @@ impl Show for Report<'_> {
                 "id": voter.member.as_ref().map(|member| format!("{:x}", member.id)),
                 "name": voter.member.as_ref().map(|member| &member.name),
                 "is_connected": (voter.presence != Presence::Unknown).then_some(voter.presence == Presence::Connected),
+                "is_up_to_date": (voter.readiness != Readiness::Unknown).then_some(voter.readiness == Readiness::Ready),
             })
         });
         let risks = self.forecast.risks.iter().map(|risk| {
@@ -288,6 +325,8 @@ impl Show for Report<'_> {
             };
             json!({ "kind": kind, "message": self.explain(risk).text })
         });
+        let warning =
+            self.warning().map(|it| json!({ "kind": "finishes-upgrade", "message": it.text }));
         let report = json!({
             "is_safe": self.refusal().is_none(),
             "voters": voters.collect::<Value>(),
@@ -295,6 +334,7 @@ impl Show for Report<'_> {
             "risks": risks.collect::<Value>(),
             "mislisted_learners": self.forecast.mislisted,
             "not_checked": self.forecast.doubt,
+            "warnings": Vec::from_iter(warning),
         });
         write!(out, "{report}")
     }

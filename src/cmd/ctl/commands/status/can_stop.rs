@@ -1,11 +1,13 @@
 //! `status --can-stop`: checks that the cluster keeps its quorum if one member stops.
 
 use std::io::Write;
+use std::time::Instant;
 
 use serde_json::json;
 
 use super::{is_text, print_document};
 use crate::client::members::{display_name, select};
+use crate::cmd::ctl::catch_up;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::single_line;
 use crate::cmd::{Error, Exit};
@@ -15,17 +17,24 @@ use crate::text::count;
 
 pub(super) fn run(
     wanted: &str,
+    until: Option<Instant>,
     metrics_urls: &[Url],
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Error> {
+    catch_up::reject_placeholder(session).map_err(|it| it.with_exit(Exit::BadConnection))?;
     let client = session.client_with_timeout().wait_for_ready(false);
-    let cluster =
-        session.call("Cluster/MemberList", observe(&client, metrics_urls, THOROUGH_SILENCE));
+    let check = async || observe(&client, metrics_urls, THOROUGH_SILENCE).await;
+    let cluster = catch_up::repeat(until, check, |cluster| match cluster {
+        Ok(cluster) => select(&cluster.listed(), wanted).is_ok_and(|it| !cluster.can_stop(it.id)),
+        Err(error) => error.is_transient(),
+    });
+    let cluster = session.call("Cluster/MemberList", cluster);
     let cluster = session.block_on(cluster).map_err(|it| it.with_exit(Exit::BadConnection))?;
     let members = cluster.listed();
     let member = select(&members, wanted).map_err(|error| Error::with(Exit::BadArgs, error))?;
-    let (others, quorum) = (cluster.connected_voters_except(member.id), cluster.quorum());
+    let (others, quorum) = (cluster.ready_voters_except(member.id), cluster.quorum());
+    let lagging = cluster.lagging_voters_except(member.id);
     let can_stop = cluster.can_stop(member.id);
     let doubt = cluster.doubt_about_others(member.id).filter(|_| !can_stop);
     if !is_text(session) {
@@ -33,7 +42,8 @@ pub(super) fn run(
             "id": format!("{:x}", member.id),
             "name": member.name,
             "can_stop": can_stop,
-            "other_connected_voters": others,
+            "other_connected_voters": cluster.connected_voters_except(member.id),
+            "other_up_to_date_voters": others,
             "quorum": quorum,
             "not_checked": doubt,
         });
@@ -49,6 +59,11 @@ pub(super) fn run(
         .hint("add the client ports of the other voters to --endpoints"));
     }
     let reason = match cluster.has_leader {
+        true if !lagging.is_empty() => format!(
+            "found {}, and a quorum needs {quorum}; {}",
+            count(others as u64, "other up-to-date voter"),
+            catch_up::describe(&lagging)
+        ),
         true => format!(
             "found {}, and a quorum needs {quorum}",
             count(others as u64, "other running voter")
@@ -56,8 +71,11 @@ pub(super) fn run(
         false => "no endpoint has a working leader".to_owned(),
     };
     if !can_stop {
-        return Err(Error::new(format!("do not stop {name}: {reason}"))
-            .hint("`ekctl doctor` names any voter that is down; if none is, add a voter first"));
+        let hint = match others + lagging.len() >= quorum {
+            true => catch_up::WAIT_HINT,
+            false => "`ekctl doctor` names any voter that is down; if none is, add a voter first",
+        };
+        return Err(Error::new(format!("do not stop {name}: {reason}")).hint(hint));
     }
     Ok(writeln!(context.out, "{name} can stop: {reason}.")?)
 }

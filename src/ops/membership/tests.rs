@@ -1,0 +1,81 @@
+//! Tests from an observation to a verdict.
+
+use super::*;
+use crate::ops::survey::Replication;
+use crate::pb::etcdserverpb::Member;
+use crate::release::Version;
+
+/// Each character is a voter: `+` is current, `-` is down, `s` receives a snapshot, `b` is behind,
+/// and `?` is connected with an unknown log. The IDs start at 1.
+fn cluster(states: &str) -> Observation {
+    let mut cluster = Observation { has_leader: true, ..Observation::default() };
+    for (id, state) in (1..).zip(states.chars()) {
+        let is_connected = state != '-';
+        let presence = if is_connected { Presence::Connected } else { Presence::Disconnected };
+        let missing_entries = match state {
+            '+' | '-' => Some(0),
+            'b' => Some(7),
+            _ => None,
+        };
+        cluster.members.push((Member { id, ..Member::default() }, presence));
+        cluster.roles.voters.push(id);
+        let receives_snapshot = state == 's';
+        cluster
+            .replication
+            .insert(id, Replication { is_connected, receives_snapshot, missing_entries });
+    }
+    cluster
+}
+
+#[test]
+fn only_current_voters_let_another_one_stop() {
+    for states in ["+++", "s++", "++++s", "b+++-"] {
+        assert!(cluster(states).can_stop(1), "{states}");
+    }
+    for states in ["++s", "++b", "++-", "++?", "+++sb"] {
+        assert!(!cluster(states).can_stop(1), "{states}");
+        assert_eq!(cluster(states).doubt_about_others(1).is_some(), states.contains('?'));
+    }
+}
+
+#[test]
+fn removal_waits_only_if_catching_up_gives_a_quorum() {
+    for (states, loses_quorum, has_doubt, waits) in [
+        ("-++", false, false, false),
+        ("-+s", true, false, true),
+        ("-+b", true, false, true),
+        ("-+?", false, true, true),
+        ("-+++s", false, false, false),
+        ("++s--", true, false, false),
+    ] {
+        let forecast = Forecast::new(&cluster(states), Proposal::Remove(1)).unwrap();
+        assert_eq!(forecast.risks.contains(&Risk::LosesQuorum), loses_quorum, "{states}");
+        assert_eq!(forecast.doubt.is_some(), has_doubt, "{states}");
+        assert_eq!(forecast.needs_catch_up(), waits, "{states}");
+    }
+}
+
+#[test]
+fn only_the_last_old_member_finishes_an_upgrade() {
+    for (cluster_minor, minors, finishes) in [
+        (5, "566", true),
+        (5, "?66", true),
+        (5, "556", false),
+        (5, "656", false),
+        (5, "56?", false),
+        (5, "666", false),
+        (6, "?66", false),
+        (0, "?66", false),
+    ] {
+        let mut cluster = cluster("-++");
+        cluster.cluster_version = Some(Version::new(3, cluster_minor, 0));
+        for (id, minor) in (1..).zip(minors.chars()) {
+            cluster
+                .versions
+                .extend(minor.to_digit(10).map(|it| (id, Version::new(3, it.into(), 1))));
+        }
+        let forecast = Forecast::new(&cluster, Proposal::Remove(1)).unwrap();
+        assert_eq!(forecast.upgrade, finishes.then_some(Upgrade { from: 5, to: 6 }), "{minors}");
+        assert_eq!(forecast.risks, []);
+    }
+}

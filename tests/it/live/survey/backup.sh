@@ -1,0 +1,12 @@
+# shellcheck shell=bash
+# A backup stalls, because nothing reads its output.
+ekctl bench put --total 80 --val-size 1000000 >/dev/null
+mkfifo backup
+exec 3<>backup
+ekctl snapshot save - >backup 3<&- &
+head -c 1 <&3 >/dev/null
+exits 1 ekctl defrag --cluster --command-timeout 2s
+grep 'nothing was defragmented: .* is still sending a backup' err
+etcdctl get k
+kill $!
+exits 0 ekctl defrag --cluster

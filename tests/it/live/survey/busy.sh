@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# Healthy members can stop, although steady writes keep the followers a little behind.
+ekctl bench put --total 100000000 --clients 20 --rate 1000 --endpoints "$ALL" &>/dev/null &
+trap 'kill $!' EXIT
+for n in $(seq 100); do
+    exits 0 ekctl status --can-stop "m$((n % 3))"
+done
+kill -0 $!
+exits 0 ekctl status -w json
+is '.revision > 100'
