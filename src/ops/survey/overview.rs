@@ -86,10 +86,11 @@ impl Overview {
         // The first replies can be far apart in time, and the writes in between would look like lag.
         let located = topology.members.iter().zip(locations);
         let mut members = join_all(located.map(|(it, at)| MemberView::ask(client, it, at))).await;
+        let may_mislist = members.iter().filter_map(MemberView::status).any(Roles::may_mislist);
         // This comes last, so that it does not affect the response times.
         join_all(members.iter_mut().map(|member| {
             let reading = readings.remove(&member.id);
-            member.add_metrics(client, reading, with_metrics)
+            member.add_metrics(client, reading, with_metrics, may_mislist)
         }))
         .await;
         Ok(Self {
@@ -178,13 +179,20 @@ impl MemberView {
     }
 
     /// `reading` comes from a separate listener.
-    async fn add_metrics(&mut self, client: &Client, reading: Option<Metrics>, is_needed: bool) {
+    async fn add_metrics(
+        &mut self,
+        client: &Client,
+        reading: Option<Metrics>,
+        is_needed: bool,
+        may_mislist: bool,
+    ) {
         let Ok(answer) = &mut self.answer else { return };
+        let is_needed = is_needed || answer.status.db_size_quota == 0;
         let metrics = match reading {
             Some(metrics) => Ok(metrics),
+            None if !is_needed && !may_mislist => return,
             None => Metrics::fetch_from(client, &self.endpoint, self.id).await,
         };
-        let is_needed = is_needed || answer.status.db_size_quota == 0;
         answer.metrics = Some(metrics).filter(|it| is_needed || it.is_ok());
     }
 

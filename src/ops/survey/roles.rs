@@ -2,6 +2,8 @@
 
 use super::Metrics;
 use crate::pb::etcdserverpb::StatusResponse;
+use crate::release::Version;
+use crate::release::patches::UPDATE_KEEPS_LEARNER;
 
 /// What is known about one listed member.
 pub(crate) struct Testimony<'a> {
@@ -26,6 +28,12 @@ impl Roles {
     /// Continues a sentence about a member in [`Roles::mislisted`].
     pub(crate) const MISLISTED: &str =
         "is listed as a voter, but reports that it is a learner, so it does not vote";
+
+    /// Returns whether the member's release can list a learner as a voter. Only the metrics show that.
+    pub(super) fn may_mislist(status: &StatusResponse) -> bool {
+        Version::parse(&status.version)
+            .is_none_or(|version| UPDATE_KEEPS_LEARNER.nearest_after(&version).is_some())
+    }
 
     pub(crate) fn decide<'a>(members: impl IntoIterator<Item = Testimony<'a>>) -> Self {
         let mut roles = Self::default();
