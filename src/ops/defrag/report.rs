@@ -25,6 +25,10 @@ pub(crate) enum Event<'e> {
         size: i64,
         in_use: i64,
     },
+    /// The run waits, because the member is sending a backup.
+    AwaitsBackup {
+        endpoint: &'e str,
+    },
     Compacted {
         revision: i64,
     },
@@ -73,6 +77,8 @@ pub(crate) enum DefragError {
     Corrupt,
     #[error("{endpoint} does not report its quota")]
     UnknownQuota { endpoint: String },
+    #[error("{endpoint} is still sending a backup")]
+    SendsBackup { endpoint: String },
     #[error("cannot compact {endpoint}: {source}")]
     Compact { endpoint: String, source: Error },
     #[error("cannot move the leadership away from {endpoint}: {reason}")]

@@ -11,6 +11,7 @@ use super::report::{DefragError, Event, Report};
 use crate::client::choice::{Candidate, revision_read};
 use crate::client::members::header;
 use crate::client::{Client, Error};
+use crate::ops::survey::Metrics;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{CompactionRequest, StatusResponse};
 
@@ -18,6 +19,7 @@ use crate::pb::etcdserverpb::{CompactionRequest, StatusResponse};
 const MAX_LAG: u64 = 100;
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
+const BACKUP_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct DefragOptions {
@@ -146,6 +148,9 @@ impl Run<'_> {
             return Ok(false);
         }
         let DefragOptions { compact, move_leader, dry_run, work_timeout, .. } = self.options;
+        if !dry_run {
+            self.wait_for_backup(endpoint).await?;
+        }
         if compact {
             self.compact(endpoint).await?;
         }
@@ -168,6 +173,22 @@ impl Run<'_> {
         let after = member.status().await.ok().map(|status| status.db_size);
         (self.report)(Event::Defragmented { endpoint, took: Some(took), before, after })?;
         Ok(true)
+    }
+
+    /// A defragmentation would wait for the backup too, but would block the member meanwhile.
+    async fn wait_for_backup(&mut self, endpoint: &str) -> Result<(), DefragError> {
+        let (started, mut is_reported) = (Instant::now(), false);
+        while Metrics::fetch(self.client, endpoint).await.is_ok_and(|it| it.sends_backup()) {
+            if started.elapsed() >= self.options.work_timeout {
+                return Err(DefragError::SendsBackup { endpoint: endpoint.to_owned() });
+            }
+            if !is_reported {
+                (self.report)(Event::AwaitsBackup { endpoint })?;
+                is_reported = true;
+            }
+            sleep(BACKUP_POLL_INTERVAL).await;
+        }
+        Ok(())
     }
 
     async fn is_selected(

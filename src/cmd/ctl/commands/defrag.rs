@@ -175,7 +175,7 @@ fn run_rolling(
         let hint = if setup.routes.target().is_some() {
             "run `ekctl doctor`; to leave a member out, list the others in --member without --cluster"
         } else {
-            "add a working address for each member to --endpoints; to leave a member out, list the others without --cluster"
+            "run `ekctl doctor`, which says whether a member is down, still defragmenting, or needs another address in --endpoints; to leave a member out, list the others without --cluster"
         };
         return Err(Error::new(format!("nothing was defragmented: {missing}")).hint(hint));
     }
@@ -232,6 +232,10 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
         DefragError::Compact { source, .. } => {
             failed("KV/Compact", source).map_text(|text| format!("cannot compact: {text}"))
         }
+        DefragError::SendsBackup { .. } => hinted(
+            &error,
+            "try again after the backup; if it has stalled, stop the program that takes it",
+        ),
         DefragError::UnknownQuota { .. } => {
             hinted(&error, "before 3.6, etcd reports it only at /metrics; use --if 'size>LIMIT'")
         }
@@ -272,6 +276,10 @@ fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std
         }
         Event::Learner { endpoint } => {
             write_stderr(&format!("note: {endpoint}: a learner cannot be defragmented; skipped\n"));
+            return Ok(());
+        }
+        Event::AwaitsBackup { endpoint } => {
+            write_stderr(&format!("note: {endpoint} is sending a backup; waiting for it to end\n"));
             return Ok(());
         }
         Event::OnlyVoter { endpoint } => {
