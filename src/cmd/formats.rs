@@ -9,8 +9,8 @@ use clap::Arg;
 use self::Name::{Fields, Json, K8sJson, K8sYaml, Ndjson, Protobuf, Raw, Simple, Table, Yaml};
 use super::Error;
 use super::output::{Format, ShowError};
+pub(super) use super::parser::with_variant;
 use super::parser::{self, Inherited};
-pub(super) use super::parser::{formats as of, with_variant};
 
 /// A value of `-w`. The released [`Format`] cannot gain the Kubernetes formats.
 #[derive(Debug, Clone, Copy)]

@@ -167,7 +167,7 @@ fn only_cmd_uses_clap_and_only_config_reads_the_environment() {
 
 /// A hint that is part of a message cannot be replaced, moved or left out without parsing it.
 #[test]
-fn warnings_and_hints_are_not_typed_into_messages() {
+fn warnings_hints_and_notes_are_not_typed_into_messages() {
     for (path, text) in sources("src") {
         // A signal handler cannot format, and tests spell out what they expect.
         if module_of(&path) == "diagnostic" || path.ends_with("os/signals.rs") {
@@ -175,7 +175,9 @@ fn warnings_and_hints_are_not_typed_into_messages() {
         }
         let code = text.split("#[cfg(test)]\nmod tests").next().unwrap_or_default();
         let is_typed = |line: &str| {
-            ["\\nhint: ", "\"hint: ", "\"warning: "].iter().any(|label| line.contains(label))
+            ["\\nhint: ", "\"hint: ", "\\nnote: ", "\"note: ", "\"warning: "]
+                .iter()
+                .any(|label| line.contains(label))
         };
         assert!(!code.lines().any(is_typed), "{}: use `Diagnostic`", path.display());
     }

@@ -1,6 +1,5 @@
 //! `defrag`: releases the free space in members' database files.
 
-use std::convert::Infallible;
 use std::ffi::OsString;
 use std::io::Write;
 use std::path::Path;
@@ -9,9 +8,9 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 
 use crate::client::choice::ClusterPin;
-use crate::cmd::ctl::session::{Context, Session, Setup, Target, runtime};
-use crate::cmd::output::warn;
-use crate::cmd::output::{escape_controls, humanize, write_stderr, write_stderr_line};
+use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, Target, runtime};
+use crate::cmd::output::{escape_controls, humanize, write_stderr_line};
+use crate::cmd::output::{warn, write_note};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
@@ -112,7 +111,7 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
         session.log_in()?;
         let client = session.client.within(session.timeout());
         let began = Instant::now();
-        let done = session.block_on(session.call("Maintenance/Defragment", client.defragment()));
+        let done = session.run_logged(Rpc::DEFRAGMENT, client.defragment());
         let took = began.elapsed();
         if done.is_ok() {
             session.warn_if_proxy(&endpoint);
@@ -202,21 +201,16 @@ fn run_rolling(
 }
 
 fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
-    const STOPPED: &str = "note: the remaining members were not defragmented";
-    let failed = |method, error| {
-        let Err(failure) =
-            session.block_on(session.call::<Infallible>(method, async { Err(error) }));
-        failure
-    };
+    const STOPPED: &str = "the remaining members were not defragmented";
     let hinted = |error: &DefragError, hint: &str| Error::new(error).hint(hint);
     let failure = match error {
         DefragError::Report(error) => return error.into(),
         DefragError::Defragment { endpoint, took, source } => {
-            print_failed(&endpoint, took, &failed("Maintenance/Defragment", *source), session.mode);
-            write_stderr(&format!("{STOPPED}\n"));
+            print_failed(&endpoint, took, &session.explain_request(*source), session.mode);
+            write_note(STOPPED);
             return Error::reported(Exit::Error);
         }
-        DefragError::Lagging { .. } => return Error::new(format!("{error}\n{STOPPED}")),
+        DefragError::Lagging { .. } => return Diagnostic::new(error).note(STOPPED).into(),
         DefragError::StillFull { is_learner: true, .. } => {
             return hinted(
                 &error,
@@ -228,9 +222,9 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
                         `ekctl top`) or raise --quota-backend-bytes";
             return hinted(&error, hint);
         }
-        DefragError::Request(error) => failed("Maintenance/Status", error),
+        DefragError::Request(error) => session.explain_request(error),
         DefragError::Compact { source, .. } => {
-            failed("KV/Compact", source).map_text(|text| format!("cannot compact: {text}"))
+            session.explain_request(source).map_text(|text| format!("cannot compact: {text}"))
         }
         DefragError::SendsBackup { .. } => hinted(
             &error,
@@ -258,7 +252,7 @@ fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std
     let verb = |done, planned| if args.dry_run { planned } else { done };
     let (line, mut object) = match *event {
         Event::Proxy { endpoint } => {
-            write_stderr(&format!("note: {endpoint} is a gRPC proxy, not a member; skipped\n"));
+            write_note(format_args!("{endpoint} is a gRPC proxy, not a member; skipped"));
             return Ok(());
         }
         Event::Learner { endpoint } | Event::Skipped { endpoint, .. } if args.json => {
@@ -270,20 +264,20 @@ fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std
         Event::Defragmented { endpoint, took: Some(took), before, after } => {
             print_finished(endpoint, took, out)?;
             if let Some(after) = after {
-                write_stderr(&format!("note: {endpoint}: {} -> {}\n", size(before), size(after)));
+                write_note(format_args!("{endpoint}: {} -> {}", size(before), size(after)));
             }
             return Ok(());
         }
         Event::Learner { endpoint } => {
-            write_stderr(&format!("note: {endpoint}: a learner cannot be defragmented; skipped\n"));
+            write_note(format_args!("{endpoint}: a learner cannot be defragmented; skipped"));
             return Ok(());
         }
         Event::AwaitsBackup { endpoint } => {
-            write_stderr(&format!("note: {endpoint} is sending a backup; waiting for it to end\n"));
+            write_note(format_args!("{endpoint} is sending a backup; waiting for it to end"));
             return Ok(());
         }
         Event::OnlyVoter { endpoint } => {
-            write_stderr(&format!("note: {endpoint} is the only voter, so it stays the leader\n"));
+            write_note(format_args!("{endpoint} is the only voter, so it stays the leader"));
             return Ok(());
         }
         Event::AlarmMayReturn { member, reason } => {

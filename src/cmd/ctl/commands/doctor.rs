@@ -5,11 +5,11 @@ mod report;
 
 use std::ffi::OsString;
 use std::path::Path;
-use std::time::UNIX_EPOCH;
 
 pub(in crate::cmd) use for_node::ask_member;
 use report::Report;
 
+use crate::calendar::Timestamp;
 use crate::causes::CauseId;
 use crate::client::Failure;
 use crate::client::choice::ClusterPin;
@@ -45,7 +45,7 @@ const EXAMPLES: &str = "  ekctl doctor --endpoints 10.0.0.1:2379,10.0.0.2:2379
     override_usage = "doctor [options]",
     after_help = DETAILS,
     after_long_help = EXAMPLES,
-    arg = formats::of(&["json", "simple", "table", "ndjson", "yaml"])
+    arg = formats::summary()
 )]
 pub struct DoctorArgs {
     /// Also list the passed checks on a terminal
@@ -133,8 +133,8 @@ fn examine(
     let survey = session.block_on(cluster::survey(&client, options));
     let is_proxy = matches!(survey, Err(crate::client::Error::GrpcProxy { .. }));
     *failures = survey.as_ref().err().map(|error| error.failures()).unwrap_or_default();
-    let survey = session.call("Maintenance/Status", async { survey });
-    let mut survey = session.block_on(survey).map_err(|failure| {
+    let reply = session.run(async { survey });
+    let mut survey = reply.map_err(|failure| {
         let failure = failure.with_exit(Exit::BadConnection);
         if is_proxy || failure.is(crate::pb::errors::AUTH_FAILED) {
             return failure;
@@ -192,7 +192,7 @@ fn site_of(member: &Member, routes: &Routes, ca: Option<&Path>) -> Site {
 }
 
 fn now() -> i64 {
-    UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed()
+    Timestamp::now().unix_seconds()
 }
 
 /// Adds a line for each error in `findings` to a failure to connect.

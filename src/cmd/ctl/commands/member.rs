@@ -13,7 +13,7 @@ use super::get::serializable;
 use crate::client::choice::is_proxy_list;
 use crate::client::{self, Client, reconfigure};
 use crate::cmd::ctl::catch_up::reject_placeholder;
-use crate::cmd::ctl::session::{Context, MemberRef, Session};
+use crate::cmd::ctl::session::{Context, MemberRef, Rpc, Session};
 use crate::cmd::output::member::Changed;
 use crate::cmd::output::{Format, warn};
 use crate::cmd::parser::NATIVE_ONLY;
@@ -176,7 +176,7 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
         }
     };
     let peer_ur_ls = split_urls(&args.peer_urls)?;
-    let change = Change::new("Cluster/MemberAdd", "added", args.wait)?;
+    let change = Change::new(Rpc::MEMBER_ADD, "added", args.wait)?;
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     reject_placeholder(&session)?;
@@ -223,7 +223,7 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
 
 fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Error> {
     let member = member_of(&args.args, context.mode)?;
-    let change = Change::new("Cluster/MemberRemove", "removed", args.wait)?;
+    let change = Change::new(Rpc::MEMBER_REMOVE, "removed", args.wait)?;
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     reject_placeholder(&session)?;
@@ -252,8 +252,7 @@ fn update(args: &UpdateArgs, context: &mut Context) -> Result<(), Error> {
     }
     let client = session.client_with_deadline(context.deadline());
     let request = MemberUpdateRequest { id, peer_ur_ls };
-    let response =
-        session.block_on(session.call("Cluster/MemberUpdate", client.member_update(request)))?;
+    let response = session.run_logged(Rpc::MEMBER_UPDATE, client.member_update(request))?;
     context.show(&session.output, &Changed { id, response })
 }
 
@@ -270,8 +269,8 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Error> {
         MemberListRequest { linearizable: linearizable && !session.behavior.checks_leader };
     let list = async |member: &Client| member.member_list(request).await;
     let response = match linearizable {
-        true => session.block_on(session.call_current("Cluster/MemberList", &client, list))?,
-        false => session.block_on(session.call("Cluster/MemberList", list(&client)))?,
+        true => session.run_current(Rpc::MEMBER_LIST, &client, list)?,
+        false => session.run_logged(Rpc::MEMBER_LIST, list(&client))?,
     };
     let response = match session.behavior.warns && is_proxy_list(&response.members) {
         true => list_behind_proxy(&session, linearizable).unwrap_or(response),
@@ -294,7 +293,7 @@ fn list_behind_proxy(session: &Session, linearizable: bool) -> Option<MemberList
 
 fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {
     let member = member_of(&args.args, context.mode)?;
-    let change = Change::new("Cluster/MemberPromote", "promoted", args.wait)?;
+    let change = Change::new(Rpc::MEMBER_PROMOTE, "promoted", args.wait)?;
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     reject_placeholder(&session)?;
@@ -313,22 +312,18 @@ fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {
 
 /// A membership change, which `--wait` repeats.
 struct Change {
-    method: &'static str,
+    rpc: Rpc,
     /// The past participle for error messages.
     done: &'static str,
     wait: Option<(GoDuration, Instant)>,
 }
 
 impl Change {
-    fn new(
-        method: &'static str,
-        done: &'static str,
-        wait: Option<GoDuration>,
-    ) -> Result<Self, Error> {
+    fn new(rpc: Rpc, done: &'static str, wait: Option<GoDuration>) -> Result<Self, Error> {
         if wait.is_some_and(|wait| wait.0 < 0) {
             return Err(Error::usage("--wait cannot be negative"));
         }
-        Ok(Self { method, done, wait: wait.map(|wait| (wait, Instant::now() + wait.wait())) })
+        Ok(Self { rpc, done, wait: wait.map(|wait| (wait, Instant::now() + wait.wait())) })
     }
 
     fn deadline(&self) -> Option<Instant> {
@@ -344,7 +339,7 @@ impl Change {
         applied: impl Fn(MemberListResponse) -> Option<T>,
     ) -> Result<T, Error> {
         let mut prefix = String::new();
-        let result = session.block_on(session.call(self.method, async {
+        let result = session.run_logged(self.rpc, async {
             let Some((wait, deadline)) = self.wait else {
                 return send(&session.client_with_deadline(context.deadline())).await;
             };
@@ -354,7 +349,7 @@ impl Change {
                     prefix = format!("not {} within {wait}: ", self.done);
                 }
             })
-        }));
+        });
         result.map_err(|failure| match failure.map_text(|text| format!("{prefix}{text}")) {
             failure if failure.is(errors::UNHEALTHY) => failure.hint(
                 "run `ekctl doctor`, which names any missing member and prints its repair; if a \

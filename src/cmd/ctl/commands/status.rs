@@ -38,7 +38,7 @@ can be queried; otherwise 1. An endpoint of another cluster also gives 1.";
     override_usage = "status [options]",
     after_help = DETAILS,
     after_long_help = "  ekctl status\n  ekctl status --watch\n  ekctl status --settings",
-    arg = formats::of(&["json", "simple", "table", "ndjson", "yaml"])
+    arg = formats::summary()
 )]
 pub struct StatusArgs {
     /// Refresh until Ctrl-C, and add writes, reads, watchers and fsync latency
@@ -122,8 +122,8 @@ pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut Context) -> Resu
 fn take(session: &Session, with_metrics: bool, metrics_urls: &[Url]) -> Result<Overview, Error> {
     let client = session.client_with_timeout().wait_for_ready(false);
     let overview = Overview::take(&client, with_metrics, metrics_urls);
-    let overview = session.call("Maintenance/Status", overview);
-    session.block_on(overview).map_err(|error| error.with_exit(Exit::BadConnection))
+    let reply = session.run(overview);
+    reply.map_err(|error| error.with_exit(Exit::BadConnection))
 }
 
 /// Prints one sample after another, and outlasts any outage.

@@ -131,15 +131,6 @@ impl Session {
         }
     }
 
-    /// Like `run_logged_async`, with the name of the RPC.
-    pub(crate) async fn call<T>(
-        &self,
-        method: &'static str,
-        request: impl Future<Output = Result<T, client::Error>>,
-    ) -> Result<T, Error> {
-        self.run_logged_async(Rpc(method), request).await
-    }
-
     /// Converts the error of a request that has already ended, as `run` would.
     pub(crate) fn explain_request(&self, error: client::Error) -> Error {
         self.block_on(self.convert(None, error))
@@ -175,20 +166,10 @@ impl Session {
         client: &Client,
         read: impl AsyncFn(&Client) -> Result<T, client::Error>,
     ) -> Result<T, Error> {
-        self.block_on(self.call_current(rpc.0, client, read))
-    }
-
-    /// Like `run_current`, for use inside the runtime.
-    pub(crate) async fn call_current<T>(
-        &self,
-        method: &'static str,
-        client: &Client,
-        read: impl AsyncFn(&Client) -> Result<T, client::Error>,
-    ) -> Result<T, Error> {
         if !self.behavior.checks_leader {
-            return self.call(method, read(client)).await;
+            return self.run_logged(rpc, read(client));
         }
-        self.wait_until_ready().await?;
+        self.block_on(self.wait_until_ready())?;
         let current = async {
             let error = match client.confirm_current().await {
                 Ok(member) => return read(&member).await,
@@ -200,7 +181,7 @@ impl Session {
             warn(format_args!("this may be outdated, because no leader confirmed it: {error}"));
             Ok(reply)
         };
-        self.call(method, current).await
+        self.run_logged(rpc, current)
     }
 
     /// In native mode, adds to a timeout whether the unresponsive member has lost its leader.

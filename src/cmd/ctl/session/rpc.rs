@@ -2,7 +2,7 @@
 
 /// The RPC that etcdctl names in its log when a request fails.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Rpc(pub(super) &'static str);
+pub(crate) struct Rpc(&'static str);
 
 impl Rpc {
     pub(crate) const COMPACT: Self = Self("KV/Compact");
@@ -18,7 +18,11 @@ impl Rpc {
     pub(crate) const LEASE_REVOKE: Self = Self("Lease/LeaseRevoke");
     pub(crate) const LEASE_TIME_TO_LIVE: Self = Self("Lease/LeaseTimeToLive");
 
+    pub(crate) const MEMBER_ADD: Self = Self("Cluster/MemberAdd");
     pub(crate) const MEMBER_LIST: Self = Self("Cluster/MemberList");
+    pub(crate) const MEMBER_PROMOTE: Self = Self("Cluster/MemberPromote");
+    pub(crate) const MEMBER_REMOVE: Self = Self("Cluster/MemberRemove");
+    pub(crate) const MEMBER_UPDATE: Self = Self("Cluster/MemberUpdate");
 
     pub(crate) const ALARM: Self = Self("Maintenance/Alarm");
     pub(crate) const DEFRAGMENT: Self = Self("Maintenance/Defragment");

@@ -205,11 +205,12 @@ impl Show for Report {
                 "cause_id": finding.cause,
             })
         };
+        let roles = self.survey.roles();
         let report = json!({
             "status": self.severity().name(),
             "cluster": {
                 "id": format!("{:x}", self.survey.cluster_id),
-                "members": self.survey.members.iter().map(|it| member_json(it, &self.survey.roles())).collect::<Value>(),
+                "members": self.survey.members.iter().map(|it| member_json(it, &roles)).collect::<Value>(),
             },
             "findings": self.findings.iter().map(finding_json).collect::<Value>(),
             "fix_first": cluster::most_urgent(&self.findings).map(finding_json),

@@ -156,7 +156,7 @@ impl<'a> Report<'a> {
             Ok(cluster) => !cluster.has_leader || needs_catch_up(cluster, proposal),
             Err(error) => error.is_transient(),
         });
-        let cluster = session.block_on(session.call("Cluster/MemberList", cluster));
+        let cluster = session.run(cluster);
         let cluster =
             cluster.map_err(|error| error.map_text(|text| format!("{CANNOT_TELL}: {text}")))?;
         Ok(Self { proposal, forecast: Forecast::new(&cluster, proposal).map_err(Error::new)? })

@@ -29,8 +29,8 @@ pub(super) fn run(
         Ok(cluster) => select(&cluster.listed(), wanted).is_ok_and(|it| !cluster.can_stop(it.id)),
         Err(error) => error.is_transient(),
     });
-    let cluster = session.call("Cluster/MemberList", cluster);
-    let cluster = session.block_on(cluster).map_err(|it| it.with_exit(Exit::BadConnection))?;
+    let reply = session.run(cluster);
+    let cluster = reply.map_err(|it| it.with_exit(Exit::BadConnection))?;
     let members = cluster.listed();
     let member = select(&members, wanted).map_err(|error| Error::with(Exit::BadArgs, error))?;
     let (others, quorum) = (cluster.ready_voters_except(member.id), cluster.quorum());
