@@ -16,6 +16,7 @@ use super::scratch::Scratch;
 use super::select::{choose, siblings, snapshot_in};
 use super::v2_backup::is_v2_backup;
 use super::{decompress, gardener};
+use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
 
 /// The most layers of packaging. A compressed tar archive counts as one.
@@ -226,7 +227,7 @@ fn remove_layers(
             None => {
                 let entry = choose(&extractor, selection.as_deref(), &nested, options.subject)?;
                 if extractor.files.contains(&entry)
-                    && is_v2_backup(&extractor.root.join(entry.with_file_name("member")))
+                    && is_v2_backup(&extractor.root.join(entry.with_file_name(layout::MEMBER)))
                 {
                     let file = entry.display();
                     warnings.push(format!(

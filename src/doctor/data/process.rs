@@ -5,7 +5,9 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::evidence::Evidence;
+use crate::data_dir::layout;
 use crate::doctor::repair::{Disk, FreeBytes, MemberState, Presence};
+use crate::os::procfs;
 
 /// `data` is the data directory, if it is on this machine.
 pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> MemberState {
@@ -13,7 +15,7 @@ pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> Membe
     let open_file = data.filter(|_| !is_locked).and_then(find_deleted_database);
     let is_held = open_file.is_some();
     let is_missing =
-        data.is_some_and(|it| matches!(it.join("member/snap/db").try_exists(), Ok(false)));
+        data.is_some_and(|it| matches!(it.join(layout::DATABASE).try_exists(), Ok(false)));
     let presence = if is_locked || is_held {
         Presence::Runs
     } else if is_missing {
@@ -22,7 +24,7 @@ pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> Membe
     } else {
         Presence::Down
     };
-    let file = open_file.clone().or(data.map(|it| it.join("member/snap/db")));
+    let file = open_file.clone().or(data.map(|it| it.join(layout::DATABASE)));
     let length = file.and_then(|it| it.metadata().ok()).map_or(0, |it| it.len());
     let (size, unused) = evidence.map(Evidence::sizes).filter(|it| it.0 > 0).unwrap_or((length, 0));
     MemberState {
@@ -37,22 +39,20 @@ pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> Membe
 
 /// etcd keeps its lock on a deleted database, so only the processes with a lock are searched.
 fn find_deleted_database(data: &Path) -> Option<PathBuf> {
-    let locks = fs::read_to_string("/proc/locks").unwrap_or_default();
-    locks.lines().find_map(|line| match Vec::from_iter(line.split_whitespace())[..] {
-        [_, "FLOCK", _, "WRITE", pid, ..] => find_descriptor(&Path::new("/proc").join(pid), data),
-        _ => None,
-    })
+    let writers = procfs::flocks().into_iter().filter(|lock| !lock.is_shared);
+    writers.map(|lock| lock.pid).find_map(|pid| find_descriptor(pid, data))
 }
 
-fn find_descriptor(process: &Path, data: &Path) -> Option<PathBuf> {
+fn find_descriptor(pid: u32, data: &Path) -> Option<PathBuf> {
+    let suffix = format!("/{} (deleted)", layout::DATABASE);
     let inode = |path: &Path| path.metadata().map(|it| (it.dev(), it.ino())).ok();
-    let descriptors = fs::read_dir(process.join("fd")).into_iter().flatten().flatten();
+    let descriptors = fs::read_dir(procfs::entry(pid, "fd")).into_iter().flatten().flatten();
     descriptors.map(|entry| entry.path()).find(|descriptor| {
         let file = fs::read_link(descriptor).unwrap_or_default();
         let file = file.to_string_lossy();
-        let Some(directory) = file.strip_suffix("/member/snap/db (deleted)") else { return false };
+        let Some(directory) = file.strip_suffix(&suffix) else { return false };
         // A container has its own path for the directory.
-        let seen = PathBuf::from(format!("{}/root{directory}", process.display()));
+        let seen = procfs::entry(pid, &format!("root{directory}"));
         inode(data).map_or(data == Path::new(directory), |own| inode(&seen) == Some(own))
     })
 }

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use super::Node;
 use super::findings::Findings;
 use crate::causes::CauseId;
+use crate::data_dir::layout;
 use crate::deployment::logged_wal_dir;
 use crate::doctor::Start;
 use crate::doctor::data::subject::{Subject, adjacent_wal};
@@ -24,7 +25,7 @@ pub(super) fn locate_data(
             .data_dir()
             .map_err(|reason| format!("{reason}; pass the data directory as an argument"))?,
     };
-    let usual = data.join("member/wal");
+    let usual = data.join(layout::WAL);
     let inside = settings.root.confine(&usual);
     let wal = match node.wal_dir {
         Some(path) => path.to_owned(),
@@ -70,7 +71,7 @@ pub(super) fn locate_data(
 
 /// Returns what to rule out before a member with a separate WAL directory counts as damaged.
 pub(super) fn find_wal(data: &Path, wal: &Path) -> Option<Procedure> {
-    let usual = data.join("member/wal");
+    let usual = data.join(layout::WAL);
     let text = if !usual.is_symlink() && has_segments(&usual) {
         format!(
             "There is a second WAL in {}. Run the doctor with that path as --wal-dir. If the data \
@@ -104,8 +105,8 @@ pub(super) fn read_data<'a>(
     let entries = |directory: PathBuf| {
         fs::read_dir(directory).into_iter().flatten().flatten().map(|it| it.path())
     };
-    let [member, snap] = ["member", "member/snap"].map(|name| path.join(name));
-    let wal = wal_dir.map_or_else(|| member.join("wal"), Path::to_owned);
+    let [member, snap] = [layout::MEMBER, layout::SNAP].map(|name| path.join(name));
+    let wal = wal_dir.map_or_else(|| member.join(layout::WAL_NAME), Path::to_owned);
     // The readers of the data would follow a link on this machine.
     if node.settings.root.directory().is_some() {
         let files = [snap.clone(), wal.clone()].into_iter().flat_map(entries);

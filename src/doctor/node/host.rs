@@ -1,6 +1,6 @@
 //! Checks the file systems of the data, and etcd's access to its files.
 
-use std::fs::{self, Metadata};
+use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
@@ -9,8 +9,10 @@ use rustix::fs::{StatVfsMountFlags, statvfs};
 use super::findings::Findings;
 use super::member::Member;
 use crate::causes::CauseId;
+use crate::data_dir::layout;
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
+use crate::os::procfs;
 use crate::snap::FileKind;
 use crate::text::count;
 use crate::text::shell::quote_path;
@@ -130,7 +132,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
 /// after a failure. Versions before 3.7 delete it at their next start.
 fn defrag_copy_bytes(member: &Member<'_>, mount: &Path) -> u64 {
     let root = &member.settings.root;
-    let snap = member.data_dir.map(|it| root.confine(&it.join("member/snap")));
+    let snap = member.data_dir.map(|it| root.confine(&it.join(layout::SNAP)));
     snap.iter()
         .filter(|snap| mount_point(snap).as_deref() == Some(mount))
         .flat_map(|snap| root.list(snap))
@@ -142,21 +144,17 @@ fn defrag_copy_bytes(member: &Member<'_>, mount: &Path) -> u64 {
 
 /// Returns whether every mount of the file system at `mount` is read-only.
 fn has_read_only_superblock(mount: &Path) -> bool {
-    let table = fs::read("/proc/self/mountinfo").unwrap_or_default();
-    let table = String::from_utf8_lossy(&table);
-    // The fifth field is the mount point, and the last one has the superblock's options.
-    let point = mount.to_string_lossy().replace(' ', r"\040");
-    let line = table.lines().rfind(|line| line.split(' ').nth(4) == Some(&point));
-    line.and_then(|line| line.rsplit(' ').next()?.split(',').next()) == Some("ro")
+    let topmost = procfs::mounts("self").into_iter().rfind(|entry| entry.point == mount);
+    topmost.is_some_and(|entry| entry.has_read_only_superblock)
 }
 
 fn check_access(member: &Member<'_>, data_dir: &Path, user: u32, found: &mut Findings) {
     let root = &member.settings.root;
     let inside = |path: &str| root.confine(&data_dir.join(path));
-    let directories = [data_dir.to_owned(), inside("member"), inside("member/snap")];
+    let directories = [data_dir.to_owned(), inside(layout::MEMBER), inside(layout::SNAP)];
     let mut needs: Vec<_> =
         directories.into_iter().chain(member.wal_dir.clone()).map(|it| (it, ALL)).collect();
-    needs.push((inside("member/snap/db"), READ_WRITE));
+    needs.push((inside(layout::DATABASE), READ_WRITE));
     needs.extend(member.wal_files().into_iter().map(|file| (file, READ_WRITE)));
     needs.extend(member.tls_files().into_iter().map(|file| (file, READ)));
     let files: Vec<_> = needs

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use super::log::Log;
 use super::procfs::Process;
 use crate::causes::CauseId;
+use crate::data_dir::layout;
 use crate::deployment::Settings;
 use crate::doctor::data::connection::Connection;
 use crate::doctor::data::evidence::Evidence;
@@ -48,7 +49,7 @@ impl Member<'_> {
     pub(super) fn for_repair(&self) -> repair::Member {
         let mut facts = self.settings.member_facts();
         let Some(subject) = self.subject else {
-            let wal = self.wal_dir.as_deref().filter(|it| !it.ends_with("member/wal"));
+            let wal = self.wal_dir.as_deref().filter(|it| !it.ends_with(layout::WAL));
             let site = find_site(self.settings, self.data_dir, wal);
             return repair::Member {
                 identity: Identity::stored(&facts),
