@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::Time;
+use super::BackupTime;
 use super::format::{Header, Incident, Origin, State, reason};
 
 /// A head has the incidents of its own chain and of earlier ones, up to this many.
@@ -72,7 +72,7 @@ impl Header {
     ///
     /// Readers learn of the chain's own incident only now. If that incident ended at the snapshot's
     /// time, a slow upload would move it out of the period that monitoring checks.
-    pub(super) fn end_incidents(&mut self, now: Time) {
+    pub(super) fn end_incidents(&mut self, now: BackupTime) {
         for incident in &mut self.state.incidents {
             let ends_now = incident.is_open() || incident.chain == self.origin.name;
             incident.start = incident.start.min(now.0);
@@ -90,9 +90,9 @@ pub(crate) struct IncidentSummary {
     pub(crate) kind: String,
     /// The chain that began after the incident, or whose snapshot became too old.
     pub(crate) chain: String,
-    pub(crate) start: Time,
+    pub(crate) start: BackupTime,
     /// `None` if the incident goes on.
-    pub(crate) end: Option<Time>,
+    pub(crate) end: Option<BackupTime>,
     /// The first and last revision that cannot be restored.
     pub(crate) revisions: Option<[i64; 2]>,
 }
@@ -103,8 +103,8 @@ impl From<&Incident> for IncidentSummary {
         Self {
             kind: incident.kind.clone(),
             chain: incident.chain.clone(),
-            start: Time(incident.start),
-            end: (!incident.is_open()).then_some(Time(incident.end)),
+            start: BackupTime(incident.start),
+            end: (!incident.is_open()).then_some(BackupTime(incident.end)),
             revisions: (incident.first_revision > 0).then_some(revisions),
         }
     }
@@ -112,7 +112,7 @@ impl From<&Incident> for IncidentSummary {
 
 impl IncidentSummary {
     /// Returns whether the incident ended at or after `time`, or goes on.
-    pub(crate) fn is_since(&self, time: Time) -> bool {
+    pub(crate) fn is_since(&self, time: BackupTime) -> bool {
         self.end.is_none_or(|end| end >= time)
     }
 }

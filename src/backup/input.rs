@@ -11,8 +11,8 @@ use std::time::Duration;
 use super::catalog::chain_in;
 use super::format::{LATEST, chain_number};
 use super::{
-    Backup, Environment, Error, Keyring, OnProgress, RemoteFile, RestoreOptions, Target, Time,
-    WriteTimes, is_url,
+    Backup, BackupTime, Environment, Error, Keyring, OnProgress, RemoteFile, RestoreOptions,
+    Target, WriteTimes, is_url,
 };
 use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
@@ -132,7 +132,9 @@ fn parse_target(text: &str) -> Result<Target, Error> {
     match text.parse() {
         Ok(revision) => Ok(Target::Revision(revision)),
         Err(_) if text == "latest" => Ok(Target::Latest),
-        Err(_) => Time::parse(text, Time::now()).map(Target::Time).map_err(Error::invalid),
+        Err(_) => {
+            BackupTime::parse(text, BackupTime::now()).map(Target::Time).map_err(Error::invalid)
+        }
     }
 }
 

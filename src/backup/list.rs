@@ -6,14 +6,14 @@ use super::chain::{Chain, Extent};
 use super::format::{Header, Incident, Period, State, reason};
 use super::leftovers::Unfinished;
 use super::monitor::displacement;
-use super::{Backup, Error, IncidentSummary, Time};
+use super::{Backup, BackupTime, Error, IncidentSummary};
 
 #[derive(Debug, Serialize)]
 pub(crate) struct Listing {
     pub(crate) chains: Vec<ChainSummary>,
     pub(crate) unfinished: Vec<Unfinished>,
     /// When the newest chain was last known to have every revision.
-    pub(crate) current_at: Option<Time>,
+    pub(crate) current_at: Option<BackupTime>,
     pub(crate) problems: Vec<String>,
     pub(crate) incidents: Vec<IncidentSummary>,
     /// Describes a cluster that has lost this location to another one.
@@ -52,8 +52,8 @@ pub(crate) struct ChainSummary {
 pub(crate) struct Range {
     pub(crate) first_revision: i64,
     pub(crate) last_revision: i64,
-    pub(crate) first_time: Time,
-    pub(crate) last_time: Time,
+    pub(crate) first_time: BackupTime,
+    pub(crate) last_time: BackupTime,
 }
 
 /// The comparison of a replay with the server's hashes.
@@ -126,17 +126,17 @@ impl Listing {
             summary.restorable = Some(Range {
                 first_revision: head.origin.revision,
                 last_revision: head.state.revision,
-                first_time: Time(head.origin.time),
-                last_time: Time(head.state.time),
+                first_time: BackupTime(head.origin.time),
+                last_time: BackupTime(head.state.time),
             });
             let range = |Period { from, to }: &Period| Range {
                 first_revision: from.revision.saturating_add(1),
                 last_revision: to.revision,
-                first_time: Time(from.time),
-                last_time: Time(to.time),
+                first_time: BackupTime(from.time),
+                last_time: BackupTime(to.time),
             };
             summary.imprecise = head.state.catch_ups.iter().map(range).collect();
-            self.current_at = Some(Time(head.state.confirmed.time));
+            self.current_at = Some(BackupTime(head.state.confirmed.time));
         }
         self.problems.extend(extent.problem);
         self.chains.push(summary);
@@ -156,7 +156,7 @@ impl Listing {
     /// Merges the incidents of the next chain with those of the earlier ones.
     fn add_incidents(&mut self, head: &Header, follows_pruned: bool) {
         for incident in &mut self.incidents {
-            incident.end.get_or_insert(Time(head.origin.time).max(incident.start));
+            incident.end.get_or_insert(BackupTime(head.origin.time).max(incident.start));
         }
         // A release that stored no incidents still left their traces.
         let times = self.chains.iter().flat_map(|chain| &chain.restorable);

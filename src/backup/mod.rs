@@ -49,7 +49,7 @@ pub(crate) use restore::RestoreOptions;
 pub(crate) use retention::Retention;
 pub(crate) use select::Target;
 pub(crate) use storage::{Environment, RemoteFile, is_url};
-pub(crate) use time::Time;
+pub(crate) use time::BackupTime;
 pub(crate) use write_times::{WritePeriod, WriteTimes};
 
 /// Receives the finished and the total number of bytes.

@@ -7,7 +7,7 @@ use super::error::finding;
 use super::format::{self, DISPLACED, changes_name};
 use super::incident::{IncidentSummary, kind};
 use super::storage::Store;
-use super::{Backup, Error, Listing, Time};
+use super::{Backup, BackupTime, Error, Listing};
 
 /// How far a reader's clock may differ from the writer's before the reader reports a problem.
 pub(super) const MAX_READER_SKEW: Duration = Duration::from_secs(60);
@@ -42,7 +42,7 @@ pub(super) fn displacement(
         format!(
             "another cluster is recorded here, although the original one was still running at \
              {}; stop the wrong recorder, or remove {DISPLACED} if the change is intended",
-            Time(note.origin.time)
+            BackupTime(note.origin.time)
         )
     }))
 }
@@ -59,7 +59,7 @@ fn survey_ends(chain: &Chain) -> Result<Extent, Error> {
 
 impl Listing {
     /// Adds a problem unless the location's own cluster was fully recorded within `max_age`.
-    pub(crate) fn check_age(&mut self, max_age: Duration, now: Time) {
+    pub(crate) fn check_age(&mut self, max_age: Duration, now: BackupTime) {
         self.check_present();
         let Some(current) = self.current_at else { return };
         if current.since(now) > MAX_READER_SKEW {
@@ -72,7 +72,7 @@ impl Listing {
     }
 
     /// Adds a problem for each incident that lasted until `since` or later.
-    pub(crate) fn check_incidents(&mut self, since: Option<Time>) {
+    pub(crate) fn check_incidents(&mut self, since: Option<BackupTime>) {
         self.check_present();
         let ended = self.incidents.iter().filter(|incident| incident.end.is_some());
         let recent = ended.filter(|incident| since.is_none_or(|since| incident.is_since(since)));

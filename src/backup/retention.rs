@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::chain::Chain;
 use super::format::{Header, is_snapshot};
-use super::{Backup, Error, OnProgress, Time};
+use super::{Backup, BackupTime, Error, OnProgress};
 use crate::diagnostic::Diagnostic;
 
 /// A recorded time that is further ahead of the current time came from a wrong clock.
@@ -17,16 +17,16 @@ pub(crate) struct Retention {
     /// The number of newest intact chains to keep. One is always kept.
     pub(crate) chains: usize,
     /// Keep what a restore to this time or a later one needs.
-    pub(crate) since: Option<Time>,
+    pub(crate) since: Option<BackupTime>,
     /// The current time.
-    pub(crate) now: Time,
+    pub(crate) now: BackupTime,
     /// Keep the last chain of each earlier history that reached a higher revision than the newest.
     pub(crate) earlier_histories: bool,
 }
 
 impl Retention {
     fn is_future(&self, time: i64) -> bool {
-        Time(time).since(self.now) > MAX_CLOCK_LEAD
+        BackupTime(time).since(self.now) > MAX_CLOCK_LEAD
     }
 }
 
@@ -67,7 +67,7 @@ impl Backup {
                 plan.warnings.push(format!(
                     "{} ends in the future, at {}; check the clocks",
                     head.origin.name,
-                    Time(head.state.time)
+                    BackupTime(head.state.time)
                 ));
             }
         }
@@ -168,7 +168,7 @@ fn has_snapshot(chain: &Chain) -> Result<bool, Error> {
 /// Returns the index of the first chain that a restore to `since` or a later time needs.
 ///
 /// A time in the future is ignored. Such a chain expires by the start of a later one.
-fn first_needed(chains: &[&Chain], since: Time, retention: Retention) -> usize {
+fn first_needed(chains: &[&Chain], since: BackupTime, retention: Retention) -> usize {
     let is_needed = |index: &usize| {
         let end = chains[*index].head.as_ref().map(|head| head.state.time);
         let later = chains[index + 1..].iter().flat_map(|chain| &chain.head);

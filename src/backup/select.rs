@@ -4,7 +4,7 @@ use super::catalog::with_last_restorable;
 use super::chain::Chain;
 use super::error::finding;
 use super::format::{Header, Mark, reason};
-use super::{Backup, Error, Time};
+use super::{Backup, BackupTime, Error};
 use crate::diagnostic::Diagnostic;
 
 const LIST_HINT: &str = "`ekutl backup list` shows the restorable ranges";
@@ -14,7 +14,7 @@ const LIST_HINT: &str = "`ekutl backup list` shows the restorable ranges";
 pub(crate) enum Target {
     Latest,
     Revision(i64),
-    Time(Time),
+    Time(BackupTime),
 }
 
 /// A position in a chain.
@@ -115,14 +115,14 @@ impl Backup {
         ))
     }
 
-    fn select_time(&self, time: Time) -> Result<Selection, Error> {
+    fn select_time(&self, time: BackupTime) -> Result<Selection, Error> {
         let begun = || self.heads().filter(|(_, head)| head.origin.time <= time.0);
         let Some((index, head)) = begun().next() else {
             let first = self.chains[0].head().map_err(|error| self.explain(error, 0))?;
             return Err(Error::invalid(
                 Diagnostic::new(format!(
                     "{time} is before the backup begins at {}",
-                    Time(first.origin.time)
+                    BackupTime(first.origin.time)
                 ))
                 .hint(LIST_HINT),
             ));
@@ -135,7 +135,7 @@ impl Backup {
                 || stepped.is_some_and(|(at, _)| older < at)
             {
                 // The end shows the user whether that chain's clock was wrong.
-                let end = format!(" (which ends at {})", Time(other.state.time));
+                let end = format!(" (which ends at {})", BackupTime(other.state.time));
                 return Err(ambiguous(
                     &time.to_string(),
                     &self.chains[older],
@@ -171,11 +171,11 @@ impl Backup {
         Err(Error::invalid(with_last_restorable(&problem, chain, revision)))
     }
 
-    fn time_in(&self, index: usize, time: Time) -> Result<Selection, Error> {
+    fn time_in(&self, index: usize, time: BackupTime) -> Result<Selection, Error> {
         let (last, next, sequence) =
             marks_around(&self.chains[index], time).map_err(|error| self.explain(error, index))?;
         let revision = last.revision;
-        let seen = Time(last.time);
+        let seen = BackupTime(last.time);
         let imprecision = match next {
             Some(next) => (next.catch_up && next.revision > revision && seen < time).then(|| {
                 let (first, last) = (revision + 1, next.revision);
@@ -200,7 +200,7 @@ impl Backup {
 }
 
 /// Returns the last mark by `time`, the next confirmed mark, and the last file written by then.
-fn marks_around(chain: &Chain, time: Time) -> Result<(Mark, Option<Mark>, u64), Error> {
+fn marks_around(chain: &Chain, time: BackupTime) -> Result<(Mark, Option<Mark>, u64), Error> {
     let head = chain.head()?;
     let mut low = 0;
     let mut high = head.sequence.saturating_add(1);

@@ -7,9 +7,9 @@ use crate::calendar::Timestamp;
 
 /// Microseconds since the Unix epoch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Time(pub(super) i64);
+pub(crate) struct BackupTime(pub(super) i64);
 
-impl Time {
+impl BackupTime {
     pub(crate) fn now() -> Self {
         Self(Timestamp::now().unix_micros())
     }
@@ -58,13 +58,13 @@ fn parse_age(text: &str) -> Option<Duration> {
     crate::text::duration::parse(&text.split_whitespace().map(digits).collect::<String>()).ok()
 }
 
-impl fmt::Display for Time {
+impl fmt::Display for BackupTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         Timestamp::from_unix_micros(self.0).fmt(f)
     }
 }
 
-impl serde::Serialize for Time {
+impl serde::Serialize for BackupTime {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(self)
     }
@@ -76,7 +76,7 @@ mod tests {
 
     #[test]
     fn absolute_and_relative_forms_agree() {
-        let now = Time(3_600_000_000);
+        let now = BackupTime(3_600_000_000);
         for text in [
             "2m ago",
             "2 minutes ago",
@@ -85,10 +85,10 @@ mod tests {
             "1970-01-01T00:58:00Z",
             "1970-01-01 02:58:00+02:00",
         ] {
-            assert_eq!(Time::parse(text, now), Ok(Time(3_480_000_000)), "{text}");
+            assert_eq!(BackupTime::parse(text, now), Ok(BackupTime(3_480_000_000)), "{text}");
         }
         for text in ["", "ago", "2m", "-2m ago", "1970-01-01T00:58:00", "1971-01-01T00:00:00Z"] {
-            assert!(Time::parse(text, now).is_err(), "{text}");
+            assert!(BackupTime::parse(text, now).is_err(), "{text}");
         }
     }
 }

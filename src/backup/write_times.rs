@@ -4,15 +4,15 @@ use std::ops::ControlFlow;
 
 use super::chain::Chain;
 use super::format::Mark;
-use super::{Backup, Error, Keyring, Time};
+use super::{Backup, BackupTime, Error, Keyring};
 
 /// The period in which a revision was written, by the recorder's clock.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct WritePeriod {
     /// The cluster did not have the revision yet.
-    pub(crate) after: Time,
+    pub(crate) after: BackupTime,
     /// The cluster had the revision.
-    pub(crate) by: Time,
+    pub(crate) by: BackupTime,
 }
 
 /// The marks of each readable chain of one history, oldest chain first.
@@ -57,7 +57,7 @@ impl WriteTimes {
         let periods = self.chains.iter().filter_map(|marks| {
             let after = marks.confirmed[..earlier(&marks.confirmed)].last()?;
             let by = marks.reached.get(earlier(&marks.reached))?;
-            Some(WritePeriod { after: Time(after.time), by: Time(by.time) })
+            Some(WritePeriod { after: BackupTime(after.time), by: BackupTime(by.time) })
         });
         periods.min_by_key(|period| period.by.since(period.after))
     }

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use super::output::warn;
-use crate::backup::{Time, split_location};
+use crate::backup::{BackupTime, split_location};
 use crate::text::duration;
 
 pub(crate) const TTL_HINT: &str = "give the TTL in whole seconds, such as 10, 90s, 5m, 12h or 7d";
@@ -22,8 +22,8 @@ pub(crate) fn parse_period(text: &str) -> Result<Duration, humantime::DurationEr
 }
 
 /// Parses a time or an age, and warns about the unit `M`.
-pub(crate) fn parse_time(text: &str) -> Result<Time, String> {
-    Time::parse(text, Time::now()).inspect(|_| warn_about_months(text))
+pub(crate) fn parse_time(text: &str) -> Result<BackupTime, String> {
+    BackupTime::parse(text, BackupTime::now()).inspect(|_| warn_about_months(text))
 }
 
 /// Warns about the unit `M` in an input such as `LOCATION@5M ago`.

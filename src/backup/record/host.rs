@@ -4,13 +4,13 @@ use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
 use tokio::task::JoinError;
 
-use crate::backup::Time;
+use crate::backup::BackupTime;
 
 pub(super) type Work = Box<dyn FnOnce() + Send>;
 
 pub(super) trait Host {
     /// Reads the wall clock. Delays and timeouts use tokio's clock.
-    fn now(&self) -> Time;
+    fn now(&self) -> BackupTime;
 
     /// Runs storage calls without blocking the runtime.
     fn run_blocking(&self, work: Work) -> LocalBoxFuture<'_, ()>;
@@ -19,8 +19,8 @@ pub(super) trait Host {
 pub(super) struct System;
 
 impl Host for System {
-    fn now(&self) -> Time {
-        Time::now()
+    fn now(&self) -> BackupTime {
+        BackupTime::now()
     }
 
     fn run_blocking(&self, work: Work) -> LocalBoxFuture<'_, ()> {

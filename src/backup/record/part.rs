@@ -8,7 +8,7 @@ use prost::encoding::{decode_varint, encode_varint};
 
 use crate::backup::chain::ChangeFile;
 use crate::backup::format::{Header, Mark, Period, State, kind};
-use crate::backup::{Error, Keyring, Time};
+use crate::backup::{BackupTime, Error, Keyring};
 use crate::mvcc::KeyValue;
 
 /// After a longer time between two probes, arrival times are not trusted.
@@ -145,7 +145,7 @@ fn add_mark(state: &mut State, marks: &mut Vec<Mark>, mut mark: Mark) {
     state.time = mark.time;
     if mark.confirmed {
         let from = state.confirmed;
-        mark.catch_up |= Time(mark.time).since(Time(from.time)) > MAX_PROBE_GAP;
+        mark.catch_up |= BackupTime(mark.time).since(BackupTime(from.time)) > MAX_PROBE_GAP;
         state.confirmed = mark;
         if mark.catch_up && mark.revision > from.revision {
             match state.catch_ups.last_mut() {

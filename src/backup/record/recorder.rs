@@ -20,7 +20,7 @@ use crate::backup::chain::Chain;
 use crate::backup::error::BadToken;
 use crate::backup::format::{Header, Writer};
 use crate::backup::storage::{self, Store};
-use crate::backup::{Environment, Error, Keyring, Time};
+use crate::backup::{BackupTime, Environment, Error, Keyring};
 
 pub(super) const MAX_RETRY_DELAY: Duration = Duration::from_secs(5);
 
@@ -121,7 +121,7 @@ impl Recorder {
         self.status.report(&self.settings, self.now())
     }
 
-    pub(super) fn now(&self) -> Time {
+    pub(super) fn now(&self) -> BackupTime {
         self.host.now()
     }
 

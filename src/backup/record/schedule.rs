@@ -8,7 +8,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::settings::Settings;
-use crate::backup::Time;
+use crate::backup::BackupTime;
 use crate::backup::format::{Due, Header, Incident, State, reason};
 use crate::backup::incident::kind;
 
@@ -29,7 +29,7 @@ pub(super) struct Schedule {
     /// The chain's times are in the future.
     is_clock_stepped: bool,
     /// The latest wall-clock time seen.
-    clock: Time,
+    clock: BackupTime,
     pub(super) has_completed: bool,
     retry_delay: Duration,
     retry_at: Option<Instant>,
@@ -43,7 +43,7 @@ impl Schedule {
             is_forced: settings.full,
             is_requested: false,
             is_clock_stepped: false,
-            clock: Time(0),
+            clock: BackupTime(0),
             has_completed: false,
             retry_delay: MIN_RETRY_DELAY,
             retry_at: None,
@@ -58,25 +58,30 @@ impl Schedule {
 
     /// Compares later times with those of the chain that has `state`.
     pub(super) fn set_clock(&mut self, state: &State) {
-        self.clock = Time(state.time);
+        self.clock = BackupTime(state.time);
     }
 
-    pub(super) fn observe_clock(&mut self, now: Time) {
+    pub(super) fn observe_clock(&mut self, now: BackupTime) {
         self.is_clock_stepped |= self.clock.since(now) > MAX_CLOCK_STEP;
         self.clock = self.clock.max(now);
     }
 
     /// Returns whether a snapshot is due, and this process has not taken one yet.
-    pub(super) fn is_due(&self, settings: &Settings, head: &Header, now: Time) -> bool {
+    pub(super) fn is_due(&self, settings: &Settings, head: &Header, now: BackupTime) -> bool {
         !self.has_completed
             && (head.state.due.is_some() || self.other_reason(settings, head, now).is_some())
     }
 
     /// Returns the reason for a snapshot other than an auth change.
-    fn other_reason(&self, settings: &Settings, head: &Header, now: Time) -> Option<&'static str> {
+    fn other_reason(
+        &self,
+        settings: &Settings,
+        head: &Header,
+        now: BackupTime,
+    ) -> Option<&'static str> {
         let due = head.state.due.as_ref().map(|due| &*due.reason);
         let is_old = head.state.row_bytes >= settings.full_size
-            || now.since(Time(head.origin.time)) >= settings.full_interval;
+            || now.since(BackupTime(head.origin.time)) >= settings.full_interval;
         if self.is_clock_stepped {
             Some(reason::CLOCK_STEPPED)
         } else if self.is_requested || due == Some(reason::REQUESTED) {
@@ -93,7 +98,7 @@ impl Schedule {
         settings: &Settings,
         head: &mut Header,
         has_auth_changed: bool,
-        now: Time,
+        now: BackupTime,
     ) -> bool {
         // `--once` takes at most one snapshot, so it ends even if they are always due.
         if settings.once && self.has_completed {
@@ -111,7 +116,9 @@ impl Schedule {
         let wait = if other.is_some() { Duration::ZERO } else { settings.auth_interval };
         let grace = settings.full_interval.clamp(MIN_GRACE, MAX_GRACE).saturating_add(wait);
         let start = due.time;
-        if now.since(Time(start)) <= grace || head.state.incidents.iter().any(Incident::is_open) {
+        if now.since(BackupTime(start)) <= grace
+            || head.state.incidents.iter().any(Incident::is_open)
+        {
             return false;
         }
         head.state.add_incident(Incident {
@@ -128,7 +135,7 @@ impl Schedule {
         &mut self,
         settings: &Settings,
         head: &Header,
-        now: Time,
+        now: BackupTime,
     ) -> Option<&'static str> {
         let due = head.state.due.as_ref()?;
         if !settings.once && self.retry_at.is_some_and(|retry_at| Instant::now() < retry_at) {
@@ -138,7 +145,7 @@ impl Schedule {
         let is_auth_allowed = settings.once
             || self.auth_started.is_none_or(|at| at.elapsed() >= settings.auth_interval)
                 && (head.origin.reason != reason::AUTH_CHANGED
-                    || now.since(Time(head.origin.time)) >= settings.auth_interval);
+                    || now.since(BackupTime(head.origin.time)) >= settings.auth_interval);
         let reason = if due.reason == reason::AUTH_CHANGED && other.is_none() && is_auth_allowed {
             self.auth_started = Some(Instant::now());
             reason::AUTH_CHANGED

@@ -11,7 +11,7 @@ use super::tip::{Patience, Tip};
 use crate::backup::chain::Chain;
 use crate::backup::format::{DISPLACED, Header, Mark, kind};
 use crate::backup::monitor::MAX_READER_SKEW;
-use crate::backup::{Error, Time};
+use crate::backup::{BackupTime, Error};
 use crate::diagnostic::Diagnostic;
 
 /// The number of heads that must confirm an old revision. Three can predate our own read: one
@@ -87,7 +87,7 @@ impl Recorder {
                 if self.settings.once && started.elapsed() > CATCH_UP_TIMEOUT {
                     return Err(Error::Conflict);
                 }
-                let lag = self.now().since(Time(end.state.confirmed.time));
+                let lag = self.now().since(BackupTime(end.state.confirmed.time));
                 self.status.stored(&end, lag.saturating_sub(MAX_READER_SKEW));
             } else if changed.elapsed() >= limit {
                 return Ok(None);

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use super::settings::Settings;
 use crate::backup::format::Header;
 use crate::backup::incident::kind;
-use crate::backup::{Error, IncidentSummary, Time};
+use crate::backup::{BackupTime, Error, IncidentSummary};
 use crate::diagnostic::Diagnostic;
 
 /// The backup may be this far behind, plus three intervals, before the recorder is unhealthy.
@@ -55,7 +55,7 @@ impl Failure {
 #[derive(Debug, serde::Serialize)]
 pub(crate) struct Report {
     #[serde(skip)]
-    pub(crate) time: Time,
+    pub(crate) time: BackupTime,
     pub(crate) role: Role,
     pub(crate) endpoint: Option<String>,
     #[serde(flatten)]
@@ -89,8 +89,8 @@ pub(crate) struct Stored {
     pub(crate) recipients_digest: Option<String>,
     pub(crate) revision: i64,
     /// When the backup was last known to have every revision.
-    pub(crate) current_at: Time,
-    pub(crate) snapshot_at: Time,
+    pub(crate) current_at: BackupTime,
+    pub(crate) snapshot_at: BackupTime,
     pub(crate) incidents: Vec<IncidentSummary>,
     #[serde(skip)]
     pub(crate) gaps: u64,
@@ -223,7 +223,7 @@ impl Status {
         self.facts().last_prune = Some(Ok(()));
     }
 
-    pub(super) fn report(&self, settings: &Settings, now: Time) -> Report {
+    pub(super) fn report(&self, settings: &Settings, now: BackupTime) -> Report {
         let facts = self.facts();
         let writer = facts.head.as_ref().and_then(|head| head.state.writer);
         let interval = writer.map_or(settings.interval, |it| it.interval().max(settings.interval));
@@ -284,8 +284,8 @@ fn summarize(head: &Header) -> Stored {
         cluster_id: format!("{:x}", head.origin.cluster_id),
         recipients_digest: head.origin.recipients_digest(),
         revision: head.state.revision,
-        current_at: Time(head.state.confirmed.time),
-        snapshot_at: Time(head.origin.time),
+        current_at: BackupTime(head.state.confirmed.time),
+        snapshot_at: BackupTime(head.origin.time),
         gaps: count(kind::GAP),
         history_changes: count(kind::HISTORY_CHANGED),
         is_snapshot_overdue: incidents.iter().any(|incident| incident.end.is_none()),

@@ -18,7 +18,7 @@ use super::writes::has_conditional_writes;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Header, reason};
 use crate::backup::monitor::{MAX_READER_SKEW, displacement};
-use crate::backup::{Backup, Error, Time};
+use crate::backup::{Backup, BackupTime, Error};
 use crate::diagnostic::Diagnostic;
 
 /// A compaction can overtake a writer of the same cluster, but not this many times in a row.
@@ -213,7 +213,8 @@ impl<C: Cluster> Survey<'_, C> {
     ) -> Result<Decision<C::Member>, Error> {
         let recorder = self.recorder;
         // A writer that drains its spool stores old revisions, but it does not call them current.
-        let is_current = recorder.now().since(Time(end.state.confirmed.time)) < MAX_READER_SKEW;
+        let is_current =
+            recorder.now().since(BackupTime(end.state.confirmed.time)) < MAX_READER_SKEW;
         let overtaken = &self.memory.overtaken_surveys;
         overtaken.set(if is_current && verdict.is_compacted() { overtaken.get() + 1 } else { 0 });
         #[cfg(test)]

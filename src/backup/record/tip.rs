@@ -7,7 +7,7 @@ use tokio::time::{Instant, sleep};
 use super::recorder::Recorder;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Header, Writer};
-use crate::backup::{Backup, Error, Time};
+use crate::backup::{Backup, BackupTime, Error};
 
 /// The interval of a writer that did not record its own.
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(5);
@@ -85,7 +85,7 @@ impl Recorder {
         patience: Patience,
     ) -> Result<bool, Error> {
         let Some(limit) = self.silence_limit(end) else { return Ok(false) };
-        let age = self.now().since(Time(end.state.time));
+        let age = self.now().since(BackupTime(end.state.time));
         let wait = match patience {
             Patience::Short => limit.saturating_sub(age).min(MAX_SHORT_WAIT),
             Patience::Full => limit.saturating_sub(age.saturating_sub(MAX_TAKEOVER_SKEW)),

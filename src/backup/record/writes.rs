@@ -19,7 +19,7 @@ use crate::backup::format::{
     Encryption, HEAD, Header, LATEST, chain_number, changes_name, decode, kind,
 };
 use crate::backup::storage::Store;
-use crate::backup::{Error, Time};
+use crate::backup::{BackupTime, Error};
 
 pub(super) const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// A request for a small file that takes this long is logged.
@@ -193,7 +193,7 @@ impl Recorder {
 
     fn mark_stored(&self, head: &Header) {
         self.volume.lost_at.take();
-        self.status.stored(head, self.now().since(Time(head.state.confirmed.time)));
+        self.status.stored(head, self.now().since(BackupTime(head.state.confirmed.time)));
     }
 }
 

@@ -7,7 +7,7 @@ use super::compact;
 use super::database::{self, Request};
 use super::leases::FALLBACK_TTL;
 use crate::backup::format::reason;
-use crate::backup::{Backup, Error, Keyring, OnProgress, Target, Time};
+use crate::backup::{Backup, BackupTime, Error, Keyring, OnProgress, Target};
 use crate::bolt::trailer;
 use crate::diagnostic::Diagnostic;
 use crate::disk::{self, AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
@@ -30,7 +30,7 @@ pub(crate) struct Restored {
     pub(crate) revision: i64,
     pub(crate) chain: String,
     /// When the backup first saw the revision.
-    pub(crate) time: Option<Time>,
+    pub(crate) time: Option<BackupTime>,
     /// The cluster may have had a later revision at the requested time.
     imprecise: bool,
     pub(crate) changes: u64,
@@ -97,7 +97,7 @@ impl Backup {
                  roles and leases of {}",
                 point.revision,
                 origin.revision,
-                Time(origin.time)
+                BackupTime(origin.time)
             ));
         }
         let compacted = replayed.estimate.as_ref().map(|estimate| estimate.compacted(length));
@@ -129,15 +129,15 @@ impl Backup {
         {
             warnings.push(format!(
                 "users or roles changed by {}, but the result has those of {}",
-                Time(due.time),
-                Time(chain.head()?.origin.time)
+                BackupTime(due.time),
+                BackupTime(chain.head()?.origin.time)
             ));
         }
         warnings.extend(self.history_warning(target, selection.index, selection.point.revision));
         Ok(Restored {
             revision: selection.point.revision,
             chain: chain.name.clone(),
-            time: replayed.time.map(Time),
+            time: replayed.time.map(BackupTime),
             imprecise,
             changes: replayed.changes,
             leases: replayed.leases,
@@ -190,7 +190,7 @@ impl Backup {
                     return Some(format!(
                         "this revision is from before the cluster was restored or replaced, which \
                          the backup noticed at {}",
-                        Time(change.time)
+                        BackupTime(change.time)
                     ));
                 }
                 // A restore with --mark-compacted looks like a compaction.
@@ -210,7 +210,7 @@ impl Backup {
                 Some(format!(
                     "the cluster was restored or replaced after {}; {} has its earlier data, up to \
                      revision {}",
-                    Time(other.state.time),
+                    BackupTime(other.state.time),
                     other.origin.name,
                     other.state.revision
                 ))

@@ -5,7 +5,7 @@ use std::mem::take;
 
 use prost::Message;
 
-use crate::backup::Time;
+use crate::backup::BackupTime;
 use crate::backup::format::{Hash, Header, Mark, State};
 use crate::backup::record::part::Part;
 use crate::pb::mvccpb::KeyValue;
@@ -47,7 +47,7 @@ impl Batch {
     }
 
     /// Records that all rows so far had arrived by `time`.
-    pub(super) fn add_arrival(&mut self, time: Time) {
+    pub(super) fn add_arrival(&mut self, time: BackupTime) {
         self.release_probes();
         let marked = self.marks.last().map_or(self.passed_on.revision, |mark| mark.revision);
         // A waiting probe already gives these revisions an earlier time.
@@ -141,7 +141,7 @@ mod tests {
 
     fn receive(batch: &mut Batch, seconds: i64, mod_revision: i64) {
         batch.add_row(&KeyValue { mod_revision, ..Default::default() });
-        batch.add_arrival(Time(seconds * 1_000_000));
+        batch.add_arrival(BackupTime(seconds * 1_000_000));
     }
 
     fn seal(batch: &mut Batch, head: &Header) -> Sealed {

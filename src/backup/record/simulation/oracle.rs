@@ -14,7 +14,7 @@ use crate::backup::record::compare::all_keys;
 use crate::backup::record::host::Host;
 use crate::backup::restore::with_replay;
 use crate::backup::storage::Store;
-use crate::backup::{Backup, Error, Listing, Target, Time};
+use crate::backup::{Backup, BackupTime, Error, Listing, Target};
 use crate::inspect::{self, Database};
 use crate::pb::mvccpb::KeyValue;
 
@@ -44,7 +44,7 @@ fn list_with_max_age(run: &Run) -> Listing {
 }
 
 /// Returns whether production is recorded again, or is known to have lost the location.
-pub(super) fn has_settled(run: &Run, healed: Time) -> bool {
+pub(super) fn has_settled(run: &Run, healed: BackupTime) -> bool {
     let active = run.own_reports().filter(|report| report.role == Role::Active);
     let Some(stored) = active.filter_map(|it| it.stored).find(|it| it.current_at > healed) else {
         return run.host.now().since(healed) > Duration::from_secs(60)
@@ -61,7 +61,7 @@ pub(super) fn has_settled(run: &Run, healed: Time) -> bool {
 pub(super) fn check_once(
     store: &Arc<dyn Store>,
     revision: i64,
-    snapshot_since: Time,
+    snapshot_since: BackupTime,
 ) -> Result<(), String> {
     let listing = Backup::load(store).unwrap().list().unwrap();
     let mut ranges = listing.chains.iter().flat_map(|chain| &chain.restorable);
@@ -173,7 +173,7 @@ fn check_auth_spacing(backup: &Backup) -> Result<(), String> {
     let origins = backup.chains.iter().flat_map(|chain| &chain.head).map(|head| &head.origin);
     let origins: Vec<_> = origins.collect();
     for pair in origins.windows(2) {
-        let is_close = Time(pair[1].time).since(Time(pair[0].time)) < AUTH_INTERVAL;
+        let is_close = BackupTime(pair[1].time).since(BackupTime(pair[0].time)) < AUTH_INTERVAL;
         let is_auth = pair.iter().all(|origin| origin.reason == reason::AUTH_CHANGED);
         ensure!(!(is_auth && is_close), "{} follows too soon", pair[1].name);
     }

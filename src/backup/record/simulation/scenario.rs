@@ -21,7 +21,7 @@ use crate::backup::record::host::Host;
 use crate::backup::record::{
     FILE_SIZE, Observer, OnHistoryChange, Recorder, Report, Role, Settings,
 };
-use crate::backup::{Keyring, Time};
+use crate::backup::{BackupTime, Keyring};
 
 pub(super) const AUTH_INTERVAL: Duration = Duration::from_secs(20);
 /// The seconds in which faults happen, and the most that the recorders then get to recover.
@@ -86,7 +86,7 @@ pub(super) struct Run {
     /// Production's recorders come first.
     pub(super) services: Vec<Service>,
     /// When each of production's revisions was acknowledged, from revision 2 on.
-    pub(super) acknowledged: Vec<Time>,
+    pub(super) acknowledged: Vec<BackupTime>,
     /// Production's revision when the backup first existed.
     pub(super) first_revision: i64,
     pub(super) world: Rc<World>,
@@ -308,7 +308,7 @@ impl Run {
         let store = self.host.store.clone();
         let revision =
             if self.faults.can_change_history() { 0 } else { self.production().revision() };
-        let snapshot_since = if full { self.host.now() } else { Time(0) };
+        let snapshot_since = if full { self.host.now() } else { BackupTime(0) };
         spawn_local(async move {
             let result = recorder.record(cluster, stop.boxed_local()).await;
             log.note(&format!("exits: {result:?}"));

@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep};
 use crate::backup::format::{LATEST, is_snapshot};
 use crate::backup::record::host::{Host, Work};
 use crate::backup::storage::{Download, Store};
-use crate::backup::{Error, Time};
+use crate::backup::{BackupTime, Error};
 
 pub(super) struct Bucket {
     pub(super) files: BTreeMap<String, Vec<u8>>,
@@ -188,9 +188,9 @@ pub(super) struct FakeHost {
 }
 
 impl Host for FakeHost {
-    fn now(&self) -> Time {
+    fn now(&self) -> BackupTime {
         const EPOCH: i64 = 1_700_000_000_000_000;
-        Time(EPOCH + i64::try_from(self.started.elapsed().as_micros()).unwrap())
+        BackupTime(EPOCH + i64::try_from(self.started.elapsed().as_micros()).unwrap())
     }
 
     fn run_blocking(&self, work: Work) -> LocalBoxFuture<'_, ()> {

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 use std::time::Duration;
 
 use super::command::{SourceArgs, VerifyArgs, keyring, with_progress};
-use crate::backup::{Listing, Time};
+use crate::backup::{BackupTime, Listing};
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::{escape_controls, humanize};
 use crate::cmd::period::parse_period;
@@ -36,7 +36,7 @@ pub(super) fn list(
     }
     let is_brief = args.max_age.is_some();
     let backup = if is_brief { args.source.open_newest()? } else { args.source.open()? };
-    let now = Time::now();
+    let now = BackupTime::now();
     let list = |_: &dyn Fn(u64, u64)| if is_brief { backup.list_briefly() } else { backup.list() };
     let mut listing = with_progress(context, "listing", list)?;
     if args.strict {

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::time::Duration;
 
 use super::command::{open, with_progress};
-use crate::backup::{Retention, Time};
+use crate::backup::{BackupTime, Retention};
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::humanize;
 use crate::cmd::period::parse_period;
@@ -37,7 +37,7 @@ pub(super) fn run(
     if args.keep.is_none() && args.keep_for.is_none() {
         return Err(Error::usage("say what to keep, with --keep or --keep-for"));
     }
-    let now = Time::now();
+    let now = BackupTime::now();
     let retention = Retention {
         chains: args.keep.unwrap_or(1).try_into().unwrap_or(usize::MAX),
         since: args.keep_for.map(|age| now.minus(age)),
