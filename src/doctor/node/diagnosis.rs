@@ -6,20 +6,18 @@ use std::path::Path;
 
 use serde::Serialize;
 
-use super::directories::{find_wal, locate_data, read_data};
+use super::directories::{Directories, find_wal, locate_data, read_data};
 use super::findings::Findings;
 use super::log::{Log, on};
 use super::member::Member;
 use super::procfs::Process;
 use super::{
-    Answer, ClusterSummary, Reply, Request, answer, certificates, failure, flags, host, identity,
-    listeners, membership, peers, pod, presence, process, runtime, slowness, supervisor,
-    unexplained,
+    Answer, ClusterSummary, Request, answer, certificates, failure, flags, host, identity,
+    listeners, membership, peers, pod, process, runtime, slowness, supervisor, unexplained,
 };
 use crate::causes::{CauseId, Group};
 use crate::deployment::{Installer, NEXT_VERSION_FLAG, Settings};
 use crate::doctor::data::diagnosis::assess;
-use crate::doctor::data::process::observe;
 use crate::doctor::repair::{Effect, Kind, Presence, Procedure, Repair, check};
 use crate::doctor::{Diagnosis, Finding, Start};
 use crate::inspect::Opening;
@@ -83,54 +81,12 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         ..Findings::default()
     };
     let directories = locate_data(node, &mut found);
-    let mut subject = directories
-        .as_ref()
-        .map_err(String::clone)
-        .and_then(|(data, wal)| read_data(node, data, wal.as_deref()));
-    let seen = match &subject {
-        Ok(Some(subject)) => subject.state.clone(),
-        _ => observe(directories.as_ref().ok().map(|(data, _)| data.as_path()), None),
+    let mut data = match &directories {
+        Ok(directories) => read_data(node, &directories.data, directories.wal.as_deref()),
+        Err(reason) => Err(reason.clone()),
     };
-    let state = presence::refine(seen.clone(), node);
-    let runs_without_file =
-        seen.has_lost_file && (seen.runs() || seen.id != 0 && state.presence == Presence::Answers);
-    if let Ok(Some(subject)) = &mut subject {
-        subject.state = state.clone();
-        subject.snapshot_senders = presence::snapshot_senders(node);
-    }
-    found.skipped.extend(subject.as_ref().err().map(|reason| format!("the data: {reason}")));
-    let is_empty =
-        subject.as_ref().is_ok_and(|it| it.as_ref().is_none_or(|it| it.evidence.is_empty()));
-    let subject = subject.as_ref().ok().and_then(Option::as_ref);
-    let evidence = subject.map(|subject| &subject.evidence);
-    let name = settings.text("name").or_else(|| evidence?.own_facts.name.as_deref());
-    let name = name.filter(|name| !name.is_empty()).unwrap_or("this member");
     let directories = directories.as_ref().ok();
-    let reply = node.answer.map(|it| &it.reply);
-    let is_known_by_answer =
-        subject.is_none() && !is_empty && matches!(reply, Some(Reply::Status { .. }));
-    let is_up = is_known_by_answer
-        || runs_without_file
-        || evidence.is_some_and(|it| it.report.live)
-        || runtime::is_up(settings, node.now);
-    let member = Member {
-        name,
-        settings,
-        data_dir: directories.map(|(data, _)| data.as_path()),
-        wal_dir: directories
-            .map(|(data, wal)| wal.clone().unwrap_or_else(|| data.join("member/wal"))),
-        subject,
-        is_empty,
-        log: node.log.and_then(|report| Log::of(report, name, evidence, is_up, reply, node.now)),
-        now: node.now,
-        is_known_by_answer,
-        runs_without_file,
-        state,
-        lock_holder: process::find(settings, subject, &mut found),
-    };
-    if node.log.is_some() && member.log.is_none() {
-        found.skipped.push(format!("the log: its records are not from {name}"));
-    }
+    let member = Member::new(node, directories, &mut data, &mut found);
 
     let exact = node.version.or(settings.version);
     let stored = member.data().and_then(|data| data.required_version());
@@ -138,7 +94,9 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         .or_else(|| logged_version(&member, stored).filter(|_| !settings.is_ekd))
         .or_else(|| settings.has_argument(NEXT_VERSION_FLAG).then_some(EtcdVersion::new(3, 4)));
     let mut diagnosis = diagnose_data(&member, version);
-    if let Some((data, Some(wal))) = directories.filter(|_| diagnosis.damaged) {
+    if diagnosis.damaged
+        && let Some(Directories { data, wal: Some(wal) }) = directories
+    {
         diagnosis.steps.splice(0..0, find_wal(data, wal));
     }
     pod::check(&member, &mut found);
@@ -151,9 +109,9 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     if let Some(log) = &member.log {
         check_log(&member, log, &mut diagnosis, &mut found);
     }
-    if is_empty && !found.faults.iter().any(|fault| fault.is_logged_in(Group::Data)) {
+    if member.is_empty && !found.faults.iter().any(|fault| fault.is_logged_in(Group::Data)) {
         membership::check_empty(&member, &mut found);
-    } else if !is_empty && !diagnosis.damaged {
+    } else if !member.is_empty && !diagnosis.damaged {
         membership::check_replaced(&member, &mut found);
     }
     process::check_lock(&member, &mut found);

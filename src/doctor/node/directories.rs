@@ -13,11 +13,20 @@ use crate::doctor::data::subject::{Subject, adjacent_wal};
 use crate::doctor::repair::Procedure;
 use crate::recovery::Input;
 
-/// Returns the data directory, and the WAL directory if it is elsewhere.
-pub(super) fn locate_data(
-    node: &Node<'_>,
-    found: &mut Findings,
-) -> Result<(PathBuf, Option<PathBuf>), String> {
+pub(super) struct Directories {
+    pub(super) data: PathBuf,
+    /// `None` if the WAL is at its usual place in `data`.
+    pub(super) wal: Option<PathBuf>,
+}
+
+impl Directories {
+    pub(super) fn wal_dir(&self) -> PathBuf {
+        self.wal.clone().unwrap_or_else(|| self.data.join(layout::WAL))
+    }
+}
+
+/// The error says why a directory is unknown.
+pub(super) fn locate_data(node: &Node<'_>, found: &mut Findings) -> Result<Directories, String> {
     let settings = node.settings;
     let data = match node.data_dir {
         Some(path) => path.to_owned(),
@@ -66,7 +75,7 @@ pub(super) fn locate_data(
             }
         }
     };
-    Ok((data, Some(wal).filter(|wal| *wal != usual)))
+    Ok(Directories { data, wal: Some(wal).filter(|wal| *wal != usual) })
 }
 
 /// Returns what to rule out before a member with a separate WAL directory counts as damaged.

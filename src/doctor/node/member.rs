@@ -3,15 +3,19 @@
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
+use super::directories::Directories;
+use super::findings::Findings;
 use super::log::Log;
 use super::procfs::Process;
+use super::{Node, Reply, presence, process, runtime};
 use crate::causes::CauseId;
 use crate::data_dir::layout;
 use crate::deployment::Settings;
 use crate::doctor::data::connection::Connection;
 use crate::doctor::data::evidence::Evidence;
+use crate::doctor::data::process::observe;
 use crate::doctor::data::subject::Subject;
-use crate::doctor::repair::{self, Identity, find_site};
+use crate::doctor::repair::{self, Identity, Presence, find_site};
 use crate::excerpt::Url;
 use crate::server_log::Time;
 
@@ -35,7 +39,73 @@ pub(super) struct Member<'a> {
     pub(super) state: repair::MemberState,
 }
 
-impl Member<'_> {
+impl<'a> Member<'a> {
+    /// Combines the data with the log, the answer and the process. Records in `found` what is unknown.
+    ///
+    /// `data` is `Ok(None)` if etcd has created no files, and otherwise has the files or the reason
+    /// why they cannot be read.
+    pub(super) fn new<'s: 'a>(
+        node: &Node<'a>,
+        directories: Option<&'a Directories>,
+        data: &'a mut Result<Option<Subject<'s>>, String>,
+        found: &mut Findings,
+    ) -> Self {
+        let settings = node.settings;
+        let data_dir = directories.map(|directories| directories.data.as_path());
+        let seen = match data {
+            Ok(Some(subject)) => subject.state.clone(),
+            _ => observe(data_dir, None),
+        };
+        let state = presence::refine(seen.clone(), node);
+        // `/proc` can hide the process. Its answer under the ID in the WAL then shows that it runs.
+        let answers_as_owner = seen.id != 0 && state.presence == Presence::Answers;
+        let runs_without_file = seen.has_lost_file && (seen.runs() || answers_as_owner);
+
+        let (subject, is_empty) = match data {
+            Ok(Some(subject)) => {
+                subject.state = state.clone();
+                subject.snapshot_senders = presence::snapshot_senders(node);
+                let subject: &'a Subject<'a> = subject;
+                (Some(subject), subject.evidence.is_empty())
+            }
+            Ok(None) => (None, true),
+            Err(reason) => {
+                found.skipped.push(format!("the data: {reason}"));
+                (None, false)
+            }
+        };
+        let evidence = subject.map(|subject| &subject.evidence);
+        let name = settings.text("name").or_else(|| evidence?.own_facts.name.as_deref());
+        let name = name.filter(|name| !name.is_empty()).unwrap_or("this member");
+
+        let reply = node.answer.map(|answer| &answer.reply);
+        let is_known_by_answer =
+            subject.is_none() && !is_empty && matches!(reply, Some(Reply::Status { .. }));
+        let is_up = is_known_by_answer
+            || runs_without_file
+            || evidence.is_some_and(|evidence| evidence.report.live)
+            || runtime::is_up(settings, node.now);
+        let log = node.log.and_then(|log| Log::of(log, name, evidence, is_up, reply, node.now));
+        let lock_holder = process::find(settings, subject, found);
+        if node.log.is_some() && log.is_none() {
+            found.skipped.push(format!("the log: its records are not from {name}"));
+        }
+        Self {
+            name,
+            settings,
+            data_dir,
+            wal_dir: directories.map(Directories::wal_dir),
+            subject,
+            is_empty,
+            log,
+            now: node.now,
+            is_known_by_answer,
+            runs_without_file,
+            lock_holder,
+            state,
+        }
+    }
+
     /// Returns the evidence of a directory that holds data.
     pub(super) fn data(&self) -> Option<&Evidence> {
         self.subject.map(|subject| &subject.evidence).filter(|_| !self.is_empty)
