@@ -190,7 +190,24 @@ fn hide_commands(text: &str) -> String {
         Some((start, end)) => (start, format!(": {end}")),
         None => (text, String::new()),
     };
-    hide(&*COMMANDS, start.to_owned()) + &hide(&*COMMANDS, end)
+    hide_arguments(start) + &hide_arguments(&end)
+}
+
+/// Keeps the name of a flag that the runtime took for the program. etcd's flags can have one dash,
+/// and [`COMMANDS`] would take `-name` for `-n` with a value.
+fn hide_arguments(text: &str) -> String {
+    static PROGRAM: LazyLock<Regex> =
+        LazyLock::new(|| compile(r#"(?:exec: "|executable file `)-[a-z][a-z-]+["`= ]"#));
+    let is_in_command = |at: usize| COMMANDS.iter().any(|command| command.is_match(&text[..=at]));
+    let Some(program) = PROGRAM.find(text).filter(|program| !is_in_command(program.start())) else {
+        return hide(&*COMMANDS, text.to_owned());
+    };
+    let (kept, rest) = text.split_at(program.end());
+    if kept.ends_with(['=', ' ']) {
+        format!("{kept}[hidden]")
+    } else {
+        kept.to_owned() + &hide(&*COMMANDS, rest.to_owned())
+    }
 }
 
 fn hide_values(text: String) -> String {
@@ -308,6 +325,26 @@ mod tests {
             (Origin::Known, "a\u{1b}[2J\nb", r"a\u{1b}[2J"),
         ] {
             assert_eq!(&*Excerpt::new(text, origin), expected);
+        }
+    }
+
+    #[test]
+    fn flag_in_place_of_the_program_keeps_its_name() {
+        let redact = |program: &str| {
+            let text = format!("exec: {program}: executable file not found in $PATH: unknown");
+            let excerpt = Excerpt::new(&text, Origin::Runtime);
+            excerpt["exec: ".len()..].split(": executable").next().unwrap().to_owned()
+        };
+        for (program, expected) in [
+            (r#""-name""#, r#""-name""#),
+            (r#""-data-dir""#, r#""-data-dir""#),
+            (r#""-name=canary""#, r#""-name=[hidden]"#),
+            (r#""-name canary""#, r#""-name [hidden]"#),
+            (r#""-name" -pcanary"#, r#""-name" -p[hidden]"#),
+            (r#""tool -pcanary""#, r#""tool -p[hidden]"#),
+            (r#""sudo exec: "-canary"""#, r#""sudo [hidden]"#),
+        ] {
+            assert_eq!(redact(program), expected);
         }
     }
 
