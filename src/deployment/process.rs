@@ -3,11 +3,14 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::ErrorKind;
+use std::net::{IpAddr, SocketAddr};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::error::unreadable;
 use super::{Error, Root};
+use crate::client::Endpoint;
+use crate::excerpt::Url;
 use crate::os::procfs::{self, command_line, entry, mounts};
 
 /// The files below these directories go away with a process, its unit or its Pod.
@@ -52,6 +55,23 @@ impl Process {
     pub(super) fn variables(&self) -> Result<BTreeMap<String, String>, Error> {
         procfs::environment(self.pid)
             .map_err(|error| unreadable(&entry(self.pid, "environ"), error))
+    }
+
+    /// Returns whether the process has TCP listeners, and none of them can be at `url`.
+    pub(crate) fn listens_elsewhere(&self, url: &Url) -> bool {
+        let files = procfs::open_files(self.pid.into());
+        let mut listeners = procfs::tcp_sockets(self.pid.into());
+        listeners.retain(|socket| {
+            let name = PathBuf::from(format!("socket:[{}]", socket.inode));
+            socket.is_listening && files.contains(&name)
+        });
+        let endpoint = Endpoint::of(url);
+        let wanted = endpoint.name.parse::<IpAddr>().ok().filter(|ip| !ip.is_unspecified());
+        let may_serve = |bound: SocketAddr| {
+            Some(bound.port()) == endpoint.port()
+                && (bound.ip().is_unspecified() || wanted.is_none_or(|ip| ip == bound.ip()))
+        };
+        !listeners.is_empty() && !listeners.iter().any(|socket| may_serve(socket.local))
     }
 
     /// Translates an absolute path of the process into one that works while the process runs.

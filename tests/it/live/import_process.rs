@@ -66,6 +66,10 @@ fn pid_selects_one_of_several_servers_with_mutual_tls() {
     }
     run("sed -i 's/\"file\"/\"other\"/' file/etcd.yaml").ok();
     import(2, "").exits(1).warns("leads to another etcd");
+    // The file now describes another server in full.
+    let other = format!("s|{}|{}|g; s/other/flags/", servers[2].endpoint, servers[0].endpoint);
+    run(&format!("sed -i '{other}' file/etcd.yaml")).ok();
+    import(2, "").exits(1).warns("does not listen on");
     run("rm file/etcd.yaml; mv flags/key moved").ok();
     import(2, "").exits(1).warns("cannot read the configuration");
     import(0, "").exits(1).warns("--cert and --key");

@@ -57,6 +57,7 @@ pub(super) fn import(
         write_note(format_args!("skipped {other}"));
     }
     if is_guessed {
+        check_listeners(&settings)?;
         cluster.endpoints.push(endpoint(&settings));
     }
     let is_plaintext = match &cluster.endpoints[..] {
@@ -90,6 +91,21 @@ pub(super) fn import(
     let name =
         settings.installer.map(Installer::name).or(settings.workload.as_ref().map(|it| it.name()));
     Ok((name.unwrap_or("etcd").to_owned(), cluster))
+}
+
+/// A config file can have changed since the process read it, and describe another etcd by now.
+fn check_listeners(settings: &Settings) -> Result<(), Error> {
+    let Some(process) = &settings.process else { return Ok(()) };
+    // An advertised URL can lead to the process through a proxy, so only its listeners count.
+    let listeners = settings.urls("listen-client-urls");
+    let mut tcp = listeners.iter().filter(|url| url.is_http() || url.is_https());
+    let Some(url) = tcp.find(|url| process.listens_elsewhere(url)) else { return Ok(()) };
+    Err(Error::new(format!(
+        "process {} does not listen on {}, which its configuration names",
+        process.pid,
+        url.address()
+    ))
+    .hint("if its config file has changed since its start, pass its address with --endpoints"))
 }
 
 /// Describes a running etcd without its arguments, which can hold passwords.
