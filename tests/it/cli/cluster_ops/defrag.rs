@@ -56,3 +56,24 @@ fn alarm_is_cleared_only_when_there_is_room() {
     assert!(!has_history() && !has_alarm());
     run("ekctl put k v").ok();
 }
+
+#[test]
+fn rolling_defragmentation_waits_for_a_backup() {
+    let home = tempfile::tempdir().unwrap();
+    let server = start(home.path(), &[]);
+    // The backup stalls, because it is larger than the buffers of a socket that nobody reads.
+    let script = r#"
+        for key in {1..12}; do head -c 1000000 /dev/zero | ekctl put $key >/dev/null; done
+        exec 7<>/dev/tcp/127.0.0.1/${ETCDCTL_ENDPOINTS##*:}
+        printf 'POST /v3/maintenance/snapshot HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{}' >&7
+        line=
+        until [[ $line == *blob* ]]; do read -rn 200 line <&7 || exit; done
+        ekctl defrag --if 'size>1' --command-timeout 1m >output 2>&1 7>&- &
+        until [ -s output ]; do sleep 0.05; done
+        exec 7>&-
+        wait $! && cat output"#;
+    let output = run(home.path(), &server.endpoint, script).ok();
+    let waits =
+        output.lines().next().unwrap().ends_with("is sending a backup; waiting for it to end");
+    assert!(waits && output.contains("\nFinished defragmenting"), "{output}");
+}
