@@ -10,6 +10,7 @@ use crate::disk::{OnDisk, Storage as _};
 use crate::excerpt::{Url, is_key_data};
 use crate::inspect::MemberFacts;
 use crate::release::EtcdVersion;
+use crate::server_config::file_keys::Mismatch;
 use crate::server_config::image::default_data_dir;
 use crate::text::initial_cluster;
 
@@ -90,6 +91,8 @@ pub(crate) enum Rejection {
     TooNew(&'static str),
     /// `peer-transport-security` has no keys, which etcd rejects since 3.6.
     EmptyPeerSection,
+    /// A value in the config file has the wrong YAML type.
+    WrongType(Mismatch),
     Conflict {
         flag: String,
         variable: String,

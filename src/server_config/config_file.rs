@@ -1,7 +1,8 @@
 //! Reads flags from the YAML or JSON file named by `--config-file`.
 //!
 //! Keys are flag names in any case, except those in [`NESTED_KEYS`]. An unknown key causes a warning,
-//! or an error if ignoring it would drop an access list.
+//! or an error if ignoring it would drop an access list. A value that only `ekd` can decode causes
+//! a warning too.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +11,7 @@ use serde_saphyr::{DuplicateKeyPolicy, Spanned};
 
 use super::access_lists::{ACCESS_LISTS, ALLOWED_CN, ALLOWED_HOSTNAME, holds_lost_list, is_lost};
 use super::legacy::{self, Legacy};
-use super::{FLAGS, Flag, Kind, Support, Values, closest, flag};
+use super::{FLAGS, Flag, Kind, Support, Values, closest, file_keys, flag};
 use crate::go;
 use crate::go::flags::quoted;
 
@@ -45,7 +46,7 @@ const NESTED_KEYS: [(&str, &str); 26] = [
     ("ClientTLSInfo.AllowedHostname", ALLOWED_HOSTNAME),
 ];
 
-/// Flags that etcd does not read from a file. Its sample file gives the first an invalid value.
+/// Flags that have no effect in a file. etcd's sample file gives the first an invalid value.
 const FLAG_ONLY: [&str; 4] =
     ["discovery-fallback", "raft-read-timeout", "raft-write-timeout", "v2-deprecation"];
 
@@ -60,13 +61,18 @@ pub(crate) fn etcd_settings(document: &Value) -> Vec<(&'static Flag, &Value)> {
         !matches!(flag.support, Support::Own | Support::Obsolete) && !FLAG_ONLY.contains(&flag.name)
     });
     let setting = |flag: &'static Flag| {
-        let mut path = nested_key(flag.name).unwrap_or(flag.name).split('.');
-        let value = path.try_fold(document, |section, name| {
+        let key = etcd_key(flag);
+        let value = key.split('.').try_fold(document, |section, name| {
             Some(section.as_object()?.iter().rfind(|(key, _)| key.eq_ignore_ascii_case(name))?.1)
         })?;
-        (!value.is_null()).then_some((flag, value))
+        (!value.is_null() && file_keys::is_read(key)).then_some((flag, value))
     };
     flags.filter_map(setting).collect()
+}
+
+/// Returns the key under which etcd would read a flag, after the names of its sections.
+pub(crate) fn etcd_key(flag: &Flag) -> &'static str {
+    nested_key(flag.name).unwrap_or(flag.name)
 }
 
 fn yaml<T: serde::de::DeserializeOwned>(
@@ -104,6 +110,10 @@ pub(crate) fn parse(name: &str, text: &str) -> Result<Values, String> {
     let spans = yaml(text, DuplicateKeyPolicy::LastWins).unwrap_or_default();
     let mut reader = Reader { name, spans, ..Reader::default() };
     reader.section("", &root)?;
+    for mismatch in file_keys::mismatches(&Value::Object(root)) {
+        let source = reader.source(&mismatch.key);
+        reader.values.warn(format!("{source} {}", mismatch.explain()));
+    }
     let Reader { mut values, unknown, .. } = reader;
     if let Some(UnknownKey { source, hint, .. }) =
         unknown.iter().find(|it| holds_lost_list(&values, &it.key, &it.value))
@@ -160,11 +170,16 @@ impl Reader<'_> {
             .try_for_each(|(key, value)| self.entry(&format!("{prefix}{key}"), value))
     }
 
-    fn entry(&mut self, key: &str, value: &Value) -> Result<(), String> {
-        let source = match self.spans.get(key) {
+    /// Names a key with its file, and with its line if it is at the top level.
+    fn source(&self, key: &str) -> String {
+        match self.spans.get(key) {
             Some(span) => format!("{}:{}: {key}", self.name, span.referenced.line()),
             None => format!("{}: {key}", self.name),
-        };
+        }
+    }
+
+    fn entry(&mut self, key: &str, value: &Value) -> Result<(), String> {
+        let source = self.source(key);
         let (key, prefix) = (key.to_lowercase(), key.to_lowercase() + ".");
         if NESTED_KEYS.iter().any(|(nested, _)| nested.to_lowercase().starts_with(&prefix)) {
             let invalid = || format!("{source} must be a section with keys, found {value}");
@@ -321,7 +336,7 @@ pub(crate) fn flag_text(kind: Kind, value: &Value) -> Option<String> {
 }
 
 /// Accepts an integer that is written as a float, such as `1e9`.
-fn integer(number: &Number) -> Option<String> {
+pub(super) fn integer(number: &Number) -> Option<String> {
     if number.is_i64() || number.is_u64() {
         return Some(number.to_string());
     }

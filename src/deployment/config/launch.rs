@@ -13,11 +13,11 @@ use crate::deployment::command_line::{Argument, CommandLine};
 use crate::deployment::error::unreadable;
 use crate::deployment::{Error, NEXT_VERSION_FLAG, Rejection, Settings, UNKNOWN};
 use crate::go;
-use crate::server_config::config_file::{etcd_settings, expected, flag_text};
+use crate::server_config::config_file::{etcd_key, etcd_settings, expected, flag_text};
 use crate::server_config::environment::{etcd_flag, flag_name};
 use crate::server_config::image::{OwnImage, bitnami, cfg_variables};
 use crate::server_config::legacy::{self, Legacy};
-use crate::server_config::{FLAGS, Flag, Kind, Support, Values, closest};
+use crate::server_config::{FLAGS, Flag, Kind, Support, Values, closest, file_keys};
 
 /// The flags that [`Launch::guess`] also looks for in a start script.
 const CONNECTION_FLAGS: [&str; 6] = [
@@ -209,19 +209,19 @@ pub(super) fn apply_yaml(document: &Value, settings: &mut Settings) {
         settings.rejections.push(Rejection::EmptyPeerSection);
     }
     for (flag, value) in etcd_settings(document) {
-        let expected = match (flag.kind, value) {
-            (Kind::Urls, Value::Array(_)) => Some("one string with commas, not a list"),
-            (Kind::Duration, Value::String(_)) => Some("a number of nanoseconds"),
-            (Kind::Int | Kind::Uint, Value::String(_)) => Some("an integer without quotes"),
-            (_, Value::Number(_)) if flag.name == "auto-compaction-retention" => Some("in quotes"),
-            _ => None,
-        };
-        // An older etcd ignores the keys that it does not know.
-        if let Some(expected) = expected.filter(|_| !legacy::is_new_in_3_6(flag.name)) {
-            reject(flag.name, flag.name, expected, settings);
+        let text = flag_text(flag.kind, value).unwrap_or_else(|| UNKNOWN.to_owned());
+        if file_keys::can_decode(etcd_key(flag), value) {
+            set(flag, flag.name, &text, settings);
+        } else {
+            // The wrong type is the only fault to report. The other checks use what was meant.
+            let meant = checked_value(flag, &text).unwrap_or_else(|| UNKNOWN.to_owned());
+            settings.values.insert(flag.name, meant);
         }
-        let text = flag_text(flag.kind, value).filter(|_| expected.is_none());
-        set(flag, flag.name, text.as_deref().unwrap_or(UNKNOWN), settings);
+    }
+    // `ekd` accepts more types than etcd.
+    if !settings.is_ekd {
+        let mismatches = file_keys::mismatches(document);
+        settings.rejections.extend(mismatches.into_iter().map(Rejection::WrongType));
     }
 }
 
@@ -282,23 +282,7 @@ fn set(flag: &'static Flag, source: &str, value: &str, settings: &mut Settings) 
         settings.values.remove(flag.name);
         return;
     }
-    let bytes = value.as_bytes();
-    let keep = |is_valid: bool| is_valid.then(|| value.to_owned());
-    let checked = match flag.kind {
-        _ if value.contains(UNKNOWN) => keep(true),
-        // After an unclosed quote, the value holds the next lines, which may have a password.
-        Kind::Text if ["name", "-dir", "-file"].iter().any(|end| flag.name.ends_with(end)) => {
-            keep(!value.contains('\n'))
-        }
-        Kind::Bool => go::flags::boolean(bytes).ok().map(|it| it.to_string()),
-        // `ekd` also accepts sizes with a unit.
-        Kind::Int => keep(go::flags::int(bytes, 0).is_ok()),
-        Kind::Uint => keep(go::flags::uint(bytes, 0).is_ok()),
-        // Only some versions reject these values, and `find_flags` reports them.
-        _ if legacy::removal(flag.name, value).is_some() => keep(true),
-        Kind::Text | Kind::List => keep(true),
-        _ => keep(Values::default().set(flag, value).is_ok()),
-    };
+    let checked = checked_value(flag, value);
     if checked.is_none() {
         let expected = match flag.kind {
             Kind::Urls => "a list of URLs with a scheme and a port, and without a path",
@@ -313,4 +297,25 @@ fn set(flag: &'static Flag, source: &str, value: &str, settings: &mut Settings) 
         reject(flag.name, source, expected, settings);
     }
     settings.values.insert(flag.name, checked.unwrap_or_else(|| UNKNOWN.to_owned()));
+}
+
+/// Returns `None` if etcd rejects the value. A boolean becomes `true` or `false`.
+fn checked_value(flag: &'static Flag, value: &str) -> Option<String> {
+    let bytes = value.as_bytes();
+    let keep = |is_valid: bool| is_valid.then(|| value.to_owned());
+    match flag.kind {
+        _ if value.contains(UNKNOWN) => keep(true),
+        // After an unclosed quote, the value holds the next lines, which may have a password.
+        Kind::Text if ["name", "-dir", "-file"].iter().any(|end| flag.name.ends_with(end)) => {
+            keep(!value.contains('\n'))
+        }
+        Kind::Bool => go::flags::boolean(bytes).ok().map(|it| it.to_string()),
+        // `ekd` also accepts sizes with a unit.
+        Kind::Int => keep(go::flags::int(bytes, 0).is_ok()),
+        Kind::Uint => keep(go::flags::uint(bytes, 0).is_ok()),
+        // Only some versions reject these values, and `find_flags` reports them.
+        _ if legacy::removal(flag.name, value).is_some() => keep(true),
+        Kind::Text | Kind::List => keep(true),
+        _ => keep(Values::default().set(flag, value).is_ok()),
+    }
 }

@@ -14,6 +14,7 @@ use crate::deployment::error::unreadable;
 use crate::deployment::{Error, Installer, Process, Root, Settings};
 use crate::input::decode_text;
 use crate::server_config::config_file::{document, etcd_settings};
+use crate::server_config::file_keys::mismatches;
 
 pub(super) const MAX_FILE_BYTES: u64 = 1 << 20;
 const RKE2_MANIFEST: &str = "/var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml";
@@ -102,7 +103,7 @@ fn read(file: &Path, root: &Root) -> Result<Settings, Error> {
             return Err(Error::Compose(file.to_owned()));
         } else if document["spec"]["template"].is_object() {
             return Err(Error::PodTemplate(file.to_owned()));
-        } else if etcd_settings(&document).is_empty() {
+        } else if etcd_settings(&document).is_empty() && mismatches(&document).is_empty() {
             return Err(Error::NoSettings(file.to_owned()));
         } else {
             apply_yaml(&document, &mut settings);

@@ -8,6 +8,7 @@ use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
 use crate::doctor::upgrade::find_flags;
 use crate::release::{EtcdVersion, RELEASED};
+use crate::server_config::file_keys::Mismatch;
 use crate::server_config::legacy::{first_release, newer_log_level};
 
 /// Unless `is_exact`, the next start can use a newer etcd than `version`.
@@ -34,7 +35,7 @@ pub(super) fn check(
             successor.map_or(format!("remove {flag}"), |it| format!("replace {flag} with {it}"));
         reject(format!("{etcd} no longer accepts {flag}"), repair);
     }
-    let (mut warnings, mut is_incomplete) = (Vec::new(), false);
+    let (mut warnings, mut is_inconclusive) = (Vec::new(), false);
     for rejection in &settings.rejections {
         match rejection {
             Rejection::Undefined { flag, .. }
@@ -59,6 +60,19 @@ pub(super) fn check(
                     false => warnings.push(text.to_owned()),
                 }
             }
+            Rejection::WrongType(mismatch @ Mismatch { key, expected, releases }) => {
+                match releases.include(version) {
+                    Some(true) => {
+                        reject(format!("{key} must be {expected}"), format!("correct {key}"));
+                    }
+                    // No upgrade makes this matter again.
+                    Some(false) if version.is_some_and(|it| releases.end_before(it)) => {}
+                    is_read => {
+                        is_inconclusive |= is_read.is_none() && !has_accepted_settings(member);
+                        warnings.push(format!("{key} {}", mismatch.explain()));
+                    }
+                }
+            }
             Rejection::Conflict { flag, variable } => reject(
                 format!("both --{flag} and {variable} are set, which etcd rejects"),
                 format!(
@@ -75,11 +89,10 @@ pub(super) fn check(
             Rejection::Invalid { source, expected, .. } => {
                 reject(format!("{source} must be {expected}"), format!("correct {source}"));
             }
-            // A running etcd, or one that has served since the last edit, got the flag from elsewhere.
-            Rejection::Incomplete { .. }
-                if member.is_running() || member.has_served_as_configured() => {}
+            // etcd got the flag from elsewhere.
+            Rejection::Incomplete { .. } if has_accepted_settings(member) => {}
             Rejection::Incomplete { missing, rule } => {
-                is_incomplete = true;
+                is_inconclusive = true;
                 warnings.push(format!(
                     "{rule}, so etcd does not start unless a flag or a script sets --{missing}; \
                      the doctor read only {place}"
@@ -110,8 +123,13 @@ pub(super) fn check(
         }
     }
     found.warnings.extend(warnings);
-    found.is_inconclusive |= is_incomplete;
+    found.is_inconclusive |= is_inconclusive;
     check_forced_cluster(member, found);
+}
+
+/// Returns whether etcd runs, or has served since the last edit of its configuration.
+fn has_accepted_settings(member: &Member<'_>) -> bool {
+    member.is_running() || member.has_served_as_configured()
 }
 
 /// Returns whether `version` may be too old to read a flag's variable or YAML key. No version
@@ -144,3 +162,6 @@ fn check_forced_cluster(member: &Member<'_>, found: &mut Findings) {
         ));
     }
 }
+
+#[cfg(test)]
+mod tests;

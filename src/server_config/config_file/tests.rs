@@ -136,6 +136,30 @@ fn ignored_settings_cause_warnings() {
 }
 
 #[test]
+fn values_that_etcd_cannot_decode_cause_warnings() {
+    for (text, warning) in [
+        (
+            "name: a\nenable-pprof: 'true'",
+            "f:2: enable-pprof must be true or false without quotes, or etcd rejects the file",
+        ),
+        (
+            "watch-progress-notify-interval: 5s",
+            "f:1: watch-progress-notify-interval must be a number of nanoseconds, such as \
+             5000000000 for 5s, or etcd rejects the file (since 3.6)",
+        ),
+        ("proxy: off", "f:1: proxy must be in quotes, or etcd rejects the file (before 3.6)"),
+        (
+            "client-transport-security: {auto-tls: 'true'}",
+            "f: client-transport-security.auto-tls must be true or false without quotes, or etcd \
+             rejects the file",
+        ),
+    ] {
+        assert_eq!(read(text).unwrap().warnings, [warning]);
+    }
+    assert_eq!(read("watch-progress-notify-interval: 5000000000").unwrap().warnings, [""; 0]);
+}
+
+#[test]
 fn suggestions_respect_sections() {
     for (key, expected) in [
         ("ca-file", "trusted-ca-file"),
