@@ -56,7 +56,11 @@ pub enum Error {
             "; did you mean {}?", above.display()
         ))
     )]
-    NoDataDir { path: PathBuf, above: Option<PathBuf> },
+    NoDataDir {
+        path: PathBuf,
+        /// The data directory that was probably meant: the one around `path`, or directly in it.
+        above: Option<PathBuf>,
+    },
     /// A data directory was expected, but the path is a file.
     #[error("{}: expected a data directory, found {found}", path.display())]
     File { path: PathBuf, found: UnexpectedFile },
@@ -230,7 +234,7 @@ impl DataDir {
             if !(is_directory(&path.join(layout::SNAP_NAME))?
                 || is_directory(&path.join(layout::WAL_NAME))?)
             {
-                let above = enclosing_data_dir(path);
+                let above = enclosing_data_dir(path).or_else(|| nested_data_dir(path));
                 return Err(Error::NoDataDir { path: path.to_owned(), above });
             }
             member = path.to_owned();
@@ -282,6 +286,16 @@ fn enclosing_data_dir(path: &Path) -> Option<PathBuf> {
     let inner = path.ends_with(layout::SNAP_NAME) || path.ends_with(layout::WAL_NAME);
     let member = path.parent().filter(|parent| inner && parent.ends_with(layout::MEMBER))?;
     member.parent().map(Path::to_owned)
+}
+
+/// Returns the only data directory directly in `path`, as `cp -a /var/lib/etcd PATH/` leaves it.
+pub(crate) fn nested_data_dir(path: &Path) -> Option<PathBuf> {
+    const MAX_ENTRIES: usize = 1000;
+    let entries = std::fs::read_dir(path).ok()?.take(MAX_ENTRIES).flatten();
+    let mut nested =
+        entries.map(|entry| entry.path()).filter(|entry| entry.join(layout::DATABASE).is_file());
+    let first = nested.next()?;
+    nested.next().is_none().then_some(first)
 }
 
 #[cfg(test)]

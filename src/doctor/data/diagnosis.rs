@@ -5,7 +5,7 @@ use std::path::Path;
 use super::causes::Causes;
 use super::risk::risk;
 use super::subject::Subject;
-use super::{advice, warnings};
+use super::{advice, misplaced, warnings};
 use crate::causes::CauseId;
 use crate::deployment::Settings;
 use crate::doctor::{Diagnosis, Finding, Start};
@@ -27,6 +27,7 @@ pub(crate) fn diagnose(
     let subject = Subject::read(input, archive, settings)?;
     let mut diagnosis = assess(&subject, version);
     diagnosis.warnings.extend(warnings::conditions(&subject));
+    diagnosis.warnings.extend(misplaced::nested_data(input.path, Some(&subject.evidence)));
     Ok(diagnosis)
 }
 
@@ -51,7 +52,7 @@ pub(crate) fn assess(subject: &Subject<'_>, requested: Option<EtcdVersion>) -> D
     let verdict = evidence.report.verdict();
     let damaged = verdict == Severity::Damaged;
     let (size_bytes, free_bytes) = evidence.sizes();
-    Diagnosis {
+    let mut diagnosis = Diagnosis {
         path: input.path.display().to_string(),
         verdict: verdict.verdict_name(),
         etcd_version: version,
@@ -72,5 +73,9 @@ pub(crate) fn assess(subject: &Subject<'_>, requested: Option<EtcdVersion>) -> D
         has_fault: causes.skips_version,
         is_inconclusive: verdict == Severity::Unread,
         is_directory: evidence.directory.is_some(),
+    };
+    if !damaged {
+        misplaced::check_wal(subject, &mut diagnosis);
     }
+    diagnosis
 }

@@ -14,6 +14,7 @@ pub(super) mod connection;
 pub(super) mod diagnosis;
 mod divergence;
 pub(super) mod evidence;
+pub(super) mod misplaced;
 pub(super) mod process;
 mod risk;
 mod start;

@@ -46,6 +46,8 @@ pub(crate) struct WalContent {
     pub(crate) has_kubernetes_keys: bool,
     /// The committed requests that certainly raised the revision, if the history is full.
     pub(crate) certain_writes: i64,
+    /// The index of the last put, delete or transaction, or 0.
+    pub(crate) last_write: u64,
     /// An earlier entry can have made etcd reject the later puts.
     has_restriction: bool,
     pub(crate) cluster_version: Option<Version>,
@@ -143,6 +145,10 @@ impl WalContent {
                 self.has_restriction |= request.auth_enable.is_some() || raises_alarm;
                 if !self.has_restriction && entry.index <= self.logged_commit {
                     self.certain_writes += i64::from(is_certain_write(&request));
+                }
+                if request.put.is_some() || request.delete_range.is_some() || request.txn.is_some()
+                {
+                    self.last_write = entry.index;
                 }
                 let found = &mut self.has_kubernetes_keys;
                 let mut visit =

@@ -18,6 +18,7 @@ use super::{
 use crate::causes::{CauseId, Group};
 use crate::deployment::{Installer, NEXT_VERSION_FLAG, Settings};
 use crate::doctor::data::diagnosis::assess;
+use crate::doctor::data::misplaced::nested_data;
 use crate::doctor::repair::{Effect, Kind, Presence, Procedure, Repair, check};
 use crate::doctor::{Diagnosis, Finding, Start};
 use crate::inspect::Opening;
@@ -99,6 +100,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     {
         diagnosis.steps.splice(0..0, find_wal(data, wal));
     }
+    found.warnings.extend(member.data_dir.and_then(|data| nested_data(data, member.data())));
     pod::check(&member, &mut found);
     flags::check(&member, version.or(stored), exact.is_some(), &mut found);
     if node.archive.is_none() {

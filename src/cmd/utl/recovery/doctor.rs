@@ -175,6 +175,7 @@ impl Show for Diagnosis {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let outcome = match self.start {
             Start::Starts if self.damaged => "would start, despite the damage",
+            Start::Starts if self.has_fault => "would start, but needs a repair",
             Start::Starts => "would start",
             Start::Unknown => "may or may not start",
             Start::Hangs => "would not start: it would hang without serving clients",

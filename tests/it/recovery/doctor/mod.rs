@@ -3,6 +3,7 @@
 mod data;
 mod evidence;
 mod members;
+mod misplaced;
 mod next_release;
 mod node;
 mod plans;
