@@ -7,7 +7,7 @@ use crate::calendar::utc_minute;
 use crate::causes::{CauseId, Group};
 use crate::doctor::data::evidence::Evidence;
 use crate::doctor::repair::QuorumView;
-use crate::server_log::{self, Phase, Problem, Report, Time};
+use crate::server_log::{self, Phase, Problem, Report, Span, Time};
 
 /// etcd repeats the record of a lasting problem every few seconds.
 const MAX_QUIET_SECONDS: u64 = 30;
@@ -163,6 +163,19 @@ impl<'a> Log<'a> {
 
     pub(super) fn find(&self, kind: CauseId) -> Option<&'a Problem> {
         self.ongoing().find(|problem| problem.kind == kind)
+    }
+
+    /// Finds a raft message for another member ID that the last process still rejected at the end of
+    /// the log. etcd checks the cluster ID first, so the sender has the same one.
+    pub(super) fn misaddressed_message(&self) -> Option<&'a Span> {
+        let start = self.member.last_start.as_ref().map(|start| start.time);
+        let warning = self.report.warnings.iter().find(|warning| {
+            &*warning.message == "rejected Raft message to mismatch member"
+                && warning.members.contains(&self.member.name)
+        })?;
+        let last = warning.span.last;
+        let is_ongoing = Some(last) > start && self.age(last).as_secs() <= MAX_QUIET_SECONDS;
+        is_ongoing.then_some(&warning.span)
     }
 
     pub(super) fn stopped(&self) -> Option<Time> {

@@ -12,7 +12,7 @@ use crate::doctor::Start;
 use crate::doctor::repair::{Fix, Plan, Procedure, rescue};
 use crate::excerpt::Url;
 use crate::schema::quorum;
-use crate::server_log::Problem;
+use crate::server_log::{Problem, Span};
 use crate::text::shell::quote_path;
 
 pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
@@ -21,6 +21,9 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
     let is_alone = member.data().is_some() && !member.has_peers();
     if let Some(problem) = mismatch.filter(|_| is_alone || log.lacks_quorum()) {
         return other_cluster(member, problem, is_alone, found);
+    }
+    if is_alone && let Some(span) = log.misaddressed_message() {
+        return same_cluster_id(member, span, found);
     }
     if let Some(problem) = log.find(CauseId::LockedData).filter(|_| member.is_running()) {
         let mut text = format!("{name} waits, because {} {}", problem.meaning, cite(problem));
@@ -102,16 +105,27 @@ fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: 
         }
         false => (Start::Hangs, "and its peers belong to different clusters"),
     };
-    let decide = Procedure::new(
-        format!(
-            "Keep clients away from {name}. If you restored it on purpose, keep {name} and replace \
-             the others instead. If each member was restored with another token or member list, \
-             none has a quorum: restore them all again with the same flags."
-        ),
-        [],
-    );
     let text = format!("{name} {state} {}", cite(problem));
-    found.fault(problem.kind, effect, text, decide.then(replace(member, problem.kind)));
+    found.fault(problem.kind, effect, text, join_other_cluster(member));
+}
+
+/// A cluster's first member derives the same cluster ID again if it starts without its data.
+fn same_cluster_id(member: &Member<'_>, span: &Span, found: &mut Findings) {
+    let text = format!(
+        "{} forms its own cluster, and another cluster with the same ID still dials it ({}:{})",
+        member.name, span.file, span.line
+    );
+    found.fault(CauseId::SplitCluster, Start::Starts, text, join_other_cluster(member));
+}
+
+fn join_other_cluster(member: &Member<'_>) -> Procedure {
+    let name = member.name;
+    let decide = format!(
+        "Keep clients away from {name}. If you restored it on purpose, keep {name} and replace \
+         the others instead. If each member was restored with another token or member list, \
+         none has a quorum: restore them all again with the same flags."
+    );
+    Procedure::new(decide, []).then(replace(member, CauseId::ClusterIdMismatch))
 }
 
 fn failed_tls(member: &Member<'_>, problem: &Problem, found: &mut Findings) {

@@ -12,12 +12,14 @@ use crate::text::count;
 
 const MAX_UNKNOWN_WARNINGS: usize = 3;
 const MIN_RESTARTS_IN_LOOP: u64 = 3;
+const UNKNOWN_USER: &str = "cannot find a user for permission check";
 
 pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found: &mut Findings) {
     let name = member.name;
     let mut latest = BTreeMap::new();
     let mut problems: Vec<_> = log.current().filter(|it| !found.has(it.kind)).collect();
     problems.retain(|it| found.faults.iter().all(|fault| !fault.message.contains(&cite(it))));
+    problems.retain(|problem| !may_be_own_request(member, problem));
     problems.sort_by_key(|problem| problem.span.last);
     for problem in problems {
         let text = problem.detail.as_ref().filter(|_| problem.kind == CauseId::UnknownError);
@@ -37,6 +39,11 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found:
     if is_failing || found.is_restarting {
         found.warnings.extend(changed_settings(name, log));
     }
+}
+
+/// etcd takes the name in the doctor's certificate for a user, and logs an error if there is none.
+fn may_be_own_request(member: &Member<'_>, problem: &Problem) -> bool {
+    member.settings.is_on("client-cert-auth") && problem.detail.as_deref() == Some(UNKNOWN_USER)
 }
 
 fn describe(name: &str, problem: &Problem) -> String {

@@ -419,10 +419,45 @@ fn yaml_types_follow_etcd() {
         "listen-peer-urls: ['http://[::]:1']",
         "auto-compaction-retention: 1",
         "grpc-keepalive-timeout: 20s",
+        "enable-pprof: 'true'",
     ] {
         write(&work, "etcd.yml", line);
         assert_has(&work.json(1, "ekutl doctor --config etcd.yml")["causes"], "must be");
     }
+    // The data is from etcd 3.5, which ignores this key.
+    write(&work, "etcd.yml", "watch-progress-notify-interval: 5s");
+    let doctor = "ekutl doctor node/var/lib/etcd --config etcd.yml";
+    assert_has(&work.json(0, doctor)["warnings"], "or etcd rejects the file (since 3.6)");
+    let upgrade = work.json(1, &format!("{doctor} --etcd-version 3.6"));
+    assert_has(&upgrade["causes"], "watch-progress-notify-interval must be a number");
+}
+
+#[test]
+fn record_of_the_doctors_own_read_is_no_warning() {
+    let (work, _) = kubeadm_node();
+    let denied =
+        r#""level":"error","msg":"cannot find a user for permission check","user-name":"client""#;
+    write_log(&work, &[START, READY, denied]);
+    assert_has(&work.json(0, DOCTOR)["warnings"], "cannot find a user");
+    let flags = "    - --client-cert-auth=true\n    - --trusted-ca-file=/etcd/pki/ca.crt\n";
+    write(&work, MANIFEST, &format!("{POD}{flags}"));
+    assert_eq!(work.json(0, DOCTOR)["warnings"], json!([]));
+}
+
+#[test]
+fn only_member_that_gets_raft_messages_for_another_has_split_off() {
+    let misaddressed = r#""level":"warn","msg":"rejected Raft message to mismatch member""#;
+    let work = Workspace::fixture("data-3.6");
+    let doctor = format!("ekutl doctor data --log {POD_LOG}");
+    write_log(&work, &[START, READY, misaddressed]);
+    assert_eq!(work.json(1, &doctor)["causeIds"], json!(["split-cluster"]));
+    write_log(&work, &[START, READY, misaddressed, START, READY]);
+    assert_eq!(work.json(0, &doctor)["causes"], json!([]));
+
+    // A member with peers can get such a message for the member that it replaced.
+    let (work, _) = kubeadm_node();
+    write_log(&work, &[START, READY, misaddressed]);
+    assert_eq!(work.json(0, DOCTOR)["causes"], json!([]));
 }
 
 #[test]
