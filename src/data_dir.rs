@@ -234,8 +234,8 @@ impl DataDir {
             if !(is_directory(&path.join(layout::SNAP_NAME))?
                 || is_directory(&path.join(layout::WAL_NAME))?)
             {
-                let above = enclosing_data_dir(path).or_else(|| nested_data_dir(path));
-                return Err(Error::NoDataDir { path: path.to_owned(), above });
+                let meant = enclosing_data_dir(path).or_else(|| nested_data_dir(path));
+                return Err(Error::NoDataDir { path: path.to_owned(), above: meant });
             }
             member = path.to_owned();
         }

@@ -27,7 +27,9 @@ pub(crate) fn diagnose(
     let subject = Subject::read(input, archive, settings)?;
     let mut diagnosis = assess(&subject, version);
     diagnosis.warnings.extend(warnings::conditions(&subject));
-    diagnosis.warnings.extend(misplaced::nested_data(input.path, Some(&subject.evidence)));
+    if misplaced::is_unused(&subject.evidence) {
+        diagnosis.warnings.extend(misplaced::nested_data(input.path));
+    }
     Ok(diagnosis)
 }
 
@@ -74,8 +76,6 @@ pub(crate) fn assess(subject: &Subject<'_>, requested: Option<EtcdVersion>) -> D
         is_inconclusive: verdict == Severity::Unread,
         is_directory: evidence.directory.is_some(),
     };
-    if !damaged {
-        misplaced::check_wal(subject, &mut diagnosis);
-    }
+    misplaced::check_wal(subject, &mut diagnosis);
     diagnosis
 }

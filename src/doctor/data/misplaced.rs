@@ -8,26 +8,26 @@ use crate::causes::CauseId;
 use crate::data_dir::{self, layout};
 use crate::doctor::repair::Procedure;
 use crate::doctor::{Diagnosis, Finding, Start};
-use crate::recovery::Input;
+use crate::recovery::{Input, Log};
 
 /// Reports a separate WAL that is left from before a restore.
 ///
-/// Such a WAL can have the same IDs and the same first entries, so `verify` accepts it. Only the
-/// unused WAL of the restore shows that its writes belong to the old database.
+/// Such a WAL can have the same IDs and the same first entries, and `verify` then accepts it. Only
+/// the unused WAL of the restore shows that its writes belong to the old database.
 pub(super) fn check_wal(subject: &Subject<'_>, diagnosis: &mut Diagnosis) {
     let (Some(old), Some(directory)) = (subject.input.wal_dir, &subject.evidence.directory) else {
         return;
     };
-    if !has_writes_beyond_unused_wal(subject) {
+    if !is_restored_beside_old_wal(subject) {
         return;
     }
     let unused = directory.snap().with_file_name(layout::WAL_NAME);
     let (old, unused) = (old.display(), unused.display());
     let text = format!(
-        "the database belongs with the unused WAL in {unused}, as after a restore without \
-         --wal-dir; etcd would apply the writes of the WAL in {old} to it, which undoes the restore"
+        "the database was restored without --wal-dir, so its WAL is in {unused}; etcd would use \
+         the old WAL in {old}, and replaying that undoes the restore"
     );
-    diagnosis.causes.push(Finding::fault(CauseId::WrongWalDir, Start::Starts, text));
+    diagnosis.causes.insert(0, Finding::fault(CauseId::WrongWalDir, Start::Starts, text));
     diagnosis.has_fault = true;
     diagnosis.risk = "The restored keys, if etcd starts with the old WAL.".to_owned();
     let set_aside = format!(
@@ -41,26 +41,31 @@ pub(super) fn check_wal(subject: &Subject<'_>, diagnosis: &mut Diagnosis) {
     ];
 }
 
-fn has_writes_beyond_unused_wal(subject: &Subject<'_>) -> bool {
+fn is_restored_beside_old_wal(subject: &Subject<'_>) -> bool {
     let evidence = &subject.evidence;
     let Some(applied) = evidence.buckets.meta().consistent_index else { return false };
     if evidence.wal.last_write <= applied {
         return false;
     }
-    let usual = Input { wal_dir: None, ..subject.input };
-    let Ok(Some(unused_end)) = usual.open(|_, log| Ok(log.map(|log| log.last_index()))) else {
-        return false;
+    // A restore ends its WAL with a snapshot at the database's index. The first election raises
+    // the term, so a stale copy of a WAL that was in use never looks like that.
+    let is_from_restore = |log: Log| {
+        log.summary.term == 1 && log.snapshot_index() == applied && log.last_index() == applied
     };
-    // A member that has run on the separate WAL has applied entries that a stale copy lacks.
-    applied <= unused_end && unused_end < evidence.wal.last_write
+    let usual = Input { wal_dir: None, ..subject.input };
+    usual.open(|_, log| Ok(log.is_some_and(is_from_restore))).unwrap_or(false)
 }
 
-/// Names a data directory inside `data`, unless `data` has keys of its own.
-pub(in crate::doctor) fn nested_data(data: &Path, evidence: Option<&Evidence>) -> Option<String> {
-    let database = evidence.and_then(|evidence| evidence.report.database.as_ref());
-    if database.is_some_and(|facts| facts.revisions > 0) {
-        return None;
-    }
+/// Returns whether the files show that no key was ever written. Damaged ones can have had keys.
+pub(in crate::doctor) fn is_unused(evidence: &Evidence) -> bool {
+    let database = evidence.report.database.as_ref();
+    let has_no_rows = database.is_some_and(|facts| facts.exact && facts.revisions == 0);
+    evidence.is_empty()
+        || has_no_rows && evidence.wal.last_write == 0 && evidence.damage().next().is_none()
+}
+
+/// Names a data directory inside `data`. Beside data that was in use, that is only an old copy.
+pub(in crate::doctor) fn nested_data(data: &Path) -> Option<String> {
     let nested = data_dir::nested_data_dir(data)?;
     Some(format!(
         "etcd does not read {}, which is one level too deep; if that is this member's data, use {} \

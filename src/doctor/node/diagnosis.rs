@@ -18,7 +18,7 @@ use super::{
 use crate::causes::{CauseId, Group};
 use crate::deployment::{Installer, NEXT_VERSION_FLAG, Settings};
 use crate::doctor::data::diagnosis::assess;
-use crate::doctor::data::misplaced::nested_data;
+use crate::doctor::data::misplaced::{is_unused, nested_data};
 use crate::doctor::repair::{Effect, Kind, Presence, Procedure, Repair, check};
 use crate::doctor::{Diagnosis, Finding, Start};
 use crate::inspect::Opening;
@@ -95,12 +95,16 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         .or_else(|| logged_version(&member, stored).filter(|_| !settings.is_ekd))
         .or_else(|| settings.has_argument(NEXT_VERSION_FLAG).then_some(EtcdVersion::new(3, 4)));
     let mut diagnosis = diagnose_data(&member, version);
+    let names_wal = diagnosis.causes.iter().any(|it| it.cause == Some(CauseId::WrongWalDir));
     if diagnosis.damaged
+        && !names_wal
         && let Some(Directories { data, wal: Some(wal) }) = directories
     {
         diagnosis.steps.splice(0..0, find_wal(data, wal));
     }
-    found.warnings.extend(member.data_dir.and_then(|data| nested_data(data, member.data())));
+    if member.is_empty || member.data().is_some_and(is_unused) {
+        found.warnings.extend(member.data_dir.and_then(nested_data));
+    }
     pod::check(&member, &mut found);
     flags::check(&member, version.or(stored), exact.is_some(), &mut found);
     if node.archive.is_none() {

@@ -44,7 +44,7 @@ fn old_wal_beside_a_restored_database_is_a_cause() {
         let report = work.json(1, doctor);
         assert_eq!(report["causeIds"], json!(["wrong-wal-dir"]), "{report:#}");
         assert!(work.expect(1, doctor).stdout.contains("would start, but needs a repair"));
-        assert!(report["causes"].to_string().contains("data/member/wal, as after a restore"));
+        assert!(report["causes"].to_string().contains("data/member/wal; etcd would use the old"));
     }
     work.expect(0, "mkdir old; mv wal/* old; mv data/member/wal/* wal");
     assert_no_findings(&work);
@@ -65,9 +65,21 @@ fn stale_unused_wal_is_no_finding() {
     let work = member_with_separate_wal();
     work.expect(0, "cp -r stale data/member/wal");
     assert_no_findings(&work);
-    // After a crash, both copies can have entries that the database lacks.
-    work.expect(0, &format!("cp backup.db {DB}; cp wal/* data/member/wal"));
+    // After a crash, the database can lack every write since that copy.
+    work.expect(0, &format!("cp backup.db {DB}"));
     assert_no_findings(&work);
+}
+
+#[test]
+fn old_wal_of_another_cluster_id_gets_the_same_advice() {
+    let work = member_with_separate_wal();
+    let restore = "ekutl snapshot restore backup.db --skip-hash-check --initial-cluster-token new";
+    work.expect(0, &format!("rm -r data; {restore} --data-dir data"));
+    for doctor in FORMS {
+        let report = work.json(1, doctor);
+        assert_eq!(report["causeIds"][0], "wrong-wal-dir", "{report:#}");
+        assert_eq!(report["steps"].as_array().unwrap().len(), 1, "{report:#}");
+    }
 }
 
 #[test]
@@ -87,7 +99,9 @@ fn data_that_is_one_level_too_deep_is_named() {
     work.expect(0, &format!("cp -r {} new/", empty.path("data/member").display()));
     assert!(names_it("ekutl doctor --config etcd.yaml") && names_it("ekutl doctor new"));
 
-    // Beside a member with keys, it is only a backup.
+    // Beside a member with keys, it is only an old copy. That also holds after damage.
     work.expect(0, "rm -r new/member; cp -r data/member new/");
+    assert!(!names_it("ekutl doctor --config etcd.yaml") && !names_it("ekutl doctor new"));
+    work.edit("new/member/snap/db", |database| database[..8192].fill(0));
     assert!(!names_it("ekutl doctor --config etcd.yaml") && !names_it("ekutl doctor new"));
 }
