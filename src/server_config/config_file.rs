@@ -264,8 +264,9 @@ impl Reader<'_> {
             return Ok(());
         }
         if kind == Kind::Duration && value.as_u64().is_some_and(|n| (1..1_000_000).contains(&n)) {
-            self.values
-                .warn(format!("{source} is {value} nanoseconds; add a unit, as in {value}s"));
+            self.values.warn(format!(
+                "{source} is {value} nanoseconds; for {value}s, write {value}000000000"
+            ));
         }
         self.values.set(flag, &text).map_err(|error| match kind {
             Kind::Urls | Kind::Origins | Kind::Gates => {

@@ -6,7 +6,8 @@
 
 use serde_json::Value;
 
-use super::config_file::integer;
+use super::config_file::{etcd_key, integer};
+use super::legacy::{self, Legacy};
 use crate::release::{EtcdVersion, RELEASED};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -136,7 +137,7 @@ const NOT_NULL_IN_3_6: [&str; 7] = [
     "experimental-txn-mode-write-with-shared-buffer",
 ];
 
-/// A key whose value etcd cannot decode. It does not hold the value, which can be a secret.
+/// A key that makes etcd reject the file. It does not hold the value, which can be a secret.
 pub(crate) struct Mismatch {
     /// The key as the file spells it, after the names of its sections.
     pub(crate) key: String,
@@ -151,11 +152,34 @@ impl Mismatch {
     }
 }
 
-/// Returns the keys of a config file that some release of etcd cannot decode.
+/// Returns the keys of a config file that some release of etcd rejects.
 pub(crate) fn mismatches(document: &Value) -> Vec<Mismatch> {
     let mut found = Vec::new();
     check_section("", document, &mut found);
+    for key in document.as_object().into_iter().flat_map(|keys| keys.keys()) {
+        if has_successor(key, document) {
+            let expected = "removed, because the file also sets its successor";
+            found.push(Mismatch { key: key.clone(), expected, releases: V3_6.before(7) });
+        }
+    }
     found
+}
+
+/// Returns whether `key` is an old name in etcd 3.6, and the document also has its new form.
+fn has_successor(key: &str, document: &Value) -> bool {
+    let version = Some(EtcdVersion::new(3, 6));
+    if find(key).is_none_or(|(releases, _)| releases.contain(version) != Some(true)) {
+        return false;
+    }
+    match legacy::find(key) {
+        Some(Legacy::Renamed(flag)) => {
+            document.pointer(&format!("/{}", etcd_key(flag).replace('.', "/"))).is_some()
+        }
+        Some(Legacy::Gate(gate)) => document["feature-gates"]
+            .as_str()
+            .is_some_and(|gates| gates.contains(&format!("{gate}="))),
+        _ => false,
+    }
 }
 
 fn check_section(prefix: &str, section: &Value, found: &mut Vec<Mismatch>) {
@@ -235,7 +259,7 @@ impl Type {
             (Self::Text, Value::Array(_)) => "one string with commas, not a list",
             (Self::Text, Value::Object(_)) => "a string",
             (Self::Text, _) => "in quotes",
-            (Self::List, _) => "a list of strings, such as [\"a\"]",
+            (Self::List, _) => "a list of strings in brackets, as in [VALUE]",
             (Self::Bool, _) => "true or false without quotes",
             (Self::Int, _) => "an integer without quotes or a unit",
             (Self::Uint, _) => "a non-negative integer without quotes or a unit",
@@ -252,7 +276,7 @@ impl Releases {
     }
 
     /// Returns `None` if the answer depends on a part of the version that is unknown.
-    pub(crate) fn include(self, version: Option<EtcdVersion>) -> Option<bool> {
+    pub(crate) fn contain(self, version: Option<EtcdVersion>) -> Option<bool> {
         let Some(version) = version else { return self.is_all().then_some(true) };
         if self.end_before(version) {
             return Some(false);

@@ -112,7 +112,8 @@ fn history(name: &str) -> Option<(i64, Legacy)> {
 }
 
 /// Returns the minor and patch version from which every release has this flag. An older release
-/// may ignore its variable and its YAML key.
+/// may ignore its variable and its YAML key. Some keys came later than their flags, so `file_keys`
+/// has its own releases for them.
 pub(crate) fn first_release(name: &str) -> (i64, i64) {
     match name {
         _ if is_new_in_3_6(name) => (6, 0),

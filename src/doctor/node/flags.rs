@@ -61,15 +61,21 @@ pub(super) fn check(
                 }
             }
             Rejection::WrongType(mismatch @ Mismatch { key, expected, releases }) => {
-                match releases.include(version) {
+                let warning = format!("{key} {}", mismatch.explain());
+                match releases.contain(version) {
                     Some(true) => {
                         reject(format!("{key} must be {expected}"), format!("correct {key}"));
                     }
                     // No upgrade makes this matter again.
                     Some(false) if version.is_some_and(|it| releases.end_before(it)) => {}
-                    is_read => {
-                        is_inconclusive |= is_read.is_none() && !has_accepted_settings(member);
-                        warnings.push(format!("{key} {}", mismatch.explain()));
+                    Some(false) => warnings.push(warning),
+                    None if member.has_served_as_configured() => warnings.push(warning),
+                    // A running etcd proves nothing, because the file can be newer than its start.
+                    None => {
+                        is_inconclusive = true;
+                        warnings.push(format!(
+                            "{warning}; pass etcd's exact release with --etcd-version"
+                        ));
                     }
                 }
             }
@@ -89,8 +95,9 @@ pub(super) fn check(
             Rejection::Invalid { source, expected, .. } => {
                 reject(format!("{source} must be {expected}"), format!("correct {source}"));
             }
-            // etcd got the flag from elsewhere.
-            Rejection::Incomplete { .. } if has_accepted_settings(member) => {}
+            // A running etcd, or one that has served since the last edit, got the flag from elsewhere.
+            Rejection::Incomplete { .. }
+                if member.is_running() || member.has_served_as_configured() => {}
             Rejection::Incomplete { missing, rule } => {
                 is_inconclusive = true;
                 warnings.push(format!(
@@ -125,11 +132,6 @@ pub(super) fn check(
     found.warnings.extend(warnings);
     found.is_inconclusive |= is_inconclusive;
     check_forced_cluster(member, found);
-}
-
-/// Returns whether etcd runs, or has served since the last edit of its configuration.
-fn has_accepted_settings(member: &Member<'_>) -> bool {
-    member.is_running() || member.has_served_as_configured()
 }
 
 /// Returns whether `version` may be too old to read a flag's variable or YAML key. No version

@@ -128,7 +128,7 @@ fn ignored_settings_cause_warnings() {
         ("enable-v2: true", "f:1: enable-v2 is ignored: ekd serves only the v3 API"),
         (
             "grpc-keepalive-timeout: 20",
-            "f:1: grpc-keepalive-timeout is 20 nanoseconds; add a unit, as in 20s",
+            "f:1: grpc-keepalive-timeout is 20 nanoseconds; for 20s, write 20000000000",
         ),
     ] {
         assert_eq!(read(text).unwrap().warnings, [warning]);

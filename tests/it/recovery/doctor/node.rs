@@ -433,6 +433,32 @@ fn yaml_types_follow_etcd() {
 }
 
 #[test]
+fn running_etcd_does_not_vouch_for_its_config_file() {
+    let work = Workspace::fixture("data-3.5");
+    let _running = work.lock_as_etcd();
+    write(&work, "etcd.yml", "name: m0\nexperimental-compact-hash-check-time: 1m");
+    let doctor = "ekutl doctor data --config etcd.yml";
+    assert_has(&work.json(2, doctor)["warnings"], "pass etcd's exact release with --etcd-version");
+    work.json(1, &format!("{doctor} --etcd-version 3.5.21"));
+}
+
+#[test]
+fn only_etcd_3_6_rejects_a_key_beside_its_successor() {
+    let work = Workspace::fixture("data-3.6");
+    for (text, is_rejected) in [
+        ("experimental-compaction-batch-limit: 9\ncompaction-batch-limit: 9", true),
+        ("experimental-initial-corrupt-check: true\nfeature-gates: InitialCorruptCheck=true", true),
+        ("experimental-initial-corrupt-check: true\nfeature-gates: CompactHashCheck=true", false),
+    ] {
+        write(&work, "etcd.yml", text);
+        let doctor = "ekutl doctor data --config etcd.yml --etcd-version";
+        let causes = work.json(is_rejected.into(), &format!("{doctor} 3.6"))["causes"].to_string();
+        assert_eq!(causes.contains("also sets its successor"), is_rejected, "{text}");
+        assert!(!work.run(&format!("{doctor} 3.7 -w json")).stdout.contains("successor"), "{text}");
+    }
+}
+
+#[test]
 fn record_of_the_doctors_own_read_is_no_warning() {
     let (work, _) = kubeadm_node();
     let denied =
