@@ -91,8 +91,8 @@ pub(crate) enum Rejection {
     TooNew(&'static str),
     /// `peer-transport-security` has no keys, which etcd rejects since 3.6.
     EmptyPeerSection,
-    /// A value in the config file has the wrong YAML type.
-    WrongType(Mismatch),
+    /// A key of the config file has the wrong type, lacks a value, or conflicts with its successor.
+    FileKey(Mismatch),
     Conflict {
         flag: String,
         variable: String,

@@ -158,7 +158,7 @@ pub(crate) fn mismatches(document: &Value) -> Vec<Mismatch> {
     check_section("", document, &mut found);
     for key in document.as_object().into_iter().flat_map(|keys| keys.keys()) {
         if has_successor(key, document) {
-            let expected = "removed, because the file also sets its successor";
+            let expected = "set without its successor, which the file also has";
             found.push(Mismatch { key: key.clone(), expected, releases: V3_6.before(7) });
         }
     }
@@ -308,6 +308,7 @@ impl Releases {
             None if self.is_all() => String::new(),
             None => format!(" (since {first})"),
             Some(minor) if self.since == ALL.since => format!(" (before 3.{minor})"),
+            Some(minor) if self.since == [(minor - 1, 0)] => format!(" ({first} only)"),
             Some(minor) => format!(" (since {first}, before 3.{minor})"),
         }
     }

@@ -221,7 +221,7 @@ pub(super) fn apply_yaml(document: &Value, settings: &mut Settings) {
     // `ekd` accepts more types than etcd.
     if !settings.is_ekd {
         let mismatches = file_keys::mismatches(document);
-        settings.rejections.extend(mismatches.into_iter().map(Rejection::WrongType));
+        settings.rejections.extend(mismatches.into_iter().map(Rejection::FileKey));
     }
 }
 

@@ -60,7 +60,7 @@ pub(super) fn check(
                     false => warnings.push(text.to_owned()),
                 }
             }
-            Rejection::WrongType(mismatch @ Mismatch { key, expected, releases }) => {
+            Rejection::FileKey(mismatch @ Mismatch { key, expected, releases }) => {
                 let warning = format!("{key} {}", mismatch.explain());
                 match releases.contain(version) {
                     Some(true) => {

@@ -43,6 +43,7 @@ fn old_wal_beside_a_restored_database_is_a_cause() {
     for doctor in FORMS {
         let report = work.json(1, doctor);
         assert_eq!(report["causeIds"], json!(["wrong-wal-dir"]), "{report:#}");
+        assert_eq!(report["upgradeBlockers"], json!([]));
         assert!(work.expect(1, doctor).stdout.contains("would start, but needs a repair"));
         assert!(report["causes"].to_string().contains("data/member/wal; etcd would use the old"));
     }
