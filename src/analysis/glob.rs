@@ -23,6 +23,8 @@ pub(crate) enum GlobError {
 #[derive(Debug, Clone)]
 pub(crate) struct Glob {
     text: Vec<u8>,
+    /// Whether `text` ends with a `*` that the user did not type. Messages omit it.
+    has_implied_star: bool,
     /// The keys that the literal start allows.
     pub(super) scope: Scope,
     /// `None` if every key of the scope matches.
@@ -38,7 +40,10 @@ impl Glob {
     pub(crate) fn exclusion(text: &[u8]) -> Result<Self, GlobError> {
         let glob = Self::parse(text, Scope::Prefix)?;
         let has_only_braces = glob.regex.is_some() && !text.iter().any(|it| b"*?[".contains(it));
-        if has_only_braces { Self::new(&[text, b"*"].concat()) } else { Ok(glob) }
+        if !has_only_braces {
+            return Ok(glob);
+        }
+        Ok(Self { has_implied_star: true, ..Self::new(&[text, b"*"].concat())? })
     }
 
     fn parse(text: &[u8], without_wildcard: fn(Vec<u8>) -> Scope) -> Result<Self, GlobError> {
@@ -50,7 +55,7 @@ impl Glob {
             (literal, b"*" | b"**") => (Scope::Prefix(literal), None),
             (literal, _) => (Scope::Prefix(literal), Some(compile(text)?)),
         };
-        Ok(Self { text: text.to_vec(), scope, regex })
+        Ok(Self { text: text.to_vec(), has_implied_star: false, scope, regex })
     }
 
     /// Returns whether the pattern looks like a subtree, but matches only the subtree's own key.
@@ -96,7 +101,8 @@ impl Glob {
             depth = (depth + i32::from(token == b"{") - i32::from(token == b"}")).max(0);
             at += token.len();
         }
-        patterns.iter().filter_map(|text| Self::new(text).ok()).collect()
+        let globs = patterns.iter().filter_map(|text| Self::new(text).ok());
+        globs.map(|glob| Self { has_implied_star: self.has_implied_star, ..glob }).collect()
     }
 
     pub(crate) fn matches(&self, key: &[u8]) -> bool {
@@ -106,7 +112,8 @@ impl Glob {
 
 impl fmt::Display for Glob {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "\"{}\"", self.text.escape_ascii())
+        let typed = &self.text[..self.text.len() - usize::from(self.has_implied_star)];
+        write!(f, "\"{}\"", typed.escape_ascii())
     }
 }
 

@@ -89,8 +89,8 @@ fn every_export_warns_about_an_unused_exclusion() {
 fn unused_alternative_of_an_exclusion_is_named() {
     let etcd = EmbeddedServer::with(KEYS);
     for (exclusion, unused) in [
-        ("/app/{a, b}", r#""/app/ b*""#),
-        ("/app/{kep/,b}", r#""/app/kep/*""#),
+        ("/app/{a, b}", r#""/app/{a, b}", "/app/ b""#),
+        ("/app/{kep/,b}", r#""/app/kep/""#),
         ("/{app,web}/{a,keep/*}", r#""/web/{a,keep/*}""#),
         ("/app/{[a,],b}", ""),
         (r"/app/{a,b}\{*", r#""/app/{a,b}\\{*""#),
