@@ -11,13 +11,14 @@ pub fn definitions() -> Vec<Command> {
         let command = command.name(style.our_name).version(version);
         parser::with_example_sections(parser::with_full_usage(command, style))
     };
-    vec![
+    let tools = [
         tool(dump_db::DumpDb::command(), &parser::Style::plain("ek-dump-db")),
         dump_logs::Cli::command().name("ek-dump-logs"),
         tool(ctl::Ctl::command(), &ctl::STYLE),
         tool(utl::Utl::command(), &utl::STYLE),
         serve::command(),
-    ]
+    ];
+    tools.into_iter().map(parser::with_switches).collect()
 }
 
 /// Returns the definition of `ekutl` for `ekctl`, and the reverse.
@@ -27,4 +28,10 @@ pub(super) fn sibling(tool: &str) -> Option<Command> {
         "ekutl" => Some(ctl::Ctl::command().name("ekctl")),
         _ => None,
     }
+}
+
+/// Returns the command that the first argument of `parent` can select. It cannot be a subcommand,
+/// because `parent` also takes other arguments.
+pub(super) fn argument_command(parent: &str) -> Option<Command> {
+    (parent == "ekctl lock").then(ctl::commands::lock::list::definition)
 }

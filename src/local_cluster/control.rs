@@ -147,6 +147,12 @@ impl Connection {
         }
     }
 
+    /// Reads the names of the members from the cluster's directory, so no member has to answer.
+    pub(crate) fn member_names(&self) -> Result<Vec<String>, Error> {
+        let members = super::directory::read_layout(&self.root)?.map(|layout| layout.members);
+        Ok(members.into_iter().flatten().map(|seat| seat.name).collect())
+    }
+
     /// Sends the request, and waits until the cluster has carried it out.
     pub(crate) fn send(self, request: &Request) -> Result<Reply, Error> {
         let text = serde_json::to_string(request).map_err(io::Error::from);

@@ -215,7 +215,7 @@ fn lock(root: &Path) -> Result<File, Error> {
     }
 }
 
-fn read_layout(root: &Path) -> Result<Option<Layout>, Error> {
+pub(super) fn read_layout(root: &Path) -> Result<Option<Layout>, Error> {
     let path = root.join(LAYOUT_FILE);
     match fs::read(&path) {
         Ok(text) => serde_json::from_slice(&text).map_err(io::Error::from),

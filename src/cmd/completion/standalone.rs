@@ -7,7 +7,7 @@ use clap::Command;
 
 use super::{SHELLS, script};
 use crate::cmd::exit::print_message;
-use crate::cmd::parser::{self, Message, Style};
+use crate::cmd::parser::{self, Lookup, Message, Style};
 use crate::cmd::{Error, Exit, Mode};
 
 /// Returns the definition of the `completion` command of `tool`.
@@ -24,6 +24,16 @@ pub(in crate::cmd) fn intercept(
     definition: fn() -> Command,
     args: &[OsString],
 ) -> Option<Exit> {
+    intercept_with(tool, definition, args, &|_| None)
+}
+
+/// Like [`intercept`], for a tool that finds some values at run time.
+pub(in crate::cmd) fn intercept_with(
+    tool: &'static str,
+    definition: fn() -> Command,
+    args: &[OsString],
+    lookup: Lookup<'_>,
+) -> Option<Exit> {
     let style = Style::plain(tool);
     if parser::is_completion_request(args) {
         // The flags of `ekd` also apply to `ekd run` and `ekd start`. These commands have their own.
@@ -39,9 +49,13 @@ pub(in crate::cmd) fn intercept(
             let name = ["run", "start"].into_iter().find(|name| *name == command.get_name());
             let Some(name) = name else { return command };
             let about = command.get_about().cloned().unwrap_or_default();
-            Command::new(name).about(about).args(command.get_positionals().cloned())
+            let usage = command.get_overridden_usage().cloned().unwrap_or_default();
+            Command::new(name)
+                .about(about)
+                .override_usage(usage)
+                .args(command.get_positionals().cloned())
         });
-        return Some(print_message(&parser::complete(&root, &style, args, &|_| None)));
+        return Some(print_message(&parser::complete(&root, &style, args, lookup)));
     }
     let (name, rest) = args.split_first().filter(|(name, _)| *name == "completion")?;
     let help = command(tool).render_help().to_string();

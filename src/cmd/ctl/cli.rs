@@ -98,7 +98,7 @@ commands! {
         /// Measure throughput and latency under load
         "bench" Bench(bench::Bench)
             .next_help_heading(NATIVE_ONLY);
-        /// Browse keys, values and history in the terminal, with live updates
+        /// Browse live keys, values and history in the terminal
         "browse" Browse(browse::BrowseArgs)
             .next_help_heading(NATIVE_ONLY);
         /// Show keys as a directory tree
@@ -200,52 +200,40 @@ pub const STYLE: Style = Style {
                 "get",
                 "put",
                 "del",
+                "watch",
                 "edit",
                 "cp",
                 "mv",
                 "revert",
-                "txn",
-                "watch",
                 "wait",
                 "lease",
+                "txn",
                 "compaction",
             ],
-        ),
-        (
-            "Analyze and copy",
-            &["browse", "tree", "history", "grep", "diff", "top", "export", "import"],
         ),
         (
             "Cluster",
             &[
                 "status",
                 "doctor",
-                "endpoint",
-                "member",
-                "alarm",
+                "context",
                 "snapshot",
                 "backup",
+                "member",
+                "endpoint",
+                "alarm",
                 "defrag",
                 "move-leader",
                 "downgrade",
             ],
         ),
+        (
+            "Analyze and copy",
+            &["tree", "grep", "history", "diff", "top", "browse", "export", "import", "k8s"],
+        ),
         ("Coordination", &["lock", "elect"]),
         ("Access control", &["auth", "user", "role"]),
-        (
-            "Tools",
-            &[
-                "context",
-                "k8s",
-                "make-mirror",
-                "check",
-                "bench",
-                "completion",
-                "options",
-                "version",
-                "help",
-            ],
-        ),
+        ("Tools", &["make-mirror", "check", "bench", "completion", "options", "version", "help"]),
     ],
     help_footer: "Run \"etcdctl options\" to list the flags that every command accepts.\n",
     help_has_description: true,

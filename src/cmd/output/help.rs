@@ -5,7 +5,7 @@
 use super::columns::{GAP, wrap};
 use super::fit::terminal_width;
 
-/// The size of the page that `-h` prints.
+/// The size of the page that `-h` prints for a command.
 const MAX_LINES: usize = 40;
 const MAX_WIDTH: usize = 80;
 /// A narrower terminal gets the page for this width.
@@ -15,9 +15,12 @@ const MAX_NAME_WIDTH: usize = 30;
 /// clap continues a description at this indentation or a deeper one.
 const CONTINUATION: &str = "        ";
 const EXAMPLES: &str = "\nExamples:\n";
+/// The heading of the flags that a command inherits from its tool.
+pub(crate) const GLOBAL_HEADING: &str = "Global options";
 
-/// The flags that a long page names without describing them. It gives up one group after another
-/// until it fits. A value name tells two flags of the same name apart.
+/// The flags that `-h` names without describing them. It always does so for the first group, and
+/// then for one group after another until the page fits. A value name tells two flags of the same
+/// name apart.
 const RARE_FLAGS: &[&[&str]] = &[
     &["help", "version", "no-mmap", "archive-path", "max-unpacked-size", "max-archive-entries"],
     &["skip-checksum", "initial-memory-map-size", "show-managed-fields", "start-snap"],
@@ -29,35 +32,62 @@ const RARE_FLAGS: &[&[&str]] = &[
     &["encryption-config", "show-secrets"],
     &["consistency", "hex", "range", "skip-leased", "on-history-change", "initial-cluster-token"],
     &["namespace", "resource"],
-    &["word-regexp", "line-regexp", "from-key", "from-wal", "strict"],
+    &["word-regexp", "line-regexp", "from-key", "from-wal"],
     &["endpoints", "context"],
     &["order", "sort-by", "only-matching", "quiet", "max-count"],
+    &["strict"],
 ];
 
 /// A line of a page. Only flags, arguments and commands have a description.
 struct Entry<'p> {
     name: &'p str,
     description: Option<String>,
+    /// Whether the line is in the section [`GLOBAL_HEADING`].
+    is_global: bool,
 }
 
 impl Entry<'_> {
-    /// Returns the flag's long name if one of `groups` has it.
+    /// Returns the flag's long name if the page only names it, because it is global or in `groups`.
     fn flag_in(&self, groups: &[&[&str]]) -> Option<&str> {
         let (_, with_value) = self.description.as_ref().and(self.name.split_once("--"))?;
         let flag = with_value.split([' ', '[']).next()?;
-        groups.iter().any(|it| it.contains(&flag) || it.contains(&with_value)).then_some(flag)
+        let is_rare = groups.iter().any(|it| it.contains(&flag) || it.contains(&with_value));
+        // The formats differ between commands. The tool's own page describes the other global flags.
+        (is_rare || self.is_global && flag != "write-out").then_some(flag)
     }
 }
 
-/// Lays out the page of `-h`.
+/// Lays out the page of `-h` for a command.
 pub(crate) fn short(page: &str) -> String {
-    let width = terminal_width().unwrap_or(MAX_WIDTH).clamp(MIN_WIDTH, MAX_WIDTH);
+    shorten(page, MAX_LINES)
+}
+
+/// Lays out the page of `-h` for a tool. It lists every command, so its height has no limit.
+pub(crate) fn overview(page: &str) -> String {
+    shorten(page, usize::MAX)
+}
+
+/// Returns the last paragraph of a tool's help.
+pub(crate) fn learn_more(tool: &str) -> String {
+    let lines = [
+        format!("Run `{tool} COMMAND -h` for a command's options, or use --help for all details."),
+        format!("To learn more, see `man {tool}`, or docs/README.md for the tutorials and guides."),
+    ];
+    format!("\n{}", lines.map(|line| hang("", &line, page_width())).concat())
+}
+
+fn page_width() -> usize {
+    terminal_width().unwrap_or(MAX_WIDTH).clamp(MIN_WIDTH, MAX_WIDTH)
+}
+
+fn shorten(page: &str, max_lines: usize) -> String {
+    let width = page_width();
     let (body, examples) = split_examples(page, width);
     let sections: Vec<_> = body.split("\n\n").map(entries).collect();
     let mut text = String::new();
-    for count in 0..=RARE_FLAGS.len() {
+    for count in 1..=RARE_FLAGS.len() {
         text = layout(&sections, &RARE_FLAGS[..count], width) + &examples;
-        if text.lines().count() <= MAX_LINES {
+        if text.lines().count() <= max_lines {
             break;
         }
     }
@@ -78,6 +108,7 @@ pub(crate) fn long(page: &str) -> String {
 fn entries(section: &str) -> Vec<Entry<'_>> {
     let mut entries: Vec<Entry<'_>> = Vec::new();
     let is_list = section.lines().next().is_some_and(|heading| heading.ends_with(':'));
+    let is_global = section.starts_with(GLOBAL_HEADING);
     for line in section.lines() {
         let text = line.trim_start();
         if line.starts_with(CONTINUATION)
@@ -87,9 +118,10 @@ fn entries(section: &str) -> Vec<Entry<'_>> {
             description.push_str(text);
         } else if is_list && line.starts_with(' ') {
             let end = line.len() - text.len() + text.find("  ").unwrap_or(text.len());
-            entries.push(Entry { name: &line[..end], description: Some(line[end..].to_owned()) });
+            let description = Some(line[end..].to_owned());
+            entries.push(Entry { name: &line[..end], description, is_global });
         } else {
-            entries.push(Entry { name: line, description: None });
+            entries.push(Entry { name: line, description: None, is_global });
         }
     }
     entries

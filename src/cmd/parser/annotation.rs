@@ -11,6 +11,7 @@ use super::{Here, Parsed, Style};
 const PREFIX: &str = "annotation:";
 pub(super) const WRITE_OUT: &str = "write-out";
 const RUNS_PROGRAM: &str = "annotation:runs-program";
+const COMPAT_USAGE: &str = "annotation:compat-usage";
 /// Separates the values of a command from the name and the values of its variant.
 const VARIANT: &str = "variant:";
 
@@ -43,6 +44,17 @@ pub(in crate::cmd) fn runs_program() -> Arg {
 /// Returns whether `command` has the annotation [`runs_program`].
 pub(super) fn takes_program(command: &Command) -> bool {
     command.get_arguments().any(|arg| arg.get_id() == RUNS_PROGRAM)
+}
+
+/// Gives the usage line under etcd's name, if native mode accepts other arguments.
+pub(in crate::cmd) fn compat_usage(line: &'static str) -> Arg {
+    annotation(COMPAT_USAGE).help(line)
+}
+
+/// Returns the line that [`compat_usage`] declared.
+pub(super) fn compat_usage_line(command: &Command) -> Option<String> {
+    let annotation = command.get_arguments().find(|arg| arg.get_id() == COMPAT_USAGE)?;
+    annotation.get_help().map(ToString::to_string)
 }
 
 fn annotation(name: &'static str) -> Arg {

@@ -9,12 +9,12 @@ use std::os::unix::ffi::OsStrExt;
 
 use clap::Command;
 
-use super::annotation::{Annotation, WRITE_OUT};
+use super::annotation::{Annotation, WRITE_OUT, takes_program};
 use super::pflag::{Flag, Kind, Parsed};
 use super::placeholders::placeholders;
 use super::usage::flag_usages;
 use super::{Grammar, Inherited, Message, Style};
-use crate::cmd::completion::fixed_values;
+use crate::cmd::completion::{entry_types, fixed_values, programs};
 use crate::cmd::{Exit, Mode, printable};
 use crate::kubernetes::ResourceName;
 
@@ -40,7 +40,7 @@ pub(in crate::cmd) struct Slot<'a> {
 }
 
 /// Returns the values that a tool finds at run time, or `None` for a slot that has none.
-type Lookup<'a> = &'a dyn Fn(&Slot<'_>) -> Option<Vec<String>>;
+pub(in crate::cmd) type Lookup<'a> = &'a dyn Fn(&Slot<'_>) -> Option<Vec<String>>;
 
 /// Returns whether a completion script sent this command line.
 pub(in crate::cmd) fn is_completion_request(words: &[OsString]) -> bool {
@@ -172,6 +172,18 @@ impl<'c> Grammar<'c> {
         if typed.starts_with('-') && !typed.contains('=') && !flags_end {
             return Ok((flag_names(&flags.0, &parsed, typed), Directive::Nothing));
         }
+        if self.is_native() && is_in_program(command, &parsed) {
+            let is_name = parsed.dash == Some(parsed.args.len());
+            let names = if is_name { programs(typed) } else { Vec::new() };
+            let directive = if names.is_empty() { Directive::Files } else { Directive::Nothing };
+            return Ok((plain(&names), directive));
+        }
+        if let Some(inner) = self.argument_command(&found.path)
+            && parsed.args.is_empty()
+        {
+            let fits = !flags_end && inner.get_name().starts_with(typed);
+            return Ok((Vec::from_iter(fits.then(|| with_summary(&inner))), Directive::Nothing));
+        }
         if !self.is_native() || command.has_subcommands() || command.get_name() == "help" {
             return self.arguments(command, &found.path, &parsed, typed);
         }
@@ -257,13 +269,8 @@ impl<'c> Grammar<'c> {
 
     fn named(&self, command: &'c Command, typed: &str) -> Vec<(String, String)> {
         let children = self.children(command).filter(|each| !each.is_hide_set());
-        let mut named: Vec<_> = children
-            .filter(|each| each.get_name().starts_with(typed))
-            .map(|each| {
-                let about = each.get_about().map(ToString::to_string).unwrap_or_default();
-                (each.get_name().to_owned(), about)
-            })
-            .collect();
+        let mut named: Vec<_> =
+            children.filter(|each| each.get_name().starts_with(typed)).map(with_summary).collect();
         named.sort();
         named
     }
@@ -285,11 +292,25 @@ impl<'c> Grammar<'c> {
     }
 }
 
-/// Returns the values of a Kubernetes flag that are known without a cluster.
+fn with_summary(command: &Command) -> (String, String) {
+    let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+    (command.get_name().to_owned(), about)
+}
+
+/// Returns whether the next word is in the command line of a program that `command` runs.
+fn is_in_program(command: &Command, parsed: &Parsed) -> bool {
+    let Some(before_dash) = parsed.dash else { return false };
+    let usage = command.get_overridden_usage().map(ToString::to_string).unwrap_or_default();
+    // The first argument of `lock` is the name of the lock.
+    usage.contains("-- COMMAND") || takes_program(command) && before_dash > 0
+}
+
+/// Returns the values of a comma-separated list that are known without a cluster.
 fn offline_values(slot: &Slot<'_>) -> Option<Vec<String>> {
     let earlier = slot.typed.trim_end_matches(|c| c != ',');
     match slot.name {
         "--namespace" | "--k8s-root" => Some(Vec::new()),
+        "--entry-type" => Some(entry_types().map(|name| format!("{earlier}{name}")).collect()),
         "--resource" => {
             Some(ResourceName::built_in().map(|name| format!("{earlier}{name}")).collect())
         }

@@ -8,7 +8,7 @@ use clap::{Arg, ArgAction, Command};
 use super::pflag::{Flags, NATIVE_ONLY, Parsed, given};
 use super::placeholders::{Placeholder, placeholders};
 
-const FLAG: &str = "data-dir";
+pub(super) const FLAG: &str = "data-dir";
 const ALIAS_ID: &str = "data_dir_as_argument";
 
 /// Adds `--data-dir` to each command that takes its input as an argument.
@@ -31,6 +31,12 @@ pub(in crate::cmd) fn with_data_dir_flag(command: Command) -> Command {
     )
 }
 
+/// Returns whether `command` requires `--data-dir`, and has no argument that it could be taken for.
+pub(super) fn can_be_argument(command: &Command) -> bool {
+    command.get_arguments().any(|arg| arg.get_long() == Some(FLAG) && arg.is_required_set())
+        && placeholders(command).is_empty()
+}
+
 /// Rewrites the line into the form that `command` reads.
 pub(super) fn normalize(command: &Command, flags: &Flags<'_>, parsed: &mut Parsed) {
     let Some(flag) = flags.find(FLAG.as_bytes()) else { return };
@@ -40,7 +46,7 @@ pub(super) fn normalize(command: &Command, flags: &Flags<'_>, parsed: &mut Parse
             let at = if is_first { 0 } else { parsed.args.len() };
             parsed.args.splice(at..at, parsed.given.remove(index).values);
         }
-        None if flag.required && parsed.args.len() == 1 && placeholders(command).is_empty() => {
+        None if parsed.args.len() == 1 && can_be_argument(command) => {
             parsed.given.extend(given(flag, parsed.args.remove(0).as_bytes()));
         }
         _ => {}

@@ -12,7 +12,7 @@ use super::{
     Inherited, Message, Rejection, Style, UsageError, data_dir, is_completion_request, lock_flags,
     usage,
 };
-use crate::cmd::{Exit, Mode};
+use crate::cmd::{Exit, Mode, definitions};
 use crate::diagnostic::Diagnostic;
 use crate::go;
 
@@ -55,7 +55,9 @@ impl<'c> Grammar<'c> {
         }
         if parsed.help {
             let long = words.iter().any(|word| word.as_bytes().starts_with(b"--help"));
-            let page = self.page(&found.path, if long { Detail::Long } else { Detail::Short });
+            let detail = if long { Detail::Long } else { Detail::Short };
+            let first = parsed.args.first().filter(|_| parsed.dash != Some(0));
+            let page = self.page_for(&found.path, first, detail);
             return Err(Message { stderr: warnings, ..page }.into());
         }
         if found.command().get_name() == "help" && found.path.len() == 2 {
@@ -162,7 +164,7 @@ impl<'c> Grammar<'c> {
             }
             Mode::Native => {
                 let name = self.native_path(path);
-                let usage = usage::usage_line(path[path.len() - 1]);
+                let usage = usage::native_usage_line(path[path.len() - 1]);
                 let rest = usage.strip_prefix(path[path.len() - 1].get_name()).unwrap_or(&usage);
                 format!("Error: {error}\n\nUsage: {name}{rest}\n\nFor more, try '{name} --help'.\n")
             }
@@ -178,9 +180,25 @@ impl<'c> Grammar<'c> {
         Message { stdout, stderr: String::new(), exit: Exit::Success }
     }
 
+    /// Like `page`, but the first argument can select a command, as `ls` does after `lock`.
+    fn page_for(&self, path: &[&'c Command], first: Option<&OsString>, detail: Detail) -> Message {
+        let Some(inner) = self.argument_command(path) else { return self.page(path, detail) };
+        if first.is_none_or(|word| word != inner.get_name()) {
+            return self.page(path, detail);
+        }
+        let mut path = path.to_vec();
+        path.push(&inner);
+        self.page(&path, detail)
+    }
+
+    /// Returns the command that the first argument after `path` can select in native mode.
+    pub(super) fn argument_command(&self, path: &[&'c Command]) -> Option<Command> {
+        definitions::argument_command(&self.native_path(path)).filter(|_| self.is_native())
+    }
+
     fn help_topic(&self, topic: &[OsString]) -> Message {
         match self.find(topic) {
-            Ok(found) => self.page(&found.path, Detail::Long),
+            Ok(found) => self.page_for(&found.path, found.words.first(), Detail::Long),
             Err(_) => {
                 let words: Vec<_> =
                     topic.iter().map(|word| backquote(&word.to_string_lossy())).collect();

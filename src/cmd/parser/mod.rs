@@ -31,16 +31,20 @@ mod usage;
 mod verdict;
 
 pub(crate) use after_exclude::AFTER_EXCLUDE;
-pub(in crate::cmd) use annotation::{formats, runs_program, timeout_help, with_variant};
+pub(in crate::cmd) use annotation::{
+    compat_usage, formats, runs_program, timeout_help, with_variant,
+};
 pub(crate) use bare_prefix::{BARE_PREFIX, PREFIX_BOOLEAN, PREFIX_SOURCE, PREFIX_VALUE};
-pub(in crate::cmd) use complete::{Slot, complete, is_completion_request};
+pub(in crate::cmd) use complete::{Lookup, Slot, complete, is_completion_request};
 pub(in crate::cmd) use data_dir::with_data_dir_flag;
 pub use deferred::Tree;
 pub(in crate::cmd) use deferred::commands;
 pub(crate) use grammar::DASH_HINT;
 pub use grammar::Grammar;
 pub use inherited::Inherited;
-pub(in crate::cmd) use native_help::{with_example_sections, with_full_usage};
+pub(in crate::cmd) use native_help::{
+    as_switch, with_example_sections, with_full_usage, with_switches,
+};
 pub use pflag::{Given, NATIVE_ONLY, Parsed};
 pub use read::{Line, Message, read_flags};
 pub(crate) use read::{global_flags, parse, parse_with_surplus, usage_error, with_help};

@@ -13,15 +13,12 @@ use super::annotation::{Annotation, target};
 use super::pflag::NATIVE_ONLY;
 use super::{Grammar, Style, usage};
 use crate::cmd::output::color::paint_help;
-use crate::cmd::output::help;
+use crate::cmd::output::help::{self, GLOBAL_HEADING};
 
 const TEMPLATE: &str =
     "{about-with-newline}\nUsage: {usage}\n\n{before-help}{all-args}{after-help}";
 const COMMANDS_MARKER: &str = "%COMMANDS%";
-const GLOBAL_HEADING: &str = "Global options";
 const EXTENSION_HEADING: &str = "Options added by etcdkit";
-/// `-h` describes the leading groups that fit in this many commands, and only names the others.
-const MAX_DESCRIBED_COMMANDS: usize = 17;
 
 /// Selects between the pages of `-h` and `--help`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,11 +35,11 @@ impl<'c> Grammar<'c> {
         let usage = if command.has_subcommands() && command.get_overridden_usage().is_none() {
             " <command> [options]".to_owned()
         } else {
-            usage::usage_line(command).replacen(command.get_name(), "", 1)
+            usage::native_usage_line(command).replacen(command.get_name(), "", 1)
         };
         let mut page = self
             .with_flags(path)
-            .mut_args(with_go_bool_syntax)
+            .mut_args(as_switch)
             .mut_subcommands(|child| child.hide(true))
             .disable_help_subcommand(true)
             .override_usage(format!("{name}{usage}"))
@@ -63,18 +60,21 @@ impl<'c> Grammar<'c> {
             Detail::Long => with_long_texts(page),
         };
         // The command list and the examples bypass clap, which would wrap them into the wrong column.
-        let mut text = page.render_help().to_string().replacen(
-            COMMANDS_MARKER,
-            &self.command_list(path, detail),
-            1,
-        );
+        let mut text =
+            page.render_help().to_string().replacen(COMMANDS_MARKER, &self.command_list(path), 1);
         if let Some(examples) = examples(command) {
             text.push_str(&format!("\nExamples:\n{examples}\n"));
         }
-        paint_help(&match detail {
+        let is_tool = path.len() == 1;
+        let mut text = match detail {
+            Detail::Short if is_tool => help::overview(&text),
             Detail::Short => help::short(&text),
             Detail::Long => help::long(&text),
-        })
+        };
+        if is_tool {
+            text.push_str(&help::learn_more(&name));
+        }
+        paint_help(&text)
     }
 
     /// Returns the command with its own flags first and the tool's global flags last.
@@ -124,7 +124,7 @@ impl<'c> Grammar<'c> {
     }
 
     /// Lists the subcommands. Those of the root are grouped by [`Style::groups`].
-    fn command_list(&self, path: &[&'c Command], detail: Detail) -> String {
+    fn command_list(&self, path: &[&'c Command]) -> String {
         let children = path[path.len() - 1].get_subcommands();
         let mut rest: Vec<&Command> = children.filter(|child| !child.is_hide_set()).collect();
         let width = rest.iter().map(|child| child.get_name().len()).max().unwrap_or(0);
@@ -138,14 +138,8 @@ impl<'c> Grammar<'c> {
             sections.push((*title, members.collect()));
         }
         sections.push((if groups.is_empty() { "Commands" } else { "Other commands" }, rest));
-        let (mut text, mut named, mut listed) = (String::new(), Vec::new(), 0);
+        let mut text = String::new();
         for (title, members) in sections.iter().filter(|(_, members)| !members.is_empty()) {
-            listed += members.len();
-            if detail == Detail::Short && !groups.is_empty() && listed > MAX_DESCRIBED_COMMANDS {
-                let names: Vec<_> = members.iter().map(|child| child.get_name()).collect();
-                named.push(format!("{title}: {}", names.join(", ")));
-                continue;
-            }
             text.push_str(&format!("{title}:\n"));
             for child in members {
                 let about = child.get_about().map(ToString::to_string).unwrap_or_default();
@@ -153,18 +147,40 @@ impl<'c> Grammar<'c> {
             }
             text.push('\n');
         }
-        (text + &named.join("\n")).trim_end().to_owned()
+        text.trim_end().to_owned()
     }
 }
 
-/// Shows a boolean flag as `--flag[=<bool>]`, because pflag does not accept `--flag false`.
-fn with_go_bool_syntax(arg: Arg) -> Arg {
-    match arg.get_value_names() {
-        Some([name]) if name.as_str() == "bool" => {
-            arg.require_equals(true).hide_possible_values(true)
-        }
-        _ => arg,
+/// Shows a boolean flag without its optional value. If the flag is on by default, its description
+/// says how to turn it off. The result is only for display.
+pub(in crate::cmd) fn as_switch(mut arg: Arg) -> Arg {
+    let is_pflag_bool = matches!(arg.get_value_names(), Some([name]) if name.as_str() == "bool");
+    if !is_pflag_bool && !arg.is_require_equals_set() {
+        return arg;
     }
+    if arg.get_default_values().iter().any(|value| value == "true") {
+        let flag = arg.get_long().unwrap_or_default();
+        let note = format!("[on by default; turn off with --{flag}=false]");
+        let [help, long_help] =
+            [arg.get_help(), arg.get_long_help()].map(|text| Some(format!("{} {note}", text?)));
+        arg = arg.help(help.unwrap_or_default());
+        if let Some(text) = long_help {
+            arg = arg.long_help(text);
+        }
+    }
+    arg.action(ArgAction::SetTrue)
+        .value_parser(clap::value_parser!(bool))
+        .num_args(0)
+        .require_equals(false)
+        .hide_possible_values(false)
+        .hide_default_value(false)
+        .value_name(None::<&str>)
+        .default_value(None::<&str>)
+}
+
+/// Applies [`as_switch`] to the flags of `command` and of every command below it.
+pub(in crate::cmd) fn with_switches(command: Command) -> Command {
+    command.mut_args(as_switch).mut_subcommands(with_switches)
 }
 
 /// Moves the long texts into the short slots, because clap's long layout needs three times the lines.
@@ -211,7 +227,7 @@ pub(in crate::cmd) fn with_full_usage(root: Command, style: &Style) -> Command {
     ) -> Command {
         let own = command.get_name().to_owned();
         let name = format!("{above} {own}");
-        let line = usage::usage_line(&command);
+        let line = usage::native_usage_line(&command);
         let rest = line.strip_prefix(&own).unwrap_or(&line);
         let usage = command.get_overridden_usage().is_some().then(|| format!("{name}{rest}"));
         let mut globals = globals.to_vec();

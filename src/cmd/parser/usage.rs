@@ -2,9 +2,9 @@
 
 use clap::Command;
 
-use super::Grammar;
-use super::annotation::Annotation;
+use super::annotation::{Annotation, compat_usage_line};
 use super::pflag::{Flag, Flags, Kind};
+use super::{Grammar, data_dir};
 use crate::cmd::Mode;
 use crate::go::flags::quoted;
 
@@ -48,7 +48,7 @@ impl<'c> Grammar<'c> {
         let mut text = String::from("Usage:");
         let has_children = command.has_subcommands();
         if !has_children {
-            let line = usage_line(command);
+            let line = compat_usage_line(command).unwrap_or_else(|| usage_line(command));
             let rest = line.strip_prefix(command.get_name()).unwrap_or(&line);
             text.push_str(&format!("\n  {name}{rest}"));
             if !self.style.bare_usage.contains(&command.get_name()) && !line.contains("[flags]") {
@@ -141,6 +141,20 @@ impl<'c> Grammar<'c> {
 pub(super) fn usage_line(command: &Command) -> String {
     let text = command.clone().render_usage().to_string();
     text.strip_prefix("Usage: ").unwrap_or(&text).to_owned()
+}
+
+/// Returns the usage line in native mode, where a required `--data-dir` can be an argument.
+pub(super) fn native_usage_line(command: &Command) -> String {
+    let mut line = usage_line(command);
+    if !data_dir::can_be_argument(command) {
+        return line;
+    }
+    line.push_str(" [options] <data-dir>");
+    let required = command.get_arguments().filter(|arg| arg.is_required_set());
+    for flag in required.filter_map(clap::Arg::get_long).filter(|flag| *flag != data_dir::FLAG) {
+        line.push_str(&format!(" --{flag} <string>"));
+    }
+    line
 }
 
 /// Formats one line per flag, sorted by name, with aligned descriptions.

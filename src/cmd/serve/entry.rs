@@ -17,6 +17,7 @@ use super::settings::Settings;
 use super::{background, cluster, file_limit, help, load, parent, signals};
 use crate::cmd::compat::go_error;
 use crate::cmd::output::color;
+use crate::cmd::parser::Slot;
 use crate::cmd::{Exit, Mode, Output, completion};
 use crate::diagnostic::Diagnostic;
 use crate::server::{self, RequestSink};
@@ -63,7 +64,8 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
 
 /// Runs a subcommand that does not take etcd's flags. Returns `None` for any other line.
 fn run_subcommand(args: &[OsString]) -> Option<Exit> {
-    if let Some(exit) = completion::intercept("ekd", help::command, args) {
+    let lookup = |slot: &Slot<'_>| (slot.name == "MEMBER").then(|| cluster::member_names(args));
+    if let Some(exit) = completion::intercept_with("ekd", help::command, args, &lookup) {
         return Some(exit);
     }
     if args.first().is_some_and(|first| first == "cluster") {

@@ -4,7 +4,9 @@ use std::ffi::OsString;
 
 use super::error::unknown_command;
 use super::{background, help};
-use crate::cmd::{Mode, output};
+use crate::cmd::Mode;
+use crate::cmd::output::help::{learn_more, overview};
+use crate::cmd::parser::with_switches;
 use crate::diagnostic::Diagnostic;
 use crate::server_config::{self, Parsed, Values};
 
@@ -114,7 +116,7 @@ fn unsupported_command(name: &str) -> Diagnostic {
 fn short_help(form: Form<'_>, mode: Mode) -> String {
     let page = || definition(form, mode).render_help().to_string();
     match (form, mode) {
-        (Form::Plain, Mode::Native) => output::help::short(&page()),
+        (Form::Plain, Mode::Native) => overview(&page()) + &learn_more("ekd"),
         // etcd has only one help page.
         (Form::Plain, Mode::Compat) => long_help(form, mode),
         (Form::Start | Form::Run(_), _) => page(),
@@ -122,18 +124,20 @@ fn short_help(form: Form<'_>, mode: Mode) -> String {
 }
 
 fn long_help(form: Form<'_>, mode: Mode) -> String {
-    definition(form, mode).render_long_help().to_string()
+    let page = definition(form, mode).render_long_help().to_string();
+    if (form, mode) == (Form::Plain, Mode::Native) { page + &learn_more("ekd") } else { page }
 }
 
 fn definition(form: Form<'_>, mode: Mode) -> clap::Command {
-    match form {
+    let command = match form {
         Form::Start => background::help::start_command(),
         Form::Run(_) => help::run_command(),
         Form::Plain => help::command().mut_subcommands(|command| {
             let is_hidden = mode == Mode::Compat && command.get_name() != "run";
             command.hide(is_hidden)
         }),
-    }
+    };
+    if mode == Mode::Native { with_switches(command) } else { command }
 }
 
 #[cfg(test)]

@@ -18,6 +18,7 @@ use clap::Arg;
     after_help = "Inputs may be gzip, zstd, xz, zip or tar files. The file name - reads stdin. \
         An input may also be an s3:// URL, or a continuous backup as LOCATION@TIME.",
     after_long_help = "  sudo ekutl doctor\n  ekutl verify backup.db.gz\n  \
+        ekutl snapshot restore backup.db.gz --data-dir restored.etcd\n  \
         ekutl get /app/ --prefix /var/lib/etcd"
 )]
 #[command(mut_subcommands = parser::with_data_dir_flag, arg = formats::offline())]
@@ -131,14 +132,17 @@ pub const STYLE: Style = Style {
     name: "etcdutl",
     our_name: "ekutl",
     groups: &[
-        ("Diagnose", &["doctor", "logs"]),
-        ("Inspect", &["status", "verify", "get", "hashkv", "members", "lease", "snap", "bbolt"]),
+        ("Diagnose", &["doctor", "status", "verify", "logs"]),
+        ("Restore and recover", &["snapshot", "backup", "salvage", "auth"]),
         (
-            "Analyze",
-            &["browse", "tree", "grep", "top", "churn", "history", "diff", "export", "report"],
+            "Read and analyze",
+            &[
+                "get", "tree", "grep", "history", "diff", "top", "churn", "browse", "export",
+                "report", "k8s",
+            ],
         ),
-        ("Restore and maintain", &["snapshot", "backup", "defrag", "migrate", "check"]),
-        ("Recover", &["salvage", "auth", "k8s"]),
+        ("Maintain", &["defrag", "migrate", "check"]),
+        ("Inspect the storage", &["members", "lease", "hashkv", "snap", "bbolt"]),
     ],
     help_footer: "",
     help_has_description: false,

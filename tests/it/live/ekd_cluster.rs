@@ -160,6 +160,7 @@ fn each_command_returns_when_its_effect_is_visible() {
 fn start_without_a_name_starts_the_members_that_are_down() {
     let script = r#"
         ekd cluster kill m0 --no-wait; ekd cluster kill m2 --no-wait
+        test "$(ekd __complete cluster start '' 2>/dev/null | xargs)" = 'm0 m1 m2 leader :4'
         ekd cluster start -w json | jq -c .affected
         for member in m0 m1 m2; do ekd cluster kill $member --no-wait >/dev/null; done
         ekd cluster start -w json | jq -c .affected

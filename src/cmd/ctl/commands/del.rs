@@ -42,7 +42,9 @@ use undo::Undo;
         "  ekctl del /app/ --prefix --dry-run\n",
         "  ekctl del /app/ --prefix --match '[.]tmp$'\n",
         "  ekctl del --glob 'session:*:tmp' --exclude session:admin:\n",
-        "  ekctl del --namespace shop --resource events",
+        "  ekctl del --namespace shop --resource events\n",
+        "  # With range_end, delete from the key up to range_end, which is kept:\n",
+        "  ekctl del /logs/2024 /logs/2026 --range",
     ),
     arg = formats::deletion()
 )]

@@ -13,7 +13,7 @@ use crate::cmd::output::table;
 use crate::cmd::serve::entry::{print, usage_error};
 use crate::cmd::{Exit, config};
 use crate::local_cluster::{
-    Action, Connection, Error, MemberStatus, Reply, Request, StartOptions, Status,
+    Action, Connection, Error, MemberStatus, Reply, Request, StartOptions, Status, flags,
 };
 
 pub(super) fn main(name: &OsStr, args: Vec<OsString>) -> Exit {
@@ -56,14 +56,28 @@ fn send(name: &str, matches: &ArgMatches) -> Result<(Request, Reply), Error> {
             Request { action, member, wait: !matches.get_flag("no-wait") }
         }
     };
-    let inherited = config::variable(CLUSTER_VARIABLE).filter(|path| !path.is_empty());
-    let directory = matches.get_one::<PathBuf>("data-dir").cloned();
-    let connection = match directory.or(inherited.map(PathBuf::from)) {
-        Some(directory) => Connection::to_directory(&directory)?,
-        None => open_registry()?.connect_to_only()?,
-    };
-    let reply = connection.send(&request)?;
+    let reply = connect(matches.get_one::<PathBuf>("data-dir").cloned())?.send(&request)?;
     Ok((request, reply))
+}
+
+/// Connects to the cluster in `directory`, or else to the one that a control command acts on.
+fn connect(directory: Option<PathBuf>) -> Result<Connection, Error> {
+    let inherited = config::variable(CLUSTER_VARIABLE).filter(|path| !path.is_empty());
+    match directory.or(inherited.map(PathBuf::from)) {
+        Some(directory) => Connection::to_directory(&directory),
+        None => open_registry()?.connect_to_only(),
+    }
+}
+
+/// Returns the members that the control command in `words` can name, for completion.
+pub(in crate::cmd::serve) fn member_names(words: &[OsString]) -> Vec<String> {
+    let words: Vec<_> = words.iter().map(|word| word.to_string_lossy().into_owned()).collect();
+    let directory = flags::value(&words, "data-dir").map(PathBuf::from);
+    let Ok(mut names) = connect(directory).and_then(|cluster| cluster.member_names()) else {
+        return Vec::new();
+    };
+    names.push("leader".to_owned());
+    names
 }
 
 fn start_options(matches: &ArgMatches) -> Result<StartOptions, Error> {

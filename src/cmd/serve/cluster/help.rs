@@ -2,6 +2,7 @@
 
 use clap::{Arg, ArgAction, Command, ValueHint, value_parser};
 
+use crate::cmd::parser::as_switch;
 use crate::cmd::serve::help::{argument, described};
 use crate::release::READABLE;
 use crate::server_config::flag;
@@ -58,7 +59,7 @@ const START_EXAMPLES: &str = "Examples:
 pub(in crate::cmd::serve) fn command() -> Command {
     let shared = SHARED_FLAGS.iter().filter_map(|(name, help)| {
         let flag = flag(name)?;
-        let arg = argument(flag).help(help.unwrap_or(flag.help));
+        let arg = as_switch(argument(flag).help(help.unwrap_or(flag.help)));
         Some(
             arg.help_heading(None)
                 .hide_short_help(name.contains("archive") || name.contains("max")),

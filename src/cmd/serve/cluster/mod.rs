@@ -7,4 +7,5 @@ mod initial_data;
 mod run;
 
 pub(super) use args::main;
+pub(super) use control::member_names;
 pub(super) use help::command;

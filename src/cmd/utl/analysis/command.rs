@@ -40,10 +40,11 @@ pub(in crate::cmd::utl) enum Command {
         arg = formats::summary()
     )]
     Grep(grep::GrepArgs),
-    /// Show what fills a database, and what compaction and defragmentation would free
+    /// Show what fills a database, and how much space can be freed
     ///
-    /// Sizes are the lengths of keys and values. "Live" is the newest revision of each key that
-    /// exists. "History" is every other revision, which compaction removes.
+    /// The report says what compaction and defragmentation would free. Sizes are the lengths of
+    /// keys and values. "Live" is the newest revision of each key that exists. "History" is every
+    /// other revision, which compaction removes.
     #[command(
         override_usage = "top [options] [prefix] <file|data-dir>",
         next_help_heading = parser::NATIVE_ONLY,

@@ -15,7 +15,7 @@ use crate::cmd::{Error, formats};
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum Command {
-    /// Find out what is wrong with a stopped or running etcd, and print the repair
+    /// Diagnose a stopped or running etcd, and print the repair
     ///
     /// Without arguments, finds the etcd of this node, and checks its settings, certificates, disk,
     /// data and log. It then asks the member, and runs the checks of "ekctl doctor". --container and
@@ -38,7 +38,7 @@ pub(super) enum Command {
         arg = formats::summary()
     )]
     Doctor(doctor::DoctorArgs),
-    /// Recover the keys of a damaged directory or file into a new snapshot
+    /// Recover the keys of damaged data into a new snapshot
     ///
     /// Combines the readable database pages with the WAL and any backups, and names the keys that
     /// may be wrong. Keeps leases, users and roles. Never changes the input or overwrites a file.

@@ -63,24 +63,17 @@ fn sections_come_in_order() {
     for (line, parts) in [
         (
             "--help",
-            &["\nKeys:\n  get ", "\nCluster:\n", "\nTools:\n", "--insecure-transport[=<bool>]"][..],
+            &["\nKeys:\n  get ", "\nCluster:\n", "\nTools:\n", "--insecure-transport=false"][..],
         ),
-        (
-            "-h",
-            &[
-                "\nKeys:\n",
-                "\nAnalyze and copy: browse, ",
-                "\nTools: context, ",
-                "--cacert",
-                "--user",
-            ],
-        ),
+        ("-h", &["\nKeys:\n", "\nCluster:\n  status ", "\nTools:\n", "--cacert", "--user"]),
         ("history --help", &["\nOptions:\n", "--diff", "\nGlobal options:\n", "--cacert"]),
         ("get --help", &["--prefix", "added by etcdkit:", "--no-paging", "k8s-json", "Examples:"]),
         ("txn --help", &["three sections", "- del: {key: stale/", "ekctl txn --file"]),
         ("check perf --help", &["Usage: ekctl check perf", "/etcdctl-check-perf/"]),
         ("completion --help", &["ekctl completion bash", "completions/ekctl.fish"]),
         ("lock --help", &["`lock ls [prefix]`"]),
+        ("help lock ls", &["Usage: ekctl lock ls", "(json, simple, table, ndjson, yaml)"]),
+        ("lock -h -- ls", &["Usage: ekctl lock [options] <name>"]),
         ("context add --help", &["--password-file", "--store-password", "--force", "Global"]),
     ] {
         let page = help(line);

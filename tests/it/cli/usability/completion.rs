@@ -42,8 +42,27 @@ fn every_tool_completes_from_its_definition() {
             ("ekd ru", "run :4"),
             ("ekd run --ephemeral --log-level w", "warn :4"),
             ("ekd --data-dir ''", ":16"),
+            ("ekctl lock l", "ls :4"),
+            ("ekctl lock -- l", ":4"),
+            ("ekctl lock job -- ek-dump-l", "ek-dump-logs :4"),
+            ("ekd run --port 1 -- ek-dump-l", "ek-dump-logs :4"),
+            ("ekd cluster -- ek-dump-l", "ek-dump-logs :4"),
+            ("ekd run -- ./scr", ":0"),
+            ("ekd run -- cat ek-dump-l", ":0"),
+            ("ekd cluster kill --data-dir absent m", ":4"),
+            ("ek-dump-logs --entry-type IRRP", "IRRPut :4"),
+            ("ek-dump-logs --entry-type Put,T", "Put,Txn :4"),
         ],
     );
+}
+
+#[test]
+fn every_completed_entry_type_is_accepted() {
+    let home = Home::with_server(&[]);
+    let types =
+        "$(ek-dump-logs __completeNoDesc --entry-type '' 2>/dev/null | grep -v : | paste -sd, -)";
+    let got = home.run(&format!("ek-dump-logs live --entry-type {types}"));
+    assert!(got.stdout.contains("/app/port") && !got.stderr.contains("entry type"), "{got:?}");
 }
 
 #[test]

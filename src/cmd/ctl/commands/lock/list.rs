@@ -5,11 +5,11 @@ use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{self, Client};
-use crate::cmd::Error;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::printable_bytes;
 use crate::cmd::output::{Format, OutputOptions, Show, json, table};
+use crate::cmd::{Error, formats};
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
 use crate::pb::mvccpb::KeyValue;
@@ -29,6 +29,24 @@ struct Contender {
 
 #[derive(Debug)]
 struct Contenders(Vec<Contender>);
+
+/// Returns the definition for the help and for completion. `lock` parses the line.
+pub(in crate::cmd) fn definition() -> clap::Command {
+    clap::Command::new("ls")
+        .about("List the holder and the waiters of each lock and election")
+        .override_usage("ls [options] [prefix]")
+        .after_help(
+            "etcd does not record the host of a holder. The value column shows what the holder has \
+             written to its key.",
+        )
+        .after_long_help(concat!(
+            "  ekctl lock ls\n",
+            "  ekctl lock ls deploy -w json\n",
+            "  # In the command of `ekctl lock`, this shows the host in the value column:\n",
+            "  ekctl put \"$ETCD_LOCK_KEY\" \"$(hostname)\" --ignore-lease",
+        ))
+        .arg(formats::summary())
+}
 
 pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error> {
     let prefix = match args {
@@ -58,7 +76,11 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
         }
         Ok::<_, Error>(found)
     })?;
-    context.show(&session.output, &Contenders(found))
+    let mut output = session.output;
+    if output.format == Format::Simple && context.out.is_terminal() && !found.is_empty() {
+        output.format = Format::Grid;
+    }
+    context.show(&output, &Contenders(found))
 }
 
 /// Returns the lease that holds the lock `name`, if any.
