@@ -1,6 +1,7 @@
 //! `lease`: grants, revokes, inspects and renews leases.
 
 mod details;
+mod revoke;
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -9,17 +10,15 @@ use std::os::unix::ffi::OsStrExt;
 use crate::client::{Client, KeepAliveError};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::fields::lease_hex;
-use crate::cmd::output::lease::{Revoked, TimeToLive};
+use crate::cmd::output::lease::TimeToLive;
 use crate::cmd::output::{Format, write_stderr_line};
-use crate::cmd::parser::NATIVE_ONLY;
+use crate::cmd::parser::{NATIVE_ONLY, compat_usage};
 use crate::cmd::period::{TTL_HINT, parse_seconds};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
 use crate::go;
 use crate::pb::errors;
-use crate::pb::etcdserverpb::{
-    LeaseGrantRequest, LeaseRevokeRequest, LeaseTimeToLiveRequest, RangeRequest,
-};
+use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseTimeToLiveRequest, RangeRequest};
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::response())]
@@ -36,10 +35,15 @@ pub enum LeaseCommand {
     Grant(GrantArgs),
     /// End a lease and delete its keys
     #[command(
-        override_usage = "revoke <leaseID>",
+        override_usage = "revoke <leaseID>...",
+        after_help = "With several IDs, the command continues after a lease that is gone or that \
+            you may not revoke, and then exits with 1.",
+        arg = compat_usage("revoke <leaseID>"),
         arg = formats::revocation()
     )]
-    #[command(after_long_help = "  ekctl lease revoke 694d5765fc71500b")]
+    #[command(
+        after_long_help = "  ekctl lease revoke 694d5765fc71500b\n  ekctl lease revoke 694d5765fc71500b 694d5765fc71500d"
+    )]
     Revoke(LeaseArgs),
     /// Show how long a lease has left
     ///
@@ -105,7 +109,7 @@ pub struct KeepAliveArgs {
 pub(crate) fn run(args: &Lease, context: &mut Context) -> Result<(), Error> {
     match &args.command {
         LeaseCommand::Grant(args) => grant(args, context),
-        LeaseCommand::Revoke(args) => revoke(args, context),
+        LeaseCommand::Revoke(args) => revoke::run(&args.args, context),
         LeaseCommand::Timetolive(args) => time_to_live(args, context),
         LeaseCommand::List(args) if args.details => details::list(context),
         LeaseCommand::List(_) => list(context),
@@ -174,20 +178,6 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
         session.run_logged(Rpc::LEASE_GRANT, client.lease_grant(LeaseGrantRequest { ttl, id }));
     let response = reply.map_err(|failure| failure.under("failed to grant lease"))?;
     context.show(&session.output, &response)
-}
-
-fn revoke(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
-    let id = parse_id(&id_of(&args.args, "lease revoke command needs 1 argument")?)?;
-    let session = context.connect()?;
-    let client = session.client_with_deadline(context.deadline());
-    let reply =
-        session.run_logged(Rpc::LEASE_REVOKE, client.lease_revoke(LeaseRevokeRequest { id }));
-    let response = reply.map_err(|failure| failure.under("failed to revoke lease"))?;
-    if session.output.format == Format::Protobuf {
-        // etcdctl fails here too, because its response type is not a protobuf message.
-        return Err(Error::with(Exit::Unsupported, Revoked::unmarshalled(&response)));
-    }
-    context.show(&session.output, &Revoked { id, response })
 }
 
 fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Error> {

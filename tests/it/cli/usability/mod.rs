@@ -8,6 +8,7 @@ mod flags;
 mod formats;
 mod harness;
 mod help;
+mod leases_and_locks;
 mod mistakes;
 mod ndjson;
 mod secrets;

@@ -1,0 +1,67 @@
+//! `lease revoke`: ends one lease, or several in native mode.
+
+use std::ffi::OsString;
+use std::io::Write;
+
+use super::{id_of, parse_id};
+use crate::client::Client;
+use crate::cmd::ctl::session::{Context, Rpc, Session};
+use crate::cmd::output::Format;
+use crate::cmd::output::fields::lease_hex;
+use crate::cmd::output::lease::Revoked;
+use crate::cmd::{Error, Exit, Mode};
+use crate::pb::errors;
+use crate::pb::etcdserverpb::LeaseRevokeRequest;
+
+pub(super) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error> {
+    if context.mode == Mode::Native && args.len() > 1 {
+        return revoke_each(args, context);
+    }
+    let id = parse_id(&id_of(args, "lease revoke command needs 1 argument")?)?;
+    let session = context.connect()?;
+    let client = session.client_with_deadline(context.deadline());
+    let revoked =
+        revoke(id, &client, &session).map_err(|failure| failure.under("failed to revoke lease"))?;
+    if session.output.format == Format::Protobuf {
+        // etcdctl fails here too, because its response type is not a protobuf message.
+        return Err(Error::with(Exit::Unsupported, Revoked::unmarshalled(&revoked.response)));
+    }
+    context.show(&session.output, &revoked)
+}
+
+/// Continues after a failure that concerns only one lease, and stops at any other.
+fn revoke_each(args: &[OsString], context: &mut Context) -> Result<(), Error> {
+    let ids: Result<Vec<_>, _> = args.iter().map(parse_id).collect();
+    let ids = ids.map_err(|error| error.map_diagnostic(|it| it.note("no lease was revoked")))?;
+    let session = context.connect()?;
+    let mut result = Ok(());
+    for (index, &id) in ids.iter().enumerate() {
+        let failure = match revoke(id, &session.client_with_timeout(), &session) {
+            Ok(revoked) => {
+                context.show(&session.output, &revoked)?;
+                context.out.flush()?;
+                continue;
+            }
+            Err(failure) => failure.under(&format!("failed to revoke lease {}", lease_hex(id))),
+        };
+        if !failure.is(errors::LEASE_NOT_FOUND) && !failure.is(errors::PERMISSION_DENIED) {
+            return Err(note_untried(failure, ids.len() - index - 1));
+        }
+        result = Err(Error::reported(failure.report(context.mode)));
+    }
+    result
+}
+
+fn revoke(id: i64, client: &Client, session: &Session) -> Result<Revoked, Error> {
+    let request = client.lease_revoke(LeaseRevokeRequest { id });
+    Ok(Revoked { id, response: session.run_logged(Rpc::LEASE_REVOKE, request)? })
+}
+
+fn note_untried(error: Error, count: usize) -> Error {
+    let note = match count {
+        0 => return error,
+        1 => "the lease after it was not revoked".to_owned(),
+        _ => format!("the {count} leases after it were not revoked"),
+    };
+    error.map_diagnostic(|diagnostic| diagnostic.note(note))
+}

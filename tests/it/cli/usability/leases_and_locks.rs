@@ -1,0 +1,70 @@
+//! `lease revoke` with several IDs, and `lock ls` on a terminal.
+
+use super::harness::Home;
+
+fn with_leases() -> Home {
+    let home = Home::with_server(&[]);
+    home.ok(
+        "for id in a b c; do ekctl lease grant 600 --id $id; ekctl put /$id v --lease $id; done",
+    );
+    home
+}
+
+#[test]
+fn revoke_continues_after_a_lease_that_is_gone() {
+    let home = with_leases();
+    let got = home.run("ekctl lease revoke a ff b");
+    let revoked = "lease 000000000000000a revoked\nlease 000000000000000b revoked\n";
+    assert_eq!((got.code, &*got.stdout), (1, revoked));
+    assert!(got.stderr.starts_with("Error: failed to revoke lease 00000000000000ff ("), "{got:?}");
+    assert_eq!(got.stderr.lines().count(), 1, "{got:?}");
+    assert_eq!(home.ok("ekctl lease list"), "found 1 leases\n000000000000000c\n");
+}
+
+#[test]
+fn revoke_continues_after_a_lease_that_is_denied() {
+    let home = with_leases();
+    home.ok(
+        "ekctl user add root:pw; ekctl user add u:pw; ekctl role add r; ekctl user grant-role u r
+        ekctl role grant-permission r write /b; ekctl auth enable",
+    );
+    let got = home.run("ekctl --user u:pw lease revoke a b");
+    assert_eq!((got.code, &*got.stdout), (1, "lease 000000000000000b revoked\n"), "{got:?}");
+    assert!(got.stderr.contains("permission denied"), "{got:?}");
+}
+
+#[test]
+fn revoke_checks_every_id_first_and_prints_one_document_for_each() {
+    let home = with_leases();
+    for line in ["ekctl lease revoke a zz b", "exec -a etcdctl ekctl lease revoke a b"] {
+        let got = home.run(line);
+        assert_eq!((got.code, &*got.stdout), (128, ""), "{got:?}");
+    }
+    let got = home.run("ekctl lease revoke a b c -w json");
+    assert_eq!((got.code, &*got.stderr), (0, ""));
+    let revision = |line| {
+        serde_json::from_str::<serde_json::Value>(line).unwrap()["header"]["revision"].clone()
+    };
+    // Four puts made revision 5, and each revocation deletes one key.
+    assert_eq!(got.stdout.lines().map(revision).collect::<Vec<_>>(), [6, 7, 8]);
+}
+
+#[test]
+fn revoke_stops_if_the_cluster_is_unreachable() {
+    let got = Home::new().run("ekctl lease revoke a b c");
+    assert_eq!((got.code, got.stderr.matches("Error:").count()), (1, 1), "{got:?}");
+    assert!(got.stderr.contains("\nnote: the 2 leases after it were not revoked\n"), "{got:?}");
+}
+
+#[test]
+fn lock_list_has_headings_only_on_a_terminal() {
+    let home = Home::with_server(&[]);
+    let job = r#"ekctl put "$ETCD_LOCK_KEY" web-1 --ignore-lease >/dev/null; ekctl lock ls"#;
+    let script = format!("NO_COLOR=1 ekctl lock cron --on-loss stop -- sh -c '{job}'");
+    let piped = home.ok(&script);
+    assert!(piped.starts_with("cron, held, ") && piped.ends_with("s, 3, web-1\n"), "{piped}");
+    let screen = home.on_terminal(80, &script, "");
+    let rows: Vec<Vec<_>> = screen.lines().map(|line| line.split_whitespace().collect()).collect();
+    assert_eq!(rows[0], ["NAME", "STATE", "LEASE", "TTL", "REVISION", "VALUE"]);
+    assert_eq!((rows.len(), rows[1][0], rows[1][5]), (2, "cron", "web-1"), "{screen}");
+}
