@@ -69,6 +69,12 @@ const COMPACT_HINT: &str = "to compact and defragment a stopped single member, r
                             `test -d DIR/member && ekd run --data-dir DIR -- ekctl defrag \
                             --compact --disarm`; for a running cluster, use `ekctl compaction`";
 
+/// The flags of the `backup` command of etcdctl and etcdutl 3.5 and earlier.
+const OLD_BACKUP_FLAGS: [&str; 5] =
+    ["data-dir", "backup-dir", "wal-dir", "backup-wal-dir", "with-v3"];
+const OLD_BACKUP_HINT: &str = "this flag belongs to the `backup` command that etcd 3.6 removed; to \
+                               back up a running cluster, use `ekctl snapshot save FILE`";
+
 /// These only print a pointer to `ekutl`.
 const MOVED: [&str; 2] = ["ekctl snapshot status", "ekctl snapshot restore"];
 
@@ -105,6 +111,14 @@ impl<'c> Grammar<'c> {
             ("ekctl snapshot" | "ekutl snapshot", "verify") => {
                 Some("to check a snapshot for damage, run `ekutl verify FILE`")
             }
+            // These two are commands of bbolt, which users reach through `ekutl bbolt`.
+            ("ek-dump-db", "compact") => {
+                Some("to shrink the database of a stopped member, run `ekutl defrag DATA_DIR`")
+            }
+            ("ek-dump-db", "surgery") => Some(
+                "to recover the keys of a damaged database, run `ekutl salvage FILE --out \
+                 recovered.db`",
+            ),
             ("ekctl", "log") => Some("`ekctl history --last 20 -w table` lists the latest changes"),
             _ => None,
         }
@@ -119,6 +133,10 @@ impl<'c> Grammar<'c> {
                 return vec!["--prefix is a switch here; pass the prefix as an argument".into()];
             }
         };
+        let is_old_backup_flag = unknown.is_some_and(|it| OLD_BACKUP_FLAGS.contains(&it.as_str()));
+        if is_old_backup_flag && command.get_name() == "backup" {
+            return vec![OLD_BACKUP_HINT.to_owned()];
+        }
         let mut hints = Vec::from_iter(unknown.and_then(|typed| self.similar_flag(path, typed)));
         if self.all_flags(path).find(b"pod").is_some() {
             let known = KUBECTL_FLAGS.iter().find(|(name, _)| unknown.is_some_and(|it| it == name));

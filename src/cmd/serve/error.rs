@@ -63,6 +63,9 @@ pub(super) enum Error {
     Unwritable { message: String, hint: String },
     #[error("cannot set up TLS: {0}")]
     Tls(#[from] tls::Error),
+    /// A file in `directory`, which an earlier start has generated, is unusable.
+    #[error("cannot set up TLS: {source}")]
+    GeneratedTls { source: tls::Error, directory: PathBuf },
     #[error(transparent)]
     Input(#[from] input::Error),
     #[error(transparent)]
@@ -78,6 +81,22 @@ impl Error {
     /// Attributes the error to `input`, the path that the user named.
     pub(super) fn in_data(&self, input: &Path, message: String) -> Self {
         Self::Data { message, damaged: self.is_damage().then(|| input.to_owned()) }
+    }
+
+    /// Converts a failure to load the TLS files. `generated` is the directory of those that `ekd` wrote.
+    pub(super) fn from_tls(source: tls::Error, generated: Option<PathBuf>) -> Self {
+        use tls::Error::{KeyMismatch, NoPem, UnsupportedKey, Unusable};
+        let (NoPem { file, .. }
+        | Unusable { file, .. }
+        | UnsupportedKey { file }
+        | KeyMismatch { key: file, .. }) = &source
+        else {
+            return Self::Tls(source);
+        };
+        match generated.filter(|directory| file.starts_with(directory)) {
+            Some(directory) => Self::GeneratedTls { source, directory },
+            None => Self::Tls(source),
+        }
     }
 
     /// Returns whether another process has the address, the ready file or the PID file.
@@ -132,6 +151,11 @@ impl Error {
                     .to_owned(),
             ),
             Self::TempDir(_) => Some("set TMPDIR to a writable directory".to_owned()),
+            Self::GeneratedTls { directory, .. } => Some(format!(
+                "run `rm -r {}`, and the next start generates new certificates; clients then need \
+                 the new files",
+                quote_path(directory)
+            )),
             Self::Unwritable { hint, .. } => Some(hint.clone()),
             Self::Cluster(error) => error.hint(),
             Self::NotDirectory(path) => suggest_flag(path),

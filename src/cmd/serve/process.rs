@@ -19,7 +19,7 @@ use super::error::Error;
 use super::load::own_image;
 use super::log::Log;
 use super::ready::{self, ReadyFile};
-use super::settings::Settings;
+use super::settings::{Settings, TlsSettings};
 use super::signals::{self, Event};
 use super::volumes::Volumes;
 use super::{child, data_dir, sockets};
@@ -267,7 +267,11 @@ fn prepare(
     guard: Option<&Arc<OwnedDirectory>>,
     mode: Mode,
 ) -> Result<(Launch, Option<Input>), Error> {
-    let tls = settings.tls.as_ref().map(|tls| tls.load(root)).transpose()?;
+    let load = |tls: &TlsSettings| {
+        let generated = tls.generated_directory(root).filter(|_| mode == Mode::Native);
+        tls.load(root).map_err(|error| Error::from_tls(error, generated))
+    };
+    let tls = settings.tls.as_ref().map(load).transpose()?;
     let input = settings.backup.as_ref().map(|backup| backup.unpack(root, mode)).transpose()?;
     let data_dir = &settings.options.data_dir;
     let (data, node, running) = open(settings, input.as_ref(), guard, mode).map_err(|error| {

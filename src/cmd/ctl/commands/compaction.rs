@@ -41,7 +41,8 @@ pub(crate) fn run(args: &CompactionArgs, context: &mut Context) -> Result<(), Er
         return keep(kept, args, context);
     }
     let [revision] = &args.args[..] else {
-        return Err(Error::usage("compaction command needs 1 argument"));
+        let hint = "pass the oldest revision to keep, or keep the last N revisions with --keep N";
+        return Err(Error::usage("compaction command needs 1 argument").hint(hint));
     };
     let revision = go::flags::int(revision.as_bytes(), 10).map_err(Error::new)?;
     let session = context.connect()?;

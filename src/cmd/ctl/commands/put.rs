@@ -16,6 +16,7 @@ use crate::cmd::output::{write_note, write_stderr};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, ErrorKind, Mode, formats};
 use crate::kubernetes::validate_value;
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest, PutResponse};
 
 #[derive(Debug, clap::Args)]
@@ -130,7 +131,7 @@ pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
     }
     let response = match ttl {
         Some(ttl) => put_with_ttl(request, ttl, condition, &client, &session)?,
-        None => put(request, condition, &client, &session).map_err(|failure| failure.error)?,
+        None => put(request, condition, &client, &session).map_err(explain_missing_lease)?,
     };
     context.show(&session.output, &response)
 }
@@ -147,6 +148,13 @@ struct Failure {
     error: Error,
     /// The put certainly had no effect.
     is_rejected: bool,
+}
+
+fn explain_missing_lease(Failure { error, .. }: Failure) -> Error {
+    let hint = "the lease has expired or was revoked, or its ID is wrong; grant a new lease, or \
+                replace --lease with --ttl, as in --ttl 60s";
+    let is_missing = error.is(errors::LEASE_NOT_FOUND);
+    error.hints(is_missing.then_some(hint))
 }
 
 fn put(

@@ -170,6 +170,9 @@ fn warn_about_password(user: &str, flaw: Flaw) {
     write_stderr_line(warning.hints((flaw == Flaw::Empty).then_some(hint)));
 }
 
+const WHOLE_PASSWORD_HINT: &str = "to keep the spaces, run `user passwd` without --interactive=false; \
+    a script can pipe the password twice, with `printf '%s\\n' \"$PASSWORD\" \"$PASSWORD\"`";
+
 /// Prompts twice for a password, or reads the first word of stdin.
 fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result<String, Error> {
     if !interactive {
@@ -184,7 +187,7 @@ fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result
         if word.len() < line.len() {
             write_stderr_line(
                 Diagnostic::warning("only the first word of stdin is used as the password")
-                    .hint("omit --interactive=false to set a password that contains spaces"),
+                    .hint(WHOLE_PASSWORD_HINT),
             );
         }
         return Ok(word);

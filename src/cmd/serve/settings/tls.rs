@@ -94,6 +94,12 @@ impl TlsSettings {
         })
     }
 
+    /// The directory in which [`Self::load`] generates files. It holds nothing else.
+    pub(crate) fn generated_directory(&self, directory: &Path) -> Option<PathBuf> {
+        let (_, file) = self.client_files(directory).into_iter().next()?;
+        file.parent().map(Path::to_owned)
+    }
+
     /// The files that [`Self::load`] generates for clients, each with its variable.
     pub(crate) fn client_files(&self, directory: &Path) -> Vec<(&'static str, PathBuf)> {
         let files = match self.identity {

@@ -11,6 +11,7 @@ fn common_mistakes_get_advice() {
         ("ekctl --user app: get k", "the password is empty, so --user is ignored"),
         ("ekctl snapshot save a.db.gz", "not compressed; add --compress gzip"),
         ("ekctl lease grant 1500ms", "hint: give the TTL in whole seconds"),
+        ("ekctl put k v --lease 1f", "hint: the lease has expired or was revoked"),
         ("ekctl put k", "hint: stdin was empty"),
         ("ekctl elect job", "hint: give a value to campaign with"),
         ("echo 'version(\"k\") = 0' | ekctl txn", "hint: quote the key and the value"),

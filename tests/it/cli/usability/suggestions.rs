@@ -26,6 +26,15 @@ fn mistakes_name_the_right_spelling() {
         ),
         ("ekctl revert k", 128, "hint: `ekctl history KEY` lists the revisions"),
         ("ek-dump-db ls", 1, "\tek-dump-db list-bucket\n"),
+        ("ekutl bbolt compact -o new.db db", 1, "run `ekutl defrag DATA_DIR`"),
+        (
+            "ekutl bbolt surgery revert-meta-page db",
+            1,
+            "run `ekutl salvage FILE --out recovered.db`",
+        ),
+        ("ekctl backup --data-dir d --backup-dir b", 1, "use `ekctl snapshot save FILE`"),
+        ("ekutl backup --backup-dir b --data-dir d", 1, "use `ekctl snapshot save FILE`"),
+        ("ekctl compaction", 128, "with --keep N\n"),
         ("ekctl get k -o json", 1, "hint: did you mean -w (--write-out)?\n\n"),
         ("ekctl get k --endpoint x", 1, "hint: did you mean --endpoints?"),
         ("ekctl get k -prefix", 1, "hint: did you mean --prefix?"),
@@ -72,4 +81,20 @@ fn etcd_names_get_no_extensions() {
         let got = home.run(&format!("exec -a {line}"));
         assert!(got.code == 1 && got.stderr.starts_with(&format!("Error: {error}")), "{got:?}");
     }
+}
+
+#[test]
+fn hint_for_empty_generated_certificates_lets_the_server_start() {
+    let home = Home::new();
+    let auto_tls = "--auto-tls --listen-client-urls https://127.0.0.1:0";
+    for (flags, file) in [(auto_tls, "client/cert.pem"), ("--auto-mtls", "mtls/server-key.pem")] {
+        let run = format!("ekd run --data-dir d --unsafe-no-fsync {flags} -- ekctl");
+        home.ok(&format!("{run} put k {file}; : >d/fixtures/{file}"));
+        let got = home.run(&format!("{run} get k"));
+        let advice = got.stderr.split('`').nth(1).unwrap_or_else(|| panic!("{got:?}"));
+        assert_eq!(home.ok(&format!("{advice}; {run} get k")), format!("k\n{file}\n"));
+    }
+    let got = home
+        .run(": >d/ca.pem; ekd run --data-dir d --auto-mtls --client-crl-file d/ca.pem -- true");
+    assert!(got.code == 1 && !got.stderr.contains("rm -r"), "{got:?}");
 }

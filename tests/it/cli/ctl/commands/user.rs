@@ -37,16 +37,18 @@ async fn password_is_confirmed() {
     let args = ["user", "add", "u2", "--interactive=false"];
     let warning = "warning: the spaces around the password are ignored; --password-file keeps them\n\
                    warning: only the first word of stdin is used as the password\n\
-                   hint: omit --interactive=false to set a password that contains spaces\n";
+                   hint: to keep the spaces, run `user passwd` without --interactive=false; a script \
+                   can pipe the password twice, with `printf '%s\\n' \"$PASSWORD\" \"$PASSWORD\"`\n";
     assert_eq!(
         call("ekctl", &fake, &args, "\u{feff} pw2 x\r\n").await,
         outcome("User u2 created\n", warning, 0)
     );
+    call("ekctl", &fake, &["user", "add", "u4"], "a b\na b\n").await.exits(0);
     assert_eq!(
         call("etcdctl", &fake, &["user", "add", "u3:a:b", "-w", "json"], "").await.stdout,
         "{\"header\":{\"cluster_id\":1,\"member_id\":2,\"revision\":1,\"raft_term\":3}}\n"
     );
     let text = |name: &str, password: &str| (name.to_owned(), password.to_owned());
     let added = added.lock().unwrap();
-    assert_eq!(*added, [text("u", "pw"), text("u2", "pw2"), text("u3", "a:b")]);
+    assert_eq!(*added, [text("u", "pw"), text("u2", "pw2"), text("u4", "a b"), text("u3", "a:b")]);
 }
