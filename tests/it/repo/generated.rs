@@ -63,12 +63,19 @@ fn man_pages_describe_every_option_and_have_the_standard_sections() {
             let description = entry.lines().nth(1).unwrap_or_default();
             assert!(!description.is_empty() && !description.starts_with('.'), "{name:?}: {entry}");
         }
-        for section in ["DESCRIPTION", "ENVIRONMENT", "\"EXIT STATUS\"", "\"SEE ALSO\""] {
+        for section in ["SYNOPSIS", "ENVIRONMENT", "\"EXIT STATUS\"", "\"SEE ALSO\""] {
             assert!(page.contains(&format!("\n.SH {section}\n")), "{name:?}: {section}");
         }
+        let summary = page.split_once(" \\- ").unwrap().1.lines().next().unwrap();
+        assert!(!page.contains(&format!(".SH DESCRIPTION\n{summary}\n.SH")), "{name:?}");
     }
     let page = fs::read_to_string(directory.path().join("ekctl.1")).unwrap();
-    for text in ["File of CA certificates to trust", "ETCDCTL_ENDPOINTS", ".SH EXAMPLES\n"] {
+    for text in [
+        "File of CA certificates to trust",
+        "ETCDCTL_ENDPOINTS",
+        ".SH COMMANDS\n.SS Keys\n",
+        ".SH EXAMPLES\n",
+    ] {
         assert!(page.contains(text), "{text}");
     }
 }

@@ -5,6 +5,7 @@ use std::path::Path;
 use clap::{Arg, Command};
 use clap_mangen::roff::{Inline, Roff, bold, italic, roman};
 use etcdkit::cmd::cobra::NATIVE_ONLY;
+use etcdkit::cmd::{ctl, utl};
 
 const TOOLS: [&str; 5] = ["ekctl", "ekutl", "ekd", "ek-dump-db", "ek-dump-logs"];
 
@@ -40,8 +41,11 @@ impl Page<'_> {
         let (exit_status, description): (Vec<_>, Vec<_>) = (about.split("\n\n"))
             .chain(details.split("\n\n"))
             .partition(|text| text.starts_with("Exit code") || text.starts_with("The exit code"));
-        self.section("DESCRIPTION");
-        self.paragraphs(&description.join("\n\n"), "PP");
+        let description = description.join("\n\n");
+        if description.trim() != text(command.get_about()) {
+            self.section("DESCRIPTION");
+            self.paragraphs(&description, "PP");
+        }
         self.commands();
         self.options();
         self.environment();
@@ -74,10 +78,29 @@ impl Page<'_> {
         if self.command.has_subcommands() {
             self.section("COMMANDS");
         }
-        for child in children(self.command) {
-            let name = format!("{}-{}", join(self.path, "-"), child.get_name());
-            self.item(reference(&name), &text(child.get_about()));
+        let groups = match join(self.path, " ").as_str() {
+            "ekctl" => ctl::STYLE.groups,
+            "ekutl" => utl::STYLE.groups,
+            _ => &[],
+        };
+        let mut rest: Vec<_> = children(self.command).collect();
+        for &(title, names) in groups {
+            self.roff.control("SS", [title]);
+            for name in names {
+                if let Some(at) = rest.iter().position(|child| child.get_name() == *name) {
+                    self.subcommand(rest.remove(at));
+                }
+            }
         }
+        if !groups.is_empty() && !rest.is_empty() {
+            self.roff.control("SS", ["Other commands"]);
+        }
+        rest.into_iter().for_each(|child| self.subcommand(child));
+    }
+
+    fn subcommand(&mut self, child: &Command) {
+        let name = format!("{}-{}", join(self.path, "-"), child.get_name());
+        self.item(reference(&name), &text(child.get_about()));
     }
 
     fn options(&mut self) {
@@ -128,15 +151,11 @@ impl Page<'_> {
         if arg.get_action().takes_values() {
             let value =
                 arg.get_value_names().map_or(arg.get_id().as_str(), |names| names[0].as_str());
-            if arg.is_require_equals_set() || value == "bool" {
-                term.extend([roman("[="), italic(value), roman("]")]);
-            } else {
-                term.extend([roman(if arg.is_positional() { "" } else { " " }), italic(value)]);
-                let values = arg.get_possible_values();
-                let names: Vec<_> = values.iter().map(|value| value.get_name()).collect();
-                if !names.is_empty() && !arg.is_hide_possible_values_set() {
-                    help.push_str(&format!(" ({})", names.join(", ")));
-                }
+            term.extend([roman(if arg.is_positional() { "" } else { " " }), italic(value)]);
+            let values = arg.get_possible_values();
+            let names: Vec<_> = values.iter().map(|value| value.get_name()).collect();
+            if !names.is_empty() && !arg.is_hide_possible_values_set() {
+                help.push_str(&format!(" ({})", names.join(", ")));
             }
             let default = arg.get_default_values().first().filter(|value| !value.is_empty());
             if let Some(default) = default.filter(|_| !arg.is_hide_default_value_set()) {
@@ -222,7 +241,8 @@ fn variables(tool: &str) -> &'static [(&'static str, &'static str)] {
         ("TMPDIR", "The directory for unpacked inputs and other temporary files.");
     const S3: (&str, &str) =
         ("AWS_*", "The credentials, region and endpoint for `s3://` locations.");
-    const NO_COLOR: (&str, &str) = ("NO_COLOR", "Turns off color in `browse`.");
+    const NO_COLOR: (&str, &str) =
+        ("NO_COLOR", "Turns off the color that a terminal gets by default.");
     match tool {
         "ekctl" => &[
             (
@@ -261,10 +281,11 @@ fn variables(tool: &str) -> &'static [(&'static str, &'static str)] {
                 "Where `ekd cluster` keeps its control sockets, instead of TMPDIR.",
             ),
             ("NOTIFY_SOCKET", "The socket on which ekd tells systemd that it is ready."),
+            NO_COLOR,
             TMPDIR,
         ],
         "ekutl" => &[S3, NO_COLOR, TMPDIR],
-        _ => &[TMPDIR],
+        _ => &[NO_COLOR, TMPDIR],
     }
 }
 
