@@ -50,6 +50,15 @@ fn revoke_checks_every_id_first_and_prints_one_document_for_each() {
 }
 
 #[test]
+fn revoke_finishes_if_stdout_is_closed() {
+    let home = with_leases();
+    let (reader, writer) = std::io::pipe().unwrap();
+    drop(reader);
+    home.command("ekctl lease revoke a b c").stdout(writer).status().unwrap();
+    assert_eq!(home.ok("ekctl lease list"), "found 0 leases\n");
+}
+
+#[test]
 fn revoke_stops_if_the_cluster_is_unreachable() {
     let got = Home::new().run("ekctl lease revoke a b c");
     assert_eq!((got.code, got.stderr.matches("Error:").count()), (1, 1), "{got:?}");

@@ -30,16 +30,17 @@ pub(super) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
 }
 
 /// Continues after a failure that concerns only one lease, and stops at any other.
+///
+/// A failed write to stdout is reported at the end, so that `| head` cannot stop the command halfway.
 fn revoke_each(args: &[OsString], context: &mut Context) -> Result<(), Error> {
     let ids: Result<Vec<_>, _> = args.iter().map(parse_id).collect();
     let ids = ids.map_err(|error| error.map_diagnostic(|it| it.note("no lease was revoked")))?;
     let session = context.connect()?;
-    let mut result = Ok(());
+    let (mut result, mut printed) = (Ok(()), Ok(()));
     for (index, &id) in ids.iter().enumerate() {
         let failure = match revoke(id, &session.client_with_timeout(), &session) {
             Ok(revoked) => {
-                context.show(&session.output, &revoked)?;
-                context.out.flush()?;
+                printed = printed.and_then(|()| print(&revoked, &session, context));
                 continue;
             }
             Err(failure) => failure.under(&format!("failed to revoke lease {}", lease_hex(id))),
@@ -49,7 +50,13 @@ fn revoke_each(args: &[OsString], context: &mut Context) -> Result<(), Error> {
         }
         result = Err(Error::reported(failure.report(context.mode)));
     }
-    result
+    result.and(printed)
+}
+
+/// Flushes, so that the line keeps its place among the errors of other leases.
+fn print(revoked: &Revoked, session: &Session, context: &mut Context) -> Result<(), Error> {
+    context.show(&session.output, revoked)?;
+    Ok(context.out.flush()?)
 }
 
 fn revoke(id: i64, client: &Client, session: &Session) -> Result<Revoked, Error> {
