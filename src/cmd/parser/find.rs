@@ -48,6 +48,20 @@ impl<'c> Grammar<'c> {
         self.child(self.root, words.get(name)?).map(Command::get_name)
     }
 
+    /// In native mode, returns an unknown subcommand that precedes any invalid flag. It is the
+    /// mistake to report, because the flags after it were meant for that subcommand.
+    pub(super) fn unknown_subcommand<'f>(
+        &self,
+        found: &'f Found<'c>,
+        flags: &Flags<'_>,
+    ) -> Option<&'f OsString> {
+        if !self.is_native() || !found.command().has_subcommands() {
+            return None;
+        }
+        let at = first_name(&found.words, flags)?;
+        flags.parse(&found.words[..at]).is_ok().then(|| &found.words[at])
+    }
+
     /// Returns the flags that cobra recognizes while it searches for the command.
     fn known_flags(&self, path: &[&'c Command]) -> Flags<'c> {
         let mut flags = Flags::of(path, self.is_native(), false);

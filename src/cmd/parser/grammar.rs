@@ -1,6 +1,6 @@
 //! Validates a command line in cobra's order, and builds the error or help page for it.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
 
 use clap::Command;
@@ -42,9 +42,12 @@ impl<'c> Grammar<'c> {
             .find(words)
             .map_err(|error| self.reject(&[self.root], UsageError::UnknownCommand(error)))?;
         let flags = self.all_flags(&found.path);
-        let mut parsed = flags
-            .parse(&found.words)
-            .map_err(|error| self.reject(&found.path, UsageError::Flag(error)))?;
+        let mut parsed = flags.parse(&found.words).map_err(|error| {
+            match self.unknown_subcommand(&found, &flags) {
+                Some(word) => self.reject_subcommand(&found.path, word),
+                None => self.reject(&found.path, UsageError::Flag(error)),
+            }
+        })?;
         let mut warnings = String::new();
         if self.is_native() && takes_program(found.command()) {
             let checked = lock_flags::check(&found.words, &flags, &parsed).map_err(|error| {
@@ -66,10 +69,7 @@ impl<'c> Grammar<'c> {
         if found.command().has_subcommands() {
             // For an unknown subcommand cobra prints help and exits 0, which hides typos in scripts.
             if let (Mode::Native, Some(word)) = (self.mode, parsed.args.first()) {
-                let error = self.unknown(&found.path, word);
-                return Err(
-                    self.reject(&found.path, UsageError::Other(error.trim_end().to_owned()))
-                );
+                return Err(self.reject_subcommand(&found.path, word));
             }
             return Err(self.page(&found.path, Detail::Short).into());
         }
@@ -94,6 +94,11 @@ impl<'c> Grammar<'c> {
         let mut inherited = Inherited::new(self.native_path(&found.path), formats, &flags, &parsed);
         inherited.warnings = warnings;
         Ok((found.path, parsed, inherited))
+    }
+
+    fn reject_subcommand(&self, path: &[&'c Command], word: &OsStr) -> Rejection {
+        let error = self.unknown(path, word);
+        self.reject(path, UsageError::Other(error.trim_end().to_owned()))
     }
 
     /// Checks the number of arguments, for the commands where cobra does.

@@ -34,6 +34,8 @@ fn mistakes_name_the_right_spelling() {
         ),
         ("ekctl backup --data-dir d --backup-dir b", 1, "use `ekctl snapshot save FILE`"),
         ("ekutl backup --backup-dir b --data-dir d", 1, "use `ekctl snapshot save FILE`"),
+        ("ekctl backup restore b --data-dir d", 1, "\tekutl backup restore\n"),
+        ("ekctl backup --with-v3 --data-dir d", 1, "unknown flag: --with-v3\n"),
         ("ekctl compaction", 128, "with --keep N\n"),
         ("ekctl get k -o json", 1, "hint: did you mean -w (--write-out)?\n\n"),
         ("ekctl get k --endpoint x", 1, "hint: did you mean --endpoints?"),
