@@ -19,8 +19,12 @@ pub(crate) struct MutualTlsFiles {
 }
 
 impl MutualTlsFiles {
+    pub(crate) fn directory(data_dir: &Path) -> PathBuf {
+        data_dir.join("fixtures/mtls")
+    }
+
     pub(crate) fn below(data_dir: &Path) -> Self {
-        let directory = data_dir.join("fixtures/mtls");
+        let directory = Self::directory(data_dir);
         let pair = |name| KeyPairFiles {
             cert: directory.join(format!("{name}.pem")),
             key: directory.join(format!("{name}-key.pem")),

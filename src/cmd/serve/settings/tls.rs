@@ -96,8 +96,11 @@ impl TlsSettings {
 
     /// The directory in which [`Self::load`] generates files. It holds nothing else.
     pub(crate) fn generated_directory(&self, directory: &Path) -> Option<PathBuf> {
-        let (_, file) = self.client_files(directory).into_iter().next()?;
-        file.parent().map(Path::to_owned)
+        match self.identity {
+            Identity::Files(_) => None,
+            Identity::SelfSigned { .. } => Some(directory.join(SELF_SIGNED_DIR)),
+            Identity::Mutual { .. } => Some(MutualTlsFiles::directory(directory)),
+        }
     }
 
     /// The files that [`Self::load`] generates for clients, each with its variable.
