@@ -49,11 +49,7 @@ pub(in crate::cmd) fn intercept_with(
             let name = ["run", "start"].into_iter().find(|name| *name == command.get_name());
             let Some(name) = name else { return command };
             let about = command.get_about().cloned().unwrap_or_default();
-            let usage = command.get_overridden_usage().cloned().unwrap_or_default();
-            Command::new(name)
-                .about(about)
-                .override_usage(usage)
-                .args(command.get_positionals().cloned())
+            Command::new(name).about(about).args(command.get_positionals().cloned())
         });
         return Some(print_message(&parser::complete(&root, &style, args, lookup)));
     }

@@ -17,7 +17,13 @@ use crate::cmd::formats;
 use crate::cmd::parser::{Here, NATIVE_ONLY, Style, Tree, commands};
 
 const ABOUT: &str = "Read and write keys, and manage an etcd cluster";
-const EXAMPLES: &str = "  ekctl get /app/port\n  ekctl put /app/port 8080\n  ekctl del /app/port";
+const EXAMPLES: &str = concat!(
+    "  ekctl put /app/port 8080\n",
+    "  ekctl get /app/port\n",
+    "  ekctl del /app/port\n",
+    "  ekctl snapshot save backup.db\n",
+    "  ekutl snapshot restore backup.db --data-dir restored.etcd",
+);
 
 /// The command line of `ekctl`.
 #[derive(Debug, clap::Parser)]

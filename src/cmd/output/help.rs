@@ -48,12 +48,12 @@ struct Entry<'p> {
 
 impl Entry<'_> {
     /// Returns the flag's long name if the page only names it, because it is global or in `groups`.
-    fn flag_in(&self, groups: &[&[&str]]) -> Option<&str> {
+    fn undescribed_flag(&self, groups: &[&[&str]]) -> Option<&str> {
         let (_, with_value) = self.description.as_ref().and(self.name.split_once("--"))?;
         let flag = with_value.split([' ', '[']).next()?;
         let is_rare = groups.iter().any(|it| it.contains(&flag) || it.contains(&with_value));
         // The formats differ between commands. The tool's own page describes the other global flags.
-        (is_rare || self.is_global && flag != "write-out").then_some(flag)
+        (is_rare || (self.is_global && flag != "write-out")).then_some(flag)
     }
 }
 
@@ -70,8 +70,8 @@ pub(crate) fn overview(page: &str) -> String {
 /// Returns the last paragraph of a tool's help.
 pub(crate) fn learn_more(tool: &str) -> String {
     let lines = [
-        format!("Run `{tool} COMMAND -h` for a command's options, or use --help for all details."),
-        format!("To learn more, see `man {tool}`, or docs/README.md for the tutorials and guides."),
+        format!("Run `{tool} COMMAND -h` for a command's options, or --help for details."),
+        format!("To learn more, see `man {tool}`, or the guides in etcdkit's docs directory."),
     ];
     format!("\n{}", lines.map(|line| hang("", &line, page_width())).concat())
 }
@@ -130,13 +130,14 @@ fn entries(section: &str) -> Vec<Entry<'_>> {
 fn layout(sections: &[Vec<Entry<'_>>], rare: &[&[&str]], width: usize) -> String {
     let mut parts = Vec::new();
     for section in sections {
-        let kept: Vec<_> = section.iter().filter(|it| it.flag_in(rare).is_none()).collect();
+        let kept: Vec<_> =
+            section.iter().filter(|it| it.undescribed_flag(rare).is_none()).collect();
         let is_bare_heading = kept.len() == 1 && section.len() > 1;
         if !is_bare_heading {
             parts.push(two_columns(&kept, width));
         }
     }
-    let named = sections.iter().flatten().filter_map(|it| it.flag_in(rare));
+    let named = sections.iter().flatten().filter_map(|it| it.undescribed_flag(rare));
     let named: Vec<_> = named.filter(|it| *it != "help").map(|it| format!("--{it}")).collect();
     if !named.is_empty() {
         parts.push(prose(&format!("See --help for: {}", named.join(", ")), width));

@@ -181,7 +181,8 @@ impl<'c> Grammar<'c> {
         if let Some(inner) = self.argument_command(&found.path)
             && parsed.args.is_empty()
         {
-            let fits = !flags_end && inner.get_name().starts_with(typed);
+            // A shell would insert the only candidate, although most lines have another word here.
+            let fits = !flags_end && !typed.is_empty() && inner.get_name().starts_with(typed);
             return Ok((Vec::from_iter(fits.then(|| with_summary(&inner))), Directive::Nothing));
         }
         if !self.is_native() || command.has_subcommands() || command.get_name() == "help" {
@@ -300,9 +301,9 @@ fn with_summary(command: &Command) -> (String, String) {
 /// Returns whether the next word is in the command line of a program that `command` runs.
 fn is_in_program(command: &Command, parsed: &Parsed) -> bool {
     let Some(before_dash) = parsed.dash else { return false };
-    let usage = command.get_overridden_usage().map(ToString::to_string).unwrap_or_default();
+    let declares_program = command.get_positionals().any(|arg| arg.get_id() == "command");
     // The first argument of `lock` is the name of the lock.
-    usage.contains("-- COMMAND") || takes_program(command) && before_dash > 0
+    declares_program || (takes_program(command) && before_dash > 0)
 }
 
 /// Returns the values of a comma-separated list that are known without a cluster.

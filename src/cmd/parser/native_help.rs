@@ -155,17 +155,18 @@ impl<'c> Grammar<'c> {
 /// says how to turn it off. The result is only for display.
 pub(in crate::cmd) fn as_switch(mut arg: Arg) -> Arg {
     let is_pflag_bool = matches!(arg.get_value_names(), Some([name]) if name.as_str() == "bool");
+    // `ekd` and `ek-dump-logs` require `=` only for their booleans.
     if !is_pflag_bool && !arg.is_require_equals_set() {
         return arg;
     }
     if arg.get_default_values().iter().any(|value| value == "true") {
         let flag = arg.get_long().unwrap_or_default();
         let note = format!("[on by default; turn off with --{flag}=false]");
-        let [help, long_help] =
-            [arg.get_help(), arg.get_long_help()].map(|text| Some(format!("{} {note}", text?)));
-        arg = arg.help(help.unwrap_or_default());
-        if let Some(text) = long_help {
-            arg = arg.long_help(text);
+        if let Some(text) = arg.get_help().cloned() {
+            arg = arg.help(format!("{text} {note}"));
+        }
+        if let Some(text) = arg.get_long_help().cloned() {
+            arg = arg.long_help(format!("{text} {note}"));
         }
     }
     arg.action(ArgAction::SetTrue)

@@ -9,7 +9,8 @@ use crate::cmd::formats;
 #[command(
     override_usage = "bbolt <command> <file>",
     after_help = "`ek-dump-db --help` lists the commands and their flags, which replace those of ekutl.",
-    after_long_help = "  ekutl bbolt check backup.db\n  ekutl bbolt buckets backup.db",
+    after_long_help = "  ekutl bbolt check backup.db\n  ekutl bbolt buckets backup.db\n  \
+        # The commands are those of ek-dump-db. To list them:\n  ek-dump-db -h",
     arg = formats::listing()
 )]
 pub(super) struct BboltArgs {

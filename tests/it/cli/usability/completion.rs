@@ -43,6 +43,7 @@ fn every_tool_completes_from_its_definition() {
             ("ekd run --ephemeral --log-level w", "warn :4"),
             ("ekd --data-dir ''", ":16"),
             ("ekctl lock l", "ls :4"),
+            ("ekctl lock ''", ":4"),
             ("ekctl lock -- l", ":4"),
             ("ekctl lock job -- ek-dump-l", "ek-dump-logs :4"),
             ("ekd run --port 1 -- ek-dump-l", "ek-dump-logs :4"),

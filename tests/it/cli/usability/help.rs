@@ -12,7 +12,7 @@ fn every_help_page_fits_the_screen() {
         pending
             .extend(command.get_subcommands().map(|it| (format!("{name} {}", it.get_name()), it)));
         // The page of a tool lists all its commands.
-        let short_limit = if name.contains(' ') { 40 } else { 90 };
+        let short_limit = if name.contains(' ') { 40 } else { 100 };
         for (flag, max_lines) in [("-h", short_limit), ("--help", usize::MAX)] {
             let page = home.on_terminal(80, &format!("NO_COLOR=1 {name} {flag}"), "");
             let is_wide = page.lines().any(|line| line.chars().count() > 80);
