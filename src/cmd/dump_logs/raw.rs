@@ -1,6 +1,8 @@
 //! `--raw`: prints every record in the order written, including overwritten entries.
 
 use std::io::Write;
+use std::sync::Arc;
+use std::{panic, thread};
 
 use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{
@@ -39,6 +41,13 @@ pub(super) fn dump(
         }
         Err(error) => return Err(error.into()),
     };
+    let log = Arc::new(log);
+    // The check is a second pass, so it runs beside the listing. The thread is not scoped, because
+    // a closed pipe must end the program at once.
+    let check = (mode == Mode::Native).then(|| {
+        let log = Arc::clone(&log);
+        thread::spawn(move || log.verdict())
+    });
     let mut warn = |what: String| -> Result<(), DumpError> {
         let line = match mode {
             Mode::Compat => fatal(&what),
@@ -108,11 +117,10 @@ pub(super) fn dump(
         None if !end.is_empty() => writeln!(out, "{end}")?,
         None => {}
     }
-    if mode == Mode::Compat {
-        return Ok(Exit::Success);
-    }
+    let Some(check) = check else { return Ok(Exit::Success) };
     out.flush()?;
-    damage::conclude(&log.verdict(), None, paths, errors)
+    let verdict = check.join().unwrap_or_else(|payload| panic::resume_unwind(payload));
+    damage::conclude(&verdict, None, paths, errors)
 }
 
 struct Raw<'a> {
