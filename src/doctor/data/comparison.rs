@@ -15,6 +15,7 @@ use super::comparison_advice::Planner;
 use super::diagnosis::assess;
 use super::divergence::DataComparison;
 use super::evidence::{Evidence, Removal};
+use super::ranking::{Ranked, rank};
 use super::subject::Subject;
 use crate::deployment::Settings;
 use crate::doctor::repair::Procedure;
@@ -50,7 +51,7 @@ impl ClusterDiagnosis {
     }
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Clone, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct MemberReport {
     pub(crate) path: String,
@@ -63,7 +64,7 @@ pub(crate) struct MemberReport {
     pub(crate) last_term: u64,
     pub(crate) last_index: u64,
     #[serde(skip)]
-    committed: u64,
+    pub(super) committed: u64,
     pub(crate) applied_index: Option<u64>,
     pub(crate) revision: Option<i64>,
 }
@@ -343,69 +344,60 @@ fn report(subject: &Subject<'_>, diagnosis: Diagnosis) -> MemberReport {
     }
 }
 
+/// Chooses the directory to keep among those of one cluster, and plans the repair around it.
 fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: bool) {
+    // Every subject has the newest membership by now.
     let members = subjects.iter().take(1).flat_map(|subject| &subject.evidence.members);
     let voters: Vec<_> =
         members.filter(|(_, facts)| !facts.is_learner).map(|(id, _)| *id).collect();
     let data = DataComparison::of(subjects, &voters);
     result.differences = data.agreement.differences().map(|(_, text)| text.to_owned()).collect();
     result.is_incomplete = !data.gaps.is_empty();
-    result.warnings.extend(data.gaps);
+    result.warnings.extend(data.gaps.iter().cloned());
+
+    // That a directory is in use matters only if the advice relies on it being the newest.
     let is_in_use = |subject: &Subject<'_>| subject.evidence.report.live;
+    let has_no_alarm = |subject: &Subject<'_>| subject.evidence.alarms().is_empty();
     let needs_nothing = !quorum_lost
         && !result.has_problem()
-        && subjects.iter().all(|it| is_in_use(it) && it.evidence.alarms().is_empty());
-    for subject in subjects.iter().filter(|subject| is_in_use(subject) && !needs_nothing) {
-        let path = subject.path().display();
-        result.warnings.push(format!("{path} is in use, so it may get newer data"));
+        && subjects.iter().all(|subject| is_in_use(subject) && has_no_alarm(subject));
+    if !needs_nothing {
+        for subject in subjects.iter().filter(|subject| is_in_use(subject)) {
+            let path = subject.path().display();
+            result.warnings.push(format!("{path} is in use, so it may get newer data"));
+        }
     }
     for at in &data.wrong {
         result.members[*at as usize].state = State::Diverged;
     }
     mark_outdated_copies(&mut result.members);
 
-    // Raft's rule for the most complete log, among those that hold all committed entries.
-    let committed =
-        subjects.iter().map(|subject| subject.evidence.wal.committed).max().unwrap_or(0);
-    let recency = |member: &MemberReport| {
-        // A log that ends in a later term has replaced this one's uncommitted entries from there on.
-        let later = result
-            .members
-            .iter()
-            .filter(|other| other.state != State::Empty && other.last_term > member.last_term);
-        let limit = later.map(|other| other.last_index).fold(committed, u64::min);
-        (member.last_index.min(limit.max(member.committed)), member.last_term, member.last_index)
-    };
-    let mut ranked: Vec<_> = subjects.iter().zip(&result.members).collect();
-    ranked.sort_by_key(|(_, member)| {
-        let faults =
-            [State::Empty, State::Diverged, State::Damaged].map(|state| member.state == state);
-        (faults, Reverse(recency(member)), member.state != State::Sound, Reverse(member.revision))
-    });
+    // A difference that no outvoted member explains leaves open which data is right.
+    let ranked = rank(subjects, &result.members);
     let is_decided = data.agreement.is_explained_by(&data.wrong);
-    let best = ranked.first().filter(|(_, best)| is_decided && best.state != State::Diverged);
-    let Some(&(keeper, best)) = best else {
+    let best = ranked.first().filter(|best| is_decided && best.report.state != State::Diverged);
+    let Some(best) = best else {
         result.summary = "Cannot tell which to keep: the data differs, and the files do not show \
             which side is right."
             .to_owned();
-        let diffs = data.agreement.differences().map(|(pair, _)| {
-            let [a, b] = pair.map(|at| quote_path(subjects[at as usize].path()));
-            format!("ekutl diff {a} {b}")
-        });
-        let compare = "Run doctor again with every member's directory. If there are no more, list \
-            the keys that differ.";
-        let choose = "Choose a directory, and run `ekutl doctor --quorum-lost DIR` on it alone.";
-        return result.steps.push(Procedure::new(compare, diffs).then(Procedure::new(choose, [])));
+        return result.steps.push(choose_by_hand(subjects, &data));
     };
-    let newer = ranked.iter().filter(|(_, member)| recency(member) > recency(best));
-    for (_, member) in newer.clone().filter(|(_, member)| member.state == State::Diverged) {
+
+    // A member that ranks lower because of its state can still have the newest writes.
+    let newer_in = |state: State| {
+        ranked.iter().filter(move |other| other.report.state == state && other.log > best.log)
+    };
+    for diverged in newer_in(State::Diverged) {
         result.warnings.push(format!(
             "the log of {} is newer than that of {}, so a rebuilt cluster can lack its last writes",
-            member.path, best.path
+            diverged.report.path, best.report.path
         ));
     }
-    let newer = newer.clone().find(|(_, member)| member.state == State::Damaged);
-    result.keep = (best.state != State::Damaged || ranked.len() == 1).then(|| best.path.clone());
+    let newer_damaged = newer_in(State::Damaged).next();
+    let is_alone = ranked.len() == 1;
+    if best.report.state != State::Damaged || is_alone {
+        result.keep = Some(best.report.path.clone());
+    }
     if needs_nothing && !result.has_problem() {
         let data = if result.is_incomplete { "are sound" } else { "are sound and agree" };
         result.summary = format!(
@@ -414,32 +406,52 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
         );
         return;
     }
-    result.summary = match (best.state, newer) {
-        (State::Damaged, _) if ranked.len() == 1 => {
-            format!("Keep {}: it is damaged, but it is the only directory.", best.path)
-        }
-        (State::Damaged, _) => {
-            "Keep all directories: none is intact, and each may have data that the others lack."
-                .to_owned()
-        }
-        (_, Some((_, other))) => format!(
-            "Keep {}: it has the newest intact data. The damaged {} has a newer log, so do not \
-             delete it.",
-            best.path, other.path
-        ),
-        _ if keeper.evidence.report.verdict() == Severity::Unread => {
-            format!("Keep {}, but run `ekutl doctor` on it alone: it may be incomplete.", best.path)
-        }
-        _ if ranked.len() == 1 => format!("Keep {}: its data is intact.", best.path),
-        _ => format!("Keep {}: no other intact directory has newer data.", best.path),
-    };
+    result.summary = summarize(best, newer_damaged, is_alone);
     let planner = Planner {
-        ranked: ranked.iter().map(|(subject, member)| (*subject, member.state)).collect(),
-        keeper,
-        source: newer.map_or(keeper, |(subject, _)| subject),
+        ranked: ranked.iter().map(|member| (member.subject, member.report.state)).collect(),
+        keeper: best.subject,
+        source: newer_damaged.unwrap_or(best).subject,
         voters,
         is_compared: !result.is_incomplete,
     };
     result.differences.extend(planner.lagging_quorum());
     result.steps = planner.plan(quorum_lost, &mut result.warnings);
+}
+
+fn choose_by_hand(subjects: &[Subject<'_>], data: &DataComparison) -> Procedure {
+    let diffs = data.agreement.differences().map(|(pair, _)| {
+        let [a, b] = pair.map(|at| quote_path(subjects[at as usize].path()));
+        format!("ekutl diff {a} {b}")
+    });
+    let compare = "Run doctor again with every member's directory. If there are no more, list \
+        the keys that differ.";
+    let choose = "Choose a directory, and run `ekutl doctor --quorum-lost DIR` on it alone.";
+    Procedure::new(compare, diffs).then(Procedure::new(choose, []))
+}
+
+fn summarize(
+    best: &Ranked<'_, '_>,
+    newer_damaged: Option<&Ranked<'_, '_>>,
+    is_alone: bool,
+) -> String {
+    let path = &best.report.path;
+    match (best.report.state, newer_damaged) {
+        (State::Damaged, _) if is_alone => {
+            format!("Keep {path}: it is damaged, but it is the only directory.")
+        }
+        (State::Damaged, _) => {
+            "Keep all directories: none is intact, and each may have data that the others lack."
+                .to_owned()
+        }
+        (_, Some(other)) => format!(
+            "Keep {path}: it has the newest intact data. The damaged {} has a newer log, so do not \
+             delete it.",
+            other.report.path
+        ),
+        _ if best.subject.evidence.report.verdict() == Severity::Unread => {
+            format!("Keep {path}, but run `ekutl doctor` on it alone: it may be incomplete.")
+        }
+        _ if is_alone => format!("Keep {path}: its data is intact."),
+        _ => format!("Keep {path}: no other intact directory has newer data."),
+    }
 }

@@ -99,10 +99,12 @@ impl Evidence {
         {
             self.apply_later_changes(database);
         }
-        // etcd never reuses a removed ID, so a removal in any source is final.
+        // Any source can lag, so collect the removals of all. A restore can reuse a removed ID, so
+        // `removal` also checks that the ID is not a member.
         self.removed = sources.iter().flat_map(|source| &source.removed).copied().collect();
 
         self.identify_owner(&sources);
+        // A start without the old WAL writes a new one, under another ID than the database has.
         if let Ok(database) = &report.database
             && self.has(&Cause::OtherCluster)
             && self.report.verdict() == Severity::Damaged

@@ -16,6 +16,7 @@ mod divergence;
 pub(super) mod evidence;
 pub(super) mod misplaced;
 pub(super) mod process;
+mod ranking;
 mod risk;
 mod start;
 pub(crate) mod subject;

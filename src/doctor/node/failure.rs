@@ -192,8 +192,8 @@ fn paths_in(member: &Member<'_>, error: &str) -> Vec<PathBuf> {
     paths
 }
 
-/// Returns whether a change of version failed, and the image now has another one. The caller has
-/// checked that the data allows that one.
+/// Returns whether a change of version failed, and the image now has another one. Whether that
+/// one can start is a separate check, which needs readable data.
 fn has_left_failed_version(member: &Member<'_>, log: &Log<'_>) -> bool {
     let failed = log.member.version.as_deref().and_then(EtcdVersion::parse);
     let (Some(failed), Some(image)) = (failed, member.settings.version) else { return false };
@@ -209,6 +209,7 @@ fn has_other_wal(member: &Member<'_>, log: &Log<'_>, cause: CauseId, error: &str
     };
     let was_added_again = log.member.id.is_some_and(|id| id.0 != writer.node_id);
     let was_restored = log.member.cluster_id.is_some_and(|id| id.0 != writer.cluster_id);
+    // The member had no entry when it failed, so this WAL was put there afterwards.
     let failed_with_empty_log = error.contains("[lastIndex(0)]");
     was_added_again || was_restored || failed_with_empty_log
 }

@@ -60,6 +60,51 @@ fn other_owner(member: &Member<'_>) -> Option<String> {
     is_other.then(|| format!("{own:x} at {}", Url::join(&member.peer_urls(), ",")))
 }
 
+/// How a member's settings differ from the peer URLs that the cluster has stored for it.
+struct PeerUrlFit {
+    /// The settings advertise none of the stored URLs.
+    has_moved: bool,
+    /// A listener can accept connections to a stored URL.
+    is_served: bool,
+    /// The member listens only on loopback, but its peers dial other addresses.
+    is_hidden: bool,
+    /// No stored URL is advertised, and every listener is bound to a different IP address.
+    has_other_address: bool,
+}
+
+impl PeerUrlFit {
+    fn of(stored: &[Url], listeners: &[Url], advertised: &[Url]) -> Self {
+        let is_served = |url: &Url| listeners.iter().any(|listener| may_serve(listener, url));
+        let is_elsewhere = |url: &Url| {
+            !url.is_among(advertised)
+                && listeners.iter().all(|listener| has_other_ip(listener, url))
+        };
+        Self {
+            has_moved: !advertised.is_empty() && !advertised.iter().any(|url| url.is_among(stored)),
+            is_served: stored.iter().any(is_served),
+            is_hidden: listeners.iter().all(is_loopback) && !stored.iter().any(is_loopback),
+            has_other_address: stored.iter().all(is_elsewhere),
+        }
+    }
+}
+
+fn is_loopback(url: &Url) -> bool {
+    let host = Endpoint::of(url).name;
+    host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
+}
+
+/// Returns whether two URLs certainly name different addresses. A host name or a wildcard can stand
+/// for any address.
+fn has_other_ip(one: &Url, other: &Url) -> bool {
+    let address = |url: &Url| {
+        let address = Endpoint::of(url).name.parse::<IpAddr>().ok();
+        address.filter(|address| !address.is_unspecified())
+    };
+    matches!((address(one), address(other)), (Some(one), Some(other)) if one != other)
+}
+
+/// Reports a member that its peers cannot reach at its stored peer URL.
+///
 /// etcd ignores `--initial-advertise-peer-urls` once it has a WAL, so the listeners decide.
 fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) {
     let Member { name, settings, .. } = member;
@@ -69,29 +114,21 @@ fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) 
     let stored = member.peer_urls();
     let listeners = settings.urls("listen-peer-urls");
     let advertised = settings.urls("initial-advertise-peer-urls");
-    let has_moved = !advertised.is_empty() && !advertised.iter().any(|url| url.is_among(&stored));
-    let is_served = stored.iter().any(|url| listeners.iter().any(|it| may_serve(it, url)));
-    let is_local = |url: &Url| {
-        let host = Endpoint::of(url).name;
-        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|it| it.is_loopback())
-    };
-    let is_hidden = listeners.iter().all(is_local) && !stored.iter().any(is_local);
-    let address =
-        |url: &Url| Endpoint::of(url).name.parse::<IpAddr>().ok().filter(|it| !it.is_unspecified());
-    let has_other_address = stored.iter().all(|url| {
-        !url.is_among(&advertised)
-            && listeners.iter().all(|it| address(it).zip(address(url)).is_some_and(|(a, b)| a != b))
-    });
     if stored.is_empty() || listeners.is_empty() {
         return;
     }
+    let PeerUrlFit { has_moved, is_served, is_hidden, has_other_address } =
+        PeerUrlFit::of(&stored, &listeners, &advertised);
     let peer_urls = advertised.clone();
     let [stored, listeners, advertised] =
         [stored, listeners, advertised].map(|urls| Url::join(&urls, ","));
     let text =
         format!("the cluster dials {name} at the peer URL {stored}, but it listens on {listeners}");
-    if let Some(installer) =
-        settings.installer.filter(|it| has_other_address && it.supervisor().is_some())
+
+    // k3s and RKE2 check the address themselves, also for a single member.
+    if has_other_address
+        && let Some(installer) = settings.installer
+        && installer.supervisor().is_some()
     {
         let program = installer.name();
         let repair = format!(
@@ -106,13 +143,15 @@ fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) 
             Procedure::new(repair, []),
         );
     }
+    // Nobody dials a single member, so the URL matters only once the cluster grows.
     if !member.has_peers() {
-        return found.warnings.extend((has_moved || has_other_address).then(|| {
-            format!(
+        if has_moved || has_other_address {
+            found.warnings.push(format!(
                 "{name}'s stored peer URL, {stored}, does not fit its settings; run `ekctl member \
                  update` before you add a member"
-            )
-        }));
+            ));
+        }
+        return;
     }
     // A proxy can forward to a loopback address, so a member that serves is left alone.
     if is_hidden && (!member.is_running() || member.lacks_quorum()) {
@@ -139,7 +178,7 @@ fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) 
             )),
             false => found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, repair),
         }
-    } else if has_other_address || member.lacks_quorum() && (has_moved || !is_served) {
+    } else if has_other_address || (member.lacks_quorum() && (has_moved || !is_served)) {
         // Address translation can explain the last two, so they matter only during an outage.
         found.warnings.push(if has_moved {
             format!("{text} and advertises {advertised}")

@@ -4,6 +4,7 @@ use super::carve;
 use super::pages::Pages;
 use super::tree::leaf_rows;
 use crate::bolt::{Metas, Pgid};
+use crate::mvcc::Revision;
 use crate::recovery::rows::{Row, START, Source};
 use crate::recovery::span::{Span, union};
 
@@ -35,81 +36,144 @@ impl Orphans {
     /// Skips the leaves that start with one of the sorted `doubted` rows. They are copies from a tree
     /// that has lost rows, so the rows that they lack would pass for compacted.
     pub(super) fn scan(pages: &Pages<'_>, used: &[bool], doubted: &[Row]) -> Self {
-        let metas = Metas::read(pages.tx.reader().image()).into_iter().flat_map(|all| all.pages);
-        let is_truncated = metas.flatten().any(|meta| meta.hwm.0 > pages.count());
-        let has_known_size = pages.high_water_mark > 0;
-        let mut found = Self { has_large_damage: is_truncated, has_known_size, ..Self::default() };
-        let (mut rows, mut leaf, mut end) = (Vec::new(), Vec::new(), 0);
-        // The first and the last revision of each leaf.
-        let (mut firsts, mut lasts) = (Vec::new(), Vec::new());
-        // Without a meta page, the last page that has a header marks the end of the database.
-        let total = match pages.high_water_mark {
-            0 => pages.ids().filter(|id| pages.has_header(*id)).last().map_or(0, |id| id.0),
-            mark => mark.min(MAX_PAGES),
-        };
-        let mut empty = 0;
+        let mut scan = Scan::new(pages);
         let is_unused = |id: u64| used.get(id as usize) == Some(&false);
+        let mut end = 0;
         for id in pages.ids() {
             if id.0 < end || !is_unused(id.0) {
                 continue;
             }
             // The overflow pages of a free leaf may have been reused, so stop at the next header.
             let continues = |next: &u64| is_unused(*next) && !pages.has_header(Pgid(*next));
-            let mut count =
-                1 + (id.0 + 1..id.0 + MAX_CARVED_PAGES).take_while(continues).count() as u64;
-            if let Some(page) = pages.get(id)
-                && u64::from(page.header().overflow) < count
-                && page.is_leaf()
-                && page.is_well_formed()
-                && leaf_rows(&page, Source::OrphanPage, START, &mut leaf).is_some()
-            {
-                count = 1 + u64::from(page.header().overflow);
-                if leaf.first().is_some_and(|row| row.copy_in(doubted).is_some()) {
-                    leaf.clear();
+            let following = (id.0 + 1..id.0 + MAX_CARVED_PAGES).take_while(continues).count();
+            let available = 1 + following as u64;
+            match scan.read_leaf(id, available, doubted) {
+                Some(count) => end = id.0 + count,
+                None => {
+                    scan.carve(id, available);
+                    end = id.0 + available;
                 }
-                firsts.extend(leaf.first().map(Row::revision));
-                lasts.extend(leaf.last().map(Row::revision));
-                rows.extend_from_slice(&leaf);
-            } else {
-                let ((offset, bytes), before) = (pages.raw(id, count), rows.len());
-                carve::rows(&bytes, offset, |row| rows.push(row));
-                // A carved row shows only that its own pages are readable.
-                let page_size = u64::from(pages.tx.reader().page_size());
-                let mut next = id.0 + u64::from(pages.has_header(id));
-                for row in rows.iter().skip(before) {
-                    empty += (row.offset / page_size).min(total).saturating_sub(next);
-                    next = next.max((row.offset + u64::from(row.length)).div_ceil(page_size));
-                }
-                empty += (id.0 + count).min(total).saturating_sub(next);
-                // A file normally ends in preallocated zeros.
-                found.has_large_damage |= count >= LARGE_DAMAGE_PAGES
-                    && rows.len() == before
-                    && pages.has_header(Pgid(id.0 + count));
             }
-            end = id.0 + count;
         }
-        found.unreadable_pages = empty + total.saturating_sub(pages.count());
-        found.readable_pages = total.saturating_sub(found.unreadable_pages);
-        rows.sort_unstable_by_key(|row| (row.main, row.sub, row.source));
-        found.spanned = union(
-            firsts.iter().zip(&lasts).map(|(first, last)| Span::new(first.main + 1, last.main - 1)),
-        );
-        firsts.sort_unstable();
-        lasts.sort_unstable();
-        // etcd only appends rows. A leaf that spans a row and lacks it therefore shows that
-        // compaction has removed the row.
-        for copies in rows.chunk_by(|a, b| a.revision() == b.revision()) {
+        scan.finish()
+    }
+}
+
+/// What the unused pages have yielded so far.
+struct Scan<'p, 'i> {
+    pages: &'p Pages<'i>,
+    /// The number of pages that the database had.
+    total_pages: u64,
+    /// The unused pages without a header or a row.
+    empty_pages: u64,
+    has_large_damage: bool,
+    /// Every copy of each row.
+    rows: Vec<Row>,
+    /// The first and the last revision of each intact leaf.
+    firsts: Vec<Revision>,
+    lasts: Vec<Revision>,
+}
+
+impl<'p, 'i> Scan<'p, 'i> {
+    fn new(pages: &'p Pages<'i>) -> Self {
+        let metas = Metas::read(pages.tx.reader().image()).into_iter().flat_map(|all| all.pages);
+        let is_truncated = metas.flatten().any(|meta| meta.hwm.0 > pages.count());
+        // Without a meta page, the last page that has a header marks the end of the database.
+        let total_pages = match pages.high_water_mark {
+            0 => pages.ids().filter(|id| pages.has_header(*id)).last().map_or(0, |id| id.0),
+            mark => mark.min(MAX_PAGES),
+        };
+        Self {
+            pages,
+            total_pages,
+            empty_pages: 0,
+            has_large_damage: is_truncated,
+            rows: Vec::new(),
+            firsts: Vec::new(),
+            lasts: Vec::new(),
+        }
+    }
+
+    /// Reads an intact leaf that fits the `available` pages, and returns its number of pages.
+    fn read_leaf(&mut self, id: Pgid, available: u64, doubted: &[Row]) -> Option<u64> {
+        let page = self.pages.get(id)?;
+        let count = 1 + u64::from(page.header().overflow);
+        if count > available || !page.is_leaf() || !page.is_well_formed() {
+            return None;
+        }
+        let mut leaf = Vec::new();
+        leaf_rows(&page, Source::OrphanPage, START, &mut leaf)?;
+        let is_doubted = leaf.first().is_some_and(|row| row.copy_in(doubted).is_some());
+        if !is_doubted {
+            self.firsts.extend(leaf.first().map(Row::revision));
+            self.lasts.extend(leaf.last().map(Row::revision));
+            self.rows.append(&mut leaf);
+        }
+        Some(count)
+    }
+
+    /// Searches the bytes of `count` pages for rows, and counts the pages that have none.
+    fn carve(&mut self, id: Pgid, count: u64) {
+        let pages = self.pages;
+        let (offset, bytes) = pages.raw(id, count);
+        let before = self.rows.len();
+        carve::rows(&bytes, offset, |row| self.rows.push(row));
+        let carved = &self.rows[before..];
+
+        // A carved row shows only that its own pages are readable.
+        let page_size = u64::from(pages.tx.reader().page_size());
+        let mut next = id.0 + u64::from(pages.has_header(id));
+        for row in carved {
+            self.empty_pages += (row.offset / page_size).min(self.total_pages).saturating_sub(next);
+            next = next.max((row.offset + u64::from(row.length)).div_ceil(page_size));
+        }
+        let end = id.0 + count;
+        self.empty_pages += end.min(self.total_pages).saturating_sub(next);
+
+        // A file normally ends in preallocated zeros, so an area is damage only before another page.
+        if count >= LARGE_DAMAGE_PAGES && carved.is_empty() && pages.has_header(Pgid(end)) {
+            self.has_large_damage = true;
+        }
+    }
+
+    fn finish(mut self) -> Orphans {
+        let cut_off_pages = self.total_pages.saturating_sub(self.pages.count());
+        let unreadable_pages = self.empty_pages + cut_off_pages;
+        let leaves = self.firsts.iter().zip(&self.lasts);
+        let spanned = union(leaves.map(|(first, last)| Span::new(first.main + 1, last.main - 1)));
+        let (rows, compacted) = self.separate_compacted_rows();
+        Orphans {
+            rows,
+            compacted,
+            spanned,
+            has_large_damage: self.has_large_damage,
+            has_known_size: self.pages.high_water_mark > 0,
+            unreadable_pages,
+            readable_pages: self.total_pages.saturating_sub(unreadable_pages),
+        }
+    }
+
+    /// Returns the best copy of each row that may be current, and of each that was compacted.
+    ///
+    /// etcd only appends rows. A leaf that spans a row and lacks it therefore shows that compaction
+    /// has removed the row.
+    fn separate_compacted_rows(&mut self) -> (Vec<Row>, Vec<Row>) {
+        self.rows.sort_unstable_by_key(|row| (row.main, row.sub, row.source));
+        self.firsts.sort_unstable();
+        self.lasts.sort_unstable();
+        let (mut current, mut compacted) = (Vec::new(), Vec::new());
+        for copies in self.rows.chunk_by(|a, b| a.revision() == b.revision()) {
             let &[row, ..] = copies else { continue };
             let revision = row.revision();
-            let spanning = firsts.partition_point(|first| *first <= revision)
-                - lasts.partition_point(|last| *last < revision);
+            let spanning = self.firsts.partition_point(|first| *first <= revision)
+                - self.lasts.partition_point(|last| *last < revision);
             let holding = copies.iter().filter(|row| row.source == Source::OrphanPage).count();
             if holding == spanning {
-                found.rows.push(row);
+                current.push(row);
             } else if holding > 0 {
-                found.compacted.push(row);
+                compacted.push(row);
             }
         }
-        found
+        (current, compacted)
     }
 }

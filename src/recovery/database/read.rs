@@ -110,7 +110,8 @@ impl Database {
 
     /// Adds the orphaned rows of the ranges that no tree covers, and estimates what remains lost.
     fn add_orphans(&mut self, mut orphans: Orphans, holes: &RangeSet<Revision>) {
-        // Where a tree is readable, it decides. An orphaned row that it lacks was compacted.
+        // Where a tree is readable, it decides. An orphaned row that it lacks was compacted, or is
+        // from an interrupted commit.
         let is_covered = |row: &mut Row| {
             !holes.contains(&row.revision()) || self.trees.iter().any(|tree| tree.covers(row.main))
         };
@@ -121,7 +122,8 @@ impl Database {
         }
         self.free_rows.append(&mut orphans.compacted);
 
-        // If the damage is small and a lost range has orphans, only their branch page is gone.
+        // If the damage is small and a lost range has orphans, assume that only their branch page is
+        // gone. No leaf is then missing, so the salvage withdraws other sources' puts in that range.
         for loss in &mut self.losses {
             let first = orphans.rows.partition_point(|row| row.revision() < loss.rows.start);
             let has_orphans =

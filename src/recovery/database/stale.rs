@@ -106,20 +106,28 @@ pub(super) fn may_be_subtree(
     state: &RootState,
     signs: Signs,
 ) -> bool {
-    let is_short = signs.has_loss && rows.last().is_some_and(|row| row.main < signs.compacted);
-    let lacks_predecessor = || {
-        !signs.has_loss && pages.links(rows).is_none_or(|links| links.last_break > signs.compacted)
-    };
-    let is_damaged = || {
-        signs.may_be_stale
-            || signs.has_gap
-            || is_short
-            || *state == RootState::Unknown && (signs.has_misplaced_page || lacks_predecessor())
-    };
-    !matches!(state, RootState::Stale(_))
-        && reach.pages * 2 < pages.count()
-        && is_subtree(pages, root)
-        && is_damaged()
+    // A root that is known to be stale is reported as such.
+    if matches!(state, RootState::Stale(_)) {
+        return false;
+    }
+    // The next check scans the whole file, so it runs only if most of it is unreachable.
+    if reach.pages * 2 >= pages.count() || !is_subtree(pages, root) {
+        return false;
+    }
+    let ends_before_compaction = rows.last().is_some_and(|row| row.main < signs.compacted);
+    if signs.may_be_stale || signs.has_gap || (signs.has_loss && ends_before_compaction) {
+        return true;
+    }
+    // The remaining signs are weaker, so they do not count against a confirmed root.
+    if *state == RootState::Confirmed {
+        return false;
+    }
+    if signs.has_misplaced_page {
+        return true;
+    }
+    // A row that lacks its predecessor points outside the tree, unless a lost page or the
+    // compaction explains that.
+    !signs.has_loss && pages.links(rows).is_none_or(|links| links.last_break > signs.compacted)
 }
 
 /// Returns whether another branch page starts before the page at `root`, or has it as a child.
@@ -164,7 +172,7 @@ fn lacks_newest_rows(
     if reach.pages * 2 >= pages.high_water_mark {
         return None;
     }
-    // An entry adds at most one revision, so a revision above the index is not from this commit.
+    // An entry adds at most one revision, so one above the index may be from a later commit.
     let index = buckets.meta().consistent_index?;
     if let Some(missing) = missing_row(pages, root, buckets, last)
         && newest_revision(pages).is_some_and(|newest| newest.cast_unsigned() <= index)
@@ -204,7 +212,7 @@ fn row_kept_by_compaction(pages: &Pages<'_>, buckets: &Buckets, is_last: bool) -
     if newest <= compacted {
         return None;
     }
-    // The last commit need not have a row that was written after it.
+    // An interrupted commit after the last one can have left the row, so rule that out.
     if is_last {
         let index = buckets.meta().consistent_index?;
         if newest.cast_unsigned() > index || has_later_commit(pages, index) {

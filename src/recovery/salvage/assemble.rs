@@ -101,47 +101,84 @@ impl<'r> Plan<'r> {
         }
     }
 
-    /// Returns the writes that need a new row, newest first.
+    /// Returns the writes that need a new row, newest first. It also marks the stored rows that
+    /// they supersede, and records how far the history is inexact.
     fn select_writes(&mut self, verdicts: &[Verdict]) -> Vec<&'r Write> {
-        let (replay, mut selected) = (self.replay, Vec::new());
-        let (rows, coverage) = (&replay.journal.sources.table.rows, &replay.journal.coverage);
-        // Whether the key's state at the compacted revision is found.
+        let replay = self.replay;
+        let mut selected = Vec::new();
+        // Whether the key's state at the compacted revision is found. Older writes do not matter.
         let mut is_done = vec![false; replay.journal.keys.all().len()];
         for (number, write) in replay.writes.iter().enumerate().rev() {
-            let (span, state) = (replay.span_of(write), verdicts[write.key.index()].state);
-            let is_final = state.origin == Origin::Write(number);
-            let precedes_final = match state.origin {
-                Origin::None => false,
-                Origin::Row(row) => span.low <= rows[row].main,
-                Origin::Write(last) => number < last,
-            };
-            if !is_final && (!precedes_final || write.outcome != Outcome::Proven)
-                || is_done[write.key.index()]
-            {
+            let key = write.key.index();
+            let verdict = &verdicts[key];
+            let is_final = verdict.state.origin == Origin::Write(number);
+            let is_in_history = is_final || self.is_proven_before(number, verdict.state.origin);
+            if is_done[key] || !is_in_history {
                 continue;
             }
-            // A tree can lack a row in a range that it seems to cover.
-            let overrules_tree = replay.findings.replaced.contains_key(&number)
-                || is_final && state.exists
-                || write.is_exact && span.low > self.compacted && (is_final || replay.checksummed);
-            let is_lost =
-                !write.is_stored && (overrules_tree || coverage.horizon(span) > self.compacted);
+
+            let span = replay.span_of(write);
+            let is_lost = self.has_lost_row(number, verdict);
             let is_needed = if span.high <= self.compacted {
-                is_done[write.key.index()] = true;
+                is_done[key] = true;
                 self.supersede(replay.last_row(write.key, span.low - 1));
-                let stored = replay.last_row(write.key, self.compacted);
-                write.record.is_some() && stored.is_none_or(|row| rows[row].main < span.low)
+                self.survives_compaction(write)
             } else {
                 if is_lost && !write.is_exact && !span.is_empty() {
                     self.inexact_through = self.inexact_through.max(replay.revision_of(write));
                 }
-                write.is_exact || is_final && write.record.is_some()
+                // A row at an estimated revision is justified only by a key's current value.
+                write.is_exact || (is_final && write.record.is_some())
             };
-            if is_lost && is_needed && !ends_without_row(replay, &verdicts[write.key.index()]) {
+            if is_lost && is_needed && !ends_without_row(replay, verdict) {
                 selected.push(write);
             }
         }
         selected
+    }
+
+    /// Returns whether a write certainly happened, and precedes the `last` event of its key.
+    fn is_proven_before(&self, number: usize, last: Origin) -> bool {
+        let write = &self.replay.writes[number];
+        let rows = &self.replay.journal.sources.table.rows;
+        let is_earlier = match last {
+            Origin::None => false,
+            Origin::Row(row) => self.replay.span_of(write).low <= rows[row].main,
+            Origin::Write(last) => number < last,
+        };
+        is_earlier && write.outcome == Outcome::Proven
+    }
+
+    /// Returns whether the table lacks a write's row because of damage, and not of a compaction.
+    fn has_lost_row(&self, number: usize, verdict: &Verdict) -> bool {
+        let replay = self.replay;
+        let write = &replay.writes[number];
+        if write.is_stored {
+            return false;
+        }
+        let span = replay.span_of(write);
+        let trees_may_lack_it = replay.journal.coverage.horizon(span) > self.compacted;
+
+        // A tree can also lack a row in a range that it seems to cover. Each of these shows that.
+        let is_final = verdict.state.origin == Origin::Write(number);
+        let corrects_a_row = replay.findings.replaced.contains_key(&number);
+        let is_current_value = is_final && verdict.state.exists;
+        let is_after_compaction = write.is_exact && span.low > self.compacted;
+        let is_trusted = is_final || replay.checksummed;
+        trees_may_lack_it
+            || corrects_a_row
+            || is_current_value
+            || (is_after_compaction && is_trusted)
+    }
+
+    /// Returns whether a key's last write before the compaction must have a row. A compaction keeps
+    /// only a put, and only if no stored row is as new.
+    fn survives_compaction(&self, write: &Write) -> bool {
+        let replay = self.replay;
+        let rows = &replay.journal.sources.table.rows;
+        let stored = replay.last_row(write.key, self.compacted);
+        write.record.is_some()
+            && stored.is_none_or(|row| rows[row].main < replay.span_of(write).low)
     }
 
     /// Makes the last stored row of a key agree with its verdict.

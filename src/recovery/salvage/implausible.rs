@@ -81,7 +81,8 @@ fn suggested_put(replay: &Replay<'_>, state: &KeyState) -> Option<Span> {
     let sources = replay.journal.sources;
     match state.origin {
         Origin::None => None,
-        // In these two cases, a second source has a row of that revision, with other bytes.
+        // In these two cases, a second source has a row of that revision, with other bytes. Only
+        // the content of the row is in doubt then, and not whether it was compacted.
         Origin::Write(write) if replay.findings.replaced.contains_key(&write) => None,
         Origin::Row(row) if sources.has_conflict(row) => None,
         Origin::Write(write) => Some(replay.span_of(&replay.writes[write])),
@@ -89,6 +90,7 @@ fn suggested_put(replay: &Replay<'_>, state: &KeyState) -> Option<Span> {
             let row = &sources.table.rows[row];
             let is_current =
                 |tree: &Tree| tree.checksummed && tree.revision.low >= replay.revision();
+            // The input's own row, or that of a current backup, is more than a suggestion.
             if row.file == INPUT || replay.journal.coverage.select(row.trees).any(is_current) {
                 return None;
             }
@@ -111,6 +113,7 @@ fn should_be_readable(replay: &Replay<'_>, revisions: Span) -> bool {
             uncovered += size(part);
         }
     }
+    // The covered ones must lead by two, so that a single revision never decides.
     size(revisions) > 2 * uncovered + 1
 }
 

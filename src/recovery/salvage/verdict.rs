@@ -62,7 +62,8 @@ pub(super) fn name_keys(
     let (sources, keys) = (replay.journal.sources, &replay.journal.keys);
     let table = &sources.table;
     let newest = sources.newest_tree().map_or(0, |number| 1 << number);
-    // Only a revision without a row can hide the deletion of a key.
+    // Only a revision without a row can hide the deletion of a key. Those are the gaps, and all
+    // revisions up to the compacted one. `last_loss` is the first revision after them.
     let missing = gaps(&table.rows, 0).last().map_or(0, |gap| gap.end.main);
     let last_loss = missing.max(sources.buckets.compacted() + 1);
     let free_pages_are_recent = free_pages_are_recent(replay)?;

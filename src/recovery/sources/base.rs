@@ -49,8 +49,8 @@ pub(in crate::recovery) struct UnprovenBase {
     pub(in crate::recovery) has_wanted: bool,
 }
 
-/// What the input and the proven bases hold. One unproven base must not vouch for another, so each
-/// is compared with this.
+/// What the input and the proven bases hold. Each unproven base is compared with this, so that the
+/// rows of one cannot vouch for another.
 struct ProvenState {
     /// The checksums of a backup or of the WAL cover every write of the result.
     is_checksummed: bool,
@@ -225,7 +225,10 @@ impl<'i> Sources<'i> {
         // An unproven backup must not replace a whole result. The checksum of an older one can
         // still expose a changed byte in a database that looks healthy.
         let adds_nothing = proven.is_checksummed || (proven.is_healthy && !is_inside);
+        // A result only seems whole if its WAL has lost its end. An earlier base's WAL can have
+        // removed that doubt.
         let may_have_lost_end = record.is_newer && self.end_problem.is_some();
+        // Another member's WAL can have acknowledged writes that the input never received.
         let has_own_wal = !base.logs.all.is_empty();
         if !adds_nothing || may_have_lost_end || has_own_wal {
             if fork.is_some() {

@@ -33,29 +33,53 @@ pub(super) struct Trace {
     pub(super) is_certain: bool,
 }
 
+/// Finds the newest writes that a base shares with the WAL. Returns `None` if it shares none, or if
+/// the match can be a coincidence.
 pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Option<Trace>, Error> {
-    let (logs, index) = (&input.logs, base.index());
     let puts: Vec<_> = writes.shared(0..=base.highest_index()).take(MIN_PUTS).collect();
-    let put = puts.iter().find(|put| puts.iter().all(|other| put.can_follow(other)));
-    let Some(&put) = put else { return Ok(None) };
+    let fits_the_others = |put: &&Match| puts.iter().all(|other| put.can_follow(other));
+    let Some(&put) = puts.iter().find(fits_the_others) else { return Ok(None) };
     let last = writes.follow(put, base.highest_index())?;
-    let is_whole = last.revision == base.revision();
-    if is_whole && !base.is_rebuilt && !logs.has_term_of(&base.trees[0])? {
+
+    // A base that etcd wrote has its own term. Another term means that it is from another log.
+    let matches_to_end = last.revision == base.revision();
+    if matches_to_end && !base.is_rebuilt && !input.logs.has_term_of(&base.trees[0])? {
         return Ok(None);
     }
+
     // A client can set a key back to an earlier value. The index must therefore confirm the match,
     // or else the puts around it.
-    let is_at_index = is_whole && index <= logs.last_index() && writes.is_last(last, index);
-    let has_enough = puts.len() == MIN_PUTS || input.has_whole_wal();
+    let index = base.index();
+    let is_at_index =
+        matches_to_end && index <= input.logs.last_index() && writes.is_last(last, index);
+    let has_enough_puts = puts.len() == MIN_PUTS || input.has_whole_wal();
+    if !is_at_index && !has_puts_around(base, writes, put, has_enough_puts) {
+        return Ok(None);
+    }
+    Ok(Some(Trace { put, last, is_certain: fit_each_other(input, base, &puts) }))
+}
+
+/// Returns whether the base also reflects most of the puts that were logged around a shared `put`.
+fn has_puts_around(base: &Base, writes: &Writes, put: Match, has_enough_puts: bool) -> bool {
+    // Compare as far back as the base has its history, and at least back to its index.
     let retained = (put.revision - base.trees[0].compacted).max(0).cast_unsigned();
-    let distance = retained.max(put.index.saturating_sub(index)).min(LOOKBACK);
-    let around = put.index.saturating_sub(distance)..=if has_enough { put.index } else { index };
-    let is_confirmed = is_at_index || around.contains(&put.index) && writes.has_most_puts(around);
-    let is_unbroken = puts.get(MIN_PUTS - 1).is_some_and(|put| input.reaches(put.index));
-    let end = (!base.is_rebuilt).then(|| Match { index, revision: base.revision() });
-    let is_certain = (is_unbroken || input.has_whole_wal())
-        && end.into_iter().chain(puts).is_sorted_by(Match::can_follow);
-    Ok(is_confirmed.then_some(Trace { put, last, is_certain }))
+    let distance = retained.max(put.index.saturating_sub(base.index())).min(LOOKBACK);
+    // A few shared puts are weak evidence, so the entries up to the base's index must match too.
+    let end = if has_enough_puts { put.index } else { base.index() };
+    let around = put.index.saturating_sub(distance)..=end;
+    around.contains(&put.index) && writes.has_most_puts(around)
+}
+
+/// Returns whether the newest shared `puts` and the end of the base can follow each other.
+fn fit_each_other(input: &Sources, base: &Base, puts: &[Match]) -> bool {
+    let oldest = puts.get(MIN_PUTS - 1);
+    let has_entries_between = oldest.is_some_and(|put| input.reaches(put.index));
+    if !has_entries_between && !input.has_whole_wal() {
+        return false;
+    }
+    // The index of a rebuilt base is only a lower bound, so it does not mark the end.
+    let end = (!base.is_rebuilt).then(|| Match { index: base.index(), revision: base.revision() });
+    end.iter().chain(puts).is_sorted_by(|newer, older| newer.can_follow(older))
 }
 
 /// Decides at which entry of the input's WAL a base stands. The strongest evidence comes first.
@@ -123,6 +147,7 @@ impl Search<'_> {
             // Its index is only a lower bound, so its last write must be the last one up to there.
             matches_to_end && writes.is_last(last, base.index())
         } else {
+            // An index inside the WAL can be checked by the replay. One after it needs the match.
             matches_to_end || base.index() <= input.last_index
         };
         if has_term && index_holds {
@@ -149,6 +174,7 @@ impl Search<'_> {
             let shares_few_puts = writes.shared(0..=index).count() < MIN_PUTS;
             return Ok(shares_few_puts && writes.names_later_revisions(&base.trees[0])?);
         }
+        // The restored log has never reached this index, and shares no put with the base.
         if index > input.logs.last_index() {
             return Ok(true);
         }

@@ -46,6 +46,7 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
         Position::Found(at) => at.index,
         Position::Unplaced { .. } => 0,
     };
+    // The base adds no entry: the input has its index, and its own WAL ends there.
     let is_older = index <= input.last_index && base.logs.last_index() <= base.index();
 
     // The input's WAL proves the base up to some revision, and the input's rows can prove more.
@@ -109,6 +110,7 @@ fn find_fork(
     trace: Trace,
     is_older: bool,
 ) -> Option<Match> {
+    // Without writes of the input after the match, the base may simply be newer.
     let wal_goes_on =
         is_older || writes.count_puts(trace.last.index + 1..=input.last_index) >= MIN_PUTS;
     // Rewinding needs the keys as of that put, and would discard the base's own WAL.

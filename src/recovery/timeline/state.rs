@@ -114,53 +114,85 @@ impl Replay<'_> {
             .rfind(|row| !self.findings.overruled.contains(row))
     }
 
+    /// Chooses the state of a key from its last `stored` row, its last proven write and its last
+    /// guessed write. A guess counts only if the other two prove nothing.
     fn resolve(&self, stored: Option<usize>, slot: Slot) -> KeyState {
-        let stored_at = stored.map_or(0, |row| self.journal.sources.table.rows[row].main);
-        let is_newer = |write: &u32| self.span_of(&self.writes[*write as usize]).low > stored_at;
         let from_table = stored.map_or(Origin::None, Origin::Row);
-        let origin =
-            slot.proven.filter(is_newer).map_or(from_table, |write| Origin::Write(write as usize));
+        let origin = match slot.proven {
+            Some(write) if self.is_after_row(write, stored) => Origin::Write(write as usize),
+            _ => from_table,
+        };
         let mut state = self.check(origin, slot);
         if let Origin::Write(write) = origin {
-            let (write, coverage) = (&self.writes[write], &self.journal.coverage);
-            let span = self.span_of(write);
-            let shows_no_change = |row: usize| {
-                let row = &self.journal.sources.table.rows[row];
-                !row.tombstone && coverage.shows_successor(row.trees, span)
-            };
-            state.is_disputed |= write.has_row && stored.is_some_and(shows_no_change);
-            if state.is_disputed && span.exact().is_none() {
-                // Only an exact replay overrules a tree.
-                let exists = self.is_put(from_table);
+            let write = &self.writes[write];
+            state.is_disputed |= self.tree_denies(write, stored);
+            // Only an exact replay overrules a tree.
+            if state.is_disputed && self.span_of(write).exact().is_none() {
                 return KeyState {
                     origin: from_table,
-                    exists,
+                    exists: self.is_put(from_table),
                     is_proven: false,
                     is_questioned: true,
                     ..state
                 };
             }
         }
+        if state.is_proven {
+            return state;
+        }
+        let Some(guess) = self.last_guess(stored, slot) else { return state };
+        let write = &self.writes[guess];
+        if !self.trees_may_hide(write) {
+            return state;
+        }
+        KeyState { origin: Origin::Write(guess), exists: write.record.is_some(), ..state }
+    }
+
+    /// Returns the revision of a stored row, or 0 without one.
+    fn stored_revision(&self, stored: Option<usize>) -> i64 {
+        stored.map_or(0, |row| self.journal.sources.table.rows[row].main)
+    }
+
+    /// Returns whether a write is certainly newer than the `stored` row.
+    fn is_after_row(&self, write: u32, stored: Option<usize>) -> bool {
+        self.span_of(&self.writes[write as usize]).low > self.stored_revision(stored)
+    }
+
+    /// Returns whether a tree has the `stored` put, and would also have the row of a later write.
+    fn tree_denies(&self, write: &Write, stored: Option<usize>) -> bool {
+        let Some(row) = stored else { return false };
+        let row = &self.journal.sources.table.rows[row];
+        write.has_row
+            && !row.tombstone
+            && self.journal.coverage.shows_successor(row.trees, self.span_of(write))
+    }
+
+    /// Returns the key's last guessed write, if that follows the `stored` row.
+    fn last_guess(&self, stored: Option<usize>, slot: Slot) -> Option<usize> {
+        let guess = slot.guessed?;
+        if self.is_after_row(guess, stored) {
+            return Some(guess as usize);
+        }
         // If the order of a put and a stored deletion is open, the estimate decides. Otherwise, the
         // deletion would drop a put that the WAL alone recovers.
-        let follows_deletion = |guess: &u32| {
-            let write = &self.writes[*guess as usize];
-            write.record.is_some()
-                && !self.is_put(from_table)
-                && self.is_last_change(write, slot)
-                && self.revision_of(write) > stored_at
-        };
-        let guess = slot.guessed.filter(|it| is_newer(it) || follows_deletion(it));
-        if let Some(guess) = guess.filter(|_| !state.is_proven) {
-            let write = &self.writes[guess as usize];
-            let exists = write.record.is_some();
+        let write = &self.writes[guess as usize];
+        let follows_deletion = write.record.is_some()
+            && !self.is_put(stored.map_or(Origin::None, Origin::Row))
+            && self.is_last_change(write, slot)
+            && self.revision_of(write) > self.stored_revision(stored);
+        follows_deletion.then_some(guess as usize)
+    }
+
+    /// Returns whether a write can be a key's last one, although no tree has its row.
+    fn trees_may_hide(&self, write: &Write) -> bool {
+        let horizon = self.journal.coverage.horizon(self.span_of(write));
+        if write.record.is_some() {
             // A tree that covers the revision of a current put would hold its row.
-            let horizon = self.journal.coverage.horizon(self.span_of(write));
-            if horizon > if exists { self.now.low } else { 0 } {
-                state = KeyState { origin: Origin::Write(guess as usize), exists, ..state };
-            }
+            horizon > self.now.low
+        } else {
+            // A compaction also removes a tombstone, so only a complete history rules one out.
+            horizon > 0
         }
-        state
     }
 
     /// Returns whether no later step so far, and no gap, can have changed the key of a guessed write.
