@@ -60,8 +60,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
         );
     };
     let times = if args.who { read_times(&path, context)? } else { None };
-    let printer =
-        Printer { selector: &selector, output, style, decoder, times, is_data_dir: path.is_dir() };
+    let printer = Printer { selector: &selector, output, style, decoder, times };
     let usage = if args.who { WalUse::Attribution } else { WalUse::Changes };
     if args.from_wal {
         return args.source.at(&path).read_wal_for(usage, context, |wal, context| {
@@ -123,7 +122,6 @@ struct Printer<'a> {
     /// Present with `--who`.
     decoder: Option<Decoder>,
     times: Option<WriteTimes>,
-    is_data_dir: bool,
 }
 
 impl Printer<'_> {
@@ -148,7 +146,7 @@ impl Printer<'_> {
             logged: changes.is_some().then_some(&logged),
             who: who.as_ref().map(|who| who as &dyn FindWho),
             style: &self.style,
-            may_lack_last_writes: self.is_data_dir,
+            may_lack_last_writes: true,
         };
         self.output.show(&view, &mut context.out)?;
         Ok(Exit::Success)

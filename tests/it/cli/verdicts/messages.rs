@@ -75,6 +75,8 @@ fn history_does_not_deny_a_lost_write() {
             );
             outcome.warns("WAL");
         }
+        let outcome = run(input(&rows, name), "ekutl history after member/snap/db").exits(0);
+        assert_eq!(outcome.stdout.lines().last(), Some("no revision was found"), "{name}");
     }
 }
 
