@@ -1,4 +1,8 @@
 //! `del`: deletes a key, range or prefix.
+//!
+//! There are three paths. Under etcdctl's name, the command sends one request and never asks.
+//! [`single`] deletes one key or range, and [`selected`] deletes what a scan of the keys finds.
+//! Both of those delete only what their `ask` has confirmed.
 
 mod dry_run;
 mod matching;
@@ -6,31 +10,22 @@ mod pattern;
 mod ranges;
 mod scan;
 mod selected;
+mod single;
 mod undo;
 
 use std::ffi::OsString;
-use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::time::Duration;
 
 use crate::analysis::Selector;
-use crate::client::Client;
-use crate::cmd::analysis::{escape, get_hints};
-use crate::cmd::ctl::bulk::warn_about_volumes;
-use crate::cmd::ctl::conditional::{self, Condition};
-use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::write_stderr;
 use crate::cmd::parser::NATIVE_ONLY;
-use crate::cmd::selection::KeyArgs;
-use crate::cmd::selection::{exclude, range_of};
+use crate::cmd::selection::{KeyArgs, exclude, range_of};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::go::flags::quoted;
 use crate::ops::analysis;
-use crate::ops::edit::{VolumesAtRisk, Written};
-use crate::pb::etcdserverpb::{DeleteRangeRequest, RangeRequest, RangeResponse};
-use crate::text;
-use dry_run::KeyList;
+use crate::pb::etcdserverpb::DeleteRangeRequest;
 use pattern::Pattern;
 use undo::Undo;
 
@@ -81,6 +76,8 @@ pub struct DelArgs {
 
 /// The time to interrupt a range deletion that lacks `--range`.
 pub(super) const GRACE: Duration = Duration::from_secs(2);
+
+const NOT_A_KEY: &str = "--if-rev applies to a single key, not a range";
 
 const SEVERAL_KEYS: &str = "to delete several keys, pipe their names to \
                             `tr -s '\\n' '\\0' | xargs -0 -r -n 1 ekctl del`, or select them with \
@@ -174,9 +171,20 @@ impl DelArgs {
 }
 
 pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
-    if context.mode == Mode::Native {
-        return run_native(args, context);
+    if context.mode == Mode::Compat {
+        return run_as_etcdctl(args, context);
     }
+    let pattern = Pattern::parse(&args.pattern)?;
+    let Some(selector) = args.selector()? else { return single::run(args, context) };
+    if args.if_rev.is_some() {
+        let hint = "write `del KEY --if-rev N`, with no selection flag";
+        return Err(Error::usage(NOT_A_KEY).hint(hint));
+    }
+    let (session, undo) = connect(args, context)?;
+    selected::run(args, &selector, pattern.as_ref(), undo.as_ref(), &session, context)
+}
+
+fn run_as_etcdctl(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     let request = args.request()?;
     // The delay does not count toward the command timeout.
     let deadline = context.deadline_from_now();
@@ -187,115 +195,10 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     context.show(&session.output, &response)
 }
 
-/// On a terminal, asks before it deletes more than one key, or if a volume is at risk.
-fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
-    const NOT_A_KEY: &str = "--if-rev applies to a single key, not a range";
-    let pattern = Pattern::parse(&args.pattern)?;
-    if let Some(selector) = args.selector()? {
-        if args.if_rev.is_some() {
-            return Err(
-                Error::usage(NOT_A_KEY).hint("write `del KEY --if-rev N`, with no selection flag")
-            );
-        }
-        let (session, undo) = connect(args, context)?;
-        return selected::run(args, &selector, pattern.as_ref(), undo.as_ref(), &session, context);
-    }
-    let request = args.request_without_delay()?;
-    let range = [&request.key[..], &request.range_end];
-    let root = args.keys.objects.root_of(range).map_err(Error::usage)?;
-    let condition = Condition::of(args.if_rev, false, None)?;
-    if condition.is_some() && !request.range_end.is_empty() {
-        return Err(Error::usage(NOT_A_KEY));
-    }
-    let (session, undo) = connect(args, context)?;
-    let client = session.client.within(session.timeout());
-    let volumes = VolumesAtRisk::of_range(&client, &session.runtime, &root, range);
-    let volumes = volumes.map_err(|error| session.explain(error))?;
-    if args.dry_run {
-        session.block_on(list_keys(&request, &client, &session, context))?;
-        warn_about_volumes(&volumes);
-        return Ok(());
-    }
-    warn_about_volumes(&volumes);
-    let is_risky = !volumes.is_empty();
-    let mut is_confirmed = false;
-    if (is_risky || !request.range_end.is_empty()) && !args.yes && is_interactive() {
-        let first = RangeRequest {
-            keys_only: true,
-            limit: PREVIEW_KEYS as i64,
-            ..range_to_delete(&request)
-        };
-        let first = session.run(client.range(first))?;
-        if is_risky || first.count > 1 {
-            is_confirmed = confirm(&question(args, &first, &session))?;
-            if !is_confirmed {
-                return Err(Error::with(Exit::Interrupted, "nothing was deleted"));
-            }
-        }
-    }
-    if !is_confirmed {
-        args.warn_and_wait();
-    }
-    let response = match condition {
-        None => session.run(client.delete_range(request))?,
-        Some(condition) => conditional::delete(request, &condition, &client, &session)?,
-    };
-    context.show(&session.output, &response)?;
-    context.out.flush()?;
-    let key = args.args[0].as_bytes();
-    if response.deleted == 0 && key.contains(&b'*') && context.out.is_terminal() {
-        get_hints::not_found(key, false);
-    }
-    if let Some(undo) = undo.filter(|_| response.deleted > 0) {
-        let mut written = Written::default();
-        written.add(response.header.unwrap_or_default().revision);
-        undo.print(&written);
-    }
-    Ok(())
-}
-
 fn connect(args: &DelArgs, context: &mut Context) -> Result<(Session, Option<Undo>), Error> {
     let setup = context.configure()?;
     if args.dry_run && setup.output.hex {
         return Err(Error::with(Exit::Unsupported, "--dry-run cannot be used with --hex"));
     }
     Ok((setup.connect(&setup.globals.endpoints)?, Undo::prepare(args, &setup, context)))
-}
-
-fn range_to_delete(request: &DeleteRangeRequest) -> RangeRequest {
-    let key = request.key.clone();
-    let range_end = request.range_end.clone();
-    RangeRequest { key, range_end, ..Default::default() }
-}
-
-async fn list_keys(
-    request: &DeleteRangeRequest,
-    client: &Client,
-    session: &Session,
-    context: &mut Context,
-) -> Result<(), Error> {
-    let keys = RangeRequest { keys_only: true, ..range_to_delete(request) };
-    let mut pages = client.pages(keys, None).expect("the range is in ascending key order");
-    let mut list = KeyList::new(session.output.format);
-    while let Some(page) = session.run_async(pages.next()).await? {
-        for pair in &page.kvs {
-            list.write_key(&pair.key, &mut context.out)?;
-        }
-    }
-    Ok(list.finish(&mut context.out)?)
-}
-
-/// Names the range, the cluster and the first keys.
-fn question(args: &DelArgs, first: &RangeResponse, session: &Session) -> String {
-    let key = quoted(args.args[0].as_bytes());
-    let range = match args.args.get(1) {
-        Some(end) => format!("from {key} up to {}", quoted(end.as_bytes())),
-        None if args.prefix => format!("with prefix {key}"),
-        None if args.from_key => format!("from {key} to the end"),
-        None => return format!("Delete key {key} on {}?", cluster_name(session)),
-    };
-    let count = first.count.unsigned_abs();
-    let keys = preview(first.kvs.iter().map(|pair| escape(&pair.key)), count);
-    let total = text::count(count, "key");
-    format!("Keys {range} on {}:{keys}\nDelete {total}?", cluster_name(session))
 }

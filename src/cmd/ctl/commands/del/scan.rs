@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
-use super::{DelArgs, KeyList, Pattern, matching};
+use super::dry_run::KeyList;
+use super::{DelArgs, Pattern, matching};
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Scope, Selector, Source, SourceError};
 use crate::cmd::Error;
 use crate::cmd::analysis::escape;

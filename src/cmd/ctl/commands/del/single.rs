@@ -1,0 +1,144 @@
+//! `del` of one key or one range: asks, and then deletes with a single request.
+
+use std::io::Write;
+use std::os::unix::ffi::OsStrExt;
+
+use super::dry_run::KeyList;
+use super::{DelArgs, NOT_A_KEY, Undo, connect};
+use crate::client::Client;
+use crate::cmd::analysis::{escape, get_hints};
+use crate::cmd::ctl::bulk::warn_about_volumes;
+use crate::cmd::ctl::conditional::{self, Condition};
+use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
+use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::{Error, Exit};
+use crate::go::flags::quoted;
+use crate::ops::edit::{VolumesAtRisk, Written};
+use crate::pb::etcdserverpb::{
+    DeleteRangeRequest, DeleteRangeResponse, RangeRequest, RangeResponse,
+};
+use crate::text;
+
+/// A request that the user has agreed to, or that needs no question. Only [`ask`] constructs it.
+struct Confirmed(DeleteRangeRequest);
+
+pub(super) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
+    let request = args.request_without_delay()?;
+    let range = [&request.key[..], &request.range_end];
+    let root = args.keys.objects.root_of(range).map_err(Error::usage)?;
+    let condition = Condition::of(args.if_rev, false, None)?;
+    if condition.is_some() && !request.range_end.is_empty() {
+        return Err(Error::usage(NOT_A_KEY));
+    }
+
+    let (session, undo) = connect(args, context)?;
+    let client = session.client.within(session.timeout());
+    let volumes = VolumesAtRisk::of_range(&client, &session.runtime, &root, range);
+    let volumes = volumes.map_err(|error| session.explain(error))?;
+    if args.dry_run {
+        session.block_on(list_keys(&request, &client, &session, context))?;
+        warn_about_volumes(&volumes);
+        return Ok(());
+    }
+    warn_about_volumes(&volumes);
+
+    let confirmed = ask(args, request, !volumes.is_empty(), &client, &session)?;
+    let response = delete(confirmed, condition, &client, &session)?;
+    report(args, &response, undo, &session, context)
+}
+
+/// On a terminal, asks before more than one key is deleted, or if a volume is at risk.
+fn ask(
+    args: &DelArgs,
+    request: DeleteRangeRequest,
+    endangers_volumes: bool,
+    client: &Client,
+    session: &Session,
+) -> Result<Confirmed, Error> {
+    let is_range = !request.range_end.is_empty();
+    if (is_range || endangers_volumes) && !args.yes && is_interactive() {
+        let limit = PREVIEW_KEYS as i64;
+        let first = RangeRequest { keys_only: true, limit, ..range_to_delete(&request) };
+        let first = session.run(client.range(first))?;
+        if first.count > 1 || endangers_volumes {
+            if !confirm(&question(args, &first, session))? {
+                return Err(Error::with(Exit::Interrupted, "nothing was deleted"));
+            }
+            return Ok(Confirmed(request));
+        }
+    }
+    args.warn_and_wait();
+    Ok(Confirmed(request))
+}
+
+fn delete(
+    Confirmed(request): Confirmed,
+    condition: Option<Condition>,
+    client: &Client,
+    session: &Session,
+) -> Result<DeleteRangeResponse, Error> {
+    match condition {
+        None => session.run(client.delete_range(request)),
+        Some(condition) => conditional::delete(request, &condition, client, session),
+    }
+}
+
+/// Prints the result, and then the undo or a hint about a pattern that matched nothing.
+fn report(
+    args: &DelArgs,
+    response: &DeleteRangeResponse,
+    undo: Option<Undo>,
+    session: &Session,
+    context: &mut Context,
+) -> Result<(), Error> {
+    context.show(&session.output, response)?;
+    context.out.flush()?;
+    let key = args.args[0].as_bytes();
+    if response.deleted == 0 && key.contains(&b'*') && context.out.is_terminal() {
+        get_hints::not_found(key, false);
+    }
+    if let Some(undo) = undo.filter(|_| response.deleted > 0) {
+        let mut written = Written::default();
+        written.add(response.header.unwrap_or_default().revision);
+        undo.print(&written);
+    }
+    Ok(())
+}
+
+fn range_to_delete(request: &DeleteRangeRequest) -> RangeRequest {
+    let key = request.key.clone();
+    let range_end = request.range_end.clone();
+    RangeRequest { key, range_end, ..Default::default() }
+}
+
+async fn list_keys(
+    request: &DeleteRangeRequest,
+    client: &Client,
+    session: &Session,
+    context: &mut Context,
+) -> Result<(), Error> {
+    let keys = RangeRequest { keys_only: true, ..range_to_delete(request) };
+    let mut pages = client.pages(keys, None).expect("the range is in ascending key order");
+    let mut list = KeyList::new(session.output.format);
+    while let Some(page) = session.run_async(pages.next()).await? {
+        for pair in &page.kvs {
+            list.write_key(&pair.key, &mut context.out)?;
+        }
+    }
+    Ok(list.finish(&mut context.out)?)
+}
+
+/// Names the range, the cluster and the first keys.
+fn question(args: &DelArgs, first: &RangeResponse, session: &Session) -> String {
+    let key = quoted(args.args[0].as_bytes());
+    let range = match args.args.get(1) {
+        Some(end) => format!("from {key} up to {}", quoted(end.as_bytes())),
+        None if args.prefix => format!("with prefix {key}"),
+        None if args.from_key => format!("from {key} to the end"),
+        None => return format!("Delete key {key} on {}?", cluster_name(session)),
+    };
+    let count = first.count.unsigned_abs();
+    let keys = preview(first.kvs.iter().map(|pair| escape(&pair.key)), count);
+    let total = text::count(count, "key");
+    format!("Keys {range} on {}:{keys}\nDelete {total}?", cluster_name(session))
+}
