@@ -47,9 +47,13 @@
 #[doc(hidden)]
 pub mod cmd;
 
-// Diagnosis and repair, and how a real etcd is configured and run.
-mod deployment;
+// Diagnosis and repair.
 mod doctor;
+
+// How a real etcd is run: by systemd, kubeadm, k3s or a container engine.
+mod deployment;
+
+// etcd's flags, variables and YAML file.
 mod server_config;
 
 // Whole jobs: the server, salvage, continuous backup, and local clusters of real etcd.

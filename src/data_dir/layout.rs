@@ -4,6 +4,8 @@
 pub(crate) const MEMBER: &str = "member";
 pub(crate) const SNAP: &str = "member/snap";
 pub(crate) const DATABASE: &str = "member/snap/db";
+/// A restore builds `member` under this name.
+pub(crate) const UNFINISHED_MEMBER: &str = "member.unfinished";
 /// The place of the WAL without `--wal-dir`.
 pub(crate) const WAL: &str = "member/wal";
 

@@ -133,7 +133,9 @@ impl LogReader {
 
     fn list(&mut self, directory: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
         if directory.ends_with(layout::MEMBER)
-            && ["snap", "wal"].iter().any(|it| directory.join(it).is_dir())
+            && [layout::SNAP_NAME, layout::WAL_NAME]
+                .iter()
+                .any(|name| directory.join(name).is_dir())
         {
             self.data_dir = directory
                 .parent()

@@ -1,4 +1,6 @@
 //! Distinguishes corruption from a torn write at the end of the log.
+//!
+//! `inspect/logs/verdict.rs` has the inspectors' verdict on a whole log.
 
 use super::{Cursor, Entry, Fault, Finding, RecordKind, Severity, Wal, check};
 

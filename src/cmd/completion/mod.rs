@@ -1,7 +1,7 @@
 //! Shell completion for all five tools.
 //!
 //! Each shell has one script, which knows no commands or flags. It calls the tool's hidden
-//! `__complete` command, and `compat::cobra` answers from the command definitions.
+//! `__complete` command, and `cmd::parser` answers from the command definitions.
 
 mod programs;
 mod scripts;

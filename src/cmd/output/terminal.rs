@@ -204,7 +204,7 @@ pub(crate) fn warn(text: impl Display) {
 
 /// Prints a note on stderr.
 pub(crate) fn write_note(note: impl Display) {
-    write_stderr_line(Diagnostic::lone_note(note));
+    write_stderr_line(escape_controls(&Diagnostic::lone_note(note).to_string()));
 }
 
 /// Prints a hint on stderr.

@@ -90,7 +90,7 @@ fn replace_overlay_path(text: &str, overlay: &Path, backup: &Path) -> String {
     let name = backup.display().to_string();
     let mut text = text.to_owned();
     if !backup.is_dir() {
-        for member in ["member.unfinished", layout::MEMBER] {
+        for member in [layout::UNFINISHED_MEMBER, layout::MEMBER] {
             text = text.replace(&format!("{overlay}/{member}/snap/db"), &name);
         }
     }

@@ -80,7 +80,8 @@ pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, E
     }
     let hash_offset = trailer::offset(length);
     let length = hash_offset.unwrap_or(length);
-    let overlay = open_overlay(length, &options.data_dir.join("member.unfinished/snap/db"))?;
+    let unfinished = options.data_dir.join(layout::UNFINISHED_MEMBER);
+    let overlay = open_overlay(length, &unfinished.join(layout::DATABASE_IN_MEMBER))?;
     if hash_offset.is_some() {
         verify_checksum(&file, length)?;
     }
