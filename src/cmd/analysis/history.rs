@@ -184,8 +184,7 @@ pub(crate) struct HistoryView<'a> {
     pub(crate) logged: Option<&'a dyn Fn(usize) -> Option<Logged>>,
     pub(crate) who: Option<&'a dyn FindWho>,
     pub(crate) style: &'a HistoryStyle,
-    /// Only a server knows of every write. A database file can be behind its WAL, and the WAL can
-    /// have lost its end.
+    /// A member's database can be behind its WAL, and the WAL can have lost its end.
     pub(crate) may_lack_last_writes: bool,
 }
 

@@ -14,6 +14,7 @@ use crate::cmd::offline::{KeyInput, Purpose, file_source};
 use crate::cmd::output::{Format, OutputOptions};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
+use crate::data_dir::Kind;
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Decoder;
 use crate::pb::mvccpb::Event;
@@ -60,7 +61,8 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
         );
     };
     let times = if args.who { read_times(&path, context)? } else { None };
-    let printer = Printer { selector: &selector, output, style, decoder, times };
+    let is_snapshot = matches!(Kind::of(&path), Ok(Kind::Snapshot(_)));
+    let printer = Printer { selector: &selector, output, style, decoder, times, is_snapshot };
     let usage = if args.who { WalUse::Attribution } else { WalUse::Changes };
     if args.from_wal {
         return args.source.at(&path).read_wal_for(usage, context, |wal, context| {
@@ -122,6 +124,7 @@ struct Printer<'a> {
     /// Present with `--who`.
     decoder: Option<Decoder>,
     times: Option<WriteTimes>,
+    is_snapshot: bool,
 }
 
 impl Printer<'_> {
@@ -146,7 +149,7 @@ impl Printer<'_> {
             logged: changes.is_some().then_some(&logged),
             who: who.as_ref().map(|who| who as &dyn FindWho),
             style: &self.style,
-            may_lack_last_writes: true,
+            may_lack_last_writes: !self.is_snapshot,
         };
         self.output.show(&view, &mut context.out)?;
         Ok(Exit::Success)
