@@ -372,8 +372,8 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
     }
     mark_outdated_copies(&mut result.members);
 
-    // A difference that no outvoted member explains leaves open which data is right.
     let ranked = rank(subjects, &result.members);
+    // A difference that no outvoted member explains leaves open which data is right.
     let is_decided = data.agreement.is_explained_by(&data.wrong);
     let best = ranked.first().filter(|best| is_decided && best.report.state != State::Diverged);
     let Some(best) = best else {

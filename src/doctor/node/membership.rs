@@ -12,6 +12,7 @@ use crate::doctor::repair::{
     Effect, Fix, Plan, Presence, Procedure, Repair, Restore, revision_bump,
 };
 use crate::excerpt::Url;
+use crate::text::host;
 
 pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings) {
     let Member { name, settings, .. } = member;
@@ -89,8 +90,7 @@ impl PeerUrlFit {
 }
 
 fn is_loopback(url: &Url) -> bool {
-    let host = Endpoint::of(url).name;
-    host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
+    host::is_loopback(&Endpoint::of(url).name)
 }
 
 /// Returns whether two URLs certainly name different addresses. A host name or a wildcard can stand

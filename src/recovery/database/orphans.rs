@@ -153,7 +153,8 @@ impl<'p, 'i> Scan<'p, 'i> {
         }
     }
 
-    /// Returns the best copy of each row that may be current, and of each that was compacted.
+    /// Returns the best copy of each row that may be current, and of each leaf row that was
+    /// compacted.
     ///
     /// etcd only appends rows. A leaf that spans a row and lacks it therefore shows that compaction
     /// has removed the row.

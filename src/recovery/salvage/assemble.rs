@@ -149,7 +149,7 @@ impl<'r> Plan<'r> {
         is_earlier && write.outcome == Outcome::Proven
     }
 
-    /// Returns whether the table lacks a write's row because of damage, and not of a compaction.
+    /// Returns whether the table lacks a write's row because of damage, not compaction.
     fn has_lost_row(&self, number: usize, verdict: &Verdict) -> bool {
         let replay = self.replay;
         let write = &replay.writes[number];

@@ -41,7 +41,8 @@ pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Opt
     let Some(&put) = puts.iter().find(fits_the_others) else { return Ok(None) };
     let last = writes.follow(put, base.highest_index())?;
 
-    // A base that etcd wrote has its own term. Another term means that it is from another log.
+    // etcd stores the term of a database's last entry. If the WAL has another term at that index, the
+    // base is from another log.
     let matches_to_end = last.revision == base.revision();
     if matches_to_end && !base.is_rebuilt && !input.logs.has_term_of(&base.trees[0])? {
         return Ok(None);
@@ -147,7 +148,8 @@ impl Search<'_> {
             // Its index is only a lower bound, so its last write must be the last one up to there.
             matches_to_end && writes.is_last(last, base.index())
         } else {
-            // An index inside the WAL can be checked by the replay. One after it needs the match.
+            // The replay checks an index inside the WAL. An index after the WAL holds only if the base's
+            // last write matches.
             matches_to_end || base.index() <= input.last_index
         };
         if has_term && index_holds {

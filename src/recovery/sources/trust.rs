@@ -46,7 +46,7 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
         Position::Found(at) => at.index,
         Position::Unplaced { .. } => 0,
     };
-    // The base adds no entry: the input has its index, and its own WAL ends there.
+    // The base adds no entry: the input has its index, and the base's WAL ends there.
     let is_older = index <= input.last_index && base.logs.last_index() <= base.index();
 
     // The input's WAL proves the base up to some revision, and the input's rows can prove more.
