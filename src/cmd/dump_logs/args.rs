@@ -8,12 +8,13 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use clap::{ArgAction, Parser, ValueEnum};
+use clap::{ArgAction, CommandFactory, Parser, ValueEnum};
 
 use crate::cmd::analysis::KubernetesPrinter;
 use crate::cmd::dump_db::kubernetes::DecodeArgs;
 use crate::cmd::input::InputArgs;
 use crate::cmd::output::help;
+use crate::cmd::parser::with_switches;
 use crate::cmd::{Exit, Mode};
 use crate::go;
 use crate::go::args::GoArgs;
@@ -242,14 +243,17 @@ fn parse_native(args: &[OsString]) -> Parsed {
     }
     let is_short_help =
         args.iter().any(|word| word == "-h") && !args.iter().any(|word| word == "--help");
-    let with_two_dashes = std::iter::once(name).chain(args);
-    let cli = match Cli::try_parse_from(with_two_dashes) {
+    let with_two_dashes = Vec::from_iter(std::iter::once(name).chain(args));
+    let cli = match Cli::try_parse_from(&with_two_dashes) {
         Ok(cli) => cli,
         Err(message) => {
             if message.use_stderr() {
                 return usage_error(&describe_problem(&message));
             }
-            let page = message.render().to_string();
+            // The page shows `--raw` as a switch, although the parser also accepts `--raw=false`.
+            let shown = with_switches(Cli::command()).try_get_matches_from(with_two_dashes);
+            let page = shown.err().filter(|shown| !shown.use_stderr()).unwrap_or(message);
+            let page = page.render().to_string();
             let stdout = if is_short_help { help::short(&page) } else { page };
             return Parsed::Message { stdout, stderr: String::new(), exit: Exit::Success };
         }

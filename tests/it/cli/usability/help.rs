@@ -17,8 +17,7 @@ fn every_help_page_fits_the_screen() {
             let page = home.on_terminal(80, &format!("NO_COLOR=1 {name} {flag}"), "");
             let is_wide = page.lines().any(|line| line.chars().count() > 80);
             let height = page.lines().count();
-            // `ek-dump-logs` prints the page of its parser.
-            let shows_boolean = page.contains("[=") && name != "ek-dump-logs";
+            let shows_boolean = page.contains("[=");
             if is_wide || shows_boolean || height > max_lines || !page.contains("Usage:") {
                 faults.push(format!("{name} {flag} has {height} lines:\n{page}"));
             }
