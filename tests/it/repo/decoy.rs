@@ -18,6 +18,7 @@ fn follow_pages(prelude: &str) -> Vec<String> {
     let pages = fs::read_dir(docs.join("tutorials")).unwrap();
     let scripts = pages.map(|page| tutorials::parse(&read(page.unwrap().path())).1);
     let guide = guides::commands(&read(docs.join("guides/testing.md")), false).join("\n");
+    let readme = tutorials::parse(&tutorials::readme_examples()).1;
     let decoy = Server::builder().start().unwrap();
     let follow = |script: String| {
         let home = tempfile::tempdir().unwrap();
@@ -31,7 +32,7 @@ fn follow_pages(prelude: &str) -> Vec<String> {
         assert_eq!(run(STATE), before, "{log}");
         log
     };
-    scripts.chain([guide]).map(follow).collect()
+    scripts.chain([guide, readme]).map(follow).collect()
 }
 
 #[test]

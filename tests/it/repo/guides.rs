@@ -1,4 +1,4 @@
-//! Runs the commands in the README and the guides, and checks the manual's links.
+//! Runs the commands in the guides, and checks the manual's links.
 //!
 //! Each page runs in one shell, in an empty directory, against a new server. `tests/docs/PAGE.sh`
 //! runs first if it exists. Every `$ ` line of a `console` block must exit with 0, or with N if it
@@ -6,6 +6,7 @@
 //!
 //! Blocks marked `console live` need etcd in `PATH`, so only an ignored test runs them. A command in
 //! them can open a shell, which then runs the following lines up to `$ exit`.
+//! [`member_guides`](super::member_guides) runs the blocks marked `console members`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -20,10 +21,16 @@ const DIRECTORIES: [&str; 6] =
 const NOT_PACKAGED: [&str; 2] = ["fuzz/", ".github/"];
 
 /// The guides whose commands need a terminal, a bucket, real etcd or a fixed port.
-const NOT_RUN: [&str; 5] =
-    ["backup-s3.md", "browse.md", "ekd-cluster.md", "ekd-gateway.md", "ekd-tls.md"];
+const NOT_RUN: [&str; 6] = [
+    "backup-s3.md",
+    "browse.md",
+    "certificates.md",
+    "ekd-cluster.md",
+    "ekd-gateway.md",
+    "upgrade.md",
+];
 
-fn root() -> &'static Path {
+pub(super) fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
@@ -36,25 +43,31 @@ pub(super) fn commands(page: &str, live: bool) -> Vec<String> {
     let blocks = page.split("```").filter_map(|block| {
         block.strip_prefix("console\n").or(block.strip_prefix("console live\n").filter(|_| live))
     });
-    let joined = blocks.collect::<String>().replace("\\\n", "");
+    blocks.flat_map(console_commands).collect()
+}
+
+/// Returns the `$ ` lines of a block, each joined with its continuation lines.
+pub(super) fn console_commands(block: &str) -> Vec<String> {
+    let joined = block.replace("\\\n", "");
     joined.lines().filter_map(|line| line.trim_start().strip_prefix("$ ")).map(Into::into).collect()
+}
+
+/// Returns two lines of shell, which run `command` and exit unless it has the expected exit code.
+pub(super) fn checked(page: &str, command: &str) -> String {
+    let code = command.rsplit_once("# exit ").map_or("0", |(_, code)| code);
+    let quoted = command.replace('\'', r"'\''");
+    format!("{command}\n[ $? = {code} ] || {{ echo '{page}: failed: {quoted}'; exit 1; }}\n")
 }
 
 /// Runs a page's commands. With `etcd`, this includes the live blocks.
 fn run_page(page: &Path, etcd: Option<&Path>) {
-    let name = page.file_stem().unwrap().display();
+    let name = page.file_stem().unwrap().to_string_lossy();
     let setup =
         fs::read_to_string(root().join(format!("tests/docs/{name}.sh"))).unwrap_or_default();
     let mut script = format!("set -e\n{setup}\nset +e\n");
     let commands = commands(&fs::read_to_string(page).unwrap(), etcd.is_some());
     assert!(!commands.is_empty(), "{name} has no commands");
-    for command in commands {
-        let code = command.rsplit_once("# exit ").map_or("0", |(_, code)| code);
-        let quoted = command.replace('\'', r"'\''");
-        script += &format!(
-            "{command}\n[ $? = {code} ] || {{ echo '{name}: failed: {quoted}'; exit 1; }}\n"
-        );
-    }
+    script.extend(commands.iter().map(|command| checked(&name, command)));
     let scratch = tempfile::tempdir().unwrap();
     fs::write(scratch.path().join("page.sh"), script).unwrap();
     // Output goes through a file, so that a server left running by a failed page cannot hold the pipe.
@@ -76,11 +89,6 @@ fn doctor_commands_run() {
 }
 
 #[test]
-fn readme_commands_run() {
-    run_page(&root().join("README.md"), None);
-}
-
-#[test]
 fn guide_commands_run() {
     let mut guides = pages("docs/guides");
     guides.retain(|guide| !NOT_RUN.iter().any(|name| guide.ends_with(name)));
@@ -97,13 +105,15 @@ fn rehearsals_run() {
     pages.iter().for_each(|page| run_page(page, Some(&etcd::newest())));
 }
 
-/// Returns whether `page` has a heading with this anchor, by GitHub's rules.
-fn has_anchor(page: &Path, anchor: &str) -> bool {
+/// Returns the anchor of a heading, by GitHub's rules.
+pub(super) fn anchor(heading: &str) -> String {
+    let title = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
+    title.chars().filter(|c| c.is_alphanumeric() || "-_".contains(*c)).collect()
+}
+
+fn has_anchor(page: &Path, wanted: &str) -> bool {
     let text = fs::read_to_string(page).unwrap();
-    text.lines().filter(|line| line.starts_with('#')).any(|heading| {
-        let title = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
-        title.chars().filter(|c| c.is_alphanumeric() || "-_".contains(*c)).eq(anchor.chars())
-    })
+    text.lines().filter(|line| line.starts_with('#')).any(|heading| anchor(heading) == wanted)
 }
 
 #[test]

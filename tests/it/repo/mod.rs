@@ -9,6 +9,7 @@ mod guides;
 mod install;
 mod layers;
 mod man;
+mod member_guides;
 mod released;
 mod test_layout;
 mod tour;

@@ -1,14 +1,15 @@
-//! Follows each tutorial in an empty directory, and compares the output on a terminal with the page.
+//! Follows the README and each tutorial in an empty directory, and compares the output on a terminal
+//! with the page. No server runs until the page starts one.
 //!
 //! A block marked `file=NAME` is saved under that name. In a `console` block, each `$ ` line must
 //! print the lines below it, and exit with 0, or with N if it ends in `# exit N`. A final `...`
 //! stands for the rest of the output.
 
 use std::fs;
-use std::path::Path;
 
 use regex::Regex;
 
+use super::guides::root;
 use crate::support::shell::bash_command;
 use crate::support::terminal::run_on_terminal;
 
@@ -38,7 +39,7 @@ pub(super) fn parse(page: &str) -> (Vec<Step<'_>>, String) {
             script += &format!("cat >{name} <<'EOF'\n{body}EOF\n");
             continue;
         }
-        assert_eq!(label, "console", "a tutorial has no block that is not run");
+        assert_eq!(label, "console", "the page has no block that is not run");
         for step in block.split("\n$ ").skip(1) {
             let (command, output) = step.split_once('\n').unwrap_or((step, ""));
             script += &format!("{command}\nprintf '\\0%s\\0' $?\n");
@@ -61,10 +62,19 @@ fn run(script: &str) -> String {
     run_on_terminal(shell, 80, "")
 }
 
-fn follow(name: &str) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("docs/tutorials/{name}.md"));
-    let page = fs::read_to_string(path).unwrap();
-    let (steps, script) = parse(&page);
+/// Returns the README without its first block, which builds the programs.
+pub(super) fn readme_examples() -> String {
+    let page = fs::read_to_string(root().join("README.md")).unwrap();
+    let (_, build) = page.split_once("```sh\n").unwrap();
+    build.split_once("```").unwrap().1.to_owned()
+}
+
+fn tutorial(name: &str) -> String {
+    fs::read_to_string(root().join(format!("docs/tutorials/{name}.md"))).unwrap()
+}
+
+fn follow(page: &str) {
+    let (steps, script) = parse(page);
     assert!(!steps.is_empty());
     let screen = run(&script);
     let mut printed = screen.split('\0');
@@ -82,16 +92,21 @@ fn follow(name: &str) {
 }
 
 #[test]
+fn readme_prints_what_it_shows() {
+    follow(&readme_examples());
+}
+
+#[test]
 fn manage_prints_what_it_shows() {
-    follow("manage");
+    follow(&tutorial("manage"));
 }
 
 #[test]
 fn inspect_prints_what_it_shows() {
-    follow("inspect");
+    follow(&tutorial("inspect"));
 }
 
 #[test]
 fn local_prints_what_it_shows() {
-    follow("local");
+    follow(&tutorial("local"));
 }

@@ -1,0 +1,32 @@
+# shellcheck shell=bash source=hosts.sh
+. "$(dirname "$0")/hosts.sh"
+
+# usage: check_served HOST PORT FILE
+check_served() {
+  local served
+  served=$(openssl s_client -connect "127.0.0.$1:$2" </dev/null 2>/dev/null || true)
+  [ "$(openssl x509 <<<"$served")" = "$(cat "$3")" ] || fail "m$1 does not serve $3"
+}
+
+# The doctor warns about the first certificates, because they expire within 30 days.
+create_cluster "$NEW_ETCD" 's/-days 365/-days 20/'
+start_writer
+
+sed -i 's/-days 20/-days 365/' issue.sh
+follow certificates#1-issue-new-certificates
+for n in 1 2 3; do
+  follow certificates#2-replace-them-on-one-member $n
+  [ $n != 1 ] || follow certificates#3-check-that-member
+  check_served $n "$CLIENT_PORT" m$n/server.crt
+  check_served $n "$PEER_PORT" m$n/peer.crt
+done
+ekctl doctor -w json | jq -e '[.findings[] | select(.check == "certificates").status] == ["ok"]' || fail "the doctor still warns"
+
+cp ca.crt old-ca.crt
+follow certificates#1-create-a-ca 1 '/^(mkdir|openssl genpkey)/,+1d'
+! cmp -s ca.crt old-ca.crt || fail "the CA was not renewed"
+follow_on_each_host certificates#renew-the-ca
+ekctl endpoint health --cacert old-ca.crt
+check_writes
+
+follow certificates#use-tls-with-ekd

@@ -1,0 +1,122 @@
+# shellcheck shell=bash
+# Stands in for the three hosts of the guides. tests/it/repo/member_guides.rs describes the variables.
+#
+# Host N is the directory hosts/N and the address 127.0.0.N.
+set -euo pipefail
+work=$PWD host='' writer=''
+pids=()
+
+fail() {
+  echo "failed: $*"
+  tail -n 20 "$work"/hosts/*/log "$work/writer.log"
+  exit 1
+}
+
+clean_up() {
+  touch "$work/stop-writer"
+  kill "${pids[@]}" 2>/dev/null || true
+  ekd stop --data-dir "$work/pki/default.etcd" || true
+  wait
+}
+trap clean_up EXIT
+
+# usage: follow PAGE#ANCHOR [HOST] [SED_SCRIPT]
+# Runs the commands of a section. They show m1, so each line that names only m1 is changed to fit the host.
+follow() {
+  host=${2:-1}
+  echo "== $1 on host $host"
+  sed -E -e "${3:-}" \
+    -e "/m2|10\.0\.0\.2/! { s/\bm1\b/m$host/g; s/10\.0\.0\.1/10.0.0.$host/g }" \
+    -e "s/10\.0\.0\./127.0.0./g; s/:2379/:$CLIENT_PORT/g; s/:2380/:$PEER_PORT/g; s/-o etcd //" \
+    -e "s#/(etc|var/lib|usr/local)/#$work/hosts/$host&#g" "$work/sections/$1" >"$work/section.sh"
+  set +e
+  # shellcheck source=/dev/null
+  . "$work/section.sh"
+  set -e
+}
+
+follow_on_each_host() {
+  for n in 1 2 3; do follow "$1" $n "${2:-}"; done
+}
+
+sudo() { "$@"; }
+
+systemctl() {
+  local root=$work/hosts/$host
+  case $1 in
+    start)
+      # The time limit ends a member even if this shell is killed.
+      # shellcheck disable=SC2046
+      timeout --foreground 600 env -i $(cat "$root/etc/default/etcd") "$root/usr/local/bin/etcd" >>"$root/log" 2>&1 &
+      pids[host]=$!
+      ;;
+    stop)
+      kill "${pids[host]}"
+      wait "${pids[host]}" || true
+      unset 'pids[host]'
+      ;;
+    restart)
+      systemctl stop
+      # The other two members must accept a write in the meantime.
+      write "without-$host-$RANDOM" || write "without-$host-$RANDOM" || fail "no write without m$host"
+      systemctl start
+      ;;
+  esac
+}
+
+# usage: install_etcd PROGRAM
+install_etcd() {
+  for n in 1 2 3; do
+    mkdir -p "$work/hosts/$n"/{etc/default,var/lib,usr/local/bin}
+    install "$1" "$work/hosts/$n/usr/local/bin/etcd"
+  done
+}
+
+# usage: create_cluster PROGRAM [SED_SCRIPT]
+# Follows the guide to certificates, and leaves the shell in `pki`.
+create_cluster() {
+  install_etcd "$1"
+  follow certificates#1-create-a-ca
+  follow certificates#2-issue-the-certificates 1 "${2:-}"
+  follow_on_each_host certificates#3-configure-each-member
+  follow certificates#4-check-the-cluster
+}
+
+write() { ekctl put "/written/$1" '' >>"$work/writer.log" 2>&1 && echo "/written/$1" >>"$work/acknowledged"; }
+
+start_writer() {
+  for ((count = 0; count < 3000; count++)); do
+    [ ! -e "$work/stop-writer" ] || break
+    write $count || true
+    sleep 0.2
+  done &
+  writer=$!
+}
+
+# Stops the writer, and checks that every member has every acknowledged write.
+check_writes() {
+  touch "$work/stop-writer"
+  wait "$writer"
+  writer=''
+  [ -s "$work/acknowledged" ] || fail "no write succeeded"
+  for n in 1 2 3; do
+    ekctl get /written/ --prefix --keys-only --member m$n | sort >"$work/stored"
+    lost=$(sort "$work/acknowledged" | comm -23 - "$work/stored")
+    [ -z "$lost" ] || fail "m$n lacks $lost"
+  done
+}
+
+# usage: restore_cluster [SED_SCRIPT]
+# Follows the restore guide, and checks that a later write is gone. The backup must have the key /app/color.
+restore_cluster() {
+  ekctl put /app/color red
+  follow backup-restore#1-prepare-every-host
+  follow_on_each_host backup-restore#2-stop-every-member
+  follow_on_each_host backup-restore#3-restore-every-member "${1:-}"
+  install_etcd "$OLD_ETCD"
+  follow_on_each_host backup-restore#4-start-every-member
+  follow backup-restore#5-check-the-cluster
+  for n in 1 2 3; do
+    [ "$(ekctl get /app/color --print-value-only --member m$n)" = green ] || fail "m$n was not restored"
+  done
+}
