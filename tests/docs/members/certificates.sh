@@ -25,8 +25,10 @@ ekctl doctor -w json | jq -e '[.findings[] | select(.check == "certificates").st
 cp ca.crt old-ca.crt
 follow certificates#1-create-a-ca 1 '/^(mkdir|openssl genpkey)/,+1d'
 ! cmp -s ca.crt old-ca.crt || fail "the CA was not renewed"
-follow_on_each_host certificates#renew-the-ca
+change_each_member certificates#renew-the-ca
 ekctl endpoint health --cacert old-ca.crt
 check_writes
 
+unset ETCDCTL_ENDPOINTS ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
 follow certificates#use-tls-with-ekd
+follow certificates#require-client-certificates

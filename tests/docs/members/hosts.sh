@@ -28,7 +28,7 @@ follow() {
   sed -E -e "${3:-}" \
     -e "/m2|10\.0\.0\.2/! { s/\bm1\b/m$host/g; s/10\.0\.0\.1/10.0.0.$host/g }" \
     -e "s/10\.0\.0\./127.0.0./g; s/:2379/:$CLIENT_PORT/g; s/:2380/:$PEER_PORT/g; s/-o etcd //" \
-    -e "s#/(etc|var/lib|usr/local)/#$work/hosts/$host&#g" "$work/sections/$1" >"$work/section.sh"
+    -e "s#/(etc|var/lib|usr/bin)/#$work/hosts/$host&#g" "$work/sections/$1" >"$work/section.sh"
   set +e
   # shellcheck source=/dev/null
   . "$work/section.sh"
@@ -39,6 +39,14 @@ follow_on_each_host() {
   for n in 1 2 3; do follow "$1" $n "${2:-}"; done
 }
 
+# Follows a section on one host at a time, and restarts that member.
+change_each_member() {
+  for n in 1 2 3; do
+    follow "$1" $n
+    follow certificates#restart-a-member $n
+  done
+}
+
 sudo() { "$@"; }
 
 systemctl() {
@@ -47,7 +55,7 @@ systemctl() {
     start)
       # The time limit ends a member even if this shell is killed.
       # shellcheck disable=SC2046
-      timeout --foreground 600 env -i $(cat "$root/etc/default/etcd") "$root/usr/local/bin/etcd" >>"$root/log" 2>&1 &
+      timeout --foreground 600 env -i $(cat "$root/etc/default/etcd") "$root/usr/bin/etcd" >>"$root/log" 2>&1 &
       pids[host]=$!
       ;;
     stop)
@@ -67,8 +75,8 @@ systemctl() {
 # usage: install_etcd PROGRAM
 install_etcd() {
   for n in 1 2 3; do
-    mkdir -p "$work/hosts/$n"/{etc/default,var/lib,usr/local/bin}
-    install "$1" "$work/hosts/$n/usr/local/bin/etcd"
+    mkdir -p "$work/hosts/$n"/{etc/default,var/lib,usr/bin}
+    install "$1" "$work/hosts/$n/usr/bin/etcd"
   done
 }
 
@@ -110,7 +118,7 @@ check_writes() {
 # Follows the restore guide, and checks that a later write is gone. The backup must have the key /app/color.
 restore_cluster() {
   ekctl put /app/color red
-  follow backup-restore#1-prepare-every-host
+  follow backup-restore#1-prepare-every-host 1 "${1:-}"
   follow_on_each_host backup-restore#2-stop-every-member
   follow_on_each_host backup-restore#3-restore-every-member "${1:-}"
   install_etcd "$OLD_ETCD"

@@ -86,6 +86,13 @@ fn certificates_are_renewed_without_losing_a_write() {
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn manual_ca_is_replaced_without_losing_a_write() {
+    let etcd = etcd::newest();
+    follow("replace-ca", &etcd, &etcd);
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn cluster_is_upgraded_and_taken_back() {
     let (old, new) = newest_upgrade();
     follow("upgrade", &old, &new);

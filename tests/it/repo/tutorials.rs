@@ -2,8 +2,8 @@
 //! with the page. No server runs until the page starts one.
 //!
 //! A block marked `file=NAME` is saved under that name. In a `console` block, each `$ ` line must
-//! print the lines below it, and exit with 0, or with N if it ends in `# exit N`. A final `...`
-//! stands for the rest of the output.
+//! print the lines below it, and exit with 0, or with N if it ends in `# exit N`. `...` stands for
+//! any text.
 
 use std::fs;
 
@@ -82,10 +82,9 @@ fn follow(page: &str) {
     let words = |text| Vec::from_iter(varying.replace_all(text, "_").split_whitespace()).join(" ");
     for Step { command, output } in steps {
         let (found, wanted) = (words(printed.next().expect(command)), words(output));
-        match wanted.strip_suffix("...") {
-            Some(start) => assert!(found.starts_with(start), "{command}: {found}"),
-            None => assert_eq!(found, wanted, "{command}"),
-        }
+        let pattern = Vec::from_iter(wanted.split("...").map(regex::escape)).join(".*");
+        let is_match = Regex::new(&format!("^{pattern}$")).unwrap().is_match(&found);
+        assert!(is_match, "{command}\nexpected: {wanted}\n   found: {found}");
         let code = command.rsplit_once("# exit ").map_or("0", |(_, code)| code);
         assert_eq!(printed.next(), Some(code), "{command}");
     }
