@@ -201,7 +201,8 @@ catalog! {
     }
     WrongVersion {
         meaning: "this etcd version does not fit the cluster's version",
-        repair: "Start the version that ran before. Change only one minor version at a time.",
+        repair: "Use the minor version that the other members run, which `ekctl status` shows. If \
+            none runs, use the last version that worked. Change only one minor version at a time.",
         page: "reference/doctor.md",
         groups: [Version],
         exits: [

@@ -9,8 +9,12 @@ use crate::doctor::Severity;
 use crate::doctor::repair::{self, Command, Fix, Plan, Repair, Replace, unique_name};
 use crate::excerpt::Url;
 use crate::ops::survey::Roles;
+use crate::release::Version;
 use crate::schema::quorum as majority;
 use crate::text;
+
+const ADD_VOTER: &str = "run `ekctl member add NAME --peer-urls URL --learner`, start it with an \
+    empty data directory, and promote it, as docs/guides/replace-member.md describes";
 
 pub(super) fn quorum(survey: &Survey) -> Finding {
     let finding = |severity, message: String| Finding::new(Check::Quorum, severity, message);
@@ -113,12 +117,10 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
     let found =
         finding(if spare == 0 && voters > 1 { Severity::Warning } else { Severity::Ok }, message);
     match survey.members.iter().find(|member| member.is_learner) {
-        _ if voters != 2 || !can_grow => found,
+        _ if !voters.is_multiple_of(2) || !can_grow => found,
         Some(learner) => found.hint(format!("promote {} when it has caught up", learner.name)),
-        None => found.hint(
-            "add a third voter: run `ekctl member add NAME --peer-urls URL --learner`, start it \
-             and promote it",
-        ),
+        None if voters == 2 => found.hint(format!("add a third voter: {ADD_VOTER}")),
+        None => found.hint(format!("if you are replacing a member, add it now: {ADD_VOTER}")),
     }
 }
 
@@ -193,7 +195,10 @@ pub(super) fn replace(
 
 fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) -> Replace {
     let remaining = without(&survey.members, targets);
+    let minor = |member: &&Member| Some(Version::parse(survey.version_of(member)?)?.minor);
     let mut replace = Replace {
+        oldest_minor: remaining.iter().map(minor).min().flatten(),
+        is_listed: true,
         staying: remaining.iter().map(|it| it.for_repair().identity).collect(),
         ..Replace::default()
     };

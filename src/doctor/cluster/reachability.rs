@@ -138,9 +138,9 @@ impl Trouble {
             }
             Self::CannotCheckLogin => "check the network between the peer URLs",
             Self::NotStarted if member.is_learner => {
-                "start it with the settings that `member add` printed; if you mistyped its peer \
-                 URL, remove it and add it anew, because an update breaks a learner on older \
-                 releases"
+                "start it with an empty data directory and the settings that `member add` \
+                 printed; if you lost those or mistyped its peer URL, remove it and add it anew, \
+                 because an update breaks a learner on older releases"
             }
             Self::NotStarted => {
                 "start it with the settings that `member add` printed; if you mistyped its peer \

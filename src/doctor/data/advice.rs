@@ -197,7 +197,8 @@ pub(crate) fn rejoin(
     between
         .extend(data.filter(|data| !data.alarmed(AlarmType::Corrupt).is_empty()).map(|_| disarm()));
     let remove = Vec::from_iter(selector.map(|selector| (member.clone(), selector)));
-    Repair::Replace(Replace { remove, between, add: vec![member], staying }).plan()
+    Repair::Replace(Replace { remove, between, add: vec![member], staying, ..Replace::default() })
+        .plan()
 }
 
 /// Compares a member that may hold the only copy of some writes with the other members.
@@ -287,6 +288,7 @@ fn check_index(subject: &Subject<'_>) -> Plan {
     }
     let (index, doubt) = match claimed <= proven.max(evidence.wal.last_logged) {
         true => (claimed, String::new()),
+        false if proven == 0 => (claimed, " No WAL confirms that number.".to_owned()),
         false => (
             proven,
             format!(

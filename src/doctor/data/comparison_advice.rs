@@ -7,6 +7,7 @@ use super::comparison::State;
 use super::evidence::Removal;
 use super::subject::Subject;
 use crate::doctor::repair::{Fix, Plan, Procedure, Repair, Replace, await_answer, check};
+use crate::excerpt::Url;
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::MAX_BASES;
 use crate::schema::quorum;
@@ -215,7 +216,7 @@ impl<'a> Planner<'a> {
             true => Vec::new(),
             false => useful.map(|(subject, _)| *subject).take(MAX_BASES).collect(),
         };
-        let description = format!("{introduction} If a member has a new host, change its URL.");
+        let mut description = format!("{introduction} If a member has a new host, change its URL.");
         if evidence.own_id.is_none() {
             let step = keeper.rebuild(&description, self.source, &bases, Vec::new(), false);
             return step
@@ -223,12 +224,19 @@ impl<'a> Planner<'a> {
         }
         let mut others: Vec<_> = evidence.members.iter().collect();
         others.retain(|(id, member)| {
-            let never_joined =
-                member.is_learner && member.name.as_ref().is_none_or(String::is_empty);
-            !never_joined
-                && Some(**id) != evidence.own_id
-                && member.peer_urls != evidence.own_facts.peer_urls
+            Some(**id) != evidence.own_id && member.peer_urls != evidence.own_facts.peer_urls
         });
+        // Its peer URL can be mistyped, which is a common way to lose the quorum.
+        let never_joined = others.extract_if(.., |(id, member)| {
+            let has_name = member.name.as_ref().is_some_and(|name| !name.is_empty());
+            !has_name && (member.is_learner || self.input_of(**id).is_none())
+        });
+        for (_, member) in never_joined {
+            let urls = Url::join(&member.peer_url_list(), ",");
+            description += &format!(
+                " The plan leaves out the member at {urls}, because no file shows that it has started."
+            );
+        }
         others.sort_by_key(|(_, member)| &member.name);
         let others = others.into_iter().map(|(id, facts)| match self.input_of(*id) {
             Some((subject, _)) => subject.member(),

@@ -198,7 +198,8 @@ impl<'a> Connection<'a> {
     fn route(self, fix: &Fix, target: Target) -> Route {
         let (credentials, note) = self.credentials(&target);
         let mut route = Route { credentials, notes: Vec::from_iter(note), ..Route::default() };
-        let is_unseen = self.subject.is_none() && self.state.presence != Presence::Answers;
+        let is_unseen = self.evidence().is_none_or(Evidence::is_empty)
+            && self.state.presence != Presence::Answers;
         if is_unseen && !self.needs_login() && matches!(fix, Fix::Remove { .. }) {
             let note = "If the cluster has passwords, add --user root to the ekctl commands.";
             route.notes.push(note.to_owned());

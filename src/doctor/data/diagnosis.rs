@@ -5,7 +5,7 @@ use std::path::Path;
 use super::causes::Causes;
 use super::risk::risk;
 use super::subject::Subject;
-use super::{advice, misplaced, warnings};
+use super::{advice, misplaced, rebuild, warnings};
 use crate::causes::CauseId;
 use crate::deployment::Settings;
 use crate::doctor::{Diagnosis, Finding, Start};
@@ -48,6 +48,7 @@ pub(crate) fn assess(subject: &Subject<'_>, requested: Option<EtcdVersion>) -> D
     let causes = Causes::find(subject, requested);
     let mut warnings = warnings::about_data(evidence);
     warnings.extend(warnings::about_version(evidence, requested));
+    warnings.extend(rebuild::warning(subject));
     let steps = advice::choose(subject, &causes, &mut warnings);
 
     let version = requested.unwrap_or_else(|| evidence.written_by());

@@ -17,6 +17,7 @@ pub(super) mod evidence;
 pub(super) mod misplaced;
 pub(super) mod process;
 mod ranking;
+pub(super) mod rebuild;
 mod risk;
 mod start;
 pub(crate) mod subject;

@@ -1,19 +1,23 @@
 //! Builds what each doctor would observe in a situation, and returns the plans that it prints.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 
 use serde_json::json;
 
 use super::situation::{Doctor, Fault, IN_USE, Run, SIZE, Situation, Supervisor};
+use crate::causes::CauseId;
 use crate::container::{Container, Pod, Workload, recorded};
 use crate::data_dir::DataDir;
 use crate::deployment::{Installer, Settings};
+use crate::doctor::certificate::{Defect, Expiry};
 use crate::doctor::cluster::tests::situation::{findings, survey};
 use crate::doctor::data::diagnosis::assess;
 use crate::doctor::data::evidence::Evidence;
+use crate::doctor::data::rebuild;
 use crate::doctor::data::subject::Subject;
-use crate::doctor::node::{Answer, Node, Reply, presence};
+use crate::doctor::node::{Answer, Node, Reply, presence, reissue};
 use crate::doctor::repair::{Disk, MemberState, Presence, Procedure, Repair, Route, find_site};
 use crate::excerpt::Url;
 use crate::inspect::verify::{Cause, DatabaseFacts, Finding, Kind, Report, Severity};
@@ -21,6 +25,7 @@ use crate::inspect::{MemberFacts, Opening};
 use crate::pb::etcdserverpb::AlarmRequest;
 use crate::recovery::Input;
 use crate::server_log::Time;
+use crate::tls::Chain;
 
 pub(super) const LISTENER: &str = "http://127.0.0.1:2379";
 const PAGE_SIZE: u64 = 4000;
@@ -30,6 +35,11 @@ static OPENING: LazyLock<Opening> = LazyLock::new(Opening::default);
 static POD: LazyLock<Pod> = LazyLock::new(|| Pod {
     owner_manifest: Arc::new(recorded::stateful_set().into()),
     ..recorded::pod("etcd-1")
+});
+
+static CHAIN: LazyLock<Chain> = LazyLock::new(|| {
+    Chain::read(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/tls/leaf.crt").as_ref())
+        .unwrap()
 });
 
 pub(super) fn plans(situation: &Situation) -> Vec<Procedure> {
@@ -43,7 +53,9 @@ pub(super) fn plans(situation: &Situation) -> Vec<Procedure> {
 
 fn of_cluster(situation: &Situation, settings: &Settings) -> Vec<Procedure> {
     let mut survey = survey(situation);
-    survey.members[0].site = find_site(settings, None, None);
+    if let Some(own) = survey.members.iter_mut().find(|member| member.id == 1) {
+        own.site = find_site(settings, None, None);
+    }
     let route = |_: &_, via: &[u64]| Route {
         target: format!("--member {}", Vec::from_iter(via.iter().map(u64::to_string)).join(",")),
         credentials: if situation.has_password { " --user root" } else { "" }.to_owned(),
@@ -65,8 +77,27 @@ pub(super) fn of_node(situation: &Situation, subject: &Subject<'_>) -> Vec<Proce
             let plan = Repair::Move { member: &subject.member(), id: 1, peer_urls }.plan();
             vec![subject.connection().via_peers(plan)]
         }
+        Fault::Expired => {
+            let (member, defect) = (subject.member(), Defect::Expiry(Expiry { at: 0, now: 1 }));
+            let file = Path::new("/model/server.crt");
+            let plan = reissue::plan(&member, subject.settings, "server", &defect, file, &CHAIN);
+            vec![subject.connection().around_restart(&member, plan)]
+        }
         _ => assess(subject, None).steps,
     }
+}
+
+/// Returns the advice for a log that ends with "incompatible with current running cluster".
+pub(super) fn after_rejection() -> Procedure {
+    Procedure::new(CauseId::WrongVersion.entry().repair, [])
+}
+
+/// Returns the warning for a restored cluster that lists only the members at these positions.
+pub(super) fn after_restore(situation: &Situation, listed: &[usize]) -> Option<Procedure> {
+    let old = stored_members(situation);
+    let mut current = old.clone();
+    current.retain(|id, _| listed.contains(&(*id as usize - 1)));
+    Some(Procedure::new(rebuild::name_missing(&current, &old)?, []))
 }
 
 /// No path of the model exists, so the plans do not depend on this machine.
@@ -127,12 +158,17 @@ fn container(labels: &serde_json::Value) -> Workload {
 }
 
 pub(super) fn subject<'a>(situation: &Situation, settings: &'a Settings) -> Subject<'a> {
-    let has_lost_file = situation.fault == Fault::LostFile;
+    let has_lost_file = matches!(situation.fault, Fault::LostFile | Fault::Emptied);
+    let is_up = situation.members[0].is_up();
     let seen = MemberState {
-        presence: if situation.members[0] == Run::Down { Presence::Down } else { Presence::Runs },
-        id: 1,
+        presence: match (is_up, has_lost_file) {
+            (true, _) => Presence::Runs,
+            (false, true) => Presence::Unknown,
+            (false, false) => Presence::Down,
+        },
+        id: u64::from(situation.fault != Fault::Emptied),
         has_lost_file,
-        open_file: has_lost_file.then(|| "/proc/7/fd/9".into()),
+        open_file: (has_lost_file && is_up).then(|| "/proc/7/fd/9".into()),
         disk: Disk { size: SIZE, in_use: IN_USE, free: situation.free_bytes() },
         ..MemberState::default()
     };
@@ -163,7 +199,7 @@ pub(super) fn subject<'a>(situation: &Situation, settings: &'a Settings) -> Subj
 /// Older releases report their status without a login. For newer ones, see [`Doctor::Config`].
 fn answer(situation: &Situation) -> Answer {
     let reply = match situation.members[0] {
-        Run::Silent | Run::Down => Reply::None(String::new()),
+        Run::Silent | Run::Down | Run::Unstarted | Run::Removed => Reply::None(String::new()),
         Run::Answers | Run::Learns => {
             let survey = survey(situation);
             Reply::Status {
@@ -172,7 +208,7 @@ fn answer(situation: &Situation) -> Answer {
                 quorum: survey.quorum_view(&survey.members[0]),
                 members: Vec::new(),
                 revision: 9,
-                version: "3.7.1".to_owned(),
+                version: format!("3.{}.1", situation.minor(0)),
                 snapshot_senders: Vec::new(),
             }
         }
@@ -180,17 +216,24 @@ fn answer(situation: &Situation) -> Answer {
     Answer { reply, checks: Vec::new(), needs_login: situation.has_password, alarm: None }
 }
 
-fn evidence(situation: &Situation) -> Evidence {
-    let path = PathBuf::from(data_dir(situation));
+fn stored_members(situation: &Situation) -> BTreeMap<u64, MemberFacts> {
     let facts = |id: u64| MemberFacts {
         name: Some(format!("m{id}")),
         peer_urls: Some(vec![format!("http://10.0.0.{id}:2380")]),
         client_urls: Some(vec![format!("http://10.0.0.{id}:2379")]),
-        is_learner: situation.members[id as usize - 1] == Run::Learns,
+        is_learner: situation.members[id as usize - 1].is_learner(),
     };
+    (1..=situation.members.len() as u64).map(|id| (id, facts(id))).collect()
+}
+
+fn evidence(situation: &Situation) -> Evidence {
+    let path = PathBuf::from(data_dir(situation));
+    let is_empty = situation.fault == Fault::Emptied;
+    let members = if is_empty { BTreeMap::new() } else { stored_members(situation) };
     let causes = match situation.fault {
         Fault::Damaged => vec![Cause::NoHardState],
         Fault::LostFile => vec![Cause::DatabaseMissing],
+        Fault::Emptied => vec![Cause::DatabaseMissing, Cause::WalMissing],
         _ => Vec::new(),
     };
     let finding = |_| Finding {
@@ -199,7 +242,7 @@ fn evidence(situation: &Situation) -> Evidence {
         place: None.into(),
         what: String::new(),
     };
-    let database = (situation.fault != Fault::LostFile).then(|| DatabaseFacts {
+    let database = (!causes.contains(&Cause::DatabaseMissing)).then(|| DatabaseFacts {
         high_water_mark: SIZE / PAGE_SIZE,
         pages_in_use: IN_USE / PAGE_SIZE,
         revisions: 8,
@@ -214,7 +257,7 @@ fn evidence(situation: &Situation) -> Evidence {
             path,
             kind: Kind::DataDir,
             without_hash: false,
-            live: situation.members[0] != Run::Down && database.is_some(),
+            live: situation.members[0].is_up() && database.is_some(),
             database,
             log: None,
         },
@@ -224,13 +267,16 @@ fn evidence(situation: &Situation) -> Evidence {
         buckets: Default::default(),
         page_size: PAGE_SIZE,
         wal: Default::default(),
-        members: (1..=situation.members.len() as u64).map(|id| (id, facts(id))).collect(),
         members_index: 0,
         removed: Default::default(),
-        own_id: Some(1),
-        own_facts: facts(1),
+        own_id: members.keys().next().copied(),
+        own_facts: members.values().next().cloned().unwrap_or_default(),
+        members,
         disagreements: Vec::new(),
     };
+    if is_empty {
+        return evidence;
+    }
     evidence.buckets.set_auth_enabled(situation.has_password);
     let wal = &mut evidence.wal;
     [wal.last_index, wal.last_logged, wal.committed, wal.highest_committed] = [20; 4];

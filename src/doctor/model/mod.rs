@@ -3,38 +3,71 @@
 //! [`situation`] lists the states, [`doctors`] gets their plans from the real planners, and
 //! [`operator`] follows the printed text on a [`cluster`]. No process runs. The rules are:
 //!
+//! - The operator knows every one of the [`sentences`] and [`commands`].
 //! - A cluster keeps its quorum, unless the plan first says that it stops the whole cluster.
-//! - A live check precedes the stop of a running voter.
-//! - A step fails only if it is a check, or if a condition that the plan has stated is false.
+//! - A live check precedes the stop of a running voter. The checks decide with the real code.
+//! - A step fails only because of another problem, which existed before the plan began. The plan
+//!   must state that condition, unless the doctor could not see it.
+//! - A command runs on the host that the plan named last.
 //! - A backup or a change reaches the examined etcd.
+//! - A new member has a version that can join.
 //! - After every step, each key is in a member or in a saved file.
+//! - After an [`interruption`] at any step, further runs of the doctor finish the repair.
 //!
-//! Each plan also runs after a [`Surprise`]. Any step may then fail, but none may do harm.
+//! Each plan also runs after a [`Surprise`], which it need not have stated.
 
 mod cluster;
+mod commands;
 mod doctors;
+mod interruption;
 mod operator;
+mod sentences;
 mod situation;
 mod texts;
 
 use std::collections::BTreeMap;
 use std::thread;
 
-use operator::{Outcome, Surprise, follow};
+use cluster::Cluster;
+use operator::{Operator, Outcome, Surprise};
+use sentences::{Library, Script};
 use situation::{Doctor, Supervisor};
 pub(super) use situation::{Fault, IN_USE, Run, SIZE, Situation};
 
-/// Returns the first rule that a plan breaks, and a description of the case.
-fn find_violation(situation: &Situation) -> Option<(String, String)> {
-    for plan in doctors::plans(situation) {
+/// A broken rule, and a description of the case.
+type Violation = (String, String);
+
+/// Returns the first rule that an option for this situation breaks.
+fn find_violation(situation: &Situation, library: &mut Library) -> Result<(), Violation> {
+    for (option, script) in library.scripts(situation).iter().enumerate() {
+        if !script.plan.has_commands() {
+            continue;
+        }
         for surprise in Surprise::ALL {
-            if let Outcome::Broke(rule, step) = follow(situation, &plan, surprise) {
-                let plan = texts::render(&plan);
-                return Some((rule, format!("{situation}, {surprise:?}\nat: {step}\n{plan}")));
+            let Some(cluster) = surprise.prepare(situation, &script.plan) else { continue };
+            let mut operator = Operator::new(situation, surprise, cluster);
+            match operator.follow(script) {
+                Outcome::Broke(rule, step) => {
+                    let plan = texts::render(&script.plan);
+                    return Err((rule, format!("{situation}, {surprise:?}\nat: {step}\n{plan}")));
+                }
+                Outcome::Finished if surprise == Surprise::None && script.plan.is_complete => {
+                    interruption::check(&operator, option, library)?;
+                }
+                Outcome::Finished | Outcome::Stopped(_) => {}
             }
         }
     }
-    None
+    Ok(())
+}
+
+fn find_violations(situations: &[Situation]) -> Vec<Violation> {
+    let mut library = Library::default();
+    let mut found =
+        Vec::from_iter(situations.iter().filter_map(|it| find_violation(it, &mut library).err()));
+    let unknown = library.unknown_sentences();
+    found.extend(unknown.map(|text| (format!("unknown sentence {text:?}"), String::new())));
+    found
 }
 
 #[test]
@@ -42,9 +75,9 @@ fn every_plan_follows_the_rules() {
     const THREADS: usize = 4;
     let situations = situation::all();
     let violations: Vec<_> = thread::scope(|scope| {
-        let check = |part: &[Situation]| Vec::from_iter(part.iter().filter_map(find_violation));
         let parts = situations.chunks(situations.len().div_ceil(THREADS));
-        let threads: Vec<_> = parts.map(|part| scope.spawn(move || check(part))).collect();
+        let threads: Vec<_> =
+            parts.map(|part| scope.spawn(move || find_violations(part))).collect();
         threads.into_iter().flat_map(|it| it.join().unwrap()).collect()
     });
     let mut by_rule = BTreeMap::new();
@@ -59,6 +92,7 @@ fn every_plan_follows_the_rules() {
 /// A planner that printed no commands would follow every rule.
 #[test]
 fn ordinary_faults_are_repaired() {
+    let mut library = Library::default();
     for (doctor, fault, members) in [
         (Doctor::Cluster, Fault::Outage, "daa"),
         (Doctor::Cluster, Fault::Diverged, "aaa"),
@@ -71,13 +105,31 @@ fn ordinary_faults_are_repaired() {
     ] {
         for supervisor in Supervisor::ALL {
             let situation = Situation { supervisor, ..Situation::new(doctor, fault, members) };
-            let mut plans = doctors::plans(&situation);
-            plans.retain(|plan| plan.is_complete && plan.has_commands());
-            assert!(!plans.is_empty(), "{situation}");
-            for plan in plans.iter().filter(|_| situation.is_possible()) {
-                let outcome = follow(&situation, plan, Surprise::None);
-                assert_eq!(outcome, Outcome::Finished, "{situation}\n{}", texts::render(plan));
-            }
+            assert_repaired(&situation, &mut library);
         }
     }
+    for members in ["a", "aaa"] {
+        assert_repaired(&Situation::new(Doctor::Node, Fault::Expired, members), &mut library);
+    }
+}
+
+fn assert_repaired(situation: &Situation, library: &mut Library) {
+    let scripts = library.scripts(situation);
+    let is_whole = |it: &&Script| it.plan.is_complete && it.plan.has_commands();
+    assert!(scripts.iter().any(|it| is_whole(&it)), "{situation}");
+    for script in scripts.iter().filter(is_whole).filter(|_| situation.is_possible()) {
+        let mut operator = Operator::new(situation, Surprise::None, Cluster::new(situation));
+        let outcome = operator.follow(script);
+        assert_eq!(outcome, Outcome::Finished, "{situation}\n{}", texts::render(&script.plan));
+    }
+}
+
+#[test]
+fn reworded_instruction_is_unknown() {
+    let mut library = Library::default();
+    library.read(super::repair::Procedure::new(
+        "Stop m1, and whatever restarts it. Shut down m2.",
+        [],
+    ));
+    assert_eq!(Vec::from_iter(library.unknown_sentences()), ["Shut down m2"]);
 }

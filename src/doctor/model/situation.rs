@@ -12,17 +12,38 @@ pub(in crate::doctor) const IN_USE: u64 = 60_000_000;
 pub(super) const ROOMS: [u64; 3] = [10 * SIZE, SIZE + IN_USE / 2, IN_USE / 2];
 
 /// What a member does.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(in crate::doctor) enum Run {
     Answers,
     /// It votes, but answers no client.
     Silent,
     Down,
     Learns,
+    /// A learner that does not run. Only an interrupted repair leaves this state and the next.
+    Unstarted,
+    Removed,
+}
+
+impl Run {
+    pub(in crate::doctor) fn is_up(self) -> bool {
+        matches!(self, Self::Answers | Self::Silent | Self::Learns)
+    }
+
+    pub(in crate::doctor) fn is_learner(self) -> bool {
+        matches!(self, Self::Learns | Self::Unstarted)
+    }
+}
+
+/// The members that a rolling upgrade has reached.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub(in crate::doctor) enum Upgraded {
+    All,
+    AllButM1,
+    OnlyM1,
 }
 
 /// What is wrong with m1, the examined member.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(in crate::doctor) enum Fault {
     /// The only fault is that members are down. `ekutl doctor` runs with `--quorum-lost`.
     Outage,
@@ -36,10 +57,14 @@ pub(in crate::doctor) enum Fault {
     Diverged,
     /// It has diverged, and it has a key that the others have lost.
     Ahead,
+    /// Its server certificate has expired.
+    Expired,
+    /// An interrupted repair has set its data aside.
+    Emptied,
 }
 
 /// What the doctor sees.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(in crate::doctor) enum Doctor {
     /// `ekutl doctor DIR` sees only the data.
     Files,
@@ -51,7 +76,7 @@ pub(in crate::doctor) enum Doctor {
     Cluster,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(in crate::doctor) enum Supervisor {
     Unknown,
     Systemd,
@@ -69,7 +94,7 @@ impl Supervisor {
     };
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(in crate::doctor) struct Situation {
     pub(in crate::doctor) doctor: Doctor,
     pub(in crate::doctor) fault: Fault,
@@ -82,6 +107,7 @@ pub(in crate::doctor) struct Situation {
     pub(in crate::doctor) is_clone: bool,
     /// The client ports serve only gRPC.
     pub(in crate::doctor) hides_metrics: bool,
+    pub(in crate::doctor) upgraded: Upgraded,
 }
 
 impl Situation {
@@ -98,6 +124,8 @@ impl Situation {
             fault,
             members: members.chars().map(run).collect(),
             supervisor: match doctor {
+                // Elsewhere, etcd loads a new certificate without a stop.
+                _ if fault == Fault::Expired => Supervisor::K3s,
                 Doctor::Files | Doctor::Cluster => Supervisor::Unknown,
                 Doctor::Config | Doctor::Node => Supervisor::Systemd,
             },
@@ -105,6 +133,15 @@ impl Situation {
             room: ROOMS[0],
             is_clone: false,
             hides_metrics: false,
+            upgraded: Upgraded::All,
+        }
+    }
+
+    /// Returns the minor version of etcd 3 that the member at this position has.
+    pub(in crate::doctor) fn minor(&self, at: usize) -> i64 {
+        match (self.upgraded, at) {
+            (Upgraded::AllButM1, 0) | (Upgraded::OnlyM1, 1..) => 6,
+            _ => 7,
         }
     }
 
@@ -132,6 +169,12 @@ impl Situation {
             Fault::Full => true,
             Fault::Moved => !is_cluster && self.doctor != Doctor::Files && self.members.len() > 1,
             Fault::Diverged | Fault::Ahead => is_cluster && own == Run::Answers,
+            Fault::Expired => {
+                matches!(self.doctor, Doctor::Config | Doctor::Node)
+                    && self.supervisor == Supervisor::K3s
+                    && self.members.len() <= 3
+            }
+            Fault::Emptied => false,
         };
         let suits_doctor = match self.doctor {
             Doctor::Files => self.supervisor == Supervisor::Unknown && !self.hides_metrics,
@@ -154,6 +197,8 @@ impl fmt::Display for Situation {
             (self.has_password, ", password"),
             (self.is_clone, ", clone"),
             (self.hides_metrics, ", only gRPC"),
+            (self.upgraded == Upgraded::AllButM1, ", m1 is older"),
+            (self.upgraded == Upgraded::OnlyM1, ", m1 is newer"),
         ];
         traits.iter().filter(|it| it.0).try_for_each(|it| f.write_str(it.1))
     }
@@ -179,10 +224,12 @@ pub(super) fn all() -> Vec<Situation> {
     let mut all = Vec::new();
     for members in all_members() {
         for doctor in [Doctor::Files, Doctor::Config, Doctor::Node, Doctor::Cluster] {
-            for fault in [Outage, Damaged, LostFile, Full, Moved, Diverged, Ahead] {
+            for fault in [Outage, Damaged, LostFile, Full, Moved, Diverged, Ahead, Expired] {
                 let usual = Situation::new(doctor, fault, &members);
                 if TYPICAL.contains(&&*members) {
                     all.extend(Supervisor::ALL.into_iter().flat_map(|it| vary_node(&usual, it)));
+                    let mixed = [Upgraded::AllButM1, Upgraded::OnlyM1];
+                    all.extend(mixed.map(|upgraded| Situation { upgraded, ..usual.clone() }));
                 } else if doctor != Doctor::Files {
                     all.extend([Situation { has_password: true, ..usual.clone() }, usual]);
                 }

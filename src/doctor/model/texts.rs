@@ -2,7 +2,7 @@
 
 use super::doctors::{LISTENER, of_node, plans, settings, subject};
 use super::situation::Doctor::{Cluster, Config, Files, Node};
-use super::situation::Fault::{Damaged, Diverged, Full, LostFile, Moved, Outage};
+use super::situation::Fault::{Damaged, Diverged, Expired, Full, LostFile, Moved, Outage};
 use super::situation::{ROOMS, Situation, Supervisor};
 use crate::doctor::cluster::tests::situation::{findings, survey};
 use crate::doctor::repair::{Kind, Procedure, Route};
@@ -76,6 +76,20 @@ fn full_databases() {
         (new(Config, Full, "aaa"), 2),
         (new(Files, Full, "d"), 2),
     ]);
+    insta::assert_snapshot!(text);
+}
+
+#[test]
+fn rebuilds_on_several_nodes() {
+    let rebuild = Situation::new(Config, Outage, "ddd");
+    let each = [Supervisor::Kubeadm, Supervisor::K3s];
+    let text = page(each.map(|supervisor| (Situation { supervisor, ..rebuild.clone() }, 0)));
+    insta::assert_snapshot!(text);
+}
+
+#[test]
+fn certificate_rotations() {
+    let text = page(["aaa", "a", "aad"].map(|members| (Situation::new(Node, Expired, members), 0)));
     insta::assert_snapshot!(text);
 }
 

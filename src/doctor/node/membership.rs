@@ -234,7 +234,10 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
         report_lost_file(member, text, found);
     } else if found.faults.is_empty() && !(member.is_running() && member.has_peers()) {
         found.warnings.push(match member.has_peers() {
-            true => format!("{state}, so it can join only as a new member"),
+            true => format!(
+                "{state}, so it can join only as a new member; to continue an interrupted repair, \
+                 see \"Resume a replacement\" in docs/guides/replace-member.md"
+            ),
             false => format!("{state}, so etcd would create a new, empty cluster"),
         });
     }

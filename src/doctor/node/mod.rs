@@ -23,7 +23,7 @@ mod pod;
 pub(super) mod presence;
 mod process;
 mod procfs;
-mod reissue;
+pub(super) mod reissue;
 mod runtime;
 mod slowness;
 mod supervisor;

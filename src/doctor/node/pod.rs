@@ -11,13 +11,14 @@ use crate::container::Workload;
 use crate::deployment::Installer;
 use crate::disk::parent_of;
 use crate::doctor::Start;
-use crate::doctor::repair::{Procedure, rename, unused};
+use crate::doctor::repair::{Kubeadm, Procedure, rename, unused};
 use crate::excerpt::Url;
 
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
     check_mounts(member, found);
     check_probes(member, found);
     check_manifests(member, found);
+    found.warnings.extend(Kubeadm::of(member.settings).and_then(|it| it.parked_api_server()));
 }
 
 /// etcd answers between the restarts that such a probe causes, and logs each one as a normal stop.

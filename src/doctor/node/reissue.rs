@@ -8,7 +8,7 @@ use crate::doctor::repair::{Deployment, Kubeadm, Member, Plan, as_one, set_aside
 use crate::text::shell::quote_path;
 use crate::tls::Chain;
 
-pub(super) fn plan(
+pub(in crate::doctor) fn plan(
     member: &Member,
     settings: &Settings,
     role: &str,

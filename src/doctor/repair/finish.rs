@@ -1,6 +1,6 @@
 //! Turns a plan into lines for a shell. No doctor can print a plan in another way.
 
-use super::{Command, Fix, Kind, Plan, Procedure, Step, disk, safeguards};
+use super::{Command, Fix, Kind, Plan, Procedure, Step, disk, host, safeguards};
 use crate::excerpt::Url;
 
 /// How an `ekctl` command reaches its members.
@@ -30,9 +30,9 @@ impl Route {
 }
 
 impl Plan {
-    /// Adds the safeguards, and the flags that `route` gives for a command and its members.
+    /// Adds the safeguards, the hosts, and the flags that `route` gives for a command and its members.
     pub(crate) fn finish(self, route: &dyn Fn(&Fix, &[u64]) -> Route) -> Procedure {
-        let plan = safeguards::apply(self);
+        let plan = host::announce_changes(safeguards::apply(self));
         // The checks and the backup must reach the same etcd as the change.
         let needs_certainty = !plan.only_reports();
         let mut result = Procedure { is_complete: plan.is_complete, ..Procedure::empty() };

@@ -40,6 +40,19 @@ impl Kubeadm {
         self.stop_pods(&pods).then(self.start_pods(&pods))
     }
 
+    /// Warns if an interrupted repair has left the API server stopped.
+    pub(crate) fn parked_api_server(&self) -> Option<String> {
+        let file = "kube-apiserver.yaml";
+        let (active, parked) = (self.manifests.join(file), parent_of(&self.manifests).join(file));
+        (parked.exists() && !active.exists()).then(|| {
+            format!(
+                "the kubelet does not run the API server, because its manifest was moved; when \
+                 etcd is repaired, run `{}`",
+                rename(&parked, &active)
+            )
+        })
+    }
+
     /// The manifest of the first node lists only that node, so etcd would found an empty cluster.
     pub(super) fn configure_join(&self, cluster: Option<String>) -> Plan {
         let manifest = self.parked("etcd");

@@ -34,11 +34,11 @@ impl Member {
     }
 
     pub(super) fn stop(&self, name: &str) -> Plan {
-        self.declare(Effect::Stop).then(self.site.stop(name))
+        self.declare(Effect::Stop).then(self.site.stop(name).on(self))
     }
 
     pub(super) fn restart(&self, name: &str, has_new_settings: bool) -> Plan {
-        self.declare(Effect::Restart).then(self.site.restart(name, has_new_settings))
+        self.declare(Effect::Restart).then(self.site.restart(name, has_new_settings).on(self))
     }
 }
 
@@ -64,6 +64,11 @@ impl Identity {
 
     pub(crate) fn is_known(&self) -> bool {
         self.name != UNKNOWN_NAME && self.peer_urls != [Url::new(UNKNOWN_URLS)]
+    }
+
+    /// Returns how a sentence refers to the member.
+    pub(super) fn label(&self) -> &str {
+        if self.name == UNKNOWN_NAME { "the member" } else { &self.name }
     }
 
     /// Returns whether etcd accepts [`Self::cluster_entries`] from a joining member. Before 3.7, it

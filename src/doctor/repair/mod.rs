@@ -8,6 +8,7 @@
 //! - Its conditions are commands, so `bash -e` stops it before it does harm.
 //! - Its last check fails if the revision is too low.
 //! - If it needs a quorum, it says so, and names the way out without one.
+//! - It says so whenever a step runs on another [`host`] than the step before it.
 //! - It changes no membership that an operator or a start script manages.
 //!
 //! [`Plan::finish`] is the only way to print a plan. It adds the [`safeguards`], and hides an
@@ -21,6 +22,7 @@ mod deployment;
 mod disk;
 mod finish;
 mod fix;
+mod host;
 mod kubeadm;
 mod member;
 mod plan;

@@ -67,7 +67,7 @@ fn relocate(member: &Member, id: u64, peer_urls: Vec<Url>) -> Plan {
     Plan::note(conditions)
         .then(moved.declare(Effect::Move))
         .then(Plan::ekctl(text, [Fix::UpdatePeerUrls { id, peer_urls }]))
-        .then(member.site.resume(name))
+        .then(member.site.resume(name).on(member))
         // The cluster lists its old client URL until it has joined.
         .then(check().via(&[id]))
 }

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::deployment::systemctl;
+use super::host::Host;
 use super::{Effect, Fix, Member, Plan, check, set_aside, unused};
 use crate::text::shell::{quote, quote_path};
 
@@ -35,7 +36,8 @@ impl Rancher {
         let stop = Plan::shell(
             format!("As root, stop {} on {node}.", self.program),
             [systemctl("stop", self.service())],
-        );
+        )
+        .naming_host();
         match self.program {
             "rke2" => stop.then(Plan::shell(
                 "Stop etcd and all other Pods there.",
@@ -54,13 +56,11 @@ impl Rancher {
             ),
             _ => "kubectl".to_owned(),
         };
-        Plan::shell(
-            format!(
-                "On another server, delete the node. {} then removes its member.",
-                self.program
-            ),
-            [format!("{kubectl} delete node {}", quote(node_name(name).trim_start_matches('-')))],
-        )
+        let node = quote(node_name(name).trim_start_matches('-'));
+        let text = format!("Delete the node. {} then removes its member.", self.program);
+        // An interrupted repair may have deleted it.
+        Plan::shell(text, [format!("{kubectl} delete node {node} --ignore-not-found")])
+            .on_host(&Host::Peer)
     }
 
     pub(super) fn join(&self) -> Plan {
@@ -72,7 +72,11 @@ impl Rancher {
                  server, the cluster's `token`, and no `cluster-init`. Without `server`, {program} \
                  creates a new, empty cluster."
         ))
-        .then(Plan::shell("Set the data aside.", [set_aside(&self.root.join("server/db"))]))
+        .then(Plan::shell(
+            "Set the data aside. The doctor then finds no configuration, so after an \
+             interruption, continue with the next step.",
+            [set_aside(&self.root.join("server/db"))],
+        ))
         .then(Plan::shell(
             format!("Start {program}. It adds and promotes its member."),
             [systemctl("start", self.service())],
@@ -89,17 +93,22 @@ impl Rancher {
             return rotate;
         }
         let restart = rotate.then(member.site.start(program));
-        if member.is_always_needed() {
+        if member.state.cluster.voters == 1 && member.is_always_needed() {
             return member.declare(Effect::Interrupt).then(restart).then(check());
         }
-        let exception = Plan::note(
-            "If that check fails because other certificates have expired too, go on, and rotate \
-             them on each server. The cluster can be down until you have finished.",
-        );
+        let needed =
+            if member.is_always_needed() { "every voter" } else { "a quorum of the other members" };
+        let condition = Plan::note(format!(
+            "This needs {needed}. If a backup or a check fails because other certificates have \
+             expired too, go on, and rotate them on each server. The cluster can be down until you \
+             have finished."
+        ));
+        if member.is_always_needed() {
+            return condition.then(member.declare(Effect::Interrupt)).then(restart).then(check());
+        }
         let wait = Fix::AwaitMember { name: name.clone() };
-        member
-            .declare(Effect::Interrupt)
-            .then(exception)
+        condition
+            .then(member.declare(Effect::Interrupt))
             .then(restart)
             .then(Plan::ekctl(format!("Wait until {name} answers."), [wait]))
             .then(check())

@@ -19,6 +19,10 @@ pub(crate) struct Replace {
     pub(crate) add: Vec<Member>,
     /// The members that stay, if they are known.
     pub(crate) staying: Vec<Identity>,
+    /// The oldest minor version of etcd 3 among them, if each has reported its version.
+    pub(crate) oldest_minor: Option<i64>,
+    /// The cluster has just listed the members to remove. Files do not show an earlier removal.
+    pub(crate) is_listed: bool,
 }
 
 impl Replace {
@@ -43,28 +47,74 @@ impl Replace {
         };
         let otherwise = without_quorum(members.map(|member| &member.site));
         let last_check = check_all(&self.add);
-        let removals = self.remove.iter().map(|(member, selector)| remove(member, selector));
-        let steps = removals.chain(self.between).chain(join_all(self.add, self.staying));
         let note = Plan::note(format!(
-            "This needs a quorum of the other members. Without one, {otherwise}.{limit}"
+            "This needs a quorum of the other members. Without one, {otherwise}.{limit}{}{}",
+            self.version_rule(),
+            self.interruption_rule()
         ));
+        let removals =
+            self.remove.iter().map(|(member, selector)| remove(member, selector, self.is_listed));
+        let steps = removals.chain(self.between).chain(join_all(self.add, self.staying));
         steps.fold(note, Plan::then).then(last_check)
+    }
+
+    /// The cluster version is the oldest version of all members, and no older member can join.
+    fn version_rule(&self) -> String {
+        if self.add.is_empty() {
+            return String::new();
+        }
+        let version = match self.oldest_minor {
+            Some(minor) => format!("etcd 3.{minor}"),
+            None => "the oldest minor version of etcd that the others run".to_owned(),
+        };
+        let upgrade = match self.remove.is_empty() {
+            true => "",
+            false => " Removing the last older member finishes an upgrade.",
+        };
+        format!(" A new member needs at least {version}.{upgrade}")
+    }
+
+    /// After one removal, the number of voters is even, and `ekctl doctor` points that out.
+    fn interruption_rule(&self) -> &'static str {
+        match self.is_listed && self.remove.len() > 1 {
+            true => {
+                " The doctor does not see removed members, so after an interruption, continue \
+                 with the next step."
+            }
+            false => "",
+        }
     }
 }
 
-fn remove(member: &Member, selector: &str) -> Plan {
+fn remove(member: &Member, selector: &str, is_listed: bool) -> Plan {
     let name = &member.identity.name;
     // `--if-safe` would always refuse a member that still runs, or whose stop it cannot see.
     let keeps_running = !member.site.can_stop_alone() && member.state.is_up();
     let if_safe = !keeps_running && !member.state.cluster.hides_metrics;
     let declaration = member.declare(Effect::Remove(selector.to_owned()));
+    let resume = if is_listed { Plan::empty() } else { resume_after_removal(selector) };
     if let Deployment::Rancher(rancher) = &member.site.deployment {
-        return declaration.then(rancher.remove(name));
+        // Only the check of a member that may run can fail to find it.
+        let resume = if member.state.may_be_up() { resume } else { Plan::empty() };
+        return resume.then(declaration).then(rancher.remove(name));
     }
     let could_hit_successor = selector == name && (member.state.is_up() || !if_safe);
     let guard = if could_hit_successor { refuse_second_run(&member.site) } else { Plan::empty() };
     let removal = Fix::Remove { member: selector.to_owned(), if_safe };
-    guard.then(declaration).then(Plan::ekctl(format!("Remove {name} from the cluster."), [removal]))
+    guard
+        .then(resume)
+        .then(declaration)
+        .then(Plan::ekctl(format!("Remove {name} from the cluster."), [removal]))
+}
+
+/// Removing an unstarted successor is harmless, and the addition then prints its settings again.
+fn resume_after_removal(selector: &str) -> Plan {
+    Plan::note(format!(
+        "If a command finds no member {selector}, it may be removed already, so look for its peer \
+         URL in `ekctl member list`. If only the other members are listed, skip that command. If \
+         its entry is unstarted, repeat the command with that ID. If it has started, follow `ekctl \
+         doctor` instead of this plan."
+    ))
 }
 
 /// The new member has the name of the old one. Only the renamed data tells them apart.
@@ -87,7 +137,8 @@ pub(super) fn join_all(
         cluster.push(member.identity.clone());
         let entries: Vec<_> = cluster.iter().map(Identity::cluster_entries).collect();
         let is_known = is_listed && cluster.iter().all(Identity::is_exact);
-        member.declare(Effect::Join).then(join(&member, is_known.then(|| entries.join(","))))
+        let steps = join(&member, is_known.then(|| entries.join(",")));
+        member.declare(Effect::Join).then(steps.on(&member))
     })
 }
 

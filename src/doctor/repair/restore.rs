@@ -70,7 +70,7 @@ impl Restore<'_> {
         let repair = match (&site.deployment, &site.files) {
             (Deployment::Rancher(rancher), _) => {
                 let (salvage, snapshot) = self.snapshot(&rancher.snapshot_file(), "ekutl", None);
-                salvage.then(rancher.reset(&snapshot))
+                salvage.then(rancher.reset(&snapshot)).on(&self.member)
             }
             (Deployment::StatefulSet(set), _) => set.repair_volume(),
             (Deployment::Container(container), Files::Container { data, wal }) => {
@@ -93,7 +93,7 @@ impl Restore<'_> {
             .then(self.stop_others())
             .then(self.member.declare(Effect::Restore))
             .then(repair)
-            .then(site.start(name))
+            .then(site.start(name).on(&self.member))
             .then(self.import());
         let revision = match site.deployment {
             // The doctor of the volume decides whether the revision rises.
@@ -111,7 +111,12 @@ impl Restore<'_> {
                 let joins = join_all(self.others, vec![identity.clone()]);
                 let verify =
                     Plan::ekctl("Check that it has the restored data.", [Fix::Verify { revision }]);
-                joins.fold(plan.then(await_answer()).then(verify), Plan::then).then(last_check)
+                let version = Plan::note(format!(
+                    "The other members need at least the minor version of etcd that {} runs.",
+                    identity.label()
+                ));
+                let first = plan.then(await_answer()).then(verify).then(version);
+                joins.fold(first, Plan::then).then(last_check)
             }
         };
         plan.expecting(revision)
@@ -199,14 +204,16 @@ impl Restore<'_> {
         let (salvage, snapshot) = self.snapshot(&unused(stem, ".salvaged.db"), "ekutl", None);
         let restored = unused(stem, ".restored");
         let restore = self.command("ekutl", &snapshot, &directories(&restored, None));
-        access_note(parent_of(stem)).then(salvage).then(Plan::shell("Restore it.", [restore])).then(
-            Plan::manual(format!(
-                "In etcd's data directory, rename `member` to member.old. Put {} in its place, and \
+        let swap = Plan::manual(format!(
+            "In etcd's data directory, rename `member` to member.old. Put {} in its place, and \
              give it to etcd's user. If etcd has a --wal-dir, do the same with the `wal` \
              directory.",
-                restored.join("member").display()
-            )),
-        )
+            restored.join("member").display()
+        ));
+        access_note(parent_of(stem))
+            .then(salvage)
+            .then(Plan::shell("Restore it.", [restore]))
+            .then(swap.on(&self.member))
     }
 
     /// Returns the step that provides the snapshot, and its path. `input` overrides the salvage's.

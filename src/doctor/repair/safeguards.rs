@@ -127,9 +127,11 @@ fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
 }
 
 fn announce_outage(plan: &Plan) -> Plan {
-    let stopped = effects(plan).filter(|(effect, _)| **effect == Effect::Stop).count();
+    let stopped_voters = effects(plan)
+        .filter(|(effect, member)| **effect == Effect::Stop && !member.identity.is_learner)
+        .count();
     let is_outage = effects(plan).any(|(effect, member)| match effect {
-        Effect::Stop => member.state.may_be_up() || member.state.cluster.voters > stopped,
+        Effect::Stop => member.state.may_be_up() || member.state.cluster.voters > stopped_voters,
         Effect::Interrupt => member.is_always_needed(),
         _ => false,
     });
@@ -231,7 +233,7 @@ impl<'p> Guards<'p> {
 
     fn stop(&mut self, member: &'p Member) -> Plan {
         match insert(&mut self.stopped, member) && member.site.can_stop_alone() {
-            true => member.site.stop(&member.identity.name),
+            true => member.site.stop(&member.identity.name).on(member),
             false => Plan::empty(),
         }
     }

@@ -116,7 +116,7 @@ impl RaiseQuota {
         }
         plan = stopped.iter().map(|(name, _)| wait(name)).fold(plan, Plan::then);
         for (name, member) in running {
-            let restart = edit_one(name).then(member.site.replace_process(name));
+            let restart = edit_one(name).then(member.site.replace_process(name)).on(member);
             plan = plan.then(member.declare(Effect::Interrupt)).then(restart).then(wait(name));
         }
         plan.then(clear_alarm(own))

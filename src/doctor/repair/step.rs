@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use super::host::Host;
 use super::{Effect, Fix, Member};
 
 /// A command of a plan. Each doctor adds its own connection flags to those of `ekctl`.
@@ -42,11 +43,18 @@ pub(crate) struct Step<C = String> {
     /// The connection flags with which the command of a finished plan ends.
     #[serde(skip)]
     pub(super) connection: String,
+    /// Without a host, a command runs where the doctor ran, and a manual step runs anywhere.
+    #[serde(skip)]
+    pub(super) host: Option<Host>,
+    /// The description says where the step runs.
+    #[serde(skip)]
+    pub(super) names_host: bool,
 }
 
 impl<C> Step<C> {
     pub(super) fn new(kind: Kind, description: impl Into<String>, commands: Vec<C>) -> Self {
-        Self { description: description.into(), commands, kind, connection: String::new() }
+        let (description, connection) = (description.into(), String::new());
+        Self { description, commands, kind, connection, host: None, names_host: false }
     }
 
     /// Returns whether the user must carry out this instruction without a command.

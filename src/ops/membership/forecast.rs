@@ -34,6 +34,7 @@ pub(crate) enum Risk {
     /// The member `owner` already has one of the new peer URLs.
     DuplicateUrl {
         owner: String,
+        has_started: bool,
     },
 }
 
@@ -81,7 +82,10 @@ impl Forecast {
             return Ok(forecast);
         }
         let owner = listed().find(|member| proposal.takes_url_of(member));
-        forecast.risks.extend(owner.map(|it| Risk::DuplicateUrl { owner: display_name(it) }));
+        forecast.risks.extend(owner.map(|it| Risk::DuplicateUrl {
+            owner: display_name(it),
+            has_started: !it.name.is_empty(),
+        }));
         // A read proves that enough of the present voters run, but not that they have caught up.
         if forecast.voters.len() != cluster.voters().count() || !forecast.lagging().is_empty() {
             forecast.check_quorum(cluster);

@@ -12,4 +12,4 @@ pub(crate) use observe::{Observation, Presence, THOROUGH_SILENCE, observe};
 pub(crate) use upgrade::Upgrade;
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

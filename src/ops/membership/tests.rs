@@ -6,19 +6,21 @@ use crate::pb::etcdserverpb::Member;
 use crate::release::Version;
 
 /// Each character is a voter: `+` is current, `-` is down, `s` receives a snapshot, `b` is behind,
-/// and `?` is connected with an unknown log. The IDs start at 1.
-fn cluster(states: &str) -> Observation {
+/// and `?` is connected with an unknown log. `L` is a running learner, `l` is a stopped one, and a
+/// space is no member. The IDs start at 1.
+pub(crate) fn cluster(states: &str) -> Observation {
     let mut cluster = Observation { has_leader: true, ..Observation::default() };
-    for (id, state) in (1..).zip(states.chars()) {
-        let is_connected = state != '-';
+    for (id, state) in (1..).zip(states.chars()).filter(|(_, state)| *state != ' ') {
+        let is_connected = !matches!(state, '-' | 'l');
+        let is_learner = matches!(state, 'L' | 'l');
         let presence = if is_connected { Presence::Connected } else { Presence::Disconnected };
         let missing_entries = match state {
             '+' | '-' => Some(0),
             'b' => Some(7),
             _ => None,
         };
-        cluster.members.push((Member { id, ..Member::default() }, presence));
-        cluster.roles.voters.push(id);
+        cluster.members.push((Member { id, is_learner, ..Member::default() }, presence));
+        cluster.roles.voters.extend((!is_learner).then_some(id));
         let receives_snapshot = state == 's';
         cluster
             .replication

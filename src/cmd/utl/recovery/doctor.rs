@@ -64,7 +64,8 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Erro
     let output = output(context)?;
     let mut diagnosis = match is_discovery || args.node.is_given() {
         true => args.node.diagnose(&args.source, version, context)?,
-        false => diagnose_files(&args.source, version, context)?,
+        false => diagnose_files(&args.source, version, context)
+            .map_err(|error| explain_set_aside(error, &arguments))?,
     };
     let causes = diagnosis.causes.iter_mut().map(|cause| &mut cause.message);
     context.reader.name_inputs(causes.chain(&mut diagnosis.warnings));
@@ -94,6 +95,17 @@ fn diagnose_files(
         diagnose(input, version, archive, &settings_of(&path)).map_err(common::failure)?;
     diagnosis.path = context.reader.name_of(&path).display().to_string();
     Ok(diagnosis)
+}
+
+/// A replacement renames `member`, so its directory is no longer a data directory.
+fn explain_set_aside(error: Error, arguments: &[&Path]) -> Error {
+    match arguments {
+        [data] if data.join("member.old").is_dir() && !data.join("member").exists() => error.hint(
+            "a repair has renamed it to member.old; to continue, see \"Resume a replacement\" in \
+             docs/guides/replace-member.md",
+        ),
+        _ => error,
+    }
 }
 
 /// Returns the settings of this machine's etcd if `path` is its data directory, and otherwise none.

@@ -15,26 +15,27 @@ pub(in crate::doctor) fn survey(situation: &Situation) -> Survey {
         Run::Answers if at == 0 && matches!(situation.fault, Fault::Diverged | Fault::Ahead) => 'b',
         Run::Answers => 'a',
         Run::Learns => 'L',
-        Run::Silent | Run::Down => '-',
+        Run::Silent | Run::Down | Run::Unstarted | Run::Removed => '-',
     };
     let letters: String = situation.members.iter().enumerate().map(letter).collect();
     let mut survey = cluster_with(&letters, || Metrics::new("", String::new(), Instant::now()));
     let first = |wanted| situation.members.iter().position(|run| *run == wanted);
     let leader = first(Run::Answers).or(first(Run::Silent)).filter(|_| situation.has_quorum());
     let leader = leader.map_or(0, |at| at as u64 + 1);
-    for (member, run) in survey.members.iter_mut().zip(&situation.members) {
+    for (at, (member, run)) in survey.members.iter_mut().zip(&situation.members).enumerate() {
+        (member.is_learner, member.has_started) = (run.is_learner(), *run != Run::Unstarted);
         member.endpoint = Url::new("http://127.0.0.1:2379");
         member.metrics.take_if(|_| situation.hides_metrics);
         let Ok(state) = &mut member.state else {
-            let is_down = *run == Run::Down;
             member.cause =
-                Some(if is_down { Cause::Refused } else { Cause::Silent(Duration::ZERO) });
+                Some(if run.is_up() { Cause::Silent(Duration::ZERO) } else { Cause::Refused });
             continue;
         };
         // A learner holds no election, so it keeps naming a dead leader.
         let dead = first(Run::Down).filter(|_| *run == Run::Learns && leader == 0);
         state.status.leader = dead.map_or(leader, |at| at as u64 + 1);
         state.peers.read.take_if(|_| leader == 0);
+        state.status.version = format!("3.{}.1", situation.minor(at));
         state.needs_login = situation.has_password;
         state.free = FreeBytes { data: None, ..situation.free_bytes() };
         [state.status.db_size, state.status.db_size_in_use] = [SIZE, IN_USE].map(u64::cast_signed);
@@ -43,6 +44,7 @@ pub(in crate::doctor) fn survey(situation: &Situation) -> Survey {
             state.quota = Some(IN_USE.cast_signed());
         }
     }
+    survey.members.retain(|member| situation.members[member.id as usize - 1] != Run::Removed);
     survey
 }
 

@@ -8,5 +8,6 @@ mod next_release;
 mod node;
 mod plans;
 mod process;
+mod resume;
 mod secrets;
 mod upgrade;

@@ -219,9 +219,16 @@ impl<'a> Report<'a> {
                 single_line(name)
             ))
             .hint("remove it, and add it again with --learner and the new URLs"),
-            Risk::DuplicateUrl { owner } => {
+            Risk::DuplicateUrl { owner, has_started } => {
+                let hint = match has_started {
+                    true => "`ekctl member list` shows the peer URLs",
+                    false => {
+                        "that member was added, and has not started; start it, or remove it by \
+                         that ID and repeat this command"
+                    }
+                };
                 Diagnostic::new(format!("{} already has that peer URL", single_line(owner)))
-                    .hint("`ekctl member list` shows the peer URLs")
+                    .hint(hint)
             }
             Risk::Zombie(name) => Diagnostic::new(format!(
                 "{} is listed, but the leader's raft status lacks it; changing this zombie \

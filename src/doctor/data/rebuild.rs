@@ -1,0 +1,46 @@
+//! Notices a rebuild that has not added all members again. Its first member alone looks healthy.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use super::subject::Subject;
+use crate::inspect::restored::stored_members;
+use crate::inspect::{self, MemberFacts};
+
+type Members = BTreeMap<u64, MemberFacts>;
+
+/// Compares the members with those in the files that a restore has set aside.
+pub(super) fn warning(subject: &Subject<'_>) -> Option<String> {
+    let evidence = &subject.evidence;
+    // A cluster that has lost members by a removal is meant to be smaller.
+    if evidence.members.is_empty() || !evidence.removed.is_empty() {
+        return None;
+    }
+    let old = newest_old_files(evidence.directory.as_ref()?.snap().parent()?)?;
+    let report = inspect::members(&old, None, subject.input.opening).ok()?;
+    name_missing(&evidence.members, &stored_members(&report))
+}
+
+/// The names are `member.old`, `member.2.old` and so on.
+fn newest_old_files(member: &Path) -> Option<PathBuf> {
+    let later = (2..).map(|number| member.with_extension(format!("{number}.old")));
+    let all = [member.with_extension("old")].into_iter().chain(later);
+    all.take_while(|path| path.is_dir()).last()
+}
+
+pub(in crate::doctor) fn name_missing(current: &Members, old: &Members) -> Option<String> {
+    let has_returned = |old: &MemberFacts| {
+        current.values().any(|new| new.name == old.name || new.peer_urls == old.peer_urls)
+    };
+    let missing = old.values().filter(|member| !has_returned(member));
+    let mut names: Vec<_> = missing.filter_map(|member| member.name.as_deref()).collect();
+    names.retain(|name| !name.is_empty());
+    names.sort_unstable();
+    (current.len() < old.len() && !names.is_empty()).then(|| {
+        format!(
+            "the cluster had {} before its restore; unless you meant to shrink it, continue with \
+             \"Add the other members\" in docs/guides/lost-quorum.md",
+            names.join(", ")
+        )
+    })
+}

@@ -1,0 +1,293 @@
+//! What the commands of a plan do. A command that is not listed here fails the test.
+
+use super::cluster::Failure::{self, *};
+use super::cluster::require;
+use super::doctors::LISTENER;
+use super::operator::{Operator, Surprise};
+use super::sentences::{Fact, Host};
+use super::situation::{Doctor, Fault, IN_USE, Situation, Supervisor};
+use crate::ops::membership::{Forecast, Proposal, Risk};
+
+const UNKNOWN: Failure = Impossible("unknown command");
+const MANIFEST: &str = "/model/manifests/etcd.yaml";
+
+/// Returns the position of the member with this name or ID.
+fn position(word: &str) -> usize {
+    word.trim_start_matches('m').parse::<usize>().expect(word) - 1
+}
+
+fn id(at: usize) -> u64 {
+    at as u64 + 1
+}
+
+impl Operator<'_> {
+    pub(super) fn run(&mut self, command: &str, text: &str) -> Result<(), Failure> {
+        let words: Vec<_> = command.split(' ').collect();
+        match words[0] {
+            "ekctl" => {
+                // The addresses and the certificates are those of the doctor's machine.
+                let is_home = self.host == Host::Doctor
+                    || self.host == Host::Node(0) && self.situation.doctor != Doctor::Cluster;
+                require(is_home, Harm("a command runs on the wrong host"))?;
+                self.ekctl(&words[1..], text)
+            }
+            "docker" | "kubectl" | "(kubectl" => self.remote_control(&words),
+            _ => self.shell(self.node()?, &words),
+        }
+    }
+
+    /// Runs a command on the node of the member `at`.
+    fn shell(&mut self, at: usize, words: &[&str]) -> Result<(), Failure> {
+        let member = &mut self.cluster.members[at];
+        match words {
+            ["systemctl", "stop", _] => self.stop(at),
+            ["mv", MANIFEST, _] => {
+                let was_parked = std::mem::replace(&mut member.settings.is_parked, true);
+                require(!was_parked, Impossible("there is no manifest"))?;
+                self.stop(at)
+            }
+            ["systemctl", "start", "k3s"] if !member.is_listed => self.join(at),
+            ["systemctl", "start", _] => self.start(at),
+            ["mv", _, MANIFEST] => {
+                require(member.settings.is_parked, Impossible("there is no manifest"))?;
+                self.start(at)
+            }
+            ["systemctl", "restart", _] => self.restart(at),
+            ["mv", path, _] if path.ends_with("server/db") => self.cluster.set_data_aside(at),
+            ["test", .., "mv", _, _] => self.cluster.set_data_aside(at),
+            ["sed", ..] => {
+                member.settings.joins_existing = true;
+                Ok(())
+            }
+            ["grep", ..] => require(member.settings.joins_existing, Impossible("no such setting")),
+            ["k3s", "certificate", "rotate", ..] => {
+                require(!member.runs, Impossible("k3s must be stopped"))?;
+                self.cluster.fault.take_if(|_| at == 0);
+                Ok(())
+            }
+            ["ekutl" | "k3s", ..] if at > 0 => Err(Harm("a command runs on the wrong host")),
+            ["ekutl", "salvage", ..] => self.write_copy(),
+            ["ekutl", "snapshot", "restore", ..] | ["k3s", "server", "--cluster-reset", ..] => {
+                self.subject = 0;
+                self.write_copy().and_then(|()| self.cluster.restore())
+            }
+            ["mv", path, _] if path.ends_with("kube-apiserver.yaml") => Ok(()),
+            ["systemctl", "daemon-reload"]
+            | ["sleep" | "flock", ..]
+            | ["test", "!", "-e", _, "||", "(echo", ..] => Ok(()),
+            _ => Err(UNKNOWN),
+        }
+    }
+
+    /// Runs a command that reaches the container or the Pod of m1 from any machine.
+    fn remote_control(&mut self, words: &[&str]) -> Result<(), Failure> {
+        let own = &mut self.cluster.members[0];
+        match words {
+            ["docker", "stop", _] => self.stop(0),
+            ["docker", "start", _] | ["kubectl", .., "--replicas=3"] => self.start(0),
+            ["docker", "restart", _]
+            | ["docker", "compose", .., "--force-recreate", _]
+            | ["kubectl", .., "delete", "pod", _] => self.restart(0),
+            ["kubectl", .., "--replicas=0"] => {
+                (0..self.cluster.members.len()).try_for_each(|at| self.stop(at))
+            }
+            ["kubectl", "delete", "node", name, flags @ ..] => {
+                require(self.host == Host::AnotherServer, Impossible("its API server is down"))?;
+                match self.cluster.remove(position(name)) {
+                    Err(NoSuchMember) if flags == ["--ignore-not-found"] => Ok(()),
+                    result => result,
+                }
+            }
+            ["docker", "run", .., "mv", _, _] | ["(kubectl", ..] => self.cluster.set_data_aside(0),
+            ["kubectl", _, _, "set", "env", .., change] => {
+                own.settings.joins_existing = change.ends_with("=existing");
+                Ok(())
+            }
+            ["docker", "compose", .., "false)"] | ["kubectl", _, _, "patch" | "rollout", ..] => {
+                Ok(())
+            }
+            _ => Err(UNKNOWN),
+        }
+    }
+
+    fn ekctl(&mut self, words: &[&str], text: &str) -> Result<(), Failure> {
+        let (targets, reaches_stranger) = self.resolve(words);
+        match words {
+            ["doctor", ..] => return self.check_health(true, false).and(self.check_repaired()),
+            ["endpoint", "health", flag, ..] => {
+                return self.check_health(*flag == "--cluster", *flag == "--cluster");
+            }
+            ["endpoint", "status", "--member=1", ..] if self.surprise == Surprise::AddressTaken => {
+                return Err(Stranger);
+            }
+            ["endpoint", "status", "-w", ..] => {
+                let all_answer = targets.iter().all(|at| self.cluster.members[*at].answers());
+                return require(all_answer || text.contains("Go on if"), Impossible("one is down"));
+            }
+            ["diff", ..] if !self.saved.contains(&self.subject) => {
+                return require(text.contains("Skip this"), Impossible("there is no backup"));
+            }
+            ["snapshot" | "export" | "defrag" | "alarm", ..] | ["member", "add", ..] => {
+                require(!reaches_stranger, Harm("the command reaches another etcd"))?;
+            }
+            _ => {}
+        }
+        let has_user = self.situation.has_password == words.contains(&"--user");
+        require(has_user || self.knows(Fact::MayNeedUser), Impossible("no user"))?;
+        let first = self.log_in(&targets)?;
+        match words {
+            ["snapshot", "save", file, ..] => return self.save(first, file),
+            ["endpoint", "status", ..] | ["member", "list", ..] => return Ok(()),
+            _ => require(self.cluster.has_quorum(), NoQuorum)?,
+        }
+        let members = &self.cluster.members;
+        match words {
+            ["export", _, file, ..] => self.save(first, file),
+            ["diff", ..] => require(
+                members[self.subject].served_keys & !members[first].served_keys == 0,
+                MissingKey,
+            ),
+            ["status", "--can-stop", member, ..] => {
+                let Some(at) = self.select(member)? else { return Ok(()) };
+                self.spare = Some(at);
+                require(self.cluster.observe().can_stop(id(at)), Needed(at))
+            }
+            ["member", "add", name, ..] => {
+                let at = position(name);
+                self.cluster.add_learner(at)?;
+                if at == 0 { self.write_copy() } else { Ok(()) }
+            }
+            ["member", "promote", member, ..] => self.cluster.promote(position(member)),
+            ["member", verb @ ("remove" | "update"), member, ..] => {
+                let Some(at) = self.select(member)? else { return Ok(()) };
+                self.change_member(verb, at, words.contains(&"--if-safe"))
+            }
+            ["defrag", ..] => {
+                require(targets.iter().all(|at| members[*at].answers()), NoAnswer)?;
+                self.defragment(words, text)
+            }
+            ["alarm", "disarm", ..] => {
+                let has_room = members.iter().all(|it| it.has_quota || !it.runs);
+                require(has_room, Impossible("a member raises the alarm again"))?;
+                self.cluster.fault = None;
+                Ok(())
+            }
+            ["move-leader", ..] => Ok(()),
+            _ => Err(UNKNOWN),
+        }
+    }
+
+    fn defragment(&mut self, words: &[&str], text: &str) -> Result<(), Failure> {
+        if words.contains(&"--compact") {
+            self.cluster.compact();
+        }
+        // Only the user can see a disk that the doctor cannot.
+        let is_warned = !self.sees_disk() && text.contains("free on its disk");
+        require(self.situation.room >= IN_USE || !is_warned, NoRoom)?;
+        self.cluster.fault.take_if(|_| words.contains(&"--disarm"));
+        self.cluster.write(IN_USE)
+    }
+
+    /// Returns the member with this name or ID, or `None` if the plan says to skip the command.
+    fn select(&self, word: &str) -> Result<Option<usize>, Failure> {
+        let at = position(word);
+        let member = &self.cluster.members[at];
+        let is_id = word.starts_with(|c: char| c.is_ascii_digit());
+        // `ekctl doctor` has the current IDs.
+        let has_id = !member.has_new_id || self.situation.doctor == Doctor::Cluster;
+        let is_found = if is_id { has_id } else { member.has_name };
+        match member.is_listed {
+            true if is_found => Ok(Some(at)),
+            true if !member.has_name && self.knows(Fact::RepeatIfUnstarted) => Ok(Some(at)),
+            false if self.knows(Fact::SkipIfRemoved) => Ok(None),
+            _ => Err(NoSuchMember),
+        }
+    }
+
+    /// The last checks also report the members that the plan does not repair.
+    fn check_health(&self, asks_all: bool, reads_all: bool) -> Result<(), Failure> {
+        let members = &self.cluster.members;
+        let reads_learner = reads_all && members.iter().any(|it| it.is_listed && it.is_learner);
+        require(!reads_learner, Impossible("a learner fails the health check"))?;
+        let shows_all = asks_all || !self.cluster.has_quorum();
+        let unhealthy = members.iter().position(|it| shows_all && it.is_listed && !it.answers());
+        unhealthy.map_or(Ok(()), |at| Err(Unhealthy(at)))
+    }
+
+    fn check_repaired(&self) -> Result<(), Failure> {
+        let is_gone = self.cluster.fault != Some(Fault::Full) && !self.cluster.members[0].is_listed;
+        require(self.cluster.fault.is_none() || is_gone, Impossible("the fault remains"))
+    }
+
+    fn change_member(&mut self, verb: &str, at: usize, if_safe: bool) -> Result<(), Failure> {
+        let urls = ["http://10.0.1.1:2380".to_owned()];
+        let is_update = verb == "update";
+        if if_safe {
+            let can_tell = !self.situation.hides_metrics || self.knows(Fact::MayLackMetrics);
+            require(can_tell, Impossible("no metrics"))?;
+            let proposal =
+                if is_update { Proposal::Update(id(at), &urls) } else { Proposal::Remove(id(at)) };
+            match Forecast::new(&self.cluster.observe(), proposal).unwrap().risks.first() {
+                None => {}
+                Some(Risk::StillConnected { .. }) => return Err(Connected),
+                Some(_) => return Err(Needed(at)),
+            }
+        }
+        if !is_update {
+            return self.stop(at).and_then(|()| self.cluster.remove(at));
+        }
+        self.cluster.knows_new_url = true;
+        require(!self.cluster.members[at].is_learner, Harm("an update breaks a learner"))
+    }
+
+    /// Returns the members that a command's flags select, and whether they lead to another etcd.
+    fn resolve(&self, words: &[&str]) -> (Vec<usize>, bool) {
+        let value = |flag| words.iter().position(|it| *it == flag).map(|at| words[at + 1]);
+        let members = &self.cluster.members;
+        let voters = (0..members.len()).filter(|at| members[*at].is_voter());
+        let Some(given) = value("--endpoints") else {
+            let targets = match (value("--member"), words[0]) {
+                (Some(list), _) => list.split(',').map(position).collect(),
+                (None, "snapshot" | "export") => vec![0],
+                (None, _) => voters.collect(),
+            };
+            return (targets, false);
+        };
+        // In place of a placeholder, the user puts the addresses that really reach those members.
+        let suggested = self.placeholders.rsplit_once(&format!("Replace {given} with "));
+        let urls = suggested.map_or(given, |(_, rest)| rest.split(' ').next().unwrap());
+        if !urls.starts_with("http") {
+            return (voters.collect(), false);
+        }
+        let member = |url: &str| position(url.rsplit(['.', ':']).nth(1).expect(url));
+        let is_taken = self.surprise == Surprise::AddressTaken;
+        let reaches_stranger = is_taken && given.contains(LISTENER)
+            || (is_taken || self.situation.is_clone) && given.contains("//10.0.0.1:");
+        (urls.split(',').map(member).collect(), reaches_stranger)
+    }
+
+    /// Returns the first of `targets` that accepts a request.
+    pub(super) fn log_in(&self, targets: &[usize]) -> Result<usize, Failure> {
+        let members = &self.cluster.members;
+        let first = *targets.iter().find(|at| members[**at].answers()).ok_or(NoAnswer)?;
+        if self.situation.has_password {
+            require(!members[first].is_learner, Impossible("a learner rejects logins"))?;
+            require(self.cluster.has_quorum(), NoLogin)?;
+        }
+        Ok(first)
+    }
+
+    /// A directory is known to be the member's own if it is locked, or if the settings name it.
+    fn sees_disk(&self) -> bool {
+        use Supervisor::{Compose, Docker, StatefulSet};
+        let Situation { doctor, supervisor, members, .. } = self.situation;
+        let is_named =
+            *doctor != Doctor::Files && !matches!(supervisor, Docker | Compose | StatefulSet);
+        *doctor != Doctor::Cluster && (is_named || members[0].is_up())
+    }
+
+    /// No etcd serves from the disk during this write, so the rule covers only a disk that was seen.
+    fn write_copy(&mut self) -> Result<(), Failure> {
+        if self.sees_disk() { self.cluster.write(IN_USE) } else { Ok(()) }
+    }
+}

@@ -1,0 +1,87 @@
+//! Says where each step of a plan runs. The nodes of a cluster have the same paths and units, so a
+//! command on the wrong node would succeed.
+
+use super::{Command, Deployment, Files, Kind, Member, Plan, Step};
+
+/// The machine on which a step runs.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Host {
+    /// The `ekctl` commands have the addresses and the certificates of this machine.
+    Doctor,
+    /// The node of the member with this name. It is local if the doctor has read its files.
+    Node { name: String, is_local: bool },
+    /// The node of any healthy member.
+    Peer,
+}
+
+impl Host {
+    /// A container or a Pod is reached from the doctor's machine, and a sentence names its member.
+    fn of(member: &Member) -> Option<Self> {
+        use Deployment::{Kubeadm, Rancher, Systemd};
+        let runs_on_node =
+            matches!(member.site.deployment, Systemd { .. } | Kubeadm(_) | Rancher(_));
+        runs_on_node.then(|| Self::Node {
+            name: member.identity.label().to_owned(),
+            is_local: member.site.files != Files::Elsewhere,
+        })
+    }
+
+    fn machine(self) -> Self {
+        if matches!(self, Self::Node { is_local: true, .. }) { Self::Doctor } else { self }
+    }
+
+    fn heading(&self) -> String {
+        match self {
+            Self::Doctor => "Where you ran the doctor".to_owned(),
+            Self::Node { name, .. } => format!("On the node of {name}"),
+            Self::Peer => "On another server".to_owned(),
+        }
+    }
+}
+
+impl Plan {
+    /// Puts the actions on the node of `member`, except for the `ekctl` commands.
+    pub(super) fn on(self, member: &Member) -> Self {
+        match Host::of(member) {
+            Some(host) => self.on_host(&host),
+            None => self,
+        }
+    }
+
+    pub(super) fn on_host(mut self, host: &Host) -> Self {
+        for step in &mut self.steps {
+            if step.kind == Kind::Action && step.fix().is_none() {
+                step.host.get_or_insert_with(|| host.clone());
+            }
+        }
+        self
+    }
+
+    /// Marks steps whose own text says where they run.
+    pub(super) fn naming_host(mut self) -> Self {
+        for step in &mut self.steps {
+            step.names_host = true;
+        }
+        self
+    }
+}
+
+impl Step<Command> {
+    fn runs_on(&self) -> Option<Host> {
+        self.host.clone().or((!self.commands.is_empty()).then_some(Host::Doctor))
+    }
+}
+
+/// Puts the host before each step that runs on another one than the step before it.
+pub(super) fn announce_changes(mut plan: Plan) -> Plan {
+    let mut current = Host::Doctor;
+    for step in &mut plan.steps {
+        let Some(host) = step.runs_on() else { continue };
+        let (heading, machine) = (host.heading(), host.machine());
+        if machine != current && !step.names_host {
+            step.description = format!("{heading}: {}", step.description);
+        }
+        current = machine;
+    }
+    plan
+}

@@ -1,0 +1,82 @@
+//! What a second run of the doctor says about the files that an interrupted repair leaves.
+
+use serde_json::json;
+
+use super::node::{DOCTOR, MANIFEST, START, fatal, kubeadm_node, write, write_log};
+use crate::recovery::workspace::Workspace;
+use crate::support::advice::offline_commands;
+use crate::support::assertions::assert_has;
+
+const SET_ASIDE: &str = "mv node/var/lib/etcd/member{,.old}";
+
+#[test]
+fn renamed_data_leads_to_the_guide() {
+    let (work, _) = kubeadm_node();
+    let section = "\"Resume a replacement\"";
+    work.expect(0, &format!("{SET_ASIDE}; rm -r node/var/log"));
+    assert_has(&work.expect(2, "ekutl doctor node/var/lib/etcd").stderr, section);
+    work.edit(MANIFEST, |pod| {
+        pod.extend(b"    - --initial-cluster=m0=https://10.0.0.1:2380,m1=https://10.0.0.2:2380\n")
+    });
+    assert_has(work.json(2, DOCTOR)["warnings"][0].as_str().unwrap(), section);
+}
+
+#[test]
+fn restored_member_names_the_members_that_are_still_missing() {
+    let work = Workspace::fixture("data-3.5");
+    let warnings = || work.json(0, "ekutl doctor data")["warnings"].to_string();
+    assert!(!warnings().contains("before its restore"));
+    let plan = offline_commands(&work.json(0, "ekutl doctor --quorum-lost data")["steps"][0]);
+    work.expect(0, &plan.join(" && "));
+    assert_has(&warnings(), "the cluster had m2, m3 before its restore");
+    work.expect(0, "rm -r data/member.old");
+    assert!(!warnings().contains("before its restore"));
+}
+
+#[test]
+fn parked_api_server_is_moved_back() {
+    let (work, _) = kubeadm_node();
+    write(&work, "node/etc/kubernetes/kube-apiserver.yaml", "");
+    let report = work.json(0, DOCTOR);
+    work.expect(0, report["warnings"][0].as_str().unwrap().split('`').nth(1).unwrap());
+    assert!(work.path(&MANIFEST.replace("etcd.yaml", "kube-apiserver.yaml")).exists());
+    assert_eq!(work.json(0, DOCTOR)["warnings"], json!([]));
+}
+
+#[test]
+fn rejected_new_member_is_told_to_use_the_version_of_the_others() {
+    let (work, _) = kubeadm_node();
+    work.expect(
+        0,
+        &format!("{SET_ASIDE}; sed -i.bak s/ignored=/m0=/ {MANIFEST}; rm {MANIFEST}.bak"),
+    );
+    write_log(&work, &[START, &fatal("incompatible with current running cluster")]);
+    let report = work.json(1, DOCTOR);
+    assert_eq!(report["causeIds"], json!(["wrong-version"]));
+    assert_has(&report["steps"].to_string(), "the minor version that the other members run");
+}
+
+#[test]
+fn member_without_a_wal_compares_the_index_in_its_database() {
+    let work = Workspace::fixture("data-3.5");
+    let report = work.json(1, "rm -r data/member/wal; ekutl doctor data");
+    assert_has(&report["steps"][0].to_string(), "a raft index of at least 105.");
+}
+
+#[test]
+fn rebuild_leaves_out_a_voter_that_never_started() {
+    let work = Workspace::serving([]);
+    let add = "ekctl member add m1 --peer-urls http://127.0.0.1:1 --force";
+    work.expect(0, &format!("ekd run --data-dir data -- {add}"));
+    let plan = work.json(0, "ekutl doctor --quorum-lost data")["steps"][0].to_string();
+    assert_has(&plan, "leaves out the member at http://127.0.0.1:1,");
+    assert!(!plan.contains("member add"), "{plan}");
+}
+
+#[test]
+fn repeated_addition_says_how_to_continue() {
+    let work = Workspace::serving([]);
+    let add = "ekctl member add m1 --peer-urls http://127.0.0.1:1 --learner --if-safe";
+    let error = work.expect(1, &format!("ekd run -- sh -c '{add} && {add}'")).stderr;
+    assert_has(&error, "has not started; start it, or remove it");
+}
