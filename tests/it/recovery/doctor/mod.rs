@@ -8,6 +8,8 @@ mod next_release;
 mod node;
 mod plans;
 mod process;
+#[cfg(target_os = "linux")]
+mod reports;
 mod resume;
 mod secrets;
 mod upgrade;
