@@ -29,7 +29,9 @@ pub(crate) fn discover(root: &Root) -> Result<Settings, Error> {
     let found = [present(kubernetes), units.collect(), present(variables)].concat();
     // Moving the manifest away is how kubeadm's etcd is stopped. An etcd without TLS is another one.
     if present(kubernetes).is_empty()
-        && root.locate("/etc/kubernetes/pki/etcd/peer.crt").exists()
+        && ["/etc/kubernetes/pki/etcd/peer.crt", "/etc/kubernetes/etcd.yaml"]
+            .iter()
+            .any(|file| root.locate(file).exists())
         && found.first().is_none_or(|file| load(file, root).is_ok_and(|it| !it.is_set("cert-file")))
     {
         return Err(Error::MissingManifest(places[0].clone()));

@@ -64,7 +64,8 @@ impl Error {
             }
             Self::MissingManifest(_) => {
                 "the kubelet does not run etcd without it; if you moved it, pass it with --config, and \
-                 when a step says to start etcd, move it and kube-apiserver.yaml back"
+                 when a step says to start etcd, move it and kube-apiserver.yaml back; a repair \
+                 moves it to /etc/kubernetes/etcd.yaml"
             }
             Self::NoProcess(_) if !cfg!(target_os = "linux") => "--pid needs Linux",
             Self::NoProcess(_) | Self::NotEtcd(_) => {

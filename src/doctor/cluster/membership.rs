@@ -8,6 +8,7 @@ use crate::client::Cause;
 use crate::doctor::Severity;
 use crate::doctor::repair::{self, Command, Fix, Plan, Repair, Replace, unique_name};
 use crate::excerpt::Url;
+use crate::ops::membership::{is_downgrading, storage_version};
 use crate::ops::survey::Roles;
 use crate::release::Version;
 use crate::schema::quorum as majority;
@@ -173,7 +174,8 @@ pub(super) fn replace(
     let leader = targets.iter().find(|member| member.is_leader());
     let transfer =
         leader.map(|leader| Command::new(Fix::MoveLeader { to: staying[0].id }, &[leader]));
-    let heading = format!("{condition}replace {} as follows", names(targets));
+    let verb = if targets.iter().any(|member| member.has_started) { "replace" } else { "remove" };
+    let heading = format!("{condition}{verb} {} as follows", names(targets));
     finding = finding.then(if condition.is_empty() {
         Plan::note(heading)
     } else {
@@ -196,8 +198,17 @@ pub(super) fn replace(
 fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) -> Replace {
     let remaining = without(&survey.members, targets);
     let minor = |member: &&Member| Some(Version::parse(survey.version_of(member)?)?.minor);
+    let oldest_minor = remaining.iter().map(minor).min().flatten();
+    let statuses: Vec<_> = survey.reachable().map(|(_, state)| &state.status).collect();
+    let cluster_minor = match storage_version(&statuses) {
+        // The cluster version cannot rise.
+        _ if is_downgrading(&statuses) => oldest_minor,
+        Some(version) => Some(version.minor),
+        None => targets.iter().map(minor).min().flatten(),
+    };
     let mut replace = Replace {
-        oldest_minor: remaining.iter().map(minor).min().flatten(),
+        oldest_minor,
+        cluster_minor,
         is_listed: true,
         staying: remaining.iter().map(|it| it.for_repair().identity).collect(),
         ..Replace::default()

@@ -200,7 +200,10 @@ impl<'a> Connection<'a> {
         let mut route = Route { credentials, notes: Vec::from_iter(note), ..Route::default() };
         let is_unseen = self.evidence().is_none_or(Evidence::is_empty)
             && self.state.presence != Presence::Answers;
-        if is_unseen && !self.needs_login() && matches!(fix, Fix::Remove { .. }) {
+        if is_unseen
+            && !self.needs_login()
+            && matches!(fix, Fix::Remove { .. } | Fix::Promote { .. })
+        {
             let note = "If the cluster has passwords, add --user root to the ekctl commands.";
             route.notes.push(note.to_owned());
         }

@@ -18,7 +18,10 @@ use crate::doctor::data::evidence::Evidence;
 use crate::doctor::data::rebuild;
 use crate::doctor::data::subject::Subject;
 use crate::doctor::node::{Answer, Node, Reply, presence, reissue};
-use crate::doctor::repair::{Disk, MemberState, Presence, Procedure, Repair, Route, find_site};
+use crate::doctor::repair::{
+    Disk, Identity, Member, MemberState, Plan, Presence, Procedure, Repair, Route, Site, find_site,
+    finish_join,
+};
 use crate::excerpt::Url;
 use crate::inspect::verify::{Cause, DatabaseFacts, Finding, Kind, Report, Severity};
 use crate::inspect::{MemberFacts, Opening};
@@ -87,9 +90,18 @@ pub(super) fn of_node(situation: &Situation, subject: &Subject<'_>) -> Vec<Proce
     }
 }
 
-/// Returns the advice for a log that ends with "incompatible with current running cluster".
-pub(super) fn after_rejection() -> Procedure {
-    Procedure::new(CauseId::WrongVersion.entry().repair, [])
+/// Returns the advice for the new member at this position, whose log ends with "incompatible with
+/// current running cluster".
+pub(super) fn after_rejection(situation: &Situation, at: usize) -> Procedure {
+    let identity = Identity::new(Some(&format!("m{}", at + 1)), &[], true);
+    let member = Member { identity, site: Site::default(), state: MemberState::default() };
+    let route = |_: &_, _: &[u64]| Route {
+        target: "--endpoints CLIENT_URLS".to_owned(),
+        credentials: if situation.has_password { " --user root" } else { "" }.to_owned(),
+        ..Route::default()
+    };
+    let advice = Plan::manual(CauseId::WrongVersion.entry().repair);
+    advice.then(finish_join(&member).unwrap()).finish(&route)
 }
 
 /// Returns the warning for a restored cluster that lists only the members at these positions.

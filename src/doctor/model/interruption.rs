@@ -97,11 +97,12 @@ fn advise(
 ) -> Option<Advice> {
     let mut seen =
         Situation { members: cluster.members.iter().map(Member::run).collect(), ..first.clone() };
-    if cluster.members.iter().any(|it| it.is_rejected) {
-        let scripts = Rc::from([library.read(doctors::after_rejection())]);
+    if let Some(at) = cluster.members.iter().position(|it| it.is_rejected) {
+        let scripts = Rc::from([library.read(doctors::after_rejection(first, at))]);
         return Some((Situation { doctor: Doctor::Node, ..seen }, scripts, 0));
     }
     let own = &cluster.members[0];
+    // A plan looks for parked manifests on the disk, so an integration test covers that plan.
     if own.settings.is_parked {
         seen.supervisor = Supervisor::Unknown;
     }

@@ -15,6 +15,9 @@
 //! - After an [`interruption`] at any step, further runs of the doctor finish the repair.
 //!
 //! Each plan also runs after a [`Surprise`], which it need not have stated.
+//!
+//! The operator recognizes a sentence by its start. In a step with a command, it reads only the
+//! host, the member and a few phrases such as "Skip this".
 
 mod cluster;
 mod commands;

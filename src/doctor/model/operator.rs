@@ -245,11 +245,7 @@ impl<'a> Operator<'a> {
                 self.join(at)?;
             }
             Meaning::SaveIfPossible if self.log_in(&[at]).is_ok() => self.save(at, text)?,
-            Meaning::MatchVersion => {
-                let at = self.find(Run::Unstarted)?;
-                self.minor = self.cluster.version;
-                self.start(at)?;
-            }
+            Meaning::MatchVersion => self.minor = self.cluster.version,
             Meaning::Learn(fact) => self.learn(fact, text),
             Meaning::SaveIfPossible
             | Meaning::RemoveLearner

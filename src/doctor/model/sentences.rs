@@ -103,7 +103,10 @@ const MEANINGS: &[(&str, Meaning)] = {
         ("Add the leader's metrics URL to the update", Learn(MayLackMetrics)),
         ("If the cluster has passwords, add --user root", Learn(MayNeedUser)),
         ("A new member needs at least etcd 3.", Learn(ExactVersion)),
-        ("A new member needs at least the oldest minor version ", Learn(VersionOfOthers)),
+        (
+            "If all others run a newer minor version of etcd, the new member needs it",
+            Learn(VersionOfOthers),
+        ),
         ("The other members need at least the minor version ", Learn(VersionOfRestored)),
         ("If only the other members are listed, skip that command", Learn(SkipIfRemoved)),
         ("If its entry is unstarted, repeat the command with that ID", Learn(RepeatIfUnstarted)),
@@ -126,8 +129,8 @@ const REMARKS: &[&str] = &[
     "The others remember its old log",
     "This keeps the quota",
     "The next commands stop * and the API server",
-    "Run them as root on its node",
-    "Removing the last older member finishes an upgrade",
+    "Run them as root",
+    "The removal finishes the upgrade from ",
     // Placeholders and flags.
     "Replace *_URL* with ",
     "Replace PEER with ",
@@ -230,14 +233,13 @@ pub(super) enum Host {
 }
 
 fn split_host(text: &str) -> (Option<Host>, &str) {
-    let node = |text: &str| Host::Node(named(text).next().unwrap_or(0));
     match text.split_once(": ") {
         Some(("Where you ran the doctor", rest)) => (Some(Host::Doctor), rest),
         Some(("On another server", rest)) => (Some(Host::AnotherServer), rest),
         Some((heading, rest)) if heading.starts_with("On the node of ") => {
-            (Some(node(heading)), rest)
+            (named(heading).next().map(Host::Node), rest)
         }
-        _ => (text.starts_with("As root, stop k3s on ").then(|| node(text)), text),
+        _ => (None, text),
     }
 }
 

@@ -3,7 +3,7 @@
 use super::doctors::{LISTENER, of_node, plans, settings, subject};
 use super::situation::Doctor::{Cluster, Config, Files, Node};
 use super::situation::Fault::{Damaged, Diverged, Expired, Full, LostFile, Moved, Outage};
-use super::situation::{ROOMS, Situation, Supervisor};
+use super::situation::{ROOMS, Situation, Supervisor, Upgraded};
 use crate::doctor::cluster::tests::situation::{findings, survey};
 use crate::doctor::repair::{Kind, Procedure, Route};
 
@@ -33,6 +33,7 @@ fn replacements() {
         Supervisor::ALL.map(|supervisor| Situation { supervisor, ..new(Node, Damaged, "daa") });
     let others = [
         new(Cluster, Outage, "daa"),
+        Situation { upgraded: Upgraded::AllButM1, ..new(Cluster, Outage, "daa") },
         new(Cluster, Outage, "daal"),
         Situation { hides_metrics: true, ..new(Cluster, Outage, "daa") },
         new(Cluster, Diverged, "aaa"),

@@ -9,7 +9,7 @@ use super::member::Member;
 use super::membership::{correct_initial_cluster, recover_lost_data, replace, restore};
 use crate::causes::{CauseId, Group};
 use crate::deployment::Installer;
-use crate::doctor::repair::{Deployment, Procedure};
+use crate::doctor::repair::{Deployment, Plan, Procedure, finish_join};
 use crate::doctor::{Diagnosis, Start};
 use crate::release::EtcdVersion;
 use crate::server_log::{Phase, Problem, Time};
@@ -68,6 +68,11 @@ pub(super) fn check(
             && member.settings.workload.is_some() =>
         {
             (failure.meaning, recover_unread(member, found))
+        }
+        WrongVersion if member.is_empty && member.has_peers() => {
+            let join = finish_join(&member.for_repair()).unwrap_or_else(Plan::empty);
+            let plan = Plan::manual(failure.next_step).then(join);
+            (failure.meaning, member.connection().via_peers(plan))
         }
         WrongInitialCluster => (failure.meaning, correct_initial_cluster(member)),
         InvalidSettings => {

@@ -209,12 +209,17 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
         _ => (log.member.last_start.is_some() || log.member.id.is_some()) && !log.never_joined(),
     });
     let has_tried = member.subject.is_some() && member.log.is_none() && found.faults.is_empty();
-    if !member.is_running() && (has_served || has_tried) {
-        let reason =
-            if has_served { "its log shows that it had some" } else { "it was started before" };
+    // An interrupted replacement leaves this, also on a first member that lists no peers.
+    let was_renamed = found.faults.is_empty() && directory.join("member.old").is_dir();
+    if !member.is_running() && (has_served || has_tried || was_renamed) {
+        let reason = match (has_served, was_renamed) {
+            (true, _) => "its log shows that it had some",
+            (false, true) => "member.old shows that it had some",
+            (false, false) => "it was started before",
+        };
         let text = format!("{state}, although {reason}");
         let mut repair = recover_lost_data(member, found);
-        if !has_served {
+        if !has_served && !was_renamed {
             repair = Procedure::new(
                 "If the cluster is new, start all its members and skip the rest.",
                 [],
@@ -234,10 +239,7 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
         report_lost_file(member, text, found);
     } else if found.faults.is_empty() && !(member.is_running() && member.has_peers()) {
         found.warnings.push(match member.has_peers() {
-            true => format!(
-                "{state}, so it can join only as a new member; to continue an interrupted repair, \
-                 see \"Resume a replacement\" in docs/guides/replace-member.md"
-            ),
+            true => format!("{state}, so it can join only as a new member"),
             false => format!("{state}, so etcd would create a new, empty cluster"),
         });
     }

@@ -33,7 +33,7 @@ impl Deployment {
             Self::Kubeadm(kubeadm) => kubeadm.stop(name),
             Self::Container(container) => container.stop(name),
             Self::StatefulSet(set) => set.stop(),
-            Self::Rancher(rancher) => rancher.stop(name),
+            Self::Rancher(rancher) => rancher.stop(),
         }
     }
 
@@ -60,6 +60,7 @@ impl Deployment {
                 ["systemctl daemon-reload".to_owned()],
             )
             .then(Plan::shell(text, [systemctl("restart", unit)])),
+            Self::Kubeadm(kubeadm) if kubeadm.is_parked => kubeadm.start(),
             Self::Kubeadm(_) => {
                 Plan::note(format!("The kubelet then starts {name} within five minutes."))
             }

@@ -8,7 +8,7 @@ use super::{Command, Deployment, Files, Kind, Member, Plan, Step};
 pub(super) enum Host {
     /// The `ekctl` commands have the addresses and the certificates of this machine.
     Doctor,
-    /// The node of the member with this name. It is local if the doctor has read its files.
+    /// The node of the member with this name. It is local if the doctor has read its own files there.
     Node { name: String, is_local: bool },
     /// The node of any healthy member.
     Peer,
@@ -22,10 +22,11 @@ impl Host {
             matches!(member.site.deployment, Systemd { .. } | Kubeadm(_) | Rancher(_));
         runs_on_node.then(|| Self::Node {
             name: member.identity.label().to_owned(),
-            is_local: member.site.files != Files::Elsewhere,
+            is_local: matches!(member.site.files, Files::Local { may_be_copy: false, .. }),
         })
     }
 
+    /// Returns the same value for both names of the doctor's machine.
     fn machine(self) -> Self {
         if matches!(self, Self::Node { is_local: true, .. }) { Self::Doctor } else { self }
     }
@@ -56,14 +57,6 @@ impl Plan {
         }
         self
     }
-
-    /// Marks steps whose own text says where they run.
-    pub(super) fn naming_host(mut self) -> Self {
-        for step in &mut self.steps {
-            step.names_host = true;
-        }
-        self
-    }
 }
 
 impl Step<Command> {
@@ -78,7 +71,7 @@ pub(super) fn announce_changes(mut plan: Plan) -> Plan {
     for step in &mut plan.steps {
         let Some(host) = step.runs_on() else { continue };
         let (heading, machine) = (host.heading(), host.machine());
-        if machine != current && !step.names_host {
+        if machine != current {
             step.description = format!("{heading}: {}", step.description);
         }
         current = machine;

@@ -13,21 +13,33 @@ const AWAIT_KUBELET: &str = "sleep 20";
 #[derive(Debug, Clone)]
 pub(crate) struct Kubeadm {
     pub(crate) manifests: PathBuf,
+    /// An earlier repair has taken etcd's manifest away, and the doctor has read it there.
+    pub(crate) is_parked: bool,
+}
+
+/// The two places of a Pod's manifest.
+struct Manifest<'p> {
+    pod: &'p str,
+    active: PathBuf,
+    parked: PathBuf,
 }
 
 impl Kubeadm {
     pub(crate) fn of(settings: &Settings) -> Option<Self> {
-        let is_kubeadm = settings.installer == Some(Installer::Kubeadm);
-        let manifest = std::path::absolute(settings.files.first().filter(|_| is_kubeadm)?).ok()?;
-        Some(Self { manifests: parent_of(&manifest).to_owned() })
+        let file = std::path::absolute(settings.files.first()?).ok()?;
+        if settings.installer == Some(Installer::Kubeadm) {
+            return Some(Self { manifests: parent_of(&file).to_owned(), is_parked: false });
+        }
+        let manifests = file.with_file_name("manifests");
+        let is_parked =
+            file.ends_with("etc/kubernetes/etcd.yaml") && !manifests.join("etcd.yaml").exists();
+        is_parked.then_some(Self { manifests, is_parked })
     }
 
     /// Also stops the API server. It would keep its cache, and delay the kubelet by minutes.
     pub(super) fn stop(&self, name: &str) -> Plan {
-        Plan::note(format!(
-            "The next commands stop {name} and the API server. Run them as root on its node."
-        ))
-        .then(self.stop_pods(&["kube-apiserver", "etcd"]))
+        Plan::note(format!("The next commands stop {name} and the API server. Run them as root."))
+            .then(self.stop_pods(&["kube-apiserver", "etcd"]))
     }
 
     pub(super) fn start(&self) -> Plan {
@@ -40,11 +52,11 @@ impl Kubeadm {
         self.stop_pods(&pods).then(self.start_pods(&pods))
     }
 
-    /// Warns if an interrupted repair has left the API server stopped.
+    /// Warns if an interrupted repair has left only the API server stopped.
     pub(crate) fn parked_api_server(&self) -> Option<String> {
-        let file = "kube-apiserver.yaml";
-        let (active, parked) = (self.manifests.join(file), parent_of(&self.manifests).join(file));
-        (parked.exists() && !active.exists()).then(|| {
+        let pod = "kube-apiserver";
+        let (active, parked) = (self.active(pod), self.first_parking_place(pod));
+        (!self.is_parked && parked.exists() && !active.exists()).then(|| {
             format!(
                 "the kubelet does not run the API server, because its manifest was moved; when \
                  etcd is repaired, run `{}`",
@@ -79,7 +91,8 @@ impl Kubeadm {
     }
 
     fn stop_pods(&self, pods: &[&str]) -> Plan {
-        let moves = self.present(pods).map(|(pod, active, parked)| {
+        let running = self.present(pods).filter(|it| !self.was_parked(it.pod));
+        let moves = running.map(|Manifest { pod, active, parked }| {
             Plan::shell(
                 format!("Take the manifest of {pod} away from the kubelet."),
                 [rename(&active, &parked)],
@@ -90,7 +103,7 @@ impl Kubeadm {
     }
 
     fn start_pods(&self, pods: &[&str]) -> Plan {
-        let moves = self.present(pods).map(|(pod, active, parked)| {
+        let moves = self.present(pods).map(|Manifest { pod, active, parked }| {
             Plan::shell(
                 format!("Put the manifest back, which starts {pod}."),
                 [rename(&parked, &active)],
@@ -99,16 +112,33 @@ impl Kubeadm {
         moves.fold(Plan::empty(), Plan::then)
     }
 
-    /// Returns each Pod with both places of its manifest. The node of an external etcd has only etcd's.
-    fn present<'p>(&self, pods: &[&'p str]) -> impl Iterator<Item = (&'p str, PathBuf, PathBuf)> {
-        let is_remote = !self.manifests.join("etcd.yaml").exists();
-        let pairs = pods
-            .iter()
-            .map(|pod| (*pod, self.manifests.join(format!("{pod}.yaml")), self.parked(pod)));
-        pairs.filter(move |(_, active, _)| is_remote || active.exists())
+    /// The node of an external etcd has only etcd's manifest.
+    fn present<'p>(&self, pods: &[&'p str]) -> impl Iterator<Item = Manifest<'p>> {
+        let is_remote = !self.is_parked && !self.active("etcd").exists();
+        let all = pods.iter().map(|pod| Manifest {
+            pod,
+            active: self.active(pod),
+            parked: self.parked(pod),
+        });
+        all.filter(move |it| is_remote || it.active.exists() || self.was_parked(it.pod))
+    }
+
+    fn active(&self, pod: &str) -> PathBuf {
+        self.manifests.join(format!("{pod}.yaml"))
+    }
+
+    fn first_parking_place(&self, pod: &str) -> PathBuf {
+        self.manifests.with_file_name(format!("{pod}.yaml"))
+    }
+
+    fn was_parked(&self, pod: &str) -> bool {
+        self.is_parked && !self.active(pod).exists() && self.first_parking_place(pod).exists()
     }
 
     fn parked(&self, pod: &str) -> PathBuf {
-        unused(&parent_of(&self.manifests).join(pod), ".yaml")
+        match self.was_parked(pod) {
+            true => self.first_parking_place(pod),
+            false => unused(&parent_of(&self.manifests).join(pod), ".yaml"),
+        }
     }
 }

@@ -52,7 +52,7 @@ pub(crate) use procedure::Procedure;
 pub(crate) use quorum::QuorumView;
 pub(super) use quorum::{ClusterFacts, rescue, without_quorum};
 pub(crate) use rancher::Rancher;
-pub(super) use replace::Replace;
+pub(super) use replace::{Replace, finish_join};
 pub(crate) use restore::{REVISION_BUMP, new_token, revision_bump};
 pub(super) use restore::{Restore, Salvage, ZOMBIE_REPAIR};
 pub(super) use safeguards::Effect;

@@ -26,18 +26,23 @@ impl Rancher {
         Some(Self { program: if is_rke2 { "rke2" } else { "k3s" }, root: root.to_owned() })
     }
 
+    /// Returns the installation that a copy with the usual path has come from.
+    pub(super) fn original(self) -> Self {
+        let usual = Path::new("var/lib/rancher").join(self.program);
+        match self.root.ends_with(&usual) {
+            true => Self { root: Path::new("/").join(usual), ..self },
+            false => self,
+        }
+    }
+
     pub(super) fn service(&self) -> &'static str {
         if self.program == "rke2" { "rke2-server" } else { "k3s" }
     }
 
     /// RKE2's etcd is a static Pod, which can outlive the service.
-    pub(super) fn stop(&self, name: &str) -> Plan {
-        let node = if name == "etcd" { "this server" } else { node_name(name) };
-        let stop = Plan::shell(
-            format!("As root, stop {} on {node}.", self.program),
-            [systemctl("stop", self.service())],
-        )
-        .naming_host();
+    pub(super) fn stop(&self) -> Plan {
+        let text = format!("As root, stop {}.", self.program);
+        let stop = Plan::shell(text, [systemctl("stop", self.service())]);
         match self.program {
             "rke2" => stop.then(Plan::shell(
                 "Stop etcd and all other Pods there.",
@@ -88,11 +93,11 @@ impl Rancher {
         let (program, name) = (self.program, &member.identity.name);
         let command =
             format!("{program} certificate rotate --service etcd{}", self.data_dir_flag());
-        let rotate = self.stop(name).then(Plan::shell("Rotate etcd's certificates.", [command]));
+        let rotate = self.stop().then(Plan::shell("Rotate etcd's certificates.", [command]));
         if !member.state.may_be_up() {
-            return rotate;
+            return rotate.on(member);
         }
-        let restart = rotate.then(member.site.start(program));
+        let restart = rotate.then(member.site.start(program)).on(member);
         if member.state.cluster.voters == 1 && member.is_always_needed() {
             return member.declare(Effect::Interrupt).then(restart).then(check());
         }

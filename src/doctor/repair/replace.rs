@@ -7,6 +7,7 @@ use super::{
     Command, Deployment, Effect, Files, Fix, Identity, Member, Plan, Site, Storage, check,
     set_aside, unused, without_quorum,
 };
+use crate::ops::membership::Upgrade;
 use crate::text::shell::quote_path;
 
 #[derive(Default)]
@@ -21,6 +22,8 @@ pub(crate) struct Replace {
     pub(crate) staying: Vec<Identity>,
     /// The oldest minor version of etcd 3 among them, if each has reported its version.
     pub(crate) oldest_minor: Option<i64>,
+    /// The cluster version, as a minor version, if it is known.
+    pub(crate) cluster_minor: Option<i64>,
     /// The cluster has just listed the members to remove. Files do not show an earlier removal.
     pub(crate) is_listed: bool,
 }
@@ -63,15 +66,25 @@ impl Replace {
         if self.add.is_empty() {
             return String::new();
         }
-        let version = match self.oldest_minor {
-            Some(minor) => format!("etcd 3.{minor}"),
-            None => "the oldest minor version of etcd that the others run".to_owned(),
+        let removes = !self.remove.is_empty();
+        let Some(oldest) = self.oldest_minor else {
+            let upgrade = if removes { ", and the removal finishes the upgrade" } else { "" };
+            return format!(
+                " If all others run a newer minor version of etcd, the new member needs it \
+                 too{upgrade}."
+            );
         };
-        let upgrade = match self.remove.is_empty() {
-            true => "",
-            false => " Removing the last older member finishes an upgrade.",
+        let upgrade = match self.cluster_minor {
+            Some(current) if removes && Upgrade::between(current, oldest).is_some() => format!(
+                " The removal finishes the upgrade from 3.{current}, so a rollback then needs \
+                 etcd's downgrade procedure."
+            ),
+            None if removes => {
+                " If the old member has an older version, its removal finishes the upgrade.".into()
+            }
+            _ => String::new(),
         };
-        format!(" A new member needs at least {version}.{upgrade}")
+        format!(" A new member needs at least etcd 3.{oldest}.{upgrade}")
     }
 
     /// After one removal, the number of voters is even, and `ekctl doctor` points that out.
@@ -170,6 +183,19 @@ fn join(Member { identity, site, .. }: &Member, cluster: Option<String>) -> Plan
     };
     // The data stays in place until the addition has proved that there is a quorum.
     add.then(empty(name, site)).then(start).then(promote)
+}
+
+/// Starts and promotes a member that was added, but has failed to start.
+pub(crate) fn finish_join(member: &Member) -> Option<Plan> {
+    let Member { identity, site, .. } = member;
+    if site.manager.is_some() || matches!(site.deployment, Deployment::Rancher(_)) {
+        return None;
+    }
+    let promote = Plan::ekctl(
+        "Promote it. Skip this if it was added as a voter, or if it stays a learner.",
+        [Fix::Promote { member: identity.name.clone() }],
+    );
+    Some(member.restart(&identity.name, true).then(promote).then(check()))
 }
 
 /// With its old settings, a member without data could found a new, empty cluster.

@@ -8,8 +8,8 @@ use super::member::access_note;
 use super::plan::check_all;
 use super::replace::join_all;
 use super::{
-    Deployment, Effect, Files, Fix, Member, Plan, Storage, as_one, await_answer, check, rename,
-    set_aside, unused,
+    Deployment, Effect, Files, Fix, Member, Plan, Rancher, Storage, as_one, await_answer, check,
+    rename, set_aside, unused,
 };
 use crate::disk::parent_of;
 use crate::text::shell::{quote, quote_path};
@@ -68,6 +68,9 @@ impl Restore<'_> {
             return obstacle;
         }
         let repair = match (&site.deployment, &site.files) {
+            (Deployment::Rancher(rancher), Files::Local { data, may_be_copy: true, .. }) => {
+                self.reset_from_copy(rancher, data)
+            }
             (Deployment::Rancher(rancher), _) => {
                 let (salvage, snapshot) = self.snapshot(&rancher.snapshot_file(), "ekutl", None);
                 salvage.then(rancher.reset(&snapshot)).on(&self.member)
@@ -175,6 +178,21 @@ impl Restore<'_> {
             .then(access_note(data))
             .then(salvage)
             .then(restore)
+    }
+
+    /// Salvages on this machine, and resets the server on its node.
+    fn reset_from_copy(&self, rancher: &Rancher, data: &Path) -> Plan {
+        let data = std::path::absolute(data).unwrap_or_else(|_| data.to_owned());
+        let out = unused(&parent_of(&data).join("salvaged"), ".db");
+        let (salvage, snapshot) = self.snapshot(&out, "ekutl", None);
+        let on_node = rancher.snapshot_file();
+        let transfer = Plan::manual(format!(
+            "Put {} on the node of {}, as {}.",
+            snapshot.display(),
+            self.member.identity.label(),
+            on_node.display()
+        ));
+        salvage.then(transfer).then(rancher.reset(&on_node).on(&self.member))
     }
 
     /// Repairs data that this user reaches only through the container engine.

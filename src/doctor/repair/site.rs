@@ -14,7 +14,15 @@ pub(crate) fn find_site(settings: &Settings, data: Option<&Path>, wal: Option<&P
     let mut site = match &settings.workload {
         _ if is_other => Site::default(),
         Some(workload) => Site::of(workload, settings.own_data_dir().as_deref()),
-        None => Site { deployment: deployment(settings, data), ..Site::default() },
+        None => {
+            let deployment = match deployment(settings, data) {
+                Deployment::Rancher(copy) if data.is_some() && !is_configured => {
+                    Deployment::Rancher(copy.original())
+                }
+                found => found,
+            };
+            Site { deployment, ..Site::default() }
+        }
     };
     if !is_other && !settings.files.is_empty() {
         site.config = Some(settings.place());

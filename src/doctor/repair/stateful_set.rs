@@ -78,9 +78,10 @@ fn static_pod(pod: &Pod, container: &PodContainer) -> Site {
     let config = container.words().find_map(|word| word.strip_prefix("--config-file="));
     let deployment = match config.and_then(|file| Rancher::of(Path::new(file))) {
         Some(rancher) => Deployment::Rancher(rancher),
-        None if pod.manifest.is_from_kubeadm() => {
-            Deployment::Kubeadm(Kubeadm { manifests: "/etc/kubernetes/manifests".into() })
-        }
+        None if pod.manifest.is_from_kubeadm() => Deployment::Kubeadm(Kubeadm {
+            manifests: "/etc/kubernetes/manifests".into(),
+            is_parked: false,
+        }),
         None => return Site { manager: script(container), ..Site::default() },
     };
     Site { deployment, ..Site::default() }

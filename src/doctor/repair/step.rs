@@ -46,15 +46,12 @@ pub(crate) struct Step<C = String> {
     /// Without a host, a command runs where the doctor ran, and a manual step runs anywhere.
     #[serde(skip)]
     pub(super) host: Option<Host>,
-    /// The description says where the step runs.
-    #[serde(skip)]
-    pub(super) names_host: bool,
 }
 
 impl<C> Step<C> {
     pub(super) fn new(kind: Kind, description: impl Into<String>, commands: Vec<C>) -> Self {
         let (description, connection) = (description.into(), String::new());
-        Self { description, commands, kind, connection, host: None, names_host: false }
+        Self { description, commands, kind, connection, host: None }
     }
 
     /// Returns whether the user must carry out this instruction without a command.

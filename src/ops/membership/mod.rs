@@ -9,7 +9,7 @@ mod upgrade;
 
 pub(crate) use forecast::{Forecast, Proposal, Risk};
 pub(crate) use observe::{Observation, Presence, THOROUGH_SILENCE, observe};
-pub(crate) use upgrade::Upgrade;
+pub(crate) use upgrade::{Upgrade, is_downgrading, storage_version};
 
 #[cfg(test)]
 pub(crate) mod tests;

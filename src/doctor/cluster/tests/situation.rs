@@ -36,6 +36,8 @@ pub(in crate::doctor) fn survey(situation: &Situation) -> Survey {
         state.status.leader = dead.map_or(leader, |at| at as u64 + 1);
         state.peers.read.take_if(|_| leader == 0);
         state.status.version = format!("3.{}.1", situation.minor(at));
+        let oldest = (0..situation.members.len()).map(|at| situation.minor(at)).min();
+        state.status.storage_version = format!("3.{}.0", oldest.unwrap());
         state.needs_login = situation.has_password;
         state.free = FreeBytes { data: None, ..situation.free_bytes() };
         [state.status.db_size, state.status.db_size_in_use] = [SIZE, IN_USE].map(u64::cast_signed);

@@ -44,6 +44,24 @@ fn k3s_and_rke2_manage_their_own_members() {
 }
 
 #[test]
+fn copy_of_a_k3s_server_is_salvaged_here_and_reset_on_its_node() {
+    let work = Workspace::fixture("data-3.5");
+    let db = "/var/lib/rancher/k3s/server/db";
+    work.expect(0, &format!("mkdir -p copy{db}; mv data copy{db}/etcd"));
+    let plan = &work.json(0, &format!("ekutl doctor --quorum-lost copy{db}/etcd"))["steps"][0];
+    let on_node = [format!("--cluster-reset-restore-path={db}/"), format!("mv {db} {db}.")];
+    assert_order(&commands(plan), &[&format!("copy{db}/salvaged.db"), &on_node[0], &on_node[1]]);
+    for step in [
+        "On the node of m0: As root, stop k3s.",
+        "Where you ran the doctor: Salvage",
+        "On the node of m0: For the next command",
+        "On the node of m2: Make sure",
+    ] {
+        assert_has(&plan.to_string(), step);
+    }
+}
+
+#[test]
 #[cfg(target_os = "linux")]
 fn replaced_kubeadm_member_joins_the_existing_cluster() {
     let (work, _) = kubeadm_node();

@@ -1,10 +1,10 @@
 //! The whole report of `ekutl doctor` for each installer, so that a diff shows what a user reads.
 
-use std::fs;
+use std::fs::{self, File};
 use std::time::{Duration, SystemTime};
 
 use super::node::{DOCTOR, write};
-use crate::recovery::workspace::Workspace;
+use crate::recovery::workspace::{DB, WAL, Workspace};
 use crate::support::certificates::Authority;
 
 /// Where an installer keeps its files. The paths are those on the node.
@@ -52,7 +52,8 @@ impl Layout {
     }
 }
 
-/// Returns the reports for a certificate that expires soon, an expired one, and a lost database.
+/// Returns the reports for a running member whose certificate expires soon or has expired, and for
+/// a stopped one that has lost its database.
 fn reports(layout: &Layout, files: &[(&str, String)]) -> String {
     let work = Workspace::fixture("data-3.5");
     let data = format!("node{}", layout.data);
@@ -63,10 +64,16 @@ fn reports(layout: &Layout, files: &[(&str, String)]) -> String {
     let report = |title, code| format!("# {title}\n{}\n", work.expect(code, DOCTOR).stdout);
     let hours = |count: u64| Duration::from_secs(count * 3600);
 
+    // A process with the lock and an open WAL looks like a running etcd.
+    let files =
+        [DB, WAL].map(|file| File::open(work.path(&file.replacen("data", &data, 1))).unwrap());
+    files[0].lock().unwrap();
     layout.issue(&work, SystemTime::now() + hours(9 * 24 + 12));
     let mut text = report("The certificate expires soon", 0);
     layout.issue(&work, SystemTime::UNIX_EPOCH + hours(50 * 365 * 24));
     text += &report("The certificate has expired", 1);
+    // A child process of another test can still share the descriptor.
+    files[0].unlock().unwrap();
     layout.issue(&work, SystemTime::now() + hours(365 * 24));
     work.edit(&format!("{data}/member/snap/db"), Vec::clear);
     text += &report("The database is empty", 1);

@@ -12,13 +12,29 @@ const SET_ASIDE: &str = "mv node/var/lib/etcd/member{,.old}";
 #[test]
 fn renamed_data_leads_to_the_guide() {
     let (work, _) = kubeadm_node();
-    let section = "\"Resume a replacement\"";
-    work.expect(0, &format!("{SET_ASIDE}; rm -r node/var/log"));
-    assert_has(&work.expect(2, "ekutl doctor node/var/lib/etcd").stderr, section);
-    work.edit(MANIFEST, |pod| {
-        pod.extend(b"    - --initial-cluster=m0=https://10.0.0.1:2380,m1=https://10.0.0.2:2380\n")
-    });
-    assert_has(work.json(2, DOCTOR)["warnings"][0].as_str().unwrap(), section);
+    work.expect(0, SET_ASIDE);
+    assert_has(&work.expect(2, "ekutl doctor node/var/lib/etcd").stderr, "Resume a replacement");
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn first_kubeadm_node_joins_after_an_interruption_with_parked_manifests() {
+    let (work, _) = kubeadm_node();
+    let parked = "node/etc/kubernetes/etcd.yaml";
+    write(&work, "node/etc/kubernetes/kube-apiserver.yaml", "");
+    work.expect(
+        0,
+        &format!("sed s/ignored=/m0=/ {MANIFEST} >{parked}; rm -r {MANIFEST} node/var/log"),
+    );
+    work.expect(0, SET_ASIDE);
+    assert_has(&work.expect(2, DOCTOR).stderr, "/etc/kubernetes/etcd.yaml");
+
+    let plan = offline_commands(&work.json(1, &format!("{DOCTOR} --config {parked}"))["steps"][0]);
+    for command in plan.iter().filter(|it| !it.starts_with("sleep")) {
+        work.expect(0, command);
+    }
+    work.expect(0, &format!("grep -e --initial-cluster-state=existing {MANIFEST}"));
+    assert!(work.path(&MANIFEST.replace("etcd.yaml", "kube-apiserver.yaml")).exists());
 }
 
 #[test]
@@ -48,12 +64,16 @@ fn rejected_new_member_is_told_to_use_the_version_of_the_others() {
     let (work, _) = kubeadm_node();
     work.expect(
         0,
-        &format!("{SET_ASIDE}; sed -i.bak s/ignored=/m0=/ {MANIFEST}; rm {MANIFEST}.bak"),
+        &format!("{SET_ASIDE}; sed -i.bak 's|ignored=|m1=https://m1:2380,m0=|' {MANIFEST}; rm {MANIFEST}.bak"),
     );
     write_log(&work, &[START, &fatal("incompatible with current running cluster")]);
     let report = work.json(1, DOCTOR);
     assert_eq!(report["causeIds"], json!(["wrong-version"]));
     assert_has(&report["steps"].to_string(), "the minor version that the other members run");
+    assert_has(
+        &report["steps"].to_string(),
+        "member promote m0 --wait=10m --endpoints CLIENT_URLS",
+    );
 }
 
 #[test]
