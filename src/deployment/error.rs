@@ -63,9 +63,9 @@ impl Error {
                 "--config takes a Pod manifest, a systemd unit, an environment file or etcd's YAML"
             }
             Self::MissingManifest(_) => {
-                "the kubelet does not run etcd without it; if you moved it, pass it with --config, and \
-                 when a step says to start etcd, move it and kube-apiserver.yaml back; a repair \
-                 moves it to /etc/kubernetes/etcd.yaml"
+                "the kubelet does not run etcd without it; if a repair has moved it, pass \
+                 --config /etc/kubernetes/etcd.yaml; from another place, you must move it and \
+                 kube-apiserver.yaml back when a step says to start etcd"
             }
             Self::NoProcess(_) if !cfg!(target_os = "linux") => "--pid needs Linux",
             Self::NoProcess(_) | Self::NotEtcd(_) => {

@@ -210,7 +210,7 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
     });
     let has_tried = member.subject.is_some() && member.log.is_none() && found.faults.is_empty();
     // An interrupted replacement leaves this, also on a first member that lists no peers.
-    let was_renamed = found.faults.is_empty() && directory.join("member.old").is_dir();
+    let was_renamed = found.faults.is_empty() && has_old_files(member);
     if !member.is_running() && (has_served || has_tried || was_renamed) {
         let reason = match (has_served, was_renamed) {
             (true, _) => "its log shows that it had some",
@@ -243,6 +243,10 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
             false => format!("{state}, so etcd would create a new, empty cluster"),
         });
     }
+}
+
+fn has_old_files(member: &Member<'_>) -> bool {
+    member.data_dir.is_some_and(|directory| directory.join("member.old").is_dir())
 }
 
 /// Reports sound files that are not the ones which the running etcd has open.
@@ -283,8 +287,15 @@ pub(super) fn recover_lost_data(member: &Member<'_>, found: &mut Findings) -> Pr
     let otherwise = match member.has_peers() {
         true => "Restore a backup only if no member has data left. Otherwise, replace this one.",
         false => {
-            found.last_resort =
-                Some(restore(member, "Only if no member has data left, restore a backup."));
+            let introduction = match has_old_files(member) {
+                true => {
+                    "The data in member.old can be newer than any backup, so first put it back as \
+                     `member`, and run the doctor again. Restore a backup only if no member has \
+                     data left."
+                }
+                false => "Only if no member has data left, restore a backup.",
+            };
+            found.last_resort = Some(restore(member, introduction));
             "If this was the only member, use the last option."
         }
     };

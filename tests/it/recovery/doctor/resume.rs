@@ -38,6 +38,14 @@ fn first_kubeadm_node_joins_after_an_interruption_with_parked_manifests() {
 }
 
 #[test]
+fn only_member_gets_its_renamed_data_before_a_backup() {
+    let work = Workspace::fixture("data-3.6");
+    work.expect(0, "mv data/member{,.old}; echo ETCD_DATA_DIR=$PWD/data >etcd.env");
+    let restore = work.json(1, "ekutl doctor --config etcd.env")["steps"][1].take();
+    assert_has(restore["description"].as_str().unwrap(), "first put it back as `member`");
+}
+
+#[test]
 fn restored_member_names_the_members_that_are_still_missing() {
     let work = Workspace::fixture("data-3.5");
     let warnings = || work.json(0, "ekutl doctor data")["warnings"].to_string();
