@@ -294,7 +294,7 @@ impl Check<'_> {
         if !defect.is_fatal() || is_unused {
             let remedy = match repair.only_command() {
                 Some(command) => format!("run `{command}`"),
-                None => format!("{}, as docs/guides/maintenance.md describes", defect.remedy()),
+                None => format!("{}, as docs/guides/certificates.md describes", defect.remedy()),
             };
             return self.found.warnings.push(format!("{text}; {remedy}"));
         }
