@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use super::causes::Causes;
 use super::evidence::Removal;
 use super::subject::Subject;
+use crate::data_dir::layout;
 use crate::doctor::Start;
 use crate::doctor::repair::{
     Command, Effect, Files, Fix, FreeSpace, Identity, Member, Plan, Presence, Procedure,
@@ -233,7 +234,7 @@ pub(super) fn check_keys(member: &Member) -> Plan {
 /// Returns the argument with which `ekctl diff` reads the member's files.
 fn readable_data(member: &Member) -> Option<PathBuf> {
     let Files::Local { data, wal, .. } = &member.site.files else { return None };
-    Some(if wal.is_some() { data.join("member/snap/db") } else { data.clone() })
+    Some(if wal.is_some() { data.join(layout::DATABASE) } else { data.clone() })
 }
 
 fn replace(subject: &Subject<'_>, introduction: &str) -> Procedure {

@@ -7,6 +7,7 @@ use super::connection::Connection;
 use super::evidence::Evidence;
 use super::process::observe;
 use crate::analysis::{Grouping, NO_PROGRESS, Query, Selector};
+use crate::data_dir::layout;
 use crate::deployment::{Settings, connection_settings, service};
 use crate::doctor::repair::{
     ClusterFacts, Identity, Member, MemberState, Plan, Presence, Procedure, REVISION_BUMP, Repair,
@@ -223,7 +224,7 @@ pub(crate) fn adjacent_wal(data: &Path) -> Option<PathBuf> {
         let mut entries = fs::read_dir(directory).into_iter().flatten().flatten();
         entries.any(|it| it.path().extension().is_some_and(|end| end == "wal"))
     };
-    let is_missing = data.join("member").is_dir() && !has_segments(&data.join("member/wal"));
+    let is_missing = data.join(layout::MEMBER).is_dir() && !has_segments(&data.join(layout::WAL));
     Some(data.join("wal")).filter(|wal| is_missing && has_segments(wal))
 }
 

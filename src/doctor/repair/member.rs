@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::{Deployment, Effect, MemberState, Plan, container, stateful_set};
 use crate::container::Workload;
+use crate::data_dir::layout;
 use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
 use crate::text::shell::{quote, quote_path};
@@ -212,7 +213,7 @@ impl Site {
         else {
             return self.restart(name, true);
         };
-        let wait = format!("flock --wait 300 {} true", quote_path(&data.join("member/snap/db")));
+        let wait = format!("flock --wait 300 {} true", quote_path(&data.join(layout::DATABASE)));
         kubeadm
             .stop(name)
             .then(Plan::shell("Wait until the old process has exited.", [wait]))

@@ -7,6 +7,7 @@ use super::{
     Command, Deployment, Effect, Files, Fix, Identity, Member, Plan, Site, Storage, check,
     set_aside, unused, without_quorum,
 };
+use crate::data_dir::layout;
 use crate::ops::membership::Upgrade;
 use crate::text::shell::quote_path;
 
@@ -133,7 +134,7 @@ fn resume_after_removal(selector: &str) -> Plan {
 /// The new member has the name of the old one. Only the renamed data tells them apart.
 fn refuse_second_run(site: &Site) -> Plan {
     let Files::Local { data, .. } = &site.files else { return Plan::empty() };
-    let check = format!("test ! -e {}", quote_path(&unused(&data.join("member"), ".old")));
+    let check = format!("test ! -e {}", quote_path(&unused(&data.join(layout::MEMBER), ".old")));
     let command = or_fail(check, "this plan is outdated; run the doctor again");
     Plan::shell("Check that this plan has not run before.", [command])
 }
@@ -225,7 +226,7 @@ fn empty(name: &str, site: &Site) -> Plan {
     if let (Deployment::Container(container), Files::Container { data, wal }) =
         (&site.deployment, &site.files)
     {
-        let paths = [data.join("member")].into_iter().chain(wal.clone());
+        let paths = [data.join(layout::MEMBER)].into_iter().chain(wal.clone());
         let commands: Option<Vec<_>> = paths.map(|path| container.set_aside(&path)).collect();
         if let Some(commands) = commands {
             return Plan::each(text, commands.into_iter().map(Command::Shell));
@@ -240,7 +241,7 @@ fn empty(name: &str, site: &Site) -> Plan {
     if *may_be_copy {
         text += " If this directory is a copy, do that on the member's node.";
     }
-    let paths = [data.join("member")].into_iter().chain(wal.clone());
+    let paths = [data.join(layout::MEMBER)].into_iter().chain(wal.clone());
     // A failed start can create these directories after the doctor has run.
     let commands = paths.map(|path| match path.exists() {
         true => set_aside(&path),

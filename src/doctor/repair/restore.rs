@@ -11,6 +11,7 @@ use super::{
     Deployment, Effect, Files, Fix, Member, Plan, Rancher, Storage, as_one, await_answer, check,
     rename, set_aside, unused,
 };
+use crate::data_dir::layout;
 use crate::disk::parent_of;
 use crate::text::shell::{quote, quote_path};
 
@@ -226,7 +227,7 @@ impl Restore<'_> {
             "In etcd's data directory, rename `member` to member.old. Put {} in its place, and \
              give it to etcd's user. If etcd has a --wal-dir, do the same with the `wal` \
              directory.",
-            restored.join("member").display()
+            restored.join(layout::MEMBER).display()
         ));
         access_note(parent_of(stem))
             .then(salvage)
@@ -271,7 +272,7 @@ impl Restore<'_> {
     }
 
     fn in_place(&self, ekutl: &str, snapshot: &Path, data: &Path) -> Plan {
-        let wal = self.lacks_wal.then(|| data.join("member/wal"));
+        let wal = self.lacks_wal.then(|| data.join(layout::WAL));
         let target =
             format!("--in-place{} {}", self.wait_flag(), directories(data, wal.as_deref()));
         let text = "Restore it in place, which keeps the old files.";
@@ -283,13 +284,13 @@ impl Restore<'_> {
 
     /// No single exchange can replace two directories, so `--in-place` rejects a separate WAL.
     fn swap_by_hand(&self, snapshot: &Path, data: &Path, wal: &Path) -> Plan {
-        let member = data.join("member");
+        let member = data.join(layout::MEMBER);
         let [new_data, new_wal] = [&*member, wal].map(|path| unused(path, ".restored"));
         let restore = self.command("ekutl", snapshot, &directories(&new_data, Some(&new_wal)));
         let owner = if member.exists() { &member } else { data };
         let [owner, data_word, wal_word] = [owner, &new_data, &new_wal].map(quote_path);
         let mut swap = vec![format!("chown -R --reference={owner} {data_word} {wal_word}")];
-        for (old, new) in [(&*member, new_data.join("member")), (wal, new_wal)] {
+        for (old, new) in [(&*member, new_data.join(layout::MEMBER)), (wal, new_wal)] {
             swap.extend(old.exists().then(|| set_aside(old)));
             swap.push(rename(&new, old));
         }

@@ -118,7 +118,7 @@ impl<'p, 'i> Scan<'p, 'i> {
         let (offset, bytes) = pages.raw(id, count);
         let before = self.rows.len();
         carve::rows(&bytes, offset, |row| self.rows.push(row));
-        let carved = &self.rows[before..];
+        let carved = self.rows.get(before..).unwrap_or_default();
 
         // A carved row shows only that its own pages are readable.
         let page_size = u64::from(pages.tx.reader().page_size());
