@@ -8,7 +8,7 @@ use crate::doctor::node::Node;
 use crate::inspect::Opening;
 use crate::server_log::Time;
 
-const RECORD: &str = include_str!("../../../../tests/fixtures/config-keys.txt");
+const RECORD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/config-keys.txt");
 
 /// etcd checks the text of these keys after it has opened its ports, so the record does not show it.
 const CHECKED_LATE: [&str; 2] = ["auth-token", "auto-compaction-retention"];
@@ -63,7 +63,8 @@ fn judge(settings: &Settings, versions: &[Option<EtcdVersion>]) -> Vec<Findings>
 
 #[test]
 fn verdict_on_each_key_and_value_agrees_with_etcd() {
-    let mut lines = RECORD.lines().filter(|line| !line.starts_with('#'));
+    let record = fs::read_to_string(RECORD).unwrap();
+    let mut lines = record.lines().filter(|line| !line.starts_with('#'));
     let releases = Vec::from_iter(lines.next().unwrap().split(' ').skip(1));
     let versions = Vec::from_iter(releases.iter().map(|release| EtcdVersion::parse(release)));
     let values = Vec::from_iter(lines.next().unwrap()["values ".len()..].split(" | "));
