@@ -47,7 +47,8 @@ struct Entry<'p> {
 }
 
 impl Entry<'_> {
-    /// Returns the flag's long name if the page only names it, because it is global or in `groups`.
+    /// Returns the long name of a flag that the page lists without a description. Those are the
+    /// global flags and the flags in `groups`.
     fn undescribed_flag(&self, groups: &[&[&str]]) -> Option<&str> {
         let (_, with_value) = self.description.as_ref().and(self.name.split_once("--"))?;
         let flag = with_value.split([' ', '[']).next()?;

@@ -29,7 +29,7 @@ pub(super) fn check_wal(subject: &Subject<'_>, diagnosis: &mut Diagnosis) {
     );
     diagnosis.causes.insert(0, Finding::fault(CauseId::WrongWalDir, Start::Starts, text));
     diagnosis.has_fault = true;
-    // They compare the database with the old WAL.
+    // The upgrade checks have read the old WAL, so their results do not apply to this database.
     diagnosis.upgrade_blockers.clear();
     diagnosis.risk = "The restored keys, if etcd starts with the old WAL.".to_owned();
     let set_aside = format!(

@@ -41,7 +41,10 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found:
     }
 }
 
-/// etcd takes the name in the doctor's certificate for a user, and logs an error if there is none.
+/// Returns whether the doctor's own request can have caused a logged problem.
+///
+/// etcd uses the common name of a client certificate as the user name. It logs an error if that
+/// user does not exist.
 fn may_be_own_request(member: &Member<'_>, problem: &Problem) -> bool {
     member.settings.is_on("client-cert-auth") && problem.detail.as_deref() == Some(UNKNOWN_USER)
 }
