@@ -72,12 +72,9 @@ pub(super) fn elections(survey: &Survey, now: i64) -> Finding {
 /// Explains why `peer` does not serve, if another member was sending it a snapshot during the sample.
 pub(super) fn transfer(survey: &Survey, peer: &Member, check: Check) -> Option<Finding> {
     let (id, name) = (format!("{:x}", peer.id), &peer.name);
+    let (_, sender) = survey.samples().find(|(_, sample)| sample.sends_snapshot_to(peer.id))?;
     // The counter covers the sender's whole uptime.
-    let failures = survey.samples().find_map(|(_, sample)| {
-        let values = |name| sample.values(name, &[("To", &id)]);
-        let is_sending = values("etcd_network_snapshot_send_inflights_total") != [0.0; 2];
-        is_sending.then(|| values("etcd_network_snapshot_send_failures")[1])
-    })?;
+    let [_, failures] = sender.values("etcd_network_snapshot_send_failures", &[("To", &id)]);
     Some(if failures < MAX_TRANSFERS.into() {
         let message = format!("{name} receives a snapshot, and serves no clients yet");
         let finding = Finding::new(check, Severity::Warning, message);

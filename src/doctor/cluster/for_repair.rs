@@ -29,6 +29,9 @@ impl Survey {
 
     /// A voter that does not answer this machine can still work with its peers.
     fn may_vote(&self, member: &Member) -> bool {
+        if self.lag_of(member).is_some() {
+            return false;
+        }
         let is_unlinked = self.samples().next().is_some()
             && self.samples().all(|(_, sample)| sample.link(member.id) == [false; 2]);
         self.is_connected(member) || member.state.is_err() && !member.is_down() && !is_unlinked

@@ -87,7 +87,8 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
     unseen.retain(|member| {
         // The peers take a while to notice a frozen process.
         let may_be_frozen = matches!(member.cause, Some(Cause::Silent(_) | Cause::Pending(_)));
-        !member.is_learner && !may_be_frozen && survey.is_connected(member)
+        let may_count = survey.is_connected(member) && survey.lag_of(member).is_none();
+        !member.is_learner && !may_be_frozen && may_count
     });
     if spare == 0 && !unseen.is_empty() {
         let message = format!(
@@ -102,6 +103,11 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
         _ => format!("the cluster tolerates {}", text::count(spare as u64, "failure")),
     };
     let mut message = format!("{active} of {voters} voters are active; {tolerance}");
+    for voter in survey.members.iter().filter(|member| !member.is_learner) {
+        if let Some(lag) = survey.lag_of(voter) {
+            message += &format!("; {} is {lag}", voter.name);
+        }
+    }
     for learner in survey.members.iter().filter(|member| member.is_learner) {
         message += &format!("; {} is a learner, and does not vote", learner.name);
     }

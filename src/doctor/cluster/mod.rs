@@ -28,6 +28,7 @@ mod peer_certificates;
 mod peers;
 mod ports;
 mod reachability;
+mod readiness;
 mod revision;
 mod space;
 mod survey;

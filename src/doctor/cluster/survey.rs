@@ -1,9 +1,9 @@
 //! Collects the state of every member. Only the linearizable reads need a quorum.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use futures_util::future::join_all;
+use futures_util::future::{join, join_all};
 
 use super::client_urls::{self, ClientUrls};
 use super::compare::{Comparison, compare};
@@ -12,6 +12,7 @@ use super::membership::without;
 use super::metrics;
 use super::peers::{self, PeerState};
 use super::ports::{self, PeerPort};
+use super::readiness;
 use super::upgrade::fetch_flags;
 use crate::analysis::LeaseSpace;
 use crate::client::members::{
@@ -62,6 +63,8 @@ pub(crate) struct Survey {
     pub(super) leases: Option<LeaseSpace>,
     /// The IDs of the listed members that the leader's raft status lacks. Empty if that is unknown.
     pub(super) zombies: Vec<u64>,
+    /// How many committed entries each follower lacks, by ID, as far as the leader has told.
+    pub(super) missing_entries: BTreeMap<u64, u64>,
     /// The release that the cluster is to be upgraded to.
     pub(super) upgrade: Option<EtcdVersion>,
 }
@@ -169,10 +172,10 @@ impl Survey {
         voters
     }
 
-    /// Returns the reachable voters that follow the leader and serve reads, with the leader last.
+    /// Returns the reachable voters that serve reads and can store an entry, with the leader last.
     pub(super) fn active_voters(&self) -> Vec<&Member> {
         let mut voters = self.responding_voters();
-        voters.retain(|member| self.is_active(member));
+        voters.retain(|member| self.is_active(member) && self.lag_of(member).is_none());
         voters
     }
 
@@ -350,9 +353,13 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     }
     refresh_statuses(client, &mut members).await;
     failed_endpoints.extend(metrics::start(client, &mut members, options.metrics_urls).await);
-    ports::examine(client, &mut members).await;
-    examine(client, &mut members, options.upgrade).await;
-    peers::examine(client, &mut members).await;
+    let from_leader = readiness::ask_leader(client, &members);
+    let from_members = async {
+        ports::examine(client, &mut members).await;
+        examine(client, &mut members, options.upgrade).await;
+        peers::examine(client, &mut members).await;
+    };
+    let (missing_entries, ()) = join(from_leader, from_members).await;
     let leases = match members.iter().find(|member| member.is_leader()) {
         Some(leader) => lease_space(&client.at(&leader.endpoint.address())).await,
         None => None,
@@ -364,6 +371,7 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     Ok(Survey {
         leases,
         zombies,
+        missing_entries,
         cluster_id: topology.cluster_id,
         client_urls,
         comparison,

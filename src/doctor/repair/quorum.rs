@@ -19,7 +19,7 @@ pub(crate) struct ClusterFacts {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct QuorumView {
     pub(crate) has_quorum: bool,
-    /// The member is part of a quorum, and too many other voters are down for one without it.
+    /// The member is part of a quorum, and too few other voters could store an entry without it.
     pub(crate) is_needed: bool,
     pub(crate) all_voters_answer: bool,
 }

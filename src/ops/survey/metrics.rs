@@ -91,8 +91,12 @@ impl Metrics {
 
     /// Returns whether this member is sending a raft snapshot to `peer`.
     pub(crate) fn sends_snapshot_to(&self, peer: u64) -> bool {
-        let id = format!("{peer:x}");
-        self.page.sum("etcd_network_snapshot_send_inflights_total", &[("To", &id)]) > 0.0
+        sends_snapshot_to(&self.page, peer)
+    }
+
+    /// Returns whether this member has a connection to `peer`.
+    pub(crate) fn has_link(&self, peer: u64) -> bool {
+        has_link(&self.page, peer)
     }
 
     /// Returns whether this member is sending a snapshot to a client.
@@ -173,8 +177,12 @@ impl Sample<'_> {
 
     /// Returns whether the sampled member had a connection to `peer` at each of the two readings.
     pub(crate) fn link(self, peer: u64) -> [bool; 2] {
-        let id = format!("{peer:x}");
-        self.values("etcd_network_active_peers", &[("Remote", &id)]).map(|links| links > 0.0)
+        self.pages.map(|page| has_link(page, peer))
+    }
+
+    /// Returns whether the sampled member was sending a raft snapshot to `peer` at either reading.
+    pub(crate) fn sends_snapshot_to(self, peer: u64) -> bool {
+        self.pages.iter().any(|page| sends_snapshot_to(page, peer))
     }
 
     /// Returns whether a raft message from `peer` arrived. [`Self::link`] alone proves little,
@@ -187,6 +195,14 @@ impl Sample<'_> {
     pub(crate) fn period(self) -> String {
         format!("in the last {:.1} s", self.seconds)
     }
+}
+
+fn has_link(page: &Page, peer: u64) -> bool {
+    page.sum("etcd_network_active_peers", &[("Remote", &format!("{peer:x}"))]) > 0.0
+}
+
+fn sends_snapshot_to(page: &Page, peer: u64) -> bool {
+    page.sum("etcd_network_snapshot_send_inflights_total", &[("To", &format!("{peer:x}"))]) > 0.0
 }
 
 /// How long a member has run, in seconds.

@@ -221,6 +221,34 @@ fn member_that_serves_no_read_does_not_count_toward_the_quorum() {
 }
 
 #[test]
+fn voter_that_lacks_committed_entries_does_not_count_toward_the_quorum() {
+    // In the second cluster, m3 answers only its peers.
+    for data in ["aaa", "aa-"] {
+        let mut survey = cluster_with(data, || metrics::sampled(|_| {}, |_| {}));
+        survey.missing_entries = [(2, 0), (3, 0)].into();
+        assert!(!survey.quorum_view(&survey.members[1]).is_needed, "{data}");
+
+        survey.missing_entries.insert(3, 40);
+        let expected = "warning quorum: 2 of 3 voters are active; one more failure stops the \
+                        cluster; m3 is 40 entries behind";
+        assert!(lines(&survey).contains(expected), "{}", lines(&survey));
+        assert!(survey.quorum_view(&survey.members[1]).is_needed, "{data}");
+        assert!(!survey.can_spare(&[&survey.members[1]]), "{data}");
+    }
+}
+
+#[test]
+fn snapshot_counts_against_a_voter_until_it_has_every_entry() {
+    let sending = "etcd_network_snapshot_send_inflights_total{To=\"3\"} 1";
+    let mut survey = cluster_with("aa-", || metrics::sampled(|m| m.other_lines = sending, |_| {}));
+    assert!(lines(&survey).contains("stops the cluster; m3 is receiving a snapshot"));
+    assert!(survey.quorum_view(&survey.members[1]).is_needed);
+
+    survey.missing_entries.insert(3, 0);
+    assert!(!survey.quorum_view(&survey.members[1]).is_needed);
+}
+
+#[test]
 fn learner_that_names_a_dead_leader_hides_no_lost_quorum() {
     let mut survey = cluster("-aL");
     survey.members[1].state.as_mut().unwrap().status.leader = 0;

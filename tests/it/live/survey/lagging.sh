@@ -14,6 +14,8 @@ lags() {
 eventually lags
 exits 1 ekctl member remove m1 --dry-run --if-safe -w json
 is '.risks[0].kind == "loses-quorum" and (.voters[] | select(.name == "m2") | .is_connected and .is_up_to_date == false)'
+ekctl doctor -w json >out || true
+is 'any(.findings[]; .check == "quorum" and (.message | test("^2 of 3 .*; m2 is (receiving|[0-9]+ entries)")))'
 
 # etcd agrees: it commits nothing without m1.
 ekd cluster pause m1 --no-wait
