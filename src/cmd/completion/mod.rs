@@ -11,4 +11,4 @@ mod values;
 pub(in crate::cmd) use programs::programs;
 pub(in crate::cmd) use scripts::{SHELLS, script};
 pub(in crate::cmd) use standalone::{command, intercept, intercept_with};
-pub(in crate::cmd) use values::{entry_types, fixed_values};
+pub(in crate::cmd) use values::fixed_values;

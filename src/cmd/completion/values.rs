@@ -3,7 +3,6 @@
 //! A flag with a clap `ValueEnum`, and an argument written as `<a|b>`, need no entry here.
 
 use crate::release::{MIGRATABLE, READABLE, UPGRADE_TARGETS};
-use crate::request_text::EntryText;
 
 /// Returns the values of a flag (`--name`) or of a placeholder in a usage line.
 pub(in crate::cmd) fn fixed_values(tool: &str, name: &str) -> Vec<String> {
@@ -13,25 +12,6 @@ pub(in crate::cmd) fn fixed_values(tool: &str, name: &str) -> Vec<String> {
         (_, "--target-version") => MIGRATABLE.names(),
         _ => words(tool, name).iter().map(ToString::to_string).collect(),
     }
-}
-
-/// Returns the values of `--entry-type`: the types of etcd-dump-logs, and the operations.
-pub(in crate::cmd) fn entry_types() -> impl Iterator<Item = &'static str> {
-    const TYPES: [&str; 12] = [
-        "ConfigChange",
-        "Normal",
-        "Request",
-        "InternalRaftRequest",
-        "IRRRange",
-        "IRRPut",
-        "IRRDeleteRange",
-        "IRRTxn",
-        "IRRCompaction",
-        "IRRLeaseGrant",
-        "IRRLeaseRevoke",
-        "IRRLeaseCheckpoint",
-    ];
-    TYPES.into_iter().chain(EntryText::OPERATIONS.iter().copied())
 }
 
 fn words(tool: &str, name: &str) -> &'static [&'static str] {

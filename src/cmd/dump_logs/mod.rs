@@ -27,6 +27,7 @@ mod select;
 mod table;
 
 pub use args::Cli;
+pub(in crate::cmd) use row::entry_type_names;
 pub use run::run;
 
 use paths::{Paths, base, path_for_mode};

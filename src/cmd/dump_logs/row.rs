@@ -47,6 +47,30 @@ enum Filter {
     Operation(&'static str),
 }
 
+/// The types of etcd-dump-logs, and what each one selects.
+const ETCD_TYPES: [(&str, &[Filter]); 12] = [
+    ("ConfigChange", &[Filter::Shape(Shape::ConfigChange)]),
+    (
+        "Normal",
+        &[Filter::Shape(Shape::Request), Filter::Shape(Shape::V2), Filter::Shape(Shape::Unknown)],
+    ),
+    ("Request", &[Filter::Shape(Shape::V2)]),
+    ("InternalRaftRequest", &[Filter::Shape(Shape::Request)]),
+    ("IRRRange", &[Filter::With(3)]),
+    ("IRRPut", &[Filter::With(4)]),
+    ("IRRDeleteRange", &[Filter::With(5)]),
+    ("IRRTxn", &[Filter::With(6)]),
+    ("IRRCompaction", &[Filter::With(7)]),
+    ("IRRLeaseGrant", &[Filter::With(8)]),
+    ("IRRLeaseRevoke", &[Filter::With(9)]),
+    ("IRRLeaseCheckpoint", &[Filter::With(11)]),
+];
+
+/// Returns the values of `--entry-type`: the types of etcd-dump-logs, and the operations.
+pub(in crate::cmd) fn entry_type_names() -> impl Iterator<Item = &'static str> {
+    ETCD_TYPES.iter().map(|(name, _)| *name).chain(EntryText::OPERATIONS.iter().copied())
+}
+
 #[derive(Debug, Clone)]
 pub(super) struct Types(Vec<Filter>);
 
@@ -55,26 +79,13 @@ impl Types {
     pub(super) fn parse(flag: &[u8], mode: Mode) -> (Self, Vec<&[u8]>) {
         let (mut filters, mut unknown) = (Vec::new(), Vec::new());
         for word in flag.split(|&byte| byte == b',') {
-            match std::str::from_utf8(word).unwrap_or("not UTF-8") {
-                "" if flag.is_empty() => {}
-                "ConfigChange" => filters.push(Filter::Shape(Shape::ConfigChange)),
-                "Normal" => {
-                    filters.extend([Shape::Request, Shape::V2, Shape::Unknown].map(Filter::Shape));
-                }
-                "Request" => filters.push(Filter::Shape(Shape::V2)),
-                "InternalRaftRequest" => filters.push(Filter::Shape(Shape::Request)),
-                "IRRRange" => filters.push(Filter::With(3)),
-                "IRRPut" => filters.push(Filter::With(4)),
-                "IRRDeleteRange" => filters.push(Filter::With(5)),
-                "IRRTxn" => filters.push(Filter::With(6)),
-                "IRRCompaction" => filters.push(Filter::With(7)),
-                "IRRLeaseGrant" => filters.push(Filter::With(8)),
-                "IRRLeaseRevoke" => filters.push(Filter::With(9)),
-                "IRRLeaseCheckpoint" => filters.push(Filter::With(11)),
-                name => match EntryText::OPERATIONS.iter().find(|known| **known == name) {
-                    Some(name) if mode == Mode::Native => filters.push(Filter::Operation(name)),
-                    _ => unknown.push(word),
-                },
+            let etcd_type = ETCD_TYPES.iter().find(|(name, _)| name.as_bytes() == word);
+            let operation = EntryText::OPERATIONS.iter().find(|name| name.as_bytes() == word);
+            match (etcd_type, operation) {
+                _ if flag.is_empty() => {}
+                (Some((_, selected)), _) => filters.extend_from_slice(selected),
+                (None, Some(name)) if mode == Mode::Native => filters.push(Filter::Operation(name)),
+                _ => unknown.push(word),
             }
         }
         (Self(filters), unknown)

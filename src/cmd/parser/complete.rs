@@ -14,7 +14,8 @@ use super::pflag::{Flag, Kind, Parsed};
 use super::placeholders::placeholders;
 use super::usage::flag_usages;
 use super::{Grammar, Inherited, Message, Style};
-use crate::cmd::completion::{entry_types, fixed_values, programs};
+use crate::cmd::completion::{fixed_values, programs};
+use crate::cmd::dump_logs::entry_type_names;
 use crate::cmd::{Exit, Mode, printable};
 use crate::kubernetes::ResourceName;
 
@@ -311,7 +312,7 @@ fn offline_values(slot: &Slot<'_>) -> Option<Vec<String>> {
     let earlier = slot.typed.trim_end_matches(|c| c != ',');
     match slot.name {
         "--namespace" | "--k8s-root" => Some(Vec::new()),
-        "--entry-type" => Some(entry_types().map(|name| format!("{earlier}{name}")).collect()),
+        "--entry-type" => Some(entry_type_names().map(|name| format!("{earlier}{name}")).collect()),
         "--resource" => {
             Some(ResourceName::built_in().map(|name| format!("{earlier}{name}")).collect())
         }
