@@ -295,9 +295,15 @@ impl Topology {
 
     /// Returns the statuses of the seeds that belong to this cluster.
     pub(crate) fn statuses(&self) -> impl Iterator<Item = &StatusResponse> {
+        self.own_seeds().map(|(_, status)| status)
+    }
+
+    /// Returns the seeds that belong to this cluster and have answered, with their statuses.
+    pub(crate) fn own_seeds(&self) -> impl Iterator<Item = (&str, &StatusResponse)> {
         let is_own =
             |(seed, _): &&Probe| !self.foreign.contains(seed) && !self.split.contains(seed);
-        self.seeds.iter().filter(is_own).flat_map(|(_, status)| status)
+        let own = self.seeds.iter().filter(is_own);
+        own.filter_map(|(seed, status)| Some((seed.as_str(), status.as_ref().ok()?)))
     }
 
     async fn locate_by_url(&self, client: &Client, member: &Member) -> Location {

@@ -23,12 +23,13 @@ impl Survey {
                 && voters.len() > 1
                 && voters.contains(&member.id)
                 && others.filter(|it| self.may_vote(it)).count() < quorum(voters.len()),
+            has_lagging_voter: self.lagging_voters().any(|(voter, _)| voter.id != member.id),
             all_voters_answer: self.responding_voters().len() == voters.len(),
         }
     }
 
     /// A voter that does not answer this machine can still work with its peers.
-    fn may_vote(&self, member: &Member) -> bool {
+    pub(super) fn may_vote(&self, member: &Member) -> bool {
         if self.lag_of(member).is_some() {
             return false;
         }

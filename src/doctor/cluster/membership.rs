@@ -4,6 +4,7 @@ use super::checks::{Check, MAX_LAG};
 use super::finding::Finding;
 use super::revision::lowest_revision;
 use super::survey::{Member, Survey, names};
+use crate::causes::CauseId;
 use crate::client::Cause;
 use crate::doctor::Severity;
 use crate::doctor::repair::{self, Command, Fix, Plan, Repair, Replace, unique_name};
@@ -74,14 +75,7 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
             .hint(repair::without_quorum(survey.reachable().map(|(member, _)| &member.site)));
     }
     let Some(spare) = active.checked_sub(needed) else {
-        if survey.is_outside() && active > 0 {
-            return finding(
-                Severity::Ok,
-                format!("a linearizable read proves a quorum; {count} to this machine"),
-            );
-        }
-        return finding(Severity::Warning, format!("unconfirmed: there is a leader, and {count}"))
-            .hint("try again with a working address for every member in --endpoints");
+        return too_few_active(survey, &count);
     };
     let mut unseen = survey.unreachable();
     unseen.retain(|member| {
@@ -103,11 +97,7 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
         _ => format!("the cluster tolerates {}", text::count(spare as u64, "failure")),
     };
     let mut message = format!("{active} of {voters} voters are active; {tolerance}");
-    for voter in survey.members.iter().filter(|member| !member.is_learner) {
-        if let Some(lag) = survey.lag_of(voter) {
-            message += &format!("; {} is {lag}", voter.name);
-        }
-    }
+    message += &describe_lag(survey);
     for learner in survey.members.iter().filter(|member| member.is_learner) {
         message += &format!("; {} is a learner, and does not vote", learner.name);
     }
@@ -129,6 +119,36 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
         None if voters == 2 => found.hint(format!("add a third voter: {ADD_VOTER}")),
         None => found.hint(format!("if you are replacing a member, add it now: {ADD_VOTER}")),
     }
+}
+
+/// Judges a cluster that has a leader, but no quorum of active voters. `count` says how many respond.
+fn too_few_active(survey: &Survey, count: &str) -> Finding {
+    let finding = |severity, message: String| Finding::new(Check::Quorum, severity, message);
+    let voters: Vec<_> = survey.voter_ids().iter().filter_map(|id| survey.member(*id)).collect();
+    let (lag, needed) = (describe_lag(survey), majority(voters.len()));
+    // A voter that lags still answers heartbeats, so the leader stays and serves reads.
+    let may_store = |voter: &&&Member| match voter.state {
+        Ok(_) => survey.lag_of(voter).is_none(),
+        Err(_) => survey.may_vote(voter),
+    };
+    if !lag.is_empty() && voters.iter().filter(may_store).count() < needed {
+        let message =
+            format!("writes fail, because fewer than {needed} voters can store them{lag}");
+        return finding(Severity::Error, message)
+            .caused_by(CauseId::LaggingMember)
+            .hint("start any voter that is down, or wait until the others have caught up");
+    }
+    if survey.is_outside() && !survey.active_voters().is_empty() {
+        let message = format!("a linearizable read proves a quorum; {count} to this machine{lag}");
+        return finding(if lag.is_empty() { Severity::Ok } else { Severity::Warning }, message);
+    }
+    finding(Severity::Warning, format!("unconfirmed: there is a leader, and {count}{lag}"))
+        .hint("try again with a working address for every member in --endpoints")
+}
+
+/// Returns a clause such as "; m3 is receiving a snapshot" for each voter that lags.
+fn describe_lag(survey: &Survey) -> String {
+    survey.lagging_voters().map(|(voter, lag)| format!("; {} is {lag}", voter.name)).collect()
 }
 
 /// Reports the members that the cluster lists as voters, but that raft keeps as learners.

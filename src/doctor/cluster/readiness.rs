@@ -7,7 +7,7 @@ use crate::client::{Cause, Client};
 use crate::ops::survey::{CATCH_UP_TIME, Lag, Replication, find_missing_entries};
 
 /// Asks the leader how many committed entries each follower lacks. The result is empty if the
-/// leader does not tell.
+/// leader's `/debug/vars` is unavailable.
 ///
 /// The future does not borrow `members`, so the other checks can run while a follower catches up.
 pub(super) fn ask_leader(
@@ -38,6 +38,11 @@ fn running_followers(leader: &Member, members: &[Member]) -> Vec<u64> {
 }
 
 impl Survey {
+    pub(super) fn lagging_voters(&self) -> impl Iterator<Item = (&Member, Lag)> {
+        let voters = self.members.iter().filter(|member| !member.is_learner);
+        voters.filter_map(|voter| Some((voter, self.lag_of(voter)?)))
+    }
+
     /// Returns why a connected voter cannot store a new entry yet.
     pub(super) fn lag_of(&self, voter: &Member) -> Option<Lag> {
         let leader = self.leader().and_then(|(_, id)| self.member(id));

@@ -63,7 +63,7 @@ pub(crate) struct Survey {
     pub(super) leases: Option<LeaseSpace>,
     /// The IDs of the listed members that the leader's raft status lacks. Empty if that is unknown.
     pub(super) zombies: Vec<u64>,
-    /// How many committed entries each follower lacks, by ID, as far as the leader has told.
+    /// How many committed entries each follower lacks, by ID, from the leader's `/debug/vars`.
     pub(super) missing_entries: BTreeMap<u64, u64>,
     /// The release that the cluster is to be upgraded to.
     pub(super) upgrade: Option<EtcdVersion>,

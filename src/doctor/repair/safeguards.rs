@@ -114,10 +114,13 @@ fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
         }
         Effect::Interrupt if member.is_always_needed() => return None,
         Effect::Interrupt | Effect::Move | Effect::Remove(_) if member.is_needed_now() => {
+            let remedy = match member.state.cluster.view {
+                Some(view) if view.has_lagging_voter => "Let the other voters catch up",
+                _ => "Start, replace or add other voters",
+            };
             let text = format!(
                 "Do not stop {name}, because the quorum needs it. Save it with `ekctl snapshot \
-                 save`. Start, replace or add other voters until they have a quorum without it, \
-                 and run the doctor again."
+                 save`. {remedy} until they have a quorum without it, and run the doctor again."
             );
             (text, "replace-member")
         }

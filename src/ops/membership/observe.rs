@@ -116,12 +116,7 @@ pub(crate) async fn observe(
     metrics_urls: &[Url],
     max_silence: Duration,
 ) -> Result<Observation, Error> {
-    // This read waits for an election, which follows if the member that just stopped was the leader.
-    let current = match client.confirm_current().await {
-        Ok(member) => Some(member),
-        Err(error) if reconfigure::is_temporary(&error) => None,
-        Err(error) => return Err(error),
-    };
+    let current = find_current_endpoint(client).await?;
     let topology = Topology::discover_quickly(client).await?;
     if let Some(error) = topology.list_error {
         return Err(error);
@@ -200,6 +195,25 @@ pub(crate) async fn observe(
         versions,
         cluster_version,
     })
+}
+
+/// Returns an endpoint that serves a linearizable read, or `None` if there is no working leader.
+async fn find_current_endpoint(client: &Client) -> Result<Option<Client>, Error> {
+    // This read waits for an election, which follows if the member that just stopped was the leader.
+    match client.confirm_current().await {
+        Ok(endpoint) => return Ok(Some(endpoint)),
+        Err(error) if reconfigure::is_temporary(&error) => {}
+        Err(error) => return Err(error),
+    }
+    // The read may have gone to a voter that lags, so ask the one that is furthest ahead.
+    let topology = Topology::discover_quickly(client).await?;
+    let voters = topology.own_seeds().filter(|(_, it)| it.leader != 0 && !it.is_learner);
+    match voters.max_by_key(|(_, status)| status.raft_applied_index) {
+        Some((endpoint, _)) if topology.seeds.len() > 1 => {
+            Ok(client.at(endpoint).confirm_current().await.ok())
+        }
+        _ => Ok(None),
+    }
 }
 
 fn testimony<'a>(

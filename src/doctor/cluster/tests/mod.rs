@@ -232,8 +232,36 @@ fn voter_that_lacks_committed_entries_does_not_count_toward_the_quorum() {
         let expected = "warning quorum: 2 of 3 voters are active; one more failure stops the \
                         cluster; m3 is 40 entries behind";
         assert!(lines(&survey).contains(expected), "{}", lines(&survey));
-        assert!(survey.quorum_view(&survey.members[1]).is_needed, "{data}");
+        let view = survey.quorum_view(&survey.members[1]);
+        assert!(view.is_needed && view.has_lagging_voter, "{data}");
         assert!(!survey.can_spare(&[&survey.members[1]]), "{data}");
+    }
+}
+
+#[test]
+fn plan_waits_for_a_lagging_voter_before_it_stops_another() {
+    let mut survey = cluster("aaa");
+    survey.missing_entries.insert(3, 40);
+    let finding = Finding::new(super::Check::Hashes, Severity::Error, "");
+    let plan = super::membership::replace(finding, &survey, &[&survey.members[1]], "").repair;
+    let text = format!("{:?}", plan.unwrap().finish(&|_: &_, _: &[u64]| Route::default()));
+    assert!(text.contains("Let the other voters catch up until they have a quorum"), "{text}");
+}
+
+#[test]
+fn leader_with_only_a_lagging_follower_has_no_quorum_for_writes() {
+    let writes_fail = "error quorum: writes fail, because fewer than 2 voters can store them";
+    let reads_work = "warning quorum: a linearizable read proves a quorum; 1 of 3 voters respond \
+                      to this machine";
+    for (linked, is_outside, expected) in
+        [(&[3][..], false, writes_fail), (&[3], true, writes_fail), (&[2, 3], true, reads_work)]
+    {
+        let mut survey =
+            cluster_with("a--", || metrics::sampled(|m| m.peers = linked.into(), |_| {}));
+        survey.members[2].is_out_of_reach = is_outside;
+        survey.missing_entries.insert(3, 40);
+        let expected = format!("{expected}; m3 is 40 entries behind");
+        assert!(lines(&survey).contains(&expected), "{}", lines(&survey));
     }
 }
 

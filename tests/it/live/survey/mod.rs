@@ -69,6 +69,12 @@ fn voter_counts_only_after_it_has_caught_up() {
 }
 
 #[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn endpoint_that_lags_does_not_hide_the_leader() {
+    run(etcd::newest_version(), &["--election-timeout=10000"], "stale.sh");
+}
+
+#[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE, and takes a minute"]
 fn manual_member_of_a_busy_cluster_can_stop() {
     run(etcd::newest_version(), &[], "busy.sh");
