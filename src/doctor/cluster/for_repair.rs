@@ -16,14 +16,16 @@ impl Survey {
     pub(crate) fn quorum_view(&self, member: &Member) -> QuorumView {
         let voters = self.voter_ids();
         let others = self.members.iter().filter(|it| it.id != member.id && voters.contains(&it.id));
-        let has_quorum = self.is_active(member);
+        let may_vote = others.clone().filter(|it| self.may_vote(it)).count();
+        let lagging = others.filter(|it| self.lag_of(it).is_some()).count();
+        let (has_quorum, needed) = (self.is_active(member), quorum(voters.len()));
         QuorumView {
             has_quorum,
             is_needed: has_quorum
                 && voters.len() > 1
                 && voters.contains(&member.id)
-                && others.filter(|it| self.may_vote(it)).count() < quorum(voters.len()),
-            has_lagging_voter: self.lagging_voters().any(|(voter, _)| voter.id != member.id),
+                && may_vote < needed,
+            catching_up_suffices: may_vote + lagging >= needed,
             all_voters_answer: self.responding_voters().len() == voters.len(),
         }
     }

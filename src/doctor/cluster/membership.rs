@@ -148,7 +148,10 @@ fn too_few_active(survey: &Survey, count: &str) -> Finding {
 
 /// Returns a clause such as "; m3 is receiving a snapshot" for each voter that lags.
 fn describe_lag(survey: &Survey) -> String {
-    survey.lagging_voters().map(|(voter, lag)| format!("; {} is {lag}", voter.name)).collect()
+    let voters = survey.members.iter().filter(|member| !member.is_learner);
+    voters
+        .filter_map(|voter| Some(format!("; {} is {}", voter.name, survey.lag_of(voter)?)))
+        .collect()
 }
 
 /// Reports the members that the cluster lists as voters, but that raft keeps as learners.

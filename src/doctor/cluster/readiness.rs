@@ -38,11 +38,6 @@ fn running_followers(leader: &Member, members: &[Member]) -> Vec<u64> {
 }
 
 impl Survey {
-    pub(super) fn lagging_voters(&self) -> impl Iterator<Item = (&Member, Lag)> {
-        let voters = self.members.iter().filter(|member| !member.is_learner);
-        voters.filter_map(|voter| Some((voter, self.lag_of(voter)?)))
-    }
-
     /// Returns why a connected voter cannot store a new entry yet.
     pub(super) fn lag_of(&self, voter: &Member) -> Option<Lag> {
         let leader = self.leader().and_then(|(_, id)| self.member(id));

@@ -21,8 +21,8 @@ pub(crate) struct QuorumView {
     pub(crate) has_quorum: bool,
     /// The member is part of a quorum, and too few other voters could store an entry without it.
     pub(crate) is_needed: bool,
-    /// Another voter is connected, but has not caught up.
-    pub(crate) has_lagging_voter: bool,
+    /// The other voters have a quorum once those that lag have caught up.
+    pub(crate) catching_up_suffices: bool,
     pub(crate) all_voters_answer: bool,
 }
 

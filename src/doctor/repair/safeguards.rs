@@ -115,7 +115,7 @@ fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
         Effect::Interrupt if member.is_always_needed() => return None,
         Effect::Interrupt | Effect::Move | Effect::Remove(_) if member.is_needed_now() => {
             let remedy = match member.state.cluster.view {
-                Some(view) if view.has_lagging_voter => "Let the other voters catch up",
+                Some(view) if view.catching_up_suffices => "Let the other voters catch up",
                 _ => "Start, replace or add other voters",
             };
             let text = format!(

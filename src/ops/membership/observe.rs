@@ -205,7 +205,7 @@ async fn find_current_endpoint(client: &Client) -> Result<Option<Client>, Error>
         Err(error) if reconfigure::is_temporary(&error) => {}
         Err(error) => return Err(error),
     }
-    // The read may have gone to a voter that lags, so ask the one that is furthest ahead.
+    // The read may have gone to a voter that lags, so ask the one with the highest applied index.
     let topology = Topology::discover_quickly(client).await?;
     let voters = topology.own_seeds().filter(|(_, it)| it.leader != 0 && !it.is_learner);
     match voters.max_by_key(|(_, status)| status.raft_applied_index) {

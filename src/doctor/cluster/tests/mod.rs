@@ -233,19 +233,23 @@ fn voter_that_lacks_committed_entries_does_not_count_toward_the_quorum() {
                         cluster; m3 is 40 entries behind";
         assert!(lines(&survey).contains(expected), "{}", lines(&survey));
         let view = survey.quorum_view(&survey.members[1]);
-        assert!(view.is_needed && view.has_lagging_voter, "{data}");
+        assert!(view.is_needed && view.catching_up_suffices, "{data}");
         assert!(!survey.can_spare(&[&survey.members[1]]), "{data}");
     }
 }
 
 #[test]
-fn plan_waits_for_a_lagging_voter_before_it_stops_another() {
-    let mut survey = cluster("aaa");
-    survey.missing_entries.insert(3, 40);
-    let finding = Finding::new(super::Check::Hashes, Severity::Error, "");
-    let plan = super::membership::replace(finding, &survey, &[&survey.members[1]], "").repair;
-    let text = format!("{:?}", plan.unwrap().finish(&|_: &_, _: &[u64]| Route::default()));
-    assert!(text.contains("Let the other voters catch up until they have a quorum"), "{text}");
+fn plan_advises_waiting_only_if_that_gives_a_quorum() {
+    for (data, remedy) in
+        [("aaa", "Let the other voters catch up"), ("aaa--", "Start, replace or add other voters")]
+    {
+        let mut survey = cluster(data);
+        survey.missing_entries.insert(3, 40);
+        let finding = Finding::new(super::Check::Hashes, Severity::Error, "");
+        let plan = super::membership::replace(finding, &survey, &[&survey.members[1]], "").repair;
+        let text = format!("{:?}", plan.unwrap().finish(&|_: &_, _: &[u64]| Route::default()));
+        assert!(text.contains(remedy), "{text}");
+    }
 }
 
 #[test]

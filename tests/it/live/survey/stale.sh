@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# For an election timeout, m1 names a leader but serves no read. The leader keeps committing.
+# Until its election timeout expires, m1 names a leader but serves no read. The leader keeps committing.
 leader=$(field m0 endpoint) stale=$(field m1 endpoint)
 ekd cluster isolate m1 --no-wait
 ekctl put k v --endpoints "$leader"
