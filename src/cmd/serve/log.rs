@@ -18,6 +18,7 @@ use std::time::SystemTime;
 use rustix::event::{PollFd, PollFlags, poll};
 use rustix::io::{Errno, retry_on_intr};
 use tracing::field::{Field, Visit};
+use tracing::level_filters::LevelFilter;
 use tracing::span;
 use tracing::{Event, Level, Metadata, Subscriber};
 
@@ -179,6 +180,11 @@ impl Subscriber for Log {
         *metadata.level() <= self.min_level
             && target.starts_with("etcdkit")
             && !target.starts_with("etcdkit::client")
+    }
+
+    /// Without this, each of h2's many trace points makes a call on every request.
+    fn max_level_hint(&self) -> Option<LevelFilter> {
+        Some(self.min_level.into())
     }
 
     fn new_span(&self, _: &span::Attributes<'_>) -> span::Id {
@@ -394,11 +400,9 @@ mod tests {
             ("deBug", Level::DEBUG),
             ("DPanic", Level::ERROR),
         ] {
-            assert_eq!(
-                of(&format!("--log-level={level}")).unwrap().min_level,
-                min_level,
-                "{level}"
-            );
+            let log = of(&format!("--log-level={level}")).unwrap();
+            assert_eq!(log.min_level, min_level, "{level}");
+            assert_eq!(log.max_level_hint(), Some(min_level.into()), "{level}");
         }
         assert_eq!(of("--log-format=").unwrap().form, Form::Json);
         for (line, message) in [
