@@ -1,7 +1,8 @@
 """Runs the benchmarks that need only etcd, one after another, and prints their tables.
 
 A failed script does not stop the others, but makes the exit code 1.
-containers.py, library.py, logs.py, node_doctor.py and pytest_fixture.py need other programs, so run them separately.
+These need other programs, so run them separately: builds.py, containers.py, library.py, logs.py, node_doctor.py and
+pytest_fixture.py.
 """
 
 import argparse
@@ -18,7 +19,7 @@ from workloads import NAMES
 
 HERE = Path(__file__).resolve().parent
 TARGET = HERE.parents[1] / "target"
-ETCD_PROGRAMS = [*NAMES, "benchmark", "etcd-dump-logs"]
+ETCD_PROGRAMS = [*NAMES, "benchmark"]
 OTHER_PROGRAMS = {"compare": "openssl", "backup": "age-keygen"}
 # "compare" is __main__.py.
 SCRIPTS = [
@@ -50,7 +51,7 @@ SCRIPTS = [
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         description=__doc__,
-        epilog=f"The scripts are {', '.join(SCRIPTS)}. offline_status and internals need the etcd-dump-logs of 3.6.",
+        epilog=f"The scripts are {', '.join(SCRIPTS)}. Take etcd-dump-logs from etcd 3.6.",
     )
     parser.add_argument("etcd", type=Path, help=f"directory with {', '.join(ETCD_PROGRAMS)}")
     parser.add_argument("--etcdkit", type=Path, default=TARGET / "release", help="default: target/release")
@@ -60,7 +61,7 @@ def arguments() -> argparse.Namespace:
     if args.chart and "compare" not in args.only:
         parser.error("--chart needs the script compare")
     needed = [args.etcd / name for name in ETCD_PROGRAMS]
-    needed += [args.etcdkit / name for name in (*NAMES.values(), "ek-dump-logs")]
+    needed += [args.etcdkit / name for name in NAMES.values()]
     missing = [str(path) for path in needed if not path.is_file()]
     missing += [program for name, program in OTHER_PROGRAMS.items() if name in args.only and not shutil.which(program)]
     if missing:

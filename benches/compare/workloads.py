@@ -18,7 +18,13 @@ from statistics import median
 
 from processes import Server, output, seconds, serve
 
-NAMES = {"etcd": "ekd", "etcdctl": "ekctl", "etcdutl": "ekutl", "etcd-dump-db": "ek-dump-db"}
+NAMES = {
+    "etcd": "ekd",
+    "etcdctl": "ekctl",
+    "etcdutl": "ekutl",
+    "etcd-dump-db": "ek-dump-db",
+    "etcd-dump-logs": "ek-dump-logs",
+}
 PUT = "put --conns=100 --clients=1000 --key-size=16 --val-size=256 --key-space-size=100000"
 READ = "range key --conns=100 --clients=1000"
 RANGE = "range --prefix --conns=4 --clients=4 --limit=10000 --consistency=s"
@@ -30,6 +36,8 @@ class Workloads:
     etcdkit: Path
     scratch: Path
     keys: int
+    # Runs a command and returns its cost in seconds.
+    timer: Callable[..., float] = seconds
 
     def tool(self, ours: bool, name: str) -> Path:
         return self.etcdkit / NAMES[name] if ours else self.etcd / name
@@ -118,11 +126,12 @@ class Workloads:
             "NEW": self.unused_directory(),
         }
         name, *args = line.split()
-        return seconds(self.tool(ours, name), *(paths.get(arg, arg) for arg in args))
+        return self.timer(self.tool(ours, name), *(paths.get(arg, arg) for arg in args))
 
     def client_ms(self, ours: bool, keys: int, *args: str) -> float:
         with self.new_server(ours=False, keys=keys) as server:
-            return 1000 * median(seconds(self.tool(ours, "etcdctl"), *server.client_flags, *args) for _ in range(11))
+            command = [self.tool(ours, "etcdctl"), *server.client_flags, *args]
+            return 1000 * median(self.timer(*command) for _ in range(11))
 
     def all(self) -> list[tuple[str, str, Callable[[bool], float]]]:
         """Returns the name, unit and function of each measurement."""
@@ -143,6 +152,7 @@ class Workloads:
             ("ekutl snapshot restore", "s", offline("etcdutl snapshot restore SNAPSHOT --data-dir NEW")),
             ("ekutl hashkv", "s", offline("etcdutl hashkv DB")),
             ("ek-dump-db iterate-bucket", "s", offline("etcd-dump-db iterate-bucket DB key --decode")),
+            ("ek-dump-logs", "s", offline("etcd-dump-logs DATA")),
             ("ekutl defrag", "s", offline("etcdutl defrag --data-dir DATA")),
             ("ekctl get", "ms", lambda ours: self.client_ms(ours, 128, "get", "key")),
             ("ekctl put", "ms", lambda ours: self.client_ms(ours, 128, "put", "key", "value")),
