@@ -19,6 +19,8 @@ SOURCE_SUFFIXES = {".c", ".h", ".py", ".rs", ".sh", ".toml"}
 # zstd is used under its BSD license. xz's GPL files cover scripts that are not part of liblzma.
 UNUSED_LICENSES = re.compile(r"zstd/COPYING|COPYING\.L?GPL.*")
 MUSL_NOTICE = Path("/usr/share/doc/musl/copyright")
+# That exception waives the duty to include the license in a program.
+LLVM_NOTICE = "The memory routines of LLVM's libc: Apache-2.0 WITH LLVM-exception, https://libc.llvm.org"
 HEADER = """\
 etcdkit is licensed under Apache-2.0. Its binaries include the third-party software below.
 
@@ -64,6 +66,7 @@ def main(target: str) -> None:
         for path in files:
             sources_by_text[path.read_text(errors="replace").strip()].append(f"{name}, {path.relative_to(crate)}")
     if target.endswith("-musl"):
+        print(LLVM_NOTICE)
         sources_by_text[MUSL_NOTICE.read_text().strip()].append("musl libc")
     for text, sources in sources_by_text.items():
         print("", "=" * 80, *sources, "-" * 80, text, sep="\n")
