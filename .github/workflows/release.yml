@@ -51,7 +51,7 @@ jobs:
           persist-credentials: false
       # The runner's Docker provides runc. Ubuntu's runc package would remove Docker.
       - run: sudo apt-get update && sudo apt-get install -y buildah debian-archive-keyring jq musl-tools python3-venv umoci
-      - run: packaging/build
+      - run: PROFILE=dist packaging/build
       - run: sudo packaging/test
       - name: Save the image
         env:
@@ -76,7 +76,7 @@ jobs:
           persist-credentials: false
       # The scripts need a newer bash than the one in macOS.
       - run: brew install bash
-      - run: packaging/build
+      - run: PROFILE=dist packaging/build
       - run: packaging/test
       - uses: actions/upload-artifact@v7
         with:
