@@ -19,7 +19,7 @@ SOURCE_SUFFIXES = {".c", ".h", ".py", ".rs", ".sh", ".toml"}
 # zstd is used under its BSD license. xz's GPL files cover scripts that are not part of liblzma.
 UNUSED_LICENSES = re.compile(r"zstd/COPYING|COPYING\.L?GPL.*")
 MUSL_NOTICE = Path("/usr/share/doc/musl/copyright")
-# That exception waives the duty to include the license in a program.
+# The LLVM exception waives the duty to include the license in a program.
 LLVM_NOTICE = "The memory routines of LLVM's libc: Apache-2.0 WITH LLVM-exception, https://libc.llvm.org"
 HEADER = """\
 etcdkit is licensed under Apache-2.0. Its binaries include the third-party software below.
