@@ -179,12 +179,17 @@ impl<'c> Grammar<'c> {
             let directive = if names.is_empty() { Directive::Files } else { Directive::Nothing };
             return Ok((plain(&names), directive));
         }
-        if let Some(inner) = self.argument_command(&found.path)
-            && parsed.args.is_empty()
-        {
-            // A shell would insert the only candidate, although most lines have another word here.
-            let fits = !flags_end && !typed.is_empty() && inner.get_name().starts_with(typed);
-            return Ok((Vec::from_iter(fits.then(|| with_summary(&inner))), Directive::Nothing));
+        if let Some(inner) = self.argument_command(&found.path) {
+            let Some((first, rest)) = parsed.args.split_first() else {
+                // A shell would insert the only candidate, but most lines have another word here.
+                let fits = !flags_end && !typed.is_empty() && inner.get_name().starts_with(typed);
+                let names = Vec::from_iter(fits.then(|| with_summary(&inner)));
+                return Ok((names, Directive::Nothing));
+            };
+            if first == inner.get_name() && !flags_end {
+                let values = placeholders(&inner).get(rest.len()).and_then(|it| native(&it.name));
+                return values.unwrap_or(Ok((Vec::new(), Directive::Nothing)));
+            }
         }
         if !self.is_native() || command.has_subcommands() || command.get_name() == "help" {
             return self.arguments(command, &found.path, &parsed, typed);
