@@ -10,6 +10,8 @@ mod install;
 mod layers;
 mod man;
 mod member_guides;
+#[cfg(target_os = "linux")]
+mod package_flags;
 mod released;
 mod test_layout;
 mod tour;
