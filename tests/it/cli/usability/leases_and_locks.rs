@@ -1,4 +1,4 @@
-//! `lease revoke` with several IDs, and `lock ls` on a terminal.
+//! `lease revoke` with several IDs, and the output of `lock ls`.
 
 use super::harness::Home;
 
@@ -76,4 +76,16 @@ fn lock_list_has_headings_only_on_a_terminal() {
     let rows: Vec<Vec<_>> = screen.lines().map(|line| line.split_whitespace().collect()).collect();
     assert_eq!(rows[0], ["NAME", "STATE", "LEASE", "TTL", "REVISION", "VALUE"]);
     assert_eq!((rows.len(), rows[1][0], rows[1][5]), (2, "cron", "web-1"), "{screen}");
+}
+
+#[test]
+fn lock_list_keeps_the_place_of_a_single_key() {
+    let home = Home::with_server(&[]);
+    home.ok("for id in c b1 b2; do ekctl lease grant 600 --id $id; done
+         for id in c b1 b2; do ekctl put job/$id '' --lease $id; done
+         ekctl put job/backup/c '' --lease c; ekctl put job/other/c '' --lease c");
+    let list = |prefix| home.ok(&format!("ekctl lock ls {prefix} | cut -d, -f1-3"));
+    assert_eq!(list("job/c"), "job, held, c\n");
+    assert_eq!(list("job/b2"), "job, waiting 2, b2\n");
+    assert_eq!(list("job/b"), "job, waiting 1, b1\njob, waiting 2, b2\njob/backup, held, c\n");
 }

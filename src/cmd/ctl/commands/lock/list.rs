@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{self, Client};
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::printable_bytes;
 use crate::cmd::output::{Format, OutputOptions, Show, json, table};
@@ -17,6 +17,7 @@ use crate::pb::mvccpb::KeyValue;
 /// A client that holds a lock or waits for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Contender {
+    key: Vec<u8>,
     name: Vec<u8>,
     lease: i64,
     /// The position in the queue. Position 0 holds the lock.
@@ -57,18 +58,14 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
     let session = context.connect()?;
     let found = session.block_on(async {
         let client = session.client_with_timeout();
-        let key = if prefix.is_empty() { vec![0] } else { prefix.clone() };
-        let request = RangeRequest {
-            key: key.into(),
-            range_end: prefix_end(&prefix).into(),
-            ..Default::default()
-        };
-        let mut pages = client.pages(request, None).expect("the range is in ascending key order");
-        let mut found = Vec::new();
-        while let Some(page) = session.run_async(pages.next()).await? {
-            found.extend(page.kvs.into_iter().filter_map(contender));
+        let mut found = read_contenders(&session, &client, &prefix).await?;
+        // A prefix that ends inside a lease ID cuts a queue, but a place depends on all of it.
+        if let Some(cut) = found.iter().find(|each| each.name.len() + 1 < prefix.len()) {
+            let queue = [&cut.name[..], b"/"].concat();
+            found = read_contenders(&session, &client, &queue).await?;
         }
         sort_into_queues(&mut found);
+        found.retain(|each| each.key.starts_with(&prefix));
         for each in &mut found {
             let request = LeaseTimeToLiveRequest { id: each.lease, keys: false };
             let lease = client.lease_time_to_live(request);
@@ -81,6 +78,26 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
         output.format = Format::Grid;
     }
     context.show(&output, &Contenders(found))
+}
+
+/// Returns the contenders whose keys start with `prefix`, without their places.
+async fn read_contenders(
+    session: &Session,
+    client: &Client,
+    prefix: &[u8],
+) -> Result<Vec<Contender>, Error> {
+    let key = if prefix.is_empty() { vec![0] } else { prefix.to_vec() };
+    let request = RangeRequest {
+        key: key.into(),
+        range_end: prefix_end(prefix).into(),
+        ..Default::default()
+    };
+    let mut pages = client.pages(request, None).expect("the range is in ascending key order");
+    let mut found = Vec::new();
+    while let Some(page) = session.run_async(pages.next()).await? {
+        found.extend(page.kvs.into_iter().filter_map(contender));
+    }
+    Ok(found)
 }
 
 /// Returns the lease that holds the lock `name`, if any.
@@ -107,6 +124,7 @@ fn contender(pair: KeyValue) -> Option<Contender> {
         matches!(suffix, [b'-', id @ ..] if id.len() == 16 && id.iter().all(u8::is_ascii_hexdigit));
     let own = pair.lease != 0 && (suffix.is_empty() || is_guard);
     own.then(|| Contender {
+        key: pair.key.to_vec(),
         name: pair.key[..slash].to_vec(),
         lease: pair.lease,
         place: 0,
