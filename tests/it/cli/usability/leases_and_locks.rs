@@ -89,3 +89,14 @@ fn lock_list_keeps_the_place_of_a_single_key() {
     assert_eq!(list("job/b2"), "job, waiting 2, b2\n");
     assert_eq!(list("job/b"), "job, waiting 1, b1\njob, waiting 2, b2\njob/backup, held, c\n");
 }
+
+#[test]
+fn lock_list_counts_every_older_key_under_the_name() {
+    let home = Home::with_server(&[]);
+    home.ok("for id in a b c; do ekctl lease grant 600 --id $id; done; ekctl put app/config v
+         for key in job/db/c job/b job/db/a app/a; do ekctl put $key '' --lease ${key##*/}; done");
+    assert_eq!(
+        home.ok("ekctl lock ls | cut -d, -f1-3"),
+        "app, waiting 1, a\njob, waiting 1, b\njob/db, held, c\njob/db, waiting 1, a\n"
+    );
+}

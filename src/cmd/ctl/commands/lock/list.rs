@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{self, Client};
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::Context;
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::printable_bytes;
 use crate::cmd::output::{Format, OutputOptions, Show, json, table};
@@ -17,7 +17,6 @@ use crate::pb::mvccpb::KeyValue;
 /// A client that holds a lock or waits for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Contender {
-    key: Vec<u8>,
     name: Vec<u8>,
     lease: i64,
     /// The position in the queue. Position 0 holds the lock.
@@ -58,14 +57,23 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
     let session = context.connect()?;
     let found = session.block_on(async {
         let client = session.client_with_timeout();
-        let mut found = read_contenders(&session, &client, &prefix).await?;
-        // A prefix that ends inside a lease ID cuts a queue, but a place depends on all of it.
-        if let Some(cut) = found.iter().find(|each| each.name.len() + 1 < prefix.len()) {
-            let queue = [&cut.name[..], b"/"].concat();
-            found = read_contenders(&session, &client, &queue).await?;
+        let key = if prefix.is_empty() { vec![0] } else { prefix.clone() };
+        let request = RangeRequest {
+            key: key.into(),
+            range_end: prefix_end(&prefix).into(),
+            ..Default::default()
+        };
+        let mut pages = client.pages(request, None).expect("the range is in ascending key order");
+        let mut found = Vec::new();
+        let mut revision = None;
+        while let Some(page) = session.run_async(pages.next()).await? {
+            revision = revision.or(page.header.map(|header| header.revision));
+            found.extend(page.kvs.into_iter().filter_map(contender));
         }
-        sort_into_queues(&mut found);
-        found.retain(|each| each.key.starts_with(&prefix));
+        found.sort_by(|a, b| (&a.name, a.since).cmp(&(&b.name, b.since)));
+        for same_lock in found.chunk_by_mut(|a, b| a.name == b.name) {
+            session.run_async(assign_places(same_lock, revision.unwrap_or(0), &client)).await?;
+        }
         for each in &mut found {
             let request = LeaseTimeToLiveRequest { id: each.lease, keys: false };
             let lease = client.lease_time_to_live(request);
@@ -80,39 +88,21 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
     context.show(&output, &Contenders(found))
 }
 
-/// Returns the contenders whose keys start with `prefix`, without their places.
-async fn read_contenders(
-    session: &Session,
-    client: &Client,
-    prefix: &[u8],
-) -> Result<Vec<Contender>, Error> {
-    let key = if prefix.is_empty() { vec![0] } else { prefix.to_vec() };
-    let request = RangeRequest {
-        key: key.into(),
-        range_end: prefix_end(prefix).into(),
-        ..Default::default()
-    };
-    let mut pages = client.pages(request, None).expect("the range is in ascending key order");
-    let mut found = Vec::new();
-    while let Some(page) = session.run_async(pages.next()).await? {
-        found.extend(page.kvs.into_iter().filter_map(contender));
-    }
-    Ok(found)
-}
-
 /// Returns the lease that holds the lock `name`, if any.
 pub(crate) async fn holder(name: &[u8], client: &Client) -> Result<Option<i64>, client::Error> {
-    let prefix = [name, b"/"].concat();
-    let range_end = prefix_end(&prefix).into();
     let request = RangeRequest {
-        key: prefix.into(),
-        range_end,
         limit: 1,
         sort_target: SortTarget::Create as i32,
         sort_order: SortOrder::Ascend as i32,
-        ..Default::default()
+        ..queue(name)
     };
     Ok(client.range(request).await?.kvs.first().map(|pair| pair.lease))
+}
+
+/// Returns a request for the keys that form the queue of the lock `name`.
+fn queue(name: &[u8]) -> RangeRequest {
+    let prefix = [name, b"/"].concat();
+    RangeRequest { range_end: prefix_end(&prefix).into(), key: prefix.into(), ..Default::default() }
 }
 
 /// Recognizes a key of `lock` or `elect`, which ends in the ID of its own lease. The key of a
@@ -124,7 +114,6 @@ fn contender(pair: KeyValue) -> Option<Contender> {
         matches!(suffix, [b'-', id @ ..] if id.len() == 16 && id.iter().all(u8::is_ascii_hexdigit));
     let own = pair.lease != 0 && (suffix.is_empty() || is_guard);
     own.then(|| Contender {
-        key: pair.key.to_vec(),
         name: pair.key[..slash].to_vec(),
         lease: pair.lease,
         place: 0,
@@ -134,14 +123,23 @@ fn contender(pair: KeyValue) -> Option<Contender> {
     })
 }
 
-/// Sorts by lock name and then by age, and assigns the queue positions.
-fn sort_into_queues(contenders: &mut [Contender]) {
-    contenders.sort_by(|a, b| (&a.name, a.since).cmp(&(&b.name, b.since)));
-    let mut place = 0;
-    for at in 1..contenders.len() {
-        place = if contenders[at - 1].name == contenders[at].name { place + 1 } else { 0 };
-        contenders[at].place = place;
+/// Counts the keys that each contender for one lock waits for at `revision`.
+///
+/// A contender waits for every older key under `NAME/`. That includes the keys of a nested lock
+/// and ordinary keys, and the listed prefix may not cover them.
+async fn assign_places(
+    contenders: &mut [Contender],
+    revision: i64,
+    client: &Client,
+) -> Result<(), client::Error> {
+    let request = RangeRequest { revision, keys_only: true, ..queue(&contenders[0].name) };
+    let mut pages = client.pages(request, None).expect("the range is in ascending key order");
+    while let Some(page) = pages.next().await? {
+        for each in &mut *contenders {
+            each.place += page.kvs.iter().filter(|pair| pair.create_revision < each.since).count();
+        }
     }
+    Ok(())
 }
 
 impl Contender {
@@ -220,23 +218,5 @@ mod tests {
         .map(|found| String::from_utf8(found.name).unwrap())
         .collect();
         assert_eq!(found, ["a", "deep/er"]);
-    }
-
-    #[test]
-    fn oldest_contender_holds_the_lock() {
-        let mut found: Vec<_> = [pair("a/3", 3, 9), pair("b/4", 4, 8), pair("a/5", 5, 7)]
-            .into_iter()
-            .filter_map(contender)
-            .collect();
-        sort_into_queues(&mut found);
-        let places: Vec<_> = found.iter().map(|each| (each.lease, each.state())).collect();
-        assert_eq!(
-            places,
-            [(5, "held".to_owned()), (3, "waiting 1".to_owned()), (4, "held".to_owned())]
-        );
-        let mut out = Vec::new();
-        let output = OutputOptions::of(Format::Simple);
-        output.show(&Contenders(found), &mut out).unwrap();
-        assert!(out.starts_with(b"a, held, 5, 0s, 7, \n"));
     }
 }
