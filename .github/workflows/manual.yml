@@ -18,7 +18,7 @@ jobs:
       options: --init --privileged
     timeout-minutes: 120
     steps:
-      - run: apt-get update && apt-get install -y jq python3-pip
+      - run: apt-get update && apt-get install -y jq python3-pip python3-venv
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
