@@ -2,11 +2,13 @@
 
 use std::ffi::OsString;
 use std::io::Write;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tokio::task::JoinSet;
+use tokio::time::sleep;
 
 use super::alarm;
+use crate::client::reconfigure::RETRY_INTERVAL;
 use crate::client::{self, Client};
 use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, Target, runtime};
 use crate::cmd::output::endpoint::{self as output, Hashes, Health, Healths, Statuses};
@@ -17,6 +19,9 @@ use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     AlarmResponse, AlarmType, HashKvRequest, RangeRequest, ResponseHeader, StatusResponse,
 };
+
+/// A learner rejects a read at once, so a slower member is left to the health check.
+const LEARNER_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::status())]
@@ -105,6 +110,18 @@ fn is_healthy<T>(commit: &Result<T, client::Error>) -> bool {
     }
 }
 
+/// Waits while a voter answers as a learner, because it has not yet applied its own promotion.
+async fn await_promotion(session: &Session) {
+    let deadline = Instant::now() + session.timeout();
+    let client = session.client.wait_for_ready(false).within(LEARNER_PROBE_TIMEOUT);
+    while Instant::now() < deadline {
+        match client.range(RangeRequest::new("health")).await {
+            Err(error) if error.is(errors::NOT_FOR_LEARNER) => sleep(RETRY_INTERVAL).await,
+            _ => return,
+        }
+    }
+}
+
 fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(), Error> {
     let runtime = runtime()?;
     let targets = setup.targets(cluster, &runtime, context)?;
@@ -120,6 +137,10 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
     let mut checks = JoinSet::new();
     runtime.block_on(async {
         for (at, session) in sessions.iter().enumerate() {
+            let is_voter = targets[at].is_member() && !targets[at].is_learner();
+            if is_voter && setup.globals.wait_for_ready {
+                await_promotion(session).await;
+            }
             if let Err(failure) = session.log_in_async().await.and(targets[at].check()) {
                 let endpoint = targets[at].endpoint.clone();
                 list.push(Health {

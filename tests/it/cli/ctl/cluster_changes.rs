@@ -481,3 +481,50 @@ async fn defrag_covers_busy_voters_and_skips_a_learner() {
     let counts = [&one, &two, &three].map(|fake| fake.count("Defragment"));
     assert_eq!(counts, [1, 1, 0]);
 }
+
+/// The member rejects its first three reads or logins, as it does until it applies its promotion.
+#[tokio::test(flavor = "multi_thread")]
+async fn health_check_waits_for_a_promoted_member() {
+    let cases = [
+        ("--wait-for-ready", false, 0),
+        ("--wait-for-ready --user=root:pw", false, 0),
+        ("--wait-for-ready", true, 1),
+        ("--wait-for-ready=false", false, 1),
+    ];
+    for (flags, is_learner, code) in cases {
+        let calls = Arc::new(AtomicUsize::new(0));
+        let member = FakeServer::start(move |exchange: Exchange| {
+            let method = exchange.path.rsplit('/').next().unwrap().to_owned();
+            let rejects = matches!(method.as_str(), "Range" | "Authenticate")
+                && calls.fetch_add(1, Ordering::SeqCst) < 3;
+            async move {
+                match method.as_str() {
+                    _ if rejects => {
+                        exchange.reject(9, "etcdserver: rpc not supported for learner").await;
+                    }
+                    // Every reply has its header in the first field.
+                    _ => exchange.answer(&PutResponse { header: header(1), prev_kv: None }).await,
+                }
+            }
+        })
+        .await;
+        let client_ur_ls = vec![format!("http://{}", member.address)];
+        let listed = Member { id: 2, client_ur_ls, is_learner, ..Default::default() };
+        let list = MemberListResponse { header: header(1), members: vec![listed] };
+        let asked = FakeServer::start(move |exchange: Exchange| {
+            let list = list.clone();
+            async move {
+                if exchange.path.ends_with("/MemberList") {
+                    return exchange.answer(&list).await;
+                }
+                let header = header(1).map(|header| ResponseHeader { member_id: 1, ..header });
+                exchange.answer(&PutResponse { header, prev_kv: None }).await;
+            }
+        })
+        .await;
+        let line = format!("endpoint health --cluster --command-timeout=1m {flags}");
+        let got = call("ekctl", &asked, &Vec::from_iter(line.split(' ')), "").await;
+        let rejected = got.stderr.contains("not supported for learner");
+        assert_eq!((got.code, rejected), (code, code == 1), "{flags}: {got:?}");
+    }
+}
