@@ -222,9 +222,14 @@ fn rehearse(incident: &Incident) {
     let _ = lab.follow(&plan, usize::MAX);
     lab.assert_no_key_is_lost("after two runs");
 
-    for (cut, command) in all.iter().enumerate().take(all.len() - 1) {
+    for cut in 0..all.len() - 1 {
         let mut lab = Lab::stage(incident);
         let plan = lab.plan(incident).unwrap();
+        assert!(plan.to_string().contains(incident.plan), "{plan:#}");
+        // This plan can be shorter than the first, because the free space differs between runs.
+        let own = commands(&plan);
+        let cut = cut.min(own.len() - 2);
+        let command = &own[cut];
         assert_eq!(lab.follow(&plan, cut + 1), Err("cut off".to_owned()), "{command}");
         // Clients go on writing to whatever serves.
         (0..incident.size).any(|at| lab.write(at));
