@@ -6,7 +6,6 @@ use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{self, Client};
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::printable_bytes;
 use crate::cmd::output::{Format, OutputOptions, Show, json, table};
 use crate::cmd::{Error, formats};
@@ -57,12 +56,7 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
     let session = context.connect()?;
     let found = session.block_on(async {
         let client = session.client_with_timeout();
-        let key = if prefix.is_empty() { vec![0] } else { prefix.clone() };
-        let request = RangeRequest {
-            key: key.into(),
-            range_end: prefix_end(&prefix).into(),
-            ..Default::default()
-        };
+        let request = RangeRequest::prefix(&prefix);
         let mut pages = client.pages(request, None).expect("the range is in ascending key order");
         let mut found = Vec::new();
         let mut revision = None;
@@ -101,8 +95,7 @@ pub(crate) async fn holder(name: &[u8], client: &Client) -> Result<Option<i64>, 
 
 /// Returns a request for the keys that form the queue of the lock `name`.
 fn queue(name: &[u8]) -> RangeRequest {
-    let prefix = [name, b"/"].concat();
-    RangeRequest { range_end: prefix_end(&prefix).into(), key: prefix.into(), ..Default::default() }
+    RangeRequest::prefix([name, b"/"].concat())
 }
 
 /// Recognizes a key of `lock` or `elect`, which ends in the ID of its own lease. The key of a
@@ -218,5 +211,13 @@ mod tests {
         .map(|found| String::from_utf8(found.name).unwrap())
         .collect();
         assert_eq!(found, ["a", "deep/er"]);
+    }
+
+    #[test]
+    fn piped_row_has_every_column() {
+        let found = Vec::from_iter(contender(pair("a/5", 5, 7)));
+        let mut out = Vec::new();
+        OutputOptions::of(Format::Simple).show(&Contenders(found), &mut out).unwrap();
+        assert_eq!(out, b"a, held, 5, 0s, 7, \n");
     }
 }
