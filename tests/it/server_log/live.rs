@@ -1,8 +1,11 @@
 //! Reads the logs of real servers, so that a change in their wording is noticed.
 
-use super::harness::{report, rows};
+use serde_json::Value;
+
+use super::harness::{READY, report, rows};
 use crate::support::cluster::Cluster;
 use crate::support::etcd;
+use crate::support::process::until;
 use crate::support::sandbox::run;
 
 #[test]
@@ -23,24 +26,34 @@ async fn each_version_logs_a_kill_and_a_handover() {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         let name = |at| cluster.member(at)["name"].as_str().unwrap().to_owned();
         let leader = || (0..100).find_map(|_| cluster.leader()).expect("a leader");
+        let explain = || run(cluster.directory(), "ekutl", &["logs", ".", "-w=json"]).json();
+        let expect = |report: &Value, list: &str, fields, row: String| {
+            assert!(rows(&report[list], fields).contains(&row), "{version}: {row}: {report:#}");
+        };
+
         let killed = leader();
         cluster.kill(killed);
         cluster.ready().await;
         cluster.run(killed);
+        // The outage ends with this line. A change of leader can delay it by several seconds.
+        let is_back = async || cluster.log(killed).matches(READY).count() == 2;
+        until("the restarted member serves", is_back).await;
+
+        let report = explain();
+        assert_eq!(rows(&report["members"], "name"), [0, 1, 2].map(name));
+        assert!(rows(&report["members"], "version").iter().all(|it| it.starts_with(version)));
+        let lost = name(killed);
+        expect(&report, "problems", "kind member ended", format!("unlogged-stop {lost} ended"));
+        expect(&report, "problems", "kind peer ended", format!("unreachable-peer {lost} ended"));
+        expect(&report, "leaders", "change", "election".into());
+
         let stopped = leader();
         cluster.inject("stop", stopped);
         cluster.ready().await;
 
-        let report = run(cluster.directory(), "ekutl", &["logs", ".", "-w=json"]).json();
-        let expect = |list: &str, fields, row: String| {
-            assert!(rows(&report[list], fields).contains(&row), "{version}: {row}: {report:#}");
-        };
-        assert_eq!(rows(&report["members"], "name"), [0, 1, 2].map(name));
-        assert!(rows(&report["members"], "version").iter().all(|it| it.starts_with(version)));
-        expect("problems", "kind member ended", format!("unlogged-stop {} ended", name(killed)));
-        expect("problems", "kind peer ended", format!("unreachable-peer {} ended", name(killed)));
-        expect("events", "member text", format!("{} was stopped by SIGTERM", name(stopped)));
-        expect("leaders", "change", "election".into());
+        let report = explain();
+        let stop = format!("{} was stopped by SIGTERM", name(stopped));
+        expect(&report, "events", "member text", stop);
         // On a busy machine, the leader can change before the stop, or the transfer can time out.
         let has_handover = rows(&report["leaders"], "change").contains(&"handover".into());
         let timeouts = rows(&report["leaders"], "change").into_iter().filter(|it| it == "election");
