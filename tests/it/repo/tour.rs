@@ -1,5 +1,6 @@
 //! Checks that `examples/tour.sh` explains a failed build.
 
+use crate::support::fixtures::path_with_space;
 use crate::support::sandbox::Outcome;
 use crate::support::shell::bash_command;
 
@@ -8,7 +9,7 @@ fn advice_after(message: &str) -> String {
     let home = tempfile::tempdir().unwrap();
     let script = r#"cargo() { echo "$MESSAGE" >&2; return 101; }; export -f cargo; "$TOUR""#;
     let mut command = bash_command(home.path(), script);
-    command.env("TOUR", concat!(env!("CARGO_MANIFEST_DIR"), "/examples/tour.sh"));
+    command.env("TOUR", path_with_space("examples/tour.sh"));
     let outcome = Outcome::from(command.env("MESSAGE", message).output().unwrap()).exits(101);
     outcome.stderr.strip_prefix(message).unwrap().trim().to_owned()
 }

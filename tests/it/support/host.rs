@@ -12,10 +12,11 @@ use std::{env, fs, thread};
 use tempfile::TempDir;
 
 use super::etcd;
+use super::fixtures::path_with_space;
 use super::sandbox::Outcome;
 use super::shell::bash_with_defaults;
 
-const SCRIPTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/hosts");
+const SCRIPTS: &str = "tests/hosts";
 
 /// Inside a host, this variable names the file that proves that the body ran to its end.
 const PROOF: &str = "PRIVATE_HOST_PROOF";
@@ -46,7 +47,7 @@ fn enter(script: &str, body: impl FnOnce(&Host)) {
         return fs::write(proof, "").unwrap();
     }
     let proof = directory.path().join("passed");
-    let output = Command::new(Path::new(SCRIPTS).join(script))
+    let output = Command::new(path_with_space(SCRIPTS).join(script))
         .arg("--")
         .arg(env::current_exe().unwrap())
         .args(["--ignored", "--exact", "--nocapture", thread::current().name().unwrap()])
@@ -84,7 +85,7 @@ impl Host {
             "RUNTIME",
         ];
         command.envs(names.iter().filter_map(|name| Some((name, env::var_os(name)?))));
-        command.env("HOSTS", SCRIPTS);
+        command.env("HOSTS", path_with_space(SCRIPTS));
         command
     }
 

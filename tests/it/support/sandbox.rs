@@ -11,7 +11,7 @@ use nix::sys::signal::Signal::{SIGHUP, SIGINT, SIGQUIT};
 use nix::sys::signal::{SaFlags, SigAction, SigHandler, SigSet, sigaction};
 use serde_json::Value;
 
-use super::fixtures::fixture;
+use super::fixtures::path_with_space;
 
 pub(crate) const EKCTL: &str = env!("CARGO_BIN_EXE_ekctl");
 pub(crate) const EKUTL: &str = env!("CARGO_BIN_EXE_ekutl");
@@ -51,7 +51,7 @@ pub(crate) fn command(directory: &Path, program: impl AsRef<OsStr>) -> Command {
         .env_clear()
         .env("PATH", path)
         .env("HOME", directory)
-        .env("FIXTURES", fixture(""))
+        .env("FIXTURES", path_with_space("tests/fixtures"))
         .current_dir(directory)
         .stdin(Stdio::null());
     command

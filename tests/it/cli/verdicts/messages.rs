@@ -198,7 +198,7 @@ fn database_of_another_program_is_not_called_damaged() {
 #[test]
 fn truncated_archive_is_damaged() {
     let dir = tempfile::tempdir().unwrap();
-    bash(dir.path(), "gzip -c $FIXTURES/bolt/compacted-3.6.14.snapshot.db >b.db.gz");
+    bash(dir.path(), r#"gzip -c "$FIXTURES/bolt/compacted-3.6.14.snapshot.db" >b.db.gz"#);
     edit_file(&dir.path().join("b.db.gz"), |bytes| bytes.truncate(bytes.len() / 2));
     let outcome = run(dir.path(), "ekutl verify b.db.gz").exits(1);
     assert_prints(&outcome, "is truncated");

@@ -74,7 +74,7 @@ fn manual_docker_second_engine_is_not_taken_for_this_one() {
         let run = format!("docker run -d --name store $IMAGE_ETCD etcd {LISTEN}");
         let publish =
             format!("docker run -d --name published -p 4001:2379 $IMAGE_ETCD etcd {LISTEN}");
-        host.bash(&format!("{run}; {publish}; $HOSTS/second_engine.sh"));
+        host.bash(&format!(r#"{run}; {publish}; "$HOSTS/second_engine.sh""#));
         let second = "DOCKER_HOST=unix:///run/second.sock";
         // Both engines give `store` the same address and the same settings.
         host.bash(&format!("{second} {run}; {second} {publish} --name second"));

@@ -17,8 +17,8 @@ fn build_images(host: &Host) {
             if [[ $library = /lib* ]]; then install -D $library root$library; else install -D -t root/lib $library; fi
         done
         tar -C root -cf context/target/image/test.tar .
-        $checkout/packaging/drop-in-layer >context/target/image/drop-in.tar
-        cp $checkout/Containerfile context/Dockerfile
+        "$checkout/packaging/drop-in-layer" >context/target/image/drop-in.tar
+        cp "$checkout/Containerfile" context/Dockerfile
         docker build --build-arg TARGETARCH=test --tag default context
         docker build --build-arg TARGETARCH=test --tag drop-in --target drop-in context
         rm -r root context"#,

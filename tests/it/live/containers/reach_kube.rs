@@ -9,7 +9,7 @@ const LOGS: &str = "-w json | jq -r '[.members[].name] | sort | join(\" \")'";
 
 /// Starts the StatefulSet after a `sed` script has edited its manifest.
 fn start_members(host: &Host, edit: &str, ekctl: &str) {
-    host.bash(&format!("$HOSTS/statefulset.sh | sed '{edit}' | kubectl apply -f -"));
+    host.bash(&format!(r#""$HOSTS/statefulset.sh" | sed '{edit}' | kubectl apply -f -"#));
     host.wait_for(&format!("{ekctl} endpoint health --cluster"));
     // From now on, this machine resolves no name of the cluster, like a workstation.
     host.bash("echo 'hosts: files' >/etc/nsswitch.conf");

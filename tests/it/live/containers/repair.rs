@@ -293,7 +293,7 @@ END";
 #[ignore = "needs root and Kubernetes"]
 fn manual_kube_stateful_set_member_is_replaced_as_printed() {
     host::kube(|host| {
-        host.bash("$HOSTS/statefulset.sh | kubectl apply -f -");
+        host.bash(r#""$HOSTS/statefulset.sh" | kubectl apply -f -"#);
         let mut keys = Keys::write(host, "kubectl exec -i etcd-0 -- etcdctl");
         host.wait_for("kubectl exec etcd-0 -- etcdctl endpoint health --cluster");
         let spec = || host.bash("kubectl get statefulset etcd -o jsonpath='{.spec}'");
@@ -331,7 +331,7 @@ fn manual_kube_stateful_set_member_is_replaced_as_printed() {
 fn manual_kube_member_on_an_empty_dir_keeps_its_new_data() {
     host::kube(|host| {
         host.bash(
-            "$HOSTS/statefulset.sh | sed 's/^  volumeClaimTemplates.*/      volumes: [{name: data, emptyDir: {}}]/' |
+            "\"$HOSTS/statefulset.sh\" | sed 's/^  volumeClaimTemplates.*/      volumes: [{name: data, emptyDir: {}}]/' |
                 kubectl apply -f -",
         );
         let mut keys = Keys::write(host, "kubectl exec -i etcd-1 -- etcdctl");

@@ -2,9 +2,8 @@
 //!
 //! Each script of this directory runs as the command of `ekd cluster`.
 
-use std::path::Path;
-
 use crate::support::etcd;
+use crate::support::fixtures::path_with_space;
 use crate::support::process::free_ports;
 use crate::support::sandbox::{self, EKD, Outcome};
 
@@ -12,7 +11,7 @@ use crate::support::sandbox::{self, EKD, Outcome};
 #[track_caller]
 fn run(version: &str, flags: &[&str], script: &str) {
     let home = tempfile::tempdir().unwrap();
-    let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/live/survey");
+    let scripts = path_with_space("tests/it/live/survey");
     let mut command = sandbox::command(home.path(), EKD);
     command
         .env("TMPDIR", home.path())
