@@ -80,7 +80,7 @@ impl Release {
         let (found, others): (Vec<_>, Vec<_>) =
             all.partition(|it| it.home.path().join(name).exists());
         assert_eq!(others.len(), older, "{name}");
-        assert!(found.len() + older >= 10, "a release's fixture is missing");
+        assert!(found.len() + older >= 11, "a release's fixture is missing");
         found
     }
 
@@ -141,7 +141,7 @@ fn data_directories_snapshots_and_contexts_open() {
 #[test]
 fn contexts_keep_their_pod_and_api_server() {
     let releases = Release::with("config", 0);
-    for commit in ["50b48e1", "6ae9700", "1d5249e"] {
+    for commit in ["50b48e1", "6ae9700", "1d5249e", "b1bd5b5"] {
         let release = releases.iter().find(|it| it.fixture.ends_with(commit)).unwrap();
         let context = release.run("XDG_CONFIG_HOME=$PWD/config ekctl context show gateway");
         for value in ["apisix/etcd-0", "prod", "https://127.0.0.1:34012"] {
