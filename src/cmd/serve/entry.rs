@@ -124,12 +124,11 @@ impl Startup<'_> {
             settings,
             root_password,
             log,
-            detached,
             command,
             mode,
             on_ready,
         };
-        self.finish(process::run(plan, signals), plain)
+        self.finish(process::run(plan, detached, signals), plain)
     }
 
     fn as_etcd(&self) -> bool {

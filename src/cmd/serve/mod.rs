@@ -14,6 +14,7 @@
 mod background;
 mod backup;
 mod child;
+mod claimed_files;
 mod cluster;
 mod context_note;
 mod credentials;
@@ -34,6 +35,7 @@ mod seed;
 mod settings;
 mod signals;
 mod sockets;
+mod store;
 mod volumes;
 
 pub use entry::{main, main_with};

@@ -1,0 +1,130 @@
+//! Seeds and opens the server's data.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use super::error::Error;
+use super::settings::{Settings, TlsSettings};
+use super::{data_dir, sockets};
+use crate::cmd::{Mode, Progress};
+use crate::input::Input;
+use crate::server::{self, Data, Launch, Listen, Node, OwnedDirectory, Running, Socket};
+use crate::server_config::image::bitnami::ROOT_PASSWORD;
+
+/// Applies `--seed` and `--auto-auth`. Returns root's password, if it is known.
+pub(super) fn seed(
+    settings: &Settings,
+    guard: Option<&Arc<OwnedDirectory>>,
+    mode: Mode,
+) -> Result<Option<String>, Error> {
+    let (file, has_store) = (&settings.seed, data_dir::has_store(&settings.options.data_dir));
+    let Some(seed) = file.read(settings.auto_auth, has_store)? else {
+        return Ok(None);
+    };
+    let _progress = Progress::start(mode, "loading the seed");
+    let storage = server::guarded(server::on_disk(settings.fsync, false), guard);
+    server::create_seeded(&storage, &settings.options, &settings.auth, seed)
+        .map_err(|error| file.error(error.describe(file.path.as_deref())))
+}
+
+/// Opens the data. Also returns the unpacked backup, which must outlive the server.
+pub(super) fn prepare(
+    settings: &Settings,
+    root_password: Option<&str>,
+    sockets: Vec<Socket>,
+    root: &Path,
+    guard: Option<&Arc<OwnedDirectory>>,
+    mode: Mode,
+) -> Result<(Launch, Option<Input>), Error> {
+    let load = |tls: &TlsSettings| {
+        let generated = tls.generated_directory(root).filter(|_| mode == Mode::Native);
+        tls.load(root).map_err(|error| Error::from_tls(error, generated))
+    };
+    let tls = settings.tls.as_ref().map(load).transpose()?;
+    let input = settings.backup.as_ref().map(|backup| backup.unpack(root, mode)).transpose()?;
+    let data_dir = &settings.options.data_dir;
+    let (data, node, running) = open(settings, input.as_ref(), guard, mode).map_err(|error| {
+        match settings.backup.as_ref().zip(input.as_ref()) {
+            Some((backup, input)) => backup.explain(error, input, data_dir),
+            None => error.in_data(data_dir, error.to_string()),
+        }
+    })?;
+    if let Err(error) = root_password.map_or(Ok(()), |password| protect(&node, password)) {
+        drop(node);
+        running.stop()?;
+        return Err(error);
+    }
+    tracing::info!(
+        local_member_id = format!("{:x}", node.ids().member),
+        cluster_id = format!("{:x}", node.ids().cluster),
+        "published local member to cluster through raft"
+    );
+    let listen = Listen {
+        limits: settings.limits.clone(),
+        rules: settings.rules.clone(),
+        retention: settings.retention,
+        ..Listen::new(Vec::new())
+    };
+    let builder = sockets::attach(listen, settings.listeners.iter().zip(sockets), tls.as_ref())
+        .gateway(settings.gateway);
+    Ok((Launch { builder, data, node, running, test_controls: settings.test_controls }, input))
+}
+
+fn protect(node: &Node, password: &str) -> Result<(), Error> {
+    if !server::require_root_password(node, password).map_err(Error::RootPassword)? {
+        tracing::warn!(
+            hint = "log in with the stored password, and change it with `etcdctl user passwd root`",
+            "ignoring {ROOT_PASSWORD}: authentication is already enabled with another password"
+        );
+    }
+    Ok(())
+}
+
+fn open(
+    settings: &Settings,
+    backup: Option<&Input>,
+    guard: Option<&Arc<OwnedDirectory>>,
+    mode: Mode,
+) -> Result<(Data, Node, Running), Error> {
+    let _progress = Progress::start(mode, "loading the database");
+    let (mut options, auth) = (settings.options.clone(), settings.auth.clone());
+    let mut data = match settings.backup.as_ref().zip(backup) {
+        Some((backup, input)) => {
+            if backup.default_quota {
+                options.fit_quota_to(input.path());
+            }
+            Data::from_backup(input.path().to_owned(), options, auth)?
+        }
+        None => {
+            let storage = server::on_disk(settings.fsync, settings.mlock);
+            Data::new(server::guarded(storage, guard), options, auth)
+        }
+    };
+    data.lock_timeout = settings.lock_timeout;
+    if settings.test_controls {
+        data.save_initial().map_err(|error| Error::Seed(error.to_string()))?;
+    }
+    let parts = data.open()?;
+    let (size, _) = parts.committer.sizes();
+    if let Some(quota) = data.options.quota.filter(|quota| size >= *quota) {
+        tracing::warn!(
+            size,
+            quota,
+            "the database exceeds its quota, so writes will fail; raise --quota-backend-bytes"
+        );
+    }
+    let (node, running) = parts.run(Arc::clone(&data.storage))?;
+    if node.auth_enabled()
+        && let Err(error) = node.auth().check_token_keys()
+    {
+        drop(node);
+        running.stop()?;
+        return Err(Error::TokenKeys(error.text.to_string()));
+    }
+    if settings.auto_auth && !node.auth_enabled() {
+        drop(node);
+        running.stop()?;
+        return Err(Error::AuthDisabled);
+    }
+    Ok((data, node, running))
+}
