@@ -25,7 +25,8 @@ EKD_SEED, EKD_LOG_REQUESTS and EKD_EXIT_WITH_PARENT set the flags with those nam
 EKD_DEFAULT_HOST replaces 127.0.0.1 as the default listen address. The container image sets it.";
 
 const EXAMPLES: &str = "Examples:
-  ekd start && eval \"$(ekd env)\"
+  ekd start
+  eval \"$(ekd env)\"
   ekd --from backup.db.gz --port 23790
   ekd run -- cargo test";
 

@@ -18,7 +18,8 @@ If it runs with other settings, the command fails.";
 const START_EXAMPLES: &str = "All options of `ekd --help` apply.
 
 Examples:
-  ekd start && eval \"$(ekd env)\"
+  ekd start
+  eval \"$(ekd env)\"
   ekd start --ephemeral --port 0 --seed dev.yaml";
 
 const STOP_ABOUT: &str = "Stop the background server
