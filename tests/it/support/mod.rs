@@ -21,6 +21,7 @@ pub(crate) mod grpc_stream;
 pub(crate) mod holding_proxy;
 pub(crate) mod host;
 pub(crate) mod in_memory;
+pub(crate) mod layout;
 pub(crate) mod linearizability;
 pub(crate) mod node;
 pub(crate) mod process;

@@ -21,4 +21,19 @@ eventually() {
 field() { ekd cluster status -w json | jq -r ".members[] | select(.name == \"$1\") | .$2"; }
 etcdctl() { "$BIN/etcdctl" "$@"; }
 
+# tests/it/support/layout.rs describes the layouts.
+metrics_url() { if [ "$LAYOUT" = production ]; then cat "cluster/$1.metrics-url"; else field "$1" endpoint; fi; }
+data_dir() { if [ "$LAYOUT" = production ]; then echo "cluster/$1/data"; else echo "cluster/$1"; fi; }
+wal_dir() { echo "cluster/$1/member/wal"; }
+has_http_listener() { [ "$LAYOUT" = production ] && [[ $("$BIN/etcd" --help 2>&1) = *--listen-client-http-urls* ]]; }
+
+# The flag that names the metrics listeners of the first members. The simple layout needs none.
+export METRICS=()
+if [ "$LAYOUT" = production ]; then
+    METRICS=("--metrics-urls=$(cat cluster/*.metrics-url | paste -sd,)")
+    # The common name of the client certificate is the user.
+    ekctl user add root --no-password >/dev/null
+    ekctl auth enable >/dev/null
+fi
+
 [ "$(ekd cluster status -w json | jq -r .leader)" = m0 ] || ekctl move-leader m0

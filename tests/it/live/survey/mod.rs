@@ -4,25 +4,34 @@
 
 use crate::support::etcd;
 use crate::support::fixtures::path_with_space;
+use crate::support::layout::Layout;
 use crate::support::process::free_ports;
 use crate::support::sandbox::{self, EKD, Outcome};
 
 /// Runs a script and its arguments, with the etcd and the etcdctl of `version`.
 #[track_caller]
 fn run(version: &str, flags: &[&str], script: &str) {
+    run_in(Layout::Simple, version, flags, script);
+}
+
+/// Like [`run`], in a chosen layout. `common.sh` has the helpers that fit both.
+#[track_caller]
+pub(super) fn run_in(layout: Layout, version: &str, flags: &[&str], script: &str) {
     let home = tempfile::tempdir().unwrap();
     let scripts = path_with_space("tests/it/live/survey");
     let mut command = sandbox::command(home.path(), EKD);
     command
         .env("TMPDIR", home.path())
         .env("SCRIPTS", scripts)
+        .env("LAYOUT", layout.name())
         .env("BIN", etcd::binary(version, "etcdctl").parent().unwrap())
         .args(["cluster", "--data-dir=cluster", "--etcd"])
-        .arg(etcd::binary(version, "etcd"))
+        .arg(layout.program(&etcd::binary(version, "etcd"), home.path()))
+        .args((layout == Layout::Production).then_some("--auto-mtls"))
         .args(flags)
         .args(["--", "bash", "-c", &format!(r#". "$SCRIPTS/common.sh"; . "$SCRIPTS"/{script}"#)]);
     let Outcome { stdout, stderr, code } = command.output().unwrap().into();
-    assert_eq!(code, 0, "{script} on {version} with {flags:?}:\n{stdout}{stderr}");
+    assert_eq!(code, 0, "{script} on {version} with {layout:?}, {flags:?}:\n{stdout}{stderr}");
 }
 
 const SECURE: [&str; 3] = ["--auto-mtls", "--auto-auth", "--bcrypt-cost=4"];
@@ -76,7 +85,9 @@ fn endpoint_that_lags_does_not_hide_the_leader() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE, and takes a minute"]
 fn manual_member_of_a_busy_cluster_can_stop() {
-    run(etcd::newest_version(), &[], "busy.sh");
+    for layout in Layout::BOTH {
+        run_in(layout, etcd::newest_version(), &[], "busy.sh");
+    }
     run(etcd::newest_version(), &SECURE, "busy.sh");
 }
 
@@ -125,4 +136,10 @@ fn manual_predicted_quorum_is_what_happens() {
             }
         }
     }
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn production_layout_has_its_own_listeners_wal_and_login() {
+    run_in(Layout::Production, etcd::newest_version(), &[], "layout.sh");
 }
