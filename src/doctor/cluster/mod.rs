@@ -17,6 +17,7 @@ mod checks;
 mod client_urls;
 mod compare;
 mod disk;
+mod downgrade;
 mod finding;
 mod for_repair;
 mod gateway;

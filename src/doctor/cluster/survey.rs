@@ -7,6 +7,7 @@ use futures_util::future::{join, join_all};
 
 use super::client_urls::{self, ClientUrls};
 use super::compare::{Comparison, compare};
+use super::downgrade::Downgrade;
 use super::gateway::{self, Gateway};
 use super::membership::without;
 use super::metrics;
@@ -67,6 +68,7 @@ pub(crate) struct Survey {
     pub(super) missing_entries: BTreeMap<u64, u64>,
     /// The release that the cluster is to be upgraded to.
     pub(super) upgrade: Option<EtcdVersion>,
+    pub(super) downgrade: Downgrade,
 }
 
 /// What is known about one member.
@@ -365,12 +367,14 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
         None => None,
     };
     let zombies = find_zombies(client, &members).await;
+    let downgrade = Downgrade::find(client, &members).await;
     let client_urls = client_urls::examine(client, &topology, &members).await;
     let comparison = compare(client, &members, options.compare_hashes).await;
     metrics::finish(client, &mut members, options.sample).await;
     Ok(Survey {
         leases,
         zombies,
+        downgrade,
         missing_entries,
         cluster_id: topology.cluster_id,
         client_urls,

@@ -36,13 +36,13 @@ pub(super) fn check(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
 fn versions(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
     let by_version =
         group(survey.reachable().map(|(member, state)| (&state.status.version, member)));
-    let mut findings = Vec::new();
+    let mut findings = Vec::from_iter(survey.downgrade.upgrade_obstacle(target));
     for (version, members) in &by_version {
         let Some(hint) = obstacle(version, target) else { continue };
         let message = format!("cannot go from {version} to {target} on {}", names(members));
         findings.push(Finding::new(Check::Upgrade, Severity::Error, message).hint(hint));
     }
-    if findings.is_empty() {
+    if findings.iter().all(|finding| finding.severity != Severity::Error) {
         let list: Vec<_> = by_version.iter().map(|(version, _)| version.as_str()).collect();
         let message = format!("the running versions allow {target}: {}", list.join(", "));
         findings.push(Finding::new(Check::Upgrade, Severity::Ok, message));

@@ -9,7 +9,7 @@ use crate::release::faults::{authorization_fix, later_fixes, production_warning}
 use crate::release::skipped_minor;
 use crate::schema::Version;
 
-/// Reports mixed versions, and releases with serious known faults.
+/// Reports a downgrade, mixed versions, and releases with serious known faults.
 pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     let groups = group_by_version(survey);
     let list = groups.iter().map(|(text, _)| *text).collect::<Vec<_>>().join(", ");
@@ -20,10 +20,10 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
         }
     }
 
-    let mut findings = Vec::new();
+    let mut findings = Vec::from_iter(survey.downgrade.warning());
     if let Some(skipped) = skipped_version(&releases) {
         findings.push(skipped);
-    } else if groups.len() > 1 {
+    } else if groups.len() > 1 && findings.is_empty() {
         let mut mixed =
             finding(Severity::Warning, format!("members run different versions: {list}"));
         // Members that disagree about the membership must be repaired before they are upgraded.

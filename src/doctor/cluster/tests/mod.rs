@@ -2,6 +2,7 @@
 
 mod causes;
 mod certificates;
+mod downgrade;
 mod metrics;
 mod reachability;
 pub(in crate::doctor) mod situation;

@@ -1,0 +1,38 @@
+//! The findings during a downgrade.
+
+use super::{Survey, cluster, diagnose, lines, problem_lines};
+use crate::doctor::cluster::downgrade::Downgrade;
+use crate::release::EtcdVersion;
+
+fn downgrading(versions: [&str; 3]) -> Survey {
+    let mut survey = cluster("aaa");
+    for (member, version) in survey.members.iter_mut().zip(versions) {
+        member.state.as_mut().unwrap().status.version = version.to_owned();
+    }
+    survey.downgrade = Downgrade::InProgress { target: Some(EtcdVersion::new(3, 5)) };
+    survey
+}
+
+#[test]
+fn mixed_versions_of_a_downgrade_are_not_an_unfinished_upgrade() {
+    for versions in [["3.6.14"; 3], ["3.6.14", "3.5.33", "3.6.14"]] {
+        let survey = downgrading(versions);
+        assert_eq!(problem_lines(&survey), "warning versions: a downgrade to 3.5 is in progress");
+        let repairs = diagnose(&survey).into_iter().filter(|it| it.check_name() == "versions");
+        let advice: String = repairs.map(|it| it.repair.unwrap().text(" ")).collect();
+        assert!(advice.contains("downgrade cancel") && !advice.contains("the upgrade"), "{advice}");
+    }
+}
+
+#[test]
+fn upgrade_is_not_allowed_during_a_downgrade() {
+    let mut survey = downgrading(["3.6.14"; 3]);
+    survey.upgrade = Some(EtcdVersion::new(3, 7));
+    let report = lines(&survey);
+    assert!(report.contains("error upgrade: cannot go to 3.7 while a downgrade"), "{report}");
+    assert!(!report.contains("allow 3.7"), "{report}");
+
+    survey.downgrade = Downgrade::Unknown("permission denied".to_owned());
+    let report = lines(&survey);
+    assert!(report.contains("skipped upgrade: cannot tell whether a downgrade"), "{report}");
+}
