@@ -27,6 +27,10 @@ const STALL: f64 = 1.024;
 const MIN_BUSY_SECONDS: f64 = 0.5;
 /// In a long sample, rarer delays than one in this many seconds are ignored.
 const RECURRENCE_SECONDS: f64 = 30.0;
+/// etcd sends a keepalive on each of its two streams to a peer at this interval, in seconds.
+const KEEPALIVE_INTERVAL: f64 = 5.0 / 3.0;
+/// The size of a keepalive in etcd 3.4. Later releases send less.
+const KEEPALIVE_BYTES: f64 = 30.0;
 
 const DISK_HINT: &str = "slow fsyncs delay writes and cause elections; give etcd a faster disk, or \
                          move other I/O off it";
@@ -70,8 +74,30 @@ pub(super) fn slowness(member: &Member) -> Option<String> {
     Some(format!("on {}, {slow} on average {}", member.name, sample.period()))
 }
 
+/// Returns whether the member sent a raft message during the sample.
+///
+/// The loop that syncs the WAL also sends the messages, so a member with a stuck disk does not even
+/// answer heartbeats. One that answers them and syncs nothing has received no entries.
+fn takes_part_in_raft(survey: &Survey, member: &Member, sample: Sample<'_>) -> bool {
+    let is_heard =
+        survey.samples().any(|(peer, it)| peer.id != member.id && it.has_heard(member.id));
+    // The messages may be lost on their way. The sender's counter includes the keepalives.
+    let keepalives = 2.0 * (sample.seconds / KEEPALIVE_INTERVAL).ceil() * KEEPALIVE_BYTES;
+    let has_sent_to = |peer: &Member| {
+        let id = format!("{:x}", peer.id);
+        sample.increase("etcd_network_peer_sent_bytes_total", &[("To", &id)]) as f64 > keepalives
+    };
+    is_heard || survey.members.iter().any(has_sent_to)
+}
+
 /// Returns whether writes made no progress. etcd records an fsync only when it ends.
-fn is_stuck(sample: Sample<'_>) -> bool {
+fn is_stuck(survey: &Survey, member: &Member, state: &State) -> bool {
+    let Some(sample) = member.sample() else { return false };
+    // A proposal that gets no reply stays pending until its timeout, also on an idle member. A
+    // linearizable read needs the loop that syncs the WAL, so it rules out a stuck disk.
+    if state.peers.read == Some(Ok(())) || takes_part_in_raft(survey, member, sample) {
+        return false;
+    }
     let stays_positive = |name| sample.values(name, &[]).iter().all(|value| *value > 0.0);
     sample.seconds >= STALL
         && stays_positive("etcd_server_has_leader")
@@ -94,6 +120,7 @@ fn is_hung(survey: &Survey, member: &Member, state: &State) -> bool {
     let is_deposed = survey.leader().is_some_and(|(term, _)| state.status.raft_term < term);
     matches!(state.peers.read, Some(Err(_)))
         && !has_synced(sample)
+        && !takes_part_in_raft(survey, member, sample)
         && (is_deposed || others().any(has_synced))
         && others().all(is_stable)
         && survey.members.iter().any(|peer| survey.is_active(peer) && sample.has_heard(peer.id))
@@ -166,8 +193,9 @@ fn hung_disks(survey: &Survey) -> Option<Finding> {
 
 /// This is only a warning, because the cause can be on another member.
 fn waiting_writes(survey: &Survey) -> Option<Finding> {
-    let names =
-        describe(survey, |member, _| is_stuck(member.sample()?).then(|| member.name.clone()))?;
+    let names = describe(survey, |member, state| {
+        is_stuck(survey, member, state).then(|| member.name.clone())
+    })?;
     let message =
         format!("writes are waiting on {names}, and no fsync ended there during the sample");
     let hint = "a disk is stuck there or on the leader, or the peers are unreachable";

@@ -20,6 +20,10 @@ pub(super) struct Counters {
     pub(super) peers: Vec<u64>,
     /// From each of `peers`.
     pub(super) received_bytes: u64,
+    /// The one of `peers` from which nothing arrives, or 0.
+    unheard: u64,
+    /// To m1.
+    sent_bytes: u64,
     pub(super) other_lines: &'static str,
 }
 
@@ -32,8 +36,9 @@ impl Counters {
             self.leaders_seen,
             self.other_lines
         );
+        page += &format!("etcd_network_peer_sent_bytes_total{{To=\"1\"}} {}\n", self.sent_bytes);
         for peer in &self.peers {
-            let bytes = self.received_bytes;
+            let bytes = if *peer == self.unheard { 0 } else { self.received_bytes };
             page += &format!("etcd_network_peer_received_bytes_total{{From=\"{peer}\"}} {bytes}\n");
             page += &format!("etcd_network_active_peers{{Local=\"0\",Remote=\"{peer}\"}} 1\n");
         }
@@ -66,6 +71,8 @@ pub(super) fn sampled(past: impl Fn(&mut Counters), present: Change) -> Metrics 
         leaders_seen: 1,
         peers: vec![1, 2, 3],
         received_bytes: 0,
+        unheard: 0,
+        sent_bytes: 0,
         other_lines: "",
     };
     past(&mut counters);
@@ -146,10 +153,8 @@ fn past_trouble_is_relative_to_the_uptime() {
             "warning peer-links: round trips are slow: 200 ms from m1 to m2 since the start",
         ),
         (|m| m.peers = vec![2], "warning peer-links: m1 has no peer connection to m3"),
-        (
-            |m| m.other_lines = "etcd_server_proposals_pending 3",
-            "warning fsync: writes are waiting on m1, and no fsync ended there during the sample",
-        ),
+        // The member is idle, and serves reads.
+        (|m| m.other_lines = "etcd_server_proposals_pending 3", ""),
     ];
     for (past, expected) in cases {
         assert_eq!(problem_lines(&with_leader(past, |_| {})), expected);
@@ -191,10 +196,35 @@ fn ok_says_what_was_measured() {
     assert!(restarted.contains("reads during the sample (not checked: m1)"), "{restarted}");
 }
 
+/// Returns a cluster that goes on while m3 serves no read and syncs nothing. No message of m3 arrives.
+fn with_silent_follower() -> Survey {
+    let mut survey = cluster("aaa");
+    survey.members[0].metrics = Some(sampled(|m| m.unheard = 3, |m| m.fsyncs.push(0.001)));
+    survey.members[1].metrics = Some(sampled(|m| m.unheard = 3, |_| {}));
+    survey.members[2].state.as_mut().unwrap().peers.read = Some(Err("timeout".into()));
+    survey
+}
+
+#[test]
+fn member_that_answers_heartbeats_has_no_stuck_disk() {
+    let blames_disk = |survey: &Survey| problem_lines(survey).contains("fsync");
+    let mut survey = with_silent_follower();
+    let pending: Change = |m| m.other_lines = "etcd_server_proposals_pending 3";
+    survey.members[2].metrics = Some(sampled(pending, |m| m.sent_bytes = 120));
+    assert!(problem_lines(&survey).contains("the disk of m3 may be stuck"), "only keepalives");
+    assert!(problem_lines(&survey).contains("writes are waiting on m3"));
+
+    survey.members[2].metrics = Some(sampled(pending, |m| m.sent_bytes = 900));
+    assert!(!blames_disk(&survey), "its answers are lost");
+
+    survey.members[2].metrics = Some(sampled(pending, |_| {}));
+    survey.members[0].metrics = Some(sampled(|_| {}, |m| m.fsyncs.push(0.001)));
+    assert!(!blames_disk(&survey), "the leader hears it");
+}
+
 #[test]
 fn hung_disk_is_fixed_before_the_reads_that_it_blocks() {
-    let mut survey = with_leader(|_| {}, |m| m.fsyncs.push(0.001));
-    survey.members[2].state.as_mut().unwrap().peers.read = Some(Err("timeout".into()));
+    let mut survey = with_silent_follower();
     let first = |survey: &Survey| most_urgent(&diagnose(survey)).unwrap().message.clone();
     assert!(first(&survey).starts_with("the disk of m3 may be stuck"));
     survey.members[2].metrics = Some(sampled(|_| {}, |m| m.received_bytes = 0));
