@@ -10,6 +10,8 @@ check_served() {
 
 # The doctor warns about the first certificates, because they expire within 30 days.
 create_cluster "$NEW_ETCD" 's/-days 365/-days 20/'
+# Python 3.13 verifies this strictly. OpenSSL 4 adds no key identifiers unless it is asked to.
+openssl verify -x509_strict -CAfile ca.crt m1/server.crt m1/peer.crt root.crt
 start_writer
 
 sed -i 's/-days 20/-days 365/' issue.sh
