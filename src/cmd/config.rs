@@ -1,15 +1,12 @@
 //! Reads environment variables and user files.
-//!
-//! As in etcd, `<PREFIX>_<FLAG>` sets an inherited flag that is not on the command line.
 
 pub(super) mod connection;
 pub(super) mod contexts;
+pub(super) mod flag;
 pub(super) mod local_server;
+pub(super) mod variables;
 
 use std::ffi::{OsStr, OsString};
-use std::os::unix::ffi::OsStrExt;
-
-use super::parser::Inherited;
 
 /// The prefix of the variables of `ekctl`.
 pub(super) const PREFIX: &str = "ETCDCTL";
@@ -17,63 +14,6 @@ pub(super) const PREFIX: &str = "ETCDCTL";
 /// Returns the variable of a global flag of `ekctl`.
 pub(super) fn variable_of(flag: &str) -> String {
     format!("{PREFIX}_{}", flag.to_uppercase().replace('-', "_"))
-}
-
-/// An environment variable that could not be applied.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum VariableIssue {
-    /// The same flag is also on the command line.
-    Shadowed { variable: String, flag: String },
-    /// The value is invalid for the flag.
-    Unreadable { variable: String, reason: String },
-    /// The name matches no inherited flag, or the value is empty. Holds `NAME=VALUE`.
-    Unrecognized(String),
-}
-
-/// Sets the flags of `inherited` from the environment. Returns the invalid values first, and then
-/// the other issues in the order of the environment.
-pub(super) fn apply(prefix: &str, inherited: &mut Inherited, known: &[&str]) -> Vec<VariableIssue> {
-    apply_from(prefix, inherited, known, std::env::vars_os())
-}
-
-fn apply_from(
-    prefix: &str,
-    inherited: &mut Inherited,
-    known: &[&str],
-    environment: impl Iterator<Item = (OsString, OsString)>,
-) -> Vec<VariableIssue> {
-    let start = format!("{prefix}_");
-    let ours: Vec<(OsString, OsString)> =
-        environment.filter(|(name, _)| name.as_bytes().starts_with(start.as_bytes())).collect();
-    let flags: Vec<(String, String)> = inherited
-        .names()
-        .map(|flag| (flag.to_owned(), start.clone() + &flag.to_uppercase().replace('-', "_")))
-        .collect();
-    let mut issues = Vec::new();
-    let given: Vec<bool> = flags.iter().map(|(flag, _)| inherited.is_given(flag)).collect();
-    for ((flag, variable), given) in flags.iter().zip(&given) {
-        let value = ours.iter().find(|(name, _)| name == OsStr::new(variable));
-        if let Some((_, value)) = value.filter(|(_, value)| !given && !value.is_empty())
-            && let Err(reason) = inherited.set(flag, value.as_bytes())
-        {
-            issues.push(VariableIssue::Unreadable { variable: variable.clone(), reason });
-        }
-    }
-    for (name, value) in &ours {
-        let flag = flags.iter().zip(&given).find(|((_, variable), _)| name == OsStr::new(variable));
-        match flag {
-            Some(((flag, variable), true)) => issues
-                .push(VariableIssue::Shadowed { variable: variable.clone(), flag: flag.clone() }),
-            Some(_) if !value.is_empty() => {}
-            _ if known.iter().any(|known| name == OsStr::new(known)) && !value.is_empty() => {}
-            _ => issues.push(VariableIssue::Unrecognized(format!(
-                "{}={}",
-                name.to_string_lossy(),
-                value.to_string_lossy()
-            ))),
-        }
-    }
-    issues
 }
 
 /// Returns whether a variable is set, even to an empty value.

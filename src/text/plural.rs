@@ -1,5 +1,7 @@
 //! Counts and lists in messages.
 
+use std::borrow::Borrow;
+
 /// Formats a number and a noun with a regular plural: `1 key`, `2 keys`, `2 entries`.
 pub(crate) fn count(number: u64, noun: &str) -> String {
     match noun.strip_suffix('y') {
@@ -10,9 +12,11 @@ pub(crate) fn count(number: u64, noun: &str) -> String {
 }
 
 /// Joins words as a sentence does: `a`, `a and b`, `a, b and c`.
-pub(crate) fn and_list(words: &[String]) -> String {
+pub(crate) fn and_list(words: &[impl Borrow<str>]) -> String {
     match words {
-        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
+        [first @ .., last] if !first.is_empty() => {
+            format!("{} and {}", first.join(", "), last.borrow())
+        }
         _ => words.concat(),
     }
 }

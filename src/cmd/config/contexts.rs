@@ -23,6 +23,7 @@ use std::time::{Duration, Instant};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use super::flag::Flag;
 use crate::client::remove_logins;
 use crate::cmd::output::yaml;
 use crate::diagnostic::Diagnostic;
@@ -30,10 +31,6 @@ use crate::excerpt::Url;
 use crate::maintain::AtomicFile;
 use crate::password;
 use crate::pb::redact::debug_only;
-
-/// The flags that decide which cluster a command reaches.
-pub(crate) const CLUSTER_FLAGS: [&str; 5] =
-    ["endpoints", "discovery-srv", "container", "pod", "kube-context"];
 
 const MAX_FILE_SIZE: u64 = 1 << 20;
 const MASK: &str = "***";
@@ -53,10 +50,10 @@ pub(crate) enum ContextError {
     Locked { file: PathBuf, holder: String },
     #[error("there is no context {name:?} in {}", file.display())]
     NoSuch { name: String, file: PathBuf, names: Vec<String> },
-    #[error("context {context:?}: invalid {flag}: {reason}")]
-    BadValue { context: String, flag: String, reason: String },
-    #[error("--context {context} and --{flag} name different clusters")]
-    ClusterConflict { context: String, flag: &'static str },
+    #[error("context {context:?}: invalid {}: {reason}", flag.name())]
+    BadValue { context: String, flag: Flag, reason: String },
+    #[error("--context {context} and {flag} name different clusters")]
+    ClusterConflict { context: String, flag: Flag },
     #[error("context {context:?}: cannot read the password: {reason}")]
     Password { context: String, reason: String },
 }
@@ -288,21 +285,46 @@ impl ClusterContext {
         !self.endpoints.is_empty() || self.discovery_srv.is_some() || self.workload().is_some()
     }
 
+    pub(super) fn is_read_only(&self) -> bool {
+        self.read_only == Some(true)
+    }
+
+    /// Returns whether an endpoint without a scheme uses TLS.
+    pub(super) fn has_tls(&self) -> bool {
+        self.cacert.is_some()
+            || self.cert.is_some()
+            || self.insecure_skip_tls_verify == Some(true)
+            || self.insecure_transport == Some(false)
+    }
+
+    /// Returns whether the context has a setting that `flag` would replace.
+    pub(super) fn saves(&self, flag: Flag) -> bool {
+        match flag {
+            Flag::User | Flag::AuthJwtToken => self.user.is_some() || self.auth_jwt_token.is_some(),
+            Flag::Password | Flag::PasswordFile => {
+                self.password.is_some()
+                    || self.password_file.is_some()
+                    || self.password_command.is_some()
+            }
+            _ => self.settings().contains_key(flag.name()),
+        }
+    }
+
     /// Describes the saved container or Pod.
     pub(crate) fn workload(&self) -> Option<String> {
         let container = self.container.as_ref().map(|name| format!("container {name}"));
         container.or_else(|| self.pod.as_ref().map(|name| format!("pod {name}")))
     }
 
-    /// Returns whether `value` of one of the [`CLUSTER_FLAGS`] repeats a saved one.
-    pub(super) fn has_target(&self, flag: &str, value: &String) -> bool {
+    /// Returns whether `value` of one of the [`Flag::SELECTORS`] repeats a saved one.
+    pub(super) fn has_target(&self, flag: Flag, value: &String) -> bool {
         match flag {
-            "endpoints" => {
+            Flag::Endpoints => {
                 Url::new(value).is_among(&Vec::from_iter(self.endpoints.iter().map(Url::new)))
             }
-            "container" => self.container.as_ref() == Some(value),
-            "pod" => self.pod.as_ref() == Some(value),
-            "kube-context" => self.kube_context.as_ref() == Some(value),
+            Flag::Container => self.container.as_ref() == Some(value),
+            Flag::Pod => self.pod.as_ref() == Some(value),
+            Flag::KubeContext => self.kube_context.as_ref() == Some(value),
             _ => false,
         }
     }
@@ -334,12 +356,8 @@ impl ClusterContext {
         settings
     }
 
-    /// Returns the name and the text of each flag that the context sets, apart from the password.
-    pub(super) fn flag_values(&self) -> Vec<(String, String)> {
-        let mut settings = self.settings();
-        let has_flag =
-            |key: &str| !["read-only", "engine", "api-server", "deployment"].contains(&key);
-        settings.retain(|key, _| !key.starts_with("password") && has_flag(key));
+    /// Returns the text of each flag that the context sets, apart from the password.
+    pub(super) fn flag_values(&self) -> Vec<(Flag, String)> {
         let text = |value| match value {
             Value::String(text) => text,
             Value::Array(items) => {
@@ -347,7 +365,9 @@ impl ClusterContext {
             }
             other => other.to_string(),
         };
-        settings.into_iter().map(|(flag, value)| (flag, text(value))).collect()
+        let settings = self.settings().into_iter();
+        let flags = settings.filter_map(|(key, value)| Some((Flag::named(&key)?, text(value))));
+        flags.filter(|(flag, _)| !matches!(flag, Flag::Password | Flag::PasswordFile)).collect()
     }
 
     /// Returns the password from the context's configured source, or `None` if there is no source.

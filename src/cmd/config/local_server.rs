@@ -15,12 +15,13 @@ use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
 use super::PREFIX;
+use super::flag::Flag;
 use crate::client::Endpoint;
 use crate::client::members::same_address;
 use crate::sha256::Sha256;
 
 pub(crate) const MARKER: &str = "EKD_CREDENTIALS";
-pub(crate) const ENDPOINTS: &str = "ETCDCTL_ENDPOINTS";
+pub(crate) const ENDPOINTS: &str = Flag::Endpoints.variable();
 const INHERITED: &str = ":inherited";
 const OWN_ENDPOINT: &str = "EKD_ENDPOINT";
 
@@ -28,11 +29,11 @@ const OWN_ENDPOINT: &str = "EKD_ENDPOINT";
 pub(crate) const ENDPOINT_VARIABLES: [&str; 4] =
     [ENDPOINTS, "ETCD_ENDPOINTS", "ETCD_ENDPOINT", OWN_ENDPOINT];
 
-pub(crate) const USER: &str = "ETCDCTL_USER";
-pub(crate) const KEY: &str = "ETCDCTL_KEY";
+pub(crate) const USER: &str = Flag::User.variable();
+pub(crate) const KEY: &str = Flag::Key.variable();
 
 /// The variables that give a client the CA, its certificate and its key.
-pub(crate) const TLS_VARIABLES: [&str; 3] = ["ETCDCTL_CACERT", "ETCDCTL_CERT", KEY];
+pub(crate) const TLS_VARIABLES: [&str; 3] = [Flag::Cacert.variable(), Flag::Cert.variable(), KEY];
 
 /// The variables in which `ekd` passes credentials.
 pub(crate) const CREDENTIAL_VARIABLES: [&str; 4] = [TLS_VARIABLES[0], TLS_VARIABLES[1], KEY, USER];

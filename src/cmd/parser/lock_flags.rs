@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::path::Path;
 
 use super::pflag::{Flags, Parsed};
-use crate::cmd::config::contexts::CLUSTER_FLAGS;
+use crate::cmd::config::flag::Flag;
 use crate::cmd::output::single_line;
 use crate::diagnostic::Diagnostic;
 use crate::excerpt::Url;
@@ -80,7 +80,9 @@ fn find_taken(words: &[OsString], flags: &Flags<'_>) -> Option<(usize, Vec<Taken
 }
 
 fn selects_cluster(flag: &str) -> bool {
-    CLUSTER_FLAGS.contains(&flag) || ["context", "discovery-srv-name"].contains(&flag)
+    Flag::named(flag).is_some_and(|flag| {
+        Flag::SELECTORS.contains(&flag) || matches!(flag, Flag::Context | Flag::DiscoverySrvName)
+    })
 }
 
 /// Quotes words for a shell, without their passwords and tokens.

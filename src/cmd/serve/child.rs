@@ -15,6 +15,7 @@ use super::credentials::Credentials;
 use super::error::Error;
 use super::file_limit;
 use super::signals::Event;
+use crate::cmd::config::flag::Flag;
 use crate::cmd::config::local_server::{ENDPOINT_VARIABLES, MARKER, marker_after};
 use crate::local_cluster::reset_inherited_state;
 use crate::server_config::own_variables;
@@ -24,14 +25,14 @@ pub(super) const ADDRESS_VARIABLES: [&str; 2] = ["EKD_HOST", "EKD_PORT"];
 /// Changes to an environment. A variable without a value is removed.
 pub(super) type Changes = BTreeMap<&'static str, Option<OsString>>;
 
-/// Inherited variables that would send a client to other servers than those in its endpoints.
-const REDIRECTING_VARIABLES: [&str; 6] = [
-    "ETCDCTL_CONTAINER",
-    "ETCDCTL_DISCOVERY_SRV",
-    "ETCDCTL_DISCOVERY_SRV_NAME",
-    "ETCDCTL_KUBE_CONTEXT",
-    "ETCDCTL_MEMBER",
-    "ETCDCTL_POD",
+/// The flags whose variables would send a client to other servers than those in its endpoints.
+const REDIRECTING_FLAGS: [Flag; 6] = [
+    Flag::Container,
+    Flag::DiscoverySrv,
+    Flag::DiscoverySrvName,
+    Flag::KubeContext,
+    Flag::Member,
+    Flag::Pod,
 ];
 
 /// How long the command has between SIGTERM and SIGKILL after the server fails.
@@ -50,7 +51,7 @@ pub(super) fn variables(endpoints: &[&str], credentials: &Credentials) -> Change
         None => [None, None],
     };
     changes.extend(ADDRESS_VARIABLES.into_iter().zip(address));
-    changes.extend(REDIRECTING_VARIABLES.map(|name| (name, None)));
+    changes.extend(REDIRECTING_FLAGS.map(|flag| (flag.variable(), None)));
     changes
 }
 

@@ -4,12 +4,11 @@ use std::path::{Path, PathBuf};
 
 use super::child::Changes;
 use super::settings::Settings;
+use crate::cmd::config::flag::Flag;
 use crate::cmd::config::local_server::{self, KEY, MARKER, TLS_VARIABLES, USER};
 use crate::server::PASSWORD_FILE;
 use crate::text::shell::{quote, quote_path};
 use crate::tls::MutualTlsFiles;
-
-pub(super) const SERVER_NAME_VARIABLE: &str = "ETCDCTL_TLS_SERVER_NAME";
 
 #[derive(Default)]
 pub(super) struct Credentials {
@@ -59,18 +58,18 @@ impl Credentials {
     pub(super) fn variables(&self) -> Changes {
         let mut removed = Vec::new();
         if !self.files.is_empty() {
-            removed.push(SERVER_NAME_VARIABLE);
+            removed.push(Flag::TlsServerName.variable());
             if !self.requires_certificate {
                 removed.extend(TLS_VARIABLES);
             }
         }
         if self.root_password.is_some() || self.has_client_key() {
             // A token takes precedence over a password and over a certificate.
-            removed.push("ETCDCTL_AUTH_JWT_TOKEN");
+            removed.push(Flag::AuthJwtToken.variable());
         }
         if self.root_password.is_some() {
             // With an inherited password, clients would read all of ETCDCTL_USER as the name.
-            removed.extend(["ETCDCTL_PASSWORD", "ETCDCTL_PASSWORD_FILE"]);
+            removed.extend([Flag::Password, Flag::PasswordFile].map(Flag::variable));
         }
         let mut changes = Changes::from_iter(removed.into_iter().map(|name| (name, None)));
         changes.extend(self.files.iter().map(|(name, path)| (*name, Some(path.into()))));
@@ -101,7 +100,7 @@ impl Credentials {
     /// Like [`Self::exports`], but always sets at least the endpoints.
     pub(super) fn all_exports(&self, endpoint: &str) -> String {
         let export = |name, path: &Path| format!("export {name}={}\n", quote_path(path));
-        let mut text = export("ETCDCTL_ENDPOINTS", Path::new(endpoint));
+        let mut text = export(Flag::Endpoints.variable(), Path::new(endpoint));
         text.extend(self.files.iter().map(|(name, path)| export(name, path)));
         if self.has_saved_password() {
             let file = quote_path(&self.password_file);

@@ -1,11 +1,13 @@
 //! Chooses the source of the password, and reads it once the connection is resolved.
 
-use std::ffi::OsString;
 use std::path::PathBuf;
 
-use super::{Setting, remove};
+use super::Setting;
+use super::inputs::Inputs;
+use super::layer::Layer;
 use crate::cmd::Error;
 use crate::cmd::config::contexts::ClusterContext;
+use crate::cmd::config::flag::Flag;
 use crate::cmd::parser::Inherited;
 use crate::password;
 
@@ -29,42 +31,40 @@ impl PendingPassword {
                 context.password(&name).map_err(Error::usage)?
             }
         };
-        password.map_or(Ok(()), |it| flags.set("password", it.as_bytes())).map_err(Error::usage)
+        let Some(password) = password else { return Ok(()) };
+        flags.set(Flag::Password.name(), password.as_bytes()).map_err(Error::usage)
     }
 }
 
-/// Decides between `--password-file` and a password, and removes the loser from `flags`.
+/// Decides between `--password-file` and a password, and drops the variable that loses.
 pub(super) fn choose_file(
-    flags: &mut Inherited,
-    line: &Inherited,
+    inputs: &mut Inputs,
     notes: &mut Vec<String>,
 ) -> Result<Option<PendingPassword>, Error> {
-    let Some(file) = value(flags, "password-file").map(PathBuf::from) else { return Ok(None) };
-    if line.is_given("password-file") && has_password(line) {
+    let merged = inputs.merged();
+    let Some(file) = merged.value(Flag::PasswordFile).map(PathBuf::from) else { return Ok(None) };
+    let is_typed = inputs.line.has(Flag::PasswordFile);
+    if is_typed && has_password(&inputs.line) {
         return Err(Error::usage("use either a password or --password-file, not both"));
     }
-    if !line.is_given("password-file") && has_password(flags) {
+    if !is_typed && has_password(&merged) {
         notes.push("ignoring ETCDCTL_PASSWORD_FILE, because a password is set".to_owned());
-        remove(flags, "password-file");
+        inputs.variables.remove(Flag::PasswordFile);
         return Ok(None);
     }
     // The flag also overrides the password in `ETCDCTL_USER=NAME:PASSWORD`.
-    if let Some(name) = user_before_password(flags).filter(|_| !flags.is_given("password")) {
-        remove(flags, "user");
-        flags.set("user", name.as_bytes()).map_err(Error::usage)?;
+    if !inputs.variables.remove(Flag::Password)
+        && let Some(name) = user_before_password(&merged)
+    {
+        inputs.variables.replace(Flag::User, name);
     }
-    remove(flags, "password");
     Ok(Some(PendingPassword::File(file)))
 }
 
-fn has_password(flags: &Inherited) -> bool {
-    flags.is_given("password") || user_before_password(flags).is_some()
+fn has_password(flags: &Layer) -> bool {
+    flags.has(Flag::Password) || user_before_password(flags).is_some()
 }
 
-fn user_before_password(flags: &Inherited) -> Option<String> {
-    Some(value(flags, "user")?.to_str()?.split_once(':')?.0.to_owned())
-}
-
-fn value<'a>(flags: &'a Inherited, name: &str) -> Option<&'a OsString> {
-    flags.given.iter().find(|given| given.name == name)?.values.first()
+fn user_before_password(flags: &Layer) -> Option<&str> {
+    Some(flags.value(Flag::User)?.to_str()?.split_once(':')?.0)
 }

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::cmd::config::contexts::CLUSTER_FLAGS;
-use crate::cmd::config::variable_of;
+use crate::cmd::config::flag::Flag;
 use crate::cmd::output::single_line;
 use crate::text::and_list;
 
@@ -16,18 +15,11 @@ pub(crate) enum Setting {
 }
 
 impl Setting {
-    pub(super) fn flags(self) -> &'static [&'static str] {
+    fn flags(self) -> &'static [Flag] {
         match self {
-            Self::Endpoints => &CLUSTER_FLAGS,
-            Self::Login => &["user", "password", "password-file", "auth-jwt-token"],
-            Self::Tls => &[
-                "cacert",
-                "cert",
-                "key",
-                "tls-server-name",
-                "insecure-skip-tls-verify",
-                "insecure-transport",
-            ],
+            Self::Endpoints => &Flag::SELECTORS,
+            Self::Login => &Flag::LOGIN,
+            Self::Tls => &Flag::TLS,
         }
     }
 }
@@ -43,21 +35,18 @@ pub(super) enum Source {
 
 /// The source of each flag that has a value.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Sources(pub(super) BTreeMap<String, Source>);
+pub(crate) struct Sources(pub(super) BTreeMap<Flag, Source>);
 
 impl Sources {
-    /// Returns the variables that supply a login or a TLS setting.
-    pub(super) fn credential_variables(&self) -> Vec<String> {
-        let flags = [Setting::Login, Setting::Tls].into_iter().flat_map(Setting::flags);
-        flags.filter(|flag| self.is_variable(flag)).map(|flag| variable_of(flag)).collect()
-    }
-
-    pub(super) fn is_variable(&self, flag: &str) -> bool {
-        matches!(self.0.get(flag), Some(Source::Variable | Source::LocalServer))
+    /// Returns the login and TLS flags that a variable supplies.
+    pub(super) fn credentials_in_variables(&self) -> impl Iterator<Item = Flag> {
+        let is_variable =
+            |flag: &Flag| matches!(self.0.get(flag), Some(Source::Variable | Source::LocalServer));
+        Flag::LOGIN.into_iter().chain(Flag::TLS).filter(is_variable)
     }
 
     pub(crate) fn without(mut self, setting: Setting) -> Self {
-        self.0.retain(|flag, _| !setting.flags().contains(&flag.as_str()));
+        self.0.retain(|flag, _| !setting.flags().contains(flag));
         self
     }
 
@@ -65,11 +54,11 @@ impl Sources {
     pub(crate) fn describe(&self, setting: Setting) -> Option<String> {
         let flags = match setting {
             // A token replaces the user and the password.
-            Setting::Login if self.0.contains_key("auth-jwt-token") => &["auth-jwt-token"],
+            Setting::Login if self.0.contains_key(&Flag::AuthJwtToken) => &[Flag::AuthJwtToken],
             _ => setting.flags(),
         };
         let sources =
-            Vec::from_iter(flags.iter().filter_map(|flag| Some((flag, self.0.get(*flag)?))));
+            Vec::from_iter(flags.iter().filter_map(|flag| Some((flag, self.0.get(flag)?))));
         if sources.iter().all(|(_, source)| **source == Source::Flag) {
             return None;
         }
@@ -77,8 +66,8 @@ impl Sources {
         let mut names = Vec::new();
         for (flag, source) in sources {
             let name = match source {
-                Source::Flag => format!("--{flag}"),
-                Source::Variable | Source::LocalServer => variable_of(flag),
+                Source::Flag => flag.to_string(),
+                Source::Variable | Source::LocalServer => flag.variable().to_owned(),
                 Source::Context(name) => format!("context {}", single_line(name)),
             };
             if !names.contains(&name) {

@@ -9,8 +9,8 @@ use std::ffi::OsString;
 
 use super::*;
 use crate::cmd::config::contexts::Contexts;
-use crate::cmd::config::local_server::{MARKER, marker};
-use crate::cmd::config::{PREFIX, apply_from};
+use crate::cmd::config::local_server::{LocalServer, MARKER, marker};
+use crate::cmd::config::variable_of;
 use crate::cmd::ctl::{Ctl, STYLE};
 use crate::cmd::{Mode, parser};
 
@@ -87,23 +87,23 @@ impl Scene {
         let own = marker(EKD, |_| Some("ekd".into())).unwrap();
         variables.insert(MARKER.to_owned(), own.into());
         let local = LocalServer::from_variables(|name| variables.get(name).cloned());
-        let mut flags = self.line.clone();
-        apply_from(PREFIX, &mut flags, &[], variables.into_iter().map(|(k, v)| (k.into(), v)));
+        let variables = Vec::from_iter(variables.into_iter().map(|(k, v)| (k.into(), v)));
         let saved = SavedContexts { file: "config.yaml".into(), contexts: self.contexts.clone() };
-        resolve(&self.line, flags, &local, Ok(saved))
+        resolve(&self.line, Variables::parse(&self.line, &[], &variables, local), Ok(saved))
     }
 }
 
 /// Returns the recorded source of `flag`, after checking that the value is from there.
 fn source(connection: &Connection, flag: &str) -> String {
-    let label = match connection.sources.0.get(flag) {
+    let label = match connection.sources.0.get(&Flag::named(flag).unwrap()) {
         None => "-",
         Some(Source::Flag) => "flag",
         Some(Source::Variable) => "var",
         Some(Source::LocalServer) => "ekd",
         Some(Source::Context(name)) => name,
     };
-    let found = values(&connection.flags, flag);
+    let found =
+        Layer::new(&connection.flags.given, |_| Source::Flag).texts(Flag::named(flag).unwrap());
     let is_local_context = found == [EKD] && connection.context.as_deref() == Some(label);
     let expected = Vec::from_iter((label != "-").then(|| value(flag, label)));
     assert!(found == expected || is_local_context, "--{flag} is {found:?}, from {label}");

@@ -13,10 +13,11 @@ use super::{Behavior, Reach, Session, Setup, empty_target};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
+use crate::cmd::config::PREFIX;
 use crate::cmd::config::connection::{self, Connection, Setting, Sources};
 use crate::cmd::config::contexts::{ClusterContext, SavedContexts};
-use crate::cmd::config::local_server::LocalServer;
-use crate::cmd::config::{self, PREFIX, VariableIssue};
+use crate::cmd::config::flag::Flag;
+use crate::cmd::config::variables::{VariableIssue, Variables};
 use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
@@ -207,8 +208,7 @@ impl Context {
     /// Like `configure`, but does not warn about the variables in `known`.
     pub(crate) fn configure_knowing(&mut self, known: &[&str]) -> Result<Setup, Error> {
         self.report_surplus();
-        let Connection { flags: inherited, context, read_only, guarded_container, origin, .. } =
-            self.resolve(known)?;
+        let Connection { flags: inherited, context, guard, origin, .. } = self.resolve(known)?;
         let globals = if inherited.given == self.inherited.given {
             self.globals.clone().without_empty()
         } else {
@@ -250,7 +250,7 @@ impl Context {
             tls,
             identity,
             pin,
-            read_only: read_only.map(|name| format!("context {name}")),
+            read_only: guard.read_only.map(|name| format!("context {name}")),
             read_only_hint: None,
             on_change: None,
             routes: Routes::default(),
@@ -262,7 +262,7 @@ impl Context {
         if let Some(selector) = setup.globals.selector()? {
             setup.reach_workload(&selector, &origin, self.reach)?;
             if let Some((context, _)) =
-                guarded_container.filter(|(_, name)| setup.reaches_container(name))
+                guard.container.filter(|(_, name)| setup.reaches_container(name))
             {
                 setup.read_only = Some(format!("context {context}"));
             }
@@ -281,17 +281,19 @@ impl Context {
 
     /// Merges the variables and the saved context into the flags, and reads the password.
     fn resolve(&mut self, known: &[&str]) -> Result<Connection, Error> {
-        let mut flags = self.inherited.clone();
-        if self.reads_variables {
-            for issue in config::apply(PREFIX, &mut flags, known) {
-                self.report_variable(&issue)?;
-            }
+        let variables = match self.reads_variables {
+            true => Variables::read(&self.inherited, known),
+            false => Variables::default(),
+        };
+        for issue in &variables.issues {
+            self.report_variable(issue)?;
         }
         if !self.behavior.uses_saved_settings {
+            let flags = variables.added_to(&self.inherited);
             return Ok(Connection { flags, ..Connection::default() });
         }
-        let (local, saved) = (LocalServer::from_environment(), SavedContexts::load());
-        let mut connection = connection::resolve(&self.inherited, flags, &local, saved)?;
+        let mut connection =
+            connection::resolve(&self.inherited, variables, SavedContexts::load())?;
         for note in &connection.notes {
             write_note(note);
         }
@@ -362,16 +364,16 @@ impl Context {
     }
 
     fn tls(&self, globals: &Globals) -> Result<Tls, Error> {
-        let file = |flag: &str, value: &Option<OsString>| match value {
+        let file = |flag: Flag, value: &Option<OsString>| match value {
             Some(value) if value.is_empty() => {
-                Err(Error::usage(format!("empty string is passed to --{flag} option")))
+                Err(Error::usage(format!("empty string is passed to {flag} option")))
             }
             value => Ok(value.clone().map(PathBuf::from)),
         };
-        let ca = file("cacert", &globals.cacert)?;
+        let ca = file(Flag::Cacert, &globals.cacert)?;
         Ok(Tls {
-            cert: file("cert", &globals.cert)?,
-            key: file("key", &globals.key)?,
+            cert: file(Flag::Cert, &globals.cert)?,
+            key: file(Flag::Key, &globals.key)?,
             ca_may_be_empty: ca.is_some() && self.behavior.validates_as_clientv3,
             ca,
             server_name: globals.tls_server_name.clone().filter(|name| !name.is_empty()),
@@ -383,7 +385,7 @@ impl Context {
     /// Rejects a `--key` that was probably meant to select a key. A plaintext endpoint would ignore
     /// it, and the command would then apply to all keys.
     fn reject_lone_key(&self, tls: &Tls) -> Result<(), Error> {
-        let is_lone = self.inherited.is_given("key") && !self.inherited.is_given("cert");
+        let is_lone = self.inherited.has(Flag::Key) && !self.inherited.has(Flag::Cert);
         if !is_lone || self.behavior.validates_as_clientv3 {
             return Ok(());
         }
@@ -406,7 +408,7 @@ impl Context {
             return Ok(Identity::Token(globals.auth_jwt_token.clone()));
         }
         if globals.user.is_empty() {
-            if self.inherited.is_given("password-file") {
+            if self.inherited.has(Flag::PasswordFile) {
                 return Err(Error::usage("--password-file requires --user"));
             }
             return Ok(Identity::None);

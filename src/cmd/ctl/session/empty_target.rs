@@ -6,15 +6,16 @@ use std::sync::{Arc, Once};
 
 use super::Setup;
 use crate::client::ChangeHook;
+use crate::cmd::config::flag::Flag;
 use crate::cmd::config::local_server::ENDPOINTS;
 use crate::cmd::config::{self, connection};
 use crate::cmd::output::{single_line, warn, write_note};
 use crate::cmd::parser::Inherited;
 
-const CONTEXT: &str = "ETCDCTL_CONTEXT";
-/// The variables that replace the current context if they have a value.
-const TARGETS: [&str; 5] =
-    [ENDPOINTS, CONTEXT, "ETCDCTL_DISCOVERY_SRV", "ETCDCTL_CONTAINER", "ETCDCTL_POD"];
+const CONTEXT: &str = Flag::Context.variable();
+/// The flags whose variables replace the current context if they have a value.
+const TARGETS: [Flag; 5] =
+    [Flag::Endpoints, Flag::Context, Flag::DiscoverySrv, Flag::Container, Flag::Pod];
 
 fn is_empty(variable: &str) -> bool {
     config::is_set(variable) && config::variable(variable).is_none()
@@ -23,10 +24,13 @@ fn is_empty(variable: &str) -> bool {
 /// Refuses or announces changes through the applied `context`. `line` has the typed flags.
 pub(super) fn guard(setup: &mut Setup, context: &str, line: &Inherited) {
     let context = single_line(context);
-    let (empty, is_named) = match connection::values(line, "context").pop().as_deref() {
+    let (empty, is_named) = match connection::context_value(line).as_deref() {
         Some("") => (Some("--context"), false),
         Some(_) => return,
-        None => (TARGETS.into_iter().find(|it| is_empty(it)), config::variable(CONTEXT).is_some()),
+        None => {
+            let empty = TARGETS.map(Flag::variable).into_iter().find(|it| is_empty(it));
+            (empty, config::variable(CONTEXT).is_some())
+        }
     };
     if is_empty(ENDPOINTS) && !is_named {
         warn(format_args!("{ENDPOINTS} is empty; reads go to the current context {context}"));

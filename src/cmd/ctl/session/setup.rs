@@ -13,7 +13,7 @@ use crate::client::choice::ClusterPin;
 use crate::client::{self, ChangeHook, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
 use crate::cmd::compat::go_error;
 use crate::cmd::config::connection::{Setting, Sources};
-use crate::cmd::config::contexts::CLUSTER_FLAGS;
+use crate::cmd::config::flag::Flag;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::check_client_level;
 use crate::cmd::output::{OutputOptions, warn};
@@ -58,7 +58,7 @@ impl Setup {
     pub(crate) fn quoted_connection_flags(&self, typed: &Inherited) -> Vec<String> {
         let has_context = !self.globals.context.is_empty();
         let mut flags = Vec::new();
-        if !has_context && !CLUSTER_FLAGS.iter().any(|flag| self.inherited.is_given(flag)) {
+        if !has_context && !Flag::SELECTORS.into_iter().any(|flag| self.inherited.has(flag)) {
             flags.push(format!("--endpoints={}", self.configured_endpoints.join(",")));
         }
         if let Some(Workload::Pod(pod)) = self.routes.target().map(|it| &it.workload)
@@ -69,17 +69,19 @@ impl Setup {
         }
         for given in &self.inherited.given {
             let name = given.name.as_str();
-            let selects_cluster = match has_context {
-                true => name == "context",
-                false => CLUSTER_FLAGS.contains(&name) || name == "discovery-srv-name",
-            };
+            let flag = Flag::named(name);
+            let selects_cluster = flag.is_some_and(|flag| match has_context {
+                true => flag == Flag::Context,
+                false => Flag::SELECTORS.contains(&flag) || flag == Flag::DiscoverySrvName,
+            });
             let values: Vec<_> = given.values.iter().map(|it| it.to_string_lossy()).collect();
             let value = values.join(",");
-            let value = match name {
+            let value = match flag {
                 _ if !selects_cluster && !typed.is_given(name) => continue,
-                "password" | "auth-jwt-token" | "write-out" | "hex" | "color" | "debug" => continue,
-                "endpoints" => Url::join(&Url::list(&value), ","),
-                "user" => value.split(':').next().unwrap_or_default().to_owned(),
+                None if ["write-out", "hex", "color", "debug"].contains(&name) => continue,
+                Some(Flag::Password | Flag::AuthJwtToken) => continue,
+                Some(Flag::Endpoints) => Url::join(&Url::list(&value), ","),
+                Some(Flag::User) => value.split(':').next().unwrap_or_default().to_owned(),
                 _ => value,
             };
             flags.push(format!("--{name}={}", shell::quote(&value)));
@@ -200,7 +202,7 @@ impl Setup {
         let dial = globals.dial_timeout.wait();
         // The login is the first request, so it is the one that waits for the server, and for
         // `docker` or `kubectl` to show who answers.
-        let is_routed = self.routes.target().is_some() && !self.inherited.is_given("dial-timeout");
+        let is_routed = self.routes.target().is_some() && !self.inherited.has(Flag::DialTimeout);
         let login = match globals.wait_for_ready || is_routed {
             true => dial.max(globals.command_timeout.wait()),
             false => dial,
@@ -220,7 +222,7 @@ impl Setup {
                 ..Keepalive::default()
             }),
             connect_timeout: match self.mode {
-                Mode::Native if self.inherited.is_given("dial-timeout") && !dial.is_zero() => dial,
+                Mode::Native if self.inherited.has(Flag::DialTimeout) && !dial.is_zero() => dial,
                 _ => connect.max(dial),
             },
             login_timeout: (!dial.is_zero()).then_some(login),

@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::{Context, Session, Setup, runtime};
 use crate::client::{self, Cause, Endpoint};
 use crate::cmd::config::contexts::config_path;
+use crate::cmd::config::flag::Flag;
 use crate::cmd::output::warn;
 use crate::cmd::rpc_error::needs_leader;
 use crate::cmd::workload::{report_choice, runner};
@@ -73,7 +74,7 @@ impl Setup {
         reach: Reach,
     ) -> Result<(), Error> {
         let mut runner = runner();
-        if self.inherited.is_given("dial-timeout") && !self.globals.dial_timeout.wait().is_zero() {
+        if self.inherited.has(Flag::DialTimeout) && !self.globals.dial_timeout.wait().is_zero() {
             runner.timeout = self.globals.dial_timeout.wait();
         }
         let reach = match reach {

@@ -8,16 +8,13 @@ use serde::{Deserialize, Serialize};
 use super::error::Error;
 use super::script::{Script, Syntax};
 use crate::cmd::config;
+use crate::cmd::config::flag::Flag;
 use crate::cmd::config::local_server::{
     self, CREDENTIAL_VARIABLES, ENDPOINT_VARIABLES, ENDPOINTS, LocalServer, MARKER, SAVED_PREFIX,
     TLS_VARIABLES,
 };
 use crate::cmd::serve::child::{self, ADDRESS_VARIABLES, Changes};
-use crate::cmd::serve::credentials::{Credentials, SERVER_NAME_VARIABLE};
-
-/// Each of these makes a client use TLS on a `unix://` endpoint.
-const TLS_SWITCHES: [&str; 3] =
-    [SERVER_NAME_VARIABLE, "ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "ETCDCTL_INSECURE_TRANSPORT"];
+use crate::cmd::serve::credentials::Credentials;
 
 /// A variable without a value is removed.
 #[derive(Serialize, Deserialize)]
@@ -33,7 +30,8 @@ impl Variables {
     pub(super) fn new(endpoint: &str, credentials: &Credentials) -> Self {
         let mut changes = child::variables(&[endpoint], credentials);
         if endpoint.starts_with("http://") || endpoint.starts_with("unix://") {
-            changes.extend(TLS_VARIABLES.into_iter().chain(TLS_SWITCHES).map(|name| (name, None)));
+            // Each of these makes a client use TLS on a `unix://` endpoint.
+            changes.extend(Flag::TLS.map(|flag| (flag.variable(), None)));
         }
         Self::of(changes)
     }

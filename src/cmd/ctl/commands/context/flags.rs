@@ -7,8 +7,9 @@ use std::path::{Path, PathBuf};
 use super::AddArgs;
 use crate::client::remove_logins;
 use crate::cmd::Error;
-use crate::cmd::config::connection::choose_target;
+use crate::cmd::config::connection::check_target;
 use crate::cmd::config::contexts::ClusterContext;
+use crate::cmd::config::flag::Flag;
 use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
 use crate::cmd::ctl::globals::Globals;
@@ -66,12 +67,12 @@ pub(super) fn collect(
         return Err(Error::usage("--member cannot be stored in a context")
             .hint("pass the member's URL with --endpoints"));
     }
-    let given = |flag: &str| context.inherited.is_given(flag);
+    let given = |flag| context.inherited.has(flag);
     let duration = |flag, value: &GoDuration| given(flag).then(|| value.to_string());
-    let endpoints = if given("endpoints") { &endpoints[..] } else { &[] };
+    let endpoints = if given(Flag::Endpoints) { &endpoints[..] } else { &[] };
     let mut endpoints: Vec<_> =
         endpoints.iter().filter_map(|text| non_empty(text.trim())).collect();
-    if given("endpoints") && endpoints.is_empty() {
+    if given(Flag::Endpoints) && endpoints.is_empty() {
         return Err(Error::usage("--endpoints must name at least one endpoint"));
     }
     let store_secrets = add.is_some_and(|add| add.store_password);
@@ -86,30 +87,30 @@ pub(super) fn collect(
         .and_then(|add| non_empty(&add.password_file))
         .or_else(|| password_file.clone())
         .map(OsString::from);
-    choose_target(&mut context.inherited.clone(), &context.inherited)?;
+    check_target(&context.inherited)?;
     let cluster = ClusterContext {
         endpoints,
         tls_server_name: tls_server_name.clone(),
-        cacert: absolute_file("cacert", cacert.as_deref())?,
-        cert: absolute_file("cert", cert.as_deref())?,
-        key: absolute_file("key", key.as_deref())?,
-        insecure_transport: given("insecure-transport").then_some(*insecure_transport),
-        insecure_skip_tls_verify: given("insecure-skip-tls-verify")
+        cacert: absolute_file(Flag::Cacert, cacert.as_deref())?,
+        cert: absolute_file(Flag::Cert, cert.as_deref())?,
+        key: absolute_file(Flag::Key, key.as_deref())?,
+        insecure_transport: given(Flag::InsecureTransport).then_some(*insecure_transport),
+        insecure_skip_tls_verify: given(Flag::InsecureSkipTlsVerify)
             .then_some(*insecure_skip_tls_verify),
         discovery_srv: non_empty(discovery_srv),
         discovery_srv_name: non_empty(discovery_srv_name),
-        insecure_discovery: given("insecure-discovery").then_some(*insecure_discovery),
-        dial_timeout: duration("dial-timeout", dial_timeout),
-        command_timeout: duration("command-timeout", command_timeout),
-        keepalive_time: duration("keepalive-time", keepalive_time),
-        keepalive_timeout: duration("keepalive-timeout", keepalive_timeout),
-        max_request_bytes: given("max-request-bytes").then_some(*max_request_bytes),
-        max_recv_bytes: given("max-recv-bytes").then_some(*max_recv_bytes),
-        wait_for_ready: given("wait-for-ready").then_some(*wait_for_ready),
+        insecure_discovery: given(Flag::InsecureDiscovery).then_some(*insecure_discovery),
+        dial_timeout: duration(Flag::DialTimeout, dial_timeout),
+        command_timeout: duration(Flag::CommandTimeout, command_timeout),
+        keepalive_time: duration(Flag::KeepaliveTime, keepalive_time),
+        keepalive_timeout: duration(Flag::KeepaliveTimeout, keepalive_timeout),
+        max_request_bytes: given(Flag::MaxRequestBytes).then_some(*max_request_bytes),
+        max_recv_bytes: given(Flag::MaxRecvBytes).then_some(*max_recv_bytes),
+        wait_for_ready: given(Flag::WaitForReady).then_some(*wait_for_ready),
         read_only: read_only.then_some(true),
         auth_jwt_token: non_empty(auth_jwt_token),
         user: non_empty(user),
-        password_file: absolute_file("password-file", password_file.as_deref())?,
+        password_file: absolute_file(Flag::PasswordFile, password_file.as_deref())?,
         password_command: add.and_then(|add| non_empty(&add.password_command)),
         password: non_empty(password),
         ..context.globals.selector()?.map(target).transpose()?.unwrap_or_default()
@@ -199,7 +200,7 @@ fn check_credentials(cluster: &ClusterContext, store_secrets: bool) -> Result<()
 
 /// Names the output flags and environment variables that the user may expect to be saved.
 fn report_unsaved(context: &Context) {
-    for flag in context.inherited.names().filter(|flag| *flag != "context") {
+    for flag in context.inherited.names().filter(|flag| *flag != Flag::Context.name()) {
         let variable = config::variable_of(flag);
         let is_output = matches!(flag, "color" | "debug" | "hex" | "write-out");
         match (is_output, context.inherited.is_given(flag)) {
@@ -215,13 +216,13 @@ fn report_unsaved(context: &Context) {
 }
 
 /// Checks that a file is readable, and makes its path independent of the working directory.
-fn absolute_file(flag: &str, path: Option<&OsStr>) -> Result<Option<String>, Error> {
+fn absolute_file(flag: Flag, path: Option<&OsStr>) -> Result<Option<String>, Error> {
     let Some(path) = path else { return Ok(None) };
     let path =
-        std::path::absolute(path).map_err(|error| Error::usage(format!("--{flag}: {error}")))?;
-    let path = readable(&path).and_then(|()| resolve_parents(&path)).map_err(|error| {
-        Error::usage(format!("cannot read --{flag} {}: {error}", path.display()))
-    })?;
+        std::path::absolute(path).map_err(|error| Error::usage(format!("{flag}: {error}")))?;
+    let path = readable(&path)
+        .and_then(|()| resolve_parents(&path))
+        .map_err(|error| Error::usage(format!("cannot read {flag} {}: {error}", path.display())))?;
     args::text(path.as_os_str()).map(Some)
 }
 

@@ -1,0 +1,55 @@
+//! Decides whether a read-only context guards a command.
+
+use super::layer::Layer;
+use crate::client::members::same_address;
+use crate::cmd::config::contexts::ClusterContext;
+use crate::cmd::config::flag::Flag;
+
+#[derive(Debug, Default)]
+pub(crate) struct Guard {
+    /// The name of the read-only context that guards the command.
+    pub(crate) read_only: Option<String>,
+    /// An overridden read-only context and its container. Only the engine knows whether
+    /// `--container` is another name for that container.
+    pub(crate) container: Option<(String, String)>,
+}
+
+impl Guard {
+    pub(super) fn of_applied(name: &str, context: &ClusterContext) -> Self {
+        Self { read_only: context.is_read_only().then(|| name.to_owned()), container: None }
+    }
+
+    /// An overridden context keeps its guard if `flags` name its target.
+    pub(super) fn of_overridden(name: &str, context: &ClusterContext, flags: &Layer) -> Self {
+        if !context.is_read_only() {
+            return Self::default();
+        }
+        let is_named = names_endpoint(flags, context) || names_pod(flags, context);
+        Self {
+            read_only: is_named.then(|| name.to_owned()),
+            container: context.container.clone().map(|container| (name.to_owned(), container)),
+        }
+    }
+}
+
+fn names_endpoint(flags: &Layer, context: &ClusterContext) -> bool {
+    let is_saved = |url: &String| context.endpoints.iter().any(|saved| same_address(saved, url));
+    flags.texts(Flag::Endpoints).iter().any(is_saved)
+}
+
+/// A Pod without a namespace or a kubectl context may be the saved one.
+fn names_pod(flags: &Layer, context: &ClusterContext) -> bool {
+    let (Some(pod), Some(saved)) = (flags.texts(Flag::Pod).pop(), &context.pod) else {
+        return false;
+    };
+    let Some((saved_namespace, saved_name)) = saved.split_once('/') else { return *saved == pod };
+    let (namespace, name) = pod.split_once('/').unwrap_or((saved_namespace, &pod));
+    // The Pods of a Deployment are named DEPLOYMENT-HASH-SUFFIX.
+    let deployment = name.rsplitn(3, '-').nth(2);
+    let is_same_deployment = deployment.is_some() && deployment == context.deployment.as_deref();
+    let is_same_kube_context =
+        flags.texts(Flag::KubeContext).iter().all(|it| context.has_target(Flag::KubeContext, it));
+    namespace == saved_namespace
+        && (name == saved_name || is_same_deployment)
+        && is_same_kube_context
+}
