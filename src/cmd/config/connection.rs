@@ -6,9 +6,10 @@
 //! - `--context` on the command line overrides variables that select a cluster. It conflicts
 //!   with flags that select one, unless they list only the context's own endpoints.
 //! - Any other context is ignored if a flag or variable selects a cluster.
-//! - A context does not get the credentials that `ekd` has set for another server.
+//! - The credentials that `ekd` has set follow `--endpoints`. They do not go to a container, a Pod,
+//!   a discovered cluster, or the context of another server.
 //!
-//! The snapshot of `tests::precedence` shows the result of every combination.
+//! The snapshots of `tests` show the result of each combination.
 
 mod guard;
 mod inputs;
@@ -73,11 +74,15 @@ pub(crate) fn resolve(
     match &selection {
         Selection::Applied(name, context) => {
             replaced = inputs.replace_target(name, context).map_err(Error::usage)?;
-            inputs.drop_local_credentials(context);
+            inputs.drop_local_credentials(Some(context));
         }
         Selection::Overridden(flag, _) => {
-            let named = inputs.variables.context_name();
-            notes.extend(named.map(|name| format!("{flag} overrides context {name}")));
+            inputs.drop_local_credentials(None);
+            if let Some(name) = inputs.variables.context_name() {
+                let source =
+                    if inputs.line.has(*flag) { &flag.to_string() } else { flag.variable() };
+                notes.push(format!("{source} overrides context {name}"));
+            }
         }
         Selection::None => {}
     }

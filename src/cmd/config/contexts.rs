@@ -293,6 +293,7 @@ impl ClusterContext {
     pub(super) fn has_tls(&self) -> bool {
         self.cacert.is_some()
             || self.cert.is_some()
+            || self.tls_server_name.is_some()
             || self.insecure_skip_tls_verify == Some(true)
             || self.insecure_transport == Some(false)
     }

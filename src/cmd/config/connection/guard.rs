@@ -1,9 +1,11 @@
 //! Decides whether a read-only context guards a command.
 
 use super::layer::Layer;
+use crate::client::Endpoint;
 use crate::client::members::same_address;
 use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::flag::Flag;
+use crate::text::host::is_loopback;
 
 #[derive(Debug, Default)]
 pub(crate) struct Guard {
@@ -33,8 +35,30 @@ impl Guard {
 }
 
 fn names_endpoint(flags: &Layer, context: &ClusterContext) -> bool {
-    let is_saved = |url: &String| context.endpoints.iter().any(|saved| same_address(saved, url));
-    flags.texts(Flag::Endpoints).iter().any(is_saved)
+    let urls = flags.texts(Flag::Endpoints);
+    let (tls, saved_tls) =
+        (uses_tls(&urls, has_tls(flags)), uses_tls(&context.endpoints, context.has_tls()));
+    let is_same = |url: &String, saved: &String| {
+        // A tunnel and a local server can take turns on one port. Elsewhere, the address decides,
+        // because etcd can serve both kinds of client on it.
+        let is_local = is_loopback(&Endpoint::parse(url, false).name);
+        same_address(saved, url) && (!is_local || tls(url) == saved_tls(saved))
+    };
+    urls.iter().any(|url| context.endpoints.iter().any(|saved| is_same(url, saved)))
+}
+
+/// Returns whether one of `urls` uses TLS. All of them do if the first one does.
+fn uses_tls(urls: &[String], has_settings: bool) -> impl Fn(&str) -> bool {
+    let is_required = urls.first().is_some_and(|first| Endpoint::parse(first, has_settings).tls);
+    move |url| is_required || Endpoint::parse(url, has_settings).tls
+}
+
+/// Returns whether an endpoint without a scheme uses TLS.
+fn has_tls(flags: &Layer) -> bool {
+    let is = |flag, value: &str| flags.value(flag).is_some_and(|own| own == value);
+    [Flag::Cacert, Flag::Cert, Flag::Key, Flag::TlsServerName].into_iter().any(|it| flags.has(it))
+        || is(Flag::InsecureSkipTlsVerify, "true")
+        || is(Flag::InsecureTransport, "false")
 }
 
 /// A Pod without a namespace or a kubectl context may be the saved one.

@@ -12,6 +12,9 @@ use crate::cmd::parser::Inherited;
 /// The selectors of which a command can have only one. `--kube-context` belongs to `--pod`.
 const TARGETS: [Flag; 4] = [Flag::Endpoints, Flag::DiscoverySrv, Flag::Container, Flag::Pod];
 
+/// The selectors that look an address up.
+const INDIRECT_TARGETS: [Flag; 3] = [Flag::DiscoverySrv, Flag::Container, Flag::Pod];
+
 #[derive(Debug)]
 pub(super) struct Inputs {
     pub(super) line: Layer,
@@ -83,16 +86,20 @@ impl Inputs {
         Ok(replaced)
     }
 
-    /// Drops the credentials that `ekd` has set for another server than that of `context`.
-    pub(super) fn drop_local_credentials(&mut self, context: &ClusterContext) {
-        if !context.selects_cluster() {
-            return;
+    /// Drops the credentials that `ekd` has set, unless the command can be meant for their server.
+    pub(super) fn drop_local_credentials(&mut self, context: Option<&ClusterContext>) {
+        let context = context.filter(|context| context.selects_cluster());
+        // Any `--endpoints` keeps them, because it may name a proxy in a test.
+        let is_elsewhere = INDIRECT_TARGETS.into_iter().any(|flag| self.has(flag))
+            || context.is_some_and(|context| !self.leads_to_local_server(context));
+        if is_elsewhere {
+            // The endpoint stays, so that nothing falls back to the default port.
+            let stays =
+                |flag: Flag| flag == Flag::Endpoints || !self.local.has_set(flag.variable());
+            self.variables.retain(stays);
+        } else if context.is_some() {
+            self.variables.retain(|flag| !self.local.has_inherited(flag.variable()));
         }
-        let is_local = self.leads_to_local_server(context);
-        self.variables.retain(|flag| match is_local {
-            true => !self.local.has_inherited(flag.variable()),
-            false => !self.local.has_set(flag.variable()),
-        });
     }
 
     fn leads_to_local_server(&self, context: &ClusterContext) -> bool {

@@ -200,3 +200,163 @@ fn password_file_goes_with_the_user_of_the_context() {
     let note = connection.sources.describe(Setting::Login).unwrap();
     assert_eq!(note, "the login comes from context named and --password-file");
 }
+
+/// Builds a scene from `--flag=value` and `NAME=value` words, with `saved` as the current context.
+/// `ekd` has set each variable whose value is `ekd`.
+fn scene(words: &str, saved: &str) -> Scene {
+    let mut scene = Scene::new();
+    if !saved.is_empty() {
+        let context = crate::cmd::config::yaml(&format!("{{{saved}}}")).unwrap();
+        scene.contexts.current = Some("c".to_owned());
+        scene.contexts.contexts.insert("c".to_owned(), context);
+    }
+    for (name, text) in words.split_whitespace().map(|word| word.split_once('=').unwrap()) {
+        match name.strip_prefix("--") {
+            Some(flag) => scene.line.set(flag, text.as_bytes()).unwrap(),
+            None => {
+                let text = if (name, text) == ("ENDPOINTS", "ekd") { EKD } else { text };
+                scene.variables.insert(format!("ETCDCTL_{name}"), text.into());
+            }
+        }
+    }
+    scene
+}
+
+/// Returns the flags that the command uses, then its notes, or else its error.
+fn describe(scene: &Scene) -> String {
+    let connection = match scene.resolve() {
+        Ok(connection) => connection,
+        Err(error) => return format!("error: {}", error.without_hints().diagnostic()),
+    };
+    let mut words = Vec::from_iter(connection.flags.canonical());
+    words.sort();
+    let words = words.iter().map(|word| word.to_str().unwrap().replace(EKD, "ekd"));
+    let mut text = Vec::from_iter(words).join(" ").replace("--", "");
+    text += match connection.password {
+        Some(PendingPassword::File(_)) => ", password from the file",
+        Some(PendingPassword::Context { .. }) => ", password from the context",
+        None => "",
+    };
+    connection.notes.iter().fold(text, |text, note| format!("{text}\n       note: {note}"))
+}
+
+fn table(saved: &str, lines: impl IntoIterator<Item = String>) -> String {
+    let row =
+        |words: String| format!("  {}\n    => {}\n", words.trim(), describe(&scene(&words, saved)));
+    format!("context {{{saved}}}\n{}", String::from_iter(lines.into_iter().map(row)))
+}
+
+const SELECTORS: [&str; 5] = [
+    "--endpoints=x:1",
+    "--discovery-srv=x",
+    "--container=x",
+    "--pod=x",
+    "--pod=x --kube-context=x",
+];
+
+fn as_variables(flags: &str) -> String {
+    let variable = |word: &str| {
+        let (flag, text) = word.split_once('=').unwrap();
+        format!("{}={text}", flag[2..].to_uppercase().replace('-', "_"))
+    };
+    Vec::from_iter(flags.split(' ').map(variable)).join(" ")
+}
+
+#[test]
+fn selectors() {
+    let mut lines = Vec::new();
+    for selector in SELECTORS.into_iter().flat_map(|it| [it.to_owned(), as_variables(it)]) {
+        for other in ["", "ENDPOINTS=ekd", "CONTEXT=c", "--context=c"] {
+            if !(selector.starts_with("ENDPOINTS") && other.starts_with("ENDPOINTS")) {
+                lines.push(format!("{other} {selector}"));
+            }
+        }
+    }
+    insta::assert_snapshot!(table("endpoints: [saved:1], user: saved", lines));
+}
+
+#[test]
+fn local_credentials_follow_only_endpoints() {
+    // The third context has only settings, so the selector applies along with it.
+    let contexts = [("", ""), ("", "endpoints: [saved:1]"), ("--context=c", "dial-timeout: 9s")];
+    for selector in SELECTORS.into_iter().flat_map(|it| [it.to_owned(), as_variables(it)]) {
+        for (named, saved) in contexts {
+            for (flag, label) in
+                ["user", "cacert", "cert", "key"].map(|it| [(it, "ekd"), (it, "var")]).concat()
+            {
+                let scene = scene(&format!("{named} {selector}"), saved).with(flag, label);
+                let stays = label == "var" || selector.to_lowercase().contains("endpoints");
+                let expected = if stays { label } else { "-" };
+                assert_eq!(source(&scene.resolve().unwrap(), flag), expected, "{selector} {saved}");
+            }
+        }
+    }
+}
+
+#[test]
+fn logins() {
+    let lines = [
+        "--user=u",
+        "USER=u:p",
+        "USER=",
+        "USER=ekd",
+        "--auth-jwt-token=t",
+        "AUTH_JWT_TOKEN=t",
+        "AUTH_JWT_TOKEN=t USER=ekd",
+        "PASSWORD=p",
+        "PASSWORD_FILE=f",
+        "PASSWORD=p PASSWORD_FILE=f",
+        "USER=u:p --password-file=f",
+        "PASSWORD=p --password-file=f",
+        "--user=u:p --password-file=f",
+        "--endpoints=x:1",
+        "ENDPOINTS=ekd USER=ekd",
+        "ENDPOINTS=",
+    ];
+    let contexts = [
+        "endpoints: [s:1], user: saved, password: saved",
+        "endpoints: [s:1], auth-jwt-token: saved",
+    ];
+    insta::assert_snapshot!(contexts.map(|it| table(it, lines.map(str::to_owned))).join("\n"));
+}
+
+#[test]
+fn read_only_context_guards_its_own_target() {
+    const REMOTE: &str = "endpoints: ['https://prod:1']";
+    const TUNNEL: &str = "endpoints: ['https://127.0.0.1:3']";
+    const PLAIN_TUNNEL: &str = "endpoints: ['127.0.0.1:3']";
+    const POD: &str = "pod: n/etcd-5f-x1, kube-context: k, deployment: etcd";
+    for (saved, words, is_guarded) in [
+        (REMOTE, "", true),
+        (REMOTE, "--context=c ENDPOINTS=ekd", true),
+        (REMOTE, "--endpoints=other:1,https://prod:1", true),
+        (REMOTE, "ENDPOINTS=http://prod:1", true),
+        (REMOTE, "--endpoints=https://prod:2", false),
+        (REMOTE, "ENDPOINTS=ekd", false),
+        (REMOTE, "--discovery-srv=prod", false),
+        (TUNNEL, "ENDPOINTS=ekd", false),
+        (TUNNEL, "--endpoints=http://127.0.0.1:3 CACERT=ca", false),
+        (TUNNEL, "--endpoints=https://127.0.0.1:3", true),
+        (TUNNEL, "--endpoints=127.0.0.1:3 CACERT=ca", true),
+        (TUNNEL, "--endpoints=127.0.0.1:3 --insecure-transport=false", true),
+        (TUNNEL, "--endpoints=127.0.0.1:3 INSECURE_SKIP_TLS_VERIFY=1", true),
+        (TUNNEL, "--endpoints=https://other:1,http://127.0.0.1:3", true),
+        (PLAIN_TUNNEL, "ENDPOINTS=ekd", true),
+        (PLAIN_TUNNEL, "ENDPOINTS=https://127.0.0.1:3", false),
+        ("endpoints: ['127.0.0.1:3'], cacert: ca", "ENDPOINTS=ekd", false),
+        (
+            "endpoints: ['127.0.0.1:3'], tls-server-name: prod",
+            "ENDPOINTS=https://127.0.0.1:3",
+            true,
+        ),
+        (POD, "--pod=etcd-5f-x1", true),
+        (POD, "POD=n/etcd-7c-y2 KUBE_CONTEXT=k", true),
+        (POD, "--pod=other/etcd-5f-x1", false),
+        (POD, "--pod=n/etcd-5f-x1 --kube-context=other", false),
+    ] {
+        let guard = |saved: &str| scene(words, saved).resolve().unwrap().guard.read_only;
+        let expected = is_guarded.then(|| "c".to_owned());
+        assert_eq!(guard(&format!("{saved}, read-only: true")), expected, "{saved}: {words}");
+        assert_eq!(guard(saved), None);
+    }
+}

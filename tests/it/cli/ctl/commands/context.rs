@@ -72,7 +72,7 @@ async fn context_selects_the_cluster() {
         ),
         (
             &[("ETCDCTL_ENDPOINTS", &*address), ("ETCDCTL_CONTEXT", "guarded")],
-            "--endpoints overrides context guarded",
+            "ETCDCTL_ENDPOINTS overrides context guarded",
             true,
         ),
     ] {
