@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use crate::client::choice::revision_read;
 use crate::client::members::same_address;
-use crate::client::{self, Identity, Tls, WatchError};
+use crate::client::{self, Client, Identity, Tls, WatchError};
 use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, monitor_leader, runtime};
 use crate::cmd::output::{write_note, write_stderr_line};
 use crate::cmd::workload::CONTAINER_HINT;
@@ -19,7 +19,7 @@ use crate::go::flags::quoted;
 use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions};
 use crate::os::signals::TerminationHook;
 use crate::pb::errors;
-use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::etcdserverpb::{MemberListRequest, RangeRequest};
 use crate::pb::redact::debug_only;
 
 #[derive(clap::Args)]
@@ -102,10 +102,8 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
     let runtime = runtime()?;
     // etcdctl connects to the destination before it reads the source's settings.
     let early = (context.mode == Mode::Native).then(|| context.configure()).transpose()?;
-    if let Some(source) = early.as_ref().filter(|source| source.read_only.is_some())
-        && runtime.block_on(is_same_cluster(source, &destination))?
-    {
-        destination.read_only.clone_from(&source.read_only);
+    if let Some(source) = &early {
+        destination.read_only = runtime.block_on(destination_guard(source, &destination))?;
     }
     let destination =
         destination.anonymous(&destination.globals.endpoints, &runtime, "etcd-client")?;
@@ -193,21 +191,47 @@ async fn warn_if_ahead_of_source(args: &MirrorArgs, source: &Session) {
     }
 }
 
-/// Compares the addresses, and the cluster IDs if both sides respond.
-async fn is_same_cluster(source: &Setup, destination: &Setup) -> Result<bool, Error> {
+/// Extends the guard of a read-only source to a destination that may be the same cluster.
+async fn destination_guard(source: &Setup, destination: &Setup) -> Result<Option<String>, Error> {
+    let Some(guard) = &source.read_only else { return Ok(None) };
     let addresses = &destination.globals.endpoints;
     let is_shared = |own: &String| addresses.iter().any(|address| same_address(own, address));
     if source.globals.endpoints.iter().any(is_shared) {
-        return Ok(true);
+        return Ok(Some(guard.clone()));
     }
     let timeout = source.globals.command_timeout.wait();
-    let cluster_id = async |setup: &Setup| {
-        let vetted = setup.client(&setup.globals.endpoints)?.within(timeout).vet_endpoints().await;
-        let mut own = vetted.iter().flatten().filter(|each| each.is_in_cluster());
-        Ok::<_, Error>(own.find_map(|each| each.view.cluster_id))
+    let connect =
+        |setup: &Setup| Ok::<_, Error>(setup.client(&setup.globals.endpoints)?.within(timeout));
+    let (source, destination) = (connect(source)?, connect(destination)?);
+    let Some(id) = cluster_id(&destination).await else { return Ok(None) };
+    if cluster_id(&source).await != Some(id) || are_twins(&source, &destination).await {
+        return Ok(None);
+    }
+    Ok(Some(format!("it has the source's cluster ID {id:x}, and {guard}")))
+}
+
+async fn cluster_id(client: &Client) -> Option<u64> {
+    let vetted = client.vet_endpoints().await;
+    let mut own = vetted.iter().flatten().filter(|each| each.is_in_cluster());
+    own.find_map(|each| each.view.cluster_id)
+}
+
+/// Returns whether two single servers are known to differ, although they have the same IDs.
+///
+/// etcd derives the IDs from the peer URL, so all servers with the default one share them.
+async fn are_twins(one: &Client, other: &Client) -> bool {
+    let only_member = async |client: &Client| {
+        let list = client.member_list(MemberListRequest { linearizable: false }).await.ok()?;
+        let [member] = list.members.try_into().ok()?;
+        Some(member)
     };
-    let Some(id) = cluster_id(destination).await? else { return Ok(false) };
-    Ok(cluster_id(source).await? == Some(id))
+    let (Some(one), Some(other)) = (only_member(one).await, only_member(other).await) else {
+        return false;
+    };
+    // A gRPC proxy lists itself, with the ID 0.
+    one.id != 0
+        && one.id == other.id
+        && (one.name, one.client_ur_ls) != (other.name, other.client_ur_ls)
 }
 
 /// Returns the destination's credentials, prompting for a missing password.

@@ -2,7 +2,7 @@
 
 use crate::support::process::start_command;
 use crate::support::sandbox::{self, EKD, Outcome};
-use crate::support::shell::bash_command;
+use crate::support::shell::{bash, bash_command};
 
 const CHANGES: [&str; 39] = [
     "put a b",
@@ -104,4 +104,31 @@ fn read_only_context_sends_no_change() {
     assert!(run("ekctl context show").ok().contains("read-only: true\n"));
     assert_eq!(run("ekctl context list -w json").json()[0]["read_only"], true);
     assert_eq!(run("ekctl put a b --context rw").ok(), "OK\n");
+}
+
+/// Servers with the default peer URL have the same cluster ID.
+#[test]
+fn read_only_source_is_mirrored_into_another_server_with_its_cluster_id() {
+    let script = r#"trap 'kill $! || true; for name in a b; do ekd stop --data-dir $name; done' EXIT
+        source=$(ekd start --port 0 --data-dir a); copy=$(ekd start --port 0 --data-dir b)
+        ekctl --endpoints $source put color blue
+        ekctl context add prod --read-only --use --endpoints $source >&2
+        ekctl make-mirror $copy >&2 &
+        ekctl --endpoints $copy wait color --timeout 1m
+        ekctl make-mirror ${source/127.0.0.1/localhost} 2>&1 || true"#;
+    let home = tempfile::tempdir().unwrap();
+    insta::assert_snapshot!(bash(home.path(), script), @r"
+    OK
+    blue
+    Error: cannot write to the destination: it has the source's cluster ID cdf818194e3a8c32, and context prod is read-only, so the Put request was not sent
+    hint: to make changes, use --context with a context that is not read-only
+    ");
+}
+
+#[test]
+fn closed_tunnel_does_not_guard_a_plaintext_server_on_its_port() {
+    let script = r#"ekd run -- bash -ec '
+        ekctl context add prod --read-only --use --endpoints https://$EKD_HOST:$EKD_PORT >&2
+        ekctl put color green'"#;
+    assert_eq!(bash(tempfile::tempdir().unwrap().path(), script), "OK\n");
 }
