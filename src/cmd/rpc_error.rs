@@ -166,7 +166,7 @@ fn hint(error: &client::Error) -> Option<&'static str> {
             );
         }
         errors::ROOT_USER_MISSING => {
-            return Some("create it with `ekctl user add root`");
+            return Some("first add the user root to this cluster, with `user add`");
         }
         _ if needs_leader(error) => return Some(NO_LEADER),
         errors::COMPACTED => {

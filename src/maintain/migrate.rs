@@ -215,7 +215,8 @@ fn build_plan(
         let Version { major, minor, .. } = cluster;
         plan.warnings.push(format!(
             "etcd {}.{} will not start, because the cluster version is still {major}.{minor}; \
-             start etcd {major}.{minor}, and run `ekctl downgrade enable {major}.{}` first",
+             start etcd {major}.{minor}, and first run \
+             `ekctl downgrade enable {major}.{} --endpoints CLIENT_URLS`",
             to.0,
             to.1,
             minor - 1

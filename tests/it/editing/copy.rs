@@ -130,7 +130,8 @@ fn one_slash_gets_the_likely_command() {
         ),
         ("cp /apple 'a b/'", "/apple becomes the key a b/\n", "cp /apple 'a b/apple'"),
     ] {
-        let message = format!("{result}hint: you may have meant `ekctl {likely}`\n");
+        let ekctl = format!("ekctl --endpoints={}", cluster.server.endpoint());
+        let message = format!("{result}hint: you may have meant `{ekctl} {likely}`\n");
         cluster.exits(&format!("ekctl {arguments} --dry-run"), 0, &message);
     }
 }

@@ -48,7 +48,7 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
     };
     let setup = context.configure()?;
     if setup.behavior.warns && version.split('.').take(2).eq(["3", "4"]) {
-        warn_about_etcd_3_5();
+        warn_about_etcd_3_5(&context.program());
     }
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client_with_deadline(context.deadline());
@@ -60,10 +60,12 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
 }
 
 /// etcd 3.5 validates and stores a downgrade, but never lowers the cluster version.
-fn warn_about_etcd_3_5() {
+fn warn_about_etcd_3_5(program: &str) {
     let text = "after `downgrade enable 3.4`, etcd 3.5 members cannot restart";
-    let hint = "if the downgrade is enabled, run `ekctl downgrade cancel` before any member stops; \
-                `enable` and `cancel` time out on etcd 3.5, but take effect";
+    let hint = format!(
+        "if the downgrade is enabled, run `{program} downgrade cancel` before any member stops; \
+         `enable` and `cancel` time out on etcd 3.5, but take effect"
+    );
     write_stderr_line(Diagnostic::warning(text).hint(hint));
 }
 

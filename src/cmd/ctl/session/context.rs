@@ -46,6 +46,8 @@ pub(crate) struct Context {
     pub(crate) sources: Sources,
     /// The quoted flags that select this command's container or Pod, after `configure`.
     pub(super) target_flags: Option<String>,
+    /// The quoted flags that reach any other cluster, after `configure`.
+    pub(super) connection_flags: Vec<String>,
     started: Instant,
     /// Whether the user was prompted for a password.
     pub(super) asked_for_password: bool,
@@ -81,6 +83,7 @@ impl Context {
             reach: Reach::Any,
             sources: Sources::default(),
             target_flags: None,
+            connection_flags: Vec::new(),
             started,
             asked_for_password: false,
             may_prompt: true,
@@ -269,6 +272,7 @@ impl Context {
             self.target_flags = setup.target_flags();
             self.started = Instant::now();
         }
+        self.connection_flags = setup.quoted_connection_flags(&self.inherited);
         if !setup.globals.member.is_empty() {
             let members = setup.member_endpoints()?;
             setup.globals.endpoints =

@@ -30,11 +30,11 @@ pub(crate) enum Reach {
 }
 
 impl Context {
-    /// Returns the start of a printed command, which selects the same container or Pod.
+    /// Returns the start of a printed command, which reaches the same cluster from any shell.
     pub(crate) fn program(&self) -> String {
         match (&self.target_flags, self.mode) {
             (Some(flags), _) => format!("ekctl {flags}"),
-            (None, Mode::Native) => "ekctl".to_owned(),
+            (None, Mode::Native) => format!("ekctl {}", self.connection_flags.join(" ")),
             (None, Mode::Compat) => "etcdctl".to_owned(),
         }
     }

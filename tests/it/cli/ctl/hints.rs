@@ -47,6 +47,27 @@ fn common_mistakes_get_advice() {
     }
 }
 
+/// Each hint is pasted into a shell whose current context is another server.
+#[test]
+fn printed_write_reaches_the_server_of_its_command() {
+    let script = r#"ekctl context add prod --use --endpoints $ETCDCTL_ENDPOINTS >&2
+        state() { ekctl --context prod endpoint status -w json | jq '.[0].Status.raftIndex'; }
+        before=$(state); unset ETCDCTL_ENDPOINTS
+        url=$(ekd start --port 0); trap 'ekd stop' EXIT
+        follow() { eval "$(ETCDCTL_ENDPOINTS=$url ekctl "$@" 2>&1 | grep -o "ekctl --[^\`']*")"; }
+        ekctl --endpoints $url put /a 1
+        follow cp /a /b/ --dry-run >&2; ekctl --endpoints $url get /b/a
+        follow check perf --prefix /b/
+        ekctl --endpoints $url user add root:pw >&2; ekctl --endpoints $url auth enable >&2
+        echo '{auth: false, roles: {app: []}}' >access.yaml; echo pw >password
+        follow auth apply access.yaml --user root --password-file password
+        test "$(state)" = "$before""#;
+    let home = tempfile::tempdir().unwrap();
+    std::fs::write(home.path().join("script"), script).unwrap();
+    let output = bash(home.path(), "ekd run -- bash -e script");
+    assert_eq!(output, "OK\n/b/a\n1\n1\nAuthentication Disabled\n");
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn hints_describe_the_client_certificate() {
     let (authority, directory) = (Authority::new(), tempfile::tempdir().unwrap());

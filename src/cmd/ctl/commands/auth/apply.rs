@@ -79,7 +79,7 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
     let needs_login = changes.contains(&Change::EnableAuth) && !args.exit_code;
     let login = needs_login.then(|| check_login(name, &file, &changes, &session)).transpose()?;
     note_ignored_input(&file);
-    note_auth_state(&file, &cluster, &changes);
+    note_auth_state(&file, &cluster, &changes, &context.program());
 
     let mut report = Report {
         changes: &changes,
@@ -172,12 +172,12 @@ fn note_ignored_input(file: &Seed) {
     }
 }
 
-fn note_auth_state(file: &Seed, cluster: &Accounts, changes: &[Change<'_>]) {
+fn note_auth_state(file: &Seed, cluster: &Accounts, changes: &[Change<'_>], program: &str) {
     if cluster.auth_enabled {
         if file.explicit_auth() == Some(false) {
             write_stderr_line(
                 Diagnostic::warning("authentication stays on, although the file has `auth: false`")
-                    .hint("to turn it off, run `ekctl auth disable`"),
+                    .hint(format!("to turn it off, run `{program} auth disable`")),
             );
         }
         return;
