@@ -180,6 +180,52 @@ def test_unmarked(): assert os.environ["ETCDCTL_ENDPOINTS"] == os.environ["ETCDC
     assert result.returncode == 0 and "3 passed" in result.stdout, result.stdout
 
 
+@pytest.mark.parametrize("order", ["marked plain", "plain marked plain", "marked plain stop", "interrupt"])
+def test_wider_fixture_stays_isolated_whichever_test_runs_last(tmp_path: Path, order: str) -> None:
+    tests = """
+def record(name):
+    with open("seen", "a") as file:
+        print(name, os.environ["ETCDCTL_ENDPOINTS"][:4], os.getenv("ETCDCTL_POD"), file=file)
+@pytest.fixture(scope="session")
+def unrelated():
+    yield
+    record("unrelated")
+@pytest.fixture(scope="session")
+def first():
+    yield
+    record("first")
+@pytest.fixture(scope="module", params=[1, 2])
+def cleanup(request, first):
+    yield lambda: request.addfinalizer(lambda: record("added"))
+    record("cleanup")
+"""
+    steps = {
+        "marked": "@pytest.mark.ekd(env=True)\ndef test_{}(cleanup): cleanup()\n",
+        "plain": "def test_{}(unrelated, cleanup): cleanup(); assert os.environ['ETCDCTL_POD'] == 'own'\n",
+        "stop": "def test_{}(cleanup): assert False\n",
+        "interrupt": "@pytest.mark.ekd(env=True)\ndef test_{}(cleanup): cleanup(); raise KeyboardInterrupt\n",
+    }
+    tests += "".join(steps[step].format(number) for number, step in enumerate(order.split()))
+    output = run_pytest(tmp_path, tests, "-x", ETCDCTL_ENDPOINTS="own", ETCDCTL_POD="own").stdout
+    assert ("failed" in output) == ("stop" in order) and "error" not in output, output
+    expected = {f"{name} unix None" for name in ["first", "cleanup", "added"]}
+    expected |= {"unrelated own own"} if "plain" in order else set()
+    assert set((tmp_path / "seen").read_text().splitlines()) == expected
+
+
+@pytest.mark.parametrize("setting", ['seed="generated.yaml"', 'flags="--seed generated.yaml"'])
+def test_rewritten_seed_is_loaded(tmp_path: Path, setting: str) -> None:
+    tests = f"""
+@pytest.fixture(params=["color", "shape", "color"])
+def key(request):
+    with open("generated.yaml", "w") as file: file.write(request.param + ": blue")
+    return request.param
+@pytest.mark.ekd({setting})
+def test_seed(key, ekd): assert has_color(ekd) == (key == "color")
+"""
+    assert "3 passed" in run_pytest(tmp_path, tests).stdout
+
+
 def test_server_can_be_stopped(ekd_factory: EkdFactory) -> None:
     server = ekd_factory(flags="--auto-auth --bcrypt-cost=4")
     assert server.env["EKD_CREDENTIALS"].endswith(server.url)

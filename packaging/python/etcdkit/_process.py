@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import shutil
@@ -49,8 +50,22 @@ def describe_failure(log: str) -> str:
     return log
 
 
+def hash_seed(directory: Path, flags: list[str]) -> bytes | None:
+    """Returns a value that changes with the contents of the seed."""
+    seed = ""
+    for flag, following in zip(flags, [*flags[1:], ""]):
+        name, equals, value = flag.partition("=")
+        if name in ("--seed", "-seed"):
+            seed = value if equals else following
+    path = directory / seed
+    with suppress(OSError):
+        # Only the server may read a pipe.
+        return hashlib.sha256(path.read_bytes()).digest() if path.is_file() else None
+    return None
+
+
 class Runner:
-    """Keeps one server, for as long as the tests ask for the same flags."""
+    """Keeps one server, for as long as the tests ask for the same flags and the same seed."""
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
@@ -60,13 +75,17 @@ class Runner:
         self.log = tempfile.TemporaryFile("a+b")
         self.log_offset = 0
         self.flags: list[str] = []
+        self.seed_hash: bytes | None = None
         self.used_ports: set[int] = set()
         self.process: subprocess.Popen[bytes] | None = None
         self.server: Ekd | None = None
 
     def provide(self, flags: list[str]) -> Ekd:
         """Returns a server that has its initial data."""
-        if self.server and self.process and self.process.poll() is None and flags == self.flags:
+        seed_hash = hash_seed(self.directory, flags)
+        is_same = (flags, seed_hash) == (self.flags, self.seed_hash)
+        self.seed_hash = seed_hash
+        if self.server and self.process and self.process.poll() is None and is_same:
             # If an earlier test has left an outage, a new server is quicker than waiting.
             with suppress(EkdError):
                 # grpcio gives a new client the connection of any unclosed client of the same address, even if

@@ -12,13 +12,14 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from etcdkit._isolation import Isolation, wants_variables
+
 if TYPE_CHECKING:
     from etcdkit._process import Runner
     from etcdkit.testing import Ekd, EkdFactory
 
 SEED_HELP = "file with the initial keys, users and roles of the fixtures ekd and ekd_session"
 FLAGS_HELP = "server flags of the fixtures ekd and ekd_session"
-NO_SERVER = "unix:///ekd-fixture/only-for-fixtures-with-function-scope"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -30,37 +31,10 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    config.pluginmanager.register(Isolation())
     config.addinivalue_line(
         "markers", "ekd(seed=FILE, flags=[...], env=False): use the ekd fixture with these settings"
     )
-
-
-def _wants_variables(node: pytest.Item) -> bool:
-    return bool(next((marker.kwargs["env"] for marker in node.iter_markers("ekd") if "env" in marker.kwargs), False))
-
-
-@pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_protocol(item: pytest.Item) -> Iterator[None]:
-    """Hides the shell's cluster from fixtures with a wider scope, which start before the server and end after it."""
-    hidden: dict[str, str | None] = {}
-    if _wants_variables(item):
-        hidden = {name: None for name in os.environ if name.startswith("ETCDCTL_")}
-        for name in ["ETCDCTL_ENDPOINTS", "ETCD_ENDPOINTS", "ETCD_ENDPOINT", "EKD_ENDPOINT"]:
-            hidden[name] = NO_SERVER
-        hidden.update(EKD_HOST="ekd-fixture.invalid", EKD_PORT="0")
-    before = {name: os.environ.get(name) for name in hidden}
-    _update_environment(hidden)
-    yield
-    # A value that a fixture has set in the meantime belongs to that fixture.
-    _update_environment({name: value for name, value in before.items() if os.environ.get(name) == hidden[name]})
-
-
-def _update_environment(values: dict[str, str | None]) -> None:
-    for name, value in values.items():
-        if value is None:
-            os.environ.pop(name, None)
-        else:
-            os.environ[name] = value
 
 
 def _split(flags: str | Sequence[object]) -> list[str]:
@@ -154,7 +128,7 @@ def _ekd_each_test(request: pytest.FixtureRequest) -> Iterator[None]:
         if runners:
             pytest.fail("the ekd marker applies only to the fixture ekd, not to shared servers", pytrace=False)
         request.getfixturevalue("ekd")
-    if _wants_variables(request.node):
+    if wants_variables(request.node):
         # The test may undo its own `monkeypatch`.
         patch = pytest.MonkeyPatch()
         request.addfinalizer(patch.undo)
