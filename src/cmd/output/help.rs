@@ -60,12 +60,13 @@ impl Entry<'_> {
 
 /// Lays out the page of `-h` for a command.
 pub(crate) fn short(page: &str) -> String {
-    shorten(page, MAX_LINES)
+    shorten(page, MAX_LINES, "")
 }
 
 /// Lays out the page of `-h` for a tool. It lists every command, so its height has no limit.
 pub(crate) fn overview(page: &str) -> String {
-    shorten(page, usize::MAX)
+    // clap has already left most of a tool's flags out of this page.
+    shorten(page, usize::MAX, ", and more options")
 }
 
 /// Returns the last paragraph of a tool's help.
@@ -81,13 +82,14 @@ fn page_width() -> usize {
     terminal_width().unwrap_or(MAX_WIDTH).clamp(MIN_WIDTH, MAX_WIDTH)
 }
 
-fn shorten(page: &str, max_lines: usize) -> String {
+/// `list_end` follows the names of the flags that the page does not describe.
+fn shorten(page: &str, max_lines: usize, list_end: &str) -> String {
     let width = page_width();
     let (body, examples) = split_examples(page, width);
     let sections: Vec<_> = body.split("\n\n").map(entries).collect();
     let mut text = String::new();
     for count in 1..=RARE_FLAGS.len() {
-        text = layout(&sections, &RARE_FLAGS[..count], width) + &examples;
+        text = layout(&sections, &RARE_FLAGS[..count], width, list_end) + &examples;
         if text.lines().count() <= max_lines {
             break;
         }
@@ -128,7 +130,7 @@ fn entries(section: &str) -> Vec<Entry<'_>> {
     entries
 }
 
-fn layout(sections: &[Vec<Entry<'_>>], rare: &[&[&str]], width: usize) -> String {
+fn layout(sections: &[Vec<Entry<'_>>], rare: &[&[&str]], width: usize, list_end: &str) -> String {
     let mut parts = Vec::new();
     for section in sections {
         let kept: Vec<_> =
@@ -141,7 +143,7 @@ fn layout(sections: &[Vec<Entry<'_>>], rare: &[&[&str]], width: usize) -> String
     let named = sections.iter().flatten().filter_map(|it| it.undescribed_flag(rare));
     let named: Vec<_> = named.filter(|it| *it != "help").map(|it| format!("--{it}")).collect();
     if !named.is_empty() {
-        parts.push(prose(&format!("See --help for: {}", named.join(", ")), width));
+        parts.push(prose(&format!("See --help for: {}{list_end}", named.join(", ")), width));
     }
     parts.join("\n")
 }
