@@ -269,7 +269,7 @@ impl Supervisor {
         if !own.name.is_empty() {
             return Err(refuse(
                 member,
-                "is still a member; check the path, or run `ekctl member remove` first",
+                "is still a member; check the path, or remove the member first",
             ));
         }
         member.id = Some(own.id);

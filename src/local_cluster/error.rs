@@ -139,7 +139,7 @@ impl Error {
                 "stop the server, or use a snapshot from `ekctl snapshot save`".to_owned()
             }
             Self::UnknownMember { .. } => {
-                "to start a new member, first add it with `ekctl member add`".to_owned()
+                "to start a new member, first add it to this cluster".to_owned()
             }
             Self::Exited { excerpt, .. } if excerpt.contains("panic") => {
                 "run `ekutl doctor DATA_DIR --etcd-version VERSION` on the member's data directory"
@@ -154,7 +154,7 @@ impl Error {
                 format!("to restart it, first run `ekd cluster stop {}`", quote(name))
             }
             Self::CannotJoin { name, peer_url, .. } => format!(
-                "a member without data must be added anew: `ekctl member add {} --peer-urls {}`",
+                "a member without data must be added anew; add {} to this cluster with the peer URL {}",
                 quote(name),
                 quote(peer_url)
             ),

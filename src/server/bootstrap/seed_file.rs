@@ -27,11 +27,18 @@ pub(crate) fn read_seed(
 
 fn read_file(path: &Path, environment: Option<Environment>) -> Result<Seed, Error> {
     let mut bytes = Vec::new();
+    if path.is_dir() {
+        let reason = "a seed must be a file; use `ekd --from` for a data directory or a backup";
+        return Err(Error::new(None, reason));
+    }
     File::open(path)
         .and_then(|file| decompress(file)?.take(MAX_BYTES + 1).read_to_end(&mut bytes))
         .map_err(|error| Error::new(None, error))?;
     if bytes.len() as u64 > MAX_BYTES {
-        return Err(Error::new(None, "the seed exceeds 1 GiB; load it with `ekctl import`"));
+        return Err(Error::new(
+            None,
+            "the seed exceeds 1 GiB; import it into a running server instead",
+        ));
     }
     // Also reject NUL bytes, because a small database file can be valid UTF-8.
     let Some(text) = decode_text(&bytes).filter(|text| !text.contains('\0')) else {

@@ -352,7 +352,7 @@ fn members_join_and_a_removed_one_is_reported_with_its_log() {
         assert_eq!(cluster.control(&["start"])["affected"], serde_json::json!([]));
 
         fs::remove_dir_all(cluster.data_dir(victim)).unwrap();
-        cluster.try_control(&["start", &name]).exits(1).warns("ekctl member add");
+        cluster.try_control(&["start", &name]).exits(1).warns("must be added anew");
         user.run(&format!("{ekctl} add {name} --wait 2m --peer-urls {}", cluster.peer_url(victim)))
             .ok();
         let status = cluster.control(&["start", &name]);
