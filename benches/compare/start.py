@@ -1,4 +1,4 @@
-"""Measures `ekd start` on a new directory, and the time until a new etcd answers."""
+"""Measures `ekd start` on a new directory, `ekd restart` of that server, and the time until a new etcd answers."""
 
 import argparse
 import tempfile
@@ -16,17 +16,20 @@ def main() -> None:
     parser.add_argument("--etcdkit", type=Path, default=CHECKOUT / "target/release", help="default: target/release")
     parser.add_argument("--runs", type=int, default=21, help="default: 21")
     args = parser.parse_args()
-    ekd, ours, theirs = args.etcdkit.resolve() / "ekd", [], []
+    ekd, ours, restarts, theirs = args.etcdkit.resolve() / "ekd", [], [], []
     for _ in range(args.runs):
         with tempfile.TemporaryDirectory() as scratch:
             try:
                 ours.append(seconds(ekd, "start", "--port=0", f"--data-dir={scratch}/ekd"))
+                restarts.append(seconds(ekd, "restart", f"--data-dir={scratch}/ekd"))
             finally:
                 output(ekd, "stop", f"--data-dir={scratch}/ekd")
             with serve(args.etcd.resolve() / "etcd", Path(scratch, "etcd")) as server:
                 theirs.append(server.startup_seconds)
     start, etcd = median(ours) * 1000, median(theirs) * 1000
     print(f"a new server: etcd {etcd:.0f} ms, ekd start {start:.1f} ms, ratio {start / etcd:.3f}")
+    restart = median(restarts) * 1000
+    print(f"an empty store: ekd restart {restart:.1f} ms, ratio to ekd start {restart / start:.2f}")
 
 
 if __name__ == "__main__":

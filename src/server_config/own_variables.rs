@@ -15,6 +15,10 @@ const VARIABLES: [(&str, &str, Option<&str>); 3] = [
     (SEED, "seed", Some("from")),
 ];
 
+pub(crate) fn is_setting(name: &str) -> bool {
+    VARIABLES.iter().any(|(variable, ..)| *variable == name)
+}
+
 /// Sets the flags that are still unset. Unlike etcd's variables, these yield to a flag, because one
 /// environment serves every server of a test run.
 pub(crate) fn read(values: &mut Values, variables: &[(OsString, OsString)]) -> Result<(), String> {

@@ -1,18 +1,15 @@
 //! The files and addresses that a server takes before it opens its data.
 
-use std::fs::{DirBuilder, Permissions};
-use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-
-use tempfile::TempDir;
 
 use super::background::detach::Detached;
 use super::error::Error;
 use super::ready::ReadyFile;
 use super::settings::Settings;
-use super::{data_dir, sockets};
+use super::temporary_dir::TemporaryDir;
+use super::{sockets, store};
 use crate::cmd::Mode;
 use crate::server::{ListenerKind, OwnedDirectory, Socket};
 
@@ -21,7 +18,7 @@ const PREDECESSOR_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Dropping this removes the files in the order of the fields. The server must have stopped by then.
 pub(super) struct ClaimedFiles {
-    pub(super) temporary: Option<TempDir>,
+    pub(super) temporary: Option<TemporaryDir>,
     pub(super) ready_file: Option<ReadyFile>,
     pub(super) detached: Option<Detached>,
     /// This comes last, so that a script can wait for the end of the cleanup.
@@ -45,9 +42,8 @@ impl ClaimedFiles {
     ) -> Result<(Self, Bound), Error> {
         let mut files = Self { temporary: None, ready_file: None, detached, pid_file: None };
         // After `rm -rf`, the previous server of this directory needs a moment to stop.
-        let may_succeed_another =
-            files.directory().is_some() && !data_dir::has_store(&settings.options.data_dir);
-        let timeout = if may_succeed_another { PREDECESSOR_TIMEOUT } else { Duration::ZERO };
+        let timeout =
+            if files.directory().is_some() { PREDECESSOR_TIMEOUT } else { Duration::ZERO };
         let until = Instant::now() + timeout;
         let claim = |path: &Option<PathBuf>, claim: fn(PathBuf) -> Result<ReadyFile, Error>| {
             when_free(until, || path.clone().map(claim).transpose())
@@ -56,7 +52,11 @@ impl ClaimedFiles {
         files.ready_file = claim(&settings.ready_file, ReadyFile::new)?;
         // Bind first, so that a port in use leaves no data directory behind.
         let bound = when_free(until, || bind(settings, mode))?;
-        files.temporary = settings.is_temporary().then(|| temporary_dir(settings)).transpose()?;
+        if settings.is_temporary() {
+            let root = TemporaryDir::for_server(settings.inherited_dir.as_deref())?;
+            store::create_temporary(settings, root.path())?;
+            files.temporary = Some(root);
+        }
         Ok((files, bound))
     }
 
@@ -67,7 +67,7 @@ impl ClaimedFiles {
 
     /// Returns the directory that holds the data and the generated certificates.
     pub(super) fn root<'a>(&'a self, settings: &'a Settings) -> &'a Path {
-        self.temporary.as_ref().map_or(&settings.options.data_dir, TempDir::path)
+        self.temporary.as_ref().map_or(&settings.options.data_dir, TemporaryDir::path)
     }
 }
 
@@ -96,17 +96,4 @@ fn bind(settings: &mut Settings, mode: Mode) -> Result<Bound, Error> {
         settings.options.client_urls = urls;
     }
     Ok(Bound { sockets: bound, endpoint })
-}
-
-/// Creates a private directory for everything temporary, and moves the data directory into it.
-fn temporary_dir(settings: &mut Settings) -> Result<TempDir, Error> {
-    let root = private_temp_dir()?;
-    settings.options.data_dir = root.path().join("data");
-    DirBuilder::new().mode(0o700).create(&settings.options.data_dir).map_err(Error::TempDir)?;
-    Ok(root)
-}
-
-pub(super) fn private_temp_dir() -> Result<TempDir, Error> {
-    let mode = Permissions::from_mode(0o700);
-    tempfile::Builder::new().prefix("ekd-").permissions(mode).tempdir().map_err(Error::TempDir)
 }

@@ -9,8 +9,11 @@ use std::sync::Arc;
 use rustix::process::Pid;
 
 use super::background::detach::{self, Detached, Prepared};
+use super::background::restart::Handover;
+use super::background::restart_check::Predecessor;
+use super::background::start_command::StartCommand;
 use super::error::{Error, stray_argument};
-use super::invocation::{Form, Invocation};
+use super::invocation::{Form, Invocation, respell_as_flag};
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
@@ -41,6 +44,8 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
     let as_etcd = Path::new(program).file_name() == Some(OsStr::new("etcd"));
     let mode = if as_etcd { Mode::Compat } else { Mode::Native };
     let parent = rustix::process::getppid();
+    let respelled = respell_as_flag(args).filter(|_| !as_etcd);
+    let args = respelled.as_deref().unwrap_or(args);
     if !as_etcd && let Some(exit) = run_subcommand(args) {
         return Ok(exit);
     }
@@ -57,7 +62,14 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
             if detaches && !detach::is_server() {
                 return Ok(detach::launch(program, args));
             }
-            Startup { form, mode, detaches, parent, on_ready }.serve(*values)
+            let startup = Startup { program, args, form, mode, detaches, parent, on_ready };
+            match Predecessor::received().filter(|_| detaches) {
+                Some(predecessor) => predecessor
+                    .and_then(|predecessor| startup.check_restart(&predecessor, *values))
+                    .map(|()| Exit::Success)
+                    .map_err(|error| reject(error, form)),
+                None => startup.serve(*values),
+            }
         }
     }
 }
@@ -76,6 +88,8 @@ fn run_subcommand(args: &[OsString]) -> Option<Exit> {
 
 /// The steps from the flags to a server that runs in this process.
 struct Startup<'a> {
+    program: &'a OsStr,
+    args: &'a [OsString],
     form: Form<'a>,
     mode: Mode,
     detaches: bool,
@@ -89,13 +103,21 @@ impl Startup<'_> {
         let Self { form, mode, detaches, on_ready, .. } = *self;
         let reject = |error| reject(error, form);
         let command = form.command();
+        form.check_selectors(&flags).map_err(reject)?;
         let (mut values, root_password) = load::load(flags, command.is_some()).map_err(reject)?;
-        let settings = self.validate(&mut values).map_err(reject)?;
+        let mut settings = self.validate(&mut values).map_err(reject)?;
 
         let mut detached = None;
         if detaches {
-            match Detached::prepare(&mut values, form == Form::Start).map_err(reject)? {
-                Prepared::New(new) => detached = Some(new),
+            if let Some(handover) = Handover::received() {
+                settings.take_over(handover);
+            }
+            let started_by = StartCommand::current(self.program, self.args);
+            let (is_start, is_restart) = (form == Form::Start, settings.is_restart);
+            match Detached::prepare(&mut values, started_by, is_start, is_restart)
+                .map_err(reject)?
+            {
+                Prepared::New(new) => detached = Some(*new),
                 Prepared::Running { endpoint, pid, warning } => {
                     return Ok(report_running(&endpoint, pid, warning));
                 }
@@ -129,6 +151,13 @@ impl Startup<'_> {
             on_ready,
         };
         self.finish(process::run(plan, detached, signals), plain)
+    }
+
+    fn check_restart(&self, predecessor: &Predecessor, flags: Values) -> Result<(), String> {
+        predecessor.check_config_file(&flags)?;
+        let (mut values, root_password) = load::load(flags, false)?;
+        let settings = self.validate(&mut values)?;
+        predecessor.check(&values, settings, root_password.as_deref(), self.mode)
     }
 
     fn as_etcd(&self) -> bool {

@@ -3,7 +3,7 @@
 use crate::server::VERSION;
 use crate::server_config::{FLAGS, Flag, Kind, Support, flag};
 
-pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd start|stop|status|env [OPTIONS]\n       \
+pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd start|stop|restart|status|logs|env [OPTIONS]\n       \
                                 ekd run [OPTIONS] -- COMMAND...\n       \
                                 ekd cluster [OPTIONS] [-- COMMAND...]";
 

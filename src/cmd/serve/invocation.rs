@@ -29,6 +29,26 @@ impl<'a> Form<'a> {
             Self::Plain | Self::Start => None,
         }
     }
+
+    /// An empty value, as from an unset variable, must not select the default data directory.
+    /// Only the plain form accepts one, as etcd does.
+    pub(super) fn check_selectors(self, flags: &Values) -> Result<(), String> {
+        for flag in ["data-dir", "name", "config-file"] {
+            if self != Self::Plain && flags.is_set(flag) && flags.text(flag).is_empty() {
+                return Err(format!("--{flag} is empty; give it a value or remove it"));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Turns `version` and `help [COMMAND]`, which `ekctl` and `ekutl` have, into flags.
+pub(super) fn respell_as_flag(args: &[OsString]) -> Option<Vec<OsString>> {
+    match args.split_first()? {
+        (word, []) if word == "version" => Some(vec!["--version".into()]),
+        (word, command) if word == "help" => Some([command, &["--help".into()]].concat()),
+        _ => None,
+    }
 }
 
 /// A parsed command line.

@@ -231,6 +231,12 @@ pub(super) fn escape_log_line(text: &str) -> String {
     })
 }
 
+/// Returns the value of a field in the text form.
+pub(super) fn quote_field(text: &str) -> String {
+    let is_plain = !text.is_empty() && text.chars().all(|c| c.is_ascii_graphic() && c != '"');
+    if is_plain { text.to_owned() } else { format!("\"{}\"", text.escape_debug()) }
+}
+
 fn time_of_day(stamp: &str) -> &str {
     stamp.get(11..23).unwrap_or_default()
 }
@@ -324,14 +330,7 @@ impl Line {
         }
         self.name(name);
         match self.form {
-            Form::Text => {
-                let plain =
-                    !text.is_empty() && text.chars().all(|c| c.is_ascii_graphic() && c != '"');
-                let _ = match plain {
-                    true => write!(self.fields, "{text}"),
-                    false => write!(self.fields, "\"{}\"", text.escape_debug()),
-                };
-            }
+            Form::Text => self.fields += &quote_field(text),
             Form::Json | Form::Console => zap::string(&mut self.fields, text),
         }
     }

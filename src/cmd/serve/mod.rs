@@ -5,10 +5,10 @@
 //!   -> invocation decides whether the line asks for a server
 //!   -> load       merges the three sources into `server_config::Values`
 //!   -> settings   validates the values and builds the server's options
-//!   -> process    binds sockets, opens the data, and serves until a signal or a failure
+//!   -> process    takes its `claimed_files`, opens the `store`, and serves until a signal or a failure
 //! ```
 //!
-//! `background` has `ekd start`, `stop`, `status` and `env`.
+//! `background` has `ekd start`, `stop`, `restart`, `status`, `logs` and `env`.
 //! `ekd cluster` runs real etcd processes instead. It has its own arguments, in `cluster`.
 
 mod background;
@@ -36,6 +36,7 @@ mod settings;
 mod signals;
 mod sockets;
 mod store;
+mod temporary_dir;
 mod volumes;
 
 pub use entry::{main, main_with};

@@ -8,9 +8,9 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::time::{Duration, Instant};
 
 use nix::sys::signal::{SigSet, Signal};
-use tempfile::TempDir;
 
-use super::background::detach::Detached;
+use super::background::detach::{Detached, SHORT_GRACE};
+use super::background::restart::Handover;
 use super::claimed_files::{Bound, ClaimedFiles};
 use super::credentials::Credentials;
 use super::error::Error;
@@ -18,6 +18,7 @@ use super::load::own_image;
 use super::log::Log;
 use super::settings::Settings;
 use super::signals::{self, Event};
+use super::temporary_dir::TemporaryDir;
 use super::volumes::Volumes;
 use super::{child, data_dir, ready, sockets, store};
 use crate::cmd::Mode;
@@ -59,6 +60,7 @@ struct Serving {
     input: Option<Input>,
     endpoint: String,
     credentials: Credentials,
+    handover: Handover,
     /// The revision at the start.
     revision: i64,
     sender: Sender<Event>,
@@ -91,7 +93,8 @@ fn start(
     signals: SigSet,
 ) -> Result<Serving, Error> {
     let (settings, mode) = (&plan.settings, plan.mode);
-    let (root, temporary) = (files.root(settings), files.temporary.as_ref().map(TempDir::path));
+    let (root, temporary) =
+        (files.root(settings), files.temporary.as_ref().map(TemporaryDir::path));
     if root.is_file() {
         return Err(Error::NotDirectory(root.to_owned()));
     }
@@ -112,12 +115,20 @@ fn start(
     let startup = signals::forward(signals, sender.clone(), temporary).map_err(Error::Thread)?;
     // Temporary data is elsewhere, in a directory that no other server can get.
     let guard = files.directory().filter(|_| temporary.is_none());
+    let is_new_store = temporary.is_none() && !data_dir::has_store(data_dir);
     let password = store::seed(settings, guard.as_ref(), mode).map_err(explain)?;
     let addresses: Vec<_> = sockets.iter().map(Socket::address).collect();
     let root_password = plan.root_password.as_deref();
     let (mut launch, input) =
         store::prepare(settings, root_password, sockets, root, guard.as_ref(), mode)
             .map_err(explain)?;
+    if let Some(Err(error)) = guard.as_ref().map(|guard| guard.watch_store(data_dir)) {
+        tracing::warn!(%error, "cannot watch the member directory");
+    }
+    // The command would take a mistyped path for an empty cluster.
+    if is_new_store && plan.command.is_some() {
+        ready::note_new_store(data_dir);
+    }
     launch.builder = launch.builder.log_requests(plan.request_sink.clone());
     let password = match password {
         // `ekd env` needs the password of an earlier `--auto-auth`.
@@ -135,8 +146,13 @@ fn start(
     let supervisor = Supervisor::start(launch, move || _ = failures.send(Event::ServerFailed))?;
     log_serving(settings, &addresses);
     drop(startup);
+    let handover = Handover {
+        ports: settings.ports(),
+        temporary_dir: temporary.map(|path| path.display().to_string()),
+        root_password: password.clone(),
+    };
     let credentials = Credentials::new(settings, root, &endpoint, password);
-    Ok(Serving { supervisor, input, endpoint, credentials, revision, sender, events })
+    Ok(Serving { supervisor, input, endpoint, credentials, handover, revision, sender, events })
 }
 
 fn report_ready(
@@ -145,7 +161,7 @@ fn report_ready(
     server: &Serving,
     started: Instant,
 ) -> Result<(), Error> {
-    let Serving { endpoint, credentials, revision, .. } = server;
+    let Serving { endpoint, credentials, handover, revision, .. } = server;
     if let Some(file) = &mut files.pid_file {
         file.write(&std::process::id().to_string())?;
     }
@@ -158,7 +174,7 @@ fn report_ready(
         ready::note_discarded_writes();
     }
     if let Some(detached) = &mut files.detached {
-        detached.release(&plan.log, endpoint, credentials).map_err(Error::Detach)?;
+        detached.release(&plan.log, endpoint, credentials, handover).map_err(Error::Detach)?;
     }
     (plan.on_ready)();
     Ok(())
@@ -188,10 +204,14 @@ fn stop(
     let name = &settings.options.new.name;
     let data_dir = settings.options.data_dir.display();
     tracing::info!(name, %data_dir, "closing etcd server");
-    let grace = files.detached.as_ref().map_or(GRACE, |detached| detached.grace);
+    let grace = match &ended {
+        // A successor may be waiting for the address.
+        Err(Error::DirectoryLost) => SHORT_GRACE,
+        _ => files.detached.as_ref().map_or(GRACE, |detached| detached.grace),
+    };
     let stopped = server.supervisor.stop(grace);
     drop(server.input);
-    if let Some(Err(error)) = files.temporary.take().map(TempDir::close) {
+    if let Some(Err(error)) = files.temporary.take().map(TemporaryDir::close) {
         tracing::warn!(%error, "cannot remove the temporary directory");
     }
     let has_failed = match &ended {

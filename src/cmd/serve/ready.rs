@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use super::background::lock;
 use super::error::Error;
+use super::log::{escape_log_line, write_stderr};
 use crate::cmd::{Output, systemd};
 use crate::diagnostic::Diagnostic;
 use crate::maintain::{AtomicFile, is_at};
@@ -143,6 +144,11 @@ pub(super) fn note_discarded_writes() {
         let note = Diagnostic::lone_note("writes to this backup are discarded on exit");
         let _ = writeln!(io::stderr(), "{note}");
     }
+}
+
+pub(super) fn note_new_store(data_dir: &Path) {
+    let path = escape_log_line(&data_dir.to_string_lossy());
+    write_stderr(&format!("ekd: created a new store in {path}\n"));
 }
 
 /// Logs and prints the endpoint, and notifies systemd. `source` is where the data came from.

@@ -1,5 +1,7 @@
 //! Seeds and opens the server's data.
 
+use std::fs::DirBuilder;
+use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -8,8 +10,29 @@ use super::settings::{Settings, TlsSettings};
 use super::{data_dir, sockets};
 use crate::cmd::{Mode, Progress};
 use crate::input::Input;
-use crate::server::{self, Data, Launch, Listen, Node, OwnedDirectory, Running, Socket};
+use crate::server::{
+    self, Data, Launch, Listen, Node, OwnedDirectory, Running, Socket, TlsListener,
+};
 use crate::server_config::image::bitnami::ROOT_PASSWORD;
+
+/// Moves the data directory into `root`, and creates it there.
+pub(super) fn create_temporary(settings: &mut Settings, root: &Path) -> Result<(), Error> {
+    settings.options.data_dir = root.join("data");
+    DirBuilder::new().mode(0o700).create(&settings.options.data_dir).map_err(Error::TempDir)
+}
+
+/// Reads the certificates. Generated ones are below `root`.
+pub(super) fn load_tls(
+    settings: &Settings,
+    root: &Path,
+    mode: Mode,
+) -> Result<Option<TlsListener>, Error> {
+    let load = |tls: &TlsSettings| {
+        let generated = tls.generated_directory(root).filter(|_| mode == Mode::Native);
+        tls.load(root).map_err(|error| Error::from_tls(error, generated))
+    };
+    settings.tls.as_ref().map(load).transpose()
+}
 
 /// Applies `--seed` and `--auto-auth`. Returns root's password, if it is known.
 pub(super) fn seed(
@@ -18,12 +41,17 @@ pub(super) fn seed(
     mode: Mode,
 ) -> Result<Option<String>, Error> {
     let (file, has_store) = (&settings.seed, data_dir::has_store(&settings.options.data_dir));
+    let inherited = settings.inherited_password.as_ref().map(|password| password.0.as_str());
+    if settings.is_restart && has_store {
+        // The seed may be gone, or have another password by now.
+        return Ok(inherited.map(str::to_owned));
+    }
     let Some(seed) = file.read(settings.auto_auth, has_store)? else {
         return Ok(None);
     };
     let _progress = Progress::start(mode, "loading the seed");
     let storage = server::guarded(server::on_disk(settings.fsync, false), guard);
-    server::create_seeded(&storage, &settings.options, &settings.auth, seed)
+    server::create_seeded(&storage, &settings.options, &settings.auth, seed, inherited)
         .map_err(|error| file.error(error.describe(file.path.as_deref())))
 }
 
@@ -36,11 +64,7 @@ pub(super) fn prepare(
     guard: Option<&Arc<OwnedDirectory>>,
     mode: Mode,
 ) -> Result<(Launch, Option<Input>), Error> {
-    let load = |tls: &TlsSettings| {
-        let generated = tls.generated_directory(root).filter(|_| mode == Mode::Native);
-        tls.load(root).map_err(|error| Error::from_tls(error, generated))
-    };
-    let tls = settings.tls.as_ref().map(load).transpose()?;
+    let tls = load_tls(settings, root, mode)?;
     let input = settings.backup.as_ref().map(|backup| backup.unpack(root, mode)).transpose()?;
     let data_dir = &settings.options.data_dir;
     let (data, node, running) = open(settings, input.as_ref(), guard, mode).map_err(|error| {
@@ -73,7 +97,7 @@ pub(super) fn prepare(
 fn protect(node: &Node, password: &str) -> Result<(), Error> {
     if !server::require_root_password(node, password).map_err(Error::RootPassword)? {
         tracing::warn!(
-            hint = "log in with the stored password, and change it with `etcdctl user passwd root`",
+            hint = "to change root's password, log in with the stored one",
             "ignoring {ROOT_PASSWORD}: authentication is already enabled with another password"
         );
     }
@@ -121,7 +145,8 @@ fn open(
         running.stop()?;
         return Err(Error::TokenKeys(error.text.to_string()));
     }
-    if settings.auto_auth && !node.auth_enabled() {
+    // A user may have disabled authentication before the restart.
+    if settings.auto_auth && !settings.is_restart && !node.auth_enabled() {
         drop(node);
         running.stop()?;
         return Err(Error::AuthDisabled);

@@ -3,22 +3,32 @@
 //! A server writes through open files, but it opens, renames and removes them by path. After
 //! `rm -rf` or `mv`, those paths can lead to the files of another server.
 
-use std::fs::File;
+use std::fs::{File, Metadata};
 use std::io::{self, ErrorKind};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 
+use crate::data_dir::layout;
 use crate::disk::{Error, Handle, Name, Open, Storage};
 
-/// A directory that belongs to this process for as long as its lock file is in it.
+/// A directory that belongs to this process for as long as its lock file and its store are in it.
 #[derive(Debug)]
 pub(crate) struct OwnedDirectory {
     lock_path: PathBuf,
     /// The device and the inode of the lock file.
     identity: (u64, u64),
+    store: OnceLock<OpenStore>,
     is_lost: AtomicBool,
+}
+
+#[derive(Debug)]
+struct OpenStore {
+    data_dir: PathBuf,
+    inode: u64,
+    /// While this is open, no other directory can get its inode.
+    _directory: File,
 }
 
 impl OwnedDirectory {
@@ -26,17 +36,47 @@ impl OwnedDirectory {
     pub(crate) fn new(lock: &File, lock_path: PathBuf) -> io::Result<Arc<Self>> {
         let metadata = lock.metadata()?;
         let identity = (metadata.dev(), metadata.ino());
-        Ok(Arc::new(Self { lock_path, identity, is_lost: AtomicBool::new(false) }))
+        let (store, is_lost) = (OnceLock::new(), AtomicBool::new(false));
+        Ok(Arc::new(Self { lock_path, identity, store, is_lost }))
     }
 
-    /// Returns whether the lock file was ever found to be missing or replaced.
+    /// From now on, the directory is also lost if the store in `data_dir` is moved or removed.
+    pub(crate) fn watch_store(&self, data_dir: &Path) -> io::Result<()> {
+        let directory = File::open(database_directory(data_dir))?;
+        let (data_dir, inode) = (data_dir.to_owned(), directory.metadata()?.ino());
+        self.store.get_or_init(|| OpenStore { data_dir, inode, _directory: directory });
+        Ok(())
+    }
+
+    /// Returns the value with which another process can call [`Self::is_store_gone`].
+    pub(crate) fn store_inode(&self) -> Option<u64> {
+        self.store.get().map(|store| store.inode)
+    }
+
+    pub(crate) fn is_store_gone(data_dir: &Path, inode: u64) -> bool {
+        is_gone(database_directory(data_dir).metadata(), |found| found.ino() == inode)
+    }
+
+    /// Returns whether the lock file or the store was ever found to be missing or replaced.
     pub(crate) fn is_lost(&self) -> bool {
-        let is_gone = match self.lock_path.symlink_metadata() {
-            Ok(found) => (found.dev(), found.ino()) != self.identity,
-            // Any other error, such as a denied permission, can pass.
-            Err(error) => matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory),
-        };
-        self.is_lost.fetch_or(is_gone, Ordering::Relaxed) || is_gone
+        let is_own_lock = |found: &Metadata| (found.dev(), found.ino()) == self.identity;
+        let is_lost = is_gone(self.lock_path.symlink_metadata(), is_own_lock)
+            || self.store.get().is_some_and(|it| Self::is_store_gone(&it.data_dir, it.inode));
+        self.is_lost.fetch_or(is_lost, Ordering::Relaxed) || is_lost
+    }
+}
+
+/// This stands for the store. A defragmentation replaces the database itself, and `member` stays
+/// after `rm -r member/*`.
+fn database_directory(data_dir: &Path) -> PathBuf {
+    data_dir.join(layout::MEMBER).join(layout::SNAP_NAME)
+}
+
+fn is_gone(found: io::Result<Metadata>, is_own: impl Fn(&Metadata) -> bool) -> bool {
+    match found {
+        Ok(found) => !is_own(&found),
+        // Any other error, such as a denied permission, can pass.
+        Err(error) => matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory),
     }
 }
 

@@ -65,12 +65,13 @@ fn at(path: &Path) -> impl FnOnce(io::Error) -> SeedError {
 
 /// Creates the store unless the directory has one. Returns root's password, if it is known.
 ///
-/// The WAL must be in its default location.
+/// The WAL must be in its default location. `reused_password` takes the place of a generated one.
 pub(crate) fn create_seeded(
     storage: &Arc<dyn Storage>,
     options: &Options,
     auth: &AuthOptions,
     mut seed: Seed,
+    reused_password: Option<&str>,
 ) -> Result<Option<String>, SeedError> {
     let directory = &options.data_dir;
     let member = directory.join(layout::MEMBER);
@@ -87,7 +88,10 @@ pub(crate) fn create_seeded(
     }
     storage.remove_all(&password_file)?;
     if seed.auth && !seed.users.iter().any(|user| user.name == ROOT) {
-        let password = random_secret().map_err(rejected(None, "the root password"))?;
+        let password = match reused_password {
+            Some(password) => password.to_owned(),
+            None => random_secret().map_err(rejected(None, "the root password"))?,
+        };
         storage.create_dir_all(parent_of(&password_file), DIR_MODE)?;
         AtomicFile::write(&password_file, password.as_bytes()).map_err(at(&password_file))?;
         let name = ROOT.to_owned();

@@ -175,7 +175,7 @@ impl Builder {
         let tls = tls.map_err(|error| Error::Tls(error.into()))?;
         let password = seed
             .map_or(Ok(None), |seed| {
-                server::create_seeded(&data.storage, &data.options, &auth, seed)
+                server::create_seeded(&data.storage, &data.options, &auth, seed, None)
             })
             .map_err(|error| Error::Seed(error.describe(self.seed.as_deref())))?;
         if self.test_controls {

@@ -47,6 +47,11 @@ impl OwnImage {
         })
     }
 
+    /// Returns whether the Containerfile sets this variable.
+    pub(crate) fn is_own_variable(name: &str) -> bool {
+        [default_host::VARIABLE, drop_in::VARIABLE].contains(&name)
+    }
+
     pub(crate) fn with_host_network(self, uses_host_network: bool) -> Self {
         Self { uses_host_network, ..self }
     }

@@ -12,6 +12,8 @@ use super::error::{Error, at};
 use super::find::{SHORT_TIMEOUT, Server, TIMEOUT, attempts, check_database};
 use super::lock::try_lock;
 use super::record::{Flags, Record, absolute, input_version};
+use super::restart::Handover;
+use super::start_command::StartCommand;
 use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
 use crate::maintain::{AtomicFile, Owner, is_at};
 use crate::server::{self, OwnedDirectory};
@@ -23,7 +25,7 @@ const IGNORE_ALL: &str = "# Created by `ekd start`.\n*\n";
 pub(super) enum Claimed {
     New(Claim),
     /// A server with the same settings is ready.
-    Running(Record),
+    Running(Box<Record>),
 }
 
 /// The locked file. Dropping this removes it, and also the log if the directory has no data.
@@ -79,7 +81,7 @@ impl Claim {
             if !differences.is_empty() {
                 return Err(Error::OtherSettings { directory, differences });
             }
-            return Ok(Claimed::Running(record));
+            return Ok(Claimed::Running(Box::new(record)));
         }
         Err(Error::Unsettled(directory))
     }
@@ -96,6 +98,8 @@ impl Claim {
         endpoint: &str,
         log: &str,
         variables: Variables,
+        command: &StartCommand,
+        handover: &Handover,
     ) -> io::Result<()> {
         let record = Record {
             pid: std::process::id().cast_signed(),
@@ -106,6 +110,9 @@ impl Claim {
             variables,
             directory: self.directory.canonicalize().ok().map(absolute),
             input_version: self.input_version.clone(),
+            store_inode: self.owned.store_inode(),
+            command: Some(command.clone()),
+            handover: handover.clone(),
         };
         // A file that was copied here may have another mode.
         rustix::fs::fchmod(&*self.file, rustix::fs::Mode::RUSR | rustix::fs::Mode::WUSR)?;

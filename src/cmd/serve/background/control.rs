@@ -1,18 +1,20 @@
-//! `ekd stop`, `ekd status` and `ekd env`.
+//! The commands that find a background server: `stop`, `restart`, `status`, `logs` and `env`.
 
 use std::ffi::OsString;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use clap::ArgMatches;
-use clap::error::ErrorKind;
+use clap::error::{ContextKind, ErrorKind};
 use serde_json::json;
 
 use super::env::{render_failure, render_undo};
 use super::error::Error;
 use super::find::{Server, check_database, ready_server};
 use super::help;
+use super::logs::logs;
 use super::record::{Record, absolute};
+use super::restart::restart;
 use super::script::Syntax;
 use crate::cmd::config::local_server::{
     ENDPOINTS, LocalServer, UNDO_COMMAND, is_same_server, unset_hint,
@@ -22,7 +24,8 @@ use crate::cmd::serve::load::load;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
 use crate::cmd::{Exit, config};
 use crate::diagnostic::Diagnostic;
-use crate::server_config::Values;
+use crate::server_config::{self, Values};
+use crate::text::shell::quote;
 
 /// The exit code of `pg_ctl status` and of init scripts for a stopped server.
 const NOT_RUNNING: Exit = Exit::Status(3);
@@ -40,18 +43,44 @@ pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
                 let syntax = if asks_for_plain(args) { Syntax::Plain } else { Syntax::Sh };
                 print(render_failure(syntax, "invalid-arguments"));
             }
-            return Some(usage_error(error.to_string().trim_start_matches("error: ")));
+            return Some(usage_error(&describe_usage_error(name, &error)));
         }
     };
     let result = match name {
         "stop" => stop(&matches),
+        "restart" => directory(&matches).and_then(|directory| restart(&directory)),
         "status" => status(&matches),
+        "logs" => directory(&matches).and_then(|directory| {
+            let lines = matches.get_one("lines").copied().unwrap_or_default();
+            logs(&directory, lines, matches.get_flag("follow"))
+        }),
         _ => env(&matches),
     };
     Some(result.unwrap_or_else(|error| {
         print_error(&error.diagnostic().to_string());
         Exit::Error
     }))
+}
+
+fn describe_usage_error(command: &str, error: &clap::Error) -> String {
+    let text = error.to_string();
+    let text = text.trim_start_matches("error: ");
+    let argument = error.get(ContextKind::InvalidArg).map(ToString::to_string);
+    let Some(argument) = argument.filter(|_| error.kind() == ErrorKind::UnknownArgument) else {
+        return text.to_owned();
+    };
+    let hint = if !argument.starts_with('-') {
+        let is_name = Path::new(&format!("{argument}.etcd")).is_dir();
+        let flag = if !is_name && Path::new(&argument).is_dir() { "data-dir" } else { "name" };
+        format!("to select a server, use `--{flag} {}`", quote(&argument))
+    } else if command == "restart"
+        && server_config::flag(argument.trim_start_matches('-')).is_some()
+    {
+        "a restart keeps the server's flags; to change them, stop it and start it again".to_owned()
+    } else {
+        return text.to_owned();
+    };
+    Diagnostic::new(text.lines().next().unwrap_or_default()).hint(hint).to_string()
 }
 
 /// Finds `-w plain` in a command line that cannot be parsed.

@@ -18,7 +18,9 @@ use tempfile::TempPath;
 
 use super::claim::{Claim, Claimed};
 use super::env::Variables;
-use super::record::{Record, input_version};
+use super::record::{Record, absolute, input_version};
+use super::restart::Handover;
+use super::start_command::StartCommand;
 use crate::cmd::serve::child::exit_code;
 use crate::cmd::serve::credentials::Credentials;
 use crate::cmd::serve::entry::{print, print_error};
@@ -33,10 +35,10 @@ use crate::server_config::rules::log_outputs;
 use crate::text::shell::quote_path;
 
 /// Marks the second process.
-const SERVER_VARIABLE: &str = "EKD_DETACHED";
+pub(super) const SERVER_VARIABLE: &str = "EKD_DETACHED";
 
 /// The grace period of `ekd start`. An idle gRPC client can use all of it, while `ekd stop` waits.
-const SHORT_GRACE: Duration = Duration::from_secs(1);
+pub(in crate::cmd::serve) const SHORT_GRACE: Duration = Duration::from_secs(1);
 
 /// The values of `--log-outputs` that lead to the caller.
 const STREAMS: [&str; 6] =
@@ -56,8 +58,12 @@ pub(in crate::cmd::serve) fn launch(program: &OsStr, args: &[OsString]) -> Exit 
 
 fn try_launch(program: &OsStr, args: &[OsString]) -> io::Result<Exit> {
     let mut command = Command::new(std::env::current_exe()?);
-    command.arg0(program).args(args).env(SERVER_VARIABLE, "1").stdout(Stdio::piped());
-    let mut server = command.spawn()?;
+    run_server(command.arg0(program).args(args).env(SERVER_VARIABLE, "1"))
+}
+
+/// Runs `command` as the second process, until it is ready or has failed.
+pub(super) fn run_server(command: &mut Command) -> io::Result<Exit> {
+    let mut server = command.stdout(Stdio::piped()).spawn()?;
     let mut endpoint = String::new();
     BufReader::new(server.stdout.take().expect("stdout is a pipe")).read_line(&mut endpoint)?;
     if !endpoint.is_empty() {
@@ -83,12 +89,14 @@ pub(in crate::cmd::serve) struct Detached {
     own_log: Option<File>,
     /// `None` for a temporary server of `--detach`. Several of those can share a working directory.
     claim: Option<Claim>,
+    started_by: StartCommand,
+    is_restart: bool,
     pub(in crate::cmd::serve) grace: Duration,
 }
 
 /// The result of [`Detached::prepare`].
 pub(in crate::cmd::serve) enum Prepared {
-    New(Detached),
+    New(Box<Detached>),
     Running { endpoint: String, pid: i32, warning: Option<Diagnostic> },
 }
 
@@ -97,7 +105,9 @@ impl Detached {
     /// any thread. `is_start` is set for `ekd start`.
     pub(in crate::cmd::serve) fn prepare(
         values: &mut Values,
+        started_by: StartCommand,
         is_start: bool,
+        is_restart: bool,
     ) -> Result<Prepared, String> {
         let inherited = inherited_descriptors();
         let mut claim = None;
@@ -106,7 +116,7 @@ impl Detached {
                 Claimed::New(new) => claim = Some(new),
                 Claimed::Running(record) => {
                     let warning = changed_input(values, &record);
-                    let Record { endpoint, pid, .. } = record;
+                    let Record { endpoint, pid, .. } = *record;
                     return Ok(Prepared::Running { endpoint, pid, warning });
                 }
             }
@@ -132,7 +142,16 @@ impl Detached {
         let outputs = if own_log.is_some() { "/dev/null".to_owned() } else { log_files.join(",") };
         values.put("log-outputs", &outputs);
         let grace = if is_start { SHORT_GRACE } else { GRACE };
-        Ok(Prepared::New(Self { inherited, log_files, temporary_log, own_log, claim, grace }))
+        Ok(Prepared::New(Box::new(Self {
+            inherited,
+            log_files,
+            temporary_log,
+            own_log,
+            claim,
+            started_by,
+            is_restart,
+            grace,
+        })))
     }
 
     /// Returns the directory that identifies the server.
@@ -153,16 +172,22 @@ impl Detached {
         log: &Log,
         endpoint: &str,
         credentials: &Credentials,
+        handover: &Handover,
     ) -> io::Result<()> {
-        let exports = credentials.exports(endpoint);
         let mut launcher = File::from(io::stdout().as_fd().try_clone_to_owned()?);
         let (null, log_file) =
             (File::open("/dev/null")?, OpenOptions::new().append(true).open(&self.log_files[0])?);
         rustix::process::setsid()?;
         if let Some(claim) = &self.claim {
-            claim.publish(endpoint, &self.log_files[0], Variables::new(endpoint, credentials))?;
+            let variables = Variables::new(endpoint, credentials);
+            claim.publish(endpoint, &self.log_files[0], variables, &self.started_by, handover)?;
         }
-        let (pid, files) = (std::process::id(), log::escape_log_line(&self.log_files.join(", ")));
+        let (files, exports) = match self.is_restart {
+            // The user can be in another directory, and has the variables already.
+            true => (self.log_files.iter().map(absolute).collect(), String::new()),
+            false => (self.log_files.clone(), credentials.exports(endpoint)),
+        };
+        let (pid, files) = (std::process::id(), log::escape_log_line(&files.join(", ")));
         log::write_stderr(&format!("ekd: process {pid} logs to {files}\n{exports}"));
         log.echo_warnings(false);
         dup2_stdin(&null)?;
@@ -192,19 +217,18 @@ impl Detached {
 }
 
 /// Returns a warning if the running server has loaded another version of the seed or the backup.
-fn changed_input(values: &Values, record: &Record) -> Option<Diagnostic> {
+pub(super) fn changed_input(values: &Values, record: &Record) -> Option<Diagnostic> {
     if *record.input_version.as_ref()? == input_version(values)? {
         return None;
     }
     let file = quote_path(&values.path("seed").or_else(|| values.path("from"))?);
-    let hint = match record.is_temporary {
-        true => "to load it, stop the server and start it again".to_owned(),
-        false => {
-            format!("a seed applies only to a new store; `ekctl import {file}` writes its keys")
-        }
-    };
     let text = format!("{file} has changed since the server started, and is not loaded");
-    Some(Diagnostic::warning(text).hint(hint))
+    let warning = Diagnostic::warning(text);
+    if !record.is_temporary {
+        return Some(warning.note("a seed applies only to a new store"));
+    }
+    let directory = quote_path(&values.data_dir());
+    Some(warning.hint(format!("to load it, run `ekd restart --data-dir {directory}`")))
 }
 
 fn claim_directory(values: &Values, is_start: bool) -> Result<Claimed, String> {

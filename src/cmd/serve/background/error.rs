@@ -19,6 +19,22 @@ pub(super) enum Error {
     Flags(String),
     #[error("no server is running in {}", .0.display())]
     NotRunning(PathBuf),
+    #[error("no server is running in {}", .0.display())]
+    NothingToRestart(PathBuf),
+    #[error("cannot restart the server in {}: an older ekd started it, and did not record its command", .0.display())]
+    OldRelease(PathBuf),
+    #[error("cannot restart the server in {}: it or its directory belongs to another user", .0.display())]
+    OtherUser(PathBuf),
+    #[error(
+        "cannot restart the server in {}: it was started in {}, which no longer exists",
+        directory.display(),
+        working_dir.display()
+    )]
+    NoWorkingDir { directory: PathBuf, working_dir: PathBuf },
+    #[error("cannot run the new server: {0}")]
+    Spawn(io::Error),
+    #[error("there is no log file at {}", .0.display())]
+    NoLog(PathBuf),
     #[error("{} is in use by process {pid}", directory.display())]
     InUse { directory: PathBuf, pid: i32 },
     #[error(
@@ -49,6 +65,12 @@ pub(super) fn at(path: &Path) -> impl FnOnce(io::Error) -> Error {
     move |source| Error::Io { path: path.to_owned(), source }
 }
 
+/// Returns the hint for a server that `ekd restart` cannot replace.
+pub(super) fn start_anew(directory: &Path) -> String {
+    let directory = quote_path(directory);
+    format!("stop it with `ekd stop --data-dir {directory}`, and start it again with its flags")
+}
+
 impl Error {
     /// Returns the message, with what the user can do next.
     pub(super) fn diagnostic(&self) -> Diagnostic {
@@ -60,6 +82,15 @@ impl Error {
             Self::InUse { directory, .. } | Self::OtherSettings { directory, .. } => diagnostic
                 .hint(format!("to replace it, run `ekd stop --data-dir {}`", quote_path(directory)))
                 .hint("a second server needs its own --port, and its own --name or --data-dir"),
+            Self::NothingToRestart(_) => diagnostic.hint(
+                "use `ekd start` with the server's flags, or select another server with --data-dir or --name",
+            ),
+            Self::OldRelease(directory) | Self::NoWorkingDir { directory, .. } => {
+                diagnostic.hint(start_anew(directory))
+            }
+            Self::NoLog(_) => diagnostic
+                .hint("select the server with --data-dir or --name")
+                .note("a temporary server removes its log when it stops"),
             Self::Foreign(_) => {
                 diagnostic.hint("look for etcd, an ekd in the foreground, or a container")
             }

@@ -1,8 +1,9 @@
 //! Finds the server of a data directory or a PID file, and stops it.
 
 use std::fs::{File, TryLockError};
-use std::io::{self, ErrorKind, Read as _, Seek as _};
+use std::io::{self, ErrorKind, Read as _};
 use std::net::{Shutdown, TcpStream};
+use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -14,6 +15,7 @@ use super::lock::{Holder, holder};
 use super::record::Record;
 use crate::data_dir::{LOCK_FILE, layout};
 use crate::os::procfs::innermost_pid;
+use crate::server::OwnedDirectory;
 
 /// How long a server may take to start or to stop.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(60);
@@ -75,10 +77,11 @@ impl Server {
 
     /// Returns what the server has published, without asking whether it still answers.
     pub(super) fn read_record(&self, directory: &Path) -> Option<Record> {
-        (&self.file).rewind().ok()?;
-        let mut record: Record = serde_json::from_reader(io::BufReader::new(&self.file)).ok()?;
-        record.relocate(directory);
-        Some(record)
+        Record::read(&self.file, directory)
+    }
+
+    pub(super) fn file_owner(&self) -> io::Result<u32> {
+        Ok(self.file.metadata()?.uid())
     }
 
     /// Returns `None` while the server starts or stops.
@@ -90,6 +93,10 @@ impl Server {
                 return Err(Error::InContainer { directory: directory.to_owned(), pid: self.pid });
             }
             // A new server has not yet emptied the file of a killed one.
+            return Ok(None);
+        }
+        // Without its data, the server is about to stop.
+        if record.store_inode.is_some_and(|inode| OwnedDirectory::is_store_gone(directory, inode)) {
             return Ok(None);
         }
         // A server keeps its lock for a moment after `kill` returns, so wait for a reaction first.
@@ -104,6 +111,10 @@ impl Server {
 
     /// Returns when the server has released its lock, which it does last.
     pub(super) fn stop(&self) -> Result<(), Error> {
+        // After a long check by `ekd restart`, the PID could belong to another process.
+        if matches!(self.is_running(), Ok(false)) {
+            return Ok(());
+        }
         // A paused process handles SIGTERM only after SIGCONT.
         for signal in [Signal::SIGCONT, Signal::SIGTERM] {
             match kill(self.pid, signal) {

@@ -1,4 +1,4 @@
-//! The definitions of `ekd start`, `stop`, `status` and `env`.
+//! The definitions of `ekd start`, `stop`, `restart`, `status`, `logs` and `env`.
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Arg, ArgAction, Command, value_parser};
@@ -10,7 +10,7 @@ const START_ABOUT: &str = "Start a server in the background, and print its endpo
 
 The command returns when the server is ready. The data directory identifies the server, and holds \
 its log, ekd.log. With --ephemeral or --from, <name>.etcd does both, but receives no data. The server \
-stops if its directory is removed.
+stops if its directory or its data is moved or removed.
 
 If the server already runs with the same settings, the command prints its endpoint and succeeds. \
 If it runs with other settings, the command fails.";
@@ -25,6 +25,18 @@ Examples:
 const STOP_ABOUT: &str = "Stop the background server
 
 The command returns when the port and the directory are free. It also succeeds if no server runs.";
+
+const RESTART_ABOUT: &str = "Restart the background server with the same settings
+
+The new server keeps the endpoint and the credentials, so the variables of `ekd env` stay valid. \
+It reads its config file again. Temporary data begins again from its seed or backup.
+
+The command checks the settings before it stops the server. It fails if no server runs.";
+
+const LOGS_ABOUT: &str = "Print the end of the background server's log
+
+A terminal gets readable text, and a pipe gets the lines as they are in the file. The command also \
+works after the server has stopped or crashed, if its log still exists.";
 
 const STATUS_ABOUT: &str = "Show whether the background server runs, and where
 
@@ -49,10 +61,13 @@ pub(in crate::cmd::serve) fn start_command() -> Command {
         .after_help(START_EXAMPLES)
 }
 
-pub(in crate::cmd::serve) fn control_commands() -> [Command; 3] {
+pub(in crate::cmd::serve) fn control_commands() -> [Command; 5] {
     let format = Arg::new("write-out").short('w').long("write-out").value_name("FORMAT");
     let format = format.help("Output format");
     let unset = Arg::new("unset").long("unset").action(ArgAction::SetTrue);
+    let follow = Arg::new("follow").short('f').long("follow").action(ArgAction::SetTrue);
+    let lines = Arg::new("lines").short('n').long("lines").value_name("N");
+    let lines = lines.value_parser(value_parser!(u64)).default_value("20");
     [
         control("stop", STOP_ABOUT)
             .override_usage("ekd stop [OPTIONS]")
@@ -61,11 +76,19 @@ pub(in crate::cmd::serve) fn control_commands() -> [Command; 3] {
                 "name",
                 "config-file",
             ]))
-            .after_help("Examples:\n  ekd stop && ekd start\n  ekd stop --pid-file ekd.pid"),
+            .after_help("Examples:\n  ekd stop --name ci\n  ekd stop --pid-file ekd.pid"),
+        control("restart", RESTART_ABOUT)
+            .override_usage("ekd restart [OPTIONS]")
+            .after_help("Examples:\n  ekd restart\n  ekd restart --name ci"),
         control("status", STATUS_ABOUT)
             .override_usage("ekd status [OPTIONS]")
             .arg(format.clone().value_parser(["simple", "json", "ndjson"]).default_value("simple"))
-            .after_help("Examples:\n  tail -f \"$(ekd status -w json | jq -r .log)\""),
+            .after_help("Examples:\n  ekd status -w json | jq -r .endpoint"),
+        control("logs", LOGS_ABOUT)
+            .override_usage("ekd logs [OPTIONS]")
+            .arg(follow.help("Keep printing new lines, also after a restart"))
+            .arg(lines.help("Number of lines to print from the end"))
+            .after_help("Examples:\n  ekd logs -f\n  ekd logs --name ci -n 100"),
         control("env", ENV_ABOUT)
             .override_usage("ekd env [OPTIONS]")
             .arg(format.value_parser(value_parser!(Syntax)).default_value("sh"))

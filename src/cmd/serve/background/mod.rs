@@ -1,4 +1,4 @@
-//! A server in the background: `ekd start`, `stop`, `status` and `env`, and `--detach`.
+//! A server in the background: `ekd start`, the commands that control it, and `--detach`.
 //!
 //! The server locks `ekd.lock` in its data directory, and describes itself in that file while it is
 //! ready. The kernel names the holder of the lock, so a stale or copied file leads to no process.
@@ -11,8 +11,13 @@ mod error;
 mod find;
 pub(super) mod help;
 pub(super) mod lock;
+mod log_text;
+mod logs;
 pub(super) mod port_owner;
 mod record;
+pub(super) mod restart;
+pub(super) mod restart_check;
 mod script;
+pub(super) mod start_command;
 
 pub(super) use find::DATABASE_TIMEOUT;

@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::io::Read as _;
+use std::io::{BufReader, Read as _, Seek as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
 use super::env::Variables;
+use super::restart::Handover;
+use super::start_command::StartCommand;
 use crate::server_config::{FLAGS, Flag, Kind, Values, may_show_value};
 use crate::sha256::Sha256;
 use crate::text::shell::quote;
@@ -26,11 +28,25 @@ pub(super) struct Record {
     pub(super) directory: Option<String>,
     /// The result of [`input_version`] at the start.
     pub(super) input_version: Option<String>,
+    /// Identifies the store of a server that keeps its data.
+    pub(super) store_inode: Option<u64>,
+    /// 0.10.0 records neither this nor a handover.
+    pub(super) command: Option<StartCommand>,
+    #[serde(default)]
+    pub(super) handover: Handover,
 }
 
 impl Record {
+    /// Reads the lock file of `directory`. Returns `None` unless it has a complete record.
+    pub(super) fn read(mut file: &File, directory: &Path) -> Option<Self> {
+        file.rewind().ok()?;
+        let mut record: Self = serde_json::from_reader(BufReader::new(file)).ok()?;
+        record.relocate(directory);
+        Some(record)
+    }
+
     /// Updates the recorded paths, if a parent of `directory` was renamed since the start.
-    pub(super) fn relocate(&mut self, directory: &Path) {
+    fn relocate(&mut self, directory: &Path) {
         let (Some(old), Ok(mut new)) = (&self.directory, directory.canonicalize()) else { return };
         let mut old = PathBuf::from(old);
         if old == new {
@@ -50,6 +66,10 @@ impl Record {
         };
         (self.endpoint, self.log) = (moved(&self.endpoint), moved(&self.log));
         self.variables.map_paths(moved);
+        let working_dir = self.command.as_mut().map(|command| &mut command.working_dir);
+        for path in working_dir.into_iter().chain(&mut self.handover.temporary_dir) {
+            *path = moved(path);
+        }
         for (_, value) in self.flags.0.iter_mut().filter(|(name, _)| is_path(name)) {
             *value = moved(value);
         }
@@ -66,13 +86,28 @@ impl Flags {
         Self(flags.map(|flag| (flag.name.to_owned(), normalize(flag, values))).collect())
     }
 
-    /// Describes each flag of the running server that `wanted` would change.
+    /// Names the source of the initial data.
+    pub(super) fn input(&self) -> Option<&'static str> {
+        let is_set = |flag: &str| self.0.get(flag).is_some_and(|value| !value.is_empty());
+        [("from", "the backup"), ("seed", "the seed")]
+            .into_iter()
+            .find(|it| is_set(it.0))
+            .map(|it| it.1)
+    }
+
+    /// Returns each flag of the running server that `wanted` would change.
+    pub(super) fn changed(&self, wanted: &Self) -> Vec<&str> {
+        let is_changed = |(name, own): &(&String, &String)| match wanted.0.get(*name) {
+            Some(wanted) => wanted != *own && !(is_path(name) && is_same_file(own, wanted)),
+            None => false,
+        };
+        self.0.iter().filter(is_changed).map(|(name, _)| name.as_str()).collect()
+    }
+
+    /// Describes the flags of [`Self::changed`].
     pub(super) fn differences(&self, wanted: &Self) -> Vec<String> {
-        let describe = |(name, own): (&String, &String)| {
-            let wanted = wanted.0.get(name).filter(|wanted| *wanted != own)?;
-            if is_path(name) && is_same_file(own, wanted) {
-                return None;
-            }
+        let describe = |name: &str| {
+            let (own, wanted) = (self.0.get(name)?, wanted.0.get(name)?);
             let has_login = own.contains('@') || wanted.contains('@');
             Some(if (may_show_value(name) || name == "seed") && !has_login {
                 format!("--{name} is {}, not {}", quote(own), quote(wanted))
@@ -80,7 +115,7 @@ impl Flags {
                 format!("--{name} differs")
             })
         };
-        self.0.iter().filter_map(describe).collect()
+        self.changed(wanted).into_iter().filter_map(describe).collect()
     }
 }
 
@@ -88,8 +123,8 @@ fn is_path(flag: &str) -> bool {
     matches!(flag.rsplit('-').next(), Some("file" | "dir" | "seed" | "from"))
 }
 
-fn is_same_file(one: &str, other: &str) -> bool {
-    matches!([one, other].map(fs::canonicalize), [Ok(one), Ok(other)] if one == other)
+pub(super) fn is_same_file(one: impl AsRef<Path>, other: impl AsRef<Path>) -> bool {
+    matches!((fs::canonicalize(one), fs::canonicalize(other)), (Ok(one), Ok(other)) if one == other)
 }
 
 fn normalize(flag: &Flag, values: &Values) -> String {
@@ -103,15 +138,11 @@ fn normalize(flag: &Flag, values: &Values) -> String {
     }
 }
 
-/// Returns a text that changes with the file of `--seed` or `--from`.
+/// Returns a text that changes with the input of `--seed` or `--from`.
 ///
-/// Returns `None` unless that is a regular file, because a pipe can be read only once.
+/// Returns `None` for a URL, and for a pipe, which can be read only once.
 pub(super) fn input_version(values: &Values) -> Option<String> {
-    let Some(seed) = values.path("seed") else {
-        // A backup can be too large to hash at each start.
-        let backup = values.path("from")?.metadata().ok().filter(|it| it.is_file())?;
-        return Some(format!("{} {}.{}", backup.len(), backup.mtime(), backup.mtime_nsec()));
-    };
+    let Some(seed) = values.path("seed") else { return backup_version(&values.path("from")?) };
     // On macOS, opening a path in /dev/fd shares the position with the server's own read.
     if !seed.is_file() || seed.starts_with("/dev") {
         return None;
@@ -122,6 +153,27 @@ pub(super) fn input_version(values: &Values) -> Option<String> {
         hash.update(&buffer[..length]);
     }
     Some(hash.finalize().map(|byte| format!("{byte:02x}")).concat())
+}
+
+/// A backup can be too large to hash at each start, so its sizes and times stand for it.
+fn backup_version(path: &Path) -> Option<String> {
+    /// Keeps the start quick. A file in `member/snap` has the depth 3.
+    const MAX_DEPTH: u8 = 4;
+    let root = path.metadata().ok().filter(|it| it.is_file() || it.is_dir())?;
+    let (mut bytes, mut newest) = (0_u64, (0, 0));
+    let mut pending = vec![(path.to_owned(), root, 0)];
+    while let Some((path, metadata, depth)) = pending.pop() {
+        if metadata.is_file() {
+            bytes = bytes.wrapping_add(metadata.len());
+            newest = newest.max((metadata.mtime(), metadata.mtime_nsec()));
+        } else if metadata.is_dir() && depth < MAX_DEPTH {
+            // An entry can vanish while a recorder writes the backup.
+            for entry in fs::read_dir(path).into_iter().flatten().flatten() {
+                pending.extend(entry.metadata().map(|found| (entry.path(), found, depth + 1)));
+            }
+        }
+    }
+    Some(format!("{bytes} {}.{}", newest.0, newest.1))
 }
 
 pub(super) fn absolute(path: impl AsRef<Path>) -> String {

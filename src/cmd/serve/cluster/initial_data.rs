@@ -98,8 +98,9 @@ pub(super) fn seed(
             let _progress = Progress::start(Mode::Native, "loading the seed");
             let options = seed_options(&scratch.join("seed"), etcd, &args.etcd_flags);
             let storage = server::on_disk(false, false);
-            let password = server::create_seeded(&storage, &options, &AuthOptions::default(), seed)
-                .map_err(|error| file.error(error.describe(file.path.as_deref())))?;
+            let password =
+                server::create_seeded(&storage, &options, &AuthOptions::default(), seed, None)
+                    .map_err(|error| file.error(error.describe(file.path.as_deref())))?;
             let is_generated = options.data_dir.join(PASSWORD_FILE).exists();
             save_password(directory.root(), password.as_deref().filter(|_| is_generated))?;
             directory.load(&options.data_dir, etcd, &args.etcd_flags)?;

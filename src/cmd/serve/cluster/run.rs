@@ -12,7 +12,6 @@ use super::args::RunArgs;
 use super::initial_data;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::child;
-use crate::cmd::serve::claimed_files::private_temp_dir;
 use crate::cmd::serve::credentials::Credentials;
 use crate::cmd::serve::entry::{print, print_error, report_exec_failure};
 use crate::cmd::serve::error::Error;
@@ -22,6 +21,7 @@ use crate::cmd::serve::process::Ended;
 use crate::cmd::serve::ready::ReadyFile;
 use crate::cmd::serve::settings::{LOOPBACK_HOSTS, check_development_flags};
 use crate::cmd::serve::signals::{self, Event};
+use crate::cmd::serve::temporary_dir::private_temp_dir;
 use crate::cmd::{Exit, config};
 use crate::diagnostic::Diagnostic;
 use crate::local_cluster::{

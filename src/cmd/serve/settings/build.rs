@@ -7,12 +7,13 @@ use super::listeners::{Listener, listeners};
 use super::tls::TlsSettings;
 use super::{auth, cluster, development, storage};
 use crate::cmd::serve::background::DATABASE_TIMEOUT;
+use crate::cmd::serve::background::restart::Handover;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::data_dir;
 use crate::cmd::serve::seed::SeedFile;
 use crate::server::auth::AuthOptions;
 use crate::server::grpc::Limits;
-use crate::server::{self, FEATURES, GRPC_OVERHEAD_BYTES, LocalRules, Options, Retention};
+use crate::server::{self, Address, FEATURES, GRPC_OVERHEAD_BYTES, LocalRules, Options, Retention};
 use crate::server_config::Values;
 use crate::server_config::rules::{check_unused, election_timeout, retention};
 
@@ -45,6 +46,21 @@ pub(crate) struct Settings {
     pub(crate) is_exposed_by_default: bool,
     /// Only logged. etcd's own tests look for it.
     pub(crate) catchup_entries: u64,
+    /// Whether `ekd restart` starts this server.
+    pub(crate) is_restart: bool,
+    /// The temporary directory of the restarted server.
+    pub(crate) inherited_dir: Option<PathBuf>,
+    /// The password that the clients of the restarted server have for root.
+    pub(crate) inherited_password: Option<Secret>,
+}
+
+/// A text that `Debug` does not show.
+pub(crate) struct Secret(pub(crate) String);
+
+impl std::fmt::Debug for Secret {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("<hidden>")
+    }
 }
 
 impl Settings {
@@ -94,7 +110,31 @@ impl Settings {
             pid_file: values.path("pid-file"),
             is_exposed_by_default,
             catchup_entries: values.uint("snapshot-catchup-entries"),
+            is_restart: false,
+            inherited_dir: None,
+            inherited_password: None,
         })
+    }
+
+    /// Keeps the addresses and the credentials of the server that this one replaces.
+    pub(in crate::cmd::serve) fn take_over(&mut self, handover: Handover) {
+        for (listener, port) in self.listeners.iter_mut().zip(handover.ports) {
+            if let Address::Tcp(address) = &mut listener.address {
+                address.set_port(port);
+            }
+        }
+        self.is_restart = true;
+        self.inherited_dir = handover.temporary_dir.map(PathBuf::from);
+        self.inherited_password = handover.root_password.map(Secret);
+    }
+
+    /// Returns the port of each listener. A Unix socket has 0.
+    pub(crate) fn ports(&self) -> Vec<u16> {
+        let port = |listener: &Listener| match listener.address {
+            Address::Tcp(address) => address.port(),
+            Address::Unix(_) => 0,
+        };
+        self.listeners.iter().map(port).collect()
     }
 
     /// Whether the data directory is removed on exit.

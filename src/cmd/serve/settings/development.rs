@@ -30,6 +30,10 @@ pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), Strin
     if values.is_set("seed") && !seed {
         return Err("--seed is empty; give it a file or remove it".to_owned());
     }
+    // Without a backup, the server would open the default data directory for writing.
+    if values.is_set("from") && !from {
+        return Err("--from is empty; give it a backup or remove it".to_owned());
+    }
     if seed || values.boolean("auto-auth") {
         let flag = match seed {
             true if values.is_seed_from_variable => own_variables::SEED,

@@ -119,6 +119,57 @@ fn start_warns_if_the_seed_has_changed() {
 }
 
 #[test]
+fn hint_for_a_changed_input_loads_it_into_the_right_server() {
+    let script = r#"echo 'color: blue' >seed.yaml; ekd start --port 0 --seed seed.yaml >&2
+        eval "$(ekd env)"; ekctl backup run backup --once >&2
+        start() { ekd start --name 'a b' --port 0 --from backup 2>said; }
+        url=$(start); start >&2; grep -c changed said || true
+        ekctl put color red >&2; ekctl backup run backup --once >&2
+        start >&2; eval "$(sed -n 's/^hint: .*`\(.*\)`/\1/p' said)" >&2
+        echo 'color: green' >seed.yaml; ekd start --port 0 --seed seed.yaml 2>&1 | sed -n 2,3p
+        ekd restart 2>&1 | grep -c 'is not loaded'
+        eval "$(ekd env --name 'a b')"; ekctl get color"#;
+    let warning = "ekd: warning: seed.yaml has changed since the server started, and is not loaded\n\
+                   note: a seed applies only to a new store\n";
+    assert_eq!(run(script).ok(), format!("0\n{warning}1\ncolor\nred\n"));
+}
+
+#[test]
+fn empty_input_selects_no_data() {
+    let script = r#"for flag in from data-dir name config-file; do
+            ekd run --$flag '' -- true 2>&1 && exit 1; ekd start --port 0 --$flag= 2>/dev/null && exit 1
+        done
+        code ekd --port 0 --from ''; ls"#;
+    let expected = "ekd: --from is empty; give it a backup or remove it\n\
+                    ekd: --data-dir is empty; give it a value or remove it\n\
+                    ekd: --name is empty; give it a value or remove it\n\
+                    ekd: --config-file is empty; give it a value or remove it\n1\ntmp\n";
+    assert_eq!(run(script).ok(), expected);
+}
+
+#[test]
+fn run_says_when_its_store_is_new() {
+    let script = "for flag in --data-dir=data --data-dir=data --ephemeral; do ekd run $flag -- true 2>&1; done";
+    assert_eq!(run(script).ok(), "ekd: created a new store in data\n");
+}
+
+#[test]
+fn habits_from_other_tools_work_or_get_a_hint() {
+    let script = r#"test "$(ekd version)" = "$(ekd --version)"; test "$(ekd help)" = "$(ekd --help)"
+        for name in start logs run cluster; do test "$(ekd help $name)" = "$(ekd $name --help)"; done
+        ekd -h | grep 'See --help'
+        for words in 'stop ci' 'logs tmp' 'restart --port 1' 'run --seed tmp -- true'; do
+            ekd $words 2>&1 | tail -1 || true
+        done"#;
+    let expected = "See --help for: --version, and more options\n\
+        hint: to select a server, use `--name ci`\n\
+        hint: to select a server, use `--data-dir tmp`\n\
+        hint: a restart keeps the server's flags; to change them, stop it and start it again\n\
+        ekd: tmp: a seed must be a file; use `ekd --from` for a data directory or a backup\n";
+    assert_eq!(run(script).ok(), expected);
+}
+
+#[test]
 fn start_advertises_its_listen_urls() {
     let script = r#"url=$(ekd start --listen-client-urls http://127.0.0.1:0)
         ekctl --endpoints $url member list | grep -cF $url"#;
@@ -129,9 +180,7 @@ fn start_advertises_its_listen_urls() {
 fn unknown_command_gets_a_hint() {
     for (word, hint) in [
         ("strat", "did you mean `ekd start`?"),
-        ("logs", "`ekd status` prints the path of the log"),
         ("list", "`ekd status` shows the server of one data directory"),
-        ("version", "run `ekd --version`"),
     ] {
         let error = format!("ekd: unknown command {word:?}\nhint: {hint}\n");
         run(&format!("ekd {word}")).exits(1).warns(&error);

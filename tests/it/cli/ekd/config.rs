@@ -23,7 +23,7 @@ fn invalid_flags_have_the_messages_of_etcd() {
         assert_eq!(line["msg"], "failed to verify flags");
         assert_eq!(line["error"], error);
     };
-    failed(&["stray"], "\"stray\" is not a valid flag");
+    failed(&["--name=a", "stray"], "\"stray\" is not a valid flag");
     failed(&["--config-file=/nope"], "open /nope: no such file or directory");
     failed(&["--log-format=foo"], "unknown log format: foo, supported values json, console");
     failed(

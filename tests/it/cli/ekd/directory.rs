@@ -30,6 +30,33 @@ fn server_ends_without_its_directory_and_spares_the_successor() {
 }
 
 #[test]
+fn server_ends_without_its_member_directory() {
+    let script = r#"url=$(ekd start --port 0); eval "$(ekd env)"
+        for remove in 'mv default.etcd/member moved' 'rm -r default.etcd/member' 'rm -r default.etcd/member/*'; do
+            ekctl put old 1 >&2; old=$(field pid); $remove
+            # The start must not take the old server for its own.
+            ekd start --port 0 >&2; ended; eval "$(ekd env)"; ekctl get old
+        done
+        old=$(field pid); mv default.etcd/member last; ended; code ekd status
+        ekd logs -n 1000 | grep -c 'directory of the server was removed or replaced'"#;
+    assert_eq!(run(&format!("{ENDED}{script}")).ok(), "3\n4\n");
+}
+
+#[test]
+fn start_on_restored_data_waits_for_its_predecessor() {
+    let port = free_ports(1)[0];
+    let script = format!(
+        r#"ekd start --port {port} >&2; eval "$(ekd env)"; ekctl put color blue >&2
+        ekctl snapshot save backup.db >&2; ekctl put color red >&2
+        old=$(field pid); kill -STOP $old; rm -r default.etcd
+        ekutl snapshot restore backup.db --data-dir default.etcd >&2
+        (until [ -e default.etcd/ekd.log ]; do sleep 0.02; done; kill -CONT $old) &
+        ekd start --port {port} >&2; ekctl get color"#
+    );
+    assert_eq!(run(&script).ok(), "color\nblue\n");
+}
+
+#[test]
 fn new_server_takes_over_the_address_and_the_files_at_once() {
     let socket = "--listen-client-urls unix://default.etcd/s --ready-file default.etcd/url";
     let port = format!("--port {} --pid-file p", free_ports(1)[0]);

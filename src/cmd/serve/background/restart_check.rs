@@ -1,0 +1,176 @@
+//! Checks that a server would start again, before `ekd restart` stops it.
+//!
+//! This runs in a process that has the arguments, the variables and the working directory of the
+//! original start. Its files may have changed since then.
+
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+
+use super::detach::changed_input;
+use super::record::{Flags, Record, is_same_file};
+use crate::cmd::serve::entry::print_error;
+use crate::cmd::serve::error::Error;
+use crate::cmd::serve::log::Log;
+use crate::cmd::serve::settings::Settings;
+use crate::cmd::serve::temporary_dir::private_temp_dir;
+use crate::cmd::serve::{signals, store};
+use crate::cmd::{Mode, config};
+use crate::diagnostic::Diagnostic;
+use crate::server::Address;
+use crate::server::auth::TokenProvider;
+use crate::server_config::{Values, environment};
+use crate::text::shell::quote_path;
+
+/// Holds the [`Predecessor`] as JSON.
+pub(super) const CHECK_VARIABLE: &str = "EKD_RESTART_CHECK";
+
+/// A config file may change any other flag. These decide which data clients reach, and how.
+const FIXED_FLAGS: [&str; 12] = [
+    "wal-dir",
+    "ephemeral",
+    "port",
+    "listen-client-urls",
+    "listen-client-http-urls",
+    "listen-metrics-urls",
+    "cert-file",
+    "trusted-ca-file",
+    "client-cert-auth",
+    "auto-tls",
+    "auto-mtls",
+    "auto-auth",
+];
+
+/// The files that every start reads, apart from the config file and the seed.
+const INPUT_FLAGS: [&str; 6] =
+    ["from", "identity", "cert-file", "key-file", "trusted-ca-file", "client-crl-file"];
+
+/// The running server.
+#[derive(Serialize, Deserialize)]
+pub(in crate::cmd::serve) struct Predecessor {
+    pub(super) directory: String,
+    pub(super) record: Record,
+}
+
+impl Predecessor {
+    /// Returns `None` unless this process is the check of a restart.
+    pub(in crate::cmd::serve) fn received() -> Option<Result<Self, String>> {
+        let json = config::variable(CHECK_VARIABLE)?;
+        let parsed = serde_json::from_slice(json.as_encoded_bytes());
+        Some(parsed.map_err(|_| format!("{CHECK_VARIABLE} is invalid; remove it")))
+    }
+
+    /// Must run before the config file is read. `flags` is the command line.
+    pub(in crate::cmd::serve) fn check_config_file(&self, flags: &Values) -> Result<(), String> {
+        let variable = || config::variable(&environment::variable("config-file")).map(Into::into);
+        let path = flags.path("config-file").or_else(variable);
+        path.map_or(Ok(()), |path| self.check_rereadable("config-file", &path))
+    }
+
+    /// Does as much of a start as the running server allows.
+    pub(in crate::cmd::serve) fn check(
+        &self,
+        values: &Values,
+        mut settings: Settings,
+        root_password: Option<&str>,
+        mode: Mode,
+    ) -> Result<(), String> {
+        let changed = self.check_changes(values)?;
+        // A store that exists does not need its seed.
+        for flag in INPUT_FLAGS.into_iter().chain(settings.is_temporary().then_some("seed")) {
+            values.path(flag).map_or(Ok(()), |path| self.check_rereadable(flag, &path))?;
+        }
+        settings.take_over(self.record.handover.clone());
+        check_outputs(values, &settings)?;
+        if let TokenProvider::Unusable(reason) = &settings.auth.tokens {
+            return Err(format!("--auth-token is unusable: {reason}"));
+        }
+        let describe = |error: Error| error.diagnostic().to_string();
+        let root = settings.inherited_dir.as_ref().unwrap_or(&settings.options.data_dir);
+        store::load_tls(&settings, root, mode).map_err(describe)?;
+        if settings.backup.is_some() || settings.ephemeral && settings.seed.path.is_some() {
+            let password = load_trial_store(settings, root_password, mode).map_err(describe)?;
+            if password != self.record.handover.root_password {
+                return Err(self.refuse("the seed now gives root another login"));
+            }
+        }
+
+        if !self.record.is_temporary
+            && let Some(warning) = changed_input(values, &self.record)
+        {
+            print_error(&warning.to_string());
+        }
+        if !changed.is_empty() {
+            print_error(&format!("the restart changes --{}", changed.join(", --")));
+        }
+        Ok(())
+    }
+
+    /// Returns the flags whose values have changed.
+    fn check_changes(&self, values: &Values) -> Result<Vec<&str>, String> {
+        let changed = self.record.flags.changed(&Flags::new(values));
+        let fixed = if !is_same_file(values.data_dir(), &self.directory) {
+            Some("data-dir")
+        } else if values.is_temporary() != self.record.is_temporary {
+            Some("ephemeral or --from")
+        } else {
+            changed.iter().copied().find(|flag| FIXED_FLAGS.contains(flag))
+        };
+        match fixed {
+            Some(flag) => Err(self.refuse(&format!("a restart cannot change --{flag}"))),
+            None => Ok(changed),
+        }
+    }
+
+    fn check_rereadable(&self, flag: &str, path: &Path) -> Result<(), String> {
+        let descriptors = ["-", "/dev/stdin", "/dev/fd", "/proc/self/fd"];
+        let is_stream = descriptors.iter().any(|prefix| path.starts_with(prefix))
+            || path.metadata().is_ok_and(|it| !it.is_file() && !it.is_dir());
+        if is_stream {
+            let path = quote_path(path);
+            return Err(self.refuse(&format!("--{flag} {path} can be read only once")));
+        }
+        Ok(())
+    }
+
+    fn refuse(&self, reason: &str) -> String {
+        Diagnostic::new(reason).hint(super::error::start_anew(self.directory.as_ref())).to_string()
+    }
+}
+
+/// Checks that the server could create its log, its sockets and its ready files.
+fn check_outputs(values: &Values, settings: &Settings) -> Result<(), String> {
+    Log::new(values, false).map_err(|error| error.to_string())?;
+    let sockets = settings.listeners.iter().filter_map(|listener| match &listener.address {
+        Address::Unix(path) => Some(path),
+        Address::Tcp(_) => None,
+    });
+    for path in sockets.chain(&settings.ready_file).chain(&settings.pid_file) {
+        if !path.with_file_name(".").is_dir() {
+            return Err(format!("the directory of {} does not exist", quote_path(path)));
+        }
+    }
+    Ok(())
+}
+
+/// Loads the seed or the backup into a store that is then discarded. Returns root's password.
+///
+/// Nothing less finds every fault, and the old server's data cannot be recovered after its stop.
+fn load_trial_store(
+    mut settings: Settings,
+    root_password: Option<&str>,
+    mode: Mode,
+) -> Result<Option<String>, Error> {
+    let blocked = signals::block(true).map_err(|error| Error::Thread(error.into()))?;
+    let root = private_temp_dir()?;
+    let (events, _) = std::sync::mpsc::channel();
+    let _startup = signals::forward(blocked, events, Some(root.path())).map_err(Error::Thread)?;
+    store::create_temporary(&mut settings, root.path())?;
+    let password = store::seed(&settings, None, mode)?;
+    let (launch, _input) =
+        store::prepare(&settings, root_password, Vec::new(), root.path(), None, mode)?;
+    let password = password.filter(|_| launch.node.auth_enabled());
+    drop(launch.node);
+    launch.running.stop()?;
+    Ok(password)
+}

@@ -1,0 +1,68 @@
+//! The command that has started a background server, which `ekd restart` repeats.
+
+use std::collections::BTreeMap;
+use std::ffi::{OsStr, OsString};
+use std::io;
+use std::os::unix::process::CommandExt as _;
+use std::process::Command;
+
+use serde::{Deserialize, Serialize};
+
+use super::detach::SERVER_VARIABLE;
+use crate::cmd::config;
+use crate::cmd::serve::load::own_image;
+use crate::server_config::image::OwnImage;
+use crate::server_config::{environment, own_variables};
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(in crate::cmd::serve) struct StartCommand {
+    /// The name of the program, which selects the mode.
+    program: String,
+    args: Vec<String>,
+    /// Empty if the directory had been removed.
+    pub(super) working_dir: String,
+    /// Only those that change a setting. Any other variable can be an unrelated secret.
+    variables: BTreeMap<String, String>,
+    /// The effective user ID.
+    pub(super) user: u32,
+}
+
+impl StartCommand {
+    /// Describes this process. A valid setting is always UTF-8.
+    pub(in crate::cmd::serve) fn current(program: &OsStr, args: &[OsString]) -> Self {
+        let text = |text: &OsStr| text.to_string_lossy().into_owned();
+        Self {
+            program: text(program),
+            args: args.iter().map(|arg| text(arg)).collect(),
+            working_dir: text(std::env::current_dir().unwrap_or_default().as_os_str()),
+            variables: setting_variables().map(|(name, value)| (name, text(&value))).collect(),
+            user: rustix::process::geteuid().as_raw(),
+        }
+    }
+
+    /// Builds the second process of this command, with the current program.
+    pub(super) fn repeat(&self) -> io::Result<Command> {
+        let mut command = Command::new(std::env::current_exe()?);
+        command.arg0(&self.program).args(&self.args).current_dir(&self.working_dir);
+        for (name, _) in setting_variables() {
+            command.env_remove(name);
+        }
+        command.envs(&self.variables).env(SERVER_VARIABLE, "1");
+        Ok(command)
+    }
+}
+
+fn setting_variables() -> impl Iterator<Item = (String, OsString)> {
+    let is_drop_in = own_image().is_drop_in;
+    let is_setting = move |name: &str| {
+        environment::is_setting(name)
+            || own_variables::is_setting(name)
+            || OwnImage::is_own_variable(name)
+            || name == "ETCDKIT_IDENTITY_FILE"
+            // That image also reads Bitnami's variables.
+            || is_drop_in && name.starts_with("ETCD_")
+    };
+    config::whole_environment()
+        .filter_map(|(name, value)| Some((name.into_string().ok()?, value)))
+        .filter(move |(name, _)| is_setting(name))
+}

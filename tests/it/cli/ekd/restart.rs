@@ -1,0 +1,129 @@
+//! `ekd restart`.
+
+use super::background::run;
+
+/// `same` restarts from another directory, and checks that only the process has changed.
+/// `refused` checks that a restart fails, and leaves the process alone.
+const HELPERS: &str = r#"same() {
+        local dir=$PWD/default.etcd variables=$(ekd env -w plain) old=$(field pid)
+        test "$(cd /; ekd restart --data-dir "$dir")" = "$(field endpoint)"
+        test "$(ekd env -w plain)" = "$variables"; test $(field pid) != $old
+    }
+    refused() {
+        local old=$(field pid); test $(code ekd restart </dev/null) = 1; test $(field pid) = $old
+    }
+"#;
+
+fn restart(script: &str) -> crate::support::sandbox::Outcome {
+    run(&format!("{HELPERS}{script}"))
+}
+
+#[test]
+fn watch_and_lease_outlast_a_restart() {
+    let script = r#"has() { for _ in $(seq 1200); do grep -q "$1" "$2" && return; sleep 0.05; done; false; }
+        for flags in '' --auto-mtls --auto-auth; do (
+            ekd start --port 0 $flags >&2; eval "$(ekd env)"
+            lease=$(ekctl lease grant 600 | cut -d' ' -f2); ekctl put --lease $lease key before >&2
+            ekctl watch key --rev 1 >events & watch=$!
+            ekctl lock held -- sh -c 'echo locked; until [ -e done ]; do sleep 0.05; done' >lock & lock=$!
+            trap 'kill $watch; touch done' EXIT
+            has before events; has locked lock; same; same
+            ekctl put --lease $lease key after >&2; has after events
+            ekctl get --prefix held/ --keys-only | grep -c held
+            touch done; wait $lock; xargs <events
+            ekd start --port 0 $flags >&2; ekd stop
+        ); rm -r default.etcd done events lock; done"#;
+    let outcome = restart(script).warns("already running");
+    assert_eq!(outcome.ok(), "1\nPUT key before PUT key after\n".repeat(3));
+}
+
+#[test]
+fn temporary_data_begins_again_with_the_same_credentials() {
+    let script = r#"echo 'color: blue' >seed.yaml
+        ekd start --ephemeral --port 0 --auto-mtls --auto-auth --seed seed.yaml >&2; eval "$(ekd env)"
+        ekctl put shape round >&2; ca=$(cat "$ETCDCTL_CACERT"); echo 'color: green' >seed.yaml
+        same; same; test "$(cat "$ETCDCTL_CACERT")" = "$ca"; ekctl get --prefix ''
+        ekd stop; ls tmp; eval "$(ekd env --unset)"
+        ekd run --data-dir data -- ekctl put color red >&2
+        ekd start --port 0 --from data >&2; eval "$(ekd env)"; ekctl del color; same; ekctl get color
+        ekd stop; ls tmp"#;
+    let outcome = restart(script)
+        .warns("note: the temporary data begins again from the seed\n")
+        .warns("note: the temporary data begins again from the backup\n");
+    assert_eq!(outcome.ok(), "color\ngreen\n1\ncolor\nred\n");
+}
+
+#[test]
+fn settings_come_from_the_start_and_not_from_this_shell() {
+    let script = r#"url=$(ETCD_MAX_REQUEST_BYTES=200 ekd start --port 0 --pid-file p \
+            --listen-metrics-urls http://127.0.0.1:0 --log-outputs own.log)
+        eval "$(ekd env)"; ETCD_NAME=other ETCD_MAX_TXN_OPS=0 EKD_SEED=missing \
+            ekd restart --data-dir default.etcd >&2
+        same; test $(cat p) = $(field pid); code ekctl put key $(printf %0300d 0)
+        printf '\nput a b\n\n\n' | ekctl txn >&2
+        jq -r 'select(.msg == "serving metrics").address' own.log | uniq -c | awk '{print $1}'"#;
+    assert_eq!(restart(script).warns("request is too large").ok(), "1\n3\n");
+}
+
+#[test]
+fn config_file_can_change_all_but_the_target() {
+    let script = r#"echo 'max-request-bytes: 200' >c.yaml
+        ekd start --port 0 --config-file c.yaml >&2; eval "$(ekd env)"
+        for text in 'max-txn-ops: many' 'data-dir: other' 'wal-dir: other' 'log-outputs: [no/log]'; do
+            echo "$text" >c.yaml; refused
+        done
+        rm c.yaml; refused; echo 'max-request-bytes: 2000' >c.yaml
+        same; ekctl put key $(printf %0300d 0)"#;
+    let outcome = restart(script)
+        .warns("ekd: a restart cannot change --data-dir\n")
+        .warns("note: the server was not restarted, and still runs\n")
+        .warns("ekd: the restart changes --max-request-bytes\n");
+    assert_eq!(outcome.ok(), "OK\n");
+}
+
+#[test]
+fn unusable_input_leaves_the_server_running() {
+    let script = r#"echo 'color: blue' >seed.yaml
+        ekd start --ephemeral --port 0 --max-request-bytes 200 --seed seed.yaml >&2; eval "$(ekd env)"
+        ekctl put shape round >&2
+        for text in '{' "color: x$(printf %0300d 0)" 'users: {root: {password: other}}'; do
+            echo "$text" >seed.yaml; refused
+        done
+        rm seed.yaml; refused; ekctl get shape; ekctl snapshot save backup.db >&2; ekd stop
+        ekd start --port 0 --from backup.db >&2; rm backup.db; echo oops >backup.db; refused; ekd stop
+        ekd start --port 0 --ephemeral --seed <(echo 'color: blue') >&2; refused; ekd stop
+        echo 'max-txn-ops: 5' | ekd start --port 0 --config-file /dev/stdin >&2; refused; ekd stop
+        ekd start --port 0 --auto-mtls >&2; echo oops >default.etcd/fixtures/mtls/server-key.pem; refused
+        ls tmp"#;
+    let outcome = restart(script)
+        .warns("raise --max-request-bytes")
+        .warns("the seed now gives root another login")
+        .warns("--config-file /dev/stdin can be read only once");
+    assert_eq!(outcome.ok(), "shape\nround\n");
+}
+
+#[test]
+fn existing_store_needs_neither_its_seed_nor_its_authentication() {
+    let script = r#"ekd start --port 0 --auto-auth --seed <(echo 'users: {root: {password: secret}}') >&2
+        eval "$(ekd env)"; same; ekctl auth disable; ekd restart >&2; ekctl user list"#;
+    assert_eq!(restart(script).ok(), "Authentication Disabled\nroot\n");
+}
+
+#[test]
+fn renamed_project_and_detached_server_restart() {
+    let script = r#"mkdir old; cd old; url=$(ekd --detach --port 0 --pid-file ../p); cd ..; mv old new
+        test "$(ekd restart --data-dir new/default.etcd)" = $url; ekd stop --pid-file p; ls . new"#;
+    assert_eq!(restart(script).ok(), ".:\nnew\ntmp\n\nnew:\ndefault.etcd\n");
+}
+
+#[test]
+fn restart_needs_a_server_that_has_recorded_its_command() {
+    let script = r#"code ekd restart; ekd start --port 0 >&2
+        record=$(jq 'del(.command, .handover, .store_inode)' default.etcd/ekd.lock)
+        echo "$record" >default.etcd/ekd.lock; refused
+        kill -9 $(field pid); code ekd restart"#;
+    let outcome = restart(script)
+        .warns("ekd: no server is running in default.etcd\nhint: use `ekd start`")
+        .warns("an older ekd started it");
+    assert_eq!(outcome.ok(), "1\n1\n");
+}
