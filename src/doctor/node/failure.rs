@@ -54,7 +54,23 @@ pub(super) fn check(
         }
         return;
     }
+    // etcd can have other mounts and limits than the doctor, so a sound file system proves nothing.
+    let error = failure.detail.as_deref().unwrap_or_default();
+    let looks_sound = found.ruled_out.contains(&kind);
+    if kind == DiskFull && looks_sound && !error.contains("quota") {
+        found.is_inconclusive = true;
+        return found.warnings.push(format!(
+            "{event}: {} {}; the doctor sees free space now, but only a start shows whether that \
+             is enough",
+            failure.meaning,
+            cite(failure)
+        ));
+    }
     let (meaning, mut repair) = match kind {
+        StorageError if looks_sound && error.contains("read-only") => {
+            effect = Start::Unknown;
+            ("the file system was read-only for etcd", allow_writes(member))
+        }
         AlreadyBootstrapped | LostEntries if member.is_empty => (
             "it lost its data, and the cluster still remembers its old log",
             recover_lost_data(member, found),
@@ -103,6 +119,23 @@ pub(super) fn check(
         }
     }
     found.fault(kind, effect, format!("{event}: {meaning} {}", cite(failure)), repair);
+}
+
+/// Advises on a directory that was read-only for etcd, and is writable for the doctor.
+fn allow_writes(member: &Member<'_>) -> Procedure {
+    let separate_wal = member
+        .wal_dir
+        .as_deref()
+        .filter(|wal| member.data_dir.is_none_or(|it| !wal.starts_with(it)));
+    let paths = member.data_dir.into_iter().chain(separate_wal).map(|it| it.display().to_string());
+    let text = format!(
+        "If systemd runs etcd with ProtectSystem or ReadOnlyPaths, add {} to ReadWritePaths in its \
+         unit, and run `systemctl daemon-reload`. Otherwise, look in `dmesg` for a disk error that \
+         made the file system read-only.",
+        Vec::from_iter(paths).join(" and ")
+    );
+    Procedure::note("It is writable for the doctor, but a service can have its own mounts.")
+        .then(Procedure::new(text, []))
 }
 
 fn recover_unread(member: &Member<'_>, found: &mut Findings) -> Procedure {
@@ -158,9 +191,9 @@ fn is_gone(
         CannotListen | LockedData => false,
         // A later process has got past its start.
         _ if member.is_running() && has_new_wal => true,
-        // Those checks see the free space and the mount options, but no user quota or I/O error.
-        DiskFull => is_ruled_out && !error.contains("quota"),
-        StorageError => is_ruled_out && error.contains("read-only"),
+        // Only a process that runs there shows that etcd's own view of the file system is sound.
+        DiskFull => member.is_running() && is_ruled_out && !error.contains("quota"),
+        StorageError => member.is_running() && is_ruled_out && error.contains("read-only"),
         // SELinux denies access with the same error, so the file must have changed too.
         PermissionDenied => is_ruled_out && paths_in(member, error).iter().any(has_changed),
         // etcd can reject a file that the doctor accepts, so something must have changed too.

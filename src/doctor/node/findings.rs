@@ -13,7 +13,7 @@ pub(super) struct Findings {
     pub(super) warnings: Vec<String>,
     /// The checks that did not run, each with the reason.
     pub(super) skipped: Vec<String>,
-    /// The problems that a complete check has ruled out for the present.
+    /// The problems that the doctor looked for, and does not see now. etcd can have another view.
     pub(super) ruled_out: Vec<CauseId>,
     /// Nothing shows that a series of restarts is over.
     pub(super) is_restarting: bool,

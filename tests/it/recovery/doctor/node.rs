@@ -547,6 +547,26 @@ fn changed_configuration_leaves_the_outcome_open() {
 }
 
 #[test]
+fn own_view_of_the_file_system_dismisses_no_failure() {
+    let work = Workspace::fixture("data-3.6");
+    let data = work.path("data").display().to_string();
+    write(&work, "etcd.env", &format!("ETCD_NAME=m0\nETCD_DATA_DIR='{data}'\n"));
+    let doctor = format!("ekutl doctor --config etcd.env --log {POD_LOG}");
+    let start = START.replace("3.5.21", "3.6.14");
+
+    write_log(&work, &[&start, &fatal("open /data/.touch: read-only file system")]);
+    let report = work.json(1, &doctor);
+    assert_eq!([&report["start"], &report["causeIds"][0]], ["unknown", "storage-error"]);
+    assert_has(&report["causes"], "read-only file system");
+    assert_has(&report["steps"], &format!("add {data} to ReadWritePaths"));
+
+    write_log(&work, &[&start, &fatal("write /data/.touch: no space left on device")]);
+    let report = work.json(2, &doctor);
+    assert_eq!(report["start"], "unknown");
+    assert_has(&report["warnings"], "no space left on device");
+}
+
+#[test]
 #[ignore = "needs the right to mount a file system"]
 fn manual_full_and_read_only_file_systems_are_causes() {
     let work = Workspace::fixture("data-3.6");
