@@ -50,6 +50,9 @@ pub(crate) struct NodeReport {
     pub(crate) installer: Option<&'static str>,
     pub(crate) config_files: Vec<String>,
     pub(crate) logs: Vec<String>,
+    /// The WAL directory, if it is not `member/wal`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) wal_dir: Option<String>,
     /// A process has locked the database, or the container runtime reports that etcd runs.
     pub(crate) running: bool,
     pub(crate) skipped: Vec<String>,
@@ -145,6 +148,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         installer: settings.installer.map(Installer::name),
         config_files: settings.files.iter().map(|file| file.display().to_string()).collect(),
         logs: member.log.iter().flat_map(|log| log.member.files.clone()).collect(),
+        wal_dir: directories.and_then(|it| Some(it.wal.as_ref()?.display().to_string())),
         running: member.is_running(),
         skipped: distinct(std::mem::take(&mut found.skipped)),
         knows_version: version.or(stored).is_some(),

@@ -26,6 +26,7 @@ pub(super) fn write_heading(
         ("Config:", node.config_files.join(", "), installer),
         ("Log:", node.logs.last().cloned().unwrap_or_default(), more),
         ("Data:", diagnosis.path.clone(), format!(" ({})", diagnosis.verdict)),
+        ("WAL:", node.wal_dir.clone().unwrap_or_default(), String::new()),
     ];
     let sources = sources.iter().filter(|(_, value, _)| !value.is_empty());
     let mut lines: Vec<_> =
