@@ -23,6 +23,12 @@ pub(super) fn choose(
     warnings: &mut Vec<String>,
 ) -> Vec<Procedure> {
     let evidence = &subject.evidence;
+    // Every repair depends on the WAL.
+    if evidence.has_unseen_wal() {
+        let text =
+            "Run the doctor again with --wal-dir, and the directory that etcd has in that flag.";
+        return vec![Procedure::new(text, [])];
+    }
     let (verdict, alarms) = (evidence.report.verdict(), evidence.alarms());
     let damaged = verdict == Severity::Damaged;
     let (size, free) = evidence.sizes();

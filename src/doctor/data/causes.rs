@@ -34,7 +34,8 @@ impl<'a> Causes<'a> {
         for (finding, cause) in evidence.findings() {
             let effect = boot.effect(finding, cause);
             if effect != Start::Starts || finding.severity > Severity::Note {
-                let text = describe(finding, subject.input.path);
+                let mut text = describe(finding, subject.input.path);
+                text.extend(boot.consequence(finding, cause).map(|it| format!("; {it}")));
                 findings.push(Finding::fault(identify(finding, cause), effect, text));
             }
         }
@@ -47,7 +48,8 @@ impl<'a> Causes<'a> {
             Some(skipped) => boot.zombie_blocker().into_iter().chain([skipped]).collect(),
             None if by_files == Start::Starts => boot.blockers(),
             // After a fatal finding, a blocker is usually just its consequence.
-            None => Vec::new(),
+            None if by_files == Start::Fails => Vec::new(),
+            None => boot.version_blockers(),
         };
         let blocked = |it: &Blocker| Finding::fault(CauseId::UpgradeBlocked, it.effect, &it.reason);
         findings.extend(blockers.iter().map(blocked));

@@ -148,11 +148,12 @@ pub(crate) fn compare_members(
             .to_owned();
     } else if result.members.iter().any(|member| member.state == State::Unreadable) {
         result.is_incomplete = true;
-        let reason = match subjects.iter().any(|subject| subject.evidence.has_unread_file) {
-            true => {
-                "some files could not be read. Run as etcd's user, or leave that directory out."
-            }
-            false => "the data is from an unknown etcd version. Use a newer etcdkit.",
+        let reason = if subjects.iter().any(|subject| subject.evidence.has_unseen_wal()) {
+            "a running member has its WAL elsewhere. Check its directory alone, with --wal-dir."
+        } else if subjects.iter().any(|subject| subject.evidence.has_unread_file) {
+            "some files could not be read. Run as etcd's user, or leave that directory out."
+        } else {
+            "the data is from an unknown etcd version. Use a newer etcdkit."
         };
         result.summary = format!("Cannot tell which to keep: {reason}");
     } else if result.members.iter().all(|member| member.state == State::Empty) {

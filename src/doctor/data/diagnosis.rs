@@ -48,6 +48,7 @@ pub(crate) fn assess(subject: &Subject<'_>, requested: Option<EtcdVersion>) -> D
     let causes = Causes::find(subject, requested);
     let mut warnings = warnings::about_data(evidence);
     warnings.extend(warnings::about_version(evidence, requested));
+    warnings.extend(causes.boot.unsupported_data());
     warnings.extend(rebuild::warning(subject));
     let steps = advice::choose(subject, &causes, &mut warnings);
 

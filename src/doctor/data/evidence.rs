@@ -174,6 +174,12 @@ impl Evidence {
         self.causes.contains(cause)
     }
 
+    /// Returns whether a server runs on the data, and has its WAL in a directory that was not given.
+    pub(crate) fn has_unseen_wal(&self) -> bool {
+        let mut unread = self.findings().filter(|(it, _)| it.severity == Severity::Unread);
+        unread.any(|(_, cause)| *cause == Cause::WalMissing)
+    }
+
     /// Returns whether this is the directory of a member that never joined, or that was wiped.
     pub(crate) fn is_empty(&self) -> bool {
         // Each founder of a cluster logs one entry per member before it contacts the others.
@@ -325,7 +331,21 @@ impl Evidence {
         self.buckets.cluster_version().or_else(|| self.wal.cluster_version.clone())
     }
 
-    /// Returns the oldest etcd version that accepts the recorded storage and cluster versions.
+    /// Returns the target of a downgrade that is in progress.
+    pub(super) fn downgrade_target(&self) -> Option<EtcdVersion> {
+        let target = self.buckets.decoded(Bucket::Cluster).find_map(|row| match row {
+            Row::Downgrade(job) if job.enabled => Version::parse(&job.target_version),
+            _ => None,
+        })?;
+        Some(EtcdVersion::new(target.major, target.minor))
+    }
+
+    /// Returns whether no server has run on the data: it is a snapshot, or was just restored.
+    pub(super) fn is_unstarted(&self) -> bool {
+        self.directory.is_none() || self.wal.last_term == 1
+    }
+
+    /// Returns the oldest etcd version that supports the recorded storage and cluster versions.
     pub(crate) fn required_version(&self) -> Option<EtcdVersion> {
         let storage = self.buckets.meta().storage_version.and_then(Result::ok);
         [storage, self.cluster_version()].iter().flatten().filter_map(EtcdVersion::of).max()

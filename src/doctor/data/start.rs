@@ -14,6 +14,12 @@ use crate::release::{EtcdVersion, skipped_minor};
 use crate::schema::{Bucket, MAX_LEARNERS, quorum};
 use crate::wal::Fault;
 
+/// etcd 3.6 and later serve once the entry that publishes the member is past the database's index.
+/// The election and each attempt add one entry, and etcd makes three attempts within 15 seconds.
+const QUICKLY_SKIPPED: u64 = 3;
+/// Skipping this many entries takes up to a minute, which a supervisor may or may not allow.
+const SLOWLY_SKIPPED: u64 = 8;
+
 /// A reason why one etcd version rejects data that may be undamaged.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Blocker {
@@ -72,21 +78,27 @@ impl<'e> Boot<'e> {
             Cause::Membership(minors) => minors.contains(&minor),
             Cause::MemberRemoved => true,
             _ if !damaged => false,
-            // The election and each attempt to publish the member add one entry. etcd makes three
-            // attempts within 15 seconds, and serves once one of them is past the index.
-            Cause::IndexBeyondWal(..=3) => false,
+            Cause::IndexBeyondWal(..=QUICKLY_SKIPPED) => false,
             // The peers know that this member has already been bootstrapped.
             Cause::WalMissing if has_peers => true,
             // A new leader sends the missing entries. One that remembers them as stored does not.
             Cause::IndexBeyondWal(_) if has_peers => return Start::Unknown,
             Cause::NoHardState if has_peers && minor <= 6 => return Start::Unknown,
-            Cause::IndexBeyondWal(_) | Cause::WalMissing => return Start::Hangs,
+            // These releases publish the member in the v2 store, which skips no entry.
+            Cause::IndexBeyondWal(_) | Cause::WalMissing if minor <= 5 => false,
+            Cause::IndexBeyondWal(_) | Cause::WalMissing => {
+                let is_soon_over = self.skipped_entries(cause) <= SLOWLY_SKIPPED;
+                return if is_soon_over { Start::Unknown } else { Start::Hangs };
+            }
             Cause::NoHardState if minor <= 6 => return Start::Hangs,
             Cause::UnknownVersion => return Start::Unknown,
             Cause::ZeroedValue(_) | Cause::StaleRoot => false,
             Cause::SnapshotHash | Cause::NoWalMetadata | Cause::ReceivedDatabase => true,
             // Without a snapshot, every version rebuilds the database from the WAL.
             Cause::DatabaseMissing => minor <= 5 && self.snapshot > 0 || self.database_is_behind(),
+            Cause::Structure(wrong) if minor <= 5 && depends_on_bbolt(wrong) => {
+                return Start::Unknown;
+            }
             Cause::Structure(wrong) => self.rejects_page(wrong),
             Cause::Undecodable(Bucket::Meta | Bucket::Auth) => false,
             Cause::Undecodable(Bucket::Members | Bucket::MembersRemoved | Bucket::Cluster)
@@ -101,10 +113,38 @@ impl<'e> Boot<'e> {
             Cause::IndexBelowSnapshot => self.database_is_behind(),
             Cause::WalStartsLate => self.wal_starts_late(),
             Cause::SnapStore(index) => minor <= 6 && *index > self.snapshot,
+            // Early patch releases exit on a length that the later ones take for a torn write.
+            Cause::Wal(fault @ Fault::Length { .. })
+                if minor <= 5 && !self.rejects_record(finding, fault) =>
+            {
+                return Start::Unknown;
+            }
             Cause::Wal(fault) => self.rejects_record(finding, fault),
             Cause::Inconsistent(_) | Cause::SnapFile | Cause::NoHardState | Cause::Other => false,
         };
         if fails { Start::Fails } else { Start::Starts }
+    }
+
+    /// Returns how many new entries etcd ignores, because its database counts them as applied.
+    fn skipped_entries(&self, cause: &Cause) -> u64 {
+        match cause {
+            Cause::IndexBeyondWal(entries) => *entries,
+            // The new WAL begins with the entry that adds the member.
+            Cause::WalMissing => self.applied().saturating_sub(1),
+            _ => 0,
+        }
+    }
+
+    /// Says how a server that starts despite a finding misbehaves.
+    pub(super) fn consequence(&self, finding: &Finding, cause: &Cause) -> Option<String> {
+        let drops_writes = self.skipped_entries(cause) > QUICKLY_SKIPPED
+            && self.effect(finding, cause) == Start::Starts;
+        drops_writes
+            .then(|| format!("etcd 3.{} serves reads, but its first writes time out", self.minor))
+    }
+
+    fn applied(&self) -> u64 {
+        self.evidence.report.database.as_ref().and_then(|it| it.consistent_index).unwrap_or(0)
     }
 
     /// bbolt walks the whole tree when it opens a file, to find the free pages.
@@ -112,10 +152,6 @@ impl<'e> Boot<'e> {
         match wrong {
             Problem::Empty => self.evidence.directory.is_none() || self.database_is_behind(),
             Problem::Short { in_use, .. } => !in_use.is_empty(),
-            Problem::Order { .. }
-            | Problem::Duplicate { .. }
-            | Problem::BelowAncestor { .. }
-            | Problem::AboveAncestor { .. } => self.minor >= 6,
             Problem::Meta { .. }
             | Problem::PageSizes { .. }
             | Problem::NotAsReferred { .. }
@@ -166,10 +202,9 @@ impl<'e> Boot<'e> {
 
     fn database_is_behind(&self) -> bool {
         let Evidence { report, start_files, .. } = self.evidence;
-        let applied = report.database.as_ref().and_then(|facts| facts.consistent_index);
         let replaced =
             start_files.as_ref().is_some_and(|files| files.received.contains(&self.snapshot));
-        applied.unwrap_or(0) < self.snapshot && !replaced && !report.live
+        self.applied() < self.snapshot && !replaced && !report.live
     }
 
     fn wal_starts_late(&self) -> bool {
@@ -228,8 +263,17 @@ impl<'e> Boot<'e> {
     pub(super) fn skipped_version(&self) -> Option<Blocker> {
         let Self { evidence, minor, .. } = *self;
         // A snapshot may skip versions. So may a restored directory before its first election.
-        if evidence.directory.is_none() || evidence.wal.last_term == 1 {
+        if evidence.is_unstarted() {
             return None;
+        }
+        let effect = self.blockers().iter().map(|it| it.effect).fold(Start::Unknown, Ord::max);
+        if let Some(target) = evidence.downgrade_target()
+            && skipped_minor(target.minor(), minor).is_some()
+        {
+            let reason = format!(
+                "a downgrade to {target} is in progress, so 3.{minor} skips a minor version"
+            );
+            return Some(Blocker { reason, remedy: cancel_downgrade(target), effect });
         }
         let cluster = [evidence.buckets.cluster_version(), evidence.wal.cluster_version.clone()];
         // A new cluster has version 3.0 until its members have exchanged their versions.
@@ -247,30 +291,81 @@ impl<'e> Boot<'e> {
                 "Upgrade every member to 3.{next} first. etcd upgrades by one minor version at a \
                  time. If this member is down, start it on 3.{stored} or 3.{next} before you stop another."
             ),
-            effect: self.blockers().iter().map(|it| it.effect).fold(Start::Unknown, Ord::max),
+            effect,
         })
     }
 
-    /// Returns the reasons, other than findings, why this version does not start.
-    pub(super) fn blockers(&self) -> Vec<Blocker> {
-        let Self { evidence, minor, patch, snapshot, newest_data } = *self;
-        let mut blockers = Vec::from_iter(self.zombie_blocker());
-        let mut block =
-            |reason, remedy| blockers.push(Blocker { reason, remedy, effect: Start::Fails });
-        if let Some(required) =
-            evidence.required_version().filter(|version| version.minor() > newest_data)
-        {
+    /// Returns the version of data that is too new for this release, and what that does to a start.
+    ///
+    /// etcd 3.5 and older ignore the versions in the database. They check only the cluster version in
+    /// the `.snap` file and in the later entries, and a restore leaves none there.
+    fn newer_data(&self) -> Option<(EtcdVersion, Start)> {
+        let Self { evidence, minor, snapshot, newest_data, .. } = *self;
+        let required = evidence.required_version().filter(|it| it.minor() > newest_data)?;
+        let in_snap = evidence.start_files.as_ref().and_then(|files| files.v2_version.as_ref());
+        // etcd 3.4 does not read the entry in the form of 3.6.
+        let replayed = evidence.wal.version_changes.iter();
+        let replayed = replayed.filter(|it| it.index > snapshot && (it.is_v2 || minor > 4));
+        let seen = replayed.map(|it| it.minor).chain(in_snap.map(|it| it.minor)).max();
+        let has_run_here = evidence.cluster_version().is_some_and(|it| it.minor <= newest_data);
+        let effect = if minor >= 6 || seen > Some(newest_data) {
+            Start::Fails
+        } else if evidence.is_unstarted() || has_run_here {
+            Start::Starts
+        } else {
+            // The outcome depends on the entries that it must apply, and on its peers.
+            Start::Unknown
+        };
+        Some((required, effect))
+    }
+
+    /// Warns if this release starts on newer data only because it does not notice.
+    pub(super) fn unsupported_data(&self) -> Option<String> {
+        let (required, Start::Starts) = self.newer_data()? else { return None };
+        Some(format!(
+            "the data comes from etcd {required}; 3.{} does not notice that, but etcd does not \
+             support going back in this way",
+            self.minor
+        ))
+    }
+
+    /// Returns the reasons why this release rejects the recorded versions, whatever else is wrong.
+    pub(super) fn version_blockers(&self) -> Vec<Blocker> {
+        let mut blockers = Vec::new();
+        if let Some((required, effect)) = self.newer_data().filter(|it| it.1 != Start::Starts) {
             let downgrade = match required.minor() {
                 5 => "use etcd 3.4.32 or later with --next-cluster-version-compatible",
                 _ => "first run `ekctl downgrade enable` on the running cluster",
             };
-            block(
-                format!(
-                    "the storage or cluster version is {required}, which is newer than 3.{minor}"
+            blockers.push(Blocker {
+                reason: format!(
+                    "the storage or cluster version is {required}, which is newer than 3.{}",
+                    self.minor
                 ),
-                format!("Start etcd {required}. To downgrade, {downgrade}."),
-            );
+                remedy: format!("Start etcd {required}. To downgrade, {downgrade}."),
+                effect,
+            });
         }
+        if let Some(target) = self.evidence.downgrade_target()
+            && self.minor == 5
+            && target.minor() != 5
+        {
+            blockers.push(Blocker {
+                reason: format!("etcd 3.5 exits at its start during a downgrade to {target}"),
+                remedy: cancel_downgrade(target),
+                effect: Start::Fails,
+            });
+        }
+        blockers
+    }
+
+    /// Returns the reasons, other than findings, why this version does not start.
+    pub(super) fn blockers(&self) -> Vec<Blocker> {
+        let Self { evidence, minor, patch, snapshot, .. } = *self;
+        let mut blockers = Vec::from_iter(self.zombie_blocker());
+        blockers.extend(self.version_blockers());
+        let mut block =
+            |reason, remedy| blockers.push(Blocker { reason, remedy, effect: Start::Fails });
         let is_cut = evidence.findings().any(|(finding, cause)| {
             finding.severity == Severity::Torn && matches!(cause, Cause::Wal(Fault::Cut { .. }))
         });
@@ -320,5 +415,33 @@ impl<'e> Boot<'e> {
             );
         }
         blockers
+    }
+}
+
+/// Returns whether only newer releases of bbolt fail on a problem. The patch releases of etcd 3.4
+/// and 3.5 have both kinds.
+fn depends_on_bbolt(wrong: &Problem) -> bool {
+    matches!(
+        wrong,
+        Problem::Order { .. }
+            | Problem::Duplicate { .. }
+            | Problem::BelowAncestor { .. }
+            | Problem::AboveAncestor { .. }
+            | Problem::FreeOutside { .. }
+            | Problem::FreeTwice { .. }
+            | Problem::FreeInUse { .. }
+    )
+}
+
+fn cancel_downgrade(target: EtcdVersion) -> String {
+    match target.minor() {
+        ..=4 => "Run `ekctl downgrade cancel` before any member stops. etcd applies that request even \
+             if it times out. A member that is already down cannot learn of it, so replace that one."
+            .to_owned(),
+        minor => format!(
+            "Run every member on 3.{0}, and end the downgrade with `ekctl downgrade cancel`. The \
+             cluster version then returns to 3.{0} within seconds.",
+            minor + 1
+        ),
     }
 }

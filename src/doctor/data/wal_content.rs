@@ -51,6 +51,8 @@ pub(crate) struct WalContent {
     /// An earlier entry can have made etcd reject the later puts.
     has_restriction: bool,
     pub(crate) cluster_version: Option<Version>,
+    /// The entries that set the cluster version.
+    pub(crate) version_changes: Vec<VersionChange>,
     /// The index of the entry that removes the writer from the cluster.
     pub(crate) own_removal: Option<u64>,
     /// The members that change after the database's index or the WAL's commit index.
@@ -59,6 +61,13 @@ pub(crate) struct WalContent {
     pub(crate) own_facts: MemberFacts,
     /// The committed alarm requests that the database has not applied.
     pub(crate) alarm_requests: Vec<AlarmRequest>,
+}
+
+pub(crate) struct VersionChange {
+    pub(crate) index: u64,
+    pub(crate) minor: i64,
+    /// etcd 3.5 and older log the change as a v2 request.
+    pub(crate) is_v2: bool,
 }
 
 impl WalContent {
@@ -123,14 +132,18 @@ impl WalContent {
         }
     }
 
+    fn read_version(&mut self, entry: &Entry<'_>, text: &str, is_v2: bool) {
+        self.cluster_version = Version::parse(text);
+        let change = |it: &Version| VersionChange { index: entry.index, minor: it.minor, is_v2 };
+        self.version_changes.extend(self.cluster_version.as_ref().map(change));
+    }
+
     fn read_request(&mut self, entry: &Entry<'_>, applied: u64) {
         match Payload::decode(entry) {
             Ok(Payload::V2(request)) => {
                 self.last_v2 = entry.index;
                 match (request.method(), request.path(), Attributes::member_at(request.path())) {
-                    ("PUT", "/0/version", _) => {
-                        self.cluster_version = Version::parse(request.val())
-                    }
+                    ("PUT", "/0/version", _) => self.read_version(entry, request.val(), true),
                     ("PUT", _, Some(id)) => {
                         let attributes = serde_json::from_str::<Attributes>(request.val());
                         self.read_name(id, &attributes.unwrap_or_default().name);
@@ -156,7 +169,7 @@ impl WalContent {
                 request.put.iter().for_each(&mut visit);
                 request.txn.iter().for_each(|txn| each_put(txn, &mut visit));
                 if let Some(set) = &request.cluster_version_set {
-                    self.cluster_version = Version::parse(&set.ver);
+                    self.read_version(entry, &set.ver, false);
                 }
                 if let Some(set) = &request.cluster_member_attr_set
                     && let Some(attributes) = &set.member_attributes

@@ -8,7 +8,7 @@ use crate::inspect::verify::Cause;
 use crate::pb::etcdserverpb::AlarmType;
 use crate::release::faults::production_warning;
 use crate::release::{EtcdVersion, READABLE};
-use crate::schema::{Bucket, Row, quorum};
+use crate::schema::{Bucket, quorum};
 
 pub(super) fn about_data(evidence: &Evidence) -> Vec<String> {
     let mut warnings = Vec::new();
@@ -30,15 +30,11 @@ pub(super) fn about_data(evidence: &Evidence) -> Vec<String> {
         warnings
             .push(format!("the CORRUPT alarm is active, so etcd rejects writes; it names {named}"));
     }
-    for row in evidence.buckets.decoded(Bucket::Cluster) {
-        if let Row::Downgrade(job) = row
-            && job.enabled
-        {
-            warnings.push(format!(
-                "a downgrade to {} is in progress, and etcd may accept only that version",
-                job.target_version
-            ));
-        }
+    if let Some(target) = evidence.downgrade_target() {
+        warnings.push(format!(
+            "a downgrade to {target} is in progress, so the cluster version cannot rise; unless \
+             you are going back to {target}, end it with `ekctl downgrade cancel`"
+        ));
     }
     let (size, free) = evidence.sizes();
     let leases = LeaseSpace::of(evidence.buckets.get(Bucket::Lease).len() as u64);

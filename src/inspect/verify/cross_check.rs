@@ -8,6 +8,7 @@
 //! ```
 //! Otherwise a server either fails to start or silently skips new writes.
 
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::findings::{Cause, Findings};
@@ -19,7 +20,8 @@ use crate::bolt::check;
 use crate::data_dir::DataDir;
 use crate::disk;
 use crate::inspect::logs::{EndProblem, MemberFiles, pin};
-use crate::schema::Bucket;
+use crate::os::procfs;
+use crate::schema::{Bucket, Version};
 use crate::snap::{self, FileKind, Snap};
 use crate::wal::{self, Access, Fault, Listing, Report, SnapshotRecord, Wal};
 
@@ -30,6 +32,8 @@ pub(crate) struct StartFiles {
     pub(crate) member_id: Option<u64>,
     /// The index of the `.snap` file that etcd 3.6 and older start from, or 0.
     pub(crate) snap_index: u64,
+    /// The cluster version in that file's v2 store.
+    pub(crate) v2_version: Option<Version>,
     /// The paths in that file's v2 store that etcd 3.6 rejects.
     pub(crate) v2_content: Vec<String>,
     /// The indexes of the `.snap.db` files.
@@ -63,7 +67,7 @@ impl RaftFiles {
         let mut walk =
             DirectoryCheck { findings, database: None, database_file, segments: Vec::new() };
         let snaps = walk.snap_directory(&directory.snap(), live);
-        let (wal, is_written) = pin(walk.open(directory.wal())?, live);
+        let (wal, is_written) = pin(walk.open(directory.wal(), live)?, live);
         let (report, facts) = walk.log(&wal);
         Some(Self { snaps, wal, is_written, report, facts })
     }
@@ -117,6 +121,18 @@ fn is_gone(file: &Path, live: bool) -> bool {
     live && is_missing(file).is_ok_and(|missing| missing)
 }
 
+/// Returns whether `/proc` shows that the server of `database` has only deleted segments open.
+fn writes_deleted_wal(database: &Path) -> bool {
+    let Ok(database) = database.metadata() else { return false };
+    let is_server = |lock: &procfs::Flock| {
+        lock.has_inode(database.ino()) && lock.has_device(database.dev() as rustix::fs::Dev)
+    };
+    let Some(server) = procfs::flocks().into_iter().find(is_server) else { return false };
+    let files = procfs::open_files(server.pid.into());
+    let has_open = |end: &str| files.iter().any(|file| file.to_string_lossy().ends_with(end));
+    has_open(".wal (deleted)") && !has_open(".wal")
+}
+
 impl DirectoryCheck<'_> {
     fn all(&mut self, directory: &DataDir, raft: RaftFiles, live: bool) -> (LogFacts, StartFiles) {
         let RaftFiles { ref snaps, ref wal, is_written, report, facts } = raft;
@@ -125,6 +141,7 @@ impl DirectoryCheck<'_> {
         let files = StartFiles {
             member_id: report.metadata.map(|metadata| metadata.node_id),
             snap_index: start.map_or(0, |snap| snap.index),
+            v2_version: store.as_ref().and_then(|store| Version::parse(store.version.as_ref()?)),
             v2_content: store.map(|store| store.custom_content()).unwrap_or_default(),
             received: snaps.databases.iter().filter_map(|(index, _)| *index).collect(),
             segments: wal.segments().iter().map(|segment| segment.name).collect(),
@@ -249,13 +266,17 @@ impl DirectoryCheck<'_> {
         }
     }
 
-    fn open(&mut self, folder: &Path) -> Option<Wal> {
+    fn open(&mut self, folder: &Path, live: bool) -> Option<Wal> {
         let listing = match Listing::read(folder) {
             Ok(listing) if !listing.segments.is_empty() => listing,
             Err(wal::Error::Folder { folder, source })
                 if source.kind() != std::io::ErrorKind::NotFound =>
             {
                 self.findings.unread(&folder, source.to_string());
+                return None;
+            }
+            Ok(_) | Err(wal::Error::Folder { .. }) if live => {
+                self.running_without_wal(folder);
                 return None;
             }
             Ok(_) | Err(wal::Error::Folder { .. }) => {
@@ -283,6 +304,19 @@ impl DirectoryCheck<'_> {
                 None
             }
         }
+    }
+
+    /// A running server has a WAL, so it is elsewhere unless someone has deleted it.
+    fn running_without_wal(&mut self, folder: &Path) {
+        let (severity, what) = match writes_deleted_wal(&self.database_file) {
+            true => (Severity::Damaged, "the WAL was deleted while a server has it open"),
+            false => (
+                Severity::Unread,
+                "no WAL segments found, but a running server has the database open; pass its WAL \
+                 directory with --wal-dir",
+            ),
+        };
+        self.findings.add(severity, Cause::WalMissing, folder, None, what.into());
     }
 
     /// Checks the WAL without comparing it with other files.

@@ -34,6 +34,7 @@ pub(crate) enum Cause {
     DiffersFromWal,
     /// Entries may be missing after the WAL's last valid record.
     WalEnd,
+    /// With the severity `Unread`, a running server has its WAL in another directory.
     WalMissing,
     Wal(Fault),
     NoWalMetadata,

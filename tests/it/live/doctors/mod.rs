@@ -1,5 +1,6 @@
 //! Breaks clusters of three real members, and runs the commands that the doctors print.
 
+mod claims;
 mod interrupted;
 mod members;
 mod offline;

@@ -191,7 +191,7 @@ fn truncated_snapshot_names_the_flags_that_help() {
 
 #[test]
 fn index_just_beyond_the_wal_only_delays_the_start() {
-    for (excess, start) in [(3, "starts"), (6, "hangs")] {
+    for (excess, start) in [(3, "starts"), (6, "unknown"), (20, "hangs")] {
         let work = Workspace::serving([]);
         let index = (work.serve([]) + excess).to_be_bytes();
         crate::support::database::set(&work.path(DB), "meta", b"consistent_index", Some(&index));
@@ -302,4 +302,23 @@ fn downgrade_advice_fits_the_stored_version() {
         let report = Workspace::fixture(fixture).json(1, &line);
         assert!(report["steps"].to_string().contains(advice), "{report}");
     }
+}
+
+#[test]
+fn running_member_without_a_visible_wal_needs_only_the_flag() {
+    let work = Workspace::fixture("data-3.6");
+    work.expect(0, "mv data/member/wal log");
+    // A server holds the lock of its database, and has a segment open.
+    let database = fs::File::open(work.path(DB)).unwrap();
+    database.lock().unwrap();
+    let name = WAL.rsplit('/').next().unwrap();
+    let _segment = fs::File::open(work.path("log").join(name)).unwrap();
+
+    assert!(work.expect(2, "ekutl verify data").stdout.contains("--wal-dir"));
+    let report = work.json(2, "ekutl doctor data");
+    assert_eq!([&report["verdict"], &report["start"]], ["unknown", "unknown"]);
+    let [step] = &report["steps"].as_array().unwrap()[..] else { panic!("{report}") };
+    assert!(step["description"].to_string().contains("--wal-dir") && step["then"].is_null());
+    assert!(work.expect(2, "ekutl doctor --quorum-lost data").stdout.contains("--wal-dir"));
+    work.expect(0, "ekutl doctor data --wal-dir log");
 }

@@ -120,3 +120,33 @@ fn migrate_warns_that_the_older_etcd_will_not_start() {
     work.expect(0, &format!("{migrate} 3.6")).warns(warning);
     assert!(!work.expect(0, &format!("{migrate} 3.7")).stderr.contains("will not start"));
 }
+
+#[test]
+fn downgrade_in_progress_is_cancelled_before_an_upgrade() {
+    let enable = |work: &Workspace, target: &str| {
+        let job = json!({"target-version": target, "enabled": true}).to_string();
+        set(&work.path(DB), "cluster", b"downgrade", Some(job.as_bytes()));
+    };
+    let work = Workspace::fixture("data-3.6");
+    enable(&work, "3.5.0");
+    assert!(work.json(0, "ekutl doctor data")["warnings"].to_string().contains("downgrade cancel"));
+    let report = work.json(1, "ekutl doctor data --etcd-version 3.7");
+    let cause = "a downgrade to 3.5 is in progress, so 3.7 skips a minor version";
+    assert_eq!(report["causes"], json!([cause]));
+    assert!(report["steps"].to_string().contains("downgrade cancel"), "{report}");
+
+    let work = Workspace::fixture("killed-3.5");
+    enable(&work, "3.4.0");
+    let report = work.json(1, "ekutl doctor data");
+    assert_eq!(report["start"], "fails");
+    assert!(report["steps"].to_string().contains("downgrade cancel"), "{report}");
+}
+
+#[test]
+fn snapshot_of_a_newer_release_gets_a_warning() {
+    let work = Workspace::fixture("data-3.6");
+    work.salvage(0, "data");
+    let report = work.json(0, "ekutl doctor out.db --etcd-version 3.5");
+    assert_eq!([&report["start"], &report["steps"]], [&json!("starts"), &json!([])]);
+    assert!(report["warnings"].to_string().contains("does not support going back"), "{report}");
+}
