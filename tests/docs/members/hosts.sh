@@ -47,12 +47,25 @@ change_each_member() {
   done
 }
 
+# usage: add_production_settings ROOT
+# tests/it/support/layout.rs describes the layout.
+add_production_settings() {
+  local file=$1/etc/default/etcd address=127.0.0.$host
+  if grep -q ETCD_WAL_DIR "$file"; then return; fi
+  echo "ETCD_WAL_DIR=$1/var/lib/etcd-wal" >>"$file"
+  echo "ETCD_LISTEN_METRICS_URLS=http://$address:$METRICS_PORT" >>"$file"
+  if [[ $("$1/usr/bin/etcd" --help 2>&1) = *--listen-client-http-urls* ]]; then
+    echo "ETCD_LISTEN_CLIENT_HTTP_URLS=https://$address:$HTTP_PORT" >>"$file"
+  fi
+}
+
 sudo() { "$@"; }
 
 systemctl() {
   local root=$work/hosts/$host
   case $1 in
     start)
+      if [ "$LAYOUT" = production ]; then add_production_settings "$root"; fi
       # The time limit ends a member even if this shell is killed.
       # shellcheck disable=SC2046
       timeout --foreground 600 env -i $(cat "$root/etc/default/etcd") "$root/usr/bin/etcd" >>"$root/log" 2>&1 &
@@ -88,6 +101,13 @@ create_cluster() {
   follow certificates#2-issue-the-certificates 1 "${2:-}"
   follow_on_each_host certificates#3-configure-each-member
   follow certificates#4-check-the-cluster
+  if [ "$LAYOUT" = production ]; then enable_auth; fi
+}
+
+# The common name of the client certificate is the user.
+enable_auth() {
+  ekctl user add root --no-password
+  ekctl auth enable
 }
 
 write() { ekctl put "/written/$1" '' >>"$work/writer.log" 2>&1 && echo "/written/$1" >>"$work/acknowledged"; }

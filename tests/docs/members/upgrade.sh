@@ -15,9 +15,7 @@ change_program() {
 
 create_cluster "$OLD_ETCD"
 ekctl put /app/color green
-# The common name of the client certificate is the user.
-ekctl user add root --no-password
-ekctl auth enable
+[ "$LAYOUT" = production ] || enable_auth
 start_writer
 
 follow upgrade#1-check-the-cluster 1 "$versions"

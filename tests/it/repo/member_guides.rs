@@ -6,12 +6,14 @@
 //! - `sections/PAGE#ANCHOR` has the commands of a section, and saves its blocks marked `file=PATH`.
 //! - `OLD_ETCD` and `NEW_ETCD` are the programs before and after an upgrade.
 //! - `CLIENT_PORT` and `PEER_PORT` replace 2379 and 2380.
+//! - `LAYOUT` names the [`Layout`]. Its further listeners use `HTTP_PORT` and `METRICS_PORT`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::guides::{anchor, checked, console_commands, root};
 use crate::support::etcd;
+use crate::support::layout::Layout;
 use crate::support::process::free_ports;
 use crate::support::shell::bash_command;
 
@@ -53,15 +55,22 @@ fn write_sections(directory: &Path) {
 }
 
 fn follow(name: &str, old: &Path, new: &Path) {
+    follow_in(Layout::Simple, name, old, new);
+}
+
+fn follow_in(layout: Layout, name: &str, old: &Path, new: &Path) {
     let scratch = tempfile::tempdir().unwrap();
     write_sections(&scratch.path().join("sections"));
-    let ports = free_ports(2);
+    let ports = free_ports(4);
     let status = bash_command(scratch.path(), r#"timeout 600 bash "$SCRIPT" >log 2>&1"#)
         .env("SCRIPT", root().join(format!("tests/docs/members/{name}.sh")))
         .env("OLD_ETCD", old)
         .env("NEW_ETCD", new)
         .env("CLIENT_PORT", ports[0].to_string())
         .env("PEER_PORT", ports[1].to_string())
+        .env("LAYOUT", layout.name())
+        .env("HTTP_PORT", ports[2].to_string())
+        .env("METRICS_PORT", ports[3].to_string())
         .status()
         .unwrap();
     assert!(status.success(), "{}", fs::read_to_string(scratch.path().join("log")).unwrap());
@@ -103,4 +112,13 @@ fn cluster_is_upgraded_and_taken_back() {
 fn cluster_is_restored_with_a_new_id() {
     let etcd = etcd::newest();
     follow("backup-restore", &etcd, &etcd);
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE, and takes minutes"]
+fn manual_guides_work_in_the_production_layout() {
+    let (old, new) = newest_upgrade();
+    follow_in(Layout::Production, "certificates", &new, &new);
+    follow_in(Layout::Production, "replace-ca", &new, &new);
+    follow_in(Layout::Production, "upgrade", &old, &new);
 }
