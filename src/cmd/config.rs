@@ -2,6 +2,7 @@
 
 pub(super) mod connection;
 pub(super) mod contexts;
+pub(super) mod env_history;
 pub(super) mod flag;
 pub(super) mod local_server;
 pub(super) mod variables;

@@ -12,7 +12,6 @@
 //! So do the items of any earlier values, which pasted commands append after a semicolon.
 
 use std::ffi::{OsStr, OsString};
-use std::path::Path;
 
 use super::PREFIX;
 use super::flag::Flag;
@@ -23,7 +22,7 @@ use crate::sha256::Sha256;
 pub(crate) const MARKER: &str = "EKD_CREDENTIALS";
 pub(crate) const ENDPOINTS: &str = Flag::Endpoints.variable();
 const INHERITED: &str = ":inherited";
-const OWN_ENDPOINT: &str = "EKD_ENDPOINT";
+pub(crate) const OWN_ENDPOINT: &str = "EKD_ENDPOINT";
 
 /// The variables in which clients look for endpoints. The last two hold only one.
 pub(crate) const ENDPOINT_VARIABLES: [&str; 4] =
@@ -37,11 +36,6 @@ pub(crate) const TLS_VARIABLES: [&str; 3] = [Flag::Cacert.variable(), Flag::Cert
 
 /// The variables in which `ekd` passes credentials.
 pub(crate) const CREDENTIAL_VARIABLES: [&str; 4] = [TLS_VARIABLES[0], TLS_VARIABLES[1], KEY, USER];
-
-/// `ekd env` keeps a value that it replaces or removes under this prefix, for `--unset`.
-pub(crate) const SAVED_PREFIX: &str = "EKD_SAVED_";
-
-pub(crate) const UNDO_COMMAND: &str = r#"eval "$(ekd env --unset)""#;
 
 /// The part of an environment that comes from `ekd`.
 #[derive(Debug, Default)]
@@ -104,26 +98,6 @@ impl LocalServer {
     }
 }
 
-/// Returns the hint that tells how to remove `variables` from this shell.
-pub(crate) fn unset_hint(variables: &[impl AsRef<str>]) -> String {
-    let local = LocalServer::from_environment();
-    let names = Vec::from_iter(variables.iter().map(AsRef::as_ref));
-    if names.iter().any(|name| local.has_set(name)) {
-        let is_saved =
-            |name: OsString| name.as_encoded_bytes().starts_with(SAVED_PREFIX.as_bytes());
-        let restores = super::whole_environment().any(|(name, _)| is_saved(name));
-        if restores || !names.iter().all(|name| local.has_set(name)) {
-            return format!(
-                "run `{UNDO_COMMAND}`, and then check your own variables with `ekctl context show`"
-            );
-        }
-        return format!("run `{UNDO_COMMAND}`");
-    }
-    let may_be_fish = super::variable("SHELL").is_some_and(|it| Path::new(&it).ends_with("fish"));
-    let end = if may_be_fish { "; in fish, write `set -e` for `unset`" } else { "" };
-    format!("run `unset {}`{end}", names.join(" "))
-}
-
 /// Like [`same_address`], but `localhost` also stands for its two addresses.
 pub(crate) fn is_same_server(own: &str, other: &str) -> bool {
     let [own_parts, other_parts] = [own, other].map(|url| Endpoint::parse(url, false));
@@ -163,6 +137,10 @@ fn join(endpoints: &str, item_of: impl Fn(&str) -> Option<String>) -> Option<Str
 }
 
 fn item(variable: &str, value: &OsStr) -> String {
+    format!("{}:{}", &variable[PREFIX.len() + 1..], checksum(value))
+}
+
+pub(super) fn checksum(value: &OsStr) -> String {
     let [a, b, c, d, ..] = Sha256::digest(value.as_encoded_bytes());
-    format!("{}:{:08x}", &variable[PREFIX.len() + 1..], u32::from_be_bytes([a, b, c, d]))
+    format!("{:08x}", u32::from_be_bytes([a, b, c, d]))
 }

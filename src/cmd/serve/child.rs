@@ -15,6 +15,8 @@ use super::credentials::Credentials;
 use super::error::Error;
 use super::file_limit;
 use super::signals::Event;
+use crate::cmd::config;
+use crate::cmd::config::env_history::{LAST_CALL, SAVED_PREFIX};
 use crate::cmd::config::flag::Flag;
 use crate::cmd::config::local_server::{ENDPOINT_VARIABLES, MARKER, marker_after};
 use crate::local_cluster::reset_inherited_state;
@@ -71,6 +73,13 @@ pub(super) fn command(
             Some(value) => command.env(name, value),
             None => command.env_remove(name),
         };
+    }
+    // No `ekd env --unset` may lead the command away from this server.
+    command.env_remove(LAST_CALL);
+    for (name, _) in config::whole_environment() {
+        if name.as_encoded_bytes().starts_with(SAVED_PREFIX.as_bytes()) {
+            command.env_remove(name);
+        }
     }
     // The seed belongs to this server, and not to those that the command starts.
     command.env_remove(own_variables::SEED);

@@ -8,7 +8,7 @@ use clap::ArgMatches;
 use clap::error::{ContextKind, ErrorKind};
 use serde_json::json;
 
-use super::env::{render_failure, render_undo};
+use super::env::render_failure;
 use super::error::Error;
 use super::find::{Server, check_database, ready_server};
 use super::help;
@@ -16,13 +16,11 @@ use super::logs::logs;
 use super::record::{Record, absolute};
 use super::restart::restart;
 use super::script::Syntax;
-use crate::cmd::config::local_server::{
-    ENDPOINTS, LocalServer, UNDO_COMMAND, is_same_server, unset_hint,
-};
+use super::undo::{self, stale_shell_note};
+use crate::cmd::Exit;
 use crate::cmd::serve::entry::{print, print_error, print_help, usage_error};
 use crate::cmd::serve::load::load;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
-use crate::cmd::{Exit, config};
 use crate::diagnostic::Diagnostic;
 use crate::server_config::{self, Values};
 use crate::text::shell::quote;
@@ -41,7 +39,7 @@ pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
             if name == "env" {
                 // The text for sh also works in fish.
                 let syntax = if asks_for_plain(args) { Syntax::Plain } else { Syntax::Sh };
-                print(render_failure(syntax, "invalid-arguments"));
+                print(render_failure(Path::new(""), syntax, "invalid-arguments"));
             }
             return Some(usage_error(&describe_usage_error(name, &error)));
         }
@@ -126,18 +124,6 @@ fn stop(matches: &ArgMatches) -> Result<Exit, Error> {
     Ok(Exit::Success)
 }
 
-fn stale_shell_note(endpoint: &str) -> Option<Diagnostic> {
-    let selected = config::variable(ENDPOINTS)?;
-    if !is_same_server(endpoint, selected.to_str()?) {
-        return None;
-    }
-    let hint = match LocalServer::from_environment().has_set(ENDPOINTS) {
-        true => format!("run `{UNDO_COMMAND}`"),
-        false => unset_hint(&[ENDPOINTS]),
-    };
-    Some(Diagnostic::lone_note(format!("{ENDPOINTS} still points at this server")).hint(hint))
-}
-
 fn status(matches: &ArgMatches) -> Result<Exit, Error> {
     let directory = directory(matches)?;
     let record = ready_server(&directory)?;
@@ -176,11 +162,13 @@ fn status_text(directory: &Path, record: Option<&Record>) -> String {
 fn env(matches: &ArgMatches) -> Result<Exit, Error> {
     let syntax = matches.get_one("write-out").copied().unwrap_or(Syntax::Sh);
     if matches.get_flag("unset") {
-        return Ok(print(render_undo(syntax)));
+        return undo::render(syntax).map(print);
     }
-    let text = directory(matches).and_then(|directory| {
+    let directory = directory(matches);
+    let known = directory.as_ref().cloned().unwrap_or_default();
+    let text = directory.and_then(|directory| {
         let record = ready_server(&directory)?.ok_or(Error::NotRunning(directory))?;
-        record.variables.render(syntax)
+        record.variables.render(&known, syntax)
     });
     text.map(print).inspect_err(|error| {
         let reason = match error {
@@ -188,6 +176,6 @@ fn env(matches: &ArgMatches) -> Result<Exit, Error> {
             Error::Flags(_) | Error::LineBreak(_) => "invalid-arguments",
             _ => "the-server-is-not-usable",
         };
-        print(render_failure(syntax, reason));
+        print(render_failure(&known, syntax, reason));
     })
 }

@@ -46,7 +46,10 @@ another program uses the directory.";
 const ENV_ABOUT: &str = "Print the variables that point a shell at the background server
 
 They are those of `ekd run`, and can include root's password. If no server runs, the text sets \
-an endpoint that cannot connect, and fails.";
+an endpoint that cannot connect, and fails.
+
+--unset returns to the target from before the last `ekd env`. Repeated calls for one server count \
+once. It never leaves the server of `ekd run` or `ekd cluster`.";
 
 const ENV_EXAMPLES: &str = "Examples:
   eval \"$(ekd env)\"
@@ -92,7 +95,7 @@ pub(in crate::cmd::serve) fn control_commands() -> [Command; 5] {
         control("env", ENV_ABOUT)
             .override_usage("ekd env [OPTIONS]")
             .arg(format.value_parser(value_parser!(Syntax)).default_value("sh"))
-            .arg(unset.help("Print the text that undoes `ekd env`"))
+            .arg(unset.help("Print the text that undoes the last `ekd env`"))
             .after_help(ENV_EXAMPLES),
     ]
 }

@@ -19,5 +19,6 @@ pub(super) mod restart;
 pub(super) mod restart_check;
 mod script;
 pub(super) mod start_command;
+mod undo;
 
 pub(super) use find::DATABASE_TIMEOUT;

@@ -57,7 +57,11 @@ impl Script {
         };
     }
 
-    /// The shell reads the value, because it can be a password. The plain form cannot do that.
+    /// The shell reads a copied value, because it can be a password. The plain form cannot do that.
+    pub(super) fn can_copy(&self) -> bool {
+        self.syntax != Syntax::Plain
+    }
+
     pub(super) fn copy(&mut self, from: &str, to: &str) {
         self.text += &match self.syntax {
             Syntax::Sh => format!("export {to}=\"${from}\";\n"),

@@ -13,6 +13,7 @@ mod metrics;
 mod request_log;
 mod restart;
 mod seed;
+mod sequences;
 mod shell;
 mod signals;
 mod startup;

@@ -29,11 +29,12 @@ fn context_of_another_server_gets_none_of_the_local_credentials() {
 #[test]
 fn messages_name_the_variables_in_effect() {
     let script = r#"ekd start --port 0 --auto-auth &>/dev/null; unset ETCDCTL_ENDPOINTS; eval "$(ekd env)"
-        say() { echo "> $*"; env "$@" 2>&1 >/dev/null | grep -E '^(note|warning|hint: run)' || true; }
+        say() { echo "> $*"; env "$@" 2>&1 >/dev/null | grep -E '^(note|warning|hint: (run|use another))' || true; }
         say ETCDCTL_USER=own:wrong ekctl --context far get k
         say ETCDCTL_CACERT=missing ekctl --context far get k
         say ekctl context use far
         say EKD_SAVED_ETCDCTL_USER=own ekctl context list
+        say ekd run -- ekctl context list
         say ETCDCTL_USER=own ETCDCTL_ENDPOINTS=own:1 ekctl context show
         say ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=other SHELL=/bin/fish ekctl context list
         say ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=far ETCDCTL_DIAL_TIMEOUT=9s ekctl context list
@@ -54,7 +55,10 @@ fn messages_name_the_variables_in_effect() {
     hint: run `eval "$(ekd env --unset)"`
     > EKD_SAVED_ETCDCTL_USER=own ekctl context list
     warning: ETCDCTL_ENDPOINTS overrides the current context far
-    hint: run `eval "$(ekd env --unset)"`, and then check your own variables with `ekctl context show`
+    hint: run `eval "$(ekd env --unset)"`, and then check the remaining variables with `ekctl context show`
+    > ekd run -- ekctl context list
+    warning: ETCDCTL_ENDPOINTS overrides the current context far
+    hint: use another shell, because this one belongs to a local server
     > ETCDCTL_USER=own ETCDCTL_ENDPOINTS=own:1 ekctl context show
     warning: ETCDCTL_ENDPOINTS overrides the current context far
     hint: run `unset ETCDCTL_ENDPOINTS`
@@ -109,6 +113,77 @@ fn unset_restores_the_values_that_env_has_replaced() {
         eval "$(ekd env)"; eval "$(ekd env)"; ekctl user list
         eval "$(ekd env --unset)"; test "$(export -p)" = "$before""#;
     assert_eq!(run(script).ok(), "0\nroot\n");
+}
+
+#[test]
+fn each_unset_restores_the_variables_from_before_its_env() {
+    let script = r#"export ETCDCTL_ENDPOINTS= ETCDCTL_USER=own ETCDCTL_POD=own
+        ekd start --port 0 --auto-mtls --auto-auth >&2; ekd start --name plain --port 0 >&2
+        first=$(export -p); eval "$(ekd env)"
+        second=$(export -p); eval "$(ekd env --name plain)"
+        ln -s . link; eval "$(ekd env --data-dir link/plain.etcd/)"
+        eval "$(ekd env --unset)"; test "$(export -p)" = "$second"; ekctl user list
+        for _ in 1 2; do eval "$(ekd env --unset)"; test "$(export -p)" = "$first"; done"#;
+    assert_eq!(run(script).ok(), "root\n");
+}
+
+#[test]
+fn unset_avoids_a_port_that_another_server_has_taken() {
+    let script = r#"url=$(ekd start --port 0); eval "$(ekd env)"
+        ekd start --name second --port 0 >&2; eval "$(ekd env --name second)"
+        ekd stop; ekd start --name tunnel --port ${url##*:} >&2
+        eval "$(ekd env --unset)"; echo $ETCD_ENDPOINTS $EKD_PORT $(code ekctl put a b)
+        eval "$(ekd env --unset)"; echo $ETCDCTL_ENDPOINTS"#;
+    let outcome = run(script).warns(
+        "note: the earlier server has stopped, so this shell gets an endpoint that cannot connect\n",
+    );
+    let lost = "unix:///ekd-env-failed/the-earlier-server-has-stopped";
+    assert_eq!(outcome.ok(), format!("{lost} 0 1\nunix:///nonexistent\n"));
+}
+
+/// The pytest plugin sets a server in this way.
+#[test]
+fn unset_keeps_a_server_that_another_program_has_set() {
+    let script = r#"ekd start --port 0 >&2; eval "$(ekd env)"
+        export {ETCDCTL_ENDPOINTS,EKD_ENDPOINT}=unix:///test
+        eval "$(ekd env --unset)"; echo $ETCDCTL_ENDPOINTS
+        eval "$(ekd env)"
+        for _ in 1 2; do eval "$(ekd env --unset)"; echo $ETCDCTL_ENDPOINTS; done"#;
+    let outcome = run(script).warns("note: there is no `ekd env` to undo");
+    assert_eq!(outcome.ok(), "unix:///test\n".repeat(3));
+}
+
+#[test]
+fn plain_form_leaves_no_way_past_an_earlier_target() {
+    let script = r#"ekd start --port 0 >&2
+        plain() { while read -r line; do export "$line"; done < <(ekd env -w plain "$@"); }
+        sh() { eval "$(ekd env "$@")"; }
+        for set in plain sh; do for unset in plain sh; do
+            ($set; $unset --unset; $unset --unset; echo ${ETCDCTL_ENDPOINTS##*/})
+            (unset ETCDCTL_ENDPOINTS; $set; $unset --unset; test -z "$ETCDCTL_ENDPOINTS")
+        done done"#;
+    let lost = "the-earlier-target-was-not-saved\n";
+    assert_eq!(run(script).ok(), format!("{}nonexistent\n", lost.repeat(3)));
+}
+
+#[test]
+fn history_of_env_is_bounded() {
+    let script = r#"for name in a b; do ekd start --name $name --port 0 >&2; done
+        rounds() { for _ in $(seq $1); do for name in a b; do eval "$(ekd env --name $name)"; done; done; }
+        rounds 17; size=$(env | grep -c ^EKD_); rounds 1; test $(env | grep -c ^EKD_) = $size
+        for _ in $(seq 36); do
+            eval "$(ekd env --unset)"; echo ${ETCDCTL_ENDPOINTS%:[0-9]*}
+        done | uniq -c | xargs -L1"#;
+    let targets = "32 http://127.0.0.1\n\
+                   3 unix:///ekd-env-failed/the-earlier-target-was-not-saved\n\
+                   1 unix:///nonexistent\n";
+    assert_eq!(run(script).ok(), targets);
+}
+
+#[test]
+fn stop_gives_no_hint_that_leads_out_of_run() {
+    let script = r#"ekd run -- sh -c 'export ETCDCTL_ENDPOINTS=$(ekd start --port 0); ekd stop 2>&1' | sed 1d"#;
+    assert_eq!(run(script).ok(), "note: ETCDCTL_ENDPOINTS still points at this server\n");
 }
 
 #[test]

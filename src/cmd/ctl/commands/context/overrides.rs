@@ -4,8 +4,8 @@ use std::path::Path;
 
 use crate::cmd::config::connection::{context_value, resolve};
 use crate::cmd::config::contexts::{Contexts, SavedContexts};
+use crate::cmd::config::env_history::unset_hint;
 use crate::cmd::config::flag::Flag;
-use crate::cmd::config::local_server::unset_hint;
 use crate::cmd::config::variables::Variables;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{single_line, write_stderr_line};

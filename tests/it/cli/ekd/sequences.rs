@@ -1,0 +1,246 @@
+//! Runs generated sequences of `ekd` commands in a shell, and follows where `ekctl` goes.
+//!
+//! The rule: an undo returns to the target from before the last `ekd env`, and nothing else leads
+//! back to a real cluster. If that target is gone, the next command cannot connect. Repeating
+//! `ekd env` for the same directory counts once.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::path::Path;
+
+use crate::support::effort::seeds;
+use crate::support::shell::bash;
+use crate::support::{etcd, sandbox};
+
+/// Each server holds its name in the key `name`. `a` and `b` listen on Unix sockets, so that no
+/// other test can take their addresses while they are stopped.
+const SETUP: &str = r#"
+export SOCKETS=$(TMPDIR=/tmp mktemp -d) TMPDIR=$PWD
+trap 'for lock in *.etcd/ekd.lock; do ekd stop --data-dir "${lock%/*}"; done; rm -r $SOCKETS' EXIT
+for name in a b prod staging decoy run1 run2 cluster1 cluster2; do echo "name: $name" >$name.yaml; done
+export TAKEN=$(ekd start --name prod --ephemeral --port 0 --seed prod.yaml)
+staging=$(ekd start --name staging --port 0 --seed staging.yaml --auto-auth)
+ekctl context add prod --use --endpoints $TAKEN >&2
+"#;
+
+/// Gives a real cluster the default port. This runs only in a private network namespace.
+const DECOY: &str = "TAKEN=$(ekd start --name decoy --ephemeral --seed decoy.yaml)\n";
+
+const PROBE: &str = "ekctl get name --print-value-only || echo nothing";
+
+/// Takes the lines of a help's examples from `ekd start` up to `ekd env`.
+const EXAMPLE: &str = "sed -n '/^Examples/,$p' | sed -n '/ekd start/,$p' | sed '/ekd env/q'";
+
+#[derive(Debug, Clone)]
+enum Step {
+    Start(&'static str),
+    /// A start whose port is taken.
+    FailedStart(&'static str),
+    Stop(&'static str),
+    Env(&'static str),
+    /// `ekd env` with an unknown flag.
+    InvalidEnv,
+    Undo,
+    /// The example of this command's help, pasted while the port is taken.
+    Example(&'static str),
+    /// `ekd run` or `ekd cluster`, with a shell that takes these steps.
+    Nested(&'static str, Vec<Step>),
+}
+
+use Step::{Env, Example, FailedStart, InvalidEnv, Nested, Start, Stop, Undo};
+
+/// How the user's shell reaches a real cluster, and the name of that cluster.
+type Origin = (&'static str, &'static str);
+
+const CONTEXT: Origin = ("", "prod");
+const VARIABLES: Origin = (
+    r#"export ETCDCTL_ENDPOINTS=$staging ETCDCTL_USER="root:$(cat staging.etcd/fixtures/root-password)""#,
+    "staging",
+);
+const DEFAULT_PORT: Origin = ("export XDG_CONFIG_HOME=$PWD/empty", "decoy");
+
+fn generate(random: &mut fastrand::Rng, nesting: &[&'static str], depth: usize) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for _ in 0..random.usize(3..=8 - 2 * depth) {
+        let name = ["a", "b"][random.usize(..2)];
+        match random.u8(..20) {
+            0..=3 => steps.extend([Start(name), Env(name)]),
+            4 => steps.push(Start(name)),
+            5 => steps.push(FailedStart(name)),
+            6..=7 => steps.push(Stop(name)),
+            8..=10 => steps.push(Env(name)),
+            11 => steps.push(if random.bool() { InvalidEnv } else { Example("ekd start") }),
+            12..=14 if depth < 2 => {
+                let command = nesting[random.usize(..nesting.len())];
+                steps.push(Nested(command, generate(random, nesting, depth + 1)));
+            }
+            _ => steps.push(Undo),
+        }
+    }
+    steps
+}
+
+/// Writes the scripts of a sequence, and predicts their output from the rule.
+struct Model<'a> {
+    directory: &'a Path,
+    etcd: &'a Path,
+    running: Vec<&'static str>,
+    scripts: usize,
+    expected: String,
+}
+
+impl Model<'_> {
+    fn is_gone(&self, target: &str) -> bool {
+        ["a", "b", "default", "invalid"].contains(&target) && !self.running.contains(&target)
+    }
+
+    /// Returns the command that runs `steps` in a new shell, whose target is `target`.
+    fn shell(&mut self, steps: &[Step], mut target: String, depth: usize) -> String {
+        // The directory of each `ekd env`, and the target from before it.
+        let mut history: Vec<(&str, String)> = Vec::new();
+        let mut script = String::new();
+        for step in steps {
+            script += &self.command(step, depth);
+            let directory = match step {
+                Env(name) => Some(*name),
+                InvalidEnv => Some("invalid"),
+                Example(_) => Some("default"),
+                _ => None,
+            };
+            if let Some(directory) = directory {
+                if history.last().is_none_or(|(last, _)| *last != directory) {
+                    history.push((directory, target));
+                }
+                target = self.resolve(directory);
+            } else if matches!(step, Undo)
+                && let Some((_, earlier)) = history.pop()
+            {
+                target = self.resolve(&earlier);
+            }
+            let label = if let Nested(command, _) = step {
+                format!("end of {command}")
+            } else {
+                format!("{step:?}")
+            };
+            let label = format!("{}{label}:", "  ".repeat(depth));
+            writeln!(script, "\necho '{label}' $({PROBE})").unwrap();
+            let reached = self.resolve(&target);
+            writeln!(self.expected, "{label} {reached}").unwrap();
+        }
+        self.scripts += 1;
+        fs::write(self.directory.join(format!("{}.sh", self.scripts)), script).unwrap();
+        format!("{} {}.sh", ["sh", "bash"][self.scripts % 2], self.scripts)
+    }
+
+    fn resolve(&self, target: &str) -> String {
+        if self.is_gone(target) { "nothing" } else { target }.to_owned()
+    }
+
+    /// Returns the command of `step`, and applies its effect on the servers.
+    fn command(&mut self, step: &Step, depth: usize) -> String {
+        match step {
+            Start(name) => {
+                self.running.push(name);
+                let login = if *name == "b" { "--auto-auth" } else { "" };
+                let address = format!("--listen-client-urls unix://$SOCKETS/{name}");
+                format!("ekd start --name {name} --seed {name}.yaml {address} {login} >&2")
+            }
+            FailedStart(name) => format!("ekd start --name {name} --listen-client-urls $TAKEN"),
+            Stop(name) => {
+                self.running.retain(|other| other != name);
+                format!("ekd stop --name {name}")
+            }
+            Env(name) => format!(r#"eval "$(ekd env --name {name})""#),
+            InvalidEnv => r#"eval "$(ekd env --typo)""#.to_owned(),
+            Undo => r#"eval "$(ekd env --unset)""#.to_owned(),
+            Example(command) => format!(
+                "export ETCD_LISTEN_CLIENT_URLS=$TAKEN; eval \"$({command} --help | {EXAMPLE})\"\n\
+                 unset ETCD_LISTEN_CLIENT_URLS"
+            ),
+            Nested(command, steps) => {
+                let name = format!("{command}{}", depth + 1);
+                let flags = match (*command, depth) {
+                    ("cluster", _) => format!("--size 1 --etcd '{}'", self.etcd.display()),
+                    (_, 0) => "--auto-auth".to_owned(),
+                    _ => "--auto-mtls".to_owned(),
+                };
+                let shell = self.shell(steps, name.clone(), depth + 1);
+                format!("ekd {command} --seed {name}.yaml {flags} -- {shell}")
+            }
+        }
+    }
+}
+
+/// Returns the arguments of `unshare` for a private network, if this user may create one.
+fn private_network() -> Option<&'static str> {
+    let works = |flags: &&str| {
+        let mut command = sandbox::command(Path::new("/"), "unshare");
+        let output = command.args([flags, "ip", "link", "set", "lo", "up"]).output();
+        output.is_ok_and(|output| output.status.success())
+    };
+    ["-n", "-rn"].into_iter().find(works)
+}
+
+/// Runs each sequence from one of the origins. Only a private network gets the decoy.
+fn check(sequences: &[Vec<Step>], etcd: &Path) {
+    let home = tempfile::Builder::new().prefix("a b").tempdir().unwrap();
+    let directory = home.path();
+    let mut model =
+        Model { directory, etcd, running: Vec::new(), scripts: 0, expected: String::new() };
+    let mut script = SETUP.to_owned();
+    let mut origins = vec![CONTEXT, VARIABLES];
+    let mut run = "bash -e all.sh".to_owned();
+    if let Some(flags) = private_network() {
+        script += DECOY;
+        origins.push(DEFAULT_PORT);
+        run = format!("unshare {flags} sh -ec 'ip link set lo up; {run}'");
+    }
+    let mut expected = Vec::new();
+    for (steps, (setup, cluster)) in sequences.iter().zip(origins.iter().cycle()) {
+        let shell = model.shell(steps, (*cluster).to_owned(), 0);
+        writeln!(script, "({setup}\n{shell}); ekd stop --name a; ekd stop --name b; echo ---")
+            .unwrap();
+        model.running.clear();
+        expected.push(std::mem::take(&mut model.expected));
+    }
+    fs::write(directory.join("all.sh"), script).unwrap();
+    let output = bash(directory, &run);
+    let found = Vec::from_iter(output.split_terminator("---\n"));
+    assert_eq!(found.len(), sequences.len(), "{output}");
+    for (index, (found, expected)) in found.iter().zip(&expected).enumerate() {
+        assert!(found == expected, "sequence {index} reached:\n{found}\nexpected:\n{expected}");
+    }
+}
+
+fn generated(count: u64, nesting: &[&'static str]) -> Vec<Vec<Step>> {
+    (0..count).map(|seed| generate(&mut fastrand::Rng::with_seed(seed), nesting, 0)).collect()
+}
+
+#[test]
+fn generated_sequences_keep_the_rule_also_as_root() {
+    check(&generated(seeds(12), &["run"]), Path::new(""));
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn generated_sequences_with_a_cluster_keep_the_rule() {
+    let mut sequences = generated(seeds(3), &["cluster", "run"]);
+    sequences.push(vec![Start("b"), Env("b"), Nested("cluster", vec![Undo, Env("b"), Undo]), Undo]);
+    check(&sequences, &etcd::newest());
+}
+
+#[test]
+fn undo_returns_to_the_previous_target() {
+    let sequences = [
+        vec![Start("a"), Nested("run", vec![Env("a"), Undo, Undo])],
+        vec![Start("a"), Start("b"), Env("b"), Env("a"), Env("a"), Env("b"), Undo, Undo, Undo],
+        vec![Start("b"), Env("b"), Nested("run", vec![Undo, Env("b"), Undo]), Undo],
+        vec![Start("a"), Env("a"), Env("b"), Stop("a"), Undo, Start("a"), Undo],
+    ];
+    check(&sequences, Path::new(""));
+}
+
+#[test]
+fn example_of_the_help_is_safe_after_a_failed_start() {
+    check(&[vec![Example("ekd start"), Undo], vec![Example("ekd"), Undo]], Path::new(""));
+}
