@@ -71,7 +71,7 @@ impl Server {
         }
     }
 
-    fn is_running(&self) -> io::Result<bool> {
+    pub(super) fn is_running(&self) -> io::Result<bool> {
         Ok(holder(&self.file)? == Some(Holder::Process(self.pid)))
     }
 

@@ -50,6 +50,11 @@ pub(super) fn restart(directory: &Path) -> Result<Exit, Error> {
     let predecessor = Predecessor { directory: absolute(directory), record };
     let status = check(&command, &predecessor).map_err(Error::Spawn)?;
     if status != 0 {
+        // Another command can have stopped the server during the check.
+        if !server.is_running().map_err(at(directory))? {
+            note("the server has stopped in the meantime, and was not restarted");
+            return Ok(Exit::Error);
+        }
         note("the server was not restarted, and still runs");
         if std::env::current_dir().is_ok_and(|own| own != Path::new(&command.working_dir)) {
             note(&format!("its relative paths start in {}", command.working_dir));

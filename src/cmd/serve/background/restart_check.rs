@@ -8,7 +8,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::detach::changed_input;
-use super::record::{Flags, Record, is_same_file};
+use super::record::{Flags, Record, absolute, is_same_file};
 use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::error::Error;
 use crate::cmd::serve::log::Log;
@@ -109,7 +109,10 @@ impl Predecessor {
     /// Returns the flags whose values have changed.
     fn check_changes(&self, values: &Values) -> Result<Vec<&str>, String> {
         let changed = self.record.flags.changed(&Flags::new(values));
-        let fixed = if !is_same_file(values.data_dir(), &self.directory) {
+        let data_dir = values.data_dir();
+        let is_same_dir =
+            absolute(&data_dir) == self.directory || is_same_file(&data_dir, &self.directory);
+        let fixed = if !is_same_dir {
             Some("data-dir")
         } else if values.is_temporary() != self.record.is_temporary {
             Some("ephemeral or --from")
