@@ -13,6 +13,13 @@ change_program() {
   [[ $running = $(minor "$2").* ]] || fail "m$1 runs $running"
 }
 
+# usage: check_result SED_SCRIPT
+check_result() {
+  local port=$CLIENT_PORT
+  if grep -q CLIENT_HTTP_URLS "$work/hosts/1/etc/default/etcd"; then port=$HTTP_PORT; fi
+  follow upgrade#5-check-the-result 1 "$1; s#:2379/version#:$port/version#"
+}
+
 create_cluster "$OLD_ETCD"
 ekctl put /app/color green
 [ "$LAYOUT" = production ] || enable_auth
@@ -27,14 +34,16 @@ change_program 1 "$NEW_ETCD"
 change_program 1 "$OLD_ETCD"
 
 for n in 1 2 3; do change_program $n "$NEW_ETCD"; done
-follow upgrade#5-check-the-result 1 "$versions"
+check_result "$versions"
 
 if [ "$new" = 3.5 ]; then
   check_writes
+  # The script of the restore guide covers a separate WAL.
+  [ "$LAYOUT" = simple ] || exit 0
   restore_cluster s/backup.db.gz/before-upgrade.db/
 else
   follow upgrade#after-the-cluster-version-rises 1 "$versions"
   for n in 1 2 3; do change_program $n "$OLD_ETCD"; done
   check_writes
 fi
-follow upgrade#5-check-the-result 1 "s/3\.6/$old/"
+check_result "s/3\.6/$old/"
