@@ -436,7 +436,8 @@ fn depends_on_bbolt(wrong: &Problem) -> bool {
 fn cancel_downgrade(target: EtcdVersion) -> String {
     match target.minor() {
         ..=4 => "Run `ekctl downgrade cancel` before any member stops. etcd applies that request even \
-             if it times out. A member that is already down cannot learn of it, so replace that one."
+             if it times out. A member that is already down cannot learn of it, so replace that one. \
+             If no quorum runs, start the members on 3.6 and cancel there, which upgrades the cluster."
             .to_owned(),
         minor => format!(
             "Run every member on 3.{0}, and end the downgrade with `ekctl downgrade cancel`. The \

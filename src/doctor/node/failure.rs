@@ -130,8 +130,8 @@ fn allow_writes(member: &Member<'_>) -> Procedure {
     let paths = member.data_dir.into_iter().chain(separate_wal).map(|it| it.display().to_string());
     let text = format!(
         "If systemd runs etcd with ProtectSystem or ReadOnlyPaths, add {} to ReadWritePaths in its \
-         unit, and run `systemctl daemon-reload`. Otherwise, look in `dmesg` for a disk error that \
-         made the file system read-only.",
+         unit, and run `systemctl daemon-reload`. A path there must exist. Otherwise, look in \
+         `dmesg` for a disk error that made the file system read-only.",
         Vec::from_iter(paths).join(" and ")
     );
     Procedure::note("It is writable for the doctor, but a service can have its own mounts.")
