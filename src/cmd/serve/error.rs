@@ -14,8 +14,6 @@ use crate::server_config::image::bitnami::ROOT_PASSWORD;
 use crate::text::shell::quote_path;
 use crate::{input, local_cluster, tls};
 
-const RESTART_HINT: &str = "run `ekd stop && ekd start`";
-
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Error {
     /// Go's message, which scripts match on.
@@ -53,7 +51,7 @@ pub(super) enum Error {
     Seed(String),
     #[error(
         "--auto-auth applies only to a new store, and this one has authentication disabled; \
-         remove the flag and run `ekctl auth enable`"
+         remove the flag, and enable authentication in the running server"
     )]
     AuthDisabled,
     #[error("cannot enable authentication with {ROOT_PASSWORD}: {0}")]
@@ -173,19 +171,23 @@ impl Error {
 
 /// Describes a first argument that is probably meant as a command.
 pub(super) fn unknown_command(word: &OsStr) -> Option<Diagnostic> {
-    let word = word.to_str().filter(|word| !Path::new(word).exists())?;
+    let is_word =
+        |word: &&str| word.starts_with(char::is_alphabetic) && !word.contains(['.', '/', '=']);
+    let word = word.to_str().filter(is_word).filter(|word| !Path::new(word).exists())?;
     let hint = match word {
-        "log" | "logs" => "`ekd status` prints the path of the log".to_owned(),
         "list" | "ls" | "ps" => "`ekd status` shows the server of one data directory".to_owned(),
-        "version" => "run `ekd --version`".to_owned(),
-        "help" => "run `ekd --help`".to_owned(),
-        "restart" => RESTART_HINT.to_owned(),
+        "reset" | "rm" | "clean" => {
+            "to discard the data, stop the server and remove its directory".to_owned()
+        }
+        "log" => "did you mean `ekd logs`?".to_owned(),
         "up" => "did you mean `ekd start`?".to_owned(),
         "down" => "did you mean `ekd stop`?".to_owned(),
         _ => {
             let ekd = super::help::command();
-            let similar = closest(word, ekd.get_subcommands().map(clap::Command::get_name))?;
-            format!("did you mean `ekd {similar}`?")
+            match closest(word, ekd.get_subcommands().map(clap::Command::get_name)) {
+                Some(similar) => format!("did you mean `ekd {similar}`?"),
+                None => "`ekd -h` lists the commands".to_owned(),
+            }
         }
     };
     Some(Diagnostic::new(format!("unknown command {word:?}")).hint(hint))
@@ -195,10 +197,9 @@ pub(super) fn unknown_command(word: &OsStr) -> Option<Diagnostic> {
 pub(super) fn stray_argument(arg: &OsStr) -> String {
     let text = format!("{} is not a valid flag", quoted(arg.as_encoded_bytes()));
     let hint = match arg.to_str() {
-        Some(name @ ("start" | "stop" | "status" | "env")) => {
+        Some(name @ ("start" | "stop" | "restart" | "status" | "logs" | "env")) => {
             Some(format!("the command comes first: ekd {name} [OPTIONS]"))
         }
-        Some("restart") => Some(RESTART_HINT.to_owned()),
         _ => suggest_flag(arg.as_ref()),
     };
     Diagnostic::new(text).hints(hint).to_string()

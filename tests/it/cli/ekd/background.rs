@@ -180,12 +180,15 @@ fn start_advertises_its_listen_urls() {
 fn unknown_command_gets_a_hint() {
     for (word, hint) in [
         ("strat", "did you mean `ekd start`?"),
+        ("log", "did you mean `ekd logs`?"),
+        ("reset", "to discard the data, stop the server and remove its directory"),
+        ("frobnicate", "`ekd -h` lists the commands"),
         ("list", "`ekd status` shows the server of one data directory"),
     ] {
         let error = format!("ekd: unknown command {word:?}\nhint: {hint}\n");
         run(&format!("ekd {word}")).exits(1).warns(&error);
     }
-    run("(exec -a etcd ekd logs)").exits(1).warns("is not a valid flag\"");
+    run("(exec -a etcd ekd log)").exits(1).warns("is not a valid flag\"");
 }
 
 #[test]
