@@ -91,6 +91,15 @@ pub(crate) fn open_input(
     let mut fetch = |directory: &Path| {
         let open = || Backup::open(location, None, environment);
         let backup = match download(path, directory, options, environment, &progress) {
+            // Some services answer for a folder as if it were an empty object.
+            Ok(Some(file)) if file.metadata().is_ok_and(|it| it.len() == 0) => match open() {
+                Ok(backup) => {
+                    std::fs::remove_file(&file).map_err(Error::io(file.display()))?;
+                    backup
+                }
+                Err(error) if error.is_permanent() => return Ok((file, Vec::new())),
+                Err(error) => return Err(error),
+            },
             Ok(Some(file)) => return Ok((file, Vec::new())),
             Ok(None) => open()?,
             // Keys that are limited to PATH/* may not ask whether the object PATH exists.

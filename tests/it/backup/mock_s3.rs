@@ -50,6 +50,11 @@ impl MockS3 {
         self.0.lock().unwrap().rule = Some(Box::new(rule));
     }
 
+    /// Imitates a service that answers for a folder as if it were an empty object.
+    pub(super) fn add_empty_object(&self, key: &str) {
+        self.0.lock().unwrap().objects.insert(key.to_owned(), Bytes::new());
+    }
+
     pub(super) fn objects(&self) -> BTreeMap<String, Bytes> {
         self.0.lock().unwrap().objects.clone()
     }

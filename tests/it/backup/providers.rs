@@ -302,3 +302,13 @@ fn list_requests_one_byte_of_each_snapshot() {
     s3.set_rule(|request| request.headers.contains_key("range").then_some((501, "NotImplemented")));
     setup.run("ekutl backup list $B --strict");
 }
+
+#[test]
+fn empty_object_does_not_hide_a_backup_of_the_same_name() {
+    let (setup, s3) = with_chains(1);
+    for name in ["etcd", "other"] {
+        s3.add_empty_object(name);
+    }
+    setup.expect(0, "ekutl snapshot restore $B --data-dir new", "restored revision 2");
+    setup.expect(1, "ekutl snapshot restore s3://bucket/other --data-dir x", "found 0 bytes");
+}
