@@ -213,6 +213,10 @@ fn replay_onto(
         }
     }
     let from = loaded.writer.applied().0;
+    if from == 0 && loaded.writer.shared().view().revision() > 1 {
+        let text = "the database has keys but no consistent index, so writes may be applied twice";
+        loaded.warnings.push(text.to_owned());
+    }
 
     // Start at the newest snapshot record at or below the consistent index. Every entry that the
     // database lacks comes after this record.
