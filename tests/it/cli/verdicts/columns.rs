@@ -146,7 +146,7 @@ impl Column {
     }
 
     /// Runs the command on `input`, under one name for every input. Returns `None` if the command
-    /// needs a WAL, and the input is a file.
+    /// needs a WAL, and the input is a file or has its WAL where the command cannot look.
     pub(super) fn run(&self, input: &Path) -> Option<Outcome> {
         if input.is_file() && !matches!(self.reads, Database | Everything) {
             return None;
@@ -155,15 +155,42 @@ impl Column {
         std::os::unix::fs::symlink(input, dir.path().join("input")).unwrap();
         let mut words = self.line.split(' ');
         let mut command = sandbox::tool(dir.path(), words.next().unwrap());
+        let is_separate = super::rows::separate_wal(input).is_some();
         for word in words {
             match word {
+                "@wal" if is_separate => command.arg("input/log"),
                 "@" => command.arg("input"),
                 "@wal" => command.arg("input/member/wal"),
                 "@segments" => command.args(super::rows::segment_files(input)),
                 word => command.arg(word),
             };
         }
+        if is_separate && !self.line.contains("@wal") && self.reads != Segments {
+            match self.wal_flag() {
+                Some(flag) => _ = command.args([flag, "input/log"]),
+                None if self.reads_wal() => return None,
+                None => {}
+            }
+        }
         Some(command.output().unwrap().into())
+    }
+
+    /// Returns the flag with which the command reads a separate WAL.
+    fn wal_flag(&self) -> Option<&'static str> {
+        let tools = etcdkit::cmd::definitions();
+        let mut words = self.line.split(' ');
+        let name = words.next()?;
+        let mut command = tools.iter().find(|tool| tool.get_name() == name)?;
+        while let Some(child) = words.next().and_then(|word| command.find_subcommand(word)) {
+            command = child;
+        }
+        let has = |flag: &&str| command.get_arguments().any(|it| it.get_long() == Some(&flag[2..]));
+        ["--source-wal-dir", "--wal-dir"].into_iter().find(has)
+    }
+
+    /// Returns whether the output has the keys with their values, and nothing about the files.
+    pub(super) fn prints_values(&self) -> bool {
+        ["ekutl get ", "ekutl export ", "ekutl grep "].iter().any(|it| self.line.starts_with(it))
     }
 }
 

@@ -78,6 +78,24 @@ pub(super) fn sound(dir: &Path) -> Vec<Row> {
     names.map(fixture).into_iter().chain(split).map(row).collect()
 }
 
+/// Intact members of etcd 3.6 with a special history. `keys.txt` has what etcd served.
+pub(super) fn recorded_members(dir: &Path) -> Vec<Row> {
+    unpack("damaged/sound-members.tar.zst", dir);
+    let row = |name: &str| Row {
+        name: name.to_owned(),
+        input: dir.join(name),
+        source: dir.join(name),
+        harm: Harm::None,
+        etcd: Etcd::Serves,
+    };
+    ["full-disk", "leader-snapshot", "learner", "purged", "running", "separate-wal"].map(row).into()
+}
+
+/// Returns the `--wal-dir` of an input, if it has one.
+pub(super) fn separate_wal(input: &Path) -> Option<PathBuf> {
+    Some(input.join("log")).filter(|wal| wal.is_dir())
+}
+
 /// The database of `data-3.6` has every write. That of `killed-3.5` is far behind its WAL.
 pub(super) fn segments(dir: &Path) -> Vec<Row> {
     use Etcd::{Loses, Refuses};
@@ -181,7 +199,8 @@ fn unpack(name: &str, dir: &Path) {
 }
 
 pub(super) fn segment_files(data_dir: &Path) -> Vec<PathBuf> {
-    let files = fs::read_dir(data_dir.join("member/wal")).unwrap().map(|it| it.unwrap().path());
+    let wal = separate_wal(data_dir).unwrap_or_else(|| data_dir.join("member/wal"));
+    let files = fs::read_dir(wal).unwrap().map(|it| it.unwrap().path());
     let mut files: Vec<_> =
         files.filter(|it| it.extension().is_some_and(|end| end == "wal")).collect();
     files.sort();

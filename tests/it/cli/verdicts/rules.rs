@@ -20,6 +20,18 @@ const SHORTER: [(&str, &str); 6] = [
     ("wal-no-snapshot-record", "ekutl snap @"),
 ];
 
+/// The commands that can fail on an intact input, each with the answer that explains it.
+const NEGATIVE_ANSWERS: [(&str, &str); 5] = [
+    ("ekutl k8s ", "found no Kubernetes objects"),
+    ("ek-dump-db locate ", "no row has the key"),
+    ("ek-dump-logs @ --start-index 1", "found a log that begins at"),
+    ("ekutl ", "expected a data directory, found a snapshot file"),
+    ("ekutl ", "is not a data directory, so it has no WAL"),
+];
+
+/// The rows whose damage only a checksum or a comparison with the WAL reveals. A reader does neither.
+const UNNOTICED: [&str; 2] = ["db-leaf-value-bit", "snapshot-bit"];
+
 /// Returns the rule that `outcome` breaks. `sound` is the outcome for the row's undamaged source.
 pub(super) fn check(
     row: &Row,
@@ -93,8 +105,15 @@ impl Cell<'_> {
         require(!self.says("damaged") && !self.says("corruption"), "calls intact data damaged")?;
         // One torn segment does not show that a crash tore it.
         let may_doubt = self.row.harm == Harm::Torn && self.column.reads == Reads::Segments;
-        let must_succeed = self.column.role == Role::Judge || self.sound.code == 0;
+        let must_succeed = !self.is_negative_answer();
         require(self.succeeds() || !must_succeed || may_doubt, "fails on intact data")
+    }
+
+    /// Returns whether the exit code only says that the intact input lacks what was asked for.
+    fn is_negative_answer(&self) -> bool {
+        let is_given =
+            |(line, text): &(&str, &str)| self.column.line.starts_with(line) && self.says(text);
+        self.outcome.code == self.sound.code && NEGATIVE_ANSWERS.iter().any(is_given)
     }
 
     fn admits_a_partial_result(&self) -> Result<(), &'static str> {
@@ -120,6 +139,9 @@ impl Cell<'_> {
         let is_short = ours.lines().count() < sound.lines().count()
             && !SHORTER.contains(&(self.row.name.as_str(), self.column.line));
         let is_explained = self.outcome.stderr != self.sound.stderr;
+        if self.column.prints_values() && !UNNOTICED.contains(&self.row.name.as_str()) {
+            return require(ours == sound || is_explained, "prints other keys silently");
+        }
         match self.column.role {
             Role::Listing => require(!is_short, "is cut short, and exits with 0"),
             Role::Judge | Role::Reader => {
