@@ -1,13 +1,14 @@
 //! Finds what an operator must know before a restore, and before starting a cluster on its result.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::keyspace::history::read_meta;
 use super::{
     Database, MemberFacts, MembersReport, OpenError, Opening, database_path, members, unapplied,
     with_database,
 };
+use crate::data_dir::layout;
 use crate::kubernetes::ObjectKey;
 use crate::mvcc::{KeyValue, RowKey};
 use crate::pb::etcdserverpb::AlarmType;
@@ -55,6 +56,31 @@ pub(crate) fn newest_revision(database: &Database<'_>) -> Result<u64, OpenError>
     cursor.last()?;
     let row = cursor.entry()?.and_then(|entry| RowKey::decode(entry.key).ok());
     Ok(row.map_or(0, |row| row.revision.main.unsigned_abs()))
+}
+
+/// Returns the revision that a server would report, or `None` if damage may have changed it.
+///
+/// Revisions after the last compaction are consecutive, so the last row must follow the one before.
+pub(crate) fn plausible_revision(database: &Database<'_>) -> Result<Option<u64>, OpenError> {
+    let tx = database.tx();
+    let Some(bucket) = tx.bucket(Bucket::Key.name().as_bytes())? else { return Ok(None) };
+    let main = |row: RowKey| row.revision.main.unsigned_abs();
+    let compacted = read_meta(&tx)?.0.scheduled_compact.map_or(1, main);
+    let mut cursor = bucket.cursor();
+    cursor.last()?;
+    let Some(entry) = cursor.entry()? else { return Ok(Some(compacted)) };
+    let Ok(last) = RowKey::decode(entry.key).map(main) else { return Ok(None) };
+    cursor.backward()?;
+    let before = cursor.entry()?.and_then(|entry| RowKey::decode(entry.key).ok()).map_or(0, main);
+    Ok((last <= before.max(compacted) + 1).then_some(last.max(compacted)))
+}
+
+/// Returns the `member` directory, if `file` is the database inside one.
+pub(crate) fn member_around(file: &Path) -> Option<PathBuf> {
+    let spellings = [std::path::absolute(file), file.canonicalize()];
+    let database =
+        spellings.into_iter().flatten().find(|path| path.ends_with(layout::DATABASE_IN_MEMBER))?;
+    database.ancestors().nth(2).map(Path::to_owned)
 }
 
 /// Reads the members of a data directory. For the only member of a cluster, this skips the old WAL

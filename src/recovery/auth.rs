@@ -94,7 +94,11 @@ pub(crate) fn reset_root(
     let hash = hash_password(password, DEFAULT_BCRYPT_COST)?;
     salvage_with(input, out, &SalvageOptions::default(), |buckets, report| {
         if let Some(problem) = report.problems.first() {
-            return Err(Error::Incomplete(problem.clone()));
+            let problem = problem.clone();
+            return Err(match report.has_unread_wal {
+                true => Error::UnreadWal(problem),
+                false => Error::Incomplete(problem),
+            });
         }
         let mut root = ensure_root(buckets);
         (root.password, root.options) =

@@ -59,6 +59,8 @@ pub(crate) enum Error {
     NoWal(PathBuf),
     #[error("cannot make a complete copy of the input: {0}")]
     Incomplete(String),
+    #[error("cannot make a complete copy of the input: {0}")]
+    UnreadWal(String),
     #[error("cannot check for v2 content: {0}")]
     Unchecked(String),
 }
@@ -74,6 +76,7 @@ impl Error {
                 "run `ekutl doctor` on it"
             }
             Self::NoWal(_) => "pass the data directory of a member, such as /var/lib/etcd",
+            Self::UnreadWal(_) => "pass the data directory instead of its database file",
             Self::Changed(_) => "stop etcd and try again",
             Self::NothingRecovered(_) => "add a backup or another member's data with --base",
             Self::OtherHistory { .. } => {

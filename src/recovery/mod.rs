@@ -2,6 +2,7 @@
 //!
 //! - [`assess()`] decides whether a database and its WAL are sound.
 //! - [`salvage()`] writes everything that is recoverable to a new snapshot.
+//! - [`preflight`] checks the source and the target of a restore.
 //! - [`with_wal_history`] finds the writes that compaction removed from the database, and the
 //!   request behind each change.
 //! - [`overview`] summarizes an input that may be damaged.
@@ -21,6 +22,7 @@ mod links;
 mod log;
 mod logged_requests;
 pub(crate) mod overview;
+pub(crate) mod preflight;
 mod rows;
 mod salvage;
 mod scratch;

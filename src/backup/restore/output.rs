@@ -112,7 +112,7 @@ impl Backup {
         warnings.extend(replayed.alarms.iter().map(|alarm| {
             format!(
                 "the chain's snapshot has a {alarm} alarm, so the restored cluster rejects writes \
-                 until you run `ekctl alarm disarm`"
+                 until you run `ekctl alarm disarm --endpoints CLIENT_URLS`"
             )
         }));
         if target == Target::Latest

@@ -6,13 +6,17 @@ use std::path::Path;
 
 use crate::cmd::compat::go_error;
 use crate::cmd::output::escape_controls;
+use crate::cmd::parser::Given;
 use crate::cmd::{Error, ErrorKind, Exit};
 use crate::data_dir::Error as DataDirError;
 use crate::go::flags::quoted;
 use crate::inspect::verify::VerifyError;
 use crate::inspect::{DiskError, HistoryError, OpenError, OutOfRange, RowFault, StatusError};
-use crate::maintain::{ClusterError, DefragError, MigrateError, Occupant, RestoreError};
+use crate::maintain::{
+    ClusterError, DefragError, MigrateError, Occupant, RestoreError, unused_path,
+};
 use crate::store::ReplayError;
+use crate::text::shell::quote_path;
 use crate::{backup, input, recovery};
 
 /// The maximum number of findings to print without `--all`.
@@ -20,6 +24,30 @@ pub(crate) const PRINTED: usize = 200;
 
 const STOP_SERVER: &str = "stop the server that uses this directory, or raise --timeout";
 const RUN_DOCTOR: &str = "run `ekutl doctor` on the data directory";
+
+/// Repeats the flags that say how to unpack an input, each after a space.
+pub(crate) fn input_flags(given: &[Given]) -> String {
+    const FLAGS: [&str; 4] =
+        ["identity", "archive-path", "max-unpacked-size", "max-archive-entries"];
+    let mut flags = String::new();
+    for flag in given.iter().filter(|flag| FLAGS.contains(&&*flag.name)) {
+        for value in &flag.values {
+            flags += &format!(" --{} {}", flag.name, quote_path(Path::new(value)));
+        }
+    }
+    flags
+}
+
+/// Returns the command that recovers the keys of a damaged input. `flags` is from [`input_flags`].
+pub(crate) fn salvage_hint(input: &Path, wal_dir: Option<&Path>, flags: &str) -> String {
+    let wal = wal_dir.map(|wal| format!(" --wal-dir {}", quote_path(wal))).unwrap_or_default();
+    let out = unused_path(Path::new("recovered"), ".db", Path::exists);
+    format!(
+        "run `ekutl salvage {}{wal}{flags} --out {}`, and use that snapshot instead",
+        quote_path(input),
+        quote_path(&out)
+    )
+}
 
 /// etcdutl panics if it cannot get the database lock.
 fn lock_exit(is_locked: bool) -> Option<Exit> {
@@ -168,9 +196,10 @@ pub(crate) fn defrag_error(directory: &Path, error: &DefragError) -> Error {
     let hint = match error {
         // The defragmentation itself succeeded.
         DefragError::Unsynced { .. } => return Error::new(error),
-        _ if error.is_locked() => {
-            Some("stop the server first, or defragment it online with `ekctl defrag`")
-        }
+        _ if error.is_locked() => Some(
+            "stop the server first, or defragment it online with \
+                 `ekctl defrag --endpoints CLIENT_URLS`",
+        ),
         DefragError::Read(_) => Some(RUN_DOCTOR),
         _ => None,
     };

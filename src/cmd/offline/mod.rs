@@ -6,7 +6,7 @@ mod key_input;
 mod reader;
 mod source;
 
-pub(super) use errors::{PRINTED, defrag_error};
+pub(super) use errors::{PRINTED, defrag_error, input_flags, salvage_hint};
 pub(super) use key_input::{KeyInput, StoredKeys, file_source, read_backup, resolve};
 pub(super) use reader::Reader;
-pub(super) use source::{Purpose, Source, describe_unapplied};
+pub(super) use source::{Purpose, Source, describe_unapplied, describe_unread_wal};

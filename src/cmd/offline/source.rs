@@ -6,7 +6,7 @@ use super::Reader;
 use crate::cmd::{Error, ErrorKind, Progress};
 use crate::data_dir::DataDir;
 use crate::diagnostic::Diagnostic;
-use crate::inspect::{self, Database, DiskError, Unapplied, UnappliedCount};
+use crate::inspect::{self, Database, DiskError, OpenError, Opening, Unapplied, UnappliedCount};
 use crate::maintain::RestoreError;
 use crate::recovery::{self, WalHistory, WalUse, with_wal_history};
 use crate::store::{self, ReplayError, Replayed};
@@ -105,7 +105,8 @@ impl Source<'_> {
         for warning in &replayed.warnings {
             reader.warn(format_args!("{path}: {warning}"));
         }
-        if !is_live {
+        // The preflight of a restore reports this.
+        if !is_live && purpose != Purpose::Restore {
             self.warn_about_end(reader);
         }
         if replayed.to < replayed.last && is_live {
@@ -183,6 +184,16 @@ pub(crate) fn describe_unapplied(beyond: &Unapplied) -> Option<String> {
         ),
         Err(ref error) => format!("could not check the WAL for newer entries: {error}"),
     })
+}
+
+/// Describes the writes that `file` lacks, if it is a member's database and its WAL has more.
+pub(crate) fn describe_unread_wal(file: &Path) -> Option<String> {
+    let member = inspect::restored::member_around(file)?;
+    let applied = inspect::with_database::<_, OpenError>(file, &Opening::default(), |database| {
+        Ok(inspect::applied(database))
+    });
+    let message = describe_unapplied(&inspect::unapplied(&member, None, applied.ok()?)?)?;
+    Some(format!("acknowledged writes may be missing: {message}"))
 }
 
 /// A restore has other flags for the WAL, and needs a stopped member.

@@ -6,11 +6,15 @@ use super::data_dir::is_named_like_seed;
 use super::error::Error;
 use crate::backup::open_input;
 use crate::cmd::input::{environment, identities, parse_size};
+use crate::cmd::offline::{describe_unread_wal, salvage_hint};
 use crate::cmd::{Mode, Progress};
 use crate::data_dir::layout;
 use crate::input::{self, Input};
-use crate::server;
+use crate::inspect::{self, OpenError, Opening};
+use crate::recovery::preflight::{OnDamage, SourceError, check_source};
 use crate::server_config::Values;
+use crate::text::shell::quote;
+use crate::{recovery, server};
 
 /// The backup to serve, and the limits for unpacking it.
 #[derive(Debug)]
@@ -19,15 +23,17 @@ pub(super) struct Backup {
     /// `--quota-backend-bytes` was not given.
     pub(super) default_quota: bool,
     pub(super) unpacking: input::Options,
+    /// The flags that `unpacking` was made from, for a suggested command.
+    flags: String,
 }
+
+const UNPACKING_FLAGS: [&str; 4] =
+    ["archive-path", "max-unpacked-size", "max-archive-entries", "identity"];
 
 impl Backup {
     pub(super) fn new(values: &Values) -> Result<Option<Self>, String> {
         let Some(path) = values.path("from") else {
-            let mut flags =
-                ["archive-path", "max-unpacked-size", "max-archive-entries", "identity"]
-                    .into_iter();
-            let stray = flags.find(|flag| values.is_set(flag));
+            let stray = UNPACKING_FLAGS.into_iter().find(|flag| values.is_set(flag));
             return stray.map_or(Ok(None), |flag| Err(format!("--{flag} requires --from")));
         };
         let select = values.path("archive-path");
@@ -41,10 +47,13 @@ impl Backup {
             unpacking.max_entries = (values.text("max-archive-entries").parse())
                 .map_err(|_| "--max-archive-entries must be a non-negative integer")?;
         }
-        Ok(Some(Self { path, default_quota: values.int("quota-backend-bytes") == 0, unpacking }))
+        let given = UNPACKING_FLAGS.into_iter().filter(|flag| values.is_set(flag));
+        let flags = given.map(|flag| format!(" --{flag} {}", quote(values.text(flag)))).collect();
+        let default_quota = values.int("quota-backend-bytes") == 0;
+        Ok(Some(Self { path, default_quota, unpacking, flags }))
     }
 
-    /// Downloads, rebuilds or unpacks the backup below `temporary`, if it needs that.
+    /// Downloads, rebuilds or unpacks the backup below `temporary`, if it needs that, and checks it.
     pub(super) fn unpack(&self, temporary: &Path, mode: Mode) -> Result<Input, Error> {
         crate::cmd::period::check_input_age(&self.path);
         let options = input::Options { temporary: temporary.to_owned(), ..self.unpacking.clone() };
@@ -69,7 +78,37 @@ impl Backup {
             tracing::info!(backup = input.name(), "{choice}");
         }
         input.log_warnings();
+        drop(progress);
+        self.check(&input, temporary, mode)?;
         Ok(input)
+    }
+
+    /// Runs the checks that a restore runs on its source.
+    fn check(&self, input: &Input, temporary: &Path, mode: Mode) -> Result<(), Error> {
+        let path = input.path();
+        let opening = Opening { temporary: temporary.to_owned(), ..Opening::default() };
+        // The server describes a file that is no database at all.
+        if !path.is_dir()
+            && inspect::with_database::<_, OpenError>(path, &opening, |_| Ok(())).is_err()
+        {
+            return Ok(());
+        }
+        let _progress = Progress::start(mode, "verifying the backup");
+        let source = recovery::Input { path, wal_dir: None, opening: &opening };
+        let warnings = match check_source(source, OnDamage::Refuse) {
+            Ok(warnings) => warnings,
+            Err(error @ SourceError::Damaged { .. }) => {
+                let message = input.display(&error.to_string());
+                let hint = salvage_hint(&self.path, None, &self.flags);
+                return Err(Error::DamagedBackup { message, hint });
+            }
+            // The server cannot open this input either.
+            Err(SourceError::Verify(_)) => return Ok(()),
+        };
+        for warning in warnings.into_iter().chain(describe_unread_wal(path)) {
+            tracing::warn!(backup = input.name(), "{}", input.display(&warning));
+        }
+        Ok(())
     }
 
     /// Replaces the temporary paths in `error`, which are gone by the time it is read.

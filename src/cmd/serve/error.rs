@@ -70,6 +70,9 @@ pub(super) enum Error {
     Backup(#[from] FromError),
     #[error(transparent)]
     Server(#[from] server::Error),
+    /// The keys of a backup could be wrong.
+    #[error("{message}")]
+    DamagedBackup { message: String, hint: String },
     /// The data cannot be opened. `damaged` is the path to diagnose, if its contents are at fault.
     #[error("{message}")]
     Data { message: String, damaged: Option<PathBuf> },
@@ -154,7 +157,7 @@ impl Error {
                  the new files",
                 quote_path(directory)
             )),
-            Self::Unwritable { hint, .. } => Some(hint.clone()),
+            Self::Unwritable { hint, .. } | Self::DamagedBackup { hint, .. } => Some(hint.clone()),
             Self::Cluster(error) => error.hint(),
             Self::NotDirectory(path) => suggest_flag(path),
             Self::Data { damaged: Some(path), .. } if is_named_like_seed(path) => {

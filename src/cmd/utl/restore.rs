@@ -5,13 +5,13 @@
 
 mod advice;
 mod in_place;
+mod owner;
 mod source;
+mod target;
 
 use std::ffi::OsString;
 use std::net::ToSocketAddrs;
-use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::time::Duration;
 
 use clap::ValueHint::DirPath;
@@ -23,13 +23,11 @@ use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Progress};
 use crate::data_dir::layout;
 use crate::maintain::{
-    ClusterError, InitialCluster, Occupant, OnDisk, PeerUrl, Release, Resolver, Restore,
-    RestoreError, RestoreOptions, Restored, SEGMENT_BYTES, Storage,
+    ClusterError, InitialCluster, PeerUrl, Release, Resolver, Restore, Restored, SEGMENT_BYTES,
 };
-use source::Source;
-
-use crate::diagnostic::Diagnostic;
+use crate::recovery::preflight::NewTarget;
 use crate::text::shell::quote_path;
+use owner::NewFiles;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct RestoreArgs {
@@ -57,7 +55,7 @@ pub(super) struct RestoreArgs {
     /// Name of this member in --initial-cluster
     #[arg(long, value_name = "string", default_value = "default")]
     name: String,
-    /// Accept a file whose SHA-256 is missing or wrong
+    /// Accept a file whose SHA-256 is missing or wrong, or a damaged data directory
     #[arg(long)]
     skip_hash_check: bool,
     /// Create the WAL here instead of in the data directory
@@ -77,6 +75,12 @@ pub(super) struct RestoreArgs {
     source_wal_dir: Option<PathBuf>,
     #[arg(hide = true)]
     args: Vec<OsString>,
+}
+
+impl RestoreArgs {
+    fn wal_dir(&self) -> Option<&Path> {
+        (!self.wal_dir.is_empty()).then(|| Path::new(&self.wal_dir))
+    }
 }
 
 /// The flags that `--member` and `--out` replace.
@@ -99,9 +103,7 @@ pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Error
         true => PathBuf::from(format!("{}.etcd", args.name)),
         false => PathBuf::from(&args.data_dir),
     };
-    let wal_dir = PathBuf::from(&args.wal_dir);
-    let wal_dir = Some(&*wal_dir).filter(|wal_dir| !wal_dir.as_os_str().is_empty());
-    let plan = plan(args, Path::new(file), &cluster, &args.name, &data_dir, wal_dir);
+    let plan = plan(args, Path::new(file), &cluster, &args.name, &data_dir, args.wal_dir());
     restore_members(args, Path::new(file), vec![plan], context)
 }
 
@@ -209,27 +211,34 @@ fn restore_members(
     plans: Vec<Restore<'_>>,
     context: &Context,
 ) -> Result<(), Error> {
-    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    let mut options = RestoreOptions { image: None, adopt_directory: context.mode == Mode::Native };
+    let check = match context.mode {
+        Mode::Native => NewTarget::check,
+        Mode::Compat => NewTarget::check_as_etcdutl,
+    };
     // Check every target before unpacking or creating anything.
-    for plan in &plans {
-        options.check_target(&*storage, plan).map_err(name_contents)?;
-    }
-    let source = Source::open(input, args, context)?;
-    if let Some(replayed) = &source.replayed {
-        options.image = Some(replayed.image.clone());
-    }
-    for plan in &plans {
-        let plan = Restore { snapshot: &source.path, ..*plan };
+    let targets: Result<Vec<_>, _> = plans.into_iter().map(check).collect();
+    let targets = targets.map_err(target::explain)?;
+    let source = source::open(input, args, context)?;
+    for target in &targets {
+        let new_files = NewFiles::of(target.plan(), context.mode);
         let progress = Progress::start(context.mode, "restoring");
         let restored =
-            options.restore(&storage, &plan).map_err(|error| source.explain(error, context))?;
+            source.restore(target).map_err(|error| source::explain(&source, error, context))?;
         drop(progress);
-        report(&plan, &restored, context);
+        report(target.plan(), &restored, context);
+        new_files.warn_about_owner(context);
     }
-    source.warn_about_omitted_writes(context);
-    if let (Some(plan), Mode::Native) = (plans.first(), context.mode) {
-        advice::advise(plan.data_dir, args.bump_revision > 0, context);
+    source::warn(&source, context);
+    if let (Some(target), Mode::Native) = (targets.first(), context.mode) {
+        let data_dir = target.plan().data_dir;
+        if args.member.is_empty() && data_dir.ends_with(layout::MEMBER) {
+            context.warn(format_args!(
+                "the data is in {}; etcd finds it only with --data-dir {}",
+                data_dir.join(layout::MEMBER).display(),
+                quote_path(data_dir)
+            ));
+        }
+        advice::advise(data_dir, args.bump_revision > 0, context);
     }
     Ok(())
 }
@@ -246,7 +255,6 @@ fn report(plan: &Restore<'_>, restored: &Restored, context: &Context) {
         plan.name,
         members.len()
     ));
-    warn_about_owner(plan.data_dir, context);
 }
 
 fn log_members(cluster: &InitialCluster, cluster_id: u64, members: &[(u64, String)]) {
@@ -260,46 +268,6 @@ fn log_members(cluster: &InitialCluster, cluster_id: u64, members: &[(u64, Strin
             "added-peer-is-learner": false,
         });
         log("info", "added member", &fields);
-    }
-}
-
-/// Adds the contents of an occupied target directory to the error.
-fn name_contents(error: RestoreError) -> Error {
-    const MAX_NAMES: usize = 5;
-    let RestoreError::Occupied { data_dir, occupant: Occupant::Other } = &error else {
-        return error.into();
-    };
-    let entries = data_dir.read_dir().into_iter().flatten().flatten();
-    let mut names: Vec<_> = entries.map(|entry| format!("{:?}", entry.file_name())).collect();
-    names.sort();
-    let found = match names.len() {
-        0 if data_dir.is_file() => "it is a file".to_owned(),
-        0 => return error.into(),
-        1..=MAX_NAMES => format!("it contains {}", names.join(", ")),
-        all => {
-            format!("it contains {} and {} more", names[..MAX_NAMES].join(", "), all - MAX_NAMES)
-        }
-    };
-    let hint = format!("{found}; move the old data aside, or choose a new or empty directory");
-    let in_place = data_dir
-        .join(layout::MEMBER)
-        .is_dir()
-        .then_some("to replace a stopped member's data and keep the old files, add --in-place");
-    Error::from(error).without_hints().hint(hint).hints(in_place)
-}
-
-/// Warns if root's files ended up in or directly under another user's directory.
-fn warn_about_owner(data_dir: &Path, context: &Context) {
-    let owner =
-        |name: &str| data_dir.join(name).metadata().ok().map(|found| (found.uid(), found.gid()));
-    if let Some((0, _)) = owner(layout::MEMBER)
-        && let Some((user, group)) =
-            [".", ".."].into_iter().filter_map(owner).find(|ids| ids.0 != 0)
-    {
-        context.note(Diagnostic::warning("only root can read the restored files").hint(format!(
-            "if the server runs as user {user}, run `chown -R {user}:{group} {}`",
-            quote_path(data_dir)
-        )));
     }
 }
 

@@ -13,7 +13,9 @@ use crate::cmd::{Error, ErrorKind, Exit, Progress, formats};
 use crate::diagnostic::Diagnostic;
 use crate::input::Subject;
 use crate::inspect::logs::Fault;
-use crate::inspect::verify::{As, Cause, DatabaseFacts, Kind, LogFacts, Place, Report, Severity};
+use crate::inspect::verify::{
+    As, Cause, DatabaseFacts, Kind, LogFacts, Place, Report, Severity, VerifyError,
+};
 use crate::recovery::{Depth, Input, assess};
 use crate::text;
 
@@ -125,7 +127,10 @@ fn check(
     let progress = Progress::start(context.mode, "verifying");
     let input =
         Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.reader.opening };
-    let assessment = assess(input, taken_for, Depth::Full)?;
+    let assessment = assess(input, taken_for, Depth::Full).map_err(|error| {
+        let is_foreign = matches!(error, VerifyError::Foreign { .. });
+        Error::from(error).hints(is_foreign.then_some("use --as db to check it as a database"))
+    })?;
     drop(progress);
     let unread = assessment.unread_files();
     let is_cut =

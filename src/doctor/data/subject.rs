@@ -18,6 +18,7 @@ use crate::inspect::Database;
 use crate::inspect::MemberFacts;
 use crate::inspect::analysis::{Rows, top};
 use crate::pb::etcdserverpb as pb;
+use crate::recovery::preflight::Content;
 use crate::recovery::{Depth, Error, Input};
 
 /// An input and what is known about it.
@@ -170,6 +171,15 @@ impl<'a> Subject<'a> {
         )))
     }
 
+    /// Returns the members that a snapshot or a database file lists, or `None` for a directory.
+    fn members_in_file(&self) -> Option<Vec<Identity>> {
+        let members = self.evidence.buckets.members().map(|member| {
+            let urls = Vec::from_iter(member.peer_urls.iter().map(Url::new));
+            Identity::new(Some(&member.name), &urls, member.is_learner)
+        });
+        self.evidence.directory.is_none().then(|| members.collect())
+    }
+
     /// Salvages `source` with `bases` and possibly a backup, restores the result as this member, and adds `others`.
     pub(crate) fn rebuild(
         &self,
@@ -187,8 +197,16 @@ impl<'a> Subject<'a> {
             || !wal.is_full_history
             || wal.end_problem.is_some()
             || wal.has_kubernetes_keys;
+        let in_file = source.members_in_file();
+        let mut member = self.member();
+        if let Some([only]) = in_file.as_deref()
+            && !member.identity.is_known()
+            && only.is_known()
+        {
+            member.identity = only.clone();
+        }
         let restore = Restore {
-            member: self.member(),
+            member,
             salvage: Some(Salvage {
                 input: source.path(),
                 wal_dir: source.input.wal_dir,
@@ -196,6 +214,11 @@ impl<'a> Subject<'a> {
                 // The leader acknowledges a write before the followers record that it is committed.
                 include_uncommitted: has_peers && wal.last_index > wal.committed,
                 uses_backup,
+                content: Content {
+                    revision: source.evidence.proven_revision().unsigned_abs(),
+                    is_kubernetes: wal.has_kubernetes_keys,
+                },
+                members_in_file: in_file.map(|members| members.len()),
             }),
             // A cluster that began with this member would get its old ID again.
             token: (has_peers || source.evidence.members.len() > 1).then(|| new_token(old_cluster)),

@@ -31,6 +31,7 @@ mod quorum;
 mod rancher;
 mod replace;
 mod restore;
+mod restore_command;
 mod safeguards;
 mod shell;
 mod site;
@@ -53,8 +54,10 @@ pub(crate) use quorum::QuorumView;
 pub(super) use quorum::{ClusterFacts, rescue, without_quorum};
 pub(crate) use rancher::Rancher;
 pub(super) use replace::{Replace, finish_join};
-pub(crate) use restore::{REVISION_BUMP, new_token, revision_bump};
 pub(super) use restore::{Restore, Salvage, ZOMBIE_REPAIR};
+pub(crate) use restore_command::{
+    REVISION_BUMP, RestoreCommand, bump_flags, new_token, revision_bump,
+};
 pub(super) use safeguards::Effect;
 pub(super) use shell::{as_one, rename, set_aside, unused};
 pub(crate) use site::find_site;

@@ -8,31 +8,19 @@ use super::member::access_note;
 use super::plan::check_all;
 use super::replace::join_all;
 use super::{
-    Deployment, Effect, Files, Fix, Member, Plan, Rancher, Storage, as_one, await_answer, check,
-    rename, set_aside, unused,
+    Command, Deployment, Effect, Files, Fix, Member, Plan, Procedure, Rancher, RestoreCommand,
+    Step, Storage, await_answer, check, unused,
 };
 use crate::data_dir::layout;
 use crate::disk::parent_of;
-use crate::text::shell::{quote, quote_path};
-
-/// More revisions than a cluster that takes 1,000 writes per second uses in a week.
-pub(crate) const REVISION_BUMP: u64 = 1_000_000_000;
+use crate::recovery::preflight::Content;
+use crate::text::shell::quote_path;
 
 /// How to get rid of members that the database lists, but raft does not know.
 pub(crate) const ZOMBIE_REPAIR: &str = "save a snapshot and restore every member from it with \
      `ekutl snapshot restore`, which drops them";
 
 const BACKUP_NOTE: &str = "BACKUP is the full path of your newest snapshot.";
-
-/// Returns a bump that takes a backup beyond the old data, which is `ahead` revisions further.
-pub(crate) fn revision_bump(ahead: u64) -> u64 {
-    (ahead + REVISION_BUMP / 2).next_multiple_of(REVISION_BUMP)
-}
-
-/// Returns a token that gives a restored cluster another ID. It is the same on every member.
-pub(crate) fn new_token(old_cluster: u64) -> String {
-    format!("after-{old_cluster:x}")
-}
 
 pub(crate) struct Restore<'a> {
     pub(crate) member: Member,
@@ -56,11 +44,21 @@ pub(crate) struct Salvage<'a> {
     pub(crate) include_uncommitted: bool,
     /// The file `BACKUP` is a further base.
     pub(crate) uses_backup: bool,
+    /// What the files show about the result.
+    pub(crate) content: Content,
+    /// The number of members that the input lists, if it is a file and not a data directory.
+    pub(crate) members_in_file: Option<usize>,
 }
 
 impl Restore<'_> {
     pub(super) fn plan(self) -> Plan {
         let Member { identity, site, .. } = &self.member;
+        if let Some(2..) = self.members_in_file() {
+            let (salvage, snapshot) =
+                self.snapshot(&unused(self.stem(), ".salvaged.db"), "ekutl", None);
+            let restore = RestoreCommand::for_every_member(&snapshot);
+            return access_note(parent_of(self.stem())).then(salvage).then(into_plan(restore));
+        }
         let name =
             if self.token.is_some() && identity.is_known() { &identity.name } else { "etcd" };
         if let Storage::Volatile(_) = site.storage
@@ -164,15 +162,8 @@ impl Restore<'_> {
     fn in_directory(&self, data: &Path, wal: Option<&Path>, may_be_copy: bool) -> Plan {
         let (salvage, snapshot) =
             self.snapshot(&unused(&data.join("salvaged"), ".db"), "ekutl", None);
-        let restore = match wal {
-            _ if !data.exists() => Plan::shell(
-                "Restore it.",
-                [self.command("ekutl", &snapshot, &directories(data, wal))],
-            )
-            .then(Plan::manual("Give the new files to etcd's user.")),
-            Some(wal) => self.swap_by_hand(&snapshot, data, wal),
-            None => self.in_place("ekutl", &snapshot, data),
-        };
+        let restore = self.command("ekutl", &snapshot).replace(data, wal, self.lacks_wal);
+        let restore = self.member.identity.placeholder_note().then(into_plan(restore));
         let copy = "If this directory is a copy, restore the snapshot on the member's node \
              instead, or mount the copy as the data directory of its container.";
         Plan::note(if may_be_copy { copy } else { "" })
@@ -211,18 +202,36 @@ impl Restore<'_> {
         // The names in that directory are unknown, and the file of an earlier repair must not be used.
         let out = data.join(format!("salvaged-{}.db", container.repair_tag()));
         let (salvage, snapshot) = self.snapshot(&out, &ekutl, Some(&data));
-        preparation.then(salvage).then(self.in_place(&ekutl, &snapshot, &data))
+        let restore = self.command(&ekutl, &snapshot).in_place(&data, self.lacks_wal);
+        let placeholders = self.member.identity.placeholder_note();
+        preparation.then(salvage).then(placeholders).then(into_plan(restore))
+    }
+
+    fn members_in_file(&self) -> Option<usize> {
+        self.salvage.as_ref()?.members_in_file
+    }
+
+    /// Returns the start of the names of the files that are written next to the input.
+    fn stem(&self) -> &Path {
+        let input = self.salvage.as_ref().map(|salvage| salvage.input);
+        let stem =
+            input.filter(|it| it.exists() && it.file_name().is_some() && !it.ends_with("snap/db"));
+        stem.unwrap_or(Path::new("etcd"))
     }
 
     /// Restores next to an input that is not the member's data directory.
     fn elsewhere(&self) -> Plan {
-        let input = self.salvage.as_ref().map(|salvage| salvage.input);
-        let stem =
-            input.filter(|it| it.exists() && it.file_name().is_some() && !it.ends_with("snap/db"));
-        let stem = stem.unwrap_or(Path::new("etcd"));
+        let stem = self.stem();
         let (salvage, snapshot) = self.snapshot(&unused(stem, ".salvaged.db"), "ekutl", None);
         let restored = unused(stem, ".restored");
-        let restore = self.command("ekutl", &snapshot, &directories(&restored, None));
+        let restore = self.command("ekutl", &snapshot).create(&restored);
+        let scope = match self.members_in_file() {
+            Some(0) => {
+                "The file names no members. If the cluster has several, follow \"Restore a \
+                 cluster\" in docs/guides/backup-restore.md with that snapshot, and skip the rest."
+            }
+            _ => "",
+        };
         let swap = Plan::manual(format!(
             "In etcd's data directory, rename `member` to member.old. Put {} in its place, and \
              give it to etcd's user. If etcd has a --wal-dir, do the same with the `wal` \
@@ -231,6 +240,7 @@ impl Restore<'_> {
         ));
         access_note(parent_of(stem))
             .then(salvage)
+            .then(Plan::note(scope))
             .then(Plan::shell("Restore it.", [restore]))
             .then(swap.on(&self.member))
     }
@@ -271,55 +281,26 @@ impl Restore<'_> {
         }
     }
 
-    fn in_place(&self, ekutl: &str, snapshot: &Path, data: &Path) -> Plan {
-        let wal = self.lacks_wal.then(|| data.join(layout::WAL));
-        let target =
-            format!("--in-place{} {}", self.wait_flag(), directories(data, wal.as_deref()));
-        let text = "Restore it in place, which keeps the old files.";
-        self.member
-            .identity
-            .placeholder_note()
-            .then(Plan::shell(text, [self.command(ekutl, snapshot, &target)]))
-    }
-
-    /// No single exchange can replace two directories, so `--in-place` rejects a separate WAL.
-    fn swap_by_hand(&self, snapshot: &Path, data: &Path, wal: &Path) -> Plan {
-        let member = data.join(layout::MEMBER);
-        let [new_data, new_wal] = [&*member, wal].map(|path| unused(path, ".restored"));
-        let restore = self.command("ekutl", snapshot, &directories(&new_data, Some(&new_wal)));
-        let owner = if member.exists() { &member } else { data };
-        let [owner, data_word, wal_word] = [owner, &new_data, &new_wal].map(quote_path);
-        let mut swap = vec![format!("chown -R --reference={owner} {data_word} {wal_word}")];
-        for (old, new) in [(&*member, new_data.join(layout::MEMBER)), (wal, new_wal)] {
-            swap.extend(old.exists().then(|| set_aside(old)));
-            swap.push(rename(&new, old));
-        }
-        self.member.identity.placeholder_note().then(Plan::shell("Restore it.", [restore])).then(
-            Plan::shell(
-                "Swap the directories. etcd must not start until this command has finished.",
-                [as_one(&swap)],
-            ),
-        )
-    }
-
-    fn command(&self, ekutl: &str, snapshot: &Path, target: &str) -> String {
+    fn command<'s>(&'s self, program: &'s str, snapshot: &'s Path) -> RestoreCommand<'s> {
         let Member { identity, site, .. } = &self.member;
-        let mut command = format!("{ekutl} snapshot restore {} {target}", quote_path(snapshot));
-        // A lone file has no member, and gets etcd's default one.
-        if identity.is_known() || self.token.is_some() || !matches!(site.files, Files::Elsewhere) {
-            command += &format!(" {}", identity.restore_flags(&identity.cluster_entries()));
+        // A lone file that names no member gets etcd's default one.
+        let has_identity =
+            identity.is_known() || self.token.is_some() || !matches!(site.files, Files::Elsewhere);
+        RestoreCommand {
+            program,
+            snapshot,
+            content: self.salvage.as_ref().map(|salvage| salvage.content).unwrap_or_default(),
+            member: has_identity.then_some(identity),
+            token: self.token.as_deref(),
+            bump: self.bump,
+            wait_flag: self.wait_flag(),
         }
-        command.extend(
-            self.token.as_ref().map(|it| format!(" --initial-cluster-token {}", quote(it))),
-        );
-        if self.bump > 0 {
-            command += &format!(" --bump-revision {} --mark-compacted", self.bump);
-        }
-        command
     }
 }
 
-fn directories(data: &Path, wal: Option<&Path>) -> String {
-    let wal = wal.map(|wal| format!(" --wal-dir {}", quote_path(wal))).unwrap_or_default();
-    format!("--data-dir {}{wal}", quote_path(data))
+fn into_plan(steps: Procedure) -> Plan {
+    steps.steps.into_iter().fold(Plan::empty(), |plan, step| {
+        let commands = step.commands.into_iter().map(Command::Shell).collect();
+        plan.then(Step::new(step.kind, step.description, commands).into())
+    })
 }

@@ -211,7 +211,8 @@ fn missing_hash(image: &dyn Image) -> Result<String, VerifyError> {
             format!("{expected} {} bytes of it: cut short", length - end)
         }
         Some(end) => format!(
-            "{expected} {} bytes there: this looks like a plain database; check it with --as db",
+            "{expected} {} bytes there: this looks like a plain database; check it with \
+             `ekutl verify --as db`",
             length - end
         ),
         None => format!("{expected} none: the file is cut short or is not a snapshot"),

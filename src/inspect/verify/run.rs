@@ -23,7 +23,7 @@ pub enum VerifyError {
     Disk(#[from] crate::disk::Error),
     #[error(
         "{}: expected a data directory, database, snapshot, WAL segment or .snap file, but the \
-         file is none of them; use --as db to check it as a database", path.display()
+         file is none of them", path.display()
     )]
     Foreign { path: PathBuf },
 }

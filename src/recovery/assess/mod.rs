@@ -45,4 +45,5 @@
 
 mod run;
 
+pub(super) use run::compare_with_wal;
 pub(crate) use run::{Depth, assess};

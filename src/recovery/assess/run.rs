@@ -47,14 +47,21 @@ pub(crate) fn assess(
     let is_settled = result.findings().any(|(finding, cause)| {
         finding.severity >= Severity::Unread && !is_zeroed(cause) && !cause.is_doubt()
     });
-    if is_settled || result.report.kind != Kind::DataDir || depth == Depth::WithoutReplay {
-        return Ok(result);
+    if !is_settled && depth == Depth::Full {
+        compare_with_wal(input, &mut result);
     }
-    if let Err(error) = replay(input, &mut result) {
+    Ok(result)
+}
+
+/// Adds the differences between the database and the WAL of a data directory.
+pub(in crate::recovery) fn compare_with_wal(input: Input<'_>, result: &mut Examination) {
+    if result.report.kind != Kind::DataDir || result.causes.contains(&Cause::UnknownVersion) {
+        return;
+    }
+    if let Err(error) = replay(input, result) {
         let what = format!("the WAL could not be replayed for a comparison: {error}");
         result.add(finding(Severity::Unread, input.path, None, what), Cause::DiffersFromWal);
     }
-    Ok(result)
 }
 
 fn finding(severity: Severity, file: &Path, byte: Option<u64>, what: String) -> Finding {

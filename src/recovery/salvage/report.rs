@@ -55,6 +55,9 @@ pub(crate) struct SalvageReport {
     /// Writes after the snapshot's revision may be missing.
     #[serde(skip)]
     pub(crate) may_end_early: bool,
+    /// The input is a database file, and the WAL beside it may have later writes.
+    #[serde(skip)]
+    pub(crate) has_unread_wal: bool,
     /// Rows are lost or were replaced without proof, and no lost page suggests how many.
     #[serde(skip)]
     pub(super) lacks_rows: bool,

@@ -8,6 +8,8 @@ use super::report::Weight;
 use super::{Revisions, SalvageReport, history, output, problems, repair, uncommitted, verdict};
 use crate::data_dir::layout;
 use crate::disk::parent_of;
+use crate::inspect::restored::member_around;
+use crate::inspect::{Unapplied, UnappliedCount, UnappliedError, unapplied};
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::Distrust;
 use crate::recovery::rows::gaps;
@@ -17,6 +19,7 @@ use crate::recovery::timeline::{Journal, Replay, Timeline, solve};
 use crate::recovery::{Error, Input, v2_keys};
 use crate::release::READABLE;
 use crate::schema::{Bucket, Version};
+use crate::text::count;
 
 #[derive(Debug, Default)]
 pub(crate) struct SalvageOptions {
@@ -204,10 +207,8 @@ fn start_report(
     if report.omitted_v2_keys > 0 {
         report.notes.push(v2_keys::describe("salvage", report.omitted_v2_keys));
     }
-    if input.path.ends_with(layout::DATABASE_IN_MEMBER) {
-        report.notes.push(
-            "the WAL was not read; pass the data directory to include the writes in it".into(),
-        );
+    if options.to_revision.is_none() {
+        check_wal_beside(input.path, sources.last_index, &mut report);
     }
     // Uncommitted writes come after every revision that can be recovered without them.
     if options.include_uncommitted || options.to_revision.is_none() {
@@ -227,6 +228,33 @@ fn start_report(
         );
     }
     Ok(report)
+}
+
+/// Reports the writes that are left out if `file` is the database of a member.
+///
+/// `last_index` is the last entry that the sources reflect.
+fn check_wal_beside(file: &Path, last_index: u64, report: &mut SalvageReport) {
+    let Some(member) = member_around(file) else { return };
+    // The StatefulSet of etcd's manual keeps the WAL beside `member`.
+    let places = [member.join(layout::WAL_NAME), member.with_file_name(layout::WAL_NAME)];
+    for wal in places {
+        let Some(Unapplied { ahead, .. }) = unapplied(&member, Some(&wal), last_index) else {
+            return;
+        };
+        let found = match ahead {
+            Err(UnappliedError::NoLog { .. }) => continue,
+            Ok(UnappliedCount { entries: 0, .. }) | Err(UnappliedError::Ends { .. }) => return,
+            Ok(UnappliedCount { entries, .. }) => {
+                format!("has {} beyond the database", count(entries, "entry"))
+            }
+            Err(error) => format!("may go beyond the database ({error})"),
+        };
+        report.has_unread_wal = true;
+        let text = format!("the WAL in {} was not used, and {found}", wal.display());
+        return report.add_problem(Weight::Loss, text);
+    }
+    let note = "no WAL was read; if this member has one, pass its data directory and --wal-dir";
+    report.notes.push(note.into());
 }
 
 /// Decides the state of every key.
@@ -260,7 +288,8 @@ fn recover(
             timeline = timeline.rewind(revision)?;
         }
         None => {
-            report.may_end_early = left_out || sources.end_problem.is_some();
+            report.may_end_early =
+                left_out || report.has_unread_wal || sources.end_problem.is_some();
             if let Some(text) = &sources.end_problem {
                 report.add_problem(Weight::Loss, text);
             }

@@ -9,3 +9,48 @@ old_id=$(cluster_id)
 follow backup-restore#take-a-backup
 restore_cluster
 [ "$(cluster_id)" != "$old_id" ] || fail "the cluster kept its ID"
+
+# Debian's package keeps the data one level deeper.
+follow_on_each_host backup-restore#2-stop-every-member
+for n in 1 2 3; do
+  lib=$work/hosts/$n/var/lib
+  mkdir "$lib/etcd/default"
+  mv "$lib/etcd/member" "$lib/etcd/default"
+  rm -r "$lib/etcd/member.old"
+  sed -i 's#^ETCD_DATA_DIR=.*#&/default#' "$work/hosts/$n/etc/default/etcd"
+  (follow backup-restore#3-restore-every-member $n 2>refusal) && fail "the outer directory was accepted"
+  grep -q "probably $lib/etcd/default" refusal || fail "$(cat refusal)"
+done
+follow_on_each_host backup-restore#4-start-every-member
+follow backup-restore#5-check-the-cluster
+
+# usage: restore_again SECTION TOKEN BUMP
+# Takes the directories from the output of step 1, as the reader does.
+restore_again() {
+  ekctl put /app/color red
+  for n in 1 2 3; do
+    follow backup-restore#1-prepare-every-host $n "s/restore-1/$2/" >"found-$n"
+  done
+  follow_on_each_host backup-restore#2-stop-every-member
+  for n in 1 2 3; do
+    follow "backup-restore#$1" $n "s/1000000000/$3/; s/^DATA=.*/DATA=\$(found Data $n) WAL=\$(found WAL $n)/"
+  done
+  follow_on_each_host backup-restore#4-start-every-member
+  follow backup-restore#5-check-the-cluster
+  for n in 1 2 3; do
+    [ "$(ekctl get /app/color --print-value-only --member m$n)" = green ] || fail "m$n was not restored"
+  done
+}
+found() { sed -nE "s/^$1: +//; T; s/ \([a-z ]+\)$//; p" "found-$2"; }
+
+restore_again 3-restore-every-member restore-2 2000000000
+
+follow_on_each_host backup-restore#2-stop-every-member
+for n in 1 2 3; do
+  lib=$work/hosts/$n/var/lib
+  mv "$lib/etcd/default/member/wal" "$lib/etcd-wal"
+  echo "ETCD_WAL_DIR=$lib/etcd-wal" >>"$work/hosts/$n/etc/default/etcd"
+done
+follow_on_each_host backup-restore#4-start-every-member
+follow backup-restore#5-check-the-cluster
+restore_again with-a-separate-wal-directory restore-3 3000000000

@@ -15,6 +15,7 @@ mod listing;
 mod offline_status;
 mod offline_tools;
 mod old_release;
+mod printed_restores;
 mod request_stats;
 mod survey;
 mod written_files;

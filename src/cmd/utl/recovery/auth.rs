@@ -138,7 +138,8 @@ fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Error
     report.notes.push(
         "root has the new password in this snapshot; apply it with `ekutl snapshot restore`".into(),
     );
-    let written = Written::new(out, report, context);
+    let mut written = Written::new(out, report, context);
+    written.add_restore(args.source.input(&path, context), context);
     context.show(&output, &written)?;
     Ok(Exit::Success)
 }

@@ -9,6 +9,7 @@ use super::node_report::{verdict_color, write_checks, write_heading, write_slow_
 use super::{Context, Error, Exit};
 use crate::cmd::ErrorKind;
 use crate::cmd::Progress;
+use crate::cmd::offline::{input_flags, salvage_hint};
 use crate::cmd::output::{Color, Format, OutputOptions, Show, escape_controls, humanize, table};
 use crate::cmd::parser;
 use crate::deployment::{self, Root, Settings};
@@ -16,6 +17,8 @@ use crate::doctor::data::subject::adjacent_wal;
 use crate::doctor::data::{ClusterDiagnosis, compare_members, diagnose};
 use crate::doctor::repair::{Kind, Procedure};
 use crate::doctor::{Diagnosis, Start};
+use crate::inspect::verify::VerifyError;
+use crate::recovery;
 use crate::release::{EtcdVersion, READABLE};
 
 /// Keeps the report to one screen.
@@ -91,8 +94,15 @@ fn diagnose_files(
     let _progress = Progress::start(context.mode, "diagnosing");
     let (wal, mut input) = (adjacent_wal(&path), source.input(&path, context));
     input.wal_dir = input.wal_dir.or(wal.as_deref());
+    let argument = source.argument()?;
     let mut diagnosis =
-        diagnose(input, version, archive, &settings_of(&path)).map_err(common::failure)?;
+        diagnose(input, version, archive, &settings_of(&path)).map_err(|error| {
+            // A backup is not recognized after its start was lost, or after text was put before it.
+            let is_foreign = matches!(error, recovery::Error::Verify(VerifyError::Foreign { .. }));
+            let salvage = salvage_hint(argument, None, &input_flags(&context.given));
+            let hint = format!("if it is a damaged backup and you have no other copy, {salvage}");
+            common::failure(error).hints(is_foreign.then_some(hint))
+        })?;
     diagnosis.path = context.reader.name_of(&path).display().to_string();
     Ok(diagnosis)
 }

@@ -5,6 +5,7 @@ mod common;
 mod container_data;
 mod doctor;
 mod doctor_node;
+mod next_restore;
 mod node_report;
 mod salvage;
 

@@ -4,16 +4,15 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use super::common::{self, SourceArgs, abridge, paragraph, section};
-use super::{Context, Error, Exit};
+use super::{Context, Error, Exit, next_restore};
 use crate::cmd::Progress;
+use crate::cmd::offline::input_flags;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls};
 use crate::cmd::parser;
-use crate::data_dir::layout;
-use crate::doctor::repair::{Identity, REVISION_BUMP, Rancher};
-use crate::inspect::restored::{current_members, only_member, stored_members};
+use crate::doctor::repair::Procedure;
 use crate::recovery::{
-    KeyList, ListedKey, MAX_BASES, Revisions, SalvageOptions, SalvageReport, UncommittedWrite,
-    salvage,
+    Input, KeyList, ListedKey, MAX_BASES, Revisions, SalvageOptions, SalvageReport,
+    UncommittedWrite, salvage,
 };
 use crate::store::{End, KeyRange};
 use crate::text;
@@ -82,11 +81,12 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Err
     let mut bases = options.bases.iter().zip(arguments);
     let holder = bases.find(|(path, _)| report.base_with_revision.as_ref() == Some(path));
     let base_command = holder.map(|(_, base)| base_command(base, report.revision, out, context));
-    let next = match args.on_loss {
-        Some(_) => Next::Script,
-        None => own_directory(args, &path, context).map_or(Next::NewDirectory, Next::InPlace),
-    };
-    let written = Written { base_command, next, ..Written::new(out, report, context) };
+    let input = args.source.input(&path, context);
+    let mut written = Written { base_command, ..Written::new(out, report, context) };
+    // A script or a plan has its own restore command.
+    if args.on_loss.is_none() {
+        written.add_restore(input, context);
+    }
     let stops = args.on_loss.as_deref() == Some("stop") && written.report.has_loss();
     if stops {
         std::fs::remove_file(out)?;
@@ -101,25 +101,6 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Err
             .hint("to accept the loss, repeat the command with --on-loss continue"));
     }
     Ok(if written.complete || args.on_loss.is_some() { Exit::Success } else { Exit::Error })
-}
-
-/// Returns the flags that restore the input in place, if it is the whole directory of an only member.
-fn own_directory(args: &SalvageArgs, path: &Path, context: &Context) -> Option<String> {
-    let is_whole = args.source.wal_dir().is_none() && path.join(layout::WAL).is_dir();
-    let is_usable = is_whole && !context.reader.is_unpacked(path) && Rancher::of(path).is_none();
-    let stored = current_members(path, &context.reader.opening).filter(|_| is_usable)?;
-    let own = Identity::stored(stored_members(&stored).get(&only_member(&stored)?)?);
-    let flags = own.restore_flags(&own.cluster_entries());
-    own.is_known().then(|| format!("--in-place --data-dir {} {flags}", quote_path(path)))
-}
-
-/// How the snapshot is restored.
-enum Next {
-    NewDirectory,
-    /// With these flags, as in the doctor's plan.
-    InPlace(String),
-    /// A script or a plan has its own restore command.
-    Script,
 }
 
 /// Returns the readable path of each base, with the argument that supplied it.
@@ -149,19 +130,8 @@ fn open_bases<'a>(
 /// Returns the command that reads a revision from a base alone.
 fn base_command(base: &Path, revision: i64, out: &Path, context: &Context) -> String {
     let out = out.with_extension("base.db");
-    let mut command = format!(
-        "ekutl salvage {} --to-rev {revision} --out {}",
-        quote_path(base),
-        quote_path(&out)
-    );
-    for flag in
-        context.given.iter().filter(|flag| matches!(&*flag.name, "identity" | "archive-path"))
-    {
-        for value in &flag.values {
-            command += &format!(" --{} {}", flag.name, quote_path(Path::new(value)));
-        }
-    }
-    command
+    let (base, out, flags) = (quote_path(base), quote_path(&out), input_flags(&context.given));
+    format!("ekutl salvage {base} --to-rev {revision} --out {out}{flags}")
 }
 
 /// A snapshot that was written, and what it holds.
@@ -174,7 +144,7 @@ pub(super) struct Written {
     #[serde(rename = "baseCommand", skip_serializing_if = "Option::is_none")]
     base_command: Option<String>,
     #[serde(skip)]
-    next: Next,
+    restore: Option<Procedure>,
 }
 
 impl Written {
@@ -185,8 +155,14 @@ impl Written {
             complete: report.is_complete(),
             report,
             base_command: None,
-            next: Next::NewDirectory,
+            restore: None,
         }
+    }
+
+    /// Adds the steps that restore the snapshot, which was made from `input`.
+    pub(super) fn add_restore(&mut self, input: Input<'_>, context: &Context) {
+        let (is_copy, snapshot) = (context.reader.is_unpacked(input.path), Path::new(&self.out));
+        self.restore = Some(next_restore::steps(input, is_copy, snapshot, self.report.needs_bump));
     }
 
     /// Says how much was recovered, and how much was not.
@@ -221,21 +197,16 @@ impl Written {
 
     fn write_next_step(&self, out: &mut dyn Write) -> io::Result<()> {
         let report = &self.report;
-        let path = Path::new(&self.out);
-        let (condition, target) = match &self.next {
-            Next::Script => return Ok(()),
-            Next::InPlace(flags) => ("Stop etcd first. This keeps the old files.", flags.clone()),
-            Next::NewDirectory => (
-                "Add your member's name and URLs.",
-                format!("--data-dir {}", quote_path(&path.with_extension("restored"))),
-            ),
-        };
+        let Some(restore) = &self.restore else { return Ok(()) };
         let advice = match (self.complete, report.needs_base || report.may_end_early) {
-            (true, _) => "Restore the snapshot",
-            (false, false) => "Review the problems, and restore the snapshot",
+            _ if report.has_unread_wal => {
+                "Salvage the data directory instead of its database file, with another --out."
+            }
+            (true, _) => "",
+            (false, false) => "Review the problems before you restore the snapshot.",
             (false, true) => {
                 "If you have a backup that you have not tried, or another member's data, salvage \
-                 again with --base. Otherwise review the problems, and restore the snapshot"
+                 again with --base. Otherwise review the problems, and restore the snapshot."
             }
         };
         writeln!(out, "\nNext:")?;
@@ -245,12 +216,16 @@ impl Written {
             paragraph(out, "  ", text)?;
             writeln!(out, "    {}", escape_controls(command))?;
         }
-        paragraph(out, "  ", &format!("{advice}. {condition}"))?;
-        let mut command = format!("ekutl snapshot restore {} {target}", quote_path(path));
-        if report.needs_bump {
-            command += &format!(" --bump-revision {REVISION_BUMP} --mark-compacted");
+        if !advice.is_empty() {
+            paragraph(out, "  ", advice)?;
         }
-        writeln!(out, "    {}", escape_controls(&command))
+        for step in restore.steps().filter(|_| !report.has_unread_wal) {
+            paragraph(out, "  ", &step.description)?;
+            for command in &step.commands {
+                writeln!(out, "    {}", escape_controls(command))?;
+            }
+        }
+        Ok(())
     }
 }
 

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use super::Context;
 use crate::diagnostic::Diagnostic;
+use crate::doctor::repair::{REVISION_BUMP, bump_flags};
 use crate::inspect::restored::{active_alarms, has_kubernetes_keys};
 use crate::inspect::{self, OpenError};
 use crate::pb::etcdserverpb::AlarmType;
@@ -25,22 +26,24 @@ pub(super) fn advise(data_dir: &Path, bumped: bool, context: &Context) {
         warn(
             "the backup has an active NOSPACE alarm, so the new cluster rejects puts",
             "start it with a --quota-backend-bytes above the database size, then run \
-             `ekctl alarm disarm`",
+             `ekctl alarm disarm --endpoints CLIENT_URLS`",
         );
     }
     if alarms.contains(&AlarmType::Corrupt) {
         warn(
             "the backup has an active CORRUPT alarm, so the new cluster rejects writes",
             "make sure that the backup is from a healthy member, then start the cluster and run \
-             `ekctl alarm disarm`",
+             `ekctl alarm disarm --endpoints CLIENT_URLS`",
         );
     }
     if needs_bump {
         warn(
             "this is Kubernetes data, and controllers keep stale caches if the revision moves \
              backwards",
-            "for an existing Kubernetes cluster, restore with --bump-revision 1000000000 \
-             --mark-compacted",
+            &format!(
+                "for an existing Kubernetes cluster, restore with {}",
+                bump_flags(REVISION_BUMP)
+            ),
         );
     }
 }

@@ -1,51 +1,47 @@
 //! `ekutl snapshot restore --in-place`: replaces the data of a stopped member.
 
-use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-use super::source::Source;
-use super::{Context, RestoreArgs, advice, parse_cluster, plan, report};
+use super::{Context, RestoreArgs, advice, parse_cluster, plan, report, source, target};
 use crate::cmd::{Error, Progress};
 use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
-use crate::doctor::repair::{Identity, new_token, revision_bump};
-use crate::inspect::restored::{
-    current_members, has_kubernetes_keys, newest_revision, only_member, stored_members,
-};
-use crate::inspect::{self, MembersReport};
-use crate::maintain::{
-    InPlaceError, InitialCluster, OnDisk, RestoreError, RestoreOptions, Storage, expect_stopped,
-    unused_path,
-};
-use crate::text::shell::quote_path;
+use crate::doctor::repair::{Identity, bump_flags, new_token, revision_bump};
+use crate::excerpt::Url;
+use crate::inspect::MembersReport;
+use crate::inspect::restored::{current_members, only_member, stored_members};
+use crate::maintain::{InPlaceError, InitialCluster, RestoreError, unused_path};
+use crate::recovery::preflight::{CheckedSource, InPlaceTarget, OldRevision, former_member};
+use crate::text::count;
+use crate::text::shell::{quote, quote_path};
 
 const MEMBER_FLAGS: [&str; 3] = ["name", "initial-cluster", "initial-advertise-peer-urls"];
 const SAME_RESTORE: &str = "every member needs the same restore, with the same backup, \
     --initial-cluster, token and --bump-revision; if a member prints another token, use the first \
     one; stop all members before you start any";
-const SWAP_BY_HAND: &str = "make sure that nothing can start etcd, restore to new directories \
-    without --in-place, and then swap the old and the new files with `mv`";
 
 pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result<(), Error> {
-    let data_dir = Path::new(&args.data_dir);
-    let (disk, opening) = (OnDisk::default(), &context.reader.opening);
-    check_layout(args, data_dir)?;
-    expect_stopped(&disk, data_dir, opening.timeout).map_err(explain)?;
+    if args.data_dir.is_empty() || !args.member.is_empty() {
+        return Err(Error::usage("--in-place needs the --data-dir of one member"));
+    }
+    let (data_dir, opening) = (Path::new(&args.data_dir), &context.reader.opening);
+    let target =
+        InPlaceTarget::check(data_dir, args.wal_dir(), opening.timeout).map_err(target::explain)?;
     let stored = current_members(data_dir, opening);
     let (name, cluster) = choose_cluster(args, stored.as_ref(), context)?;
-    let source = Source::open(input, args, context)?;
-    check_revision(args, &source, context)?;
+    let source = source::open(input, args, context)?;
+    let revision_warning = check_revision(args, &source, context)?;
+    let member_warning = stored.as_ref().and_then(|stored| check_member(stored, &cluster, &name));
 
-    let image = source.replayed.as_ref().map(|replayed| replayed.image.clone() as _);
-    let plan = plan(args, &source.path, &cluster, &name, data_dir, None);
+    let plan = plan(args, source.path(), &cluster, &name, data_dir, None);
     let progress = Progress::start(context.mode, "restoring");
-    let outcome = RestoreOptions { image, adopt_directory: true }.restore_in_place(&disk, &plan);
+    let outcome = source.restore_in_place(&target, &plan);
     drop(progress);
     let (restored, old) = outcome.map_err(|error| match error {
         InPlaceError::Restore(error @ RestoreError::Occupied { .. }) => Error::from(error)
             .map_text(|_| format!("{} holds an unfinished restore", data_dir.display())),
-        InPlaceError::Restore(error) => source.explain(error, context),
-        error => explain(error),
+        InPlaceError::Restore(error) => source::explain(&source, error, context),
+        error => target::explain_in_place(error),
     })?;
     report(&plan, &restored, context);
     match old {
@@ -73,46 +69,11 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
                 .hint("keep the others stopped until you add them again, without their old data"),
         );
     }
-    source.warn_about_omitted_writes(context);
+    source::warn(&source, context);
+    for warning in [member_warning, revision_warning].into_iter().flatten() {
+        context.note(warning);
+    }
     advice::advise(data_dir, args.bump_revision > 0, context);
-    Ok(())
-}
-
-/// Rejects a data directory whose content one exchange cannot replace.
-fn check_layout(args: &RestoreArgs, data_dir: &Path) -> Result<(), Error> {
-    if args.data_dir.is_empty() || !args.member.is_empty() {
-        return Err(Error::usage("--in-place needs the --data-dir of one member"));
-    }
-    let disk = OnDisk::default();
-    let top = data_dir.metadata().map_err(|error| {
-        Error::new(format_args!("{}: {}", data_dir.display(), crate::tls::io_text(&error)))
-            .hint("--in-place needs the member's existing data directory")
-    })?;
-    let [member, snap, wal] =
-        [layout::MEMBER, layout::SNAP, layout::WAL].map(|it| data_dir.join(it));
-    let user = rustix::process::geteuid();
-    let owner = member.metadata().map_or(top.uid(), |it| it.uid());
-    if !user.is_root() && user.as_raw() != owner {
-        let text = format!("the data in {} belongs to user {owner}", data_dir.display());
-        return Err(Error::new(text).hint("run the command as that user, or with sudo"));
-    }
-    let refuse = |what: String| {
-        Err(Error::new(format!("--in-place cannot replace {what} atomically")).hint(SWAP_BY_HAND))
-    };
-    if !args.wal_dir.is_empty() && disk.resolve(Path::new(&args.wal_dir)) != disk.resolve(&wal) {
-        return refuse("a data directory and a separate WAL directory".to_owned());
-    }
-    for path in [&member, &snap, &wal] {
-        if path.symlink_metadata().is_ok_and(|it| it.is_symlink() || it.dev() != top.dev()) {
-            return refuse(format!("the link or mount point {}", path.display()));
-        }
-    }
-    if args.wal_dir.is_empty() && member.exists() && !wal.exists() {
-        let text = format!("{} is missing, so etcd may keep its WAL elsewhere", wal.display());
-        return Err(Error::new(text)
-            .hint(format!("if etcd has no --wal-dir, add --wal-dir {}", quote_path(&wal)))
-            .hint(format!("otherwise, {SWAP_BY_HAND}")));
-    }
     Ok(())
 }
 
@@ -133,6 +94,9 @@ fn choose_cluster(
     let own = Identity::stored(&facts);
     let reason = match members.len() {
         2.. => "the old data has several members",
+        _ if !Path::new(&args.data_dir).join(layout::MEMBER).exists() => {
+            "the directory has no member; check that it is etcd's --data-dir"
+        }
         _ if only.is_none() || !own.is_known() => "the old data does not show which member this is",
         _ if given.contains(&true) => "these flags must be given together or not at all",
         _ => {
@@ -158,28 +122,70 @@ fn choose_cluster(
     .hints(only.is_none().then_some(SAME_RESTORE)))
 }
 
-/// Rejects Kubernetes data whose revision could go back. The API server would serve stale lists.
-fn check_revision(args: &RestoreArgs, source: &Source, context: &Context) -> Result<(), Error> {
+/// Warns if a command that was copied from another host turns this member into a second one.
+fn check_member(
+    stored: &MembersReport,
+    cluster: &InitialCluster,
+    name: &str,
+) -> Option<Diagnostic> {
+    let former = former_member(stored, cluster, name)?;
+    let urls = Vec::from_iter(cluster.urls(former)?.iter().map(|url| Url::new(url.to_string())));
+    let text = format!(
+        "the old data belongs to {former}, but this directory is now {name}; etcd panics if two \
+         hosts run as one member"
+    );
+    Some(Diagnostic::warning(text).hint(format!(
+        "if this is the host of {former}, restore again with --name {} \
+         --initial-advertise-peer-urls {}",
+        quote(former),
+        quote(&Url::join(&urls, ","))
+    )))
+}
+
+/// Returns a warning if the requested bump falls short.
+///
+/// Rejects Kubernetes data whose revision would not rise. The API server would serve stale lists.
+fn check_revision(
+    args: &RestoreArgs,
+    source: &CheckedSource,
+    context: &Context,
+) -> Result<Option<Diagnostic>, Error> {
     // The restore itself reports a source that cannot be read.
-    let Ok((true, restored)) =
-        source.read(|db| Ok((has_kubernetes_keys(db)?, newest_revision(db)?)))
-    else {
-        return Ok(());
+    let Ok(content) = source.content() else { return Ok(None) };
+    let (data_dir, bump) = (Path::new(&args.data_dir), args.bump_revision);
+    if bump == 0 && !content.is_kubernetes {
+        return Ok(None);
+    }
+    let found = OldRevision::compare(data_dir, None, content, bump, &context.reader.opening);
+    let behind = match found {
+        OldRevision::Ahead(old) => old.saturating_sub(content.revision),
+        OldRevision::Passed | OldRevision::Unknown => 0,
     };
-    let old =
-        inspect::with_database(args.data_dir.as_ref(), &context.reader.opening, newest_revision);
-    let behind = old.unwrap_or(0).saturating_sub(restored);
-    if args.bump_revision > behind {
-        return Ok(());
+    let enough = bump_flags(revision_bump(behind));
+    let bumped = content.revision.saturating_add(bump);
+    if content.is_kubernetes && bump <= behind {
+        let mut text = "this is Kubernetes data, and the API server and its clients keep stale \
+            caches unless the revision rises"
+            .to_owned();
+        if behind > 0 {
+            text += &format!("; the backup is {} behind", count(behind, "revision"));
+        }
+        return Err(Error::new(text).hint(format!("restore with {enough}")));
     }
-    let mut text = "this is Kubernetes data, and the API server and its clients keep stale caches \
-        unless the revision rises"
-        .to_owned();
-    if behind > 0 {
-        text += &format!("; the backup is {} behind", crate::text::count(behind, "revision"));
-    }
-    let bump = revision_bump(behind);
-    Err(Error::new(text).hint(format!("restore with --bump-revision {bump} --mark-compacted")))
+    Ok(match found {
+        OldRevision::Passed => None,
+        OldRevision::Ahead(old) => Some(
+            Diagnostic::warning(format_args!(
+                "the revision falls from {old} to {bumped}, so a client that resumes a watch \
+                 misses writes"
+            ))
+            .hint(format!("before you start etcd, restore every member again with {enough}")),
+        ),
+        OldRevision::Unknown => Some(Diagnostic::warning(format_args!(
+            "cannot read the revision of the old data; if clients have seen one above {bumped}, \
+             as after an earlier bump, restore again with a larger --bump-revision"
+        ))),
+    })
 }
 
 fn show_way_back(member: &Path, old: &Path, context: &Context) {
@@ -189,16 +195,4 @@ fn show_way_back(member: &Path, old: &Path, context: &Context) {
     context.note(format_args!(
         "  test -d {old} && test ! -e {undone} && mv {member} {undone} && mv {old} {member}"
     ));
-}
-
-fn explain(error: InPlaceError) -> Error {
-    let hint = match error {
-        InPlaceError::Restore(error) => return error.into(),
-        InPlaceError::Running { .. } => {
-            "stop etcd and whatever restarts it; --timeout waits for it to exit"
-        }
-        InPlaceError::NoExchange(_) => SWAP_BY_HAND,
-        InPlaceError::NotDurable { .. } => "check the disk before you start etcd",
-    };
-    Error::new(error).hint(hint)
 }

@@ -11,6 +11,8 @@ mod messages;
 mod replay;
 mod restore;
 mod restore_in_place;
+mod restore_source;
+mod restore_target;
 mod sandbox;
 mod single_files;
 mod status;

@@ -107,7 +107,7 @@ fn corrupt_wal_is_not_mistaken_for_a_torn_one() {
         let segment = format!("input/{FIRST_SEGMENT}");
         sandbox.edit(&segment, |bytes| damage(&mut bytes[offset..]));
         let before = fs::read(sandbox.path(&segment)).unwrap();
-        sandbox.fails(RESTORE, 1, "ekutl doctor");
+        sandbox.fails(RESTORE, 1, "ekutl salvage input ");
 
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
         let (directory, options) =
@@ -158,6 +158,7 @@ fn restored_alarm_is_reported_with_a_command_that_clears_it() {
         let stderr = sandbox.succeeds(RESTORE).stderr;
         assert!(stderr.contains(&format!("active {name} alarm")), "{stderr}");
         let disarm = stderr.split('`').nth(1).unwrap();
+        let disarm = disarm.replace("--endpoints CLIENT_URLS", "");
         let script = format!("! ekctl put a b && {disarm} && ekctl put a b");
         let stdout =
             bash(&sandbox.path(""), &format!("ekd run --data-dir new -- sh -c '{script}'"));

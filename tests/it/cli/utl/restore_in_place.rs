@@ -99,3 +99,45 @@ fn revision_of_kubernetes_data_must_rise() {
     assert_has(&sandbox.succeeds(&bumped).stderr, "restored revision 1000000002");
     refused(&sandbox, &bumped, 1, "--bump-revision 2000000000 ");
 }
+
+#[test]
+fn bump_that_falls_short_gets_a_warning_with_one_that_suffices() {
+    let sandbox = member("data-3.6");
+    let bumped = format!("{RESTORE} --bump-revision 1000000000 --mark-compacted");
+    for _ in 0..2 {
+        let stderr = sandbox.succeeds(&bumped).stderr;
+        assert!(!stderr.contains("warning"), "{stderr}");
+    }
+    // The old database has neither of these writes, because the server is killed before its commit.
+    let before = fs::read(sandbox.path("data/member/snap/db")).unwrap();
+    bash(&sandbox.path(""), "ekd run --data-dir data -- sh -c 'ekctl put a 1; ekctl put a 2'");
+    sandbox.write("data/member/snap/db", before);
+    let stderr = sandbox.succeeds(&bumped).stderr;
+    assert_has(&stderr, "warning: the revision falls from 1000000705 to 1000000703");
+    let stderr =
+        sandbox.succeeds(&format!("{RESTORE} {}", line_after(&stderr, "again with "))).stderr;
+    assert!(stderr.contains("revision 2000000703") && !stderr.contains("warning"), "{stderr}");
+
+    sandbox.edit("data/member/snap/db", |bytes| bytes.fill(0));
+    assert_has(&sandbox.succeeds(&bumped).stderr, "cannot read the revision of the old data");
+}
+
+#[test]
+fn flags_of_another_member_get_a_warning() {
+    let sandbox = member("data-3.5");
+    let stderr = refused(&sandbox, RESTORE, 128, "every member needs the same restore");
+    let own = line_after(&stderr, "hint: the old data has ");
+    let cluster = own.split(' ').nth(3).unwrap();
+    let other = cluster.split(',').find(|entry| !entry.starts_with("m0=")).unwrap();
+    let (name, url) = other.split_once('=').unwrap();
+    let wrong = format!("{RESTORE} {own} --name {name} --initial-advertise-peer-urls {url}");
+    let stderr = sandbox.succeeds(&wrong).stderr;
+    assert_has(&stderr, &format!("the old data belongs to m0, but this directory is now {name}"));
+    let corrected = format!("{wrong} {}", line_after(&stderr, "restore again with "));
+    assert_has(&sandbox.succeeds(&corrected).stderr, "as member m0 ");
+
+    // A member keeps its host if only its name changes.
+    let renamed = member("data-3.5");
+    let stderr = renamed.succeeds(&format!("{RESTORE} {}", own.replace("m0", "first"))).stderr;
+    assert!(!stderr.contains("belongs to"), "{stderr}");
+}

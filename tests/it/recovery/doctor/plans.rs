@@ -280,7 +280,13 @@ fn wal_dir_is_found_but_never_guessed() {
     let plan = first_plan(&work, 0, "ekutl doctor --quorum-lost data");
     assert_order(&plan, &["salvage data --wal-dir data/wal ", "mv data/wal.restored data/wal"]);
     let plan = first_plan(&work, 1, "mv data/wal elsewhere; ekutl doctor data");
-    assert!(!plan.concat().contains("--wal-dir"), "{plan:#?}");
+    // The salvage stops a plan that runs unread. Only the user can confirm that no WAL exists.
+    assert!(!plan[0].contains("--wal-dir"), "{plan:#?}");
+    work.expect(1, &plan[0]);
+    let report = work.expect(1, "ekutl doctor data").stdout;
+    let before_restore = report.split_once("ekutl snapshot restore").unwrap().0;
+    assert!(before_restore.contains("By hand: Check that etcd has no --wal-dir"), "{report}");
+    work.expect(0, &format!("{}; {}", plan[0].replace("loss stop", "loss continue"), plan[1]));
 }
 
 #[test]

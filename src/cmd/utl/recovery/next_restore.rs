@@ -1,0 +1,74 @@
+//! Chooses how the snapshot that a recovery command has written is restored.
+
+use std::path::{Path, PathBuf};
+
+use crate::data_dir::{DataDir, layout};
+use crate::doctor::repair::{Identity, Procedure, REVISION_BUMP, Rancher, RestoreCommand};
+use crate::inspect::restored::{only_member, stored_members};
+use crate::inspect::{self, MembersReport};
+use crate::maintain::unused_path;
+use crate::recovery::Input;
+use crate::recovery::preflight::Content;
+
+/// Returns the steps that restore `snapshot`, which was made from `input`.
+///
+/// `is_copy` says that the input was unpacked, so its files are not those of the member.
+pub(super) fn steps(
+    input: Input<'_>,
+    is_copy: bool,
+    snapshot: &Path,
+    needs_bump: bool,
+) -> Procedure {
+    let report = read_members(input, snapshot);
+    let members = report.as_ref().map(stored_members).unwrap_or_default();
+    if members.len() > 1 {
+        let quorum = "If the other members still have a quorum, restore nothing, and follow \
+            docs/guides/replace-member.md.";
+        let quorum = Procedure::note(if input.path.is_dir() { quorum } else { "" });
+        return quorum.then(RestoreCommand::for_every_member(snapshot));
+    }
+    let own = members.values().next().map(Identity::stored).filter(Identity::is_known);
+    let command = RestoreCommand {
+        program: "ekutl",
+        snapshot,
+        content: inspect::with_database(snapshot, input.opening, Content::of).unwrap_or_default(),
+        member: own.as_ref(),
+        token: None,
+        bump: if needs_bump { REVISION_BUMP } else { 0 },
+        wait_flag: "",
+    };
+    let is_alone = own.is_some() && report.as_ref().and_then(only_member).is_some();
+    if let Some(data) = data_directory(input.path).filter(|_| is_alone && !is_copy) {
+        let restore = command.replace(&data, input.wal_dir, false);
+        return Procedure::new("Stop etcd.", []).then(restore);
+    }
+    let target = unused_path(&snapshot.with_extension(""), ".restored", Path::exists);
+    let text = match own {
+        Some(_) => "Restore it as a new data directory.",
+        None => "Restore it as a new data directory. Add your member's name and URLs.",
+    };
+    let scope = match members.is_empty() {
+        true => "has several members or a --wal-dir",
+        false => "has a --wal-dir",
+    };
+    let limit = format!("If etcd {scope}, follow docs/guides/backup-restore.md instead.");
+    Procedure::new(text, [command.create(&target)]).then(Procedure::note(limit))
+}
+
+/// The snapshot has the members of the database, even if that cannot be opened.
+fn read_members(input: Input<'_>, snapshot: &Path) -> Option<MembersReport> {
+    let of_directory = match input.path.is_dir() {
+        true => inspect::members(input.path, input.wal_dir, input.opening).ok(),
+        false => None,
+    };
+    of_directory
+        .filter(|report| !stored_members(report).is_empty())
+        .or_else(|| MembersReport::of_file(snapshot, input.opening).ok())
+}
+
+/// Returns the data directory of `input`, unless k3s or RKE2 must restore it.
+fn data_directory(input: &Path) -> Option<PathBuf> {
+    let snap = DataDir::open(input).ok().filter(|_| Rancher::of(input).is_none())?.snap();
+    let data = snap.parent().filter(|member| member.ends_with(layout::MEMBER))?.parent()?;
+    Some(if data.as_os_str().is_empty() { Path::new(".") } else { data }.to_owned())
+}
