@@ -98,10 +98,18 @@ fn replay(input: Input<'_>, result: &mut Examination) -> Result<(), Error> {
             result.retain(|cause| !matches!(cause, Cause::ZeroedValue(at) if logged.contains(at)));
         }
         let file = sources.table.files[0].path();
+        // The preflight of a restore also compares a database with harmless damage.
+        let is_explained = result.findings().any(|(finding, cause)| {
+            finding.severity == Severity::Damaged
+                && matches!(
+                    cause,
+                    Cause::Structure(_) | Cause::Undecodable(_) | Cause::Inconsistent(_)
+                )
+        });
         let mut add =
             |cause, byte, what| result.add(finding(Severity::Damaged, file, byte, what), cause);
         let mut differences = timeline.differences()?;
-        if sources.damaged && differences.is_empty() {
+        if sources.damaged && !is_explained && differences.is_empty() {
             add(Cause::Other, None, "the database holds rows that etcd cannot have written".into());
         }
         let more = differences.split_off(differences.len().min(MAX_LISTED)).len();

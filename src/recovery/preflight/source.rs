@@ -151,11 +151,14 @@ fn changes_keys(found: &Examination, finding: &Finding, cause: &Cause) -> bool {
         | Cause::SnapFile
         | Cause::SnapStore(_)
         | Cause::WalStartsLate => false,
+        Cause::Version | Cause::Undecodable(Bucket::Cluster) => false,
         // The replay supplies the entries that the database lacks, or it fails.
         Cause::IndexBelowSnapshot => false,
         Cause::Structure(Problem::Meta { .. }) => !has_wal,
         Cause::Structure(Problem::Short { in_use, .. }) => !in_use.is_empty(),
-        Cause::Wal(Fault::NoSnapshotRecord | Fault::Votes { .. }) => false,
+        Cause::Wal(Fault::NoSnapshotRecord | Fault::Votes { .. } | Fault::SegmentName { .. }) => {
+            false
+        }
         Cause::Wal(fault) => !is_applied(found, finding, fault),
         _ => true,
     }

@@ -82,12 +82,11 @@ fn expected_keys(row: &Row) -> String {
 
 fn broken_rule(row: &Row, expected: &str, answer: &Answer) -> Option<&'static str> {
     let is_intact = matches!(row.harm, Harm::None | Harm::Torn);
+    // A `.snap` file has no keys, and the WAL replaces a lost transaction.
+    let is_harmless = matches!(row.harm, Harm::Snap | Harm::LostMeta) && row.etcd == Etcd::Serves;
     match answer {
         Answer::Refusal(_) if is_intact => Some("refuses intact data"),
-        // A restore needs no `.snap` file, unless the server itself does.
-        Answer::Refusal(_) if row.harm == Harm::Snap && row.etcd == Etcd::Serves => {
-            Some("refuses intact keys")
-        }
+        Answer::Refusal(_) if is_harmless => Some("refuses intact keys"),
         Answer::Refusal(_) => None,
         Answer::Keys { keys, stderr } if keys != expected => {
             (is_intact || !doubts_keys(stderr)).then_some("has wrong keys")
