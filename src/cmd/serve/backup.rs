@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::data_dir::is_named_like_seed;
 use super::error::Error;
 use crate::backup::open_input;
-use crate::cmd::input::{environment, identities, parse_size};
+use crate::cmd::input::{describe_truncation, environment, identities, parse_size};
 use crate::cmd::offline::{describe_unread_wal, salvage_hint};
 use crate::cmd::{Mode, Progress};
 use crate::data_dir::layout;
@@ -98,6 +98,11 @@ impl Backup {
         let warnings = match check_source(source, OnDamage::Refuse) {
             Ok(warnings) => warnings,
             Err(error @ SourceError::Damaged { .. }) => {
+                // A truncated snapshot has lost its hash, so it is checked as a plain database.
+                if let Some(truncation) = describe_truncation(path) {
+                    let message = input.display(&truncation);
+                    return Err(Error::Data { message, damaged: Some(self.path.clone()) });
+                }
                 let message = input.display(&error.to_string());
                 let hint = salvage_hint(&self.path, None, &self.flags);
                 return Err(Error::DamagedBackup { message, hint });
