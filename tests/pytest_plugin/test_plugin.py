@@ -213,6 +213,39 @@ def cleanup(request, first):
     assert set((tmp_path / "seen").read_text().splitlines()) == expected
 
 
+def test_teardown_keeps_only_the_endpoint_of_its_own_fixtures(tmp_path: Path) -> None:
+    tests = """
+def endpoint(): return os.environ["ETCDCTL_ENDPOINTS"]
+@pytest.fixture(scope="session")
+def dynamic():
+    yield
+    assert endpoint().startswith("unix:///ekd-")
+@pytest.fixture(scope="session")
+def unused():
+    yield
+    assert endpoint() == "own"
+@pytest.fixture(scope="module")
+def exported(ekd_session):
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("ETCDCTL_ENDPOINTS", ekd_session.url)
+        yield ekd_session.url
+        assert endpoint() == ekd_session.url
+@pytest.fixture(scope="module")
+def dependent(exported):
+    yield
+    assert endpoint() == exported
+def test_first(dynamic, unused, dependent): pass
+@pytest.mark.ekd(env=True)
+def test_marked(ekd, dependent, request): request.getfixturevalue("dynamic")
+@pytest.mark.skip
+@pytest.mark.ekd(env=True)
+def test_skipped(unused): pass
+def test_last(): pass
+"""
+    result = run_pytest(tmp_path, tests, ETCDCTL_ENDPOINTS="own")
+    assert result.returncode == 0 and "3 passed" in result.stdout, result.stdout
+
+
 @pytest.mark.parametrize("setting", ['seed="generated.yaml"', 'flags="--seed generated.yaml"'])
 def test_rewritten_seed_is_loaded(tmp_path: Path, setting: str) -> None:
     tests = f"""

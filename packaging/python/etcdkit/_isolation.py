@@ -44,13 +44,15 @@ class _Replacement:
 class _WiderFixture:
     """A fixture that outlives a test."""
 
-    # The variables of its teardown, once a test with `env=True` has used it.
-    variables: dict[str, str] | None = None
+    # The client variables that the fixture or its dependencies have set.
+    own: dict[str, str]
+    # The other client variables of its teardown, once a test with `env=True` has used it.
+    isolated: dict[str, str] | None
     replacement: _Replacement | None = None
 
     def isolate(self) -> None:
-        if self.variables is not None and not self.replacement:
-            self.replacement = _Replacement(self.variables)
+        if self.isolated is not None and not self.replacement:
+            self.replacement = _Replacement({**self.isolated, **self.own})
 
 
 class Isolation:
@@ -58,6 +60,7 @@ class Isolation:
 
     def __init__(self) -> None:
         self.is_in_marked_test = False
+        self.request: pytest.FixtureRequest | None = None
         self.fixtures: dict[Any, _WiderFixture] = {}
 
     @pytest.hookimpl(hookwrapper=True)
@@ -66,33 +69,45 @@ class Isolation:
         replacement = _Replacement(UNREACHABLE) if self.is_in_marked_test else None
         yield
         # An interrupted test has no teardown phase.
-        self.prepare_teardown(item)
-        self.is_in_marked_test = False
+        self.prepare_teardown()
+        self.is_in_marked_test, self.request = False, None
         if replacement:
             replacement.undo()
 
+    @pytest.fixture(autouse=True)
+    def _ekd_used_fixtures(self, request: pytest.FixtureRequest) -> None:
+        """Only a test's request also lists the fixtures from `getfixturevalue`. A skipped test has none."""
+        self.request = request
+
     @pytest.hookimpl(tryfirst=True)
-    def pytest_runtest_teardown(self, item: pytest.Item) -> None:
-        self.prepare_teardown(item)
+    def pytest_runtest_teardown(self) -> None:
+        self.prepare_teardown()
 
     @pytest.hookimpl(hookwrapper=True)
     def pytest_fixture_setup(self, fixturedef: Any) -> Iterator[None]:
+        if fixturedef.scope == "function":
+            yield
+            return
+        before = _client_variables()
         yield
-        if fixturedef.scope != "function":
-            # These include any endpoint that the fixture has set itself.
-            fixture = _WiderFixture(_client_variables() if self.is_in_marked_test else None)
-            self.fixtures[fixturedef] = fixture
-            fixturedef.addfinalizer(fixture.isolate)
+        after = _client_variables()
+        own: dict[str, str] = {}
+        for other, dependency in self.fixtures.items():
+            if other.argname in fixturedef.argnames:
+                own.update(dependency.own)
+        own.update(after.items() - before.items())
+        self.fixtures[fixturedef] = fixture = _WiderFixture(own, after if self.is_in_marked_test else None)
+        fixturedef.addfinalizer(fixture.isolate)
 
-    def prepare_teardown(self, item: pytest.Item) -> None:
+    def prepare_teardown(self) -> None:
         """The newest finalizer runs first, and the test may have added some."""
-        names = getattr(item, "fixturenames", ())
+        names = self.request.fixturenames if self.request else []
         for fixturedef, fixture in self.fixtures.items():
             if fixturedef.argname not in names:
                 continue
-            if self.is_in_marked_test and fixture.variables is None:
-                fixture.variables = UNREACHABLE
-            if fixture.variables is not None:
+            if self.is_in_marked_test and fixture.isolated is None:
+                fixture.isolated = UNREACHABLE
+            if fixture.isolated is not None:
                 fixturedef.addfinalizer(fixture.isolate)
 
     def pytest_fixture_post_finalizer(self, fixturedef: Any) -> None:
