@@ -45,7 +45,10 @@ impl<'a> Form<'a> {
 /// Turns `version` and `help [COMMAND]`, which `ekctl` and `ekutl` have, into flags.
 pub(super) fn respell_as_flag(args: &[OsString]) -> Option<Vec<OsString>> {
     match args.split_first()? {
-        (word, []) if word == "version" => Some(vec!["--version".into()]),
+        (word, _) if word == "version" => Some(vec!["--version".into()]),
+        (word, [command]) if word == "help" && (command == "help" || command == "version") => {
+            Some(vec!["--help".into()])
+        }
         (word, command) if word == "help" => Some([command, &["--help".into()]].concat()),
         _ => None,
     }

@@ -9,7 +9,7 @@ use clap::error::{ContextKind, ErrorKind};
 use serde_json::json;
 
 use super::env::render_failure;
-use super::error::Error;
+use super::error::{Error, KEEPS_FLAGS};
 use super::find::{Server, check_database, ready_server};
 use super::help;
 use super::logs::logs;
@@ -46,7 +46,9 @@ pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
     };
     let result = match name {
         "stop" => stop(&matches),
-        "restart" => directory(&matches).and_then(|directory| restart(&directory)),
+        "restart" => directory(&matches).and_then(|directory| {
+            restart(&directory, matches.get_one::<String>("config-file").map(Path::new))
+        }),
         "status" => status(&matches),
         "logs" => directory(&matches).and_then(|directory| {
             let lines = matches.get_one("lines").copied().unwrap_or_default();
@@ -74,7 +76,7 @@ fn describe_usage_error(command: &str, error: &clap::Error) -> String {
     } else if command == "restart"
         && server_config::flag(argument.trim_start_matches('-')).is_some()
     {
-        "a restart keeps the server's flags; to change them, stop it and start it again".to_owned()
+        KEEPS_FLAGS.to_owned()
     } else {
         return text.to_owned();
     };

@@ -9,6 +9,9 @@ use crate::cmd::compat::go_error;
 use crate::diagnostic::Diagnostic;
 use crate::text::shell::quote_path;
 
+pub(super) const KEEPS_FLAGS: &str =
+    "a restart keeps the server's flags; to change them, stop it and start it again";
+
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Error {
     #[error("{}: {}", path.display(), go_error(source))]
@@ -31,6 +34,12 @@ pub(super) enum Error {
         working_dir.display()
     )]
     NoWorkingDir { directory: PathBuf, working_dir: PathBuf },
+    #[error(
+        "cannot restart the server in {}: cannot open its temporary directory {path}: {}",
+        directory.display(),
+        go_error(source)
+    )]
+    NoTemporaryDir { directory: PathBuf, path: String, source: io::Error },
     #[error("cannot run the new server: {0}")]
     Spawn(io::Error),
     #[error("there is no log file at {}", .0.display())]
@@ -85,7 +94,7 @@ impl Error {
             Self::NothingToRestart(_) => diagnostic.hint(
                 "use `ekd start` with the server's flags, or select another server with --data-dir or --name",
             ),
-            Self::OldRelease(directory) | Self::NoWorkingDir { directory, .. } => {
+            Self::OldRelease(directory) | Self::NoWorkingDir { directory, .. } | Self::NoTemporaryDir { directory, .. } => {
                 diagnostic.hint(start_anew(directory))
             }
             Self::NoLog(_) => diagnostic

@@ -10,7 +10,7 @@ const START_ABOUT: &str = "Start a server in the background, and print its endpo
 
 The command returns when the server is ready. The data directory identifies the server, and holds \
 its log, ekd.log. With --ephemeral or --from, <name>.etcd does both, but receives no data. The server \
-stops if its directory or its data is moved or removed.
+stops if its directory, or the member directory in it, is moved or removed.
 
 If the server already runs with the same settings, the command prints its endpoint and succeeds. \
 If it runs with other settings, the command fails.";

@@ -40,14 +40,25 @@ impl Handover {
     }
 }
 
-pub(super) fn restart(directory: &Path) -> Result<Exit, Error> {
+/// `config_file` is the file by which the user has selected the server.
+pub(super) fn restart(directory: &Path, config_file: Option<&Path>) -> Result<Exit, Error> {
     let (server, record) = find(directory)?;
     let command = repeatable_command(directory, &server, &record)?;
     let handover = record.handover.clone();
-    let hold = |path: &str| TemporaryDir::hold(path.as_ref()).map_err(at(path.as_ref()));
+    let hold = |path: &str| {
+        TemporaryDir::hold(path.as_ref()).map_err(|source| Error::NoTemporaryDir {
+            directory: directory.to_owned(),
+            path: path.to_owned(),
+            source,
+        })
+    };
     let _certificates = handover.temporary_dir.as_deref().map(hold).transpose()?;
 
-    let predecessor = Predecessor { directory: absolute(directory), record };
+    let predecessor = Predecessor {
+        directory: absolute(directory),
+        config_file: config_file.map(absolute),
+        record,
+    };
     let status = check(&command, &predecessor).map_err(Error::Spawn)?;
     if status != 0 {
         // Another command can have stopped the server during the check.

@@ -8,6 +8,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::detach::changed_input;
+use super::error::{KEEPS_FLAGS, start_anew};
 use super::record::{Flags, Record, absolute, is_same_file};
 use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::error::Error;
@@ -49,6 +50,8 @@ const INPUT_FLAGS: [&str; 6] =
 #[derive(Serialize, Deserialize)]
 pub(in crate::cmd::serve) struct Predecessor {
     pub(super) directory: String,
+    /// The `--config-file` of `ekd restart`.
+    pub(super) config_file: Option<String>,
     pub(super) record: Record,
 }
 
@@ -64,6 +67,14 @@ impl Predecessor {
     pub(in crate::cmd::serve) fn check_config_file(&self, flags: &Values) -> Result<(), String> {
         let variable = || config::variable(&environment::variable("config-file")).map(Into::into);
         let path = flags.path("config-file").or_else(variable);
+        // Another file can name the same directory, and its settings would be ignored.
+        if let Some(selected) = &self.config_file
+            && !path.as_ref().is_some_and(|own| is_same_file(own, selected))
+        {
+            let text =
+                format!("the server was not started with {}", quote_path(Path::new(selected)));
+            return Err(Diagnostic::new(text).hint(KEEPS_FLAGS).to_string());
+        }
         path.map_or(Ok(()), |path| self.check_rereadable("config-file", &path))
     }
 
@@ -137,7 +148,7 @@ impl Predecessor {
     }
 
     fn refuse(&self, reason: &str) -> String {
-        Diagnostic::new(reason).hint(super::error::start_anew(self.directory.as_ref())).to_string()
+        Diagnostic::new(reason).hint(start_anew(self.directory.as_ref())).to_string()
     }
 }
 

@@ -73,12 +73,15 @@ fn config_file_can_change_all_but_the_target() {
             echo "$text" >c.yaml; refused
         done
         rm c.yaml; refused; echo 'max-request-bytes: 2000' >c.yaml
-        same; ekctl put key $(printf %0300d 0)"#;
+        same; ekctl put key $(printf %0300d 0)
+        cp c.yaml d.yaml; code ekd restart --config-file d.yaml; code ekd restart --config-file ./c.yaml
+        ekd stop; ekd start --port 0 >&2; code ekd restart --config-file c.yaml"#;
     let outcome = restart(script)
         .warns("ekd: a restart cannot change --data-dir\n")
         .warns("note: the server was not restarted, and still runs\n")
-        .warns("ekd: the restart changes --max-request-bytes\n");
-    assert_eq!(outcome.ok(), "OK\n");
+        .warns("ekd: the restart changes --max-request-bytes\n")
+        .warns("d.yaml'\nhint: a restart keeps the server's flags");
+    assert_eq!(outcome.ok(), "OK\n1\n0\n1\n");
 }
 
 #[test]
@@ -114,6 +117,19 @@ fn renamed_project_and_detached_server_restart() {
     let script = r#"mkdir old; cd old; url=$(ekd --detach --port 0 --pid-file ../p); cd ..; mv old new
         test "$(ekd restart --data-dir new/default.etcd)" = $url; ekd stop --pid-file p; ls . new"#;
     assert_eq!(restart(script).ok(), ".:\nnew\ntmp\n\nnew:\ndefault.etcd\n");
+}
+
+#[test]
+fn removed_directory_or_another_user_prevents_a_restart() {
+    let script = r#"ekd start --port 0 --ephemeral >&2; rm -r tmp/ekd-*; refused; ekd stop; rm -rf default.etcd
+        mkdir gone; (cd gone; ekd start --port 0 --data-dir "$OLDPWD/default.etcd" >&2); rmdir gone; refused
+        record=$(jq '.command.user += 1' default.etcd/ekd.lock)
+        echo "$record" >default.etcd/ekd.lock; refused"#;
+    restart(script)
+        .warns("cannot open its temporary directory")
+        .warns("gone, which no longer exists\nhint: stop it with")
+        .warns("belongs to another user")
+        .ok();
 }
 
 #[test]
