@@ -8,6 +8,7 @@ pub(crate) mod defrag;
 pub(crate) mod edit;
 pub(crate) mod membership;
 pub(crate) mod mirror;
+pub(crate) mod snapshot_source;
 pub(crate) mod space;
 pub(crate) mod survey;
 pub(crate) mod wait;

@@ -1,7 +1,7 @@
 //! Measures a member's database against its quota.
 
 use crate::analysis::LeaseSpace;
-use crate::client::{Client, prometheus};
+use crate::client::{Client, Error, prometheus};
 use crate::pb::etcdserverpb::StatusResponse;
 
 pub(crate) const QUOTA_WARNING_PERCENT: i64 = 80;
@@ -33,7 +33,7 @@ pub(crate) fn quota_percent(status: &StatusResponse, quota: i64) -> Option<i64> 
     status.db_size.saturating_mul(100).checked_div(quota)
 }
 
-/// Counts the leases. Returns `None` if the member does not list them, as for a user without root.
-pub(crate) async fn lease_space(client: &Client) -> Option<LeaseSpace> {
-    Some(LeaseSpace::of(client.lease_leases().await.ok()?.leases.len() as u64))
+/// Counts the leases. A member does not list them to a user without root.
+pub(crate) async fn lease_space(client: &Client) -> Result<LeaseSpace, Error> {
+    Ok(LeaseSpace::of(client.lease_leases().await?.leases.len() as u64))
 }

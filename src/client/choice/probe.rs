@@ -1,6 +1,6 @@
 //! The questions that the client asks one endpoint.
 //!
-//! No question logs in. The client needs the answers to choose where to log in, and a member that
+//! No question uses the client's login. The client needs the answers to choose where to log in, and a member that
 //! is cut off blocks on any token that was issued after the cut.
 
 use std::time::Duration;
@@ -25,6 +25,9 @@ use crate::pb::etcdserverpb::{
 /// The longest wait for a linearizable read that only proves that a member is current. An election
 /// with etcd's default settings ends well within it.
 pub(super) const CONFIRM_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The name explains the failed login to someone who reads etcd's log.
+const NO_SUCH_USER: &str = "ekctl doctor checks whether authentication is on";
 
 /// Returns the cheapest linearizable read. Its reply has the cluster's revision.
 pub(crate) fn revision_read() -> RangeRequest {
@@ -176,7 +179,11 @@ pub(super) async fn ask_own_entry(stub: Stub) -> Result<Option<Member>, tonic::S
 async fn ask_is_denied(stub: Stub) -> Result<bool, tonic::Status> {
     let read = RangeRequest { serializable: true, ..revision_read() };
     let reply = RangeRequest::invoke(&stub, read).await;
-    Ok(reply.is_err_and(|status| is_auth_rejection(&stub.error(&status))))
+    match reply {
+        Ok(_) => Ok(false),
+        Err(status) if is_auth_rejection(&stub.error(&status)) => Ok(true),
+        Err(status) => Err(status),
+    }
 }
 
 /// The maintenance service of some releases uses this prefix instead of `etcdserver: `.
@@ -226,6 +233,21 @@ impl Client {
         matches!(self.ask(Token::default(), ask_is_denied).await, Ok(true))
     }
 
+    /// Returns whether authentication is on, at a member that [`Client::denies_anonymous_reads`]
+    /// leaves in doubt. This can need a quorum, and etcd then logs one failed login.
+    pub(crate) async fn has_authentication(&self) -> Result<bool, Error> {
+        match self.ask(Token::default(), ask_is_denied).await {
+            Ok(true) => return Ok(true),
+            Ok(false) if self.config().tls.cert.is_none() => return Ok(false),
+            // The certificate may have logged that read in.
+            Ok(false) | Err(_) => {}
+        }
+        match self.is_password_valid(NO_SUCH_USER, "").await {
+            Err(error) if error.is(crate::pb::errors::AUTH_NOT_ENABLED) => Ok(false),
+            reply => reply.map(|_| true),
+        }
+    }
+
     pub(super) async fn ask<T, F>(&self, token: Token, ask: fn(Stub) -> F) -> Result<T, Error>
     where
         T: Send + 'static,
@@ -240,24 +262,33 @@ impl Client {
     ///
     /// The read waits for an election to end, for at most [`CONFIRM_TIMEOUT`].
     pub(crate) async fn confirm_current(&self) -> Result<Self, Error> {
+        match self.read_linearizably().await {
+            Ok((member, _)) => Ok(member),
+            // A server without a working KV service is no Raft member, so it has nothing to lag.
+            Err(Error::Status { endpoint, status, .. }) if status.code == Code::Unimplemented => {
+                Ok(self.at(&endpoint))
+            }
+            Err(Error::Reply { endpoint, .. }) => Ok(self.at(&endpoint)),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Like [`Client::confirm_current`], but only etcd's own reply counts. Also returns the header
+    /// of that reply, which a denial lacks.
+    pub(crate) async fn read_linearizably(&self) -> Result<(Self, Option<ResponseHeader>), Error> {
         let timeout =
             self.options.timeout.map_or(CONFIRM_TIMEOUT, |time| time.min(CONFIRM_TIMEOUT));
         let options =
             Options { timeout: Some(timeout), require_leader: Some(true), ..self.options.clone() };
         let read = revision_read();
         match self.core.unary(&options, read, TokenChoice::Current).await {
-            Ok((_, channel)) => Ok(self.at(&channel.endpoint.text)),
+            Ok((reply, channel)) => Ok((self.at(&channel.endpoint.text), reply.header)),
             // etcd checks the permission only after the member has caught up with the leader.
             Err(ref error @ Error::Status { ref endpoint, .. })
                 if error.is_text(rpc_errors::DENIED) || error.is_text(rpc_errors::NO_USER) =>
             {
-                Ok(self.at(endpoint))
+                Ok((self.at(endpoint), None))
             }
-            // A server without a working KV service is no Raft member, so it has nothing to lag.
-            Err(Error::Status { endpoint, status, .. }) if status.code == Code::Unimplemented => {
-                Ok(self.at(&endpoint))
-            }
-            Err(Error::Reply { endpoint, .. }) => Ok(self.at(&endpoint)),
             Err(error) => Err(error),
         }
     }

@@ -94,7 +94,7 @@ pub(crate) struct Topology {
 }
 
 /// The endpoint that was chosen for a member, and the result of probing it.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct Location {
     pub(crate) endpoint: String,
     /// The member's status, or why it is unreachable.
@@ -364,6 +364,11 @@ impl Topology {
             cause: found.and_then(|(_, status)| cause(status.as_ref().err()?)),
             other_cluster,
         }
+    }
+
+    /// Returns whether several members advertise `url`.
+    pub(crate) fn is_shared(&self, url: &str) -> bool {
+        self.members.iter().filter(|member| advertises(member, url)).count() > 1
     }
 
     pub(crate) fn reaches(&self, (url, status): &Probe, member: &Member) -> bool {

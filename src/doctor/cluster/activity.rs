@@ -60,7 +60,11 @@ pub(super) fn elections(survey: &Survey, now: i64) -> Finding {
             Severity::Skipped,
             "no member reports its leader changes",
         ),
-        Some((false, _, message)) => Finding::new(Check::Elections, Severity::Ok, message),
+        Some((false, _, message)) => {
+            let unread = |it: &&Member| it.state.is_err() || it.metrics.is_none();
+            let unread: Vec<_> = survey.members.iter().filter(unread).collect();
+            note_unchecked(Finding::new(Check::Elections, Severity::Ok, message), &unread)
+        }
         Some((true, _, message)) => Finding::new(Check::Elections, Severity::Warning, message)
             .hint(
                 "each election interrupts writes; unless maintenance explains them, look for disk \

@@ -116,6 +116,7 @@ pub(crate) fn diagnose(survey: &Survey, local: &LocalCertificates, now: i64) -> 
     ]);
     findings.push(qualify(lag(survey)));
     findings.extend(versions::check(survey));
+    findings.extend(unknown_authentication(survey));
     findings.extend([space::quota(survey), space::fragmentation(survey)].map(qualify));
     findings.extend(space::leases(survey));
     findings.extend(alarms(survey));
@@ -157,6 +158,16 @@ pub(super) fn note_unchecked(mut finding: Finding, members: &[&Member]) -> Findi
         finding.message += &format!(" (not checked: {})", names(members));
     }
     finding
+}
+
+/// The bypasses of a release matter only if authentication is on.
+fn unknown_authentication(survey: &Survey) -> Option<Finding> {
+    let reason = survey.authentication_gap.as_ref()?;
+    let message = format!(
+        "this release has known authorization bypasses; cannot tell whether authentication is \
+         on: {reason}"
+    );
+    Some(Finding::new(Check::Versions, Severity::Skipped, message))
 }
 
 fn leader(survey: &Survey) -> Finding {

@@ -12,6 +12,7 @@ use super::survey::Member;
 use crate::client::Client;
 use crate::client::members::{header, reason};
 use crate::doctor::agreement::{Agreement, Progress, Relation};
+use crate::ops::survey::{Evidence, Source};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{HashKvRequest, StatusResponse};
 
@@ -242,8 +243,10 @@ async fn key_hash(
                 };
             }
         };
+    // A hash is too expensive to repeat until a load balancer picks the right member.
+    let reply = Evidence::new(member.id, &member.name, Source::Address, Ok(reply));
+    let reply = reply.required().map_err(|gap| gap.reason)?;
     let header = reply.header.unwrap_or_default();
-    member.check_sender(&header)?;
     let revision = if revision == 0 { header.revision } else { revision };
     Ok(Some(KeyHash { revision, compact_revision: reply.compact_revision, value: reply.hash }))
 }

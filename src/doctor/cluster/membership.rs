@@ -3,14 +3,14 @@
 use super::checks::{Check, MAX_LAG};
 use super::finding::Finding;
 use super::revision::lowest_revision;
-use super::survey::{Member, Survey, names};
+use super::survey::{Member, Survey, alternatives, names};
 use crate::causes::CauseId;
 use crate::client::Cause;
 use crate::doctor::Severity;
 use crate::doctor::repair::{self, Command, Fix, Plan, Repair, Replace, unique_name};
 use crate::excerpt::Url;
 use crate::ops::membership::{is_downgrading, storage_version};
-use crate::ops::survey::Roles;
+use crate::ops::survey::{Election, Links, Roles, describe_broken_links};
 use crate::release::Version;
 use crate::schema::quorum as majority;
 use crate::text;
@@ -91,6 +91,22 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
         );
         return finding(Severity::Warning, message);
     }
+    let followers = active_followers(survey);
+    let links = Links::new(followers.iter().filter_map(|it| Some((it.id, it.metrics.as_ref()?))));
+    let followers: Vec<_> = followers.iter().map(|member| member.id).collect();
+    // After the most failures that the cluster tolerates, any two followers may need each other.
+    let election = (spare > 0).then(|| links.election(&followers, followers.len()));
+    if let Some(Election::Impossible(pairs)) = &election {
+        let effect = match links.election(&followers, needed) {
+            Election::Impossible(_) => "the cluster stops if its leader fails".to_owned(),
+            _ => format!("the cluster may not tolerate {}", text::count(spare as u64, "failure")),
+        };
+        let broken = describe_broken_links(pairs, |id| names(&Vec::from_iter(survey.member(id))));
+        let message = format!("{active} of {voters} voters are active, but {broken}, so {effect}");
+        return finding(Severity::Warning, message)
+            .caused_by(CauseId::BadPeerLink)
+            .hint("check the firewalls, routes and certificates between their peer URLs");
+    }
     let tolerance = match spare {
         0 if active < voters => "one more failure stops the cluster".to_owned(),
         0 => "the cluster tolerates no failure".to_owned(),
@@ -101,6 +117,7 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
     for learner in survey.members.iter().filter(|member| member.is_learner) {
         message += &format!("; {} is a learner, and does not vote", learner.name);
     }
+    message += &describe_assumptions(survey, election.as_ref());
     let can_grow =
         active == voters && !survey.data_is_in_doubt() && survey.roles().mislisted.is_empty();
     let wants_voter = can_grow && (voters == 1 || voters.is_multiple_of(2));
@@ -118,6 +135,28 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
         Some(learner) => found.hint(format!("promote {} when it has caught up", learner.name)),
         None if voters == 2 => found.hint(format!("add a third voter: {ADD_VOTER}")),
         None => found.hint(format!("if you are replacing a member, add it now: {ADD_VOTER}")),
+    }
+}
+
+fn active_followers(survey: &Survey) -> Vec<&Member> {
+    survey.active_voters().into_iter().filter(|member| !member.is_leader()).collect()
+}
+
+/// Names what the number of tolerated failures assumes without evidence.
+fn describe_assumptions(survey: &Survey, election: Option<&Election>) -> String {
+    let mut questions = Vec::new();
+    if let Some(Election::Unknown(pairs)) = election {
+        let mut ends = active_followers(survey);
+        ends.retain(|member| pairs.iter().any(|pair| pair.contains(&member.id)));
+        questions.push(format!("the links between {}", names(&ends)));
+    }
+    let unverified = survey.roles().unverified;
+    let counted = active_followers(survey).into_iter().filter(|it| unverified.contains(&it.id));
+    let counted: Vec<_> = counted.map(|member| member.name.clone()).collect();
+    questions.extend((!counted.is_empty()).then(|| Roles::question(&counted)));
+    match questions.is_empty() {
+        true => String::new(),
+        false => format!(" (not checked: {})", questions.join("; ")),
     }
 }
 
@@ -210,6 +249,7 @@ pub(super) fn replace(
     } else {
         Plan::option(heading)
     });
+    finding = finding.then(unseen_zombies(survey, targets));
     if transfer.is_some() {
         finding = finding.step(format!("Make {} the leader.", staying[0].name), transfer);
     }
@@ -222,6 +262,24 @@ pub(super) fn replace(
         .plan()
         .expecting(lowest_revision(&staying));
     finding.then(plan.via(&Vec::from_iter(staying.iter().map(|member| member.id))))
+}
+
+/// Warns before the removal of a member that may be a zombie. Only etcd 3.6 and later list those.
+fn unseen_zombies(survey: &Survey, targets: &[&Member]) -> Plan {
+    let Some(reason) = &survey.zombie_gap else { return Plan::empty() };
+    let suspects = targets.iter().copied().filter(|it| it.state.is_err() && it.has_started);
+    let suspects: Vec<_> = suspects.collect();
+    let mut versions = survey.reachable().map(|(_, state)| Version::parse(&state.status.version));
+    if suspects.is_empty() || versions.all(|version| version.is_some_and(|it| it.minor < 6)) {
+        return Plan::empty();
+    }
+    Plan::note(format!(
+        "The removal can crash every member if {} is a zombie member, which is left over from \
+         before a restore. The doctor cannot rule that out ({reason}). Go on only if it has run \
+         since the last restore, or if `ekctl doctor` with the leader's URL in --metrics-urls \
+         omits this note.",
+        alternatives(&suspects)
+    ))
 }
 
 fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) -> Replace {

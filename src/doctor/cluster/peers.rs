@@ -12,12 +12,13 @@ use super::activity::transfer;
 use super::checks::{Check, note_unchecked};
 use super::finding::Finding;
 use super::membership::without;
-use super::survey::{Member, Survey, names};
+use super::survey::{Member, Survey, alternatives, names};
 use crate::client::Client;
-use crate::client::members::{display_name, reason};
+use crate::client::members::display_name;
 use crate::doctor::Severity;
 use crate::excerpt::Url;
-use crate::pb::etcdserverpb::{self as pb, MemberListRequest};
+use crate::ops::survey::Evidence;
+use crate::pb::etcdserverpb as pb;
 
 /// Lists that differ are requested again after this time, because a change may be in progress.
 const LIST_RETRY_DELAY: Duration = Duration::from_millis(500);
@@ -34,10 +35,11 @@ pub(super) struct PeerState {
 /// Fills in the `PeerState` of the reachable members.
 pub(super) async fn examine(client: &Client, members: &mut [Member]) {
     join_all(members.iter_mut().map(async |member| {
+        let probe = member.probe(client);
         let Ok(state) = &mut member.state else { return };
         if !member.is_learner && state.status.leader != 0 {
-            let read = client.at(&member.endpoint.address()).confirm_current().await;
-            state.peers.read = Some(read.map(drop).map_err(|error| reason(&error)));
+            state.peers.read =
+                Some(probe.read().await.required().map(drop).map_err(|gap| gap.reason));
         }
     }))
     .await;
@@ -50,11 +52,14 @@ pub(super) async fn examine(client: &Client, members: &mut [Member]) {
 
 async fn fetch_lists(client: &Client, members: &mut [Member]) {
     join_all(members.iter_mut().map(async |member| {
+        let probe = member.probe(client);
         let Ok(state) = &mut member.state else { return };
         if state.peers.read == Some(Ok(())) {
-            let request = MemberListRequest { linearizable: true };
-            let list = client.at(&member.endpoint.address()).member_list(request).await;
-            state.peers.members = list.ok().map(|list| list.members);
+            state.peers.members = match probe.member_list(true).await {
+                Evidence::Found(list) => Some(list.into_reply().members),
+                // `member_lists` names the members without a list.
+                Evidence::Missing(_) => None,
+            };
         }
     }))
     .await;
@@ -110,7 +115,13 @@ pub(super) fn member_lists(survey: &Survey) -> Finding {
     if listed.len() < 2 {
         return finding(Severity::Skipped, "there is no second list to compare with".to_owned());
     }
-    let message = format!("{} have the same members and peer URLs", names(&listed));
+    let mut message = format!("{} have the same members and peer URLs", names(&listed));
+    if survey.zombie_gap.is_some() {
+        message += &format!(
+            "; cannot tell whether {} is a zombie member",
+            alternatives(&survey.unreachable())
+        );
+    }
     note_unchecked(finding(Severity::Ok, message), &without(&survey.members, &listed))
 }
 

@@ -7,7 +7,7 @@ use crate::client::{Cause, Client};
 use crate::ops::survey::{CATCH_UP_TIME, Lag, Replication, find_missing_entries};
 
 /// Asks the leader how many committed entries each follower lacks. The result is empty if the
-/// leader's `/debug/vars` is unavailable.
+/// leader's `/debug/vars` is unavailable. A voter must then prove with a read that it is current.
 ///
 /// The future does not borrow `members`, so the other checks can run while a follower catches up.
 pub(super) fn ask_leader(
@@ -20,7 +20,7 @@ pub(super) fn ask_leader(
         leaders.max_by_key(|member| member.state.as_ref().map_or(0, |it| it.status.raft_term));
     let question = leader.map(|leader| {
         let followers = running_followers(leader, members);
-        (client.at(&leader.endpoint.address()), followers)
+        (leader.probe(client), followers)
     });
     async move {
         let Some((leader, followers)) = question else { return BTreeMap::new() };

@@ -3,11 +3,12 @@
 use super::checks::{Check, METRICS_HINT, describe};
 use super::finding::Finding;
 use super::revision::lowest_revision;
-use super::survey::{Member, State, Survey, names};
+use super::survey::{Member, State, Survey, alternatives, names};
 use crate::analysis::LeaseSpace;
 use crate::doctor::Severity;
 use crate::doctor::repair::{FreeSpace, Plan, Remedy, Repair};
 use crate::ops::space::{QUOTA_WARNING_PERCENT, fits, is_fragmented};
+use crate::ops::survey::{Metrics, Transfer};
 
 const QUOTA_ERROR_PERCENT: i64 = 95;
 
@@ -93,21 +94,41 @@ pub(super) fn fragmentation(survey: &Survey) -> Finding {
 /// Names the leases if they take a notable share of the database.
 pub(super) fn leases(survey: &Survey) -> Option<Finding> {
     let used = survey.reachable().map(|(_, state)| state.status.db_size_in_use).max()?;
-    let leases = survey.leases.filter(|leases| leases.is_notable_in(used.unsigned_abs()))?;
-    Some(
-        Finding::new(Check::Leases, Severity::Warning, leases.to_string()).hint(LeaseSpace::ADVICE),
-    )
+    let finding = |severity, message| Finding::new(Check::Leases, severity, message);
+    match survey.leases.as_ref()? {
+        Ok(leases) if leases.is_notable_in(used.unsigned_abs()) => {
+            Some(finding(Severity::Warning, leases.to_string()).hint(LeaseSpace::ADVICE))
+        }
+        Ok(_) => None,
+        Err(reason) => {
+            Some(finding(Severity::Skipped, format!("cannot list the leases: {reason}")))
+        }
+    }
 }
 
 impl Survey {
     /// Returns the names of the members that are sending a snapshot to a client.
     pub(crate) fn snapshot_senders(&self) -> Vec<String> {
-        let sending = self.samples().filter(|(_, sample)| {
-            let count = |name| sample.values(name, &[("grpc_method", "Snapshot")])[1];
-            count("grpc_server_started_total") > count("grpc_server_handled_total")
-        });
-        sending.map(|(member, _)| member.name.clone()).collect()
+        let sending = self.members.iter().filter(|it| transfer(it) == Ok(Some(Transfer::Backup)));
+        sending.map(|member| member.name.clone()).collect()
     }
+}
+
+fn transfer(member: &Member) -> Result<Option<Transfer>, &'static str> {
+    member.metrics.as_ref().map_or(Err("its metrics are missing"), Metrics::transfer)
+}
+
+/// Warns of a backup that the metrics cannot rule out. The plan itself names one that they show.
+fn unseen_backups(voters: &[&Member]) -> Plan {
+    let unread: Vec<_> = voters.iter().copied().filter(|it| transfer(it).is_err()).collect();
+    if unread.is_empty() {
+        return Plan::empty();
+    }
+    Plan::note(format!(
+        "A backup of {} may be running, which the doctor sees only with --metrics-urls. A \
+         defragmentation would wait for it, and block all reads until then.",
+        alternatives(&unread)
+    ))
 }
 
 /// `--move-leader` fails unless this machine can reach a second current voter.
@@ -120,7 +141,9 @@ fn free_space(survey: &Survey, remedy: Remedy, has_alarm: bool, voters: &[&Membe
         senders: survey.snapshot_senders(),
     };
     let ids: Vec<_> = voters.iter().map(|member| member.id).collect();
-    Repair::FreeSpace(Box::new(space)).plan().expecting(lowest_revision(voters)).via(&ids)
+    let plan =
+        Repair::FreeSpace(Box::new(space)).plan().expecting(lowest_revision(voters)).via(&ids);
+    if remedy == Remedy::Disarm { plan } else { unseen_backups(voters).then(plan) }
 }
 
 pub(super) fn nospace_alarm(survey: &Survey) -> Option<Finding> {

@@ -25,8 +25,8 @@ use crate::doctor::repair::{FreeBytes, Site};
 use crate::doctor::upgrade::Flags;
 use crate::excerpt::Url;
 use crate::ops::space::{lease_space, quota_of, quota_percent};
-use crate::ops::survey::{self, FSYNC, Metrics, Roles, Sample, Testimony};
-use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
+use crate::ops::survey::{self, FSYNC, MemberSurvey, Metrics, Probe, Roles, Sample, Testimony};
+use crate::pb::etcdserverpb::{self as pb, StatusResponse};
 use crate::release::EtcdVersion;
 use crate::release::faults::authorization_fix;
 use crate::schema::{Version, quorum};
@@ -60,10 +60,14 @@ pub(crate) struct Survey {
     pub(super) unlisted_endpoints: Vec<Url>,
     pub(super) client_urls: ClientUrls,
     pub(super) comparison: Comparison,
-    /// `None` if there is no leader, or if it does not list its leases.
-    pub(super) leases: Option<LeaseSpace>,
-    /// The IDs of the listed members that the leader's raft status lacks. Empty if that is unknown.
+    /// `None` if no voter has a leader.
+    pub(super) leases: Option<Result<LeaseSpace, String>>,
+    /// The IDs of the listed members that the leader's raft status lacks.
     pub(super) zombies: Vec<u64>,
+    /// Why any unreachable member may be a zombie.
+    pub(super) zombie_gap: Option<String>,
+    /// Why it is unknown whether the authorization bypasses of a member's release matter.
+    pub(super) authentication_gap: Option<String>,
     /// How many committed entries each follower lacks, by ID, from the leader's `/debug/vars`.
     pub(super) missing_entries: BTreeMap<u64, u64>,
     /// The release that the cluster is to be upgraded to.
@@ -247,14 +251,19 @@ pub(super) fn names(members: &[&Member]) -> String {
     members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>().join(", ")
 }
 
+/// Returns a list such as "m2 or m3".
+pub(super) fn alternatives(members: &[&Member]) -> String {
+    members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>().join(" or ")
+}
+
 impl Member {
-    pub(super) async fn status(&self, client: &Client) -> Result<StatusResponse, String> {
-        survey::fetch_status(&client.at(&self.endpoint.address()), self.id).await
+    /// Returns the probe of its client port.
+    pub(super) fn probe(&self, client: &Client) -> Probe {
+        Probe::new(client, self.id, &self.name, &self.endpoint.address())
     }
 
-    /// Rejects a reply that a load balancer got from another member.
-    pub(super) fn check_sender(&self, header: &ResponseHeader) -> Result<(), String> {
-        survey::check_sender(header, self.id)
+    pub(super) async fn status(&self, client: &Client) -> Result<StatusResponse, String> {
+        self.probe(client).status().await.required().map_err(|gap| gap.reason)
     }
 
     /// Returns whether something shows that the member does not run. Silence does not.
@@ -323,11 +332,14 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     for url in topology.members.iter_mut().flat_map(|member| &mut member.client_ur_ls) {
         *url = Url::new(&url).address();
     }
-    let locations = join_all(topology.members.iter().map(|it| topology.locate(client, it))).await;
-    let is_outside = is_outside(&locations);
+    let probes = &MemberSurvey::new(topology, options.metrics_urls);
+    let topology = &probes.topology;
+    let locations = join_all(topology.members.iter().map(|it| probes.locate(client, it))).await;
+    let is_outside = is_outside(locations.iter().copied());
     let located = topology.members.iter().zip(locations);
     let mut members =
-        join_all(located.map(|(it, at)| describe(client, &topology, it, at, is_outside))).await;
+        join_all(located.map(|(it, at)| describe(client, topology, it, at.clone(), is_outside)))
+            .await;
     let mut failed_endpoints = Vec::new();
     let mut unlisted_endpoints = Vec::new();
     for (seed, status) in &topology.seeds {
@@ -354,7 +366,8 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
         }
     }
     refresh_statuses(client, &mut members).await;
-    failed_endpoints.extend(metrics::start(client, &mut members, options.metrics_urls).await);
+    metrics::start(client, probes, &mut members).await;
+    failed_endpoints.extend(probes.listeners(client).await.errors.iter().cloned());
     let from_leader = readiness::ask_leader(client, &members);
     let from_members = async {
         ports::examine(client, &mut members).await;
@@ -362,25 +375,34 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
         peers::examine(client, &mut members).await;
     };
     let (missing_entries, ()) = join(from_leader, from_members).await;
-    let leases = match members.iter().find(|member| member.is_leader()) {
-        Some(leader) => lease_space(&client.at(&leader.endpoint.address())).await,
+    let authentication_gap = find_auth_bypasses(client, &mut members).await.err();
+    let leases = match best_voter(&members) {
+        Some(voter) => {
+            let leases = lease_space(&client.at(&voter.endpoint.address())).await;
+            Some(leases.map_err(|error| reason(&error)))
+        }
         None => None,
     };
-    let zombies = find_zombies(client, &members).await;
+    let (zombies, zombie_gap) = match find_zombies(client, probes, &members).await {
+        Ok(zombies) => (zombies, None),
+        Err(reason) => (Vec::new(), Some(reason)),
+    };
     let downgrade = Downgrade::find(client, &members).await;
-    let client_urls = client_urls::examine(client, &topology, &members).await;
+    let client_urls = client_urls::examine(client, topology, &members).await;
     let comparison = compare(client, &members, options.compare_hashes).await;
-    metrics::finish(client, &mut members, options.sample).await;
+    metrics::finish(client, probes, &mut members, options.sample).await;
     Ok(Survey {
         leases,
         zombies,
+        zombie_gap,
+        authentication_gap,
         downgrade,
         missing_entries,
         cluster_id: topology.cluster_id,
         client_urls,
         comparison,
         members,
-        member_list_error: topology.list_error.map(|error| error.to_string()),
+        member_list_error: topology.list_error.as_ref().map(Error::to_string),
         failed_endpoints,
         foreign_endpoints: topology.foreign.iter().map(Url::new).collect(),
         upgrade: options.upgrade,
@@ -388,15 +410,45 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     })
 }
 
-async fn find_zombies(client: &Client, members: &[Member]) -> Vec<u64> {
-    let leader =
-        members.iter().find(|it| it.is_leader() && it.state.as_ref().is_ok_and(State::has_quorum));
+/// Returns a voter that has a leader. It prefers one that has served a read, and then the leader.
+fn best_voter(members: &[Member]) -> Option<&Member> {
+    let has_leader = |it: &&Member| it.state.as_ref().is_ok_and(|state| state.status.leader != 0);
+    let voters = members.iter().filter(|member| !member.is_learner).filter(has_leader);
+    voters.max_by_key(|it| (it.state.as_ref().is_ok_and(State::has_quorum), it.is_leader()))
+}
+
+async fn find_zombies(
+    client: &Client,
+    probes: &MemberSurvey,
+    members: &[Member],
+) -> Result<Vec<u64>, String> {
     // A zombie never answers.
-    let Some(leader) = leader.filter(|_| members.iter().any(|it| it.state.is_err())) else {
-        return Vec::new();
+    let silent: Vec<_> = members.iter().filter(|it| it.state.is_err()).map(|it| it.id).collect();
+    if silent.is_empty() {
+        return Ok(Vec::new());
+    }
+    let leader = best_voter(members).filter(|voter| voter.is_leader()).map(|leader| leader.id);
+    let leader = probes.members().iter().find(|member| Some(member.id) == leader);
+    let leader = probes.probe(client, leader.ok_or("the leader does not answer")?).await;
+    Ok(survey::find_zombies(&leader, &silent).await?)
+}
+
+/// Marks the members whose release has authorization bypasses, if authentication is on.
+async fn find_auth_bypasses(client: &Client, members: &mut [Member]) -> Result<(), String> {
+    let is_affected = |state: &State| {
+        Version::parse(&state.status.version).is_some_and(|it| authorization_fix(&it).is_some())
     };
-    let leader = client.at(&leader.endpoint.address());
-    survey::find_zombies(&leader, &leader).await.unwrap_or_default()
+    let states = || members.iter().flat_map(|member| &member.state);
+    let affected = members.iter().find(|member| member.state.as_ref().is_ok_and(is_affected));
+    let Some(affected) = affected else { return Ok(()) };
+    let endpoint = client.at(&best_voter(members).unwrap_or(affected).endpoint.address());
+    let endpoint = endpoint.with_deadline(ports::deadline(client));
+    let is_on = states().any(|state| state.needs_login)
+        || endpoint.has_authentication().await.map_err(|error| reason(&error))?;
+    for state in members.iter_mut().flat_map(|member| &mut member.state) {
+        state.has_auth_bypass = is_on && is_affected(state);
+    }
+    Ok(())
 }
 
 async fn describe(
@@ -444,6 +496,7 @@ async fn examine(client: &Client, members: &mut [Member], upgrade: Option<EtcdVe
     let committed = states.map(|state| state.status.raft_index).max().unwrap_or(0);
 
     join_all(members.iter_mut().map(async |member| {
+        let probe = member.probe(client);
         let Ok(state) = &mut member.state else { return };
         state.lag = survey::lag(&state.status, committed);
         let page = member.metrics.as_ref().map_or("", |metrics| &metrics.text);
@@ -456,11 +509,8 @@ async fn examine(client: &Client, members: &mut [Member], upgrade: Option<EtcdVe
         state.free = FreeBytes::measure(None);
         let endpoint = client.at(&member.endpoint.address()).with_deadline(ports::deadline(client));
         state.needs_login = endpoint.denies_anonymous_reads().await;
-        state.has_auth_bypass = state.needs_login
-            && Version::parse(&state.status.version)
-                .is_some_and(|it| authorization_fix(&it).is_some());
         if let Some(target) = upgrade {
-            state.flags = Some(fetch_flags(&client.at(&member.endpoint.address()), target).await);
+            state.flags = Some(fetch_flags(&probe, target).await);
         }
     }))
     .await;

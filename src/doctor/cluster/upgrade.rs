@@ -3,16 +3,16 @@
 use super::checks::{Check, group};
 use super::finding::Finding;
 use super::survey::{Survey, names};
-use crate::client::Client;
 use crate::deployment::CommandLine;
 use crate::doctor::Severity;
 use crate::doctor::upgrade::{Flags, find_flags, obstacle};
-use crate::ops::survey::fetch_arguments;
+use crate::ops::survey::{Probe, fetch_arguments};
 use crate::release::EtcdVersion;
 
-/// Reads the command line of the member chosen with [`Client::at`].
-pub(super) async fn fetch_flags(member: &Client, target: EtcdVersion) -> Result<Flags, String> {
-    Ok(find_flags(&CommandLine::parse(&fetch_arguments(member).await?), target))
+/// Reads the command line of a member.
+pub(super) async fn fetch_flags(member: &Probe, target: EtcdVersion) -> Result<Flags, String> {
+    let arguments = fetch_arguments(member).await.map_err(|gap| gap.reason)?;
+    Ok(find_flags(&CommandLine::parse(&arguments), target))
 }
 
 pub(super) fn check(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {

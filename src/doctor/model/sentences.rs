@@ -131,6 +131,8 @@ const REMARKS: &[&str] = &[
     "The next commands stop * and the API server",
     "Run them as root",
     "The removal finishes the upgrade from ",
+    "A backup of * may be running",
+    "A defragmentation would wait for it",
     // Placeholders and flags.
     "Replace *_URL* with ",
     "Replace PEER with ",

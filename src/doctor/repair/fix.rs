@@ -100,7 +100,7 @@ impl Fix {
 
     /// Returns whether the command needs `--metrics-urls` if the client ports serve only gRPC.
     pub(crate) fn reads_metrics(&self) -> bool {
-        matches!(self, Self::Remove { .. } | Self::CanStop { .. })
+        matches!(self, Self::Remove { .. } | Self::CanStop { .. } | Self::Reclaim { .. })
     }
 
     pub(super) fn changes_membership(&self) -> bool {

@@ -3,18 +3,22 @@
 use futures_util::future::join_all;
 
 use super::report::{DefragError, Event, Report};
+use super::rolling::PROBE_TIMEOUT;
 use crate::client::Client;
 use crate::client::members::{Topology, display_name};
+use crate::excerpt::Url;
 use crate::ops::space::{fits, quota_of};
+use crate::ops::survey::{Gap, METRICS_HINT, MemberSurvey, Probe, Source};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::{AlarmRequest, AlarmType, StatusResponse};
 
-/// Returns a member's quota in bytes, or `None` if the member does not report it.
-pub(super) async fn quota(member: &Client, status: &StatusResponse) -> Option<i64> {
-    match quota_of(status, "") {
-        Some(quota) => Some(quota),
-        None => quota_of(status, &member.metrics().await.ok()?),
+/// Returns a member's quota in bytes.
+pub(super) async fn quota(member: &Probe, status: &StatusResponse) -> Result<i64, Gap> {
+    if let Some(quota) = quota_of(status, "") {
+        return Ok(quota);
     }
+    let quota = quota_of(status, &member.metrics().await.required()?.text);
+    quota.ok_or_else(|| member.gap(Source::Metrics, "the page has no quota"))
 }
 
 /// Clears every NOSPACE alarm, and no other alarm.
@@ -23,6 +27,7 @@ pub(super) async fn quota(member: &Client, status: &StatusResponse) -> Option<i6
 /// therefore raises the alarm again for the whole cluster.
 pub(super) async fn disarm(
     client: &Client,
+    metrics_urls: &[Url],
     dry_run: bool,
     report: Report<'_>,
 ) -> Result<(), DefragError> {
@@ -32,7 +37,7 @@ pub(super) async fn disarm(
     if dry_run || alarms.is_empty() {
         return Ok(report(Event::Disarmed { alarms: alarms.len() })?);
     }
-    let doubts = check_room(client).await?;
+    let doubts = check_room(client, metrics_urls).await?;
     for alarm in &alarms {
         let action = AlarmAction::Deactivate.into();
         client
@@ -47,12 +52,18 @@ pub(super) async fn disarm(
 }
 
 /// Fails if a member is full. Returns the members that are not known to have room, with the reason.
-async fn check_room(client: &Client) -> Result<Vec<(String, String)>, DefragError> {
-    let topology = Topology::discover(client).await?;
+async fn check_room(
+    client: &Client,
+    metrics_urls: &[Url],
+) -> Result<Vec<(String, String)>, DefragError> {
+    let survey = MemberSurvey::new(Topology::discover(client).await?, metrics_urls);
+    let (topology, hurried) = (&survey.topology, &client.within(PROBE_TIMEOUT));
     let sizes = topology.members.iter().map(async |member| {
-        let location = topology.locate(client, member).await;
-        let status = location.status?;
-        Ok::<_, String>((status.db_size, quota(&client.at(&location.endpoint), &status).await))
+        let status = survey.locate(client, member).await.status.clone()?;
+        Ok::<_, String>((
+            status.db_size,
+            quota(&survey.probe(hurried, member).await, &status).await,
+        ))
     });
     let mut doubts = Vec::new();
     if let Some(error) = &topology.list_error {
@@ -61,15 +72,15 @@ async fn check_room(client: &Client) -> Result<Vec<(String, String)>, DefragErro
     for (listed, sizes) in topology.members.iter().zip(join_all(sizes).await) {
         let member = display_name(listed);
         let reason = match sizes {
-            Ok((size, Some(quota))) if size >= quota => {
+            Ok((size, Ok(quota))) if size >= quota => {
                 let is_learner = listed.is_learner;
                 return Err(DefragError::StillFull { member, is_learner, size, quota });
             }
-            Ok((size, Some(quota))) if fits(size, quota) => continue,
-            Ok((size, Some(quota))) => {
+            Ok((size, Ok(quota))) if fits(size, quota) => continue,
+            Ok((size, Ok(quota))) => {
                 format!("it still uses {}% of its quota", size * 100 / quota)
             }
-            Ok((_, None)) => "it does not report its quota".to_owned(),
+            Ok((_, Err(_))) => format!("it does not report its quota; {METRICS_HINT}"),
             Err(reason) => format!("it is unreachable: {reason}"),
         };
         doubts.push((member, reason));

@@ -1,19 +1,17 @@
 //! Moves the leadership away from a member before it is defragmented.
 
-use std::time::Duration;
-
 use futures_util::future::join_all;
 
 use super::report::{DefragError, Event, Report};
+use super::rolling::PROBE_TIMEOUT;
 use crate::client::Client;
 use crate::client::members::{Topology, display_name, header, reason};
+use crate::ops::survey::{Evidence, MemberSurvey};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{MoveLeaderRequest, StatusResponse};
 
 /// An election can give the leadership back, so the member is asked again after each transfer.
 const MAX_TRANSFERS: usize = 3;
-/// The timeout for finding the other voters. The command's own timeout is often minutes.
-const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) fn is_leader(status: &StatusResponse) -> bool {
     status.leader != 0 && status.leader == header(status).member_id
@@ -66,24 +64,21 @@ pub(super) async fn successor(
     done: &[u64],
 ) -> Result<Option<(u64, String)>, DefragError> {
     let failed = |reason| DefragError::MoveLeader { endpoint: endpoint.to_owned(), reason };
-    let client = &client.within(LOOKUP_TIMEOUT);
-    let topology = Topology::discover(client).await?;
+    let client = &client.within(PROBE_TIMEOUT);
+    let survey = MemberSurvey::new(Topology::discover(client).await?, &[]);
+    let topology = &survey.topology;
     if let Some(error) = &topology.list_error {
         return Err(failed(format!("cannot list the members: {error}")));
     }
     let others = topology.members.iter().filter(|member| !member.is_learner && member.id != leader);
     let mut voters: Vec<_> = others.collect();
     voters.sort_by_key(|member| !done.contains(&member.id));
-    let checks = voters.iter().map(async |member| {
-        let location = topology.locate(client, member).await;
-        location.status?;
-        client.at(&location.endpoint).confirm_current().await.map_err(|error| reason(&error))
-    });
+    let checks = voters.iter().map(async |member| survey.probe(client, member).await.read().await);
     let mut problems = Vec::new();
     for (member, check) in voters.iter().zip(join_all(checks).await) {
         match check {
-            Ok(_) => return Ok(Some((member.id, display_name(member)))),
-            Err(reason) => problems.push(format!("{}: {reason}", display_name(member))),
+            Evidence::Found(_) => return Ok(Some((member.id, display_name(member)))),
+            Evidence::Missing(gap) => problems.push(format!("{}: {}", gap.member, gap.reason)),
         }
     }
     if problems.is_empty() {

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! for each member, the leader last:
+//!     wait         until it sends no backup and no snapshot
 //!     compact      wait until this member has deleted the old revisions
 //!     move leader  a leader that is being defragmented stalls the lease renewals of all members
 //!     defragment
@@ -14,6 +15,7 @@ mod disarm;
 mod leadership;
 mod report;
 mod rolling;
+mod transfers;
 
 pub(crate) use condition::Condition;
 pub(crate) use report::{DefragError, Event};

@@ -4,6 +4,7 @@ use std::io;
 use std::time::Duration;
 
 use crate::client::Error;
+use crate::ops::survey::{Transfer, Unchecked};
 
 /// Receives each step when it is done. A dry run reports the steps that it would take.
 pub(super) type Report<'r> = &'r mut dyn FnMut(Event<'_>) -> io::Result<()>;
@@ -25,10 +26,13 @@ pub(crate) enum Event<'e> {
         size: i64,
         in_use: i64,
     },
-    /// The run waits, because the member is sending a backup.
-    AwaitsBackup {
+    /// The run waits, because the member is sending its database.
+    AwaitsTransfer {
         endpoint: &'e str,
+        transfer: Transfer,
     },
+    /// The run goes on without these checks.
+    NotChecked(&'e Unchecked),
     Compacted {
         revision: i64,
     },
@@ -77,8 +81,8 @@ pub(crate) enum DefragError {
     Corrupt,
     #[error("{endpoint} does not report its quota")]
     UnknownQuota { endpoint: String },
-    #[error("{endpoint} is still sending a backup")]
-    SendsBackup { endpoint: String },
+    #[error("{endpoint} is still sending {transfer}")]
+    StillSending { endpoint: String, transfer: Transfer },
     #[error("cannot compact {endpoint}: {source}")]
     Compact { endpoint: String, source: Error },
     #[error("cannot move the leadership away from {endpoint}: {reason}")]

@@ -8,21 +8,22 @@ use super::condition::Condition;
 use super::disarm::{disarm, quota};
 use super::leadership::{is_leader, step_down, successor};
 use super::report::{DefragError, Event, Report};
+use super::transfers::TransferGuard;
 use crate::client::choice::{Candidate, revision_read};
 use crate::client::members::header;
 use crate::client::{Client, Error};
-use crate::ops::survey::Metrics;
+use crate::excerpt::Url;
+use crate::ops::survey::{Evidence, Listeners, Probe};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{CompactionRequest, StatusResponse};
 
-/// A defragmented member has caught up when it lags by at most this many raft entries.
-const MAX_LAG: u64 = 100;
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
-const BACKUP_POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// The timeout of each check. The command's own timeout is often minutes.
+pub(super) const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct DefragOptions {
+pub(crate) struct DefragOptions<'a> {
     /// There is one endpoint for each member of the cluster.
     pub(crate) whole_cluster: bool,
     pub(crate) condition: Option<Condition>,
@@ -32,9 +33,11 @@ pub(crate) struct DefragOptions {
     pub(crate) dry_run: bool,
     /// The timeout of a compaction or a defragmentation. Other requests use the client's timeout.
     pub(crate) work_timeout: Duration,
+    /// The URLs of separate `/metrics` listeners, in any order.
+    pub(crate) metrics_urls: &'a [Url],
 }
 
-impl DefragOptions {
+impl DefragOptions<'_> {
     /// Returns whether the endpoints must be members of one cluster that has a leader.
     fn needs_cluster(&self) -> bool {
         self.whole_cluster || self.compact || self.move_leader || self.disarm
@@ -44,29 +47,45 @@ impl DefragOptions {
 /// Defragments the members at the client's endpoints. Changes nothing if one is unreachable.
 pub(crate) async fn defragment(
     client: &Client,
-    options: DefragOptions,
+    options: DefragOptions<'_>,
     report: Report<'_>,
 ) -> Result<(), DefragError> {
-    let endpoints = plan(client, &options, report).await?;
-    let mut run = Run { client, options, report, revision: None, done: Vec::new() };
-    for endpoint in &endpoints {
-        let is_defragmented = run.process(endpoint).await?;
+    let planned = plan(client, &options, report).await?;
+    let members = probe_all(&client.within(PROBE_TIMEOUT), &planned, options.metrics_urls).await;
+    let transfers = TransferGuard::default();
+    let mut run = Run { client, options, report, transfers, revision: None, done: Vec::new() };
+    for (at, member) in members.iter().enumerate() {
+        let is_defragmented = run.process(member, &members[at + 1..]).await?;
         if is_defragmented && options.needs_cluster() {
-            wait_for_catch_up(client, endpoint, &endpoints).await?;
+            wait_for_catch_up(member).await?;
         }
     }
     if options.disarm {
-        disarm(client, options.dry_run, run.report).await?;
+        disarm(client, options.metrics_urls, options.dry_run, run.report).await?;
     }
     Ok(())
 }
 
-/// Checks the members, and returns their endpoints in processing order.
+/// Returns a probe for each member. Its name is the member's endpoint.
+async fn probe_all(
+    client: &Client,
+    members: &[(StatusResponse, String)],
+    metrics_urls: &[Url],
+) -> Vec<Probe> {
+    let ids: Vec<_> = members.iter().map(|(status, _)| header(status).member_id).collect();
+    let listeners = Listeners::read(client, metrics_urls, &ids).await;
+    let probe = |(id, (_, endpoint)): (&u64, &(_, String))| {
+        listeners.attach(client, Probe::new(client, *id, endpoint, endpoint))
+    };
+    ids.iter().zip(members).map(probe).collect()
+}
+
+/// Checks the members, and returns their statuses and endpoints in processing order.
 async fn plan(
     client: &Client,
-    options: &DefragOptions,
+    options: &DefragOptions<'_>,
     report: Report<'_>,
-) -> Result<Vec<String>, DefragError> {
+) -> Result<Vec<(StatusResponse, String)>, DefragError> {
     if options.needs_cluster() {
         let vetted = client.vet_endpoints().await?;
         if let Some(doubt) = vetted.iter().find(|it| !it.is_in_cluster()).and_then(Candidate::doubt)
@@ -110,7 +129,7 @@ async fn plan(
     {
         successor(client, endpoint, status.leader, &[]).await?;
     }
-    Ok(members.into_iter().map(|(_, endpoint)| endpoint).collect())
+    Ok(members)
 }
 
 fn check_leader(members: &[(StatusResponse, String)]) -> Result<(), DefragError> {
@@ -125,8 +144,9 @@ fn check_leader(members: &[(StatusResponse, String)]) -> Result<(), DefragError>
 
 struct Run<'r> {
     client: &'r Client,
-    options: DefragOptions,
+    options: DefragOptions<'r>,
     report: Report<'r>,
+    transfers: TransferGuard,
     /// The revision to compact to. The first member that needs it chooses it.
     revision: Option<i64>,
     /// The IDs of the members that are defragmented.
@@ -135,21 +155,22 @@ struct Run<'r> {
 
 impl Run<'_> {
     /// Takes the steps for one member. Returns whether it was defragmented.
-    async fn process(&mut self, endpoint: &str) -> Result<bool, DefragError> {
+    async fn process(&mut self, probe: &Probe, later: &[Probe]) -> Result<bool, DefragError> {
+        let endpoint = probe.name.as_str();
         let member = self.client.at(endpoint);
         let status = member.status().await?;
         if status.is_learner {
             (self.report)(Event::Learner { endpoint })?;
             return Ok(false);
         }
-        if !self.is_selected(endpoint, &status).await? {
+        if !self.is_selected(probe, &status).await? {
             let StatusResponse { db_size: size, db_size_in_use: in_use, .. } = status;
             (self.report)(Event::Skipped { endpoint, size, in_use })?;
             return Ok(false);
         }
         let DefragOptions { compact, move_leader, dry_run, work_timeout, .. } = self.options;
         if !dry_run {
-            self.wait_for_backup(endpoint).await?;
+            self.transfers.wait(probe, later, work_timeout, self.report).await?;
         }
         if compact {
             self.compact(endpoint).await?;
@@ -175,33 +196,17 @@ impl Run<'_> {
         Ok(true)
     }
 
-    /// A defragmentation would wait for the backup too, but would block the member meanwhile.
-    async fn wait_for_backup(&mut self, endpoint: &str) -> Result<(), DefragError> {
-        let (started, mut is_reported) = (Instant::now(), false);
-        while Metrics::fetch(self.client, endpoint).await.is_ok_and(|it| it.sends_backup()) {
-            if started.elapsed() >= self.options.work_timeout {
-                return Err(DefragError::SendsBackup { endpoint: endpoint.to_owned() });
-            }
-            if !is_reported {
-                (self.report)(Event::AwaitsBackup { endpoint })?;
-                is_reported = true;
-            }
-            sleep(BACKUP_POLL_INTERVAL).await;
-        }
-        Ok(())
-    }
-
     async fn is_selected(
         &self,
-        endpoint: &str,
+        probe: &Probe,
         status: &StatusResponse,
     ) -> Result<bool, DefragError> {
         let Some(condition) = self.options.condition else { return Ok(true) };
+        let unknown = || DefragError::UnknownQuota { endpoint: probe.name.clone() };
         let quota = match condition.needs_quota() {
-            true => quota(&self.client.at(endpoint), status).await,
+            true => Some(quota(probe, status).await.map_err(|_| unknown())?),
             false => None,
         };
-        let unknown = || DefragError::UnknownQuota { endpoint: endpoint.to_owned() };
         condition.holds(status, quota).ok_or_else(unknown)
     }
 
@@ -232,27 +237,14 @@ impl Run<'_> {
     }
 }
 
-async fn wait_for_catch_up(
-    client: &Client,
-    endpoint: &str,
-    all: &[String],
-) -> Result<(), DefragError> {
+/// A linearizable read proves that the member has applied the writes that it missed.
+async fn wait_for_catch_up(member: &Probe) -> Result<(), DefragError> {
     let started = Instant::now();
     while started.elapsed() < CATCH_UP_TIMEOUT {
-        let mut furthest = 0;
-        for other in all.iter().filter(|other| *other != endpoint) {
-            if let Ok(status) = client.at(other).status().await {
-                furthest = status.raft_applied_index.max(furthest);
-            }
+        match member.read().await {
+            Evidence::Found(_) => return Ok(()),
+            Evidence::Missing(_) => sleep(POLL_INTERVAL).await,
         }
-        // Query this member last, so that new writes do not count as lag.
-        if let Ok(status) = client.at(endpoint).status().await
-            && status.leader != 0
-            && furthest.saturating_sub(status.raft_applied_index) <= MAX_LAG
-        {
-            return Ok(());
-        }
-        sleep(POLL_INTERVAL).await;
     }
-    Err(DefragError::Lagging { endpoint: endpoint.to_owned(), after: CATCH_UP_TIMEOUT })
+    Err(DefragError::Lagging { endpoint: member.name.clone(), after: CATCH_UP_TIMEOUT })
 }

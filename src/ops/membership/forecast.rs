@@ -1,9 +1,9 @@
 //! Computes the voters, the quorum and the risks after a membership change.
 
-use super::observe::{Observation, Presence};
+use super::observation::{Observation, Presence};
 use super::upgrade::Upgrade;
 use crate::client::members::display_name;
-use crate::ops::survey::{Lag, Readiness};
+use crate::ops::survey::{Lag, Readiness, Unchecked};
 use crate::pb::etcdserverpb::Member;
 use crate::release::patches::UPDATE_KEEPS_LEARNER;
 use crate::schema::quorum;
@@ -24,6 +24,8 @@ pub(crate) enum Proposal<'a> {
 pub(crate) enum Risk {
     NoLeader,
     LosesQuorum,
+    /// The change removes the leader, and these broken links keep the others from electing one.
+    BrokenLinks(String),
     StillConnected {
         name: String,
         can_stop: bool,
@@ -57,6 +59,8 @@ pub(crate) struct Forecast {
     pub(crate) upgrade: Option<Upgrade>,
     /// Why there may be other risks.
     pub(crate) doubt: Option<String>,
+    /// Further open questions. Unlike `doubt`, they do not make `--if-safe` refuse.
+    pub(crate) unchecked: Unchecked,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -76,6 +80,7 @@ impl Forecast {
             mislisted: mislisted.map(display_name).collect(),
             upgrade: None,
             doubt: None,
+            unchecked: Unchecked::default(),
         };
         if !cluster.has_leader {
             forecast.risks.push(Risk::NoLeader);
@@ -90,12 +95,20 @@ impl Forecast {
         if forecast.voters.len() != cluster.voters().count() || !forecast.lagging().is_empty() {
             forecast.check_quorum(cluster);
         }
+        if let Proposal::Remove(id) = proposal {
+            forecast.check_links(cluster, id);
+        }
         if let Proposal::Remove(id) | Proposal::Update(id, _) = proposal {
             let target = cluster.members.iter().find(|(member, _)| member.id == id);
             forecast.check_target(cluster, target.ok_or(UnknownMember(id))?, proposal);
         }
         if let Proposal::Remove(id) = proposal {
-            forecast.upgrade = Upgrade::after_removal(cluster, id);
+            match Upgrade::after_removal(cluster, id) {
+                Ok(upgrade) => forecast.upgrade = upgrade,
+                Err(gaps) => {
+                    forecast.unchecked.add("whether the removal finishes an upgrade", gaps)
+                }
+            }
         }
         Ok(forecast)
     }
@@ -129,6 +142,31 @@ impl Forecast {
             self.risks.push(Risk::LosesQuorum);
         } else if self.count(Readiness::Ready) < self.quorum() {
             self.doubt = Some(cluster.doubt_about_voters().to_owned());
+        } else {
+            let ready = self.voters.iter().filter(|voter| voter.readiness == Readiness::Ready);
+            let ids: Vec<_> = ready.filter_map(|voter| Some(voter.member.as_ref()?.id)).collect();
+            cluster.note_unknown_roles(&ids, &mut self.unchecked);
+        }
+    }
+
+    fn check_links(&mut self, cluster: &Observation, removed: u64) {
+        let quorum = self.quorum();
+        self.risks.extend(cluster.broken_links_for(removed, quorum).map(Risk::BrokenLinks));
+        cluster.note_unknown_links(removed, quorum, &mut self.unchecked);
+    }
+
+    fn check_learner_update(&mut self, cluster: &Observation, learner: &Member) {
+        let name = display_name(learner);
+        if cluster.versions.values().any(|it| UPDATE_KEEPS_LEARNER.nearest_after(it).is_some()) {
+            return self.risks.push(Risk::BreaksLearner(name));
+        }
+        // A member without a name has never started.
+        let started = cluster.members.iter().map(|(it, _)| it).filter(|it| !it.name.is_empty());
+        let unknown = started.filter(|member| !cluster.versions.contains_key(&member.id));
+        let gaps: Vec<_> = unknown.map(|member| cluster.release_gap(member.id)).collect();
+        if !gaps.is_empty() {
+            self.unchecked
+                .add(format!("whether every member's release keeps {name} a learner"), gaps);
         }
     }
 
@@ -141,9 +179,8 @@ impl Forecast {
         let mut keeps_urls = false;
         if let Proposal::Update(_, urls) = proposal {
             keeps_urls = target.peer_ur_ls.iter().all(|url| urls.contains(url));
-            let is_affected = |version| UPDATE_KEEPS_LEARNER.nearest_after(version).is_some();
-            if target.is_learner && cluster.versions.values().any(is_affected) {
-                self.risks.push(Risk::BreaksLearner(display_name(target)));
+            if target.is_learner {
+                self.check_learner_update(cluster, target);
             }
         }
         let has_peer = cluster.members.iter().any(|(member, presence)| {
@@ -158,6 +195,12 @@ impl Forecast {
             }),
             Presence::Disconnected | Presence::Unknown => {
                 self.doubt = cluster.obstacle.clone().or(self.doubt.take());
+                if let Some(doubt) = self.doubt.as_mut().filter(|_| cluster.may_have_zombies) {
+                    *doubt += &format!(
+                        "; if {} is a zombie member, the change can crash every member of etcd 3.6",
+                        display_name(target)
+                    );
+                }
             }
         }
     }

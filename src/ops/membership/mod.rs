@@ -4,11 +4,13 @@
 //! [`Proposal`] to that, and does no I/O.
 
 mod forecast;
+mod observation;
 mod observe;
 mod upgrade;
 
 pub(crate) use forecast::{Forecast, Proposal, Risk};
-pub(crate) use observe::{Observation, Presence, THOROUGH_SILENCE, observe};
+pub(crate) use observation::{Observation, Presence};
+pub(crate) use observe::{THOROUGH_SILENCE, observe};
 pub(crate) use upgrade::{Upgrade, is_downgrading, storage_version};
 
 #[cfg(test)]

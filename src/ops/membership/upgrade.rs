@@ -2,8 +2,9 @@
 //!
 //! The cluster version is the lowest version of all members, including those that are down.
 
-use super::observe::Observation;
+use super::observation::Observation;
 use crate::client::Client;
+use crate::ops::survey::Gap;
 use crate::pb::etcdserverpb::StatusResponse;
 use crate::release::Version;
 
@@ -15,13 +16,28 @@ pub(crate) struct Upgrade {
 }
 
 impl Upgrade {
-    /// Also returns `None` if the version of a remaining member is unknown.
-    pub(super) fn after_removal(cluster: &Observation, id: u64) -> Option<Self> {
-        let from = cluster.cluster_version.as_ref()?.minor;
+    /// Fails if the answer depends on a version that is unknown.
+    pub(super) fn after_removal(cluster: &Observation, id: u64) -> Result<Option<Self>, Vec<Gap>> {
         let minor = |id| cluster.versions.get(&id).map(|version| version.minor);
-        let staying = cluster.members.iter().filter(|(member, _)| member.id != id);
-        let to = staying.map(|(member, _)| minor(member.id)).min()??;
-        Self::between(from, to).filter(|_| minor(id).is_none_or(|own| own < to))
+        let staying = cluster.members.iter().map(|(member, _)| member.id).filter(|it| *it != id);
+        let unknown = staying.clone().filter(|id| minor(*id).is_none());
+        let mut gaps: Vec<_> = unknown.map(|id| cluster.release_gap(id)).collect();
+        let Some(to) = staying.filter_map(minor).min() else {
+            return if gaps.is_empty() { Ok(None) } else { Err(gaps) };
+        };
+        if cluster.is_downgrading || minor(id).is_some_and(|own| own >= to) {
+            return Ok(None);
+        }
+        let Some(from) = cluster.cluster_version.as_ref().map(|it| it.minor).or(minor(id)) else {
+            // The leader's metrics would have the cluster version.
+            let leader = cluster.roles.leader.and_then(|(_, id)| cluster.metrics_gaps.get(&id));
+            gaps.push(leader.cloned().unwrap_or_else(|| cluster.release_gap(id)));
+            return Err(gaps);
+        };
+        match Self::between(from, to) {
+            Some(_) if !gaps.is_empty() => Err(gaps),
+            upgrade => Ok(upgrade),
+        }
     }
 
     /// A new cluster has the version 3.0 until all of its members have answered.
@@ -40,14 +56,11 @@ pub(crate) fn storage_version(statuses: &[&StatusResponse]) -> Option<Version> {
     statuses.iter().find_map(|status| Version::parse(&status.storage_version))
 }
 
-/// Returns the cluster version, unless a downgrade keeps it from rising.
+/// Returns the cluster version, which all current members share.
 pub(super) async fn fetch_cluster_version(
     member: &Client,
     statuses: &[&StatusResponse],
 ) -> Option<Version> {
-    if is_downgrading(statuses) {
-        return None;
-    }
     let page = member.http_page("/version").await.unwrap_or_default();
     let page: serde_json::Value = serde_json::from_str(&page).unwrap_or_default();
     match page["etcdcluster"].as_str() {

@@ -4,17 +4,21 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::Deserialize;
-use serde::de::DeserializeOwned;
 use tokio::time::{Instant, sleep};
 
-use crate::client::Client;
-use crate::client::members::reason;
-use crate::pb::etcdserverpb::MemberListRequest;
+use super::{Evidence, Gap, Probe, Reply, Source};
 
 /// How long a voter may take to store a committed entry. A client's usual timeout is 5 seconds.
 pub(crate) const CATCH_UP_TIME: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-const NOT_LEADER: &str = "/debug/vars does not come from the current leader";
+
+#[derive(Deserialize)]
+struct Vars {
+    #[serde(rename = "raft.status")]
+    raft: RaftStatus,
+    /// `ekd` omits the field.
+    cmdline: Option<Vec<String>>,
+}
 
 #[derive(Deserialize)]
 struct RaftStatus {
@@ -33,14 +37,19 @@ struct Progress {
     stored: u64,
 }
 
+impl Reply for Vars {
+    fn sender(&self) -> Option<u64> {
+        u64::from_str_radix(&self.raft.id, 16).ok()
+    }
+}
+
 impl RaftStatus {
-    async fn fetch(member: &Client) -> Result<Self, String> {
-        #[derive(Deserialize)]
-        struct Vars {
-            #[serde(rename = "raft.status")]
-            raft: RaftStatus,
+    async fn fetch(leader: &Probe) -> Result<Self, Gap> {
+        let raft = leader.debug_vars::<Vars>("raft status").await.required()?.raft;
+        match raft.id == raft.lead {
+            true => Ok(raft),
+            false => Err(leader.gap(Source::DebugVars, "it is no longer the leader")),
         }
-        Ok(fetch::<Vars>(member, "raft status").await?.raft)
     }
 
     fn stored_by(&self, id: u64) -> Option<u64> {
@@ -48,37 +57,41 @@ impl RaftStatus {
     }
 }
 
-async fn fetch<T: DeserializeOwned>(member: &Client, subject: &str) -> Result<T, String> {
-    let page = member.http_page("/debug/vars").await.map_err(|error| reason(&error))?;
-    // The parser's message could quote the page.
-    serde_json::from_str(&page).map_err(|_| format!("/debug/vars has no {subject}"))
+/// Returns a member's arguments. They can hold secrets.
+pub(crate) async fn fetch_arguments(member: &Probe) -> Result<Vec<String>, Gap> {
+    let vars = member.debug_vars::<Vars>("command line").await.required()?;
+    let missing = || member.gap(Source::DebugVars, "/debug/vars has no command line");
+    Ok(vars.cmdline.ok_or_else(missing)?.into_iter().skip(1).collect())
 }
 
-/// Returns the arguments of the member chosen with [`Client::at`]. They can hold secrets.
-pub(crate) async fn fetch_arguments(member: &Client) -> Result<Vec<String>, String> {
-    #[derive(Deserialize)]
-    struct Vars {
-        cmdline: Vec<String>,
-    }
-    Ok(fetch::<Vars>(member, "command line").await?.cmdline.into_iter().skip(1).collect())
-}
-
-/// Returns the IDs of the members that `voter` lists, but the raft status of `leader` lacks.
+/// Returns those of the listed members `ids` that the leader's raft status lacks.
 ///
-/// A restore by etcd 3.4 leaves such zombies in the database. `voter` must be current, because an
-/// old list can have a member that was removed. Both handles come from [`Client::at`].
-pub(crate) async fn find_zombies(leader: &Client, voter: &Client) -> Result<Vec<u64>, String> {
-    let mut zombies = listed_ids(voter).await?;
-    let raft = RaftStatus::fetch(leader).await?;
-    let Some(progress) = raft.progress else { return Ok(Vec::new()) };
-    if raft.id != raft.lead || !zombies.iter().any(|id| format!("{id:x}") == raft.id) {
-        return Err(NOT_LEADER.to_owned());
+/// A restore by etcd 3.4 leaves such zombies in the database.
+pub(crate) async fn find_zombies(leader: &Probe, ids: &[u64]) -> Result<Vec<u64>, Gap> {
+    let gap = match compare_with_raft(leader, ids).await {
+        Ok(zombies) => return Ok(zombies),
+        Err(gap) => gap,
+    };
+    // A metrics listener has no raft status. But raft addresses only the members that it knows, so
+    // the metrics can rule out a zombie.
+    match leader.metrics().await {
+        Evidence::Found(page)
+            if ids.iter().all(|id| *id == leader.id || page.has_addressed(*id)) =>
+        {
+            Ok(Vec::new())
+        }
+        Evidence::Found(_) | Evidence::Missing(_) => Err(gap),
     }
+}
+
+async fn compare_with_raft(leader: &Probe, ids: &[u64]) -> Result<Vec<u64>, Gap> {
+    let Some(progress) = RaftStatus::fetch(leader).await?.progress else { return Ok(Vec::new()) };
+    let mut zombies = ids.to_vec();
     zombies.retain(|id| !progress.contains_key(&format!("{id:x}")));
     if !zombies.is_empty() {
-        // Someone may have removed a member between the two requests.
-        let listed = listed_ids(voter).await?;
-        zombies.retain(|id| listed.contains(id));
+        // The list may be older than a removal.
+        let listed = leader.member_list(false).await.required()?.members;
+        zombies.retain(|id| listed.iter().any(|member| member.id == *id));
     }
     Ok(zombies)
 }
@@ -86,17 +99,17 @@ pub(crate) async fn find_zombies(leader: &Client, voter: &Client) -> Result<Vec<
 /// Gives the members `ids` up to `wait` to store every entry that is committed now. Returns how many
 /// of those entries each one still lacks.
 pub(crate) async fn find_missing_entries(
-    leader: &Client,
+    leader: &Probe,
     ids: &[u64],
     wait: Duration,
-) -> Result<BTreeMap<u64, u64>, String> {
+) -> Result<BTreeMap<u64, u64>, Gap> {
     if ids.is_empty() {
         return Ok(BTreeMap::new());
     }
     let mut raft = RaftStatus::fetch(leader).await?;
     let (committed, deadline) = (raft.commit, Instant::now() + wait);
     let mut is_last = false;
-    while raft.id == raft.lead {
+    loop {
         let count = |id: &u64| Some((*id, committed.saturating_sub(raft.stored_by(*id)?)));
         let missing: BTreeMap<_, _> = ids.iter().filter_map(count).collect();
         if is_last || missing.values().all(|entries| *entries == 0) {
@@ -107,10 +120,4 @@ pub(crate) async fn find_missing_entries(
         is_last = Instant::now() >= deadline;
         raft = RaftStatus::fetch(leader).await?;
     }
-    Err(NOT_LEADER.to_owned())
-}
-
-async fn listed_ids(voter: &Client) -> Result<Vec<u64>, String> {
-    let list = voter.member_list(MemberListRequest { linearizable: false }).await;
-    Ok(list.map_err(|error| reason(&error))?.members.iter().map(|member| member.id).collect())
 }

@@ -4,25 +4,23 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use futures_util::future::join_all;
 use tokio::time::{Instant, sleep_until};
 
-use super::status::WRONG_SENDER;
+use super::Reply;
 use crate::client::Client;
 use crate::client::members::reason;
 use crate::client::prometheus::{self, Filter, Histogram, Page};
-use crate::excerpt::Url;
+use crate::release::Version;
 use crate::text::count;
 
 pub(crate) const FSYNC: &str = "etcd_disk_wal_fsync_duration_seconds";
-pub(crate) const METRICS_HINT: &str =
-    "if etcd has --listen-metrics-urls, pass those URLs with --metrics-urls";
+const ACTIVE_PEERS: &str = "etcd_network_active_peers";
+const SNAPSHOTS_IN_FLIGHT: &str = "etcd_network_snapshot_send_inflights_total";
 const START_TIME: &str = "process_start_time_seconds";
 
 /// One member's metrics.
 #[derive(Debug)]
 pub(crate) struct Metrics {
-    pub(crate) url: String,
     read_at: Instant,
     pub(crate) text: String,
     page: Page,
@@ -37,48 +35,38 @@ pub(crate) struct Sample<'m> {
     pub(crate) seconds: f64,
 }
 
+/// A copy of its database that a member is sending. A defragmentation must wait for it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Transfer {
+    Backup,
+    RaftSnapshot,
+}
+
+/// Continues a sentence such as "m1 is sending".
+impl std::fmt::Display for Transfer {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        out.write_str(match self {
+            Self::Backup => "a backup",
+            Self::RaftSnapshot => "a snapshot to another member",
+        })
+    }
+}
+
+impl Reply for Metrics {
+    fn sender(&self) -> Option<u64> {
+        prometheus::member_id(&self.text)
+    }
+}
+
 impl Metrics {
-    pub(crate) fn new(url: &str, text: String, read_at: Instant) -> Self {
-        Self { url: url.to_owned(), read_at, page: Page::parse(&text), text, earlier: None }
+    pub(crate) fn new(text: String, read_at: Instant) -> Self {
+        Self { read_at, page: Page::parse(&text), text, earlier: None }
     }
 
-    pub(crate) async fn fetch(client: &Client, url: &str) -> Result<Self, String> {
-        let page = client.at(url).metrics().await.map_err(|error| reason(&error))?;
-        Ok(Self::new(url, page, Instant::now()))
-    }
-
-    /// Like [`Self::fetch`], but rejects a page that does not come from the member `id`.
-    pub(crate) async fn fetch_from(client: &Client, url: &str, id: u64) -> Result<Self, String> {
-        let metrics = Self::fetch(client, url).await?;
-        match metrics.member_id() {
-            Some(sender) if sender != id => Err(WRONG_SENDER.to_owned()),
-            None if !metrics.text.lines().any(|line| line.starts_with("etcd_")) => {
-                Err("/metrics has no metrics of etcd".to_owned())
-            }
-            _ => Ok(metrics),
-        }
-    }
-
-    /// Reads separate metrics listeners, which can be in any order. Returns the readings of the
-    /// members `ids`, and an error for each other URL.
-    pub(crate) async fn fetch_all(
-        client: &Client,
-        urls: &[Url],
-        ids: &[u64],
-    ) -> (BTreeMap<u64, Self>, Vec<String>) {
-        let readings = join_all(urls.iter().map(async |url| {
-            let metrics = Self::fetch(client, &url.address()).await?;
-            let id = metrics.member_id().filter(|id| ids.contains(id));
-            Ok::<_, String>((id.ok_or("its metrics belong to no member of this cluster")?, metrics))
-        }));
-        let (mut found, mut errors) = (BTreeMap::new(), Vec::new());
-        for (url, reading) in urls.iter().zip(readings.await) {
-            match reading {
-                Ok((id, metrics)) => _ = found.insert(id, metrics),
-                Err(reason) => errors.push(format!("{url}: {reason}")),
-            }
-        }
-        (found, errors)
+    /// Reads the page at the endpoint chosen with [`Client::at`], whichever member serves it.
+    pub(super) async fn fetch(port: &Client) -> Result<Self, String> {
+        let page = port.metrics().await.map_err(|error| reason(&error))?;
+        Ok(Self::new(page, Instant::now()))
     }
 
     /// Returns whether this member has ever tried to send a raft message to `peer`.
@@ -99,18 +87,35 @@ impl Metrics {
         has_link(&self.page, peer)
     }
 
-    /// Returns whether this member is sending a snapshot to a client.
-    pub(crate) fn sends_backup(&self) -> bool {
-        let count = |name| self.page.sum(name, &[("grpc_method", "Snapshot")]);
-        count("grpc_server_started_total") > count("grpc_server_handled_total")
+    /// Returns whether the link to each peer is active. A link that never came up is absent.
+    pub(super) fn peer_links(&self) -> BTreeMap<u64, bool> {
+        let links = self.page.by_label(ACTIVE_PEERS, "Remote").into_iter();
+        links.filter_map(|(id, it)| Some((u64::from_str_radix(id, 16).ok()?, it > 0.0))).collect()
     }
 
-    /// Takes the second reading, at least `interval` after the first.
-    pub(crate) async fn read_again(&mut self, client: &Client, interval: Duration) {
-        sleep_until(self.read_at + interval).await;
-        if let Ok(next) = Self::fetch(client, &self.url).await {
-            self.advance(next);
+    /// Returns the transfer that is under way, or why the page cannot show one.
+    pub(crate) fn transfer(&self) -> Result<Option<Transfer>, &'static str> {
+        const STARTED: &str = "grpc_server_started_total";
+        let count = |name| self.page.sum(name, &[("grpc_method", "Snapshot")]);
+        if count(STARTED) > count("grpc_server_handled_total") {
+            Ok(Some(Transfer::Backup))
+        } else if self.page.sum(SNAPSHOTS_IN_FLIGHT, &[]) > 0.0 {
+            Ok(Some(Transfer::RaftSnapshot))
+        } else if self.value(STARTED).is_some() {
+            Ok(None)
+        } else {
+            Err("the page does not count gRPC calls")
         }
+    }
+
+    pub(crate) fn cluster_version(&self) -> Option<Version> {
+        let versions = self.page.by_label("etcd_cluster_version", "cluster_version");
+        Version::parse_release(versions.into_iter().find(|(_, value)| *value > 0.0)?.0)
+    }
+
+    /// Returns when this reading is `age` old.
+    pub(crate) async fn wait_for_age(&self, age: Duration) {
+        sleep_until(self.read_at + age).await;
     }
 
     /// Adds the second reading, if it comes from the same process.
@@ -126,13 +131,9 @@ impl Metrics {
         // The start time is derived from the boot time, which moves when the clock is adjusted.
         let start = |metrics: &Self| metrics.value(START_TIME).unwrap_or(0.0);
         let is_same =
-            (start(self) - start(earlier)).abs() <= 1.0 && self.member_id() == earlier.member_id();
+            (start(self) - start(earlier)).abs() <= 1.0 && self.sender() == earlier.sender();
         let seconds = (self.read_at - earlier.read_at).as_secs_f64();
         is_same.then_some(Sample { pages: [&earlier.page, &self.page], seconds })
-    }
-
-    pub(crate) fn member_id(&self) -> Option<u64> {
-        prometheus::member_id(&self.text)
     }
 
     pub(crate) fn value(&self, name: &str) -> Option<f64> {
@@ -198,11 +199,11 @@ impl Sample<'_> {
 }
 
 fn has_link(page: &Page, peer: u64) -> bool {
-    page.sum("etcd_network_active_peers", &[("Remote", &format!("{peer:x}"))]) > 0.0
+    page.sum(ACTIVE_PEERS, &[("Remote", &format!("{peer:x}"))]) > 0.0
 }
 
 fn sends_snapshot_to(page: &Page, peer: u64) -> bool {
-    page.sum("etcd_network_snapshot_send_inflights_total", &[("To", &format!("{peer:x}"))]) > 0.0
+    page.sum(SNAPSHOTS_IN_FLIGHT, &[("To", &format!("{peer:x}"))]) > 0.0
 }
 
 /// How long a member has run, in seconds.

@@ -1,17 +1,32 @@
-//! Collects facts about the members of a live cluster, for `status`, `member` and the doctor.
+//! Collects evidence from the members of a live cluster, for `status`, the doctor and every guard.
 //!
-//! Apart from a password login, no request here needs a quorum or appends to the raft log.
+//! A [`MemberSurvey`] finds the members, and gives a [`Probe`] for each. A probe returns
+//! [`Evidence`]: the reply of the member that was asked, or the [`Gap`] that explains its absence.
+//! A check that lacks evidence refuses, or adds its question to an [`Unchecked`].
+//!
+//! No request here appends to the raft log, apart from a password login. Only that login and the
+//! linearizable requests need a quorum.
 
 mod debug_vars;
+mod evidence;
+mod links;
+mod members;
 mod metrics;
 mod overview;
+mod probe;
 mod readiness;
 mod roles;
 mod status;
+mod unchecked;
 
 pub(crate) use debug_vars::{CATCH_UP_TIME, fetch_arguments, find_missing_entries, find_zombies};
-pub(crate) use metrics::{FSYNC, METRICS_HINT, Metrics, Sample};
+pub(crate) use evidence::{Evidence, Gap, Reply, Source};
+pub(crate) use links::{Election, Links, describe_broken_links};
+pub(crate) use members::{Listeners, MemberSurvey};
+pub(crate) use metrics::{FSYNC, Metrics, Sample, Transfer};
 pub(crate) use overview::{Activity, MemberView, Overview};
+pub(crate) use probe::Probe;
 pub(crate) use readiness::{Lag, Readiness, Replication};
 pub(crate) use roles::{Roles, Testimony};
-pub(crate) use status::{alarmed, check_sender, fetch_status, is_cut_off, lag};
+pub(crate) use status::{alarmed, is_cut_off, lag};
+pub(crate) use unchecked::{METRICS_HINT, Unchecked};

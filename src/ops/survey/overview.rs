@@ -5,7 +5,10 @@ use std::time::Duration;
 use futures_util::future::{join_all, join3};
 use tokio::time::Instant;
 
-use super::{FSYNC, Metrics, Roles, Testimony, alarmed, fetch_status, is_cut_off, lag};
+use super::{
+    Evidence, FSYNC, Gap, MemberSurvey, Metrics, Probe, Roles, Testimony, Unchecked, alarmed,
+    is_cut_off, lag,
+};
 use crate::calendar::Timestamp;
 use crate::client::members::{Location, Topology, display_name, header, is_outside, reason};
 use crate::client::{Client, Error};
@@ -47,8 +50,10 @@ pub(crate) struct Answer {
     pub(crate) status: StatusResponse,
     /// The duration of one status request on an open connection.
     pub(crate) response_time: Duration,
-    /// `None` if the metrics are missing, and no column needs them.
-    pub(crate) metrics: Option<Result<Metrics, String>>,
+    /// `None` if nothing needs the metrics.
+    metrics: Option<Evidence<Metrics>>,
+    /// A column needs the metrics.
+    shows_metrics: bool,
 }
 
 /// What a member did between two overviews.
@@ -69,28 +74,30 @@ impl Overview {
         with_metrics: bool,
         metrics_urls: &[Url],
     ) -> Result<Self, Error> {
-        let topology = Topology::discover_quickly(client).await?;
+        let survey = MemberSurvey::new(Topology::discover_quickly(client).await?, metrics_urls);
+        let topology = &survey.topology;
         let limited = client.limit().map_or_else(|| client.clone(), |at| client.with_deadline(at));
         let locations = join_all(topology.members.iter().map(async |member| {
-            let mut location = topology.locate(&limited, member).await;
+            let mut location = survey.locate(&limited, member).await.clone();
             if location.cause.is_some() && is_cut_off(client, &location).await {
                 location.status = Err("it runs, but it has no leader".to_owned());
             }
             location
         }));
-        let ids: Vec<_> = topology.members.iter().map(|member| member.id).collect();
-        let readings = Metrics::fetch_all(&limited, metrics_urls, &ids);
-        let (locations, strays, (mut readings, metrics_errors)) =
-            join3(locations, topology.strays(&limited), readings).await;
+        let (locations, strays, listeners) =
+            join3(locations, topology.strays(&limited), survey.listeners(&limited)).await;
         let is_outside = is_outside(&locations);
         // The first replies can be far apart in time, and the writes in between would look like lag.
         let located = topology.members.iter().zip(locations);
         let mut members = join_all(located.map(|(it, at)| MemberView::ask(client, it, at))).await;
         let may_mislist = members.iter().filter_map(MemberView::status).any(Roles::may_mislist);
         // This comes last, so that it does not affect the response times.
-        join_all(members.iter_mut().map(|member| {
-            let reading = readings.remove(&member.id);
-            member.add_metrics(client, reading, with_metrics, may_mislist)
+        join_all(members.iter_mut().zip(&topology.members).map(async |(member, listed)| {
+            let Ok(answer) = &mut member.answer else { return };
+            answer.shows_metrics = with_metrics || answer.status.db_size_quota == 0;
+            if answer.shows_metrics || may_mislist || listeners.has(member.id) {
+                answer.metrics = Some(survey.first_metrics(client, listed).await);
+            }
         }))
         .await;
         Ok(Self {
@@ -101,7 +108,7 @@ impl Overview {
                 metrics: member.metrics(),
             })),
             foreign_endpoints: strays.iter().map(Url::new).collect(),
-            metrics_errors,
+            metrics_errors: listeners.errors.clone(),
             time: Timestamp::now(),
             cluster_id: topology.cluster_id,
             members,
@@ -147,6 +154,18 @@ impl Overview {
         lag(member.status()?, self.member(self.leader()?)?.status()?.raft_index)
     }
 
+    /// Returns the voters that answer, and may really be learners.
+    pub(crate) fn unchecked(&self) -> Unchecked {
+        let unverified = self.roles.unverified.iter().filter_map(|id| self.member(*id));
+        let gaps: Vec<_> = unverified.filter_map(|it| it.metrics_gap().cloned()).collect();
+        let names: Vec<_> = gaps.iter().map(|gap| gap.member.clone()).collect();
+        let mut unchecked = Unchecked::default();
+        if !gaps.is_empty() {
+            unchecked.add(Roles::question(&names), gaps);
+        }
+        unchecked
+    }
+
     /// Returns whether all members answer and follow one leader, and nothing else is wrong.
     pub(crate) fn is_ok(&self) -> bool {
         let follows = |status: &StatusResponse| Some(status.leader) == self.leader();
@@ -161,39 +180,31 @@ impl Overview {
 impl MemberView {
     async fn ask(client: &Client, member: &Member, location: Location) -> Self {
         let started = Instant::now();
+        let name = display_name(member);
         let status = match location.status {
-            Ok(_) => fetch_status(&client.at(&location.endpoint), member.id).await,
+            Ok(_) => {
+                let status =
+                    Probe::new(client, member.id, &name, &location.endpoint).status().await;
+                status.required().map_err(|gap| gap.reason)
+            }
             Err(why) => Err(why),
         };
         Self {
             id: member.id,
-            name: display_name(member),
+            name,
             endpoint: location.endpoint,
             is_learner: member.is_learner,
             answer: status.map(|status| Answer {
                 status,
                 response_time: started.elapsed(),
                 metrics: None,
+                shows_metrics: false,
             }),
         }
     }
 
-    /// `reading` comes from a separate listener.
-    async fn add_metrics(
-        &mut self,
-        client: &Client,
-        reading: Option<Metrics>,
-        is_needed: bool,
-        may_mislist: bool,
-    ) {
-        let Ok(answer) = &mut self.answer else { return };
-        let is_needed = is_needed || answer.status.db_size_quota == 0;
-        let metrics = match reading {
-            Some(metrics) => Ok(metrics),
-            None if !is_needed && !may_mislist => return,
-            None => Metrics::fetch_from(client, &self.endpoint, self.id).await,
-        };
-        answer.metrics = Some(metrics).filter(|it| is_needed || it.is_ok());
+    pub(crate) fn probe(&self, client: &Client) -> Probe {
+        Probe::new(client, self.id, &self.name, &self.endpoint)
     }
 
     pub(crate) fn status(&self) -> Option<&StatusResponse> {
@@ -201,11 +212,23 @@ impl MemberView {
     }
 
     pub(crate) fn metrics(&self) -> Option<&Metrics> {
-        self.answer.as_ref().ok()?.metrics.as_ref()?.as_ref().ok()
+        match self.answer.as_ref().ok()?.metrics.as_ref()? {
+            Evidence::Found(metrics) => Some(metrics),
+            Evidence::Missing(_) => None,
+        }
     }
 
+    fn metrics_gap(&self) -> Option<&Gap> {
+        match self.answer.as_ref().ok()?.metrics.as_ref()? {
+            Evidence::Found(_) => None,
+            Evidence::Missing(gap) => Some(gap),
+        }
+    }
+
+    /// Says why the metrics that a column needs are missing.
     pub(crate) fn metrics_error(&self) -> Option<&String> {
-        self.answer.as_ref().ok()?.metrics.as_ref()?.as_ref().err()
+        let is_shown = self.answer.as_ref().is_ok_and(|answer| answer.shows_metrics);
+        self.metrics_gap().filter(|_| is_shown).map(|gap| &gap.reason)
     }
 
     pub(crate) fn quota(&self) -> Option<i64> {

@@ -20,6 +20,8 @@ pub(crate) struct Roles {
     pub(crate) voters: Vec<u64>,
     /// The listed voters that report themselves as learners. They are not among `voters`.
     pub(crate) mislisted: Vec<u64>,
+    /// The `voters` that may be such learners. Only their metrics would show it, and those are missing.
+    pub(crate) unverified: Vec<u64>,
     /// If no voter answers, the cluster may have a leader although `leader` is `None`.
     pub(crate) has_answering_voter: bool,
 }
@@ -36,6 +38,8 @@ impl Roles {
     }
 
     pub(crate) fn decide<'a>(members: impl IntoIterator<Item = Testimony<'a>>) -> Self {
+        let members = Vec::from_iter(members);
+        let has_old_release = members.iter().filter_map(|it| it.status).any(Self::may_mislist);
         let mut roles = Self::default();
         // A learner holds no election, so it keeps naming a leader that has died.
         for member in members.into_iter().filter(|it| !it.is_listed_as_learner) {
@@ -44,11 +48,21 @@ impl Roles {
                 continue;
             }
             roles.voters.push(member.id);
+            if has_old_release && member.metrics.is_none() {
+                roles.unverified.push(member.id);
+            }
             roles.has_answering_voter |= member.status.is_some();
             let status = member.status.filter(|it| it.leader != 0);
             roles.leader = roles.leader.max(status.map(|it| (it.raft_term, it.leader)));
         }
+        let leader = roles.leader.map(|(_, id)| id);
+        roles.unverified.retain(|id| Some(*id) != leader);
         roles
+    }
+
+    /// Words the question about members in [`Roles::unverified`].
+    pub(crate) fn question(names: &[String]) -> String {
+        format!("whether `member update` has left {} a learner", names.join(" or "))
     }
 }
 

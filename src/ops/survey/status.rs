@@ -1,26 +1,13 @@
-//! Requests and interprets the members' status replies.
+//! Interprets the members' status replies.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::client::members::{Location, header, reason};
+use crate::client::members::Location;
 use crate::client::{Cause, Client};
-use crate::pb::etcdserverpb::{ResponseHeader, StatusResponse};
+use crate::pb::etcdserverpb::StatusResponse;
 
-pub(super) const WRONG_SENDER: &str = "its endpoint also leads to other members";
 const LEADER_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// Returns the status of the member `id`, at the endpoint chosen with [`Client::at`].
-pub(crate) async fn fetch_status(endpoint: &Client, id: u64) -> Result<StatusResponse, String> {
-    let status = endpoint.status().await.map_err(|error| reason(&error))?;
-    check_sender(&header(&status), id)?;
-    Ok(status)
-}
-
-/// Rejects a reply that a load balancer got from another member.
-pub(crate) fn check_sender(header: &ResponseHeader, id: u64) -> Result<(), String> {
-    if header.member_id == id { Ok(()) } else { Err(WRONG_SENDER.to_owned()) }
-}
 
 /// Returns whether a member without a status runs, but has no leader. Such a member does not accept
 /// a new login token.

@@ -8,14 +8,17 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 
 use crate::client::choice::ClusterPin;
+use crate::cmd::config::flag::Flag;
 use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, Target, runtime};
-use crate::cmd::output::{escape_controls, humanize, write_stderr_line};
+use crate::cmd::output::{escape_controls, humanize, single_line, write_stderr_line};
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
+use crate::excerpt::Url;
 use crate::go::flags::GoDuration;
 use crate::ops::defrag::{Condition, DefragError, DefragOptions, Event, defragment};
+use crate::ops::survey::{METRICS_HINT, Transfer};
 
 #[derive(Debug, Clone, clap::Args)]
 #[command(
@@ -56,6 +59,11 @@ pub struct DefragArgs {
     /// command exits with 1.
     #[arg(long, help_heading = NATIVE_ONLY)]
     pub(crate) disarm: bool,
+    /// Read metrics from these URLs, for members whose client port does not serve them
+    ///
+    /// The command waits while a member sends a backup, which only its metrics show.
+    #[arg(long, value_name = "strings", help_heading = NATIVE_ONLY)]
+    pub(crate) metrics_urls: Vec<String>,
     /// Print the steps, and change nothing
     #[arg(long, help_heading = NATIVE_ONLY)]
     pub(crate) dry_run: bool,
@@ -100,6 +108,7 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
     }
     if args.has_steps()
         || args.dry_run
+        || !args.metrics_urls.is_empty()
         || setup.mode == Mode::Native && (args.cluster || condition.is_some())
     {
         return run_rolling(&mut setup, args, condition, context);
@@ -181,7 +190,7 @@ fn run_rolling(
     let endpoints: Vec<_> = targets.into_iter().map(|target| target.endpoint).collect();
     let session = setup.anonymous(&endpoints, &runtime, "etcd-client")?;
     let client = session.client.within(session.timeout());
-    let needs_time = args.has_steps() && !setup.inherited.is_given("command-timeout");
+    let needs_time = args.has_steps() && !setup.inherited.has(Flag::CommandTimeout);
     let options = DefragOptions {
         whole_cluster: args.cluster,
         condition,
@@ -190,6 +199,7 @@ fn run_rolling(
         disarm: args.disarm,
         dry_run: args.dry_run,
         work_timeout: if needs_time { WORK_TIMEOUT } else { session.timeout() },
+        metrics_urls: &Url::list(&args.metrics_urls.join(",")),
     };
     let mut has_begun = false;
     let mut report = |event: Event<'_>| {
@@ -226,12 +236,16 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
         DefragError::Compact { source, .. } => {
             session.explain_request(source).map_text(|text| format!("cannot compact: {text}"))
         }
-        DefragError::SendsBackup { .. } => hinted(
+        DefragError::StillSending { transfer: Transfer::RaftSnapshot, .. } => {
+            hinted(&error, "try again when that member has caught up; `ekctl doctor` names it")
+        }
+        DefragError::StillSending { transfer: Transfer::Backup, .. } => hinted(
             &error,
             "try again after the backup; if it has stalled, stop the program that takes it",
         ),
         DefragError::UnknownQuota { .. } => {
             hinted(&error, "before 3.6, etcd reports it only at /metrics; use --if 'size>LIMIT'")
+                .hint(METRICS_HINT)
         }
         DefragError::NoLeader
         | DefragError::CutOff { .. }
@@ -272,8 +286,14 @@ fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std
             write_note(format_args!("{endpoint}: a learner cannot be defragmented; skipped"));
             return Ok(());
         }
-        Event::AwaitsBackup { endpoint } => {
-            write_note(format_args!("{endpoint} is sending a backup; waiting for it to end"));
+        Event::NotChecked(unchecked) => {
+            if let Some(text) = unchecked.describe() {
+                warn(format_args!("not checked: {}", single_line(&text)));
+            }
+            return Ok(());
+        }
+        Event::AwaitsTransfer { endpoint, transfer } => {
+            write_note(format_args!("{endpoint} is sending {transfer}; waiting for it to end"));
             return Ok(());
         }
         Event::OnlyVoter { endpoint } => {

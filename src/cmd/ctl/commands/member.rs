@@ -4,6 +4,7 @@ mod checks;
 
 use std::ffi::OsString;
 use std::io::Write;
+use std::ops::ControlFlow;
 use std::os::unix::ffi::OsStrExt;
 use std::time::Instant;
 
@@ -186,9 +187,8 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
     } else {
         Proposal::AddVoter(&peer_ur_ls)
     };
-    if args.checks.run(proposal, change.deadline(), &session, context)?.is_break() {
-        return Ok(());
-    }
+    let checked = args.checks.run(proposal, change.deadline(), &session, context)?;
+    let ControlFlow::Continue(skipped) = checked else { return Ok(()) };
     let request = MemberAddRequest { peer_ur_ls, is_learner: args.learner };
     let send = async |client: &Client| client.member_add(request.clone()).await;
     let response =
@@ -200,6 +200,7 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
             });
             Some(MemberAddResponse { header, member: Some(added?.clone()), members })
         })?;
+    skipped.report();
     context.show(&session.output, &response)?;
     if session.output.format == Format::Simple {
         let added = response.member.unwrap_or_default().id;
@@ -228,15 +229,15 @@ fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Error> {
     let session = setup.connect(&setup.globals.endpoints)?;
     reject_placeholder(&session)?;
     let id = member.resolve(&session, None)?;
-    if args.checks.run(Proposal::Remove(id), change.deadline(), &session, context)?.is_break() {
-        return Ok(());
-    }
+    let checked = args.checks.run(Proposal::Remove(id), change.deadline(), &session, context)?;
+    let ControlFlow::Continue(skipped) = checked else { return Ok(()) };
     let send = async |client: &Client| client.member_remove(MemberRemoveRequest { id }).await;
     let response =
         change.run(&session, context, send, |MemberListResponse { header, members }| {
             let is_gone = members.iter().all(|member| member.id != id);
             is_gone.then_some(MemberRemoveResponse { header, members })
         })?;
+    skipped.report();
     context.show(&session.output, &Changed { id, response })
 }
 
@@ -247,12 +248,12 @@ fn update(args: &UpdateArgs, context: &mut Context) -> Result<(), Error> {
     let session = setup.connect(&setup.globals.endpoints)?;
     check_urls(&peer_ur_ls)?;
     let id = member.resolve(&session, None)?;
-    if args.checks.run(Proposal::Update(id, &peer_ur_ls), None, &session, context)?.is_break() {
-        return Ok(());
-    }
+    let checked = args.checks.run(Proposal::Update(id, &peer_ur_ls), None, &session, context)?;
+    let ControlFlow::Continue(skipped) = checked else { return Ok(()) };
     let client = session.client_with_deadline(context.deadline());
     let request = MemberUpdateRequest { id, peer_ur_ls };
     let response = session.run_logged(Rpc::MEMBER_UPDATE, client.member_update(request))?;
+    skipped.report();
     context.show(&session.output, &Changed { id, response })
 }
 

@@ -6,20 +6,21 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use crate::backup::{RemoteFile, is_url};
-use crate::client::choice::{Candidate, Standing};
 use crate::client::snapshot::Compression;
 use crate::client::{self, Client, SaveError, Saved, Saving, Status};
 use crate::cmd::analysis::choose_compression;
 use crate::cmd::compat::go_error;
+use crate::cmd::config::flag::Flag;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::ctl::session::{Context, Session, runtime};
 use crate::cmd::input::{environment, identities};
-use crate::cmd::output::{humanize, write_note, write_stderr_line};
+use crate::cmd::output::{humanize, warn, write_note, write_stderr_line};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::GoDuration;
 use crate::input::encryption::Recipients;
+use crate::ops::snapshot_source::{Choice, Flaw, Sources};
 
 const EXAMPLES: &str = "  ekctl snapshot save backup.db
   ekctl snapshot save backup.db.zst --compress zstd
@@ -39,8 +40,8 @@ pub struct Snapshot {
 pub enum SnapshotCommand {
     /// Download a member's database and verify its hash
     ///
-    /// ekctl takes the snapshot from a voter that has every acknowledged write. If no endpoint is
-    /// one, it uses the member with the newest data and prints a warning.
+    /// ekctl takes the snapshot from a voter that has every acknowledged write and no CORRUPT
+    /// alarm. If no endpoint is one, it uses the best one and prints a warning.
     #[command(
         override_usage = "save <filename>",
         after_long_help = EXAMPLES,
@@ -77,8 +78,8 @@ pub struct MovedArgs {
 }
 
 fn moved(name: &str, context: &Context) -> Error {
-    let given = ["container", "pod"].into_iter().find(|flag| context.inherited.is_given(flag));
-    let exception = given.map(|flag| format!(", but without --{flag}")).unwrap_or_default();
+    let given = [Flag::Container, Flag::Pod].into_iter().find(|flag| context.inherited.has(*flag));
+    let exception = given.map(|flag| format!(", but without {flag}")).unwrap_or_default();
     Error::usage(format!("`snapshot {name}` works on files, not on a cluster"))
         .hint(format!("run `ekutl snapshot {name}` with the same arguments{exception}"))
 }
@@ -150,7 +151,7 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
     let session = setup.anonymous(endpoints, &runtime, "client").map_err(interrupted)?;
     session.log_in().map_err(interrupted)?;
     let path = Path::new(path);
-    let timed = setup.inherited.is_given("command-timeout");
+    let timed = setup.inherited.has(Flag::CommandTimeout);
     if to_stdout {
         let stream = async |client: &Client, _: &Log<'_>| {
             let (out, name) = (&mut context.out, Path::new("stdout"));
@@ -219,7 +220,7 @@ fn save_to_url(
 
 struct Download {
     saved: Saved,
-    /// Why the snapshot may be outdated. It has been printed.
+    /// Why the snapshot may be outdated or corrupt. It has been printed.
     warning: Option<String>,
 }
 
@@ -233,14 +234,22 @@ fn download(
     let client =
         if timed { session.client.within(session.timeout()) } else { session.client.clone() };
     let failed = |error| explain(&error, session).with_exit(Exit::Interrupted);
-    let sources = match session.mode {
-        Mode::Compat => client.endpoints().into_iter().map(|endpoint| (endpoint, None)).collect(),
-        Mode::Native => session
-            .block_on(choose_sources(&client))
-            .map_err(|error| failed(SaveError::Refused(error)))?,
+    let mut sources = match session.mode {
+        Mode::Compat => None,
+        Mode::Native => Some(
+            session
+                .block_on(Sources::find(&client))
+                .map_err(|error| failed(SaveError::Refused(error)))?,
+        ),
+    };
+    let mut given = client.endpoints().into_iter();
+    let mut next = || match &mut sources {
+        Some(sources) => session.block_on(sources.take_best()),
+        None => given.next().map(|endpoint| Choice { endpoint, flaw: None, avoided: Vec::new() }),
     };
     let mut refusal = None;
-    for (endpoint, doubt) in &sources {
+    while let Some(choice) = next() {
+        let endpoint = &choice.endpoint;
         let progress = Progress::start(session.mode, "downloading");
         let log = Log {
             is_enabled: session.behavior.logs_as_clientv3,
@@ -252,12 +261,7 @@ fn download(
         match session.block_on(fetch(&client.at(endpoint), &log)) {
             Ok(saved) => {
                 drop(log);
-                let warning =
-                    doubt.as_ref().map(|doubt| format!("the snapshot may be outdated: {doubt}"));
-                if let Some(warning) = &warning {
-                    write_stderr_line(Diagnostic::warning(warning).hint(OUTDATED_HINT));
-                }
-                return Ok(Download { saved, warning });
+                return Ok(Download { saved, warning: report_choice(&choice) });
             }
             Err(SaveError::Refused(error)) => {
                 log.refused(session, &error);
@@ -272,34 +276,29 @@ fn download(
     })
 }
 
-const OUTDATED_HINT: &str =
-    "if other members are running, list them all in --endpoints; `ekctl doctor` shows their state";
-
-/// Returns the endpoints to try in order, each with the reason why its data may be outdated.
-async fn choose_sources(client: &Client) -> Result<Vec<(String, Option<String>)>, client::Error> {
-    let mut candidates = client.choose_member().await?;
-    candidates.retain(Candidate::is_in_cluster);
-    let errors: Vec<_> = candidates
-        .iter()
-        .filter_map(|each| match &each.standing {
-            Standing::Unreachable(error) => Some(error),
-            _ => None,
-        })
-        .collect();
-    if errors.len() == candidates.len() {
-        return Err(match errors[..] {
-            [only] => only.clone(),
-            _ => client::Error::Unreachable(errors.iter().flat_map(|it| it.failures()).collect()),
-        });
-    }
-    // A member that never responded would block the command, and its cluster is unknown.
-    candidates.retain(|each| !matches!(each.standing, Standing::Silent | Standing::Unreachable(_)));
-    let source = |each: &Candidate| {
-        let endpoint = each.endpoint.clone();
-        let proxy = format!("{endpoint} is a gRPC proxy, so the data may come from any member");
-        (endpoint, each.doubt().or(each.view.is_proxy.then_some(proxy)))
+/// Says why the snapshot may be unsound, or which members were passed over. Returns the warning.
+fn report_choice(choice: &Choice) -> Option<String> {
+    const HINT: &str = "if other members are running, list them all in --endpoints; `ekctl doctor` shows their state";
+    let warning = match &choice.flaw {
+        Some(Flaw::NotChecked(question)) => Diagnostic::new(format!("not checked: {question}")),
+        Some(Flaw::MayBeOutdated(reason)) => {
+            Diagnostic::new(format!("the snapshot may be outdated: {reason}")).hint(HINT)
+        }
+        Some(Flaw::MayBeCorrupt(sign)) => {
+            Diagnostic::new(format!("the snapshot may be corrupt: {sign}")).hint(HINT)
+        }
+        None if choice.avoided.is_empty() => return None,
+        None => {
+            write_note(format_args!(
+                "{}, so the snapshot comes from {}; `ekctl doctor` compares the members' data",
+                choice.avoided.join("; "),
+                choice.endpoint
+            ));
+            return None;
+        }
     };
-    Ok(candidates.iter().map(source).collect())
+    warn(&warning);
+    Some(warning.text)
 }
 
 /// Formats the error. Under etcdctl's name, file errors have Go's form.

@@ -48,7 +48,7 @@ pub(in crate::cmd::ctl) fn run(args: &TopArgs, context: &mut Context) -> Result<
     let mut found = LiveTop::read(&source, &query)
         .map_err(|error| session.explain_read(error, &query.selector))?;
     found.status = session.block_on(async { session.client_with_timeout().status().await.ok() });
-    found.leases = session.block_on(lease_space(&session.client_with_timeout()));
+    found.leases = session.block_on(lease_space(&session.client_with_timeout())).ok();
     Ok(found.write(format, &mut context.out)?)
 }
 

@@ -27,7 +27,7 @@ fn each_fault_has_its_identifier() {
         ("quota-exceeded", |it| first(it).status.errors.push("alarm:NOSPACE".into()), "aaa"),
         ("near-quota", |it| first(it).quota = Some(500_000_000), "aaa"),
         ("fragmentation", |it| first(it).status.db_size_in_use = 150_000_000, "aaa"),
-        ("many-leases", |it| it.leases = Some(LeaseSpace::of(1_000_000)), "aaa"),
+        ("many-leases", |it| it.leases = Some(Ok(LeaseSpace::of(1_000_000))), "aaa"),
         ("lost-quorum", |it| first(it).status.leader = 0, "a--"),
         ("fragile-quorum", |_| {}, "aa"),
         ("split-cluster", |it| it.unlisted_endpoints.push(Url::new("m4:2379")), "aaa"),

@@ -77,10 +77,10 @@ pub(super) fn sampled(past: impl Fn(&mut Counters), present: Change) -> Metrics 
     };
     past(&mut counters);
     let start = Instant::now();
-    let mut metrics = Metrics::new("", counters.page(), start);
+    let mut metrics = Metrics::new(counters.page(), start);
     counters.received_bytes += 900;
     present(&mut counters);
-    metrics.advance(Metrics::new("", counters.page(), start + Duration::from_secs(2)));
+    metrics.advance(Metrics::new(counters.page(), start + Duration::from_secs(2)));
     metrics
 }
 

@@ -293,7 +293,7 @@ fn learner_that_names_a_dead_leader_hides_no_lost_quorum() {
 fn listed_voter_that_learns_is_named_and_not_counted() {
     let mut survey = cluster("aaa");
     let page = "etcd_server_is_learner 1\n".to_owned();
-    survey.members[2].metrics = Some(Metrics::new("", page, tokio::time::Instant::now()));
+    survey.members[2].metrics = Some(Metrics::new(page, tokio::time::Instant::now()));
     assert_eq!(
         problem_lines(&survey),
         "warning quorum: 2 of 2 voters are active; the cluster tolerates no failure\n\

@@ -76,7 +76,7 @@ fn zombie_is_named_and_never_removed() {
 fn defragmenting_member_is_named() {
     let mut survey = cluster("aa-");
     let page = "etcd_disk_defrag_inflight 1\n".to_owned();
-    survey.members[2].metrics = Some(Metrics::new("", page, Instant::now()));
+    survey.members[2].metrics = Some(Metrics::new(page, Instant::now()));
     survey.members[2].cause = Some(Cause::Pending(Duration::from_secs(5)));
     let found = diagnose(&survey).remove(0);
     assert!(found.message.starts_with("m3 defragments") && found.removes.is_empty(), "{found:?}");

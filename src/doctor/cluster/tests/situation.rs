@@ -18,7 +18,9 @@ pub(in crate::doctor) fn survey(situation: &Situation) -> Survey {
         Run::Silent | Run::Down | Run::Unstarted | Run::Removed => '-',
     };
     let letters: String = situation.members.iter().enumerate().map(letter).collect();
-    let mut survey = cluster_with(&letters, || Metrics::new("", String::new(), Instant::now()));
+    let link = |peer| format!("etcd_network_active_peers{{Remote=\"{peer}\"}} 1\n");
+    let page = String::from_iter((1..=letters.len()).map(link)) + "grpc_server_started_total 1\n";
+    let mut survey = cluster_with(&letters, || Metrics::new(page.clone(), Instant::now()));
     let first = |wanted| situation.members.iter().position(|run| *run == wanted);
     let leader = first(Run::Answers).or(first(Run::Silent)).filter(|_| situation.has_quorum());
     let leader = leader.map_or(0, |at| at as u64 + 1);

@@ -158,7 +158,10 @@ async fn full_member(cluster_id: u64, exchange: Exchange) {
         "LeaseLeases" => exchange.answer(&LeaseLeasesResponse::default()).await,
         "Authenticate" => exchange.reject(9, "etcdserver: authentication is not enabled").await,
         "status" | "vars" => exchange.plain(404, "").await,
-        "metrics" => exchange.plain(200, "etcd_server_quota_backend_bytes 1e+03\n").await,
+        "metrics" => {
+            let page = "etcd_server_id{server_id=\"1\"} 1\netcd_server_quota_backend_bytes 1e+03\n";
+            exchange.plain(200, page).await;
+        }
         other => panic!("unexpected request {other}"),
     }
 }

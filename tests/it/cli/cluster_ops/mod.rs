@@ -1,8 +1,10 @@
-//! Tests of `ekctl doctor`, `defrag`, `snapshot save` and read-only contexts.
+//! Tests of `ekctl doctor`, `defrag`, `snapshot save`, their guards and read-only contexts.
 
 mod defrag;
 mod doctor;
 mod doctor_ports;
+mod missing_evidence;
 mod read_only;
 mod run;
+mod scripted_cluster;
 mod snapshot;

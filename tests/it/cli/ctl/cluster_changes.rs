@@ -454,6 +454,11 @@ async fn defrag_covers_busy_voters_and_skips_a_learner() {
                     };
                     exchange.answer(&answer).await;
                 }
+                "/etcdserverpb.KV/Range" => {
+                    let header =
+                        Some(ResponseHeader { cluster_id: 1, member_id: id, ..Default::default() });
+                    exchange.answer(&RangeResponse { header, ..Default::default() }).await;
+                }
                 "/etcdserverpb.Maintenance/Defragment" => {
                     assert!(!is_learner);
                     exchange.answer(&DefragmentResponse::default()).await;

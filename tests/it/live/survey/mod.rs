@@ -5,7 +5,6 @@
 use crate::support::etcd;
 use crate::support::fixtures::path_with_space;
 use crate::support::layout::Layout;
-use crate::support::process::free_ports;
 use crate::support::sandbox::{self, EKD, Outcome};
 
 /// Runs a script and its arguments, with the etcd and the etcdctl of `version`.
@@ -61,6 +60,7 @@ fn manual_older_versions_give_the_same_results() {
         run(version, &[], "status.sh");
         run(version, &[], "member.sh");
         run(version, &SECURE, "secure.sh");
+        run(version, &[], "links.sh");
     }
 }
 
@@ -100,14 +100,27 @@ fn removal_of_the_last_old_member_only_warns() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn defragmentation_does_not_queue_behind_a_backup() {
-    run(etcd::newest_version(), &["--size=1", "--unsafe-no-fsync"], "backup.sh");
+    for layout in Layout::BOTH {
+        run_in(layout, etcd::newest_version(), &["--size=1", "--unsafe-no-fsync"], "backup.sh");
+    }
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn leader_cannot_stop_if_its_followers_have_no_link() {
+    run_in(Layout::Production, etcd::newest_version(), &[], "links.sh");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn certificate_of_root_hides_no_authorization_bypass() {
+    run_in(Layout::Production, "3.4", &["--size=1"], "bypass.sh");
 }
 
 #[test]
 #[ignore = "needs etcd 3.6 in ETCDKIT_LIVE"]
 fn manual_checks_read_a_separate_metrics_listener() {
-    let ports: Vec<_> = free_ports(12).iter().map(u16::to_string).collect();
-    run("3.6", &["--size=1"], &format!("only_grpc.sh {}", ports.join(" ")));
+    run_in(Layout::Production, "3.6", &[], "only_grpc.sh");
 }
 
 #[test]

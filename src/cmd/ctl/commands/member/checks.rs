@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
-use crate::client::members::display_name;
+use crate::client::members::{display_name, reason};
 use crate::cmd::ctl::catch_up;
 use crate::cmd::ctl::commands::del::GRACE;
 use crate::cmd::ctl::confirm::is_interactive;
@@ -45,6 +45,24 @@ pub(super) struct CheckArgs {
     metrics_urls: Vec<String>,
 }
 
+/// Why the checks did not run. A change that then fails has its own explanation.
+#[derive(Default)]
+#[must_use]
+pub(super) struct Skipped(Option<String>);
+
+impl Skipped {
+    /// Call this when the change has succeeded.
+    pub(super) fn report(self) {
+        if let Some(reason) = self.0 {
+            warn(format!(
+                "not checked: whether the change was safe ({}); --if-safe waits longer, and \
+                 refuses if it cannot tell",
+                single_line(&reason)
+            ));
+        }
+    }
+}
+
 impl CheckArgs {
     /// Returns `Break` after a dry run. The check waits for lagging voters `until` that time, and a
     /// requested check also waits for a leader.
@@ -54,7 +72,7 @@ impl CheckArgs {
         until: Option<Instant>,
         session: &Session,
         context: &mut Context,
-    ) -> Result<ControlFlow<()>, Error> {
+    ) -> Result<ControlFlow<(), Skipped>, Error> {
         if self.force && self.if_safe {
             return Err(Error::usage("--force and --if-safe cannot be used together"));
         }
@@ -69,18 +87,18 @@ impl CheckArgs {
         }
         // A read-only client rejects the change itself.
         if self.force || !session.behavior.warns || session.client.check_writable("").is_err() {
-            return Ok(ControlFlow::Continue(()));
+            return Ok(ControlFlow::Continue(Skipped::default()));
         }
-        let started = Instant::now();
+        let (started, mut skipped) = (Instant::now(), Skipped::default());
         if self.if_safe {
             let report = Report::request(proposal, metrics_urls, until, session)?;
             report.refusal().map_or(Ok(()), Err)?;
-            report.warning().into_iter().for_each(warn);
+            report.print_warnings();
         } else if !matches!(proposal, Proposal::AddLearner(_)) {
-            check_quickly(proposal, metrics_urls, until, session)?;
+            skipped = check_quickly(proposal, metrics_urls, until, session)?;
         }
         context.extend_deadline(started.elapsed());
-        Ok(ControlFlow::Continue(()))
+        Ok(ControlFlow::Continue(skipped))
     }
 }
 
@@ -90,7 +108,7 @@ fn check_quickly(
     metrics_urls: &[Url],
     until: Option<Instant>,
     session: &Session,
-) -> Result<(), Error> {
+) -> Result<Skipped, Error> {
     let check = async || {
         let deadline = Instant::now() + QUICK_TIMEOUT.min(session.timeout());
         let client = session.client_with_deadline(deadline).wait_for_ready(false);
@@ -99,30 +117,38 @@ fn check_quickly(
     let cluster = catch_up::repeat(until, check, |cluster| {
         cluster.as_ref().is_ok_and(|cluster| needs_catch_up(cluster, proposal))
     });
-    let Ok(cluster) = session.block_on(cluster) else { return Ok(()) };
-    let Ok(forecast) = Forecast::new(&cluster, proposal) else { return Ok(()) };
+    let cluster = match session.block_on(cluster) {
+        Ok(cluster) => cluster,
+        Err(error) => return Ok(Skipped(Some(reason(&error)))),
+    };
+    let forecast = match Forecast::new(&cluster, proposal) {
+        Ok(forecast) => forecast,
+        Err(unknown) => return Ok(Skipped(Some(unknown.to_string()))),
+    };
     let report = Report { proposal, forecast };
     for risk in &report.forecast.risks {
         match risk {
             // An election may end in time. Otherwise the change fails with its own explanation.
-            Risk::NoLeader => {}
+            Risk::NoLeader => return Ok(Skipped(Some("no endpoint served a read in time".into()))),
             // etcd rejects this itself.
-            Risk::DuplicateUrl { .. } => return Ok(()),
+            Risk::DuplicateUrl { .. } => return Ok(Skipped::default()),
             Risk::Zombie(_) | Risk::BreaksLearner(_) => {
                 let refusal = Error::with(Exit::Error, report.explain(risk));
                 return Err(refusal.hint("nothing was changed; --force skips this check"));
             }
             Risk::StillConnected { .. } => warn(report.explain(risk).text),
-            Risk::LosesQuorum => warn(report.explain(risk)),
+            Risk::LosesQuorum | Risk::BrokenLinks(_) => warn(report.explain(risk)),
         }
     }
-    report.warning().into_iter().for_each(warn);
+    report.print_warnings();
     let Forecast { risks, doubt, upgrade, .. } = &report.forecast;
     if let Some(doubt) = doubt {
-        warn(format!("{CANNOT_TELL}: {}", single_line(doubt)));
+        let remedy =
+            "add the leader's client URL to --endpoints, or its metrics URL to --metrics-urls";
+        warn(format!("{CANNOT_TELL}: {}; {remedy}", single_line(doubt)));
     }
-    if (risks.contains(&Risk::LosesQuorum) || doubt.is_some() || upgrade.is_some())
-        && is_interactive()
+    let loses_quorum = |risk: &Risk| matches!(risk, Risk::LosesQuorum | Risk::BrokenLinks(_));
+    if (risks.iter().any(loses_quorum) || doubt.is_some() || upgrade.is_some()) && is_interactive()
     {
         let seconds = GRACE.as_secs();
         write_stderr_line(format!(
@@ -130,7 +156,7 @@ fn check_quickly(
         ));
         std::thread::sleep(GRACE);
     }
-    Ok(())
+    Ok(Skipped::default())
 }
 
 fn needs_catch_up(cluster: &Observation, proposal: Proposal<'_>) -> bool {
@@ -160,6 +186,18 @@ impl<'a> Report<'a> {
         let cluster =
             cluster.map_err(|error| error.map_text(|text| format!("{CANNOT_TELL}: {text}")))?;
         Ok(Self { proposal, forecast: Forecast::new(&cluster, proposal).map_err(Error::new)? })
+    }
+
+    fn print_warnings(&self) {
+        self.warning().into_iter().for_each(warn);
+        if let Some(unchecked) = self.forecast.unchecked.describe() {
+            warn(format!("not checked: {}", single_line(&unchecked)));
+        }
+    }
+
+    /// Returns every open question, with its reason.
+    fn not_checked(&self) -> Vec<String> {
+        self.forecast.doubt.clone().into_iter().chain(self.forecast.unchecked.describe()).collect()
     }
 
     fn warning(&self) -> Option<Diagnostic> {
@@ -209,6 +247,11 @@ impl<'a> Report<'a> {
                 }
                 _ => "first repair the voters that are down; `ekctl doctor` prints the steps",
             }),
+            Risk::BrokenLinks(links) => Diagnostic::new(format!(
+                "the change leaves voters that cannot elect a leader, because {}",
+                single_line(links)
+            ))
+            .hint("first check the firewalls, routes and certificates between their peer URLs"),
             Risk::StillConnected { name, can_stop } => Diagnostic::new(format!(
                 "{} is still connected to the other members",
                 single_line(name)
@@ -243,6 +286,8 @@ impl<'a> Report<'a> {
         let forecast = &self.forecast;
         if can_stop {
             "stop it first; if you did, you stopped a copy of it or another member"
+        } else if forecast.risks.iter().any(|risk| matches!(risk, Risk::BrokenLinks(_))) {
+            "keep it running until the other voters can reach each other"
         } else if !forecast.lagging().is_empty() {
             "keep it running until the other voters have caught up"
         } else if forecast.voters.iter().all(|it| it.presence == Presence::Connected) {
@@ -276,7 +321,7 @@ impl Show for Report<'_> {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
     fn simple(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        let Forecast { voters, risks, mislisted, doubt, .. } = &self.forecast;
+        let Forecast { voters, risks, mislisted, .. } = &self.forecast;
         let names = voters.iter().map(|voter| {
             let Some(member) = &voter.member else {
                 return "the new member (not started)".to_owned();
@@ -305,11 +350,12 @@ impl Show for Report<'_> {
         for risk in risks {
             writeln!(out, "Risk: {}", self.explain(risk))?;
         }
-        match doubt {
-            Some(doubt) => writeln!(out, "Not checked: {}", single_line(doubt)),
-            None if risks.is_empty() => writeln!(out, "Risks: none"),
-            None => Ok(()),
+        if risks.is_empty() && self.forecast.doubt.is_none() {
+            writeln!(out, "Risks: none")?;
         }
+        self.not_checked()
+            .iter()
+            .try_for_each(|it| writeln!(out, "Not checked: {}", single_line(it)))
     }
 
     fn json(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
@@ -324,7 +370,7 @@ impl Show for Report<'_> {
         let risks = self.forecast.risks.iter().map(|risk| {
             let kind = match risk {
                 Risk::NoLeader => "no-leader",
-                Risk::LosesQuorum => "loses-quorum",
+                Risk::LosesQuorum | Risk::BrokenLinks(_) => "loses-quorum",
                 Risk::StillConnected { .. } => "still-connected",
                 Risk::Zombie(_) => "zombie",
                 Risk::BreaksLearner(_) => "breaks-learner",
@@ -340,7 +386,7 @@ impl Show for Report<'_> {
             "quorum": self.forecast.quorum(),
             "risks": risks.collect::<Value>(),
             "mislisted_learners": self.forecast.mislisted,
-            "not_checked": self.forecast.doubt,
+            "not_checked": self.not_checked().into_iter().reduce(|a, b| format!("{a}; {b}")),
             "warnings": Vec::from_iter(warning),
         });
         write!(out, "{report}")

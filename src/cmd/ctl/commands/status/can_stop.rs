@@ -1,5 +1,6 @@
 //! `status --can-stop`: checks that the cluster keeps its quorum if one member stops.
 
+use std::cell::Cell;
 use std::io::Write;
 use std::time::Instant;
 
@@ -9,10 +10,11 @@ use super::{is_text, print_document};
 use crate::client::members::{display_name, select};
 use crate::cmd::ctl::catch_up;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::single_line;
+use crate::cmd::output::{single_line, warn};
 use crate::cmd::{Error, Exit};
 use crate::excerpt::Url;
-use crate::ops::membership::{THOROUGH_SILENCE, observe};
+use crate::ops::membership::{Observation, THOROUGH_SILENCE, observe};
+use crate::ops::survey::METRICS_HINT;
 use crate::text::count;
 
 pub(super) fn run(
@@ -25,8 +27,16 @@ pub(super) fn run(
     catch_up::reject_placeholder(session).map_err(|it| it.with_exit(Exit::BadConnection))?;
     let client = session.client_with_timeout().wait_for_ready(false);
     let check = async || observe(&client, metrics_urls, THOROUGH_SILENCE).await;
+    let has_repeated = Cell::new(false);
+    let may_improve = |cluster: &Observation, id| {
+        // A member that has only just started may have missed its own probe.
+        let has_gaps = || cluster.unchecked_for_stop(id).describe().is_some();
+        !cluster.can_stop(id) || has_gaps() && !has_repeated.replace(true)
+    };
     let cluster = catch_up::repeat(until, check, |cluster| match cluster {
-        Ok(cluster) => select(&cluster.listed(), wanted).is_ok_and(|it| !cluster.can_stop(it.id)),
+        Ok(cluster) => {
+            select(&cluster.listed(), wanted).is_ok_and(|it| may_improve(cluster, it.id))
+        }
         Err(error) => error.is_transient(),
     });
     let reply = session.run(cluster);
@@ -36,7 +46,12 @@ pub(super) fn run(
     let (others, quorum) = (cluster.ready_voters_except(member.id), cluster.quorum());
     let lagging = cluster.lagging_voters_except(member.id);
     let can_stop = cluster.can_stop(member.id);
+    let broken_links = cluster.broken_links(member.id);
     let doubt = cluster.doubt_about_others(member.id).filter(|_| !can_stop);
+    let unchecked = cluster.unchecked_for_stop(member.id).describe().filter(|_| can_stop);
+    if let Some(unchecked) = &unchecked {
+        warn(format!("not checked: {}", single_line(unchecked)));
+    }
     if !is_text(session) {
         let document = json!({
             "id": format!("{:x}", member.id),
@@ -45,7 +60,8 @@ pub(super) fn run(
             "other_connected_voters": cluster.connected_voters_except(member.id),
             "other_up_to_date_voters": others,
             "quorum": quorum,
-            "not_checked": doubt,
+            "not_checked": doubt.or(unchecked.as_deref()),
+            "broken_links": broken_links,
         });
         print_document(&document, session, context)?;
         return if can_stop { Ok(()) } else { Err(Error::reported(Exit::Error)) };
@@ -56,7 +72,15 @@ pub(super) fn run(
             "cannot tell whether {name} can stop: {}",
             single_line(doubt)
         ))
-        .hint("add the client ports of the other voters to --endpoints"));
+        .hint("list each running member's own client URL in --endpoints")
+        .hint(format!("those ports may serve only gRPC; {METRICS_HINT}")));
+    }
+    if let Some(links) = broken_links {
+        return Err(Error::new(format!(
+            "do not stop {name}: it leads, and the others cannot elect a leader, because {}",
+            single_line(&links)
+        ))
+        .hint("check the firewalls, routes and certificates between their peer URLs"));
     }
     let reason = match cluster.has_leader {
         true if !lagging.is_empty() => format!(

@@ -145,7 +145,9 @@ impl Report<'_> {
             );
         }
         notes.extend(metrics_errors.iter().map(|it| format!("Cannot read the metrics at {it}")));
-        if members.iter().any(|member| member.metrics_error().is_some()) {
+        if let Some(unchecked) = self.overview.unchecked().describe() {
+            notes.push(format!("Not checked: {unchecked}."));
+        } else if members.iter().any(|member| member.metrics_error().is_some()) {
             notes.push(format!("The client port may serve only gRPC; {METRICS_HINT}."));
         }
         notes.extend(
@@ -181,6 +183,7 @@ impl Report<'_> {
             "members": members,
             "foreign_endpoints": overview.foreign_endpoints,
             "metrics_errors": overview.metrics_errors,
+            "not_checked": overview.unchecked().describe(),
         });
         if let Some(settings) = &self.settings {
             settings.add_to(&mut document);

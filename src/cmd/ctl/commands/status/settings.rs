@@ -44,10 +44,8 @@ pub(super) struct Settings<'o> {
 impl<'o> Settings<'o> {
     pub(super) async fn read(client: &Client, overview: &'o Overview) -> Self {
         let members: Vec<_> = overview.members.iter().filter(|it| it.answer.is_ok()).collect();
-        let lines = join_all(
-            members.iter().map(async |it| fetch_arguments(&client.at(&it.endpoint)).await),
-        )
-        .await;
+        let lines =
+            join_all(members.iter().map(async |it| fetch_arguments(&it.probe(client)).await)).await;
         let [mut quotas, mut gates, mut flags] = <[Vec<Values<'o>>; 3]>::default();
         let mut notes = Vec::new();
         for (member, arguments) in members.into_iter().zip(lines) {
@@ -75,7 +73,9 @@ impl<'o> Settings<'o> {
                             .collect(),
                     ));
                 }
-                Err(why) => notes.push(format!("Cannot read the flags of {}: {why}", member.name)),
+                Err(gap) => {
+                    notes.push(format!("Cannot read the flags of {}: {}", member.name, gap.reason))
+                }
             }
         }
         let kinds = [(Kind::Quota, quotas), (Kind::FeatureGate, gates), (Kind::Flag, flags)];

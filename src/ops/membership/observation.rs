@@ -1,0 +1,182 @@
+//! What is known about the members of a cluster, and which of them can stop. This file does no I/O.
+
+use std::collections::BTreeMap;
+
+use crate::client::members::display_name;
+use crate::ops::survey::{
+    Election, Gap, Lag, Links, Readiness, Replication, Roles, Source, Unchecked,
+    describe_broken_links,
+};
+use crate::pb::etcdserverpb::Member;
+use crate::release::Version;
+use crate::schema::quorum;
+
+/// Whether a member takes part in raft.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Presence {
+    Connected,
+    Disconnected,
+    /// The member is listed, but the leader's raft status lacks it.
+    Zombie,
+    Unknown,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Observation {
+    pub(super) members: Vec<(Member, Presence)>,
+    /// By member ID. Without an entry, nothing is known.
+    pub(super) replication: BTreeMap<u64, Replication>,
+    /// Whether an endpoint served a linearizable read.
+    pub(crate) has_leader: bool,
+    /// Why the leader's evidence is incomplete.
+    pub(super) obstacle: Option<String>,
+    /// Any member that is not connected may be a zombie.
+    pub(super) may_have_zombies: bool,
+    pub(super) roles: Roles,
+    /// The releases of the members that answered, by ID.
+    pub(super) versions: BTreeMap<u64, Version>,
+    pub(super) cluster_version: Option<Version>,
+    /// A downgrade keeps the cluster version from rising.
+    pub(super) is_downgrading: bool,
+    pub(super) links: Links,
+    /// Why a member has reported no status, by ID.
+    pub(super) status_gaps: BTreeMap<u64, Gap>,
+    pub(super) metrics_gaps: BTreeMap<u64, Gap>,
+}
+
+impl Observation {
+    pub(crate) fn listed(&self) -> Vec<Member> {
+        self.members.iter().map(|(member, _)| member.clone()).collect()
+    }
+
+    pub(super) fn voters(&self) -> impl Iterator<Item = &(Member, Presence)> {
+        self.members.iter().filter(|(member, presence)| {
+            self.roles.voters.contains(&member.id) && *presence != Presence::Zombie
+        })
+    }
+
+    pub(crate) fn quorum(&self) -> usize {
+        quorum(self.voters().count())
+    }
+
+    pub(crate) fn connected_voters_except(&self, id: u64) -> usize {
+        self.voters()
+            .filter(|(it, presence)| it.id != id && *presence == Presence::Connected)
+            .count()
+    }
+
+    pub(super) fn readiness(&self, id: u64) -> Readiness {
+        self.replication.get(&id).map_or(Readiness::Unknown, |known| known.readiness())
+    }
+
+    fn voters_except(&self, id: u64) -> impl Iterator<Item = (&Member, Readiness)> {
+        let others = self.voters().filter(move |(member, _)| member.id != id);
+        others.map(|(member, _)| (member, self.readiness(member.id)))
+    }
+
+    pub(crate) fn ready_voters_except(&self, id: u64) -> usize {
+        self.ready_ids_except(id).len()
+    }
+
+    pub(super) fn ready_ids_except(&self, id: u64) -> Vec<u64> {
+        let ready = self.voters_except(id).filter(|(_, it)| *it == Readiness::Ready);
+        ready.map(|(member, _)| member.id).collect()
+    }
+
+    pub(crate) fn lagging_voters_except(&self, id: u64) -> Vec<(&Member, Lag)> {
+        self.voters_except(id).filter_map(|(member, it)| Some((member, it.lag()?))).collect()
+    }
+
+    /// Says why it is unknown whether one of the other voters can store a new entry.
+    pub(crate) fn doubt_about_others(&self, id: u64) -> Option<&str> {
+        let is_unknown = self.voters_except(id).any(|(_, it)| it == Readiness::Unknown);
+        is_unknown.then(|| self.doubt_about_voters()).filter(|_| self.has_leader)
+    }
+
+    /// Says why a voter's readiness is unknown.
+    pub(super) fn doubt_about_voters(&self) -> &str {
+        self.obstacle.as_deref().unwrap_or(
+            "a connected voter serves no read, and the leader's /debug/vars is unavailable",
+        )
+    }
+
+    /// Returns whether the other voters are proven to have a quorum without this member, and no
+    /// link that they need is known to be down.
+    pub(crate) fn can_stop(&self, id: u64) -> bool {
+        self.ready_voters_except(id) >= self.quorum() && self.broken_links(id).is_none()
+    }
+
+    /// Describes the broken links that would keep enough other voters from replacing this member as
+    /// the leader.
+    pub(crate) fn broken_links(&self, id: u64) -> Option<String> {
+        self.broken_links_for(id, self.quorum())
+    }
+
+    pub(super) fn broken_links_for(&self, id: u64, quorum: usize) -> Option<String> {
+        match self.election_without(id, quorum)? {
+            Election::Impossible(pairs) => Some(describe_broken_links(&pairs, |id| self.name(id))),
+            Election::Possible | Election::Unknown(_) => None,
+        }
+    }
+
+    /// Returns `None` if the member does not lead, or if too few voters are ready anyway.
+    fn election_without(&self, id: u64, quorum: usize) -> Option<Election> {
+        let voters = self.ready_ids_except(id);
+        let may_lead = self.roles.leader.is_none_or(|(_, leader)| leader == id);
+        (may_lead && voters.len() >= quorum).then(|| self.links.election(&voters, quorum))
+    }
+
+    /// Returns what a yes of [`Observation::can_stop`] assumes without evidence.
+    pub(crate) fn unchecked_for_stop(&self, id: u64) -> Unchecked {
+        let mut unchecked = Unchecked::default();
+        self.note_unknown_links(id, self.quorum(), &mut unchecked);
+        self.note_unknown_roles(&self.ready_ids_except(id), &mut unchecked);
+        unchecked
+    }
+
+    pub(super) fn note_unknown_links(&self, id: u64, quorum: usize, unchecked: &mut Unchecked) {
+        let Some(Election::Unknown(pairs)) = self.election_without(id, quorum) else { return };
+        let mut gaps = Vec::new();
+        for [a, b] in pairs {
+            let unread = [a, b].into_iter().filter(|id| !self.links.has_view(*id));
+            let before = gaps.len();
+            gaps.extend(unread.map(|id| self.metrics_gap(id)));
+            if gaps.len() == before {
+                let member = format!("{} and {}", self.name(a), self.name(b));
+                let reason = "only one of them reports their link".to_owned();
+                gaps.push(Gap { member, source: Source::Link, reason });
+            }
+        }
+        unchecked.add("whether the other voters can reach each other", gaps);
+        unchecked.suggest("after `ekctl move-leader`, the new leader's view decides");
+    }
+
+    /// `counted` has the voters on which an answer relies.
+    pub(super) fn note_unknown_roles(&self, counted: &[u64], unchecked: &mut Unchecked) {
+        let ids = || self.roles.unverified.iter().copied().filter(|id| counted.contains(id));
+        let names: Vec<_> = ids().map(|id| self.name(id)).collect();
+        if !names.is_empty() {
+            unchecked.add(Roles::question(&names), ids().map(|id| self.metrics_gap(id)));
+        }
+    }
+
+    fn metrics_gap(&self, id: u64) -> Gap {
+        let gap = self.metrics_gaps.get(&id).cloned();
+        gap.unwrap_or_else(|| self.gap(id, Source::Metrics, "the page lists no peer connections"))
+    }
+
+    /// Says why the release of a member is unknown.
+    pub(super) fn release_gap(&self, id: u64) -> Gap {
+        let gap = self.status_gaps.get(&id).cloned();
+        gap.unwrap_or_else(|| self.gap(id, Source::Status, "the reply has no valid version"))
+    }
+
+    fn gap(&self, id: u64, source: Source, reason: &str) -> Gap {
+        Gap { member: self.name(id), source, reason: reason.to_owned() }
+    }
+
+    fn name(&self, id: u64) -> String {
+        let member = self.members.iter().find(|(member, _)| member.id == id);
+        member.map_or_else(|| format!("{id:x}"), |(member, _)| display_name(member))
+    }
+}

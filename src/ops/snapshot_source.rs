@@ -1,0 +1,231 @@
+//! Chooses the member that sends a snapshot.
+//!
+//! The best source serves a linearizable read, has no CORRUPT alarm, and has every revision that
+//! another member reported before that read. The choice reads no metrics.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use futures_util::future::{join, join_all};
+
+use crate::client::choice::{Candidate, Standing};
+use crate::client::members::reason;
+use crate::client::{Client, Error};
+use crate::ops::survey::{Evidence, Gap, Probe, Source, Unchecked, alarmed};
+
+const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
+/// A member without a leader can block on the login token.
+const DOUBTFUL_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Why a member is not the best source, from the least to the most serious reason.
+#[derive(Debug)]
+pub(crate) enum Flaw {
+    /// Holds the open question, with its reason and its remedy.
+    NotChecked(String),
+    MayBeOutdated(String),
+    MayBeCorrupt(String),
+}
+
+/// The endpoint to try next.
+#[derive(Debug)]
+pub(crate) struct Choice {
+    pub(crate) endpoint: String,
+    /// No other endpoint is without a flaw either.
+    pub(crate) flaw: Option<Flaw>,
+    /// The signs of corruption on the members that were passed over.
+    pub(crate) avoided: Vec<String>,
+}
+
+/// The endpoints that have not been tried.
+#[derive(Debug)]
+pub(crate) struct Sources {
+    client: Client,
+    candidates: Vec<Candidate>,
+    /// The ID and the revision of each member that had a leader, from before any read.
+    revisions: Vec<(u64, i64)>,
+    /// Why the other endpoints have reported no revision.
+    gaps: Vec<Gap>,
+}
+
+#[derive(Default)]
+struct Assessment {
+    flaw: Option<Flaw>,
+    /// The members that a CORRUPT alarm names.
+    alarmed: BTreeSet<u64>,
+    leads: bool,
+}
+
+impl Sources {
+    /// Fails if no endpoint responds.
+    pub(crate) async fn find(client: &Client) -> Result<Self, Error> {
+        let mut candidates = client.choose_member().await?;
+        candidates.retain(Candidate::is_in_cluster);
+        let errors: Vec<_> = candidates
+            .iter()
+            .filter_map(|each| match &each.standing {
+                Standing::Unreachable(error) => Some(error),
+                _ => None,
+            })
+            .collect();
+        if errors.len() == candidates.len() {
+            return Err(match errors[..] {
+                [only] => only.clone(),
+                _ => Error::Unreachable(errors.iter().flat_map(|it| it.failures()).collect()),
+            });
+        }
+        let (mut revisions, mut gaps) = (Vec::new(), Vec::new());
+        for Candidate { endpoint, standing, view } in
+            candidates.iter().filter(|it| !it.view.is_proxy)
+        {
+            let reason = match standing {
+                Standing::Unreachable(error) => reason(error),
+                Standing::Silent => "it did not respond in time".to_owned(),
+                // It may be left over from before a restore.
+                _ if view.leader == Some(0) => "it has no leader".to_owned(),
+                _ if view.member_id == 0 => "it rejects the request".to_owned(),
+                _ => {
+                    revisions.push((view.member_id, view.revision));
+                    continue;
+                }
+            };
+            gaps.push(Gap { member: endpoint.clone(), source: Source::Status, reason });
+        }
+        // A member that never responded would block the command, and its cluster is unknown.
+        candidates.retain(|it| !matches!(it.standing, Standing::Silent | Standing::Unreachable(_)));
+        Ok(Self { client: client.clone(), candidates, revisions, gaps })
+    }
+
+    /// Removes the best endpoint, and returns it. In a healthy cluster, this asks only that one.
+    pub(crate) async fn take_best(&mut self) -> Option<Choice> {
+        let (first, others) = self.candidates.split_first()?;
+        let mut all = vec![self.assess(first).await];
+        if all[0].flaw.is_some() || !all[0].alarmed.is_empty() {
+            all.extend(join_all(others.iter().map(|each| self.assess(each))).await);
+        }
+        // etcd's periodic check compares each follower with the leader. If the leader's data is
+        // wrong, the alarm names a follower, so another follower is the safer choice.
+        let rank = |it: &Assessment| {
+            (it.flaw.as_ref().map(Flaw::severity), it.leads && !it.alarmed.is_empty())
+        };
+        let best = (0..all.len()).min_by_key(|at| rank(&all[*at]))?;
+        let flaw = all.remove(best).flaw;
+        let avoided = all.into_iter().filter_map(|other| match other.flaw {
+            Some(Flaw::MayBeCorrupt(sign)) => Some(sign),
+            _ => None,
+        });
+        let endpoint = self.candidates.remove(best).endpoint;
+        Some(Choice { endpoint, flaw, avoided: avoided.collect() })
+    }
+
+    async fn assess(&self, candidate: &Candidate) -> Assessment {
+        let endpoint = &candidate.endpoint;
+        let flawed = |flaw| Assessment { flaw, ..Assessment::default() };
+        if candidate.view.is_proxy {
+            let proxy = format!("{endpoint} is a gRPC proxy, so the data may come from any member");
+            return flawed(Some(Flaw::MayBeOutdated(candidate.doubt().unwrap_or(proxy))));
+        }
+        let timeout =
+            if may_be_current(candidate) { PROBE_TIMEOUT } else { DOUBTFUL_PROBE_TIMEOUT };
+        let client = self.client.within(timeout);
+        let Some(id) = identify(&client, candidate).await else {
+            return flawed(candidate.doubt().map(Flaw::MayBeOutdated));
+        };
+        let probe = Probe::new(&client, id, endpoint, endpoint);
+        let (status, revision) = join(probe.exclusive_status(), confirm(&probe, candidate)).await;
+        let outdated = revision.clone().err().map(Flaw::MayBeOutdated);
+        let status = match status {
+            Evidence::Found(status) => status,
+            Evidence::Missing(gap) if gap.source == Source::Address => {
+                let text =
+                    format!("{endpoint} is a load balancer, so the data may come from any member");
+                return flawed(Some(Flaw::MayBeOutdated(text)));
+            }
+            Evidence::Missing(gap) => {
+                let mut unchecked = Unchecked::default();
+                unchecked.add("whether the member has a CORRUPT alarm", [gap]);
+                return flawed(outdated.or(unchecked.describe().map(Flaw::NotChecked)));
+            }
+        };
+        let alarmed = alarmed([&*status].into_iter(), "CORRUPT");
+        let sign = self.find_corruption(&probe, &alarmed, revision.unwrap_or_default());
+        let flaw = sign.map(Flaw::MayBeCorrupt).or(outdated).or_else(|| self.lacks_comparison(id));
+        Assessment { flaw, alarmed, leads: status.leader == id }
+    }
+
+    /// `revision` comes from a linearizable read.
+    fn find_corruption(
+        &self,
+        member: &Probe,
+        alarmed: &BTreeSet<u64>,
+        revision: Option<i64>,
+    ) -> Option<String> {
+        let endpoint = &member.name;
+        if alarmed.contains(&member.id) {
+            return Some(format!("a CORRUPT alarm names {endpoint}"));
+        }
+        // etcd uses the ID 0 if it cannot tell which member is wrong.
+        if alarmed.contains(&0) {
+            return Some("a CORRUPT alarm is active, and names no member".to_owned());
+        }
+        let others = self.revisions.iter().filter(|(id, _)| !alarmed.contains(id));
+        let (own, highest) = (revision?, others.map(|(_, revision)| *revision).max()?);
+        (own < highest).then(|| {
+            format!("{endpoint} has caught up at revision {own}, but another member has {highest}")
+        })
+    }
+
+    /// Reports that the user listed other endpoints, but that none of them told its revision.
+    fn lacks_comparison(&self, id: u64) -> Option<Flaw> {
+        if self.gaps.is_empty() || self.revisions.iter().any(|(other, _)| *other != id) {
+            return None;
+        }
+        let mut unchecked = Unchecked::default();
+        unchecked.add("whether another member has more revisions", self.gaps.iter().cloned());
+        unchecked.describe().map(Flaw::NotChecked)
+    }
+}
+
+impl Flaw {
+    fn severity(&self) -> u8 {
+        match self {
+            Self::NotChecked(_) => 0,
+            Self::MayBeOutdated(_) => 1,
+            Self::MayBeCorrupt(_) => 2,
+        }
+    }
+}
+
+/// The choice does not wait long for a second read, so an unchecked member may be current too.
+fn may_be_current(candidate: &Candidate) -> bool {
+    matches!(candidate.standing, Standing::Current | Standing::Unchecked)
+}
+
+/// Returns the member's ID. `None` if it reports none, as a server that is no raft member.
+async fn identify(client: &Client, candidate: &Candidate) -> Option<u64> {
+    if candidate.view.member_id != 0 {
+        return Some(candidate.view.member_id);
+    }
+    if !candidate.is_current() {
+        return None;
+    }
+    let endpoint = client.at(&candidate.endpoint);
+    match endpoint.read_linearizably().await {
+        Ok((_, header)) => header.map(|header| header.member_id),
+        Err(_) if endpoint.confirm_current().await.is_ok() => None,
+        // No reply matches this ID, so the member counts as unconfirmed.
+        Err(_) => Some(0),
+    }
+}
+
+/// Returns the revision of a current member, or why its data may be outdated.
+async fn confirm(probe: &Probe, candidate: &Candidate) -> Result<Option<i64>, String> {
+    if let Some(doubt) = candidate.doubt().filter(|_| !may_be_current(candidate)) {
+        return Err(doubt);
+    }
+    match probe.read().await {
+        Evidence::Found(read) => Ok(read.revision),
+        Evidence::Missing(gap) => {
+            Err(format!("{} cannot confirm its data with a leader ({})", gap.member, gap.reason))
+        }
+    }
+}

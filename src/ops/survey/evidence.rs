@@ -1,0 +1,116 @@
+//! What a probe of one member returns: its reply, or the reason why there is none.
+
+use std::fmt;
+use std::ops::Deref;
+
+const WRONG_SENDER: &str = "its endpoint also leads to other members";
+const NO_SENDER: &str = "the reply does not name a member of etcd";
+
+/// A reply that says which member sent it.
+pub(crate) trait Reply {
+    fn sender(&self) -> Option<u64>;
+}
+
+/// The result of asking one member.
+///
+/// It has no default and no conversion to `Option` or `bool`, so each check must say what it does
+/// without the reply. It either refuses, or reports the gap in an [`Unchecked`](super::Unchecked).
+#[derive(Debug)]
+#[must_use]
+pub(crate) enum Evidence<T> {
+    Found(Verified<T>),
+    Missing(Gap),
+}
+
+/// A reply from the member that was asked. Only [`Evidence::new`] creates one.
+#[derive(Debug)]
+pub(crate) struct Verified<T> {
+    sender: u64,
+    reply: T,
+}
+
+/// Why a member's evidence is missing.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Gap {
+    /// The member's name, or its endpoint.
+    pub(crate) member: String,
+    pub(crate) source: Source,
+    pub(crate) reason: String,
+}
+
+/// Where evidence comes from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Source {
+    Status,
+    Read,
+    MemberList,
+    Metrics,
+    DebugVars,
+    /// Several replies from one endpoint, which show whether it is a load balancer.
+    Address,
+    /// The metrics of both ends of a peer connection.
+    Link,
+}
+
+impl<T: Reply> Evidence<T> {
+    /// Accepts `reply` only if the member `id` sent it. A load balancer can pass on that of another.
+    pub(crate) fn new(id: u64, name: &str, source: Source, reply: Result<T, String>) -> Self {
+        let reason = match reply {
+            Ok(reply) => match reply.sender() {
+                Some(sender) if sender == id => return Self::Found(Verified { sender, reply }),
+                Some(_) => WRONG_SENDER.to_owned(),
+                None => NO_SENDER.to_owned(),
+            },
+            Err(reason) => reason,
+        };
+        Self::Missing(Gap { member: name.to_owned(), source, reason })
+    }
+}
+
+impl<T> Evidence<T> {
+    /// Makes the gap an error, for a check that cannot go on without the reply.
+    pub(crate) fn required(self) -> Result<T, Gap> {
+        match self {
+            Self::Found(found) => Ok(found.into_reply()),
+            Self::Missing(gap) => Err(gap),
+        }
+    }
+}
+
+impl<T> Verified<T> {
+    pub(crate) fn member_id(&self) -> u64 {
+        self.sender
+    }
+
+    pub(crate) fn into_reply(self) -> T {
+        self.reply
+    }
+}
+
+impl<T> Deref for Verified<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.reply
+    }
+}
+
+impl fmt::Display for Gap {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { member, source, reason } = self;
+        match source {
+            Source::Status => write!(out, "no status from {member}: {reason}"),
+            Source::Read => write!(out, "no linearizable read from {member}: {reason}"),
+            Source::MemberList => write!(out, "no member list from {member}: {reason}"),
+            Source::Metrics => write!(out, "cannot read the metrics of {member}: {reason}"),
+            Source::DebugVars => write!(out, "cannot read /debug/vars of {member}: {reason}"),
+            Source::Address | Source::Link => write!(out, "{member}: {reason}"),
+        }
+    }
+}
+
+impl From<Gap> for String {
+    fn from(gap: Gap) -> Self {
+        gap.to_string()
+    }
+}

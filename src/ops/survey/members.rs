@@ -1,0 +1,147 @@
+//! Finds the way to each member of a cluster, and to its metrics.
+
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+
+use futures_util::future::{join, join_all};
+use tokio::sync::OnceCell;
+
+use super::probe::{MAX_ATTEMPTS, pause};
+use super::{Evidence, Metrics, Probe, Reply, Source};
+use crate::client::members::{Location, Topology, display_name};
+use crate::client::{Cause, Client};
+use crate::excerpt::Url;
+use crate::pb::etcdserverpb::Member;
+
+/// The members of a cluster, as `status`, the doctor and every guard reach them.
+///
+/// It looks for a member when a check first needs it, so a silent member delays only its own
+/// evidence. That first caller's client sets the timeout.
+#[derive(Debug)]
+pub(crate) struct MemberSurvey {
+    pub(crate) topology: Topology,
+    locations: BTreeMap<u64, OnceCell<Location>>,
+    metrics_urls: Vec<Url>,
+    listeners: OnceCell<Listeners>,
+}
+
+/// The separate metrics listeners of `--metrics-urls`.
+#[derive(Debug, Default)]
+pub(crate) struct Listeners {
+    /// By the ID of the member that answered there.
+    urls: BTreeMap<u64, String>,
+    /// The pages that named those members, until a check takes them.
+    first_pages: Mutex<BTreeMap<u64, Metrics>>,
+    /// One error for each other URL.
+    pub(crate) errors: Vec<String>,
+}
+
+impl MemberSurvey {
+    pub(crate) fn new(topology: Topology, metrics_urls: &[Url]) -> Self {
+        Self {
+            locations: topology.members.iter().map(|it| (it.id, OnceCell::new())).collect(),
+            topology,
+            metrics_urls: metrics_urls.to_vec(),
+            listeners: OnceCell::new(),
+        }
+    }
+
+    pub(crate) fn members(&self) -> &[Member] {
+        &self.topology.members
+    }
+
+    pub(crate) async fn listeners(&self, client: &Client) -> &Listeners {
+        let ids: Vec<_> = self.locations.keys().copied().collect();
+        self.listeners.get_or_init(|| Listeners::read(client, &self.metrics_urls, &ids)).await
+    }
+
+    /// `member` must be one of [`MemberSurvey::members`].
+    pub(crate) async fn locate(&self, client: &Client, member: &Member) -> &Location {
+        let search = async {
+            let mut location = self.topology.locate(client, member).await;
+            for attempt in 1..MAX_ATTEMPTS {
+                if !self.may_be_balancer(&location) {
+                    break;
+                }
+                pause(member.id, attempt).await;
+                location = self.topology.locate(client, member).await;
+            }
+            location
+        };
+        self.locations[&member.id].get_or_init(|| search).await
+    }
+
+    /// Returns whether another member answered at a URL that several members advertise.
+    fn may_be_balancer(&self, location: &Location) -> bool {
+        let is_other_member =
+            location.status.is_err() && location.cause.is_none() && !location.endpoint.is_empty();
+        is_other_member && self.topology.is_shared(&location.endpoint)
+    }
+
+    pub(crate) async fn probe(&self, client: &Client, member: &Member) -> Probe {
+        let (location, listeners) = join(self.locate(client, member), self.listeners(client)).await;
+        let port = || client.at(&location.endpoint);
+        // A defragmentation blocks the status, but not the metrics.
+        let is_busy = matches!(location.cause, Some(Cause::Pending(_)));
+        let probe = Probe {
+            id: member.id,
+            name: display_name(member),
+            port: location.status.as_ref().map(|_| port()).map_err(String::clone),
+            metrics_port: is_busy.then(port),
+            listener_errors: Vec::new(),
+        };
+        listeners.attach(client, probe)
+    }
+
+    /// Returns a reading of the member's metrics, which can be as old as this survey.
+    pub(crate) async fn first_metrics(
+        &self,
+        client: &Client,
+        member: &Member,
+    ) -> Evidence<Metrics> {
+        match self.listeners(client).await.take_first_page(member.id) {
+            Some(page) => {
+                Evidence::new(member.id, &display_name(member), Source::Metrics, Ok(page))
+            }
+            None => self.probe(client, member).await.metrics().await,
+        }
+    }
+}
+
+impl Listeners {
+    /// Finds out which of the members `ids` answers at each URL.
+    pub(crate) async fn read(client: &Client, urls: &[Url], ids: &[u64]) -> Self {
+        let pages = join_all(urls.iter().map(async |url| {
+            let page = Metrics::fetch(&client.at(&url.address())).await?;
+            let id = page.sender().filter(|id| ids.contains(id));
+            Ok::<_, String>((id.ok_or("its metrics belong to no member of this cluster")?, page))
+        }));
+        let (mut listeners, mut first_pages) = (Self::default(), BTreeMap::new());
+        for (url, page) in urls.iter().zip(pages.await) {
+            match page {
+                Ok((id, page)) => {
+                    listeners.urls.insert(id, url.address());
+                    first_pages.insert(id, page);
+                }
+                Err(reason) => listeners.errors.push(format!("{url}: {reason}")),
+            }
+        }
+        Self { first_pages: Mutex::new(first_pages), ..listeners }
+    }
+
+    pub(crate) fn has(&self, id: u64) -> bool {
+        self.urls.contains_key(&id)
+    }
+
+    /// Makes `probe` read its metrics from the member's listener, if it has one.
+    pub(crate) fn attach(&self, client: &Client, probe: Probe) -> Probe {
+        match self.urls.get(&probe.id) {
+            Some(url) => Probe { metrics_port: Some(client.at(url)), ..probe },
+            None => Probe { listener_errors: self.errors.clone(), ..probe },
+        }
+    }
+
+    fn take_first_page(&self, id: u64) -> Option<Metrics> {
+        self.first_pages.lock().expect("no panic while it is held").remove(&id)
+    }
+}

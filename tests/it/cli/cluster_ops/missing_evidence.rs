@@ -1,0 +1,490 @@
+//! A check that could not look never counts as passed.
+//!
+//! Each case gives a guard a cluster with one danger. The test then removes each source of evidence
+//! in turn, and also swaps its sender. The guard must still refuse. Where released scripts need it to
+//! go on, it must say what it did not check. `ETCDKIT_SEEDS` tries each loss at more members.
+
+use std::collections::BTreeSet;
+
+use futures_util::stream::{self, StreamExt};
+use serde_json::Value;
+use tokio_rustls::TlsAcceptor;
+
+use super::run::shell;
+use super::scripted_cluster::{Cluster, Loss, State};
+use crate::support::certificates::{Authority, acceptor};
+use crate::support::effort::quick_or_long;
+use crate::support::files::write_file;
+
+/// The ends of the paths that every guard may request.
+const SOURCES: [&str; 5] = ["/Status", "/Range", "/MemberList", "/metrics", "/debug/vars"];
+/// Most of a run is waiting for a silent member.
+const CONCURRENT_RUNS: usize = 8;
+const BACKUP: &str = "grpc_server_started_total{grpc_method=\"Snapshot\"} 1\n";
+const RAFT_SNAPSHOT: &str = "etcd_network_snapshot_send_inflights_total{To=\"3\"} 1\n";
+
+struct Case {
+    name: &'static str,
+    /// The arguments of `ekctl`.
+    command: &'static str,
+    /// The IDs of the members in `--endpoints`.
+    endpoints: &'static [u64],
+    size: usize,
+    danger: fn(&mut Cluster),
+    /// Sources that only this case needs.
+    more_sources: &'static [&'static str],
+    /// What the output says about the danger if no evidence is missing.
+    finding: &'static str,
+    /// Whether the guard gave the answer for a healthy cluster.
+    passes: fn(&Run) -> bool,
+    /// It may pass if its output has one of these admissions.
+    admissions: &'static [&'static str],
+    /// The guard gives up after two seconds, so on a slow machine it can lack evidence in any run.
+    has_deadline: bool,
+}
+
+const CASE: Case = Case {
+    name: "",
+    command: "",
+    endpoints: &[1],
+    size: 3,
+    danger: |_| {},
+    more_sources: &[],
+    finding: "",
+    passes: |run| run.code == 0,
+    admissions: &[],
+    has_deadline: false,
+};
+
+#[derive(Debug)]
+struct Run {
+    code: i32,
+    stdout: String,
+    stderr: String,
+    effects: Vec<String>,
+}
+
+impl Run {
+    fn says(&self, text: &str) -> bool {
+        self.stdout.contains(text) || self.stderr.contains(text)
+    }
+
+    fn admits(&self, case: &Case) -> bool {
+        case.admissions.iter().any(|text| self.says(text))
+    }
+
+    fn has(&self, effect: &str) -> bool {
+        self.effects.iter().any(|it| it == effect)
+    }
+
+    /// Returns the doctor's findings for `check`, or `None` if it has printed no report.
+    fn findings(&self, check: &str) -> Option<Vec<Value>> {
+        let report: Value = serde_json::from_str(&self.stdout).ok()?;
+        Some(
+            report["findings"]
+                .as_array()?
+                .iter()
+                .filter(|it| it["check"] == check)
+                .cloned()
+                .collect(),
+        )
+    }
+
+    /// Returns whether the doctor reports nothing but an unqualified `ok` for `check`.
+    fn is_ok(&self, check: &str) -> bool {
+        let is_ok =
+            |it: &Value| it["status"] == "ok" && !it["message"].to_string().contains("not checked");
+        self.findings(check).is_some_and(|findings| findings.iter().all(is_ok))
+    }
+}
+
+struct Bench {
+    home: tempfile::TempDir,
+    tls: TlsAcceptor,
+}
+
+impl Bench {
+    fn new() -> Self {
+        let (authority, home) = (Authority::new(), tempfile::tempdir().unwrap());
+        let pair = authority.issue(&["127.0.0.1"]);
+        write_file(home.path(), "ca.crt", &authority.pem());
+        write_file(home.path(), "root.crt", &pair.cert);
+        write_file(home.path(), "root.key", &pair.key);
+        Self { home, tls: acceptor(&pair, None) }
+    }
+
+    async fn run(&self, cluster: Cluster, endpoints: &[u64], command: &str) -> Run {
+        let cluster = cluster.start(&self.tls).await;
+        let endpoints: Vec<_> = endpoints.iter().map(|id| cluster.url(*id)).collect();
+        let line = format!(
+            "exec ekctl --cacert ca.crt --cert root.crt --key root.key --endpoints {} {command}",
+            endpoints.join(",")
+        );
+        let output = shell(self.home.path(), &line).await;
+        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+        Run {
+            code: output.status.code().unwrap(),
+            stdout: text(&output.stdout),
+            stderr: text(&output.stderr),
+            effects: cluster.effects(),
+        }
+    }
+}
+
+/// Returns the losses to try. The ID 0 stands for all members.
+fn losses(case: &Case, cluster: &Cluster) -> Vec<(u64, &'static str, Loss)> {
+    // Only the suspect and the leader know of the danger.
+    let witness =
+        if cluster.suspect > 0 && cluster.runs(cluster.suspect) { cluster.suspect } else { 1 };
+    let all = BTreeSet::from([0, 1, witness]);
+    let at = |id| quick_or_long(BTreeSet::from([id]), all.clone());
+    let mut losses = Vec::from_iter(at(witness).into_iter().map(|id| (id, "", Loss::Balanced)));
+    for source in SOURCES.iter().chain(case.more_sources) {
+        losses.extend(at(0).into_iter().map(|id| (id, *source, Loss::Removed)));
+        losses.extend(at(witness).into_iter().map(|id| (id, *source, Loss::Swapped)));
+    }
+    losses
+}
+
+async fn check(cases: &[Case]) {
+    let bench = &Bench::new();
+    let (mut results, mut cells) = (Vec::new(), Vec::new());
+    for case in cases {
+        let mut cluster = Cluster::healthy(case.size);
+        (case.danger)(&mut cluster);
+        let run = bench.run(cluster.clone(), case.endpoints, case.command).await;
+        let is_found = !(case.passes)(&run) && run.says(case.finding);
+        let is_right = is_found || case.has_deadline && run.admits(case);
+        results.push((!is_right).then(|| format!("{} with all evidence: {run:?}", case.name)));
+        cells.extend(losses(case, &cluster).into_iter().map(|loss| (case, cluster.clone(), loss)));
+    }
+    let runs = stream::iter(cells).map(|(case, mut cluster, loss)| async move {
+        cluster.losses.push(loss);
+        let run = bench.run(cluster, case.endpoints, case.command).await;
+        let is_right = (!(case.passes)(&run) || run.admits(case)) && !run.says("panicked");
+        (!is_right).then(|| format!("{} with {loss:?}: {run:?}", case.name))
+    });
+    results.extend(runs.buffer_unordered(CONCURRENT_RUNS).collect::<Vec<_>>().await);
+    let failures: Vec<_> = results.iter().flatten().map(String::as_str).collect();
+    let (failed, count) = (failures.len(), results.len());
+    assert!(failed == 0, "{failed} of {count} cells failed:\n{}", failures.join("\n"));
+}
+
+fn break_link(cluster: &mut Cluster) {
+    cluster.suspect(3).unlinked = Some(2);
+}
+
+fn mislist(cluster: &mut Cluster) {
+    cluster.set_version("3.6.1");
+    cluster.suspect(3).is_mislisted = true;
+}
+
+fn add_zombie(cluster: &mut Cluster) {
+    cluster.suspect(4).state = State::Zombie;
+}
+
+#[tokio::test]
+async fn can_stop() {
+    let case = Case { command: "status --can-stop m2", finding: "do not stop m2", ..CASE };
+    check(&[
+        Case { name: "cut-off voter", danger: |it| it.suspect(3).state = State::CutOff, ..case },
+        Case { name: "lagging voter", danger: |it| it.suspect(3).state = State::Lags, ..case },
+        Case {
+            name: "cut-off voter behind gRPC ports",
+            danger: |it| {
+                it.suspect(3).state = State::CutOff;
+                it.losses.extend(["/metrics", "/debug/vars"].map(|it| (0, it, Loss::Removed)));
+            },
+            finding: "cannot tell whether m2 can stop",
+            ..case
+        },
+        Case {
+            name: "voter that learns",
+            danger: mislist,
+            admissions: &["warning: not checked: whether `member update` has left m3 a learner"],
+            ..case
+        },
+        Case {
+            name: "broken link",
+            command: "status --can-stop m1",
+            danger: break_link,
+            finding: "cannot elect a leader, because m2 has no peer connection to m3",
+            admissions: &["warning: not checked: whether the other voters can reach each other"],
+            ..case
+        },
+        Case {
+            name: "status of a voter that learns",
+            command: "status",
+            danger: mislist,
+            finding: "reports that it is a learner",
+            admissions: &["Not checked: whether `member update` has left"],
+            ..case
+        },
+    ])
+    .await;
+}
+
+#[tokio::test]
+async fn membership_changes() {
+    const UNCHECKED: &str = "not checked: whether the change was safe";
+    const NO_LEADER: &str = "no endpoint has a working leader";
+    let zombie = Case {
+        name: "zombie",
+        command: "member remove 4",
+        size: 4,
+        danger: add_zombie,
+        finding: "the leader's raft status lacks it",
+        passes: |run| run.has("MemberRemove"),
+        admissions: &["if m4 is a zombie member, the change can crash", UNCHECKED],
+        has_deadline: true,
+        ..CASE
+    };
+    check(&[
+        Case {
+            name: "zombie, if safe",
+            command: "member remove 4 --if-safe",
+            admissions: &[],
+            has_deadline: false,
+            ..zombie
+        },
+        Case {
+            name: "lost quorum",
+            command: "member remove 2",
+            danger: |it| it.suspect(3).state = State::Down,
+            finding: "the change leaves 1 of 2 voters running",
+            passes: |run| run.has("MemberRemove") && !run.says("a quorum needs 2"),
+            admissions: &["cannot tell whether the change is safe", UNCHECKED],
+            has_deadline: true,
+            ..CASE
+        },
+        Case {
+            name: "leader with a broken link",
+            command: "member remove 1 --dry-run",
+            danger: break_link,
+            finding: "m2 has no peer connection to m3",
+            passes: |run| {
+                run.says("Quorum: ") && !run.says("cannot elect a leader") && !run.says(NO_LEADER)
+            },
+            admissions: &[
+                "Not checked: whether the other voters can reach each other",
+                "Not checked: cannot ask the leader",
+            ],
+            ..CASE
+        },
+        Case {
+            name: "last old member",
+            command: "member remove 3 --if-safe",
+            danger: |it| (it.suspect(3).state, it.cluster_version) = (State::Down, "3.5"),
+            more_sources: &["/version"],
+            finding: "finishes the upgrade from etcd 3.5 to 3.6",
+            passes: |run| run.has("MemberRemove") && !run.says("finishes the upgrade"),
+            admissions: &["whether the removal finishes an upgrade"],
+            ..CASE
+        },
+        Case {
+            name: "learner beside an old release",
+            command: "member update 4 --peer-urls http://127.0.0.1:1 --dry-run",
+            size: 4,
+            danger: |it| {
+                (it.suspect(3).version, it.members[3].is_listed_as_learner) = ("3.6.1", true)
+            },
+            finding: "would list it as a voter that never votes",
+            passes: |run| run.says("Quorum: ") && !run.says("never votes") && !run.says(NO_LEADER),
+            admissions: &["whether every member's release keeps m4 a learner"],
+            ..CASE
+        },
+        zombie,
+    ])
+    .await;
+}
+
+#[tokio::test]
+async fn defragmentation() {
+    let transfer = Case {
+        command: "defrag --if 'size>1'",
+        endpoints: &[2],
+        finding: "waiting for it to end",
+        passes: |run| run.has("Defragment during a transfer"),
+        admissions: &["warning: not checked: whether a backup is running"],
+        ..CASE
+    };
+    check(&[
+        Case { name: "backup", danger: |it| it.suspect(2).transfer = Some(BACKUP), ..transfer },
+        Case {
+            name: "raft snapshot",
+            danger: |it| it.suspect(2).transfer = Some(RAFT_SNAPSHOT),
+            ..transfer
+        },
+        Case {
+            name: "cut-off successor",
+            command: "defrag --move-leader",
+            danger: |it| it.suspect(2).state = State::CutOff,
+            finding: "to m3",
+            passes: |run| run.has("MoveLeader m2"),
+            ..CASE
+        },
+    ])
+    .await;
+}
+
+#[tokio::test]
+async fn snapshots() {
+    let case = Case {
+        command: "snapshot save - >/dev/null",
+        endpoints: &[1, 2, 3],
+        passes: |run| run.has("Snapshot m1"),
+        admissions: &["warning: the snapshot may be", "warning: not checked: "],
+        ..CASE
+    };
+    let raise_alarm = |it: &mut Cluster| (it.suspect, it.alarm) = (1, Some("CORRUPT"));
+    check(&[
+        Case { name: "alarm", danger: raise_alarm, ..case },
+        Case { name: "lost writes", danger: |it| it.suspect(1).revision -= 1, ..case },
+        Case { name: "cut-off member", danger: |it| it.suspect(1).state = State::CutOff, ..case },
+        Case {
+            name: "alarm on the only endpoint",
+            endpoints: &[1],
+            danger: raise_alarm,
+            finding: "warning: the snapshot may be corrupt: a CORRUPT alarm names https://",
+            passes: |run| run.has("Snapshot m1") && !run.says("may be corrupt"),
+            ..case
+        },
+    ])
+    .await;
+}
+
+#[tokio::test]
+async fn doctor() {
+    const PARTIAL: &str = "checked only the given endpoints";
+    let case =
+        Case { command: "doctor --sample 0 --skip-hash -w json", admissions: &[PARTIAL], ..CASE };
+    check(&[
+        Case {
+            name: "broken link",
+            danger: break_link,
+            finding: "m2 has no peer connection to m3, so the cluster stops if its leader fails",
+            passes: |run| run.is_ok("quorum"),
+            ..case
+        },
+        Case {
+            name: "voter that learns",
+            danger: mislist,
+            finding: "reports that it is a learner",
+            passes: |run| run.is_ok("quorum"),
+            ..case
+        },
+        Case {
+            name: "zombie",
+            size: 4,
+            danger: add_zombie,
+            finding: "the cluster lists zombie members",
+            passes: |run| run.says("ekctl member remove 4"),
+            admissions: &["The removal can crash every member if m4 is a zombie member"],
+            ..case
+        },
+        Case {
+            name: "authorization bypass",
+            danger: |it| {
+                it.set_version("3.4.23");
+                it.has_authentication = true;
+            },
+            more_sources: &["/Authenticate"],
+            finding: "authentication is on, but 3.4.23 has known authorization bypasses",
+            passes: |run| run.is_ok("versions"),
+            ..case
+        },
+        Case {
+            name: "elections",
+            danger: |it| it.suspect(2).leader_changes = 800,
+            finding: "m2 saw 799 leader changes",
+            passes: |run| run.is_ok("elections"),
+            ..case
+        },
+        Case {
+            name: "leases",
+            danger: |it| it.leases = 20_000,
+            more_sources: &["/LeaseLeases"],
+            finding: "\"check\":\"leases\",\"status\":\"warning\"",
+            passes: |run| run.is_ok("leases"),
+            ..case
+        },
+        Case {
+            name: "backup before a defragmentation",
+            danger: |it| {
+                (it.suspect(2).transfer, it.suspect(2).transfer_readings) =
+                    (Some(BACKUP), u64::MAX);
+                it.db_size = 500_000_000;
+            },
+            finding: "End the snapshot transfer from m2",
+            passes: |run| run.says("ekctl defrag") && !run.says("End the snapshot transfer"),
+            // The plan leaves out a member that the doctor does not reach.
+            admissions: &[
+                "may be running, which the doctor sees only with --metrics-urls",
+                "\"role\":\"unreachable\"",
+                PARTIAL,
+            ],
+            ..case
+        },
+    ])
+    .await;
+}
+
+#[tokio::test]
+async fn healthy_cluster_gets_no_warning() {
+    let bench = Bench::new();
+    for version in ["3.5.1", "3.6.14"] {
+        for command in [
+            "status",
+            "status --can-stop m1",
+            "status --can-stop m2",
+            "member remove m1 --dry-run",
+            "defrag --cluster --dry-run --move-leader",
+            "snapshot save - >/dev/null",
+        ] {
+            let mut cluster = Cluster::healthy(3);
+            cluster.set_version(version);
+            let run = bench.run(cluster, &[1, 2, 3], command).await;
+            let is_quiet = !run.says("ot checked") && !run.says("may be");
+            assert!(run.code == 0 && is_quiet, "{command} on {version}: {run:?}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn grpc_ports_add_one_line_and_keep_the_answer() {
+    let bench = Bench::new();
+    for (command, answer) in [
+        (
+            "status --can-stop m1",
+            "m1 can stop: found 2 other running voters, and a quorum needs 2.\n",
+        ),
+        ("defrag --cluster --json", "\"status\":\"defragmented\""),
+    ] {
+        let mut cluster = Cluster::healthy(3);
+        cluster.losses.extend(["/metrics", "/debug/vars"].map(|it| (0, it, Loss::Removed)));
+        let run = bench.run(cluster, &[1], command).await;
+        assert!(run.code == 0 && run.stdout.contains(answer), "{run:?}");
+        let [line] = run.stderr.lines().collect::<Vec<_>>()[..] else { panic!("{run:?}") };
+        assert!(
+            line.starts_with("warning: not checked: ") && line.contains("--metrics-urls"),
+            "{line}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn balancer_does_not_hide_a_healthy_member() {
+    let mut cluster = Cluster::healthy(3);
+    cluster.losses.extend(["/metrics", "/debug/vars"].map(|it| (0, it, Loss::Balanced)));
+    let run = Bench::new().run(cluster, &[1], "status --can-stop m2").await;
+    assert_eq!((run.code, run.stderr.as_str()), (0, ""), "{run:?}");
+}
+
+#[tokio::test]
+async fn snapshot_avoids_the_leader_if_an_alarm_names_a_follower() {
+    let mut cluster = Cluster::healthy(3);
+    (cluster.suspect, cluster.alarm) = (2, Some("CORRUPT"));
+    let run = Bench::new().run(cluster, &[1, 2, 3], "snapshot save - >/dev/null").await;
+    assert_eq!(run.effects, ["Snapshot m3"]);
+    assert!(run.says("note: a CORRUPT alarm names "), "{run:?}");
+}

@@ -1,0 +1,28 @@
+# shellcheck shell=bash
+# With wrong peer URLs, m1 and m2 cannot dial each other. Each still dials the leader, which suffices.
+exits 0 ekctl status --can-stop m0 --wait 1m "${METRICS[@]}"
+[ ! -s err ]
+for n in 1 2; do
+    ekd cluster kill m$n
+    ekctl member update m$n --peer-urls http://127.0.0.1:$n --force
+    ekd cluster start m$n
+done
+exits 0 ekctl status --can-stop m1 --wait 1m "${METRICS[@]}"
+exits 1 ekctl status --can-stop m0 "${METRICS[@]}"
+grep 'cannot elect a leader, because m1 has no peer connection to m2' err
+exits 0 ekctl member remove m0 --dry-run -w json "${METRICS[@]}"
+is '[.risks[].kind] == ["loses-quorum", "still-connected"]'
+ekctl doctor --sample 0 -w json "${METRICS[@]}" >out || :
+is 'any(.findings[]; .check == "quorum" and (.message | endswith("stops if its leader fails")))'
+if has_http_listener; then
+    exits 0 ekctl status --can-stop m0
+    grep 'not checked: whether the other voters can reach each other.*--metrics-urls' err
+fi
+
+# The new leader's view shows the broken link too.
+ekctl move-leader m1
+exits 1 ekctl status --can-stop m0 "${METRICS[@]}"
+
+# etcd agrees: it commits nothing without m0.
+ekd cluster kill m0 --no-wait
+exits 1 etcdctl put k v --endpoints "$(field m1 endpoint)" --command-timeout 3s
