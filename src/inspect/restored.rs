@@ -75,6 +75,20 @@ pub(crate) fn plausible_revision(database: &Database<'_>) -> Result<Option<u64>,
     Ok((last <= before.max(compacted) + 1).then_some(last.max(compacted)))
 }
 
+/// Returns whether the database has applied one entry of term 1 for each member, and no other.
+pub(crate) fn has_only_founding_entries(database: &Database<'_>) -> Result<bool, OpenError> {
+    let tx = database.tx();
+    let Some(bucket) = tx.bucket(Bucket::Members.name().as_bytes())? else { return Ok(false) };
+    let (mut cursor, mut members) = (bucket.cursor(), 0);
+    cursor.first()?;
+    while cursor.entry()?.is_some() {
+        members += 1;
+        cursor.forward()?;
+    }
+    let (meta, _) = read_meta(&tx)?;
+    Ok(meta.term == Some(1) && meta.consistent_index == Some(members))
+}
+
 /// Returns the `member` directory, if `file` is the database inside one.
 pub(crate) fn member_around(file: &Path) -> Option<PathBuf> {
     let spellings = [std::path::absolute(file), file.canonicalize()];

@@ -10,6 +10,7 @@ use crate::cmd::offline::{describe_unread_wal, salvage_hint};
 use crate::cmd::{Mode, Progress};
 use crate::data_dir::layout;
 use crate::input::{self, Input};
+use crate::inspect::verify::VerifyError;
 use crate::inspect::{self, OpenError, Opening};
 use crate::recovery::preflight::{OnDamage, SourceError, check_source};
 use crate::server_config::Values;
@@ -107,8 +108,9 @@ impl Backup {
                 let hint = salvage_hint(&self.path, None, &self.flags);
                 return Err(Error::DamagedBackup { message, hint });
             }
-            // The server cannot open this input either.
-            Err(SourceError::Verify(_)) => return Ok(()),
+            // The server describes what is no data directory.
+            Err(SourceError::Verify(VerifyError::Kind(_))) => return Ok(()),
+            Err(SourceError::Verify(error)) => vec![format!("cannot check the backup: {error}")],
         };
         for warning in warnings.into_iter().chain(describe_unread_wal(path)) {
             tracing::warn!(backup = input.name(), "{}", input.display(&warning));

@@ -8,7 +8,7 @@ use super::{Identity, Procedure, as_one, rename, set_aside, unused};
 use crate::data_dir::layout;
 use crate::inspect::Opening;
 use crate::recovery::preflight::{
-    Content, OldRevision, TargetError, check_replaceable, other_owner,
+    Content, OldRevision, TargetError, check_replaceable, is_link_or_mount, other_owner,
 };
 use crate::text::shell::{quote, quote_path};
 
@@ -77,8 +77,8 @@ impl RestoreCommand<'_> {
                 Procedure::new(text, []).then(command.in_place_here(data, true))
             }
             (Err(TargetError::Missing { .. }), _) => return command.recreate(data, wal),
-            (Err(TargetError::SeparateWal), Some(wal)) => command.swap_by_hand(data, wal),
-            (Err(error @ TargetError::Link { .. }), _) => command.beside(data, &error),
+            (Err(TargetError::SeparateWal), Some(wal)) => command.with_separate_wal(data, wal),
+            (Err(TargetError::Link { path }), _) => command.beside(data, wal, &path),
             (Err(error), _) => {
                 let text = format!(
                     "Find etcd's data directory, because {error}. Then restore {} as \
@@ -137,6 +137,33 @@ impl RestoreCommand<'_> {
     }
 
     /// No single exchange can replace two directories, so `--in-place` rejects a separate WAL.
+    fn with_separate_wal(&self, data: &Path, wal: &Path) -> Procedure {
+        match check_replaceable(data, Some(&data.join(layout::WAL))) {
+            Err(TargetError::Link { path }) => self.beside(data, Some(wal), &path),
+            _ if !is_link_or_mount(wal) => self.swap_by_hand(data, wal),
+            _ if data.join(layout::MEMBER).is_dir() => self.move_segments(data, wal),
+            _ => self.beside(data, Some(wal), wal),
+        }
+    }
+
+    /// Leaves the directory `wal` where it is, and restores while its segments are in `data`.
+    fn move_segments(&self, data: &Path, wal: &Path) -> Procedure {
+        let inside = data.join(layout::WAL);
+        let move_all = |from: &Path, to: &Path| {
+            let [from, to] = [&from.join("."), to].map(quote_path);
+            format!("find {from} -maxdepth 1 -name '*.wal' -exec mv -t {to} {{}} +")
+        };
+        let mut before = Vec::from_iter(inside.exists().then(|| set_aside(&inside)));
+        before.extend([format!("mkdir {}", quote_path(&inside)), move_all(wal, &inside)]);
+        let after = [move_all(&inside, wal), format!("rmdir {}", quote_path(&inside))];
+        Procedure::new("Move the old WAL into the data directory.", [as_one(&before)])
+            .then(self.in_place_here(data, false))
+            .then(Procedure::new(
+                "Move the WAL back, even if the restore has failed. etcd must not start before that.",
+                [as_one(&after)],
+            ))
+    }
+
     fn swap_by_hand(&self, data: &Path, wal: &Path) -> Procedure {
         let member = data.join(layout::MEMBER);
         let [new_data, new_wal] = [&*member, wal].map(|path| unused(path, ".restored"));
@@ -144,7 +171,8 @@ impl RestoreCommand<'_> {
         let owner = if member.exists() { &member } else { data };
         let [owner, data_word, wal_word] = [owner, &new_data, &new_wal].map(quote_path);
         let mut swap = vec![format!("chown -R --reference={owner} {data_word} {wal_word}")];
-        for (old, new) in [(&*member, new_data.join(layout::MEMBER)), (wal, new_wal)] {
+        // The WAL is first, so nothing changes if it turns out to be a bind mount.
+        for (old, new) in [(wal, new_wal), (&*member, new_data.join(layout::MEMBER))] {
             swap.extend(old.exists().then(|| set_aside(old)));
             swap.push(rename(&new, old));
         }
@@ -155,14 +183,17 @@ impl RestoreCommand<'_> {
     }
 
     /// A rename would replace a link instead of the files behind it, and fails for a mount point.
-    fn beside(&self, data: &Path, obstacle: &TargetError) -> Procedure {
-        let member = data.join(layout::MEMBER);
-        let new_data = unused(&member, ".restored");
+    fn beside(&self, data: &Path, wal: Option<&Path>, obstacle: &Path) -> Procedure {
+        let new_data = unused(&data.join(layout::MEMBER), ".restored");
+        let old_wal = wal.map_or_else(|| data.join(layout::WAL), Path::to_owned);
         let swap = format!(
-            "Move the files in `snap` and `wal` of {} to another place, because {obstacle}. Put \
-             those of {} there, and give them to etcd's user.",
-            member.display(),
-            new_data.join(layout::MEMBER).display()
+            "No command can replace the link or mount point {}. Move the files in {} and {} to \
+             another place. Put those in {} and {} there, and give them to etcd's user.",
+            obstacle.display(),
+            data.join(layout::SNAP).display(),
+            old_wal.display(),
+            new_data.join(layout::SNAP).display(),
+            new_data.join(layout::WAL).display(),
         );
         Procedure::new("Restore it.", [self.create(&new_data)]).then(Procedure::new(swap, []))
     }

@@ -14,6 +14,8 @@ mod old_data;
 mod source;
 mod target;
 
-pub(crate) use old_data::{Content, OldRevision, former_member};
+pub(crate) use old_data::{Content, OldRevision, former_member, last_used_member};
 pub(crate) use source::{CheckedSource, OnDamage, SourceError, check_source};
-pub(crate) use target::{InPlaceTarget, NewTarget, TargetError, check_replaceable, other_owner};
+pub(crate) use target::{
+    InPlaceTarget, NewTarget, TargetError, check_replaceable, is_link_or_mount, other_owner,
+};

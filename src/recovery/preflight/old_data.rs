@@ -1,11 +1,12 @@
 //! Compares a restore with the data that it replaces.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::data_dir::layout;
 use crate::excerpt::Url;
 use crate::inspect::restored::{
-    has_kubernetes_keys, newest_revision, plausible_revision, stored_members,
+    has_kubernetes_keys, has_only_founding_entries, newest_revision, plausible_revision,
+    stored_members,
 };
 use crate::inspect::{self, Database, MembersReport, OpenError, Opening};
 use crate::maintain::InitialCluster;
@@ -27,6 +28,39 @@ impl Content {
     }
 }
 
+/// Returns the data in `data_dir` that a server has used last.
+///
+/// No client has seen a restore that never ran, so the data that it has set aside counts instead.
+pub(crate) fn last_used_member(data_dir: &Path, opening: &Opening) -> Option<PathBuf> {
+    let member = data_dir.join(layout::MEMBER);
+    if !member.exists() {
+        return None;
+    }
+    if !is_unused_restore(&member, opening) {
+        return Some(member);
+    }
+    let is_set_aside = |name: &str| {
+        let number = name.strip_prefix("member.").and_then(|rest| rest.strip_suffix(".old"));
+        name == "member.old" || number.is_some_and(|number| number.parse::<u32>().is_ok())
+    };
+    let entries = data_dir.read_dir().into_iter().flatten().flatten();
+    let set_aside = entries.filter(|it| it.file_name().to_str().is_some_and(is_set_aside));
+    let used = set_aside.map(|entry| entry.path()).filter(|old| !is_unused_restore(old, opening));
+    used.max_by_key(|old| {
+        old.join(layout::DATABASE_IN_MEMBER).metadata().and_then(|it| it.modified()).ok()
+    })
+}
+
+/// A restore logs one entry per member in term 1. The first election adds another.
+fn is_unused_restore(member: &Path, opening: &Opening) -> bool {
+    let read = |database: &Database<'_>| {
+        Ok::<_, OpenError>((inspect::applied(database), has_only_founding_entries(database)?))
+    };
+    let Ok((applied, true)) = inspect::with_database(member, opening, read) else { return false };
+    let beyond = inspect::unapplied(member, None, applied).and_then(|it| it.ahead.ok());
+    beyond.is_some_and(|count| count.entries == 0)
+}
+
 /// How the revision of the old data compares with a restore.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum OldRevision {
@@ -46,31 +80,29 @@ impl OldRevision {
         bump: u64,
         opening: &Opening,
     ) -> Self {
-        if !data_dir.join(layout::MEMBER).exists() {
-            return Self::Passed;
-        }
+        let Some(member) = &last_used_member(data_dir, opening) else { return Self::Passed };
         let read = |database: &Database<'_>| {
             Ok::<_, OpenError>((plausible_revision(database)?, inspect::applied(database)))
         };
-        let Ok((Some(stored), applied)) = inspect::with_database(data_dir, opening, read) else {
+        let Ok((Some(stored), applied)) = inspect::with_database(member, opening, read) else {
             return Self::Unknown;
         };
         let bumped = content.revision.saturating_add(bump);
         let highest_passed = bumped.saturating_sub(content.is_kubernetes.into());
         // Each entry that is only in the WAL can add one revision. That bound usually decides.
-        let unapplied = inspect::unapplied(data_dir, wal_dir, applied).and_then(|it| it.ahead.ok());
+        let unapplied = inspect::unapplied(member, wal_dir, applied).and_then(|it| it.ahead.ok());
         let bound = stored.saturating_add(unapplied.map_or(0, |count| count.entries));
         let old = match bound > highest_passed && bound > stored {
-            true => replayed_revision(data_dir, wal_dir, opening).unwrap_or(bound),
+            true => replayed_revision(member, wal_dir, opening).unwrap_or(bound),
             false => bound,
         };
         if old > highest_passed { Self::Ahead(old) } else { Self::Passed }
     }
 }
 
-fn replayed_revision(data_dir: &Path, wal_dir: Option<&Path>, opening: &Opening) -> Option<u64> {
+fn replayed_revision(member: &Path, wal_dir: Option<&Path>, opening: &Opening) -> Option<u64> {
     let options = ReplayOptions { no_mmap: opening.no_mmap, wait: None };
-    let replayed = store::replay(data_dir, wal_dir, options).ok()?;
+    let replayed = store::replay(member, wal_dir, options).ok()?;
     // Other members may have committed the entries that this one omits.
     Some(replayed.view.revision().unsigned_abs() + (replayed.last - replayed.to))
 }

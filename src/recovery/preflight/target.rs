@@ -112,7 +112,7 @@ pub(crate) fn check_replaceable(
     wal_dir: Option<&Path>,
 ) -> Result<(), TargetError> {
     let missing = |source| TargetError::Missing { path: data_dir.to_owned(), source };
-    let top = data_dir.metadata().map_err(missing)?;
+    data_dir.metadata().map_err(missing)?;
     check_level(data_dir)?;
     let [member, snap, wal] =
         [layout::MEMBER, layout::SNAP, layout::WAL].map(|it| data_dir.join(it));
@@ -121,7 +121,7 @@ pub(crate) fn check_replaceable(
         return Err(TargetError::SeparateWal);
     }
     for path in [&member, &snap, &wal] {
-        if path.symlink_metadata().is_ok_and(|it| it.is_symlink() || it.dev() != top.dev()) {
+        if is_link_or_mount(path) {
             return Err(TargetError::Link { path: path.clone() });
         }
     }
@@ -130,6 +130,13 @@ pub(crate) fn check_replaceable(
         return Err(TargetError::NoWal { wal });
     }
     Ok(())
+}
+
+/// Returns whether a rename of the directory `path` would fail, or would leave its files behind.
+pub(crate) fn is_link_or_mount(path: &Path) -> bool {
+    // A final slash would make the lookup follow a link.
+    let Ok(found) = path.components().as_path().symlink_metadata() else { return false };
+    found.is_symlink() || path.join("..").metadata().is_ok_and(|above| above.dev() != found.dev())
 }
 
 /// Rejects a path that is one level below or above a data directory. etcd would not read the result.

@@ -245,16 +245,21 @@ fn check_wal_beside(file: &Path, last_index: u64, report: &mut SalvageReport) {
             Err(UnappliedError::NoLog { .. }) => continue,
             Ok(UnappliedCount { entries: 0, .. }) | Err(UnappliedError::Ends { .. }) => return,
             Ok(UnappliedCount { entries, .. }) => {
-                format!("has {} beyond the database", count(entries, "entry"))
+                format!("has {} beyond it", count(entries, "entry"))
             }
-            Err(error) => format!("may go beyond the database ({error})"),
+            Err(error) => format!("may go beyond it ({error})"),
         };
         report.has_unread_wal = true;
-        let text = format!("the WAL in {} was not used, and {found}", wal.display());
+        let text = format!("the WAL next to the database was not used, and {found}");
         return report.add_problem(Weight::Loss, text);
     }
-    let note = "no WAL was read; if this member has one, pass its data directory and --wal-dir";
-    report.notes.push(note.into());
+    // A member that has applied entries has a WAL somewhere, or has lost it.
+    if last_index > 0 {
+        report.has_unread_wal = true;
+        let text = "no WAL is next to the database, so the last writes may be missing; if etcd \
+            has a --wal-dir, salvage needs that flag too";
+        report.add_problem(Weight::Loss, text);
+    }
 }
 
 /// Decides the state of every key.

@@ -49,6 +49,8 @@ follow_on_each_host backup-restore#2-stop-every-member
 for n in 1 2 3; do
   lib=$work/hosts/$n/var/lib
   mv "$lib/etcd/default/member/wal" "$lib/etcd-wal"
+  # A link, like a mount point, must stay where it is.
+  if [ $n = 2 ]; then mv "$lib/etcd-wal" "$lib/disk" && ln -s disk "$lib/etcd-wal"; fi
   echo "ETCD_WAL_DIR=$lib/etcd-wal" >>"$work/hosts/$n/etc/default/etcd"
 done
 follow_on_each_host backup-restore#4-start-every-member

@@ -22,10 +22,11 @@ pub(super) fn steps(
     let report = read_members(input, snapshot);
     let members = report.as_ref().map(stored_members).unwrap_or_default();
     if members.len() > 1 {
-        let quorum = "If the other members still have a quorum, restore nothing, and follow \
-            docs/guides/replace-member.md.";
-        let quorum = Procedure::note(if input.path.is_dir() { quorum } else { "" });
-        return quorum.then(RestoreCommand::for_every_member(snapshot));
+        let first = "If the other members still have a quorum, restore nothing, and follow \
+            docs/guides/replace-member.md. If they have data but no quorum, follow \
+            docs/guides/lost-quorum.md. The rest applies only if this snapshot is the best data left.";
+        let first = Procedure::note(if input.path.is_dir() { first } else { "" });
+        return first.then(RestoreCommand::for_every_member(snapshot));
     }
     let own = members.values().next().map(Identity::stored).filter(Identity::is_known);
     let command = RestoreCommand {

@@ -11,7 +11,9 @@ use crate::excerpt::Url;
 use crate::inspect::MembersReport;
 use crate::inspect::restored::{current_members, only_member, stored_members};
 use crate::maintain::{InPlaceError, InitialCluster, RestoreError, unused_path};
-use crate::recovery::preflight::{CheckedSource, InPlaceTarget, OldRevision, former_member};
+use crate::recovery::preflight::{
+    CheckedSource, InPlaceTarget, OldRevision, former_member, last_used_member,
+};
 use crate::text::count;
 use crate::text::shell::{quote, quote_path};
 
@@ -31,7 +33,11 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
     let (name, cluster) = choose_cluster(args, stored.as_ref(), context)?;
     let source = source::open(input, args, context)?;
     let revision_warning = check_revision(args, &source, context)?;
-    let member_warning = stored.as_ref().and_then(|stored| check_member(stored, &cluster, &name));
+    let used = match last_used_member(data_dir, opening) {
+        Some(member) if member.ends_with(layout::MEMBER) => stored,
+        set_aside => set_aside.and_then(|member| current_members(&member, opening)),
+    };
+    let member_warning = used.as_ref().and_then(|used| check_member(used, &cluster, &name));
 
     let plan = plan(args, source.path(), &cluster, &name, data_dir, None);
     let progress = Progress::start(context.mode, "restoring");
@@ -51,8 +57,8 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
             data_dir.display()
         )),
     }
-    if let Some(stored) = stored.as_ref().filter(|it| stored_members(it).len() > 1)
-        && stored.writer.is_some_and(|writer| writer.cluster_id == restored.cluster_id)
+    if let Some(used) = used.as_ref().filter(|it| stored_members(it).len() > 1)
+        && used.writer.is_some_and(|writer| writer.cluster_id == restored.cluster_id)
     {
         let text = "the cluster keeps its ID, so a member with the old data can rejoin and undo the restore";
         let token = new_token(restored.cluster_id);
@@ -63,7 +69,7 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
     }
     if restored.members.len() > 1 {
         context.note(SAME_RESTORE);
-    } else if stored.is_some_and(|stored| stored_members(&stored).len() > 1) {
+    } else if used.is_some_and(|used| stored_members(&used).len() > 1) {
         context.note(
             Diagnostic::warning("the old data has other members, but the new cluster has only one")
                 .hint("keep the others stopped until you add them again, without their old data"),

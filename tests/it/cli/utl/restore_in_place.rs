@@ -97,6 +97,9 @@ fn revision_of_kubernetes_data_must_rise() {
     refused(&sandbox, RESTORE, 1, bump);
     let bumped = format!("{RESTORE} {bump}");
     assert_has(&sandbox.succeeds(&bumped).stderr, "restored revision 1000000002");
+    // Clients see the bumped revision only when a server runs.
+    sandbox.succeeds(&bumped);
+    sandbox.succeeds("ekd run --data-dir data -- ekctl get a");
     refused(&sandbox, &bumped, 1, "--bump-revision 2000000000 ");
 }
 
@@ -108,12 +111,13 @@ fn bump_that_falls_short_gets_a_warning_with_one_that_suffices() {
         let stderr = sandbox.succeeds(&bumped).stderr;
         assert!(!stderr.contains("warning"), "{stderr}");
     }
-    // The old database has neither of these writes, because the server is killed before its commit.
+    // The old database has neither of these writes, as after a crash before its commit.
     let before = fs::read(sandbox.path("data/member/snap/db")).unwrap();
     bash(&sandbox.path(""), "ekd run --data-dir data -- sh -c 'ekctl put a 1; ekctl put a 2'");
     sandbox.write("data/member/snap/db", before);
     let stderr = sandbox.succeeds(&bumped).stderr;
     assert_has(&stderr, "warning: the revision falls from 1000000705 to 1000000703");
+    assert_has(&sandbox.succeeds(&bumped).stderr, "the revision falls from 1000000705");
     let stderr =
         sandbox.succeeds(&format!("{RESTORE} {}", line_after(&stderr, "again with "))).stderr;
     assert!(stderr.contains("revision 2000000703") && !stderr.contains("warning"), "{stderr}");
@@ -134,7 +138,9 @@ fn flags_of_another_member_get_a_warning() {
     let stderr = sandbox.succeeds(&wrong).stderr;
     assert_has(&stderr, &format!("the old data belongs to m0, but this directory is now {name}"));
     let corrected = format!("{wrong} {}", line_after(&stderr, "restore again with "));
-    assert_has(&sandbox.succeeds(&corrected).stderr, "as member m0 ");
+    let stderr = sandbox.succeeds(&corrected).stderr;
+    assert!(stderr.contains("as member m0 ") && !stderr.contains("warning"), "{stderr}");
+    assert_has(&sandbox.succeeds(&wrong).stderr, "the old data belongs to m0");
 
     // A member keeps its host if only its name changes.
     let renamed = member("data-3.5");

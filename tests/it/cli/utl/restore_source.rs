@@ -100,6 +100,9 @@ fn salvage_of_a_database_behind_its_wal_is_not_complete() {
 
     let stopped = OfflineSandbox::with_data("data-3.7");
     assert_has(&stopped.succeeds(&format!("ekutl salvage {DB} --out a.db")).stdout, ": complete");
+    fs::rename(stopped.path("data/member/wal"), stopped.path("log")).unwrap();
+    let report = stopped.run(&format!("ekutl salvage {DB} --out b.db")).exits(1).stdout;
+    assert_has(report.lines().next().unwrap(), "later writes may be missing");
 }
 
 #[test]

@@ -106,6 +106,23 @@ fn restore_that_salvage_prints_passes_each_obstacle() {
 }
 
 #[test]
+fn linked_wal_directory_stays_on_its_disk() {
+    for (flag, leftover) in [("log", "true"), ("log/", "cp -r disk data/member/wal")] {
+        let sandbox = OfflineSandbox::new();
+        let fill =
+            "ekd run --data-dir data -- ekctl put a 1; mv data/member/wal disk; ln -s disk log";
+        bash(&sandbox.path(""), &format!("{fill}; {leftover}"));
+        assert_has(&follow_salvage(&sandbox, &format!(" --wal-dir {flag}")), "--in-place");
+        assert!(sandbox.path("log").is_symlink() && !sandbox.path("data/member/wal").exists());
+        // The WAL of a restore has only the entry that adds the member.
+        assert_has(&sandbox.succeeds("ekutl verify data --wal-dir disk").stdout, "entries 1 to 1,");
+        let served = sandbox.succeeds("ekd run --data-dir data --wal-dir log -- ekctl get a");
+        assert_eq!(served.stdout, "a\n1\n");
+        sandbox.succeeds("ekutl verify data/member.old");
+    }
+}
+
+#[test]
 fn salvage_prints_no_restore_for_one_of_several_members() {
     let next = follow_salvage(&OfflineSandbox::with_data("data-3.5"), "");
     assert_has(&next, "The data has several members");

@@ -29,8 +29,9 @@ const NEGATIVE_ANSWERS: [(&str, &str); 5] = [
     ("ekutl ", "is not a data directory, so it has no WAL"),
 ];
 
-/// The rows whose damage only a checksum or a comparison with the WAL reveals. A reader does neither.
-const UNNOTICED: [&str; 2] = ["db-leaf-value-bit", "snapshot-bit"];
+/// The rows whose damage only the checks of `verify` reveal. A reader does not run them.
+const UNNOTICED: [&str; 4] =
+    ["db-compact-revs", "db-leaf-value-bit", "db-other-cluster", "snapshot-bit"];
 
 /// Returns the rule that `outcome` breaks. `sound` is the outcome for the row's undamaged source.
 pub(super) fn check(
@@ -85,7 +86,8 @@ impl Cell<'_> {
             return Ok(());
         }
         require(!self.says("no applied data is lost"), "denies a loss")?;
-        require(!self.says("never put") && !self.says("never existed"), "denies a write")?;
+        let is_denied = |text| self.says(text) && !self.sound.stdout.contains(text);
+        require(!is_denied("never put") && !is_denied("never existed"), "denies a write")?;
         require(!self.says("verify: sound"), "calls it sound")?;
         // A segment can be sound although another one is missing.
         let judges = match self.column.reads {
@@ -113,7 +115,11 @@ impl Cell<'_> {
     fn is_negative_answer(&self) -> bool {
         let is_given =
             |(line, text): &(&str, &str)| self.column.line.starts_with(line) && self.says(text);
-        self.outcome.code == self.sound.code && NEGATIVE_ANSWERS.iter().any(is_given)
+        let has_no_match = self.column.line.starts_with("ekutl grep ")
+            && self.outcome.code == 1
+            && self.outcome.stderr.is_empty();
+        self.outcome.code == self.sound.code
+            && (has_no_match || NEGATIVE_ANSWERS.iter().any(is_given))
     }
 
     fn admits_a_partial_result(&self) -> Result<(), &'static str> {

@@ -360,8 +360,8 @@ fn put_that_a_restore_abandoned_at_the_compacted_revision_is_not_damage() {
     set(&work.path(DB), "key", &[&Revision::new(33, 0).encode()[..], b"t"].concat(), None);
     set(&work.path(DB), "meta", b"consistent_index", Some(&5_u64.to_be_bytes()));
     add_unreachable_row(&work, 33);
-    work.expect(0, &format!("rm -r data/member/wal; ekutl verify {DB}"));
-    assert_eq!(work.salvage(0, DB)["keys"], 30);
+    work.expect(0, &format!("cp {DB} db; ekutl verify db"));
+    assert_eq!(work.salvage(0, "db")["keys"], 30);
 }
 
 #[test]
