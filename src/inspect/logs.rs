@@ -58,7 +58,7 @@ pub(crate) use blocks::{try_each_entry, workers};
 pub(crate) use end::{EndProblem, LostEnd, MemberFiles, is_truncated};
 pub(crate) use entries::{After, Entries, LogError, Rules, Step};
 pub(crate) use frames::{CrcCheck, FrameEvent, Remainder, StoredFrame};
-pub(crate) use pin::pin;
+pub(crate) use pin::{has_writer, pin};
 pub(crate) use source::Source;
 pub(crate) use superseded::Superseded;
 pub use touches::KeyFilter;

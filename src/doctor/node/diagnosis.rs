@@ -101,6 +101,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     let names_wal = diagnosis.causes.iter().any(|it| it.cause == Some(CauseId::WrongWalDir));
     if diagnosis.damaged
         && !names_wal
+        && !member.is_running()
         && let Some(Directories { data, wal: Some(wal) }) = directories
     {
         diagnosis.steps.splice(0..0, find_wal(data, wal));

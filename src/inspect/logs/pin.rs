@@ -43,7 +43,7 @@ pub(crate) fn pin(wal: Wal, is_in_use: bool) -> (Wal, bool) {
 }
 
 /// Returns whether a server holds the lock of the log.
-fn has_writer(wal: &Wal) -> bool {
+pub(crate) fn has_writer(wal: &Wal) -> bool {
     // etcd briefly unlocks a segment that it has just created, but not the one before it.
     wal.segments().iter().rev().take(2).any(|segment| {
         disk::open_read_only(segment.path()).is_ok_and(|file| file.has_segment_writer())

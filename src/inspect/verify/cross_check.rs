@@ -19,7 +19,7 @@ use super::{DatabaseFacts, LogFacts, Place, Severity};
 use crate::bolt::check;
 use crate::data_dir::DataDir;
 use crate::disk;
-use crate::inspect::logs::{EndProblem, MemberFiles, pin};
+use crate::inspect::logs::{EndProblem, MemberFiles, has_writer, pin};
 use crate::os::procfs;
 use crate::schema::{Bucket, Version};
 use crate::snap::{self, FileKind, Snap};
@@ -161,6 +161,9 @@ impl DirectoryCheck<'_> {
         }
         if self.membership(directory.wal(), &report) && !live && facts.exact && !snaps.unread {
             self.voters(directory, &report, &facts, snaps);
+        }
+        if live && !has_writer(wal) {
+            self.excuse_unused_wal(directory.wal());
         }
         (facts, files)
     }
@@ -317,6 +320,20 @@ impl DirectoryCheck<'_> {
             ),
         };
         self.findings.add(severity, Cause::WalMissing, folder, None, what.into());
+    }
+
+    /// A WAL that the running server has not locked can be an old copy, and need not fit the database.
+    fn excuse_unused_wal(&mut self, folder: &Path) {
+        let count = self.findings.0.len();
+        self.findings.0.retain(|(finding, cause)| {
+            finding.severity != Severity::Damaged
+                || !matches!(cause, Cause::IndexBeyondWal(_) | Cause::OtherCluster)
+        });
+        if self.findings.0.len() < count {
+            let what = "this WAL does not fit the database, and the running server has not locked \
+                 it; pass the server's WAL directory with --wal-dir";
+            self.findings.add(Severity::Unread, Cause::WalMissing, folder, None, what.into());
+        }
     }
 
     /// Checks the WAL without comparing it with other files.

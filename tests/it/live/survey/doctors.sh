@@ -17,6 +17,13 @@ for name in m0 m1 m2; do
 done
 exits 2 ekutl doctor "$(data_dir m0)" "$(data_dir m1)" "$(data_dir m2)"
 grep -e --wal-dir out
+
+# A copy of the WAL was left behind when the WAL moved.
+cp -r "$(wal_dir m1)" "$(data_dir m1)/member/wal"
+ekctl put k v --member m1
+ignores_copy() { exits 2 ekutl doctor "$(data_dir m1)" -w json && is '.steps | length == 1 and (tostring | test("--wal-dir"))'; }
+eventually ignores_copy
+exits 2 ekutl verify "$(data_dir m1)"
 kill -0 $!
 
 # The process shows that this WAL is nowhere else.

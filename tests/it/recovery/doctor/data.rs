@@ -322,3 +322,14 @@ fn running_member_without_a_visible_wal_needs_only_the_flag() {
     assert!(work.expect(2, "ekutl doctor --quorum-lost data").stdout.contains("--wal-dir"));
     work.expect(0, "ekutl doctor data --wal-dir log");
 }
+
+#[test]
+fn old_wal_that_the_running_server_has_not_locked_is_no_damage() {
+    let work = Workspace::fixture("data-3.6").rewritten(|records| records.truncate(100));
+    work.expect(1, "ekutl verify data");
+    let database = fs::File::open(work.path(DB)).unwrap();
+    database.lock().unwrap();
+    assert!(work.expect(2, "ekutl verify data").stdout.contains("--wal-dir"));
+    let steps = work.json(2, "ekutl doctor data")["steps"].to_string();
+    assert!(steps.contains("--wal-dir") && !steps.contains("salvage"), "{steps}");
+}
