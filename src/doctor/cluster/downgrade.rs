@@ -71,6 +71,11 @@ impl Downgrade {
     pub(super) fn warning(&self) -> Option<Finding> {
         let Self::InProgress { target } = self else { return None };
         let (message, hint) = match target {
+            // Only a cluster that has since moved to 3.6 reports this target.
+            Some(target) if target.minor() <= 4 => (
+                format!("a downgrade to {target} is in progress"),
+                "end it with `ekctl downgrade cancel`",
+            ),
             Some(target) => (
                 format!("a downgrade to {target} is in progress"),
                 "finish it as in docs/guides/upgrade.md, or end it with `ekctl downgrade cancel`",

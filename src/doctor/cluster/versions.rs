@@ -1,6 +1,7 @@
 //! Checks the releases that the members run.
 
 use super::checks::{Check, group, note_unchecked};
+use super::downgrade::Downgrade;
 use super::finding::Finding;
 use super::peers::list_differences;
 use super::survey::{Member, Survey, names};
@@ -100,7 +101,10 @@ fn authorization_bypass(release: &Release<'_>) -> Option<Finding> {
 fn summary(survey: &Survey, list: String, releases: &[Release<'_>]) -> Finding {
     let unknown: Vec<_> =
         survey.members.iter().filter(|member| survey.version_of(member).is_none()).collect();
-    let found = note_unchecked(finding(Severity::Ok, list), &unknown);
+    let mut found = note_unchecked(finding(Severity::Ok, list), &unknown);
+    if matches!(survey.downgrade, Downgrade::Unknown(_)) {
+        found.message += " (not checked: whether a downgrade is in progress)";
+    }
     let fixes: Vec<_> = releases.iter().flat_map(|release| later_fixes(&release.version)).collect();
     if fixes.is_empty() {
         return found;

@@ -352,7 +352,12 @@ impl<'e> Boot<'e> {
         {
             blockers.push(Blocker {
                 reason: format!("etcd 3.5 exits at its start during a downgrade to {target}"),
-                remedy: cancel_downgrade(target),
+                remedy: match self.evidence.directory {
+                    Some(_) => cancel_downgrade(target),
+                    None => "Take a new snapshot after `ekctl downgrade cancel`, or restore this \
+                         one for etcd 3.6 and cancel the downgrade there."
+                        .to_owned(),
+                },
                 effect: Start::Fails,
             });
         }

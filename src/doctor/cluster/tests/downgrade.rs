@@ -34,5 +34,6 @@ fn upgrade_is_not_allowed_during_a_downgrade() {
 
     survey.downgrade = Downgrade::Unknown("permission denied".to_owned());
     let report = lines(&survey);
+    assert!(report.contains("ok versions: 3.6.14 (not checked: whether a downgrade"), "{report}");
     assert!(report.contains("skipped upgrade: cannot tell whether a downgrade"), "{report}");
 }
