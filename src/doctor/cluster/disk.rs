@@ -5,12 +5,15 @@
 use super::checks::{Check, METRICS_HINT, describe, note_unchecked};
 use super::finding::Finding;
 use super::survey::{Member, State, Survey};
+use crate::causes::CauseId;
+use crate::client::Client;
 use crate::client::prometheus::Histogram;
 use crate::doctor::Severity;
-use crate::ops::survey::{FSYNC, Sample};
+use crate::ops::survey::{FSYNC, Sample, count_uncommitted};
 use crate::text::count;
 
 const COMMIT: &str = "etcd_disk_backend_commit_duration_seconds";
+const COMMITTED: &str = "etcd_server_proposals_committed_total";
 const LATE_HEARTBEATS: &str = "etcd_server_heartbeat_send_failures_total";
 
 const MAX_FSYNC_P99: f64 = 0.010;
@@ -98,12 +101,15 @@ fn is_stuck(survey: &Survey, member: &Member, state: &State) -> bool {
     if state.peers.read == Some(Ok(())) || takes_part_in_raft(survey, member, sample) {
         return false;
     }
+    has_waiting_writes(sample) && sample.histogram(FSYNC, &[]).count == 0
+}
+
+fn has_waiting_writes(sample: Sample<'_>) -> bool {
     let stays_positive = |name| sample.values(name, &[]).iter().all(|value| *value > 0.0);
     sample.seconds >= STALL
         && stays_positive("etcd_server_has_leader")
         && stays_positive("etcd_server_proposals_pending")
-        && sample.increase("etcd_server_proposals_committed_total", &[]) == 0
-        && sample.histogram(FSYNC, &[]).count == 0
+        && sample.increase(COMMITTED, &[]) == 0
 }
 
 /// Returns whether the member fails and writes nothing, although the cluster has moved on and its
@@ -156,7 +162,7 @@ pub(super) fn fsync(survey: &Survey, now: i64) -> Vec<Finding> {
         }
     }
     findings.extend(hung_disks(survey));
-    findings.extend(waiting_writes(survey));
+    findings.extend(waiting_writes(survey).or_else(|| stalled_replication(survey)));
     if !history.is_empty() {
         let hint = format!("{DISK_HINT}; a CPU limit can also lengthen some fsyncs");
         findings.push(warning(history.join("; ")).hint(hint));
@@ -200,6 +206,38 @@ fn waiting_writes(survey: &Survey) -> Option<Finding> {
         format!("writes are waiting on {names}, and no fsync ended there during the sample");
     let hint = "a disk is stuck there or on the leader, or the peers are unreachable";
     Some(Finding::new(Check::Fsync, Severity::Warning, message).hint(hint))
+}
+
+/// Asks the leader whether it has committed its whole log, if writes were waiting during the sample.
+/// Without an answer, this is false, and the doctor warns.
+pub(super) async fn has_committed_all(client: &Client, members: &[Member]) -> bool {
+    let is_waiting = members.iter().filter_map(Member::sample).any(has_waiting_writes);
+    match members.iter().find(|member| member.is_leader()) {
+        Some(leader) if is_waiting => {
+            matches!(count_uncommitted(&leader.probe(client)).await, Ok(0))
+        }
+        _ => false,
+    }
+}
+
+/// Reports a cluster that commits nothing, although its members run and no disk is stuck.
+fn stalled_replication(survey: &Survey) -> Option<Finding> {
+    // Only the leader's log tells such a cluster from an idle one with an unanswered proposal.
+    if survey.voter_ids().len() < 2
+        || survey.has_committed_all
+        || survey.samples().any(|(_, sample)| sample.increase(COMMITTED, &[]) > 0)
+    {
+        return None;
+    }
+    let is_waiting = |member: &Member| member.sample().is_some_and(has_waiting_writes);
+    let names = describe(survey, |member, _| is_waiting(member).then(|| member.name.clone()))?;
+    let message =
+        format!("writes are waiting on {names}, and none was committed during the sample");
+    let finding = Finding::new(Check::Fsync, Severity::Warning, message);
+    Some(finding.caused_by(CauseId::BadPeerLink).hint(
+        "the entries do not reach a quorum; check that the peer network passes large packets (MTU), \
+         and then the followers' disks",
+    ))
 }
 
 /// States what was measured, given that nothing is slow.

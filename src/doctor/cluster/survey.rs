@@ -7,6 +7,7 @@ use futures_util::future::{join, join_all};
 
 use super::client_urls::{self, ClientUrls};
 use super::compare::{Comparison, compare};
+use super::disk;
 use super::downgrade::Downgrade;
 use super::gateway::{self, Gateway};
 use super::membership::without;
@@ -70,6 +71,8 @@ pub(crate) struct Survey {
     pub(super) authentication_gap: Option<String>,
     /// How many committed entries each follower lacks, by ID, from the leader's `/debug/vars`.
     pub(super) missing_entries: BTreeMap<u64, u64>,
+    /// The leader's log shows that no entry waits for a quorum. It is read only if writes wait.
+    pub(super) has_committed_all: bool,
     /// The release that the cluster is to be upgraded to.
     pub(super) upgrade: Option<EtcdVersion>,
     pub(super) downgrade: Downgrade,
@@ -391,7 +394,9 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     let client_urls = client_urls::examine(client, topology, &members).await;
     let comparison = compare(client, &members, options.compare_hashes).await;
     metrics::finish(client, probes, &mut members, options.sample).await;
+    let has_committed_all = disk::has_committed_all(client, &members).await;
     Ok(Survey {
+        has_committed_all,
         leases,
         zombies,
         zombie_gap,

@@ -19,7 +19,9 @@ mod roles;
 mod status;
 mod unchecked;
 
-pub(crate) use debug_vars::{CATCH_UP_TIME, fetch_arguments, find_missing_entries, find_zombies};
+pub(crate) use debug_vars::{
+    CATCH_UP_TIME, count_uncommitted, fetch_arguments, find_missing_entries, find_zombies,
+};
 pub(crate) use evidence::{Evidence, Gap, Reply, Source};
 pub(crate) use links::{Election, Links, describe_broken_links};
 pub(crate) use members::{Listeners, MemberSurvey};

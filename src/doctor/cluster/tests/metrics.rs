@@ -153,8 +153,10 @@ fn past_trouble_is_relative_to_the_uptime() {
             "warning peer-links: round trips are slow: 200 ms from m1 to m2 since the start",
         ),
         (|m| m.peers = vec![2], "warning peer-links: m1 has no peer connection to m3"),
-        // The member is idle, and serves reads.
-        (|m| m.other_lines = "etcd_server_proposals_pending 3", ""),
+        (
+            |m| m.other_lines = "etcd_server_proposals_pending 3",
+            "warning fsync: writes are waiting on m1, and none was committed during the sample",
+        ),
     ];
     for (past, expected) in cases {
         assert_eq!(problem_lines(&with_leader(past, |_| {})), expected);
@@ -207,7 +209,7 @@ fn with_silent_follower() -> Survey {
 
 #[test]
 fn member_that_answers_heartbeats_has_no_stuck_disk() {
-    let blames_disk = |survey: &Survey| problem_lines(survey).contains("fsync");
+    let blames_disk = |survey: &Survey| problem_lines(survey).contains("no fsync ended");
     let mut survey = with_silent_follower();
     let pending: Change = |m| m.other_lines = "etcd_server_proposals_pending 3";
     survey.members[2].metrics = Some(sampled(pending, |m| m.sent_bytes = 120));
@@ -220,6 +222,14 @@ fn member_that_answers_heartbeats_has_no_stuck_disk() {
     survey.members[2].metrics = Some(sampled(pending, |_| {}));
     survey.members[0].metrics = Some(sampled(|_| {}, |m| m.fsyncs.push(0.001)));
     assert!(!blames_disk(&survey), "the leader hears it");
+}
+
+#[test]
+fn waiting_writes_are_a_warning_unless_the_leader_has_committed_its_log() {
+    let mut survey = with_leader(|m| m.other_lines = "etcd_server_proposals_pending 1", |_| {});
+    assert_eq!(super::causes(&survey), ["bad-peer-link"]);
+    survey.has_committed_all = true;
+    assert_eq!(problem_lines(&survey), "");
 }
 
 #[test]

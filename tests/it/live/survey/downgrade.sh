@@ -7,14 +7,15 @@ cluster_doctor() { ekctl doctor "${METRICS[@]}" -w json "$@" >out || :; }
 node_says() { node_doctor && is "(.warnings | tostring | test(\"downgrade cancel\")) == $1"; }
 
 eventually ekctl downgrade validate "$older"
-# etcd 3.5 applies these two requests, but does not answer them.
-ekctl downgrade enable "$older" --command-timeout 2s || [ "$minor" = 5 ]
+# etcd 3.5 applies `enable` and `cancel`, but does not answer them. The proposal stays pending meanwhile.
+ekctl downgrade enable "$older" --command-timeout 1m &
 eventually node_says true
 
 cluster_doctor --etcd-version "$newer"
 is 'any(.findings[]; .check == "versions" and (.message | test("downgrade")) and (.hint | test("downgrade cancel")))'
 is 'any(.findings[]; .check == "upgrade" and .status == "error" and (.hint | test("downgrade cancel")))'
 is 'all(.findings[]; .message | test("stuck|writes are waiting|versions allow") | not)'
+wait $! || [ "$minor" = 5 ]
 node_doctor --etcd-version "$newer"
 is '.steps | tostring | test("downgrade cancel")'
 
