@@ -36,29 +36,23 @@ impl Guard {
 
 fn names_endpoint(flags: &Layer, context: &ClusterContext) -> bool {
     let urls = flags.texts(Flag::Endpoints);
-    let (tls, saved_tls) =
-        (uses_tls(&urls, has_tls(flags)), uses_tls(&context.endpoints, context.has_tls()));
     let is_same = |url: &String, saved: &String| {
         // A tunnel and a local server can take turns on one port. Elsewhere, the address decides,
         // because etcd can serve both kinds of client on it.
         let is_local = is_loopback(&Endpoint::parse(url, false).name);
-        same_address(saved, url) && (!is_local || tls(url) == saved_tls(saved))
+        let saved_tls = uses_tls(saved, &context.endpoints, context.has_tls());
+        let differs = uses_tls(url, &urls, false).zip(saved_tls).is_some_and(|(a, b)| a != b);
+        same_address(saved, url) && !(is_local && differs)
     };
     urls.iter().any(|url| context.endpoints.iter().any(|saved| is_same(url, saved)))
 }
 
-/// Returns whether one of `urls` uses TLS. All of them do if the first one does.
-fn uses_tls(urls: &[String], has_settings: bool) -> impl Fn(&str) -> bool {
-    let is_required = urls.first().is_some_and(|first| Endpoint::parse(first, has_settings).tls);
-    move |url| is_required || Endpoint::parse(url, has_settings).tls
-}
-
-/// Returns whether an endpoint without a scheme uses TLS.
-fn has_tls(flags: &Layer) -> bool {
-    let is = |flag, value: &str| flags.value(flag).is_some_and(|own| own == value);
-    [Flag::Cacert, Flag::Cert, Flag::Key, Flag::TlsServerName].into_iter().any(|it| flags.has(it))
-        || is(Flag::InsecureSkipTlsVerify, "true")
-        || is(Flag::InsecureTransport, "false")
+/// Returns whether `url` uses TLS in the list `urls`, or `None` if a flag or a variable decides that.
+fn uses_tls(url: &str, urls: &[String], has_settings: bool) -> Option<bool> {
+    // All endpoints use TLS if the first one does.
+    let first = urls.first()?;
+    let uses = |settings| [first, url].iter().any(|url| Endpoint::parse(url, settings).tls);
+    (uses(has_settings) == uses(true)).then(|| uses(true))
 }
 
 /// A Pod without a namespace or a kubectl context may be the saved one.

@@ -342,7 +342,11 @@ fn read_only_context_guards_its_own_target() {
         (TUNNEL, "--endpoints=127.0.0.1:3 INSECURE_SKIP_TLS_VERIFY=1", true),
         (TUNNEL, "--endpoints=https://other:1,http://127.0.0.1:3", true),
         (PLAIN_TUNNEL, "ENDPOINTS=ekd", true),
-        (PLAIN_TUNNEL, "ENDPOINTS=https://127.0.0.1:3", false),
+        // Variables can give this context its certificates.
+        (PLAIN_TUNNEL, "--endpoints=127.0.0.1:3 CACERT=ca", true),
+        (PLAIN_TUNNEL, "--endpoints=https://127.0.0.1:3 CACERT=ca", true),
+        (PLAIN_TUNNEL, "--endpoints=127.0.0.1:3 --tls-server-name=", true),
+        ("endpoints: ['http://127.0.0.1:3']", "ENDPOINTS=https://127.0.0.1:3", false),
         ("endpoints: ['127.0.0.1:3'], cacert: ca", "ENDPOINTS=ekd", false),
         (
             "endpoints: ['127.0.0.1:3'], tls-server-name: prod",

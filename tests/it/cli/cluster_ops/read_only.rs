@@ -126,6 +126,15 @@ fn read_only_source_is_mirrored_into_another_server_with_its_cluster_id() {
 }
 
 #[test]
+fn guard_covers_an_address_whose_certificates_come_from_variables() {
+    let script = r#"ekd run --auto-mtls -- bash -ec 'address=$EKD_HOST:$EKD_PORT
+        ekctl context add prod --read-only --use --endpoints $address >&2
+        for url in $address https://$address; do ekctl --endpoints $url del a || true; done' 2>&1"#;
+    let output = bash(tempfile::tempdir().unwrap().path(), script);
+    assert_eq!(output.matches("Error: context prod is read-only").count(), 2, "{output}");
+}
+
+#[test]
 fn closed_tunnel_does_not_guard_a_plaintext_server_on_its_port() {
     let script = r#"ekd run -- bash -ec '
         ekctl context add prod --read-only --use --endpoints https://$EKD_HOST:$EKD_PORT >&2
