@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 
-use super::local_server::{LocalServer, OWN_ENDPOINT, checksum};
+use super::local_server::{ENDPOINTS, LocalServer, OWN_ENDPOINT, checksum};
 
 pub(crate) const LAST_CALL: &str = "EKD_ENV";
 pub(crate) const SAVED_PREFIX: &str = "EKD_SAVED_";
@@ -98,14 +98,15 @@ pub(crate) fn is_pinned() -> bool {
 /// Returns the hint that tells how to remove `variables` from this shell.
 pub(crate) fn unset_hint(variables: &[&str]) -> String {
     let local = LocalServer::from_environment();
-    if !variables.iter().any(|name| local.has_set(name)) {
+    let is_from_ekd = variables.iter().any(|name| local.has_set(name));
+    if is_pinned() && (is_from_ekd || variables.contains(&ENDPOINTS)) {
+        return "use another shell, because this one belongs to a local server".to_owned();
+    }
+    if !is_from_ekd {
         let shell = super::variable("SHELL").unwrap_or_default();
         let may_be_fish = Path::new(&shell).ends_with("fish");
         let end = if may_be_fish { "; in fish, write `set -e` for `unset`" } else { "" };
         return format!("run `unset {}`{end}", variables.join(" "));
-    }
-    if is_pinned() {
-        return "use another shell, because this one belongs to a local server".to_owned();
     }
     let restores = EnvCall::last().is_some_and(|call| !saved_variables(call.depth).is_empty());
     if restores || !variables.iter().all(|name| local.has_set(name)) {

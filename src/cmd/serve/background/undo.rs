@@ -25,6 +25,8 @@ use crate::diagnostic::Diagnostic;
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Target {
     Restorable,
+    /// It already was an endpoint that cannot connect, as after a failed `ekd env`.
+    Unreachable,
     /// It was a background server, and another program can have its port by now.
     Stopped,
     /// Its variables were dropped, or the plain form cannot copy them.
@@ -64,8 +66,18 @@ fn undo(script: &mut Script, call: &EnvCall, shell: &LocalServer) -> Result<(), 
 
     let previous = call.previous();
     let target = earlier_target(call, previous.as_ref(), script);
+    let was_the_servers = |name: &str| call.saved_value(name) == call.saved_value(OWN_ENDPOINT);
     let (reason, text) = match target {
         Target::Restorable => return Ok(()),
+        Target::Unreachable => {
+            if is_free(ENDPOINTS) && was_the_servers(ENDPOINTS) {
+                note_unreachable(
+                    "there was no server before the last `ekd env`",
+                    previous.is_some(),
+                );
+            }
+            return Ok(());
+        }
         Target::Stopped => ("the-earlier-server-has-stopped", "the earlier server has stopped"),
         Target::NotSaved => (NOT_SAVED, "the earlier target cannot be restored"),
     };
@@ -73,8 +85,8 @@ fn undo(script: &mut Script, call: &EnvCall, shell: &LocalServer) -> Result<(), 
     let dropped = EnvCall { depth: call.depth - 1, directory: "".into() };
     let previous = previous.or((dropped.depth > 0).then_some(dropped));
     let is_lost = |name: &str| {
-        let was_the_servers = call.saved_value(name) == call.saved_value(OWN_ENDPOINT);
-        is_free(name) && (target == Target::NotSaved || name.starts_with("EKD_") || was_the_servers)
+        is_free(name)
+            && (target == Target::NotSaved || name.starts_with("EKD_") || was_the_servers(name))
     };
     for (name, value) in unreachable(reason, previous.as_ref()) {
         if is_lost(name) {
@@ -82,7 +94,7 @@ fn undo(script: &mut Script, call: &EnvCall, shell: &LocalServer) -> Result<(), 
         }
     }
     if is_lost(ENDPOINTS) {
-        note(&format!("{text}, so this shell gets an endpoint that cannot connect"));
+        note_unreachable(text, previous.is_some());
     }
     Ok(())
 }
@@ -96,9 +108,12 @@ fn earlier_target(call: &EnvCall, previous: Option<&EnvCall>, script: &Script) -
         return Target::Restorable;
     };
     let endpoint = endpoint.to_string_lossy();
-    match endpoint.starts_with(UNREACHABLE) || is_serving(&previous.directory, &endpoint) {
-        true => Target::Restorable,
-        false => Target::Stopped,
+    if endpoint.starts_with(UNREACHABLE) {
+        Target::Unreachable
+    } else if is_serving(&previous.directory, &endpoint) {
+        Target::Restorable
+    } else {
+        Target::Stopped
     }
 }
 
@@ -106,6 +121,13 @@ fn earlier_target(call: &EnvCall, previous: Option<&EnvCall>, script: &Script) -
 fn is_serving(directory: &Path, endpoint: &str) -> bool {
     let Ok(Some(server)) = Server::in_directory(directory) else { return false };
     server.read_record(directory).is_some_and(|record| record.endpoint == endpoint)
+}
+
+fn note_unreachable(reason: &str, has_history: bool) {
+    note(&format!("{reason}, so this shell gets an endpoint that cannot connect"));
+    if has_history {
+        note("another undo returns to the target before that");
+    }
 }
 
 fn note(text: &str) {

@@ -35,6 +35,7 @@ fn messages_name_the_variables_in_effect() {
         say ekctl context use far
         say EKD_SAVED_ETCDCTL_USER=own ekctl context list
         say ekd run -- ekctl context list
+        say ekd run -- env ETCDCTL_ENDPOINTS=proxy:1 ekctl context list
         say ETCDCTL_USER=own ETCDCTL_ENDPOINTS=own:1 ekctl context show
         say ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=other SHELL=/bin/fish ekctl context list
         say ETCDCTL_ENDPOINTS= ETCDCTL_CONTEXT=far ETCDCTL_DIAL_TIMEOUT=9s ekctl context list
@@ -57,6 +58,9 @@ fn messages_name_the_variables_in_effect() {
     warning: ETCDCTL_ENDPOINTS overrides the current context far
     hint: run `eval "$(ekd env --unset)"`, and then check the remaining variables with `ekctl context show`
     > ekd run -- ekctl context list
+    warning: ETCDCTL_ENDPOINTS overrides the current context far
+    hint: use another shell, because this one belongs to a local server
+    > ekd run -- env ETCDCTL_ENDPOINTS=proxy:1 ekctl context list
     warning: ETCDCTL_ENDPOINTS overrides the current context far
     hint: use another shell, because this one belongs to a local server
     > ETCDCTL_USER=own ETCDCTL_ENDPOINTS=own:1 ekctl context show
@@ -135,10 +139,21 @@ fn unset_avoids_a_port_that_another_server_has_taken() {
         eval "$(ekd env --unset)"; echo $ETCD_ENDPOINTS $EKD_PORT $(code ekctl put a b)
         eval "$(ekd env --unset)"; echo $ETCDCTL_ENDPOINTS"#;
     let outcome = run(script).warns(
-        "note: the earlier server has stopped, so this shell gets an endpoint that cannot connect\n",
+        "note: the earlier server has stopped, so this shell gets an endpoint that cannot connect\n\
+         note: another undo returns to the target before that\n",
     );
     let lost = "unix:///ekd-env-failed/the-earlier-server-has-stopped";
     assert_eq!(outcome.ok(), format!("{lost} 0 1\nunix:///nonexistent\n"));
+}
+
+#[test]
+fn unset_says_if_it_returns_to_a_failed_env() {
+    let script = r#"ekd start --port 0 >&2; eval "$(ekd env --name typo)" || eval "$(ekd env)"
+        ekd env --unset 2>&1 >/dev/null"#;
+    insta::assert_snapshot!(run(script).ok(), @r"
+    note: there was no server before the last `ekd env`, so this shell gets an endpoint that cannot connect
+    note: another undo returns to the target before that
+    ");
 }
 
 /// The pytest plugin sets a server in this way.
