@@ -470,7 +470,7 @@ catalog! {
     }
     Fragmentation {
         meaning: "much of the database file is free space",
-        repair: "Run `ekctl defrag --cluster --move-leader`. A member serves no requests while it \
+        repair: "Run `defrag --cluster --move-leader`. A member serves no requests while it \
             defragments.",
         page: "guides/database-full.md",
     }

@@ -166,7 +166,7 @@ fn hint(error: &client::Error) -> Option<&'static str> {
             );
         }
         errors::ROOT_USER_MISSING => {
-            return Some("first add the user root to this cluster, with `user add`");
+            return Some("add the user root before you enable authentication");
         }
         _ if needs_leader(error) => return Some(NO_LEADER),
         errors::COMPACTED => {

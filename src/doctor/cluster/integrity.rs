@@ -134,7 +134,7 @@ pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
         finding.hint("start a majority of the voters, and run `ekctl doctor` again")
     } else if !survey.all_agree(&voters) {
         finding.hint(
-            "run `ekctl alarm disarm` only after the hashes check passes, or after `ekutl doctor \
+            "run `alarm disarm` only after the hashes check passes, or after `ekutl doctor \
              DIR DIR...` finds that the members' files agree",
         )
     } else if !suspects.is_empty() {

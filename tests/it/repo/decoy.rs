@@ -1,9 +1,10 @@
-//! Follows the pages that start a practice server, while the current context names another cluster.
+//! Checks that pages and hints for a practice server do not lead to the current context.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use etcdkit::server::embedded::Server;
+use regex::Regex;
 
 use super::{guides, tutorials};
 use crate::support::shell::bash;
@@ -50,4 +51,31 @@ fn pages_leave_the_current_context_unchanged_if_their_server_fails() {
     for log in follow_pages(failing) {
         assert!(log.contains("no-such-flag"), "{log}");
     }
+}
+
+/// Returns each file below `directory` that has the `extension`, with its text.
+fn files(directory: &Path, extension: &str) -> Vec<(PathBuf, String)> {
+    let mut found = Vec::new();
+    for path in fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path()) {
+        if path.is_dir() {
+            found.extend(files(&path, extension));
+        } else if path.extension().is_some_and(|own| own == extension) {
+            found.push((path.clone(), fs::read_to_string(path).unwrap()));
+        }
+    }
+    found
+}
+
+/// A startup file can export `ETCDCTL_ENDPOINTS`.
+#[test]
+fn trial_shell_reads_no_startup_file() {
+    let shell = Regex::new(r"(?m)ekd (?:run|cluster)[^`\n]* -- \w*sh( --norc)?(?:`|$)").unwrap();
+    let mut count = 0;
+    for (path, text) in files(&guides::root().join("docs"), "md") {
+        for found in shell.captures_iter(&text) {
+            assert!(found.get(1).is_some(), "{}: {}", path.display(), &found[0]);
+            count += 1;
+        }
+    }
+    assert!(count > 0);
 }
