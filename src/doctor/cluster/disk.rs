@@ -235,7 +235,7 @@ fn stalled_replication(survey: &Survey) -> Option<Finding> {
         format!("writes are waiting on {names}, and none was committed during the sample");
     let finding = Finding::new(Check::Fsync, Severity::Warning, message);
     Some(finding.caused_by(CauseId::BadPeerLink).hint(
-        "the entries do not reach a quorum; check that the peer network passes large packets (MTU), \
+        "the entries may not reach a quorum; check that the peer network passes large packets (MTU), \
          and then the followers' disks",
     ))
 }
