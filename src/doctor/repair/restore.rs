@@ -153,8 +153,9 @@ impl Restore<'_> {
             return Plan::empty();
         };
         Plan::manual(format!(
-            "If you accepted a loss, put the saved keys back with `ekctl import {} --overwrite`. \
-             That file has no users or roles.",
+            "If you accepted a loss, put the saved keys back with \
+             `ekctl import {} --overwrite --endpoints CLIENT_URLS`. That file has no users or \
+             roles.",
             quote_path(&file)
         ))
     }

@@ -162,6 +162,9 @@ impl RestoreCommand<'_> {
                 "Move the WAL back, even if the restore has failed. etcd must not start before that.",
                 [as_one(&after)],
             ))
+            .then(Procedure::note(
+                "To go back, run the command that the restore prints between the same two moves.",
+            ))
     }
 
     fn swap_by_hand(&self, data: &Path, wal: &Path) -> Procedure {
