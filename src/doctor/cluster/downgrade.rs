@@ -74,16 +74,17 @@ impl Downgrade {
             // Only a cluster that has since moved to 3.6 reports this target.
             Some(target) if target.minor() <= 4 => (
                 format!("a downgrade to {target} is in progress"),
-                "end it with `ekctl downgrade cancel`",
+                "end it with `ekctl downgrade cancel --endpoints CLIENT_URLS`",
             ),
             Some(target) => (
                 format!("a downgrade to {target} is in progress"),
-                "finish it as in docs/guides/upgrade.md, or end it with `ekctl downgrade cancel`",
+                "finish it as in docs/guides/upgrade.md, or end it with \
+                 `ekctl downgrade cancel --endpoints CLIENT_URLS`",
             ),
             None => (
                 "a downgrade is in progress".to_owned(),
-                "if its target is 3.4, no member can restart as 3.5; `ekctl downgrade cancel` \
-                 ends it, even if that request times out",
+                "if its target is 3.4, no member can restart as 3.5; `ekctl downgrade cancel \
+                 --endpoints CLIENT_URLS` ends it, even if that request times out",
             ),
         };
         let finding = Finding::new(Check::Versions, Severity::Warning, message);
@@ -98,8 +99,8 @@ impl Downgrade {
             Self::InProgress { .. } => {
                 let message = format!("cannot go to {wanted} while a downgrade is in progress");
                 Some(Finding::new(Check::Upgrade, Severity::Error, message).hint(
-                    "run `ekctl downgrade cancel`, and wait a few seconds for the cluster version \
-                     to rise",
+                    "run `ekctl downgrade cancel --endpoints CLIENT_URLS`, and wait a few seconds \
+                     for the cluster version to rise",
                 ))
             }
             Self::Unknown(reason) => {

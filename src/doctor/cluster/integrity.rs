@@ -134,8 +134,8 @@ pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
         finding.hint("start a majority of the voters, and run `ekctl doctor` again")
     } else if !survey.all_agree(&voters) {
         finding.hint(
-            "run `alarm disarm` only after the hashes check passes, or after `ekutl doctor \
-             DIR DIR...` finds that the members' files agree",
+            "run `ekctl alarm disarm --endpoints CLIENT_URLS` only after the hashes check passes, \
+             or after `ekutl doctor DIR DIR...` finds that the members' files agree",
         )
     } else if !suspects.is_empty() {
         let list = names(&suspects);

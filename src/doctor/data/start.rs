@@ -354,8 +354,9 @@ impl<'e> Boot<'e> {
                 reason: format!("etcd 3.5 exits at its start during a downgrade to {target}"),
                 remedy: match self.evidence.directory {
                     Some(_) => cancel_downgrade(target),
-                    None => "Take a new snapshot after `ekctl downgrade cancel`, or restore this \
-                         one for etcd 3.6 and cancel the downgrade there."
+                    None => "Take a new snapshot after `ekctl downgrade cancel --endpoints \
+                         CLIENT_URLS`, or restore this one for etcd 3.6 and cancel the downgrade \
+                         there."
                         .to_owned(),
                 },
                 effect: Start::Fails,
@@ -440,13 +441,14 @@ fn depends_on_bbolt(wrong: &Problem) -> bool {
 
 fn cancel_downgrade(target: EtcdVersion) -> String {
     match target.minor() {
-        ..=4 => "Run `ekctl downgrade cancel` before any member stops. etcd applies that request even \
-             if it times out. A member that is already down cannot learn of it, so replace that one. \
-             If no quorum runs, start the members on 3.6 and cancel there, which upgrades the cluster."
+        ..=4 => "Run `ekctl downgrade cancel --endpoints CLIENT_URLS` before any member stops. \
+             etcd applies that request even if it times out. A member that is already down cannot \
+             learn of it, so replace that one. If no quorum runs, start the members on 3.6 and \
+             cancel there, which upgrades the cluster."
             .to_owned(),
         minor => format!(
-            "Run every member on 3.{0}, and end the downgrade with `ekctl downgrade cancel`. The \
-             cluster version then returns to 3.{0} within seconds.",
+            "Run every member on 3.{0}, and end the downgrade with `ekctl downgrade cancel \
+             --endpoints CLIENT_URLS`. The cluster version then returns to 3.{0} within seconds.",
             minor + 1
         ),
     }

@@ -79,3 +79,30 @@ fn trial_shell_reads_no_startup_file() {
     }
     assert!(count > 0);
 }
+
+/// A command is harmless if it lacks its arguments, or has a placeholder such as `CLIENT_URLS`.
+/// `Context::program` supplies the real target.
+#[test]
+fn no_message_has_a_complete_write_without_a_target() {
+    const ALONE: &str = "alarm disarm|auth enable|auth disable|defrag|downgrade cancel|check perf";
+    const WITH_ARGUMENTS: &str = "put|del|import|txn|cp|mv|revert|undelete|compaction|auth apply|\
+        downgrade enable|move-leader|make-mirror|lease (grant|revoke)|\
+        (user|role) (add|delete|passwd|grant|revoke)[a-z-]*|member (add|remove|update|promote)";
+    let write = Regex::new(&format!("`ekctl (({ALONE})[^`]*|({WITH_ARGUMENTS}) [^`]+)`")).unwrap();
+    let placeholder = Regex::new(" [A-Z_]{2,}[ `]|--endpoints").unwrap();
+    let comment_or_line_break = Regex::new(r"(?m)^\s*//.*|\\\n\s*").unwrap();
+    let (mut commands, mut unsafe_commands) = (0, Vec::new());
+    for (path, text) in files(&guides::root().join("src"), "rs") {
+        if path.strip_prefix(guides::root()).unwrap().iter().any(|part| part == "tests") {
+            continue;
+        }
+        let text = comment_or_line_break.replace_all(&text, "");
+        for command in write.find_iter(&text).map(|found| found.as_str()) {
+            commands += 1;
+            if !placeholder.is_match(command) {
+                unsafe_commands.push(format!("{}: {command}", path.display()));
+            }
+        }
+    }
+    assert!(commands > 0 && unsafe_commands.is_empty(), "{unsafe_commands:#?}");
+}
