@@ -17,7 +17,7 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 /// A member without a leader can block on the login token.
 const DOUBTFUL_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Why a member is not the best source, from the least to the most serious reason.
+/// Why a member is not the best source.
 #[derive(Debug)]
 pub(crate) enum Flaw {
     /// Holds the open question, with its reason and its remedy.
@@ -32,7 +32,7 @@ pub(crate) struct Choice {
     pub(crate) endpoint: String,
     /// No other endpoint is without a flaw either.
     pub(crate) flaw: Option<Flaw>,
-    /// The signs of corruption on the members that were passed over.
+    /// The signs of corruption on other members.
     pub(crate) avoided: Vec<String>,
 }
 
@@ -50,9 +50,11 @@ pub(crate) struct Sources {
 #[derive(Default)]
 struct Assessment {
     flaw: Option<Flaw>,
-    /// The members that a CORRUPT alarm names.
-    alarmed: BTreeSet<u64>,
-    leads: bool,
+    /// The evidence of corruption points to this member, and not only to its cluster.
+    is_suspect: bool,
+    has_alarm: bool,
+    /// Whether it lacks revisions of another member. `None` if that is unknown, or an alarm names it.
+    is_behind: Option<bool>,
 }
 
 impl Sources {
@@ -95,26 +97,32 @@ impl Sources {
         Ok(Self { client: client.clone(), candidates, revisions, gaps })
     }
 
-    /// Removes the best endpoint, and returns it. In a healthy cluster, this asks only that one.
+    /// Removes the best endpoint, and returns it. In a healthy cluster, this usually asks only that one.
     pub(crate) async fn take_best(&mut self) -> Option<Choice> {
         let (first, others) = self.candidates.split_first()?;
         let mut all = vec![self.assess(first).await];
-        if all[0].flaw.is_some() || !all[0].alarmed.is_empty() {
+        if all[0].flaw.is_some() || all[0].has_alarm || self.may_be_ahead(first) {
             all.extend(join_all(others.iter().map(|each| self.assess(each))).await);
+            weigh_revisions(&mut all, &self.candidates);
         }
-        // etcd's periodic check compares each follower with the leader. If the leader's data is
-        // wrong, the alarm names a follower, so another follower is the safer choice.
-        let rank = |it: &Assessment| {
-            (it.flaw.as_ref().map(Flaw::severity), it.leads && !it.alarmed.is_empty())
-        };
-        let best = (0..all.len()).min_by_key(|at| rank(&all[*at]))?;
-        let flaw = all.remove(best).flaw;
-        let avoided = all.into_iter().filter_map(|other| match other.flaw {
+        let best = (0..all.len()).min_by_key(|at| all[*at].rank())?;
+        let Assessment { flaw, has_alarm, .. } = all.remove(best);
+        let suspects = all.into_iter().filter(|other| other.is_suspect);
+        let mut avoided = Vec::from_iter(suspects.filter_map(|other| match other.flaw {
             Some(Flaw::MayBeCorrupt(sign)) => Some(sign),
             _ => None,
-        });
+        }));
+        if has_alarm && avoided.is_empty() {
+            avoided.push("a CORRUPT alarm names another member".to_owned());
+        }
         let endpoint = self.candidates.remove(best).endpoint;
-        Some(Choice { endpoint, flaw, avoided: avoided.collect() })
+        Some(Choice { endpoint, flaw, avoided })
+    }
+
+    /// Returns whether at least half of the members reported fewer revisions. New writes cause that too.
+    fn may_be_ahead(&self, candidate: &Candidate) -> bool {
+        let lower = self.revisions.iter().filter(|(_, other)| *other < candidate.view.revision);
+        2 * lower.count() >= self.revisions.len()
     }
 
     async fn assess(&self, candidate: &Candidate) -> Assessment {
@@ -147,31 +155,39 @@ impl Sources {
             }
         };
         let alarmed = alarmed([&*status].into_iter(), "CORRUPT");
-        let sign = self.find_corruption(&probe, &alarmed, revision.unwrap_or_default());
-        let flaw = sign.map(Flaw::MayBeCorrupt).or(outdated).or_else(|| self.lacks_comparison(id));
-        Assessment { flaw, alarmed, leads: status.leader == id }
-    }
-
-    /// `revision` comes from a linearizable read.
-    fn find_corruption(
-        &self,
-        member: &Probe,
-        alarmed: &BTreeSet<u64>,
-        revision: Option<i64>,
-    ) -> Option<String> {
-        let endpoint = &member.name;
-        if alarmed.contains(&member.id) {
-            return Some(format!("a CORRUPT alarm names {endpoint}"));
-        }
-        // etcd uses the ID 0 if it cannot tell which member is wrong.
-        if alarmed.contains(&0) {
-            return Some("a CORRUPT alarm is active, and names no member".to_owned());
+        let corrupt = |sign, is_suspect| Assessment {
+            flaw: Some(Flaw::MayBeCorrupt(sign)),
+            is_suspect,
+            has_alarm: !alarmed.is_empty(),
+            is_behind: None,
+        };
+        if alarmed.contains(&id) {
+            return corrupt(format!("a CORRUPT alarm names {endpoint}"), true);
         }
         let others = self.revisions.iter().filter(|(id, _)| !alarmed.contains(id));
-        let (own, highest) = (revision?, others.map(|(_, revision)| *revision).max()?);
-        (own < highest).then(|| {
-            format!("{endpoint} has caught up at revision {own}, but another member has {highest}")
-        })
+        let revisions = revision.unwrap_or_default().zip(others.map(|(_, it)| *it).max());
+        if let Some((own, highest)) = revisions.filter(|(own, highest)| own < highest) {
+            let sign = format!(
+                "{endpoint} has caught up at revision {own}, but another member has {highest}"
+            );
+            return Assessment { is_behind: Some(true), ..corrupt(sign, true) };
+        }
+        let is_behind = revisions.map(|_| false);
+        // etcd uses the ID 0 if it cannot tell which member is wrong.
+        if alarmed.contains(&0) {
+            let sign = "a CORRUPT alarm is active, and names no member".to_owned();
+            return Assessment { is_behind, ..corrupt(sign, outdated.is_some()) };
+        }
+        // etcd's periodic check compares each follower with the leader, and blames the follower.
+        if !alarmed.is_empty() && status.leader == id {
+            let sign = format!(
+                "a CORRUPT alarm names a follower, which also happens if the leader {endpoint} has \
+                 the wrong data"
+            );
+            return Assessment { is_behind, ..corrupt(sign, false) };
+        }
+        let flaw = outdated.or_else(|| self.lacks_comparison(id));
+        Assessment { flaw, is_suspect: false, has_alarm: !alarmed.is_empty(), is_behind }
     }
 
     /// Reports that the user listed other endpoints, but that none of them told its revision.
@@ -185,12 +201,39 @@ impl Sources {
     }
 }
 
-impl Flaw {
-    fn severity(&self) -> u8 {
-        match self {
-            Self::NotChecked(_) => 0,
-            Self::MayBeOutdated(_) => 1,
-            Self::MayBeCorrupt(_) => 2,
+impl Assessment {
+    /// The lowest rank is the best.
+    fn rank(&self) -> u8 {
+        match self.flaw {
+            None => 0,
+            Some(Flaw::NotChecked(_)) => 1,
+            Some(Flaw::MayBeCorrupt(_)) if !self.is_suspect => 2,
+            Some(Flaw::MayBeOutdated(_)) => 3,
+            Some(Flaw::MayBeCorrupt(_)) => 4,
+        }
+    }
+}
+
+/// A member that has applied entries twice has too many revisions. So the higher revision is right
+/// only if most members have it.
+fn weigh_revisions(all: &mut [Assessment], candidates: &[Candidate]) {
+    let count = |is_behind| {
+        let members = all.iter().zip(candidates).filter(|(it, _)| it.is_behind == Some(is_behind));
+        members.map(|(_, candidate)| candidate.view.member_id).collect::<BTreeSet<_>>().len()
+    };
+    let (behind, ahead) = (count(true), count(false));
+    if behind == 0 || behind < ahead {
+        return;
+    }
+    for (member, Candidate { endpoint, .. }) in all.iter_mut().zip(candidates) {
+        match member.is_behind {
+            Some(true) => member.is_suspect = behind == ahead,
+            Some(false) => {
+                let sign =
+                    format!("{endpoint} has more revisions than a member that has caught up");
+                (member.flaw, member.is_suspect) = (Some(Flaw::MayBeCorrupt(sign)), behind > ahead);
+            }
+            None => {}
         }
     }
 }

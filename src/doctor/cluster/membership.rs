@@ -91,9 +91,7 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
         );
         return finding(Severity::Warning, message);
     }
-    let followers = active_followers(survey);
-    let links = Links::new(followers.iter().filter_map(|it| Some((it.id, it.metrics.as_ref()?))));
-    let followers: Vec<_> = followers.iter().map(|member| member.id).collect();
+    let (followers, links) = follower_links(survey);
     // After the most failures that the cluster tolerates, any two followers may need each other.
     let election = (spare > 0).then(|| links.election(&followers, followers.len()));
     if let Some(Election::Impossible(pairs)) = &election {
@@ -140,6 +138,18 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
 
 fn active_followers(survey: &Survey) -> Vec<&Member> {
     survey.active_voters().into_iter().filter(|member| !member.is_leader()).collect()
+}
+
+/// Returns the IDs of the active followers, and what they report about their links.
+fn follower_links(survey: &Survey) -> (Vec<u64>, Links) {
+    let followers = active_followers(survey);
+    let links = Links::new(followers.iter().filter_map(|it| Some((it.id, it.metrics.as_ref()?))));
+    (followers.iter().map(|member| member.id).collect(), links)
+}
+
+pub(super) fn has_broken_link(survey: &Survey) -> bool {
+    let (followers, links) = follower_links(survey);
+    matches!(links.election(&followers, followers.len()), Election::Impossible(_))
 }
 
 /// Names what the number of tolerated failures assumes without evidence.

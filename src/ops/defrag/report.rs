@@ -87,6 +87,8 @@ pub(crate) enum DefragError {
     Compact { endpoint: String, source: Error },
     #[error("cannot move the leadership away from {endpoint}: {reason}")]
     MoveLeader { endpoint: String, reason: String },
+    #[error("a new leader would be cut off from a voter, because {links}")]
+    BrokenLinks { links: String },
     #[error("cannot defragment {endpoint}: {source}")]
     Defragment { endpoint: String, took: Duration, source: Box<Error> },
     #[error("{endpoint} did not catch up within {} s", after.as_secs())]

@@ -73,7 +73,8 @@ async fn probe_all(
     metrics_urls: &[Url],
 ) -> Vec<Probe> {
     let ids: Vec<_> = members.iter().map(|(status, _)| header(status).member_id).collect();
-    let listeners = Listeners::read(client, metrics_urls, &ids).await;
+    // The other URLs may belong to members that are not among the endpoints.
+    let listeners = Listeners::read(client, metrics_urls, |_| true).await;
     let probe = |(id, (_, endpoint)): (&u64, &(_, String))| {
         listeners.attach(client, Probe::new(client, *id, endpoint, endpoint))
     };
@@ -127,7 +128,7 @@ async fn plan(
     if let Some((status, endpoint)) = members.last().filter(|(status, _)| is_leader(status))
         && options.move_leader
     {
-        successor(client, endpoint, status.leader, &[]).await?;
+        successor(client, endpoint, status.leader, &[], options.metrics_urls).await?;
     }
     Ok(members)
 }
@@ -176,7 +177,7 @@ impl Run<'_> {
             self.compact(endpoint).await?;
         }
         if move_leader {
-            step_down(self.client, endpoint, &self.done, dry_run, self.report).await?;
+            step_down(self.client, endpoint, &self.done, &self.options, self.report).await?;
         }
         self.done.push(header(&status).member_id);
         let before = status.db_size;

@@ -195,7 +195,10 @@ impl Forecast {
             }),
             Presence::Disconnected | Presence::Unknown => {
                 self.doubt = cluster.obstacle.clone().or(self.doubt.take());
-                if let Some(doubt) = self.doubt.as_mut().filter(|_| cluster.may_have_zombies) {
+                // Only etcd 3.6 and later list zombies.
+                let may_be_zombie =
+                    cluster.may_have_zombies && cluster.versions.values().any(|it| it.minor >= 6);
+                if let Some(doubt) = self.doubt.as_mut().filter(|_| may_be_zombie) {
                     *doubt += &format!(
                         "; if {} is a zombie member, the change can crash every member of etcd 3.6",
                         display_name(target)

@@ -13,8 +13,8 @@ pub(crate) trait Reply {
 
 /// The result of asking one member.
 ///
-/// It has no default and no conversion to `Option` or `bool`, so each check must say what it does
-/// without the reply. It either refuses, or reports the gap in an [`Unchecked`](super::Unchecked).
+/// It has no default, and converts only to a `Result` that keeps the gap. A check without the reply
+/// must refuse, or report the gap in an [`Unchecked`](super::Unchecked).
 #[derive(Debug)]
 #[must_use]
 pub(crate) enum Evidence<T> {

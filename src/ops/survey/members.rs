@@ -15,8 +15,9 @@ use crate::pb::etcdserverpb::Member;
 
 /// The members of a cluster, as `status`, the doctor and every guard reach them.
 ///
-/// It looks for a member when a check first needs it, so a silent member delays only its own
-/// evidence. That first caller's client sets the timeout.
+/// It looks for a member when a check first needs it, so a silent client port delays only the
+/// evidence of its own member. That first caller's client sets the timeout. Every probe waits until
+/// the metrics listeners are identified.
 #[derive(Debug)]
 pub(crate) struct MemberSurvey {
     pub(crate) topology: Topology,
@@ -51,8 +52,8 @@ impl MemberSurvey {
     }
 
     pub(crate) async fn listeners(&self, client: &Client) -> &Listeners {
-        let ids: Vec<_> = self.locations.keys().copied().collect();
-        self.listeners.get_or_init(|| Listeners::read(client, &self.metrics_urls, &ids)).await
+        let is_member = |id| self.locations.contains_key(&id);
+        self.listeners.get_or_init(|| Listeners::read(client, &self.metrics_urls, is_member)).await
     }
 
     /// `member` must be one of [`MemberSurvey::members`].
@@ -109,11 +110,15 @@ impl MemberSurvey {
 }
 
 impl Listeners {
-    /// Finds out which of the members `ids` answers at each URL.
-    pub(crate) async fn read(client: &Client, urls: &[Url], ids: &[u64]) -> Self {
+    /// Finds out which member answers at each URL.
+    pub(crate) async fn read(
+        client: &Client,
+        urls: &[Url],
+        is_member: impl Fn(u64) -> bool,
+    ) -> Self {
         let pages = join_all(urls.iter().map(async |url| {
             let page = Metrics::fetch(&client.at(&url.address())).await?;
-            let id = page.sender().filter(|id| ids.contains(id));
+            let id = page.sender().filter(|id| is_member(*id));
             Ok::<_, String>((id.ok_or("its metrics belong to no member of this cluster")?, page))
         }));
         let (mut listeners, mut first_pages) = (Self::default(), BTreeMap::new());

@@ -49,8 +49,8 @@ pub struct DefragArgs {
     pub(crate) compact: bool,
     /// Move the leadership to another voter before the leader is defragmented
     ///
-    /// The new leader is an up-to-date voter. Without this flag, lease renewals stall on all
-    /// members while the leader is defragmented.
+    /// The new leader is an up-to-date voter that reaches the others. Without this flag, lease
+    /// renewals stall on all members while the leader is defragmented.
     #[arg(long, help_heading = NATIVE_ONLY)]
     pub(crate) move_leader: bool,
     /// Finally clear the NOSPACE alarm, if every member is below its quota
@@ -61,7 +61,8 @@ pub struct DefragArgs {
     pub(crate) disarm: bool,
     /// Read metrics from these URLs, for members whose client port does not serve them
     ///
-    /// The command waits while a member sends a backup, which only its metrics show.
+    /// The command waits while a member sends a backup, which only its metrics show. As with
+    /// --cluster, it changes nothing if an endpoint is unreachable.
     #[arg(long, value_name = "strings", help_heading = NATIVE_ONLY)]
     pub(crate) metrics_urls: Vec<String>,
     /// Print the steps, and change nothing
@@ -252,6 +253,9 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
         | DefragError::Corrupt
         | DefragError::SameMember { .. }
         | DefragError::Stray(_) => hinted(&error, "run `ekctl doctor`"),
+        DefragError::BrokenLinks { .. } => {
+            hinted(&error, "repair the network between their peer URLs, or leave out --move-leader")
+        }
         DefragError::MoveLeader { .. } => hinted(
             &error,
             "add a second voter to --endpoints, use --cluster, or leave out --move-leader",

@@ -290,7 +290,7 @@ fn report_choice(choice: &Choice) -> Option<String> {
         None if choice.avoided.is_empty() => return None,
         None => {
             write_note(format_args!(
-                "{}, so the snapshot comes from {}; `ekctl doctor` compares the members' data",
+                "{}; the snapshot comes from {}, and `ekctl doctor` shows whether its data is right",
                 choice.avoided.join("; "),
                 choice.endpoint
             ));

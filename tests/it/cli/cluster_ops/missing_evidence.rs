@@ -117,7 +117,8 @@ impl Bench {
         let cluster = cluster.start(&self.tls).await;
         let endpoints: Vec<_> = endpoints.iter().map(|id| cluster.url(*id)).collect();
         let line = format!(
-            "exec ekctl --cacert ca.crt --cert root.crt --key root.key --endpoints {} {command}",
+            "M2={}; exec ekctl --cacert ca.crt --cert root.crt --key root.key --endpoints {} {command}",
+            cluster.url(2),
             endpoints.join(",")
         );
         let output = shell(self.home.path(), &line).await;
@@ -316,6 +317,15 @@ async fn defragmentation() {
             ..transfer
         },
         Case {
+            name: "successor with a broken link",
+            command: "defrag --move-leader",
+            danger: break_link,
+            finding: "would be cut off from a voter, because m2 has no peer connection to m3",
+            passes: |run| run.has("MoveLeader m2") || run.has("MoveLeader m3"),
+            admissions: &["warning: not checked: whether the new leader m"],
+            ..CASE
+        },
+        Case {
             name: "cut-off successor",
             command: "defrag --move-leader",
             danger: |it| it.suspect(2).state = State::CutOff,
@@ -487,4 +497,51 @@ async fn snapshot_avoids_the_leader_if_an_alarm_names_a_follower() {
     let run = Bench::new().run(cluster, &[1, 2, 3], "snapshot save - >/dev/null").await;
     assert_eq!(run.effects, ["Snapshot m3"]);
     assert!(run.says("note: a CORRUPT alarm names "), "{run:?}");
+}
+
+#[tokio::test]
+async fn snapshot_during_an_alarm_is_never_silent() {
+    let (bench, warning) = (Bench::new(), "warning: the snapshot may be corrupt: a CORRUPT alarm");
+    for (endpoints, source, text) in [
+        (&[1][..], "Snapshot m1", warning),
+        (&[2, 1], "Snapshot m1", warning),
+        (&[3], "Snapshot m3", "note: a CORRUPT alarm names another member"),
+    ] {
+        let mut cluster = Cluster::healthy(3);
+        (cluster.suspect, cluster.alarm) = (2, Some("CORRUPT"));
+        let run = bench.run(cluster, endpoints, "snapshot save - >/dev/null").await;
+        assert!(run.effects == [source] && run.says(text), "{endpoints:?}: {run:?}");
+    }
+}
+
+#[tokio::test]
+async fn higher_revision_is_no_clean_source_without_a_majority() {
+    let bench = Bench::new();
+    for (endpoints, takes_m3) in
+        [(&[1, 2, 3][..], false), (&[3, 2, 1], false), (&[1, 3], true), (&[3, 1], true)]
+    {
+        let mut cluster = Cluster::healthy(3);
+        cluster.suspect(3).revision += 3;
+        let run = bench.run(cluster, endpoints, "snapshot save - >/dev/null").await;
+        assert_eq!(run.has("Snapshot m3"), takes_m3, "{endpoints:?}: {run:?}");
+        assert!(run.says("warning: the snapshot may be corrupt"), "{endpoints:?}: {run:?}");
+    }
+}
+
+#[tokio::test]
+async fn defragmentation_does_not_blame_the_metrics_urls_of_other_members() {
+    let mut cluster = Cluster::healthy(3);
+    cluster.losses.push((1, "/metrics", Loss::Removed));
+    let run = Bench::new().run(cluster, &[1], "defrag --metrics-urls $M2").await;
+    assert!(run.says("not checked: whether a backup") && !run.says("no member of"), "{run:?}");
+}
+
+#[tokio::test]
+async fn plan_moves_no_leadership_across_a_broken_link() {
+    for is_broken in [false, true] {
+        let mut cluster = Cluster::healthy(3);
+        (cluster.db_size, cluster.suspect(3).unlinked) = (500_000_000, is_broken.then_some(2));
+        let run = Bench::new().run(cluster, &[1], "doctor --sample 0 --skip-hash").await;
+        assert!(run.says("ekctl defrag") && run.says("--move-leader") != is_broken, "{run:?}");
+    }
 }

@@ -14,6 +14,8 @@ exits 0 ekctl member remove m0 --dry-run -w json "${METRICS[@]}"
 is '[.risks[].kind] == ["loses-quorum", "still-connected"]'
 ekctl doctor --sample 0 -w json "${METRICS[@]}" >out || :
 is 'any(.findings[]; .check == "quorum" and (.message | endswith("stops if its leader fails")))'
+exits 1 ekctl defrag --cluster --move-leader "${METRICS[@]}"
+grep 'nothing was defragmented: a new leader would be cut off from a voter' err
 if has_http_listener; then
     exits 0 ekctl status --can-stop m0
     grep 'not checked: whether the other voters can reach each other.*--metrics-urls' err
