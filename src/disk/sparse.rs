@@ -9,6 +9,8 @@ use rustix::io::Errno;
 
 use super::is_zero;
 
+const COPY_BLOCK: u64 = 128 << 10;
+
 /// Returns the next offset that is not in a hole. This moves the file's cursor.
 pub(super) fn next_data(file: &File, offset: u64) -> Option<u64> {
     let data = reported_data(file, offset);
@@ -47,7 +49,7 @@ fn reported_data(file: &File, offset: u64) -> Option<u64> {
 }
 
 /// Copies a file and its permission bits to a new path. Uses a reflink if the filesystem supports
-/// it, and otherwise preserves holes.
+/// it, and otherwise leaves holes for long runs of zeros.
 ///
 /// # Errors
 /// Fails if `to` exists, or on an I/O error.
@@ -55,36 +57,31 @@ pub fn copy_sparse(from: &Path, to: &Path) -> io::Result<()> {
     let mut source = File::open(from)?;
     let metadata = source.metadata()?;
     let mode = metadata.mode() & 0o7777;
-    let mut target = OpenOptions::new().write(true).create_new(true).mode(mode).open(to)?;
+    let target = OpenOptions::new().write(true).create_new(true).mode(mode).open(to)?;
     #[cfg(target_os = "linux")]
     if rustix::fs::ioctl_ficlone(&target, &source).is_ok() {
         return Ok(());
     }
     let length = metadata.len();
     target.set_len(length)?;
-    let skips_holes = has_true_holes(&source, reported_data(&source, 0));
+    let mut block = Vec::new();
     let mut at = 0;
     while let Some(data) = next_data(&source, at).filter(|data| *data < length) {
-        let end = if skips_holes { next_hole(&source, data, length)? } else { length };
+        let wanted = COPY_BLOCK.min(length - data);
         source.seek(SeekFrom::Start(data))?;
-        target.seek(SeekFrom::Start(data))?;
-        let copied = io::copy(&mut (&source).take(end - data), &mut target)?;
-        if copied < end - data {
-            // The source was truncated during the copy.
-            return target.set_len(data + copied);
+        block.clear();
+        let read = (&source).take(wanted).read_to_end(&mut block)? as u64;
+        // Linux reports preallocated space as data once it is in the page cache.
+        if !is_zero(&block) {
+            target.write_all_at(&block, data)?;
         }
-        at = end;
+        at = data + read;
+        if read < wanted {
+            // The source was truncated during the copy.
+            return target.set_len(at);
+        }
     }
     Ok(())
-}
-
-fn next_hole(file: &File, offset: u64, length: u64) -> io::Result<u64> {
-    match rustix::fs::seek(file, rustix::fs::SeekFrom::Hole(offset)) {
-        Ok(hole) if hole > offset => Ok(hole.min(length)),
-        // The filesystem does not report holes correctly, or the file was truncated.
-        Ok(_) | Err(Errno::INVAL | Errno::NOTSUP | Errno::NXIO) => Ok(length),
-        Err(error) => Err(error.into()),
-    }
 }
 
 #[cfg(test)]
@@ -94,13 +91,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn holes_stay_holes() {
+    fn holes_and_written_zeros_become_holes() {
         let dir = tempfile::tempdir().unwrap();
         let (from, to) = (dir.path().join("from"), dir.path().join("to"));
         let file = File::create(&from).unwrap();
         file.set_len(64 << 20).unwrap();
         file.write_all_at(b"first", 0).unwrap();
         file.write_all_at(b"between", (8 << 20) - 3).unwrap();
+        file.write_all_at(&vec![0; 4 << 20], 16 << 20).unwrap();
         file.write_all_at(b"last", (48 << 20) + 1).unwrap();
         file.sync_all().unwrap();
         copy_sparse(&from, &to).unwrap();
@@ -108,7 +106,7 @@ mod tests {
         File::open(&to).unwrap().sync_all().unwrap();
         let taken = |path: &Path| fs::metadata(path).unwrap().blocks() * 512;
         // Some filesystems have no holes, or allocate in larger units.
-        if cfg!(target_os = "linux") && taken(&from) < 1 << 20 {
+        if cfg!(target_os = "linux") && taken(&from) < 5 << 20 {
             assert!(taken(&to) < 1 << 20, "{} bytes", taken(&to));
         }
         assert!(copy_sparse(&from, &to).is_err(), "nothing is overwritten");
