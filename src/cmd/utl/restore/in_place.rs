@@ -33,11 +33,14 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
     let (name, cluster) = choose_cluster(args, stored.as_ref(), context)?;
     let source = source::open(input, args, context)?;
     let revision_warning = check_revision(args, &source, context)?;
-    let used = match last_used_member(data_dir, opening) {
-        Some(member) if member.ends_with(layout::MEMBER) => stored,
-        set_aside => set_aside.and_then(|member| current_members(&member, opening)),
+    let last_used = last_used_member(data_dir, opening);
+    // A restore that never ran here still shows the cluster that other hosts may have started.
+    let previous = match &last_used {
+        Some(member) if !member.ends_with(layout::MEMBER) => current_members(member, opening),
+        _ => stored,
     };
-    let member_warning = used.as_ref().and_then(|used| check_member(used, &cluster, &name));
+    let used = previous.as_ref().filter(|_| last_used.is_some());
+    let member_warning = used.and_then(|used| check_member(used, &cluster, &name));
 
     let plan = plan(args, source.path(), &cluster, &name, data_dir, None);
     let progress = Progress::start(context.mode, "restoring");
@@ -57,8 +60,8 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
             data_dir.display()
         )),
     }
-    if let Some(used) = used.as_ref().filter(|it| stored_members(it).len() > 1)
-        && used.writer.is_some_and(|writer| writer.cluster_id == restored.cluster_id)
+    if let Some(previous) = previous.as_ref().filter(|it| stored_members(it).len() > 1)
+        && previous.writer.is_some_and(|writer| writer.cluster_id == restored.cluster_id)
     {
         let text = "the cluster keeps its ID, so a member with the old data can rejoin and undo the restore";
         let token = new_token(restored.cluster_id);
@@ -69,7 +72,7 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
     }
     if restored.members.len() > 1 {
         context.note(SAME_RESTORE);
-    } else if used.is_some_and(|used| stored_members(&used).len() > 1) {
+    } else if previous.is_some_and(|previous| stored_members(&previous).len() > 1) {
         context.note(
             Diagnostic::warning("the old data has other members, but the new cluster has only one")
                 .hint("keep the others stopped until you add them again, without their old data"),
