@@ -33,14 +33,8 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
     let (name, cluster) = choose_cluster(args, stored.as_ref(), context)?;
     let source = source::open(input, args, context)?;
     let revision_warning = check_revision(args, &source, context)?;
-    let last_used = last_used_member(data_dir, opening);
-    // A restore that never ran here still shows the cluster that other hosts may have started.
-    let previous = match &last_used {
-        Some(member) if !member.ends_with(layout::MEMBER) => current_members(member, opening),
-        _ => stored,
-    };
-    let used = previous.as_ref().filter(|_| last_used.is_some());
-    let member_warning = used.and_then(|used| check_member(used, &cluster, &name));
+    let used = last_used_member(data_dir, opening).and_then(|it| current_members(&it, opening));
+    let member_warning = used.as_ref().and_then(|used| check_member(used, &cluster, &name));
 
     let plan = plan(args, source.path(), &cluster, &name, data_dir, None);
     let progress = Progress::start(context.mode, "restoring");
@@ -60,19 +54,10 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
             data_dir.display()
         )),
     }
-    if let Some(previous) = previous.as_ref().filter(|it| stored_members(it).len() > 1)
-        && previous.writer.is_some_and(|writer| writer.cluster_id == restored.cluster_id)
-    {
-        let text = "the cluster keeps its ID, so a member with the old data can rejoin and undo the restore";
-        let token = new_token(restored.cluster_id);
-        context.note(
-            Diagnostic::warning(text)
-                .hint(format!("restore every member with --initial-cluster-token {token}")),
-        );
-    }
+    check_cluster_id(used.as_ref(), stored.as_ref(), restored.cluster_id, context);
     if restored.members.len() > 1 {
         context.note(SAME_RESTORE);
-    } else if previous.is_some_and(|previous| stored_members(&previous).len() > 1) {
+    } else if used.or(stored).is_some_and(|old| stored_members(&old).len() > 1) {
         context.note(
             Diagnostic::warning("the old data has other members, but the new cluster has only one")
                 .hint("keep the others stopped until you add them again, without their old data"),
@@ -129,6 +114,31 @@ fn choose_cluster(
     ))
     .hints(known.map(|flags| format!("the old data has {flags}")))
     .hints(only.is_none().then_some(SAME_RESTORE)))
+}
+
+/// Says so if a member with old data would be accepted by the restored cluster.
+///
+/// `stored` differs from `used` after a restore that never ran here. Other hosts may have run it.
+fn check_cluster_id(
+    used: Option<&MembersReport>,
+    stored: Option<&MembersReport>,
+    cluster_id: u64,
+    context: &Context,
+) {
+    let has_same_id = |old: &MembersReport| {
+        stored_members(old).len() > 1 && old.writer.is_some_and(|it| it.cluster_id == cluster_id)
+    };
+    let remedy =
+        format!("restore every member with --initial-cluster-token {}", new_token(cluster_id));
+    if used.is_some_and(has_same_id) {
+        let text = "the cluster keeps its ID, so a member with the old data can rejoin and undo the restore";
+        context.note(Diagnostic::warning(text).hint(remedy));
+    } else if stored.is_some_and(has_same_id) {
+        context.note(format!(
+            "if any member has started since the earlier restore with this token, it can rejoin \
+             and undo the restore; in that case, {remedy}"
+        ));
+    }
 }
 
 /// Warns if a command that was copied from another host turns this member into a second one.

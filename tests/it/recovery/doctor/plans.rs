@@ -319,3 +319,34 @@ fn restored_cluster_gets_a_new_id_or_a_warning() {
     let printed = error.lines().find_map(|line| line.split_once("the old data has --")).unwrap().1;
     assert!(!work.expect(0, &format!("{restore} --{printed}")).stderr.contains("can rejoin"));
 }
+
+#[test]
+fn repeated_restore_states_the_condition_for_a_new_token() {
+    let flags = "--name a --initial-advertise-peer-urls http://127.0.0.1:1 \
+                 --initial-cluster a=http://127.0.0.1:1,b=http://127.0.0.1:2";
+    for directory in ["data", "empty"] {
+        let work = Workspace::fixture("data-3.6");
+        work.expect(0, "ekutl salvage data --out a.db; mkdir empty");
+        let restore =
+            format!("ekutl snapshot restore a.db --in-place --data-dir {directory} {flags}");
+        assert!(!work.expect(0, &restore).stderr.contains("can rejoin"));
+        let second = work.expect(0, &restore).stderr;
+        assert_has(&second, "if any member has started since the earlier restore");
+        assert!(!second.contains("warning"), "{second}");
+    }
+}
+
+#[test]
+fn restore_with_the_founding_flags_warns_until_the_token_changes() {
+    let work = Workspace::fixture("data-3.5");
+    work.expect(0, "ekutl salvage data --out a.db");
+    let restore = "ekutl snapshot restore a.db --in-place --data-dir data --name m0 \
+        --initial-advertise-peer-urls http://127.0.0.1:21101 --initial-cluster \
+        m0=http://127.0.0.1:21101,m1=http://127.0.0.1:21111,m2=http://127.0.0.1:21121";
+    // The second restore finds the used data in `member.old`.
+    for _ in 0..2 {
+        assert_has(&work.expect(0, restore).stderr, "warning: the cluster keeps its ID");
+    }
+    let fresh = work.expect(0, &format!("{restore} --initial-cluster-token after-3aa32042e932fce"));
+    assert!(!fresh.stderr.contains("can rejoin"), "{}", fresh.stderr);
+}
