@@ -30,7 +30,7 @@ pub(crate) enum Flaw {
 #[derive(Debug)]
 pub(crate) struct Choice {
     pub(crate) endpoint: String,
-    /// No other endpoint is without a flaw either.
+    /// If this is set, every other endpoint has a flaw too.
     pub(crate) flaw: Option<Flaw>,
     /// The signs of corruption on other members.
     pub(crate) avoided: Vec<String>,

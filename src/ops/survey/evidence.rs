@@ -1,4 +1,4 @@
-//! What a probe of one member returns: its reply, or the reason why there is none.
+//! The result of probing one member: its reply, or the reason why the reply is missing.
 
 use std::fmt;
 use std::ops::Deref;

@@ -276,7 +276,7 @@ fn download(
     })
 }
 
-/// Says why the snapshot may be unsound, or which members were passed over. Returns the warning.
+/// Prints why the snapshot may be unsound, or which members were avoided. Returns the warning.
 fn report_choice(choice: &Choice) -> Option<String> {
     const HINT: &str = "if other members are running, list them all in --endpoints; `ekctl doctor` shows their state";
     let warning = match &choice.flaw {
