@@ -27,7 +27,9 @@ const EXAMPLES: &str = "  ekctl snapshot save backup.db
   ekctl snapshot save s3://backups/etcd.db.gz --compress auto
   ekctl snapshot save backup.db.zst.age --compress auto --encrypt-to recipients.txt
   # Stream to another program without a local file
-  ekctl snapshot save - --compress gzip | ssh backups 'cat > etcd.db.gz'";
+  ekctl snapshot save - --compress gzip | ssh backups 'cat > etcd.db.gz'
+  # For a nightly job, add a snapshot to a directory and keep the newest three
+  ekctl backup run /mnt/backups/etcd --once --full --keep 3";
 
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXAMPLES, arg = formats::text_only())]
