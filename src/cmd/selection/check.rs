@@ -77,6 +77,29 @@ pub(super) fn check_spelling(Patterns { globs, exclusions }: &Patterns) {
     }
 }
 
+/// Warns about an empty prefix, which an unset variable produces.
+pub(super) fn check_empty_prefix(selector: &Selector) {
+    if selector.terms().iter().any(Selector::is_all) {
+        warn("the prefix is empty, so every key has it");
+    }
+}
+
+/// Describes a selection that only its exclusions narrow.
+pub(super) fn covers_cluster(selector: &Selector) -> Option<String> {
+    let Patterns { globs, exclusions } = selector.patterns();
+    if !globs.is_empty() || !selector.without_patterns().is_all() {
+        return None;
+    }
+    let excluded = Vec::from_iter(exclusions.iter().map(Glob::to_string)).join(" and ");
+    let except = if excluded.is_empty() { "" } else { " except " };
+    Some(format!("the whole cluster{except}{excluded}"))
+}
+
+/// Names a selection in a confirmation prompt.
+pub(crate) fn name_in_prompt(selector: &Selector) -> String {
+    covers_cluster(selector).unwrap_or_else(|| selector.to_string())
+}
+
 fn negation_hint(rest: &[u8]) -> String {
     let rest = quote_path(Path::new(OsStr::from_bytes(rest)));
     format!(r"to leave keys out, write --exclude {rest}; for a literal !, write \!")

@@ -9,7 +9,7 @@ mod patterns;
 mod range_args;
 mod selector;
 
-pub(crate) use check::{Checked, Keys, check_exclusions, check_write};
+pub(crate) use check::{Checked, Keys, check_exclusions, check_write, name_in_prompt};
 pub(crate) use coverage::{Coverage, warn_empty};
 pub(crate) use key_args::KeyArgs;
 pub(crate) use patterns::PatternArgs;

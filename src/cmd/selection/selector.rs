@@ -5,11 +5,12 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
 use super::PatternArgs;
+use super::check::{check_empty_prefix, covers_cluster};
 use crate::analysis::{ObjectFilter, Selector};
 use crate::backup;
 use crate::client::prefix_end;
 use crate::cmd::analysis::escape;
-use crate::cmd::output::write_note;
+use crate::cmd::output::{warn, write_note};
 use crate::cmd::parser::{BARE_PREFIX, NATIVE_ONLY};
 use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
@@ -106,7 +107,38 @@ impl SelectorArgs {
         self.with_inputs(rest, inputs)
     }
 
+    /// Returns the selection, and up to `inputs` files from the end of `rest`.
     pub(crate) fn parse(
+        &self,
+        rest: &[OsString],
+        inputs: usize,
+        positional: Positional,
+    ) -> Result<(Selector, Vec<OsString>), SelectionError> {
+        let parsed = self.build(rest, inputs, positional)?;
+        // `'' --prefix` gets no warning, because it is etcdctl's way to read all keys.
+        if self.prefix.iter().any(|prefix| prefix.is_empty()) {
+            check_empty_prefix(&parsed.0);
+        }
+        Ok(parsed)
+    }
+
+    /// Like `parse`, for a `command` that can delete the selected keys.
+    pub(crate) fn parse_for_deletion(
+        &self,
+        command: &str,
+        rest: &[OsString],
+        inputs: usize,
+        positional: Positional,
+    ) -> Result<(Selector, Vec<OsString>), SelectionError> {
+        let parsed = self.build(rest, inputs, positional)?;
+        match covers_cluster(&parsed.0) {
+            Some(scope) => warn(format_args!("the prefix is empty, so {command} covers {scope}")),
+            None => check_empty_prefix(&parsed.0),
+        }
+        Ok(parsed)
+    }
+
+    fn build(
         &self,
         rest: &[OsString],
         inputs: usize,

@@ -224,3 +224,38 @@ fn diffs_hide_managed_fields_only_on_a_terminal() {
         assert!(cluster.ok(&format!("{command} || true")).contains("managedFields"), "{command}");
     }
 }
+
+#[test]
+fn empty_prefix_names_the_whole_cluster() {
+    let cluster = EmbeddedServer::with("/app/1=x /other=x");
+    cluster.ok("echo '/app/1: y' > app.yaml");
+    for (command, warning, prompt) in [
+        (
+            "import --prune --prefix= app.yaml",
+            "--prune covers the whole cluster",
+            "Make the whole cluster match",
+        ),
+        (
+            "import --prune '' --prefix app.yaml",
+            "--prune covers the whole cluster",
+            "Make the whole cluster match",
+        ),
+        (
+            "revert --prefix /app/ --prefix '' --rev 2",
+            "the revert covers the whole cluster",
+            "Revert the whole cluster to",
+        ),
+        (
+            "revert --prefix '' --exclude /app/ --rev 1 --force",
+            "the revert covers the whole cluster except \"/app/\"",
+            "Revert the whole cluster except \"/app/\" to",
+        ),
+        ("revert --prefix '' --glob '/*' --from app.yaml", "every key has it", "Revert glob"),
+    ] {
+        let (screen, code) =
+            converse(&cluster, &format!("NO_COLOR=1 ekctl {command}"), "[y/N] ", &|| "\n");
+        let start = format!("warning: the prefix is empty, so {warning}\n");
+        assert!(screen.starts_with(&start) && screen.contains(prompt) && code == 5, "{screen}");
+    }
+    assert_eq!(cluster.state(), "/app/1=x /other=x");
+}

@@ -13,7 +13,7 @@ use crate::cmd::ctl::bulk::{
 };
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{stderr, warn, write_note, write_stderr_line};
-use crate::cmd::selection::{Keys, Positional, SelectorArgs, check_write};
+use crate::cmd::selection::{Keys, Positional, SelectorArgs, check_write, name_in_prompt};
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::diagnostic::Diagnostic;
 use crate::input::{decompress, to_utf8};
@@ -66,8 +66,11 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
     if args.args.len() > 1 && !args.selector.is_set() {
         return Err(Error::usage(USAGE));
     }
-    let (selector, files) =
-        args.selector.parse(&args.args, 1, Positional::Rejected).map_err(Error::usage)?;
+    let parsed = match args.prune && args.selector.selects() {
+        true => args.selector.parse_for_deletion("--prune", &args.args, 1, Positional::Rejected),
+        false => args.selector.parse(&args.args, 1, Positional::Rejected),
+    };
+    let (selector, files) = parsed.map_err(Error::usage)?;
     let path = match &files[..] {
         [] if !io::stdin().is_terminal() => None,
         [path] => (path != "-").then_some(path.as_os_str()),
@@ -146,7 +149,8 @@ fn prune(
         return Err(rejected(path, &reason, hint));
     }
     warn_about_unselected(import.file.key_count() - coverage.selected, selector);
-    bulk.confirm(&format!("Make {selector} match {}", name(path)), &plan, Ask::Always, checked)?;
+    let action = format!("Make {} match {}", name_in_prompt(selector), name(path));
+    bulk.confirm(&action, &plan, Ask::Always, checked)?;
     bulk.run("Imported", &plan, cluster.revision(), out)
 }
 

@@ -12,7 +12,7 @@ use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::input::InputArgs;
 use crate::cmd::offline::{StoredKeys, read_backup};
 use crate::cmd::output::warn;
-use crate::cmd::selection::{Keys, Positional, SelectorArgs, check_write};
+use crate::cmd::selection::{Keys, Positional, SelectorArgs, check_write, name_in_prompt};
 use crate::cmd::{Error, Progress, formats};
 use crate::inspect::analysis::FileSource;
 use crate::key_file::seed::{KeyFile, Verify};
@@ -67,7 +67,8 @@ impl RevertArgs {
                 "name the keys to revert, or select them with --prefix or --namespace",
             ));
         }
-        Ok(self.selector.parse(&self.args, 0, Positional::Key).map_err(Error::usage)?.0)
+        let parsed = self.selector.parse_for_deletion("the revert", &self.args, 0, Positional::Key);
+        Ok(parsed.map_err(Error::usage)?.0)
     }
 
     /// Names the state to return to.
@@ -149,7 +150,8 @@ fn undelete(
     let before = |revision: i64| session.source(selector, (revision - 1).max(1));
     let checked =
         check_write(selector, &[Keys::Live(&before(first)?), Keys::Live(&before(last)?)])?;
-    bulk.confirm(&format!("Recreate the deleted keys of {selector}"), &plan, Ask::Always, checked)?;
+    let action = format!("Recreate the deleted keys of {}", name_in_prompt(selector));
+    bulk.confirm(&action, &plan, Ask::Always, checked)?;
     bulk.run("Reverted", &plan, current, &mut context.out)
 }
 
@@ -220,7 +222,8 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
     for key in missing {
         warn(format_args!("key {} does not exist, now or in {target}", escape(&key)));
     }
-    bulk.confirm(&format!("Revert {selector} to {target}"), &plan, ask, checked)?;
+    let action = format!("Revert {} to {target}", name_in_prompt(selector));
+    bulk.confirm(&action, &plan, ask, checked)?;
     bulk.run("Reverted", &plan, current, &mut context.out)
 }
 
