@@ -274,11 +274,14 @@ fn explain(error: MirrorError, source: &Session, destination: &Session) -> Error
         MirrorError::Put { key, value_size, source: error }
             if native && error.is_request_too_large() =>
         {
-            Error::new(error).hint(format!(
-                "key {} has a value of {value_size} bytes; raise the destination's \
-                 --max-request-bytes",
-                quoted(&key)
-            ))
+            let advice = match error {
+                client::Error::RequestTooLarge { .. } => {
+                    "this is ekctl's own limit, so run the mirror with a higher --max-request-bytes"
+                }
+                _ => "raise the destination's --max-request-bytes",
+            };
+            let key = quoted(&key);
+            Error::new(error).hint(format!("key {key} has a value of {value_size} bytes; {advice}"))
         }
         MirrorError::Put { source: error, .. } => {
             destination_failure(Rpc::PUT, &error, destination)

@@ -124,3 +124,14 @@ fn destination_that_lost_a_write_ends_the_mirror() {
         assert_eq!(status.code(), Some(1));
     }
 }
+
+#[test]
+fn own_request_limit_is_not_blamed_on_the_destination() {
+    let output = with_server(
+        r#"ekctl put a/1 $(printf %02000d 0) >/dev/null
+mirror --max-request-bytes 1000; wait $!; grep hint log
+mirror --max-request-bytes 3000; await b/1; stop >/dev/null"#,
+    );
+    let advice = "2000 bytes; this is ekctl's own limit, so run the mirror with a higher --max-request-bytes\n";
+    assert!(output.ends_with(advice), "{output}");
+}
