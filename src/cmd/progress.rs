@@ -11,6 +11,7 @@ use std::time::Duration;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::Mode;
+use super::output::humanize;
 
 /// Most commands finish within this time and draw nothing.
 const DELAY: Duration = Duration::from_secs(1);
@@ -93,19 +94,26 @@ fn draw(state: &State, activity: String, stopped: &Receiver<()>) {
         .with_message(activity);
     while still_running(TICK) {
         let total = state.total.load(Relaxed);
-        let template = match (total, state.in_bytes.load(Relaxed)) {
-            (0, false) => "{spinner} {msg} ({elapsed})",
-            (0, true) => "{spinner} {msg} {bytes} ({elapsed})",
-            (_, false) => "{msg} {bar:30} {percent}% ({elapsed})",
-            (_, true) => "{msg} {bar:30} {bytes}/{total_bytes} ({elapsed})",
-        };
-        bar.set_style(ProgressStyle::with_template(template).expect("the template is valid"));
+        let position = state.position.load(Relaxed);
+        let template = template(position, total, state.in_bytes.load(Relaxed));
+        bar.set_style(ProgressStyle::with_template(&template).expect("the template is valid"));
         bar.update(|shown| {
             shown.set_len(total);
-            shown.set_pos(state.position.load(Relaxed));
+            shown.set_pos(position);
         });
     }
     bar.finish_and_clear();
+}
+
+/// Returns indicatif's template. Sizes have the units of the tables.
+fn template(position: u64, total: u64, in_bytes: bool) -> String {
+    let amount = match (total, in_bytes) {
+        (0, false) => return "{spinner} {msg} ({elapsed})".to_owned(),
+        (0, true) => return format!("{{spinner}} {{msg}} {} ({{elapsed}})", humanize(position)),
+        (_, false) => "{percent}%".to_owned(),
+        (_, true) => format!("{}/{}", humanize(position), humanize(total)),
+    };
+    format!("{{msg}} {{bar:30}} {amount} ({{elapsed}})")
 }
 
 impl Drop for Progress {
@@ -114,5 +122,16 @@ impl Drop for Progress {
             drop(stop);
             let _ = thread.join();
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::template;
+
+    #[test]
+    fn sizes_have_the_units_of_the_tables() {
+        assert_eq!(template(25_000, 0, true), "{spinner} {msg} 25 kB ({elapsed})");
+        assert_eq!(template(8_400_000, 1 << 31, true), "{msg} {bar:30} 8.4 MB/2.1 GB ({elapsed})");
     }
 }

@@ -29,7 +29,7 @@ pub(crate) struct HistoryFlags {
     /// Show what changed from each revision to the next
     #[arg(long)]
     diff: bool,
-    /// Decode Kubernetes objects and escape binary values, even when ekctl writes to a pipe
+    /// Print whole values, with Kubernetes objects decoded and binary values escaped
     #[arg(long)]
     decode: bool,
     #[command(flatten)]
@@ -127,11 +127,18 @@ impl HistoryFlags {
         let format = named.or(decodes.then_some(KubernetesFormat::Yaml));
         let printer = format.map(|format| self.kubernetes.printer(format)).transpose();
         let printer = printer.map_err(|error| error.to_string())?;
-        let is_on_screen = self.diff && io::stdout().is_terminal();
+        let is_on_screen = io::stdout().is_terminal();
+        // Each of these flags asks for the values themselves.
+        let wants_whole = self.decode || self.kubernetes.show_secrets || named.is_some();
+        let shortens = is_on_screen && !wants_whole && !output.hex;
+        let printer = printer.map(|printer| {
+            let hides_managed_fields = shortens || is_on_screen && self.diff;
+            let printer = printer.under(selector.root()).shortening(shortens);
+            printer.hiding_managed_fields(hides_managed_fields)
+        });
         Ok(HistoryStyle {
             diff: self.diff,
-            printer: printer
-                .map(|printer| printer.under(selector.root()).hiding_managed_fields(is_on_screen)),
+            printer,
             root: selector.root().clone(),
             as_events: named.is_some(),
             names_keys: !matches!(selector.scopes(), [Scope::Key(_)]),
@@ -348,7 +355,14 @@ impl Show for HistoryView<'_> {
             }
             previous = Some(pair);
         }
-        self.who.map_or(Ok(()), |find| write_unproven_text(find, self.style.names_keys, out))
+        if let Some(find) = self.who {
+            write_unproven_text(find, self.style.names_keys, out)?;
+        }
+        if self.style.printer.as_ref().is_some_and(KubernetesPrinter::has_shortened) {
+            out.flush()?;
+            write_note("pass --decode to see the shortened values whole");
+        }
+        Ok(())
     }
 
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {

@@ -4,11 +4,13 @@ use std::collections::HashSet;
 use std::fmt::Display;
 use std::io::{self, Write};
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use serde_json::Value;
 
 use super::escape;
+use super::shorten::{describe_binary, shorten_text};
 use crate::analysis::decode_under;
 use crate::analysis::json::member;
 use crate::cmd::output::{diff, escape_controls, warn, yaml};
@@ -54,6 +56,8 @@ impl KubernetesArgs {
             format,
             show_secrets: self.show_secrets,
             hides_managed_fields: false,
+            shortens: false,
+            has_shortened: false.into(),
             warned: Mutex::default(),
             quiet: false,
         })
@@ -85,6 +89,8 @@ pub(crate) struct KubernetesPrinter {
     format: KubernetesFormat,
     show_secrets: bool,
     hides_managed_fields: bool,
+    shortens: bool,
+    has_shortened: AtomicBool,
     warned: Mutex<HashSet<String>>,
     quiet: bool,
 }
@@ -98,6 +104,16 @@ impl KubernetesPrinter {
     /// Sets whether objects and diffs leave out `metadata.managedFields`.
     pub(crate) fn hiding_managed_fields(self, hides_managed_fields: bool) -> Self {
         Self { hides_managed_fields, ..self }
+    }
+
+    /// Sets whether long values are shortened. A diff shortens only binary values.
+    pub(super) fn shortening(self, shortens: bool) -> Self {
+        Self { shortens, ..self }
+    }
+
+    /// Returns whether a value was not printed whole.
+    pub(super) fn has_shortened(&self) -> bool {
+        self.has_shortened.load(Relaxed)
     }
 
     /// Returns the decoder, which neither masks nor warns.
@@ -127,6 +143,8 @@ impl KubernetesPrinter {
             format: KubernetesFormat::Yaml,
             show_secrets,
             hides_managed_fields: false,
+            shortens: false,
+            has_shortened: false.into(),
             warned: Mutex::default(),
             quiet: true,
         }
@@ -156,9 +174,11 @@ impl KubernetesPrinter {
     pub(crate) fn write_value(&self, pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
         let text = match self.object(&pair.key, &pair.value, pair.mod_revision) {
             Some(object) => self.render(&object)?,
-            None => readable(&pair.value),
+            None => self.readable(&pair.value),
         };
-        writeln!(out, "{}", text.strip_suffix('\n').unwrap_or(&text))
+        let text = text.strip_suffix('\n').unwrap_or(&text);
+        let short = self.shorten(|| shorten_text(text, pair.value.len()));
+        writeln!(out, "{}", short.as_deref().unwrap_or(text))
     }
 
     /// Writes the lines that differ between two values, after decoding each with its own key.
@@ -174,7 +194,7 @@ impl KubernetesPrinter {
             matches!((&unmasked, &after), (Some(before), Ok(Some(after))) if before != after);
         let text = |decoded, value: &[u8], previous| match decoded {
             Ok(Some(object)) => self.render(&self.masked(object, previous)),
-            Ok(None) => Ok(readable(value)),
+            Ok(None) => Ok(self.readable(value)),
             // The checksum shows whether the stored bytes changed.
             Err(_) => {
                 let length = value.len();
@@ -191,6 +211,21 @@ impl KubernetesPrinter {
             return writeln!(out, " (the stored bytes changed, but the decoded value did not)");
         }
         diff::write(before.as_bytes(), after.as_bytes(), out)
+    }
+
+    /// Escapes everything that a terminal would interpret, except line breaks and tabs in text.
+    fn readable(&self, value: &[u8]) -> String {
+        if let Some(description) = self.shorten(|| describe_binary(value)) {
+            return description;
+        }
+        str::from_utf8(value).map_or_else(|_| escape(value), |text| escape_controls(text).into())
+    }
+
+    /// Returns the short form of a value, if it has one and this printer shortens values.
+    fn shorten(&self, short_form: impl FnOnce() -> Option<String>) -> Option<String> {
+        let short = self.shortens.then(short_form)??;
+        self.has_shortened.store(true, Relaxed);
+        Some(short)
     }
 
     fn document(&self, pair: &KeyValue) -> Value {
@@ -257,9 +292,4 @@ impl KubernetesPrinter {
         };
         warn(text);
     }
-}
-
-/// Escapes everything that a terminal would interpret, except line breaks and tabs in text.
-fn readable(value: &[u8]) -> String {
-    str::from_utf8(value).map_or_else(|_| escape(value), |text| escape_controls(text).into_owned())
 }

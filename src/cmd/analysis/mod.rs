@@ -17,6 +17,7 @@ mod key_file;
 mod kubernetes;
 mod live_top;
 mod out_file;
+mod shorten;
 pub(crate) mod tables;
 mod tally;
 mod tree;

@@ -14,6 +14,7 @@ mod ndjson;
 mod secrets;
 mod suggestions;
 mod tables;
+mod terminal_values;
 mod wait_for_ready;
 mod walk;
 mod wrong_cluster;

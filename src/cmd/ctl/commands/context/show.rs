@@ -1,6 +1,6 @@
 //! Prints contexts for `context list` and `context show`.
 
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 
 use serde_json::Value;
 
@@ -38,6 +38,9 @@ impl Show for List<'_> {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
 
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        if io::stdout().is_terminal() && !self.0.contexts.is_empty() {
+            return self.table(out);
+        }
         self.rows()
             .iter()
             .try_for_each(|row| writeln!(out, "{:1} {}, {}, {}", row[0], row[1], row[2], row[3]))
