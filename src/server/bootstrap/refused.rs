@@ -26,7 +26,7 @@ pub enum Refused {
     Voters { dir: PathBuf, voters: Vec<Member> },
     /// `--force-new-cluster` cannot help, because a member ID is never reused.
     #[error(
-        "{}: member {member:x} has been permanently removed from the cluster; the data-dir used by this member must be removed. To create a new cluster from its database, run `ekutl snapshot restore --skip-hash-check --data-dir NEW {}`",
+        "{}: member {member:x} has been permanently removed from the cluster; the data-dir used by this member must be removed. To read the keys in its database, pass {} to --from",
         dir.display(), db.display()
     )]
     Removed { dir: PathBuf, member: u64, db: PathBuf },

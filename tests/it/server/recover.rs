@@ -143,7 +143,8 @@ fn v2_write_after_the_newest_snap_is_rejected() {
 /// A removed member's ID is never reused, not even by `--force-new-cluster`.
 #[test]
 fn removed_member_cannot_force_a_new_cluster() {
-    let (_dir, mut options) = new_directory(Release::V3_7);
+    let (dir, mut options) = new_directory(Release::V3_7);
+    let db = db_of(&options);
     let own = b"8e9e05c52164694d";
     set(&db_of(&options), "members", own, None);
     set(&db_of(&options), "members_removed", own, Some(b"removed"));
@@ -151,9 +152,12 @@ fn removed_member_cannot_force_a_new_cluster() {
         options.force_new_cluster = force;
         let text = start_error(&options);
         assert!(text.contains("8e9e05c52164694d has been permanently removed"), "{text}");
-        assert!(text.contains("snapshot restore --skip-hash-check"), "{text}");
+        assert!(text.ends_with(&format!("pass {} to --from", db.display())), "{text}");
         assert!(!text.contains("force-new-cluster"), "{text}");
     }
+    let get = ["run", "--from", db.to_str().unwrap(), "--", "ekctl", "get", "key-0"];
+    let served = sandbox::run(dir.path(), "ekd", &get).exits(0).stdout;
+    assert_eq!(served, format!("key-0\n{}\n", "v".repeat(2000)));
     // The member is absent, and another member has its URL. The start must fail before it writes to
     // the WAL.
     set(&db_of(&options), "members_removed", own, None);
