@@ -72,6 +72,10 @@ impl RaftFiles {
         Some(Self { snaps, wal, is_written, report, facts })
     }
 
+    pub(super) fn last_index(&self) -> Option<u64> {
+        self.facts.last_index
+    }
+
     /// Compares all files with each other.
     pub(super) fn compare(
         self,

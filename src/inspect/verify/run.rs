@@ -82,8 +82,9 @@ impl Examination {
     }
 }
 
-/// Takes the database after it is verified, so that a further check sees the same commit.
-type OnDatabase<'a> = &'a mut dyn FnMut(&dyn Image, &DatabaseFacts);
+/// Takes the database after it is verified, so that a further check sees the same commit. The last
+/// argument is the index of the WAL's last entry.
+type OnDatabase<'a> = &'a mut dyn FnMut(&dyn Image, &DatabaseFacts, Option<u64>);
 
 /// Verifies a data directory, database, snapshot, WAL segment or `.snap` file.
 ///
@@ -99,7 +100,7 @@ pub fn verify(
     wal: Option<&Path>,
     opening: &Opening,
 ) -> Result<Report, VerifyError> {
-    Ok(examine(path, taken_for, wal, opening, &mut |_, _| {})?.report)
+    Ok(examine(path, taken_for, wal, opening, &mut |_, _, _| {})?.report)
 }
 
 /// Runs the same checks as [`verify`], and keeps the details.
@@ -143,7 +144,7 @@ pub(crate) fn examine(
         _ => {
             with_steady_image(path, opening, |image, live| {
                 let facts = database::check(image, kind, &mut findings)?;
-                on_database(image, &facts);
+                on_database(image, &facts, None);
                 report.database = Some(facts);
                 report.live = live;
                 Ok::<_, VerifyError>(())
@@ -189,8 +190,8 @@ fn read_directory(
                 });
                 facts
             })?;
-            raft.get_or_insert_with(|| read_raft(live));
-            on_database(image, &facts);
+            let (files, _) = raft.get_or_insert_with(|| read_raft(live));
+            on_database(image, &facts, files.as_ref().and_then(RaftFiles::last_index));
             Ok::<_, VerifyError>(facts)
         });
         match checked.as_ref().err().and_then(VerifyError::io_error) {

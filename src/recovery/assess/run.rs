@@ -30,10 +30,15 @@ pub(crate) fn assess(
     depth: Depth,
 ) -> Result<Examination, VerifyError> {
     let mut faults = Vec::new();
-    let mut result =
-        examine(input.path, taken_for, input.wal_dir, input.opening, &mut |image, facts| {
-            faults = check_last_commit(image, facts);
-        })?;
+    let mut result = examine(
+        input.path,
+        taken_for,
+        input.wal_dir,
+        input.opening,
+        &mut |image, facts, wal_end| {
+            faults = check_last_commit(image, facts, wal_end);
+        },
+    )?;
     if result.causes.contains(&Cause::UnknownVersion) {
         return Ok(result);
     }
@@ -68,7 +73,11 @@ fn finding(severity: Severity, file: &Path, byte: Option<u64>, what: String) -> 
     Finding { severity, file: file.to_owned(), place: Place::from(byte), what }
 }
 
-fn check_last_commit(image: &dyn Image, facts: &DatabaseFacts) -> Vec<(Finding, Cause)> {
+fn check_last_commit(
+    image: &dyn Image,
+    facts: &DatabaseFacts,
+    wal_end: Option<u64>,
+) -> Vec<(Finding, Cause)> {
     if !facts.exact {
         return Vec::new();
     }
@@ -77,7 +86,7 @@ fn check_last_commit(image: &dyn Image, facts: &DatabaseFacts) -> Vec<(Finding, 
         rows: facts.revisions,
         pages: facts.pages_in_use,
     };
-    examine_last_commit(image, reach)
+    examine_last_commit(image, reach, wal_end)
         .into_iter()
         .map(|(cause, byte, what)| (finding(Severity::Damaged, image.path(), byte, what), cause))
         .collect()

@@ -27,6 +27,8 @@ pub(super) struct Pages<'i> {
     pub(super) meta_roots: Vec<Pgid>,
     /// The number of pages that the newest valid meta page counts, or 0.
     pub(super) high_water_mark: u64,
+    /// The index of the last entry in the member's WAL, if the input has one.
+    pub(super) wal_end: Option<u64>,
 }
 
 impl<'i> Pages<'i> {
@@ -43,7 +45,11 @@ impl<'i> Pages<'i> {
         };
         let meta_roots = metas.iter().map(|meta| meta.root).collect();
         let high_water_mark = metas.first().map_or(0, |meta| meta.hwm.0);
-        Self { tx: Tx::without_meta(image, page_size), meta_roots, high_water_mark }
+        Self { tx: Tx::without_meta(image, page_size), meta_roots, high_water_mark, wal_end: None }
+    }
+
+    pub(super) fn with_wal_end(self, wal_end: Option<u64>) -> Self {
+        Self { wal_end, ..self }
     }
 
     pub(super) fn count(&self) -> u64 {

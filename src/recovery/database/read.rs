@@ -60,8 +60,13 @@ impl Database {
         Self { rows, trees, buckets, losses, free_rows, spanned, is_current: false, damaged: true }
     }
 
-    pub(in crate::recovery) fn read(image: &dyn Image, distrust: Distrust) -> Self {
-        let pages = Pages::open(image);
+    /// `wal_end` is the index of the last entry in the member's WAL.
+    pub(in crate::recovery) fn read(
+        image: &dyn Image,
+        wal_end: Option<u64>,
+        distrust: Distrust,
+    ) -> Self {
+        let pages = Pages::open(image).with_wal_end(wal_end);
         let (mut walks, buckets) = walk_commits(&pages);
         for walk in &mut walks {
             match distrust {

@@ -39,12 +39,13 @@ pub(super) enum RootState {
 }
 
 /// Checks the last commit without walking bucket `key`. Returns the cause, the file offset and
-/// the description of each fault.
+/// the description of each fault. `wal_end` is the index of the last entry in the member's WAL.
 pub(in crate::recovery) fn examine_last_commit(
     image: &dyn Image,
     reach: Reach,
+    wal_end: Option<u64>,
 ) -> Vec<(Cause, Option<u64>, String)> {
-    let pages = Pages::open(image);
+    let pages = Pages::open(image).with_wal_end(wal_end);
     let Some(root) = pages.meta_roots.first() else { return Vec::new() };
     let commit = Commit::read(&pages, *root);
     let mut faults = Vec::new();
@@ -189,7 +190,7 @@ fn lacks_newest_rows(
         return None;
     }
     // The later rows can belong to a commit that has no meta page.
-    if is_last && has_later_commit(pages, index) {
+    if is_last && may_be_interrupted(pages, index, newest - last) {
         return None;
     }
     Some(format!(
@@ -215,7 +216,7 @@ fn row_kept_by_compaction(pages: &Pages<'_>, buckets: &Buckets, is_last: bool) -
     // An interrupted commit after the last one can have left the row, so rule that out.
     if is_last {
         let index = buckets.meta().consistent_index?;
-        if newest.cast_unsigned() > index || has_later_commit(pages, index) {
+        if newest.cast_unsigned() > index || may_be_interrupted(pages, index, newest - compacted) {
             return None;
         }
     }
@@ -284,8 +285,16 @@ fn is_parent_level(pages: &Pages<'_>, page: &Page<'_>, root: &Page<'_>) -> bool 
         })
 }
 
-/// Returns whether the file has the root page of a commit after `index`, such as an interrupted one.
-fn has_later_commit(pages: &Pages<'_>, index: u64) -> bool {
+/// Returns whether an interrupted commit after `index` can have written `revisions` new revisions.
+///
+/// Such a commit leaves its root page, unless it ends before that. The WAL has its entries in
+/// either case, and each entry adds at most one revision. If the root is outdated after all, the
+/// comparison with the WAL finds the hidden writes.
+fn may_be_interrupted(pages: &Pages<'_>, index: u64, revisions: i64) -> bool {
+    let later_entries = pages.wal_end.map_or(0, |end| end.saturating_sub(index));
+    if revisions.cast_unsigned() <= later_entries {
+        return true;
+    }
     let named = pages.meta_roots.iter().map(|root| Commit::read(pages, *root));
     orphaned_commits(pages)
         .chain(named)
@@ -317,7 +326,7 @@ fn newest_row(pages: &Pages<'_>, lowest: i64, is_wanted: impl Fn(&Row) -> bool) 
 ///
 /// A crash during the next commit can overwrite pages of the previous one. Those pages hold no
 /// older rows, so they cannot make a healthy tree seem to start late. They can make it seem to end
-/// early, so the last rows count only if the file has no sign of such a commit.
+/// early or to shrink, so that counts only if there is no sign of such a commit.
 fn compare_with_previous<'i>(
     pages: &Pages<'i>,
     root: &Page<'i>,
@@ -327,13 +336,15 @@ fn compare_with_previous<'i>(
     let old_root = key_root(pages, &previous).filter(|old| old.id() != root.id())?;
     let old = meta_of(pages, &previous).meta();
     let new = buckets.meta();
-    if old.consistent_index? > new.consistent_index? {
+    let index = new.consistent_index?;
+    if old.consistent_index? > index {
         return None;
     }
     if let Some((old_last, last)) =
         last_revision(pages, old_root.id()).zip(last_revision(pages, root.id()))
-        && old_last > last.max(buckets.compacted())
-        && !has_later_commit(pages, new.consistent_index?)
+        && let end = last.max(buckets.compacted())
+        && old_last > end
+        && !may_be_interrupted(pages, index, old_last - end)
     {
         return Some(RootState::Stale(format!(
             "the tree ends at revision {last}, but the previous commit ends at {old_last}"
@@ -348,7 +359,11 @@ fn compare_with_previous<'i>(
              compaction ran between them",
             first.main, old_first.main
         ))
-    } else if !is_compacting && root.is_leaf() && has_many_leaves(pages, old_root) {
+    } else if !is_compacting
+        && root.is_leaf()
+        && has_many_leaves(pages, old_root)
+        && !may_be_interrupted(pages, index, 1)
+    {
         RootState::Stale("the tree has one leaf, but the previous commit has many".into())
     } else if old_first == first {
         RootState::Confirmed

@@ -242,7 +242,7 @@ impl<'i> Sources<'i> {
 /// If the file is missing, a failed start of etcd 3.4 creates an empty one. That file does not show
 /// that a restored snapshot had no keys.
 pub(super) fn read_database(image: &dyn Image, log: Option<&Log>, distrust: Distrust) -> Database {
-    let database = Database::read(image, distrust);
+    let database = Database::read(image, log.map(Log::last_index), distrust);
     let is_new =
         database.rows.is_empty() && database.trees.first().is_some_and(|it| it.index == Some(0));
     if is_new && log.is_some_and(|log| log.summary.restored) { Database::lost() } else { database }

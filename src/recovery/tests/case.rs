@@ -258,6 +258,7 @@ fn key_root(file: &[u8]) -> Option<usize> {
 pub(super) fn read(file: &[u8]) -> (Database, Vec<KeyValue>) {
     let database = Database::read(
         &Memory { name: Path::new("db").into(), content: file.to_vec() },
+        None,
         Distrust::None,
     );
     let rows = database.rows.iter().map(|row| KeyValue {

@@ -156,6 +156,37 @@ fn rows_of_an_interrupted_commit_are_not_damage() {
     assert_eq!(work.json(0, "ekutl salvage interrupted/db --out out.db")["keys"], 30);
 }
 
+#[test]
+fn commit_that_ends_before_its_root_page_is_not_damage() {
+    for name in ["one-leaf", "many-leaves"] {
+        let work = Workspace::archived("interrupted-commit-3.6.14");
+        let served = work.run(&format!("cat {name}.json")).json()["kvs"].take();
+        work.expect(0, &format!("mv {name} data; ekutl verify data"));
+        work.expect(0, "ekutl doctor data");
+        work.expect(0, "ekutl snapshot restore data --data-dir new");
+        assert_eq!(work.keys("new"), served);
+        work.salvage(0, "data");
+        assert_eq!(work.keys("out.db"), served);
+    }
+}
+
+#[test]
+fn entries_after_the_index_do_not_excuse_an_outdated_root() {
+    for path in [&[false, false][..], &[false]] {
+        let work = three_levels([]);
+        let before = fs::read(work.path(DB)).unwrap();
+        // These entries can explain every revision that the outdated root hides.
+        work.serve(puts("later", 160, "x"));
+        let keys = work.keys("data");
+        fs::write(work.path(DB), before).unwrap();
+        replace_root(&work, path);
+        work.expect(1, "ekutl verify data");
+        work.expect(1, "ekutl snapshot restore data --data-dir new").warns("is damaged");
+        work.salvage(1, "data");
+        assert_eq!(work.keys("out.db"), keys);
+    }
+}
+
 /// Appends a leaf that no tree uses, with a put that creates the key `k` at `revision`.
 fn add_unreachable_row(work: &Workspace, revision: u8) {
     let before = fs::read(work.path(DB)).unwrap();
