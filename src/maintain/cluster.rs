@@ -15,13 +15,15 @@ use std::time::Duration;
 
 use sha1::{Digest, Sha1};
 
-use super::peer_url::{PeerUrl, quoted, split_host_port};
+use super::peer_url::PeerUrl;
+use crate::go::flags::quoted;
+use crate::text::host::split_host_port;
 use crate::text::initial_cluster;
 
 /// The cluster flags are invalid. The messages are etcd's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ClusterError {
-    #[error("parse {}: {problem}", quoted(url))]
+    #[error("parse {}: {problem}", quoted(url.as_bytes()))]
     Unparsable { url: String, problem: String },
     #[error("URL address does not have the form \"host:port\": {url}")]
     NoPort { url: String },

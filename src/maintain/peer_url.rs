@@ -7,7 +7,8 @@ use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use super::cluster::ClusterError;
-use crate::pb::quote::quote;
+use crate::go::flags::quoted;
+use crate::text::host::split_host_port;
 
 /// A valid peer URL. URLs are ordered by their text.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -24,37 +25,12 @@ impl fmt::Display for PeerUrl {
     }
 }
 
-/// Quotes `text` like Go's `%q`.
-pub(super) fn quoted(text: &str) -> String {
-    let mut out = Vec::new();
-    quote(&mut out, text.as_bytes());
-    String::from_utf8_lossy(&out).into_owned()
-}
-
-/// Splits `host:port` or `[host]:port`. Returns `None` for a missing port or an extra colon.
-pub(super) fn split_host_port(address: &str) -> Option<(&str, &str)> {
-    let (host, port) = if let Some(rest) = address.strip_prefix('[') {
-        let (host, rest) = rest.split_once(']')?;
-        (host, rest.strip_prefix(':')?)
-    } else {
-        let (host, port) = address.rsplit_once(':')?;
-        if host.contains(':') {
-            return None;
-        }
-        (host, port)
-    };
-    if host.contains(['[', ']']) || port.contains([':', '[', ']']) {
-        return None;
-    }
-    Some((host, port))
-}
-
 /// Accepts an empty string, or a colon followed by any number of digits.
 fn check_port(port: &str) -> Result<(), String> {
     let digits = |port: &str| port.bytes().all(|digit| digit.is_ascii_digit());
     match port.is_empty() || port.strip_prefix(':').is_some_and(digits) {
         true => Ok(()),
-        false => Err(format!("invalid port {} after host", quoted(port))),
+        false => Err(format!("invalid port {} after host", quoted(port.as_bytes()))),
     }
 }
 
@@ -68,15 +44,14 @@ fn check_bytes(text: &str, is_host: bool) -> Result<(), String> {
             if hex.is_none_or(|hex| is_host && hex[0] < b'8' && hex != b"25") {
                 let end = (at + 3).min(text.len());
                 let invalid = String::from_utf8_lossy(&text.as_bytes()[at..end]);
-                return Err(format!("invalid URL escape {}", quoted(&invalid)));
+                return Err(format!("invalid URL escape {}", quoted(invalid.as_bytes())));
             }
         } else if is_host
             && byte.is_ascii()
             && !byte.is_ascii_alphanumeric()
             && !b"-_.~!$&'()*+,;=:[]<>\"".contains(&byte)
         {
-            let invalid = char::from(byte).to_string();
-            return Err(format!("invalid character {} in host name", quoted(&invalid)));
+            return Err(format!("invalid character {} in host name", quoted(&[byte])));
         }
     }
     Ok(())
@@ -105,7 +80,10 @@ fn check_host(scheme: &str, host: &str) -> Result<(), String> {
     }
     match address.parse::<Ipv6Addr>() {
         Ok(_) => Ok(()),
-        Err(_) => Err(format!("invalid host: ParseAddr({}): unable to parse IP", quoted(address))),
+        Err(_) => Err(format!(
+            "invalid host: ParseAddr({}): unable to parse IP",
+            quoted(address.as_bytes())
+        )),
     }
 }
 

@@ -10,6 +10,7 @@ use super::Values;
 use crate::go;
 use crate::go::flags::{GoDuration, quoted};
 use crate::server::Retention;
+use crate::text::host::address_in_url;
 use crate::tls::{CipherSuite, Protocol};
 
 /// etcd's message, which scripts match on.
@@ -181,9 +182,7 @@ pub(crate) fn is_tcp(url: &str) -> bool {
 
 /// Splits a URL's authority. An IPv6 host keeps its brackets.
 pub(crate) fn host_and_port(url: &str) -> (&str, &str) {
-    let authority = url.split_once("://").map_or("", |(_, rest)| rest);
-    let authority = authority.split(['/', '?', '#']).next().unwrap_or_default();
-    let address = authority.rsplit_once('@').map_or(authority, |(_, address)| address);
+    let address = address_in_url(url.split_once("://").map_or("", |(_, rest)| rest));
     address.rsplit_once(':').unwrap_or((address, ""))
 }
 

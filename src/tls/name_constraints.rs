@@ -9,6 +9,7 @@ use tokio_rustls::rustls::CertificateError;
 use x509_parser::prelude::{GeneralName, GeneralSubtree, X509Certificate};
 
 use super::error::rejected;
+use crate::text::host;
 
 /// Applies each certificate's constraints to all certificates below it. The leaf comes first.
 pub(super) fn check(chain: &[X509Certificate<'_>]) -> Result<(), CertificateError> {
@@ -119,8 +120,7 @@ fn is_domain(name: &str) -> bool {
 
 /// Returns the host of a URI if it is a domain name.
 fn uri_host(uri: &str) -> Option<&str> {
-    let authority = uri.split_once(':')?.1.strip_prefix("//")?.split(['/', '?', '#']).next()?;
-    let address = authority.rsplit('@').next()?;
+    let address = host::address_in_url(uri.split_once(':')?.1.strip_prefix("//")?);
     let (host, port) = address.split_once(':').unwrap_or((address, ""));
     let is_name =
         !host.is_empty() && !host.contains(['[', '%', '\\']) && host.parse::<IpAddr>().is_err();

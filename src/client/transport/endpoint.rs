@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use http::uri::{Authority, Scheme, Uri};
 
 use crate::excerpt::Url;
-use crate::text::host::{is_loopback, is_wildcard};
+use crate::text::host::{address_in_url, is_loopback, is_wildcard, split_at_port};
 
 /// Starts the placeholder of [`remove_logins`], which ends with a position in the list.
 const HIDDEN: &str = "[hidden item";
@@ -80,8 +80,7 @@ impl Endpoint {
                 }
             }
             "http" | "https" => {
-                let address = rest.split(['/', '?', '#']).next().unwrap_or(rest);
-                let address = address.rsplit_once('@').map_or(address, |(_user, address)| address);
+                let address = address_in_url(rest);
                 (address_of(address), address)
             }
             "" => (address_of(rest), rest),
@@ -159,27 +158,15 @@ fn split(text: &str) -> (&str, &str) {
 
 /// Parses `host:port` or `[ipv6]:port`. The errors match Go's, because users search for them.
 fn address_of(address: &str) -> Target {
-    let bad = |what: &str| Target::Bad(format!("address {address}: {what}"));
     if address.is_empty() {
         return Target::Bad("missing address".to_owned());
     }
     if address.starts_with(HIDDEN) {
         return Target::Bad("the address is invalid, and may contain a password".to_owned());
     }
-    let (host, port) = if let Some(rest) = address.strip_prefix('[') {
-        let Some((host, after)) = rest.split_once(']') else {
-            return bad("missing ']' in address");
-        };
-        match after.strip_prefix(':') {
-            Some(port) => (host, port),
-            None => return bad("missing port in address"),
-        }
-    } else {
-        match address.rsplit_once(':') {
-            Some((host, _)) if host.contains(':') => return bad("too many colons in address"),
-            Some(parts) => parts,
-            None => return bad("missing port in address"),
-        }
+    let (host, port) = match split_at_port(address) {
+        Ok(parts) => parts,
+        Err(problem) => return Target::Bad(format!("address {address}: {problem}")),
     };
     match port.parse() {
         // Go's dialer treats an empty host as localhost.

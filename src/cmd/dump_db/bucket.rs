@@ -9,10 +9,10 @@ use std::path::Path;
 use super::cli::{CheckArgs, GetArgs, KeysArgs};
 use super::format::raw;
 use super::record::{json_bytes, json_name, json_number};
-use super::row::quoted;
 use super::{DumpError, Form, Job, Name, failure};
 use crate::cmd::number::hex;
 use crate::cmd::output::json as go_json;
+use crate::go::flags::quoted;
 use crate::inspect::db::{
     self, Bucket, Direction, Finding, Node, Pgid, Row, Stats, Tx, render, structure,
 };

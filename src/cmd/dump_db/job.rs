@@ -11,9 +11,9 @@ use super::format::Format;
 use super::{DumpError, failure};
 use crate::cmd::Mode;
 use crate::cmd::input::{self, Opened};
-use crate::cmd::quote::quote;
 use crate::data_dir::layout;
 use crate::go::flags::GoDuration;
+use crate::go::flags::quoted;
 use crate::input::{Options, Subject};
 use crate::inspect::{Opening, database_path, expect_database};
 
@@ -104,9 +104,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
         Name::EtcdDumpDb | Name::Native => database_path(given),
     };
     if !matches!(command, Command::Version(_) | Command::Completion(_)) && !path.exists() {
-        let mut quoted = Vec::new();
-        quote(&mut quoted, path.as_os_str().as_bytes());
-        let quoted = String::from_utf8_lossy(&quoted);
+        let quoted = quoted(path.as_os_str().as_bytes());
         match name {
             Name::EtcdDumpDb => return Err(failure(format!("{quoted} does not exist"))),
             Name::Bbolt => {

@@ -8,10 +8,11 @@ use std::path::Path;
 use serde_json::json;
 
 use super::errors::expect_no_problems;
-use super::row::{open_rows, quoted};
+use super::row::open_rows;
 use super::{DumpError, Form, Job, failure, format};
 use crate::cmd::offline::describe_unapplied;
 use crate::cmd::output::{Color, fit, table, write_note};
+use crate::go::flags::quoted;
 use crate::inspect::db::{KeyRow, KeyRows};
 use crate::inspect::logs::find_put_after;
 use crate::inspect::{applied, unapplied, with_database};

@@ -8,11 +8,12 @@ use super::cli::{PageArgs, PageItemArgs};
 use super::format::{Format, key, key_in};
 use super::page_rows::PageDecoder;
 use super::record::{json_bytes, json_name, json_number};
-use super::row::{Undecoded, quoted};
+use super::row::Undecoded;
 use super::{DumpError, Form, Job, failure};
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::stderr;
 use crate::go;
+use crate::go::flags::quoted;
 use crate::inspect::db::{
     Fault, Kind, Meta, MissingHeader, Page, PageError, PageHeader, Pgid, Reader, Tx, each_page,
     reachable, read_page,

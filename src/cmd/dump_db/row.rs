@@ -10,8 +10,8 @@ use super::{DumpError, Form, Job, failure, kubernetes, record};
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::ndjson::Fields;
 use crate::cmd::output::stderr;
-use crate::cmd::quote::quote;
 use crate::go;
+use crate::go::flags::quoted;
 use crate::inspect::db::{
     Direction, KeyValue, PageError, Pgid, Reached, Reader, Row, RowKey, RowPlace, Rows, ScanPlace,
     Scanned, Tx, database_hash, reachable, render, scan_keys,
@@ -329,11 +329,4 @@ pub(super) fn hash(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
         }
     }
     Ok(())
-}
-
-/// Quotes a name as Go's `%q` does.
-pub(super) fn quoted(bytes: &[u8]) -> String {
-    let mut out = Vec::new();
-    quote(&mut out, bytes);
-    String::from_utf8_lossy(&out).into_owned()
 }

@@ -7,6 +7,7 @@ use super::http::error;
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::Body;
+use crate::text::host::split_host_port;
 
 fn allows_all(list: &[String]) -> bool {
     list.is_empty() || list.iter().any(|entry| entry == "*")
@@ -53,18 +54,8 @@ pub(super) fn host_allowed(hosts: &[String], headers: &HeaderMap) -> bool {
         return true;
     }
     let host = headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
-    let name = without_port(host).unwrap_or(host);
+    let name = split_host_port(host).map_or(host, |(name, _port)| name);
     hosts.iter().any(|listed| listed == name)
-}
-
-/// Removes the port by the rules of Go's `net.SplitHostPort`.
-fn without_port(host: &str) -> Option<&str> {
-    let (name, port) = match host.strip_prefix('[') {
-        Some(rest) => rest.split_once("]:")?,
-        None => host.split_once(':')?,
-    };
-    let plain = !name.contains(['[', ']']) && !port.contains(['[', ']', ':']);
-    plain.then_some(name)
 }
 
 /// Returns the response for a host that is not on the whitelist.

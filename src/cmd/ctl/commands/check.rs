@@ -12,8 +12,8 @@ use crate::client::Client;
 use crate::cmd::ctl::load::{Samples, raise_open_file_limit};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::permission::prefix_end;
-use crate::cmd::quote::quote;
 use crate::cmd::{Error, formats};
+use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, RangeRequest};
 
 #[derive(Debug, clap::Args)]
@@ -159,9 +159,7 @@ fn compact(revision: i64, session: &Session, context: &mut Context) -> Result<()
 
 fn defragment(session: &Session, context: &mut Context) -> Result<(), Error> {
     for endpoint in session.client.endpoints() {
-        let mut name = Vec::new();
-        quote(&mut name, endpoint.as_bytes());
-        let name = String::from_utf8_lossy(&name);
+        let name = quoted(endpoint.as_bytes());
         writeln!(context.out, "Defragmenting {name}")?;
         context.out.flush()?;
         let client = session.client.at(&endpoint).within(CLEANUP_TIMEOUT);

@@ -69,6 +69,8 @@ pub(super) fn log_attempt(
 }
 
 /// Strips the scheme and path from an endpoint, as Go does for the dial target.
+///
+/// Unlike `address_in_url`, this keeps a query that follows the port. etcdctl logs it too.
 fn host_of(endpoint: &str) -> &str {
     if is_unix(endpoint) {
         let rest = endpoint.split_once(':').map_or(endpoint, |(_, rest)| rest);

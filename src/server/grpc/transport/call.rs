@@ -9,6 +9,7 @@ use hyper::header::{AUTHORIZATION, HeaderMap, HeaderName, HeaderValue};
 use tokio::time::Instant;
 
 use super::frame::Encoding;
+use crate::go::flags::quoted;
 use crate::pb::redact::debug_only;
 use crate::pb::status::Code;
 use crate::server::error::Refused;
@@ -96,13 +97,6 @@ pub(crate) fn content_type(headers: &HeaderMap) -> Result<HeaderValue, Refused> 
             Err(Refused::with(Code::InvalidArgument, text))
         }
     }
-}
-
-/// Quotes `bytes` as Go's `%q` does.
-pub(crate) fn quoted(bytes: &[u8]) -> String {
-    let mut out = Vec::new();
-    crate::pb::quote::quote(&mut out, bytes);
-    String::from_utf8_lossy(&out).into_owned()
 }
 
 /// Parses a `grpc-timeout` value: up to eight digits and a unit.

@@ -12,7 +12,7 @@ use prost::Message;
 use tokio::time::{Instant, timeout_at};
 
 use super::body::{self, Body};
-use super::call::{self, Call, Peer, content_type, quoted};
+use super::call::{self, Call, Peer, content_type};
 use super::connection::Limits;
 use super::frame::{self, Bounds, Chunks, Encoding, Messages, Reply, Source, Undecodable};
 use super::hooks::{Admit, CallTracker};
@@ -20,6 +20,7 @@ use super::injection::{Handler, Injection};
 use super::observer::{CallLog, Rejected};
 use super::stream::{Incoming, Outgoing, Running, Streams};
 use super::unary::{self, OnDeadline};
+use crate::go::flags::quoted;
 use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
 

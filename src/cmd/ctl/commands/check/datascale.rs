@@ -13,8 +13,8 @@ use super::{
 use crate::client::Client;
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
-use crate::cmd::quote::quote;
 use crate::cmd::{Error, Exit};
+use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::PutRequest;
 
 /// The number of keys and of clients for each workload size.
@@ -72,9 +72,7 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Err
 }
 
 fn used(prefix: &[u8], tool: &str) -> String {
-    let mut quoted = Vec::new();
-    quote(&mut quoted, prefix);
-    let quoted = String::from_utf8_lossy(&quoted);
+    let quoted = quoted(prefix);
     let prefix = String::from_utf8_lossy(prefix);
     // etcdctl quotes the command in `check perf`, but not here.
     format!("prefix {quoted} has keys. Delete with {tool} del --prefix {prefix} first")

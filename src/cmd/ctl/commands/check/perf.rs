@@ -15,8 +15,8 @@ use super::{
 use crate::client::Client;
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::Context;
-use crate::cmd::quote::quote;
 use crate::cmd::{Error, Exit};
+use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::PutRequest;
 
 /// The puts per second and the number of clients for each workload size.
@@ -97,9 +97,7 @@ async fn until_interrupt(load: impl Future<Output = ()>, bar: &Bar, turns: &Turn
 }
 
 fn used(prefix: &[u8], tool: &str) -> String {
-    let mut quoted = Vec::new();
-    quote(&mut quoted, prefix);
-    let quoted = String::from_utf8_lossy(&quoted);
+    let quoted = quoted(prefix);
     let prefix = String::from_utf8_lossy(prefix);
     format!("prefix {quoted} has keys. Delete with '{tool} del --prefix {prefix}' first")
 }
