@@ -6,6 +6,8 @@ pub(crate) const SNAP: &str = "member/snap";
 pub(crate) const DATABASE: &str = "member/snap/db";
 /// A restore builds `member` under this name.
 pub(crate) const UNFINISHED_MEMBER: &str = "member.unfinished";
+/// A restore in place or a repair renames `member` to this. Later ones use `member.2.old` and so on.
+pub(crate) const OLD_MEMBER: &str = "member.old";
 /// The place of the WAL without `--wal-dir`.
 pub(crate) const WAL: &str = "member/wal";
 
@@ -16,3 +18,12 @@ pub(crate) const DATABASE_IN_MEMBER: &str = "snap/db";
 pub(crate) const SNAP_NAME: &str = "snap";
 pub(crate) const DATABASE_NAME: &str = "db";
 pub(crate) const WAL_NAME: &str = "wal";
+
+/// Ends the name of anything that a restore or a repair has set aside. `disk::numbered_paths` adds it.
+pub(crate) const OLD_SUFFIX: &str = ".old";
+
+/// Returns whether `name` is [`OLD_MEMBER`], or one of its numbered forms.
+pub(crate) fn is_old_member(name: &str) -> bool {
+    let number = name.strip_prefix("member.").and_then(|rest| rest.strip_suffix(OLD_SUFFIX));
+    name == OLD_MEMBER || number.is_some_and(|number| number.parse::<u32>().is_ok())
+}

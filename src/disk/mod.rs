@@ -50,8 +50,8 @@ pub use real::OnDisk;
 #[doc(hidden)]
 pub use simulator::Simulator;
 pub use sparse::copy_sparse;
-pub(crate) use storage::unused_path;
 pub use storage::{Handle, Lock, Name, Open, Storage, Window, clean, parent_of, with_suffix};
+pub(crate) use storage::{numbered_paths, unused_path};
 pub(crate) use sync::{sync_all, sync_data};
 pub use unsynced::Unsynced;
 pub(crate) use zeros::{first_not_zero, is_zero};

@@ -182,15 +182,17 @@ pub fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
     path.with_file_name(name)
 }
 
+/// Yields `NAME.SUFFIX`, `NAME.2.SUFFIX` and so on without end. `suffix` includes its dot.
+pub(crate) fn numbered_paths(path: &Path, suffix: &str) -> impl Iterator<Item = PathBuf> {
+    (1_u64..).map(move |number| match number {
+        1 => with_suffix(path, suffix),
+        _ => with_suffix(path, &format!(".{number}{suffix}")),
+    })
+}
+
 /// Appends `suffix` to the file name, and also a number if that path is taken.
 pub(crate) fn unused_path(path: &Path, suffix: &str, is_taken: impl Fn(&Path) -> bool) -> PathBuf {
-    let mut candidate = with_suffix(path, suffix);
-    let mut number = 1;
-    while is_taken(&candidate) {
-        number += 1;
-        candidate = with_suffix(path, &format!(".{number}{suffix}"));
-    }
-    candidate
+    numbered_paths(path, suffix).find(|path| !is_taken(path)).expect("the numbers do not end")
 }
 
 /// One open file.

@@ -328,7 +328,7 @@ pub struct RawLog {
 pub fn open_raw(folder: &Path, no_mmap: bool) -> Result<RawLog, OpenError> {
     let mut listing = Listing::read(folder)?;
     let (named, others) =
-        listing.ignored.into_iter().partition(|path| path.extension().is_some_and(|e| e == "wal"));
+        listing.ignored.into_iter().partition(|path| wal::has_segment_extension(path));
     listing.ignored = others;
     let unnamed = SegmentName { sequence: 0, index: 0 };
     let named: Vec<PathBuf> = named;

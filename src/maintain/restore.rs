@@ -112,7 +112,7 @@ impl RestoreOptions {
 }
 
 /// The size that etcd preallocates for a WAL segment, in bytes.
-pub const SEGMENT_BYTES: u64 = 64_000_000;
+pub const SEGMENT_BYTES: u64 = crate::wal::SEGMENT_BYTES;
 
 /// The result of a restore.
 #[derive(Debug, Clone, PartialEq, Eq)]

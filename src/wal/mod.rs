@@ -80,6 +80,7 @@ pub(crate) use request::{Payload, PayloadError};
 pub use segment::{
     Access, Error, Listing, Segment, SegmentName, Wal, has_segment_header, is_named_segment,
 };
+pub(crate) use segment::{SEGMENT_BYTES, has_segment_extension, has_segments};
 pub(crate) use tail::corrupt_tail;
 
 #[doc(hidden)]

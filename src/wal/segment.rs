@@ -10,6 +10,9 @@ use crate::disk::{self, Image};
 
 use super::frame::{RecordKind, plausible};
 
+/// The size that etcd preallocates for a segment, and at which it closes that segment.
+pub(crate) const SEGMENT_BYTES: u64 = 64_000_000;
+
 /// The reason that a log's segments cannot be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -72,6 +75,23 @@ impl fmt::Display for SegmentName {
 /// Returns whether `name` is the file name of a segment, or of the backup that a repair leaves.
 pub fn is_named_segment(name: &str) -> bool {
     name.ends_with(".wal") || name.ends_with(".wal.broken")
+}
+
+/// Returns whether a file has the extension of a segment, whatever the rest of its name is.
+pub(crate) fn has_segment_extension(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension == "wal")
+}
+
+/// Returns whether a directory has a `.wal` file. A directory that does not exist has none.
+///
+/// # Errors
+/// Fails if the directory cannot be listed for another reason.
+pub(crate) fn has_segments(directory: &Path) -> io::Result<bool> {
+    match std::fs::read_dir(directory) {
+        Ok(entries) => Ok(entries.flatten().any(|entry| has_segment_extension(&entry.path()))),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
+        Err(error) => Err(error),
+    }
 }
 
 /// Returns whether a file begins with a crc record, as every segment does.
@@ -271,6 +291,18 @@ impl Wal {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn failed_listing_differs_from_a_directory_without_segments() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = |name: &str| directory.path().join(name);
+        std::fs::write(path("0.tmp"), "").unwrap();
+        assert!(!has_segments(directory.path()).unwrap());
+        assert!(!has_segments(&path("missing")).unwrap());
+        assert!(has_segments(&path("0.tmp")).is_err());
+        std::fs::write(path("copy.wal"), "").unwrap();
+        assert!(has_segments(directory.path()).unwrap());
+    }
 
     #[test]
     fn segment_names_parse_as_in_etcd() {

@@ -29,7 +29,7 @@ use crate::pb::write::Release;
 use super::encode::{Batch, EncodeError, Encoder, Rotation};
 use super::payload::{Entry, Metadata, SnapshotRecord};
 use super::prepare::{Preallocation, Preparer};
-use super::segment::SegmentName;
+use super::segment::{SEGMENT_BYTES, SegmentName};
 
 /// The permission bits of a segment.
 pub(super) const MODE: u32 = 0o600;
@@ -52,7 +52,7 @@ pub struct Options {
 impl Options {
     /// Returns options that match the given etcd release.
     pub fn new(release: Release) -> Self {
-        Self { release, ahead: Preallocation::DEFAULT, segment_bytes: 64_000_000 }
+        Self { release, ahead: Preallocation::DEFAULT, segment_bytes: SEGMENT_BYTES }
     }
 }
 

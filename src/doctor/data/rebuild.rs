@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use super::subject::Subject;
+use crate::data_dir::layout;
+use crate::disk::numbered_paths;
 use crate::inspect::restored::stored_members;
 use crate::inspect::{self, MemberFacts};
 
@@ -21,11 +23,10 @@ pub(super) fn warning(subject: &Subject<'_>) -> Option<String> {
     name_missing(&evidence.members, &stored_members(&report))
 }
 
-/// The names are `member.old`, `member.2.old` and so on.
 fn newest_old_files(member: &Path) -> Option<PathBuf> {
-    let later = (2..).map(|number| member.with_extension(format!("{number}.old")));
-    let all = [member.with_extension("old")].into_iter().chain(later);
-    all.take_while(|path| path.is_dir()).last()
+    // The input can be a renamed copy, such as `member.bak`.
+    let member = member.with_extension("");
+    numbered_paths(&member, layout::OLD_SUFFIX).take_while(|path| path.is_dir()).last()
 }
 
 pub(in crate::doctor) fn name_missing(current: &Members, old: &Members) -> Option<String> {

@@ -1,6 +1,5 @@
 //! An input of the doctor, as the subject of a repair.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::connection::Connection;
@@ -20,6 +19,7 @@ use crate::inspect::analysis::{Rows, top};
 use crate::pb::etcdserverpb as pb;
 use crate::recovery::preflight::Content;
 use crate::recovery::{Depth, Error, Input};
+use crate::wal;
 
 /// An input and what is known about it.
 pub(crate) struct Subject<'a> {
@@ -243,15 +243,12 @@ fn data_dir(evidence: &Evidence, archive: Option<&Path>) -> Option<PathBuf> {
 
 /// Returns `DIR/wal` if only that directory has a WAL, as in the StatefulSet of etcd's manual.
 pub(crate) fn adjacent_wal(data: &Path) -> Option<PathBuf> {
-    let has_segments = |directory: &PathBuf| {
-        let mut entries = fs::read_dir(directory).into_iter().flatten().flatten();
-        entries.any(|it| it.path().extension().is_some_and(|end| end == "wal"))
-    };
+    // A directory that cannot be read is no evidence of a WAL.
+    let has_segments = |directory: &Path| wal::has_segments(directory).unwrap_or(false);
     let is_missing = data.join(layout::MEMBER).is_dir() && !has_segments(&data.join(layout::WAL));
-    Some(data.join("wal")).filter(|wal| is_missing && has_segments(wal))
+    Some(data.join(layout::WAL_NAME)).filter(|wal| is_missing && has_segments(wal))
 }
 
-fn lacks_segments(wal: &Path) -> bool {
-    let is_segment = |it: std::fs::DirEntry| it.path().extension().is_some_and(|end| end == "wal");
-    !wal.exists() || wal.read_dir().is_ok_and(|files| !files.flatten().any(is_segment))
+fn lacks_segments(directory: &Path) -> bool {
+    !directory.exists() || matches!(wal::has_segments(directory), Ok(false))
 }

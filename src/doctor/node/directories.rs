@@ -12,6 +12,7 @@ use crate::doctor::Start;
 use crate::doctor::data::subject::{Subject, adjacent_wal};
 use crate::doctor::repair::Procedure;
 use crate::recovery::Input;
+use crate::wal;
 
 pub(super) struct Directories {
     pub(super) data: PathBuf,
@@ -40,7 +41,7 @@ pub(super) fn locate_data(node: &Node<'_>, found: &mut Findings) -> Result<Direc
         Some(path) => path.to_owned(),
         None => {
             match settings.path("wal-dir").map_err(|reason| format!("{reason}; pass --wal-dir"))? {
-                Some(wal) if has_segments(&wal) || !has_segments(&inside) => wal,
+                Some(wal) if may_have_segments(&wal) || !may_have_segments(&inside) => wal,
                 Some(wal) => {
                     let text = format!(
                         "--wal-dir is {}, but the WAL is in {}",
@@ -81,13 +82,13 @@ pub(super) fn locate_data(node: &Node<'_>, found: &mut Findings) -> Result<Direc
 /// Returns what to rule out before a member with a separate WAL directory counts as damaged.
 pub(super) fn find_wal(data: &Path, wal: &Path) -> Option<Procedure> {
     let usual = data.join(layout::WAL);
-    let text = if !usual.is_symlink() && has_segments(&usual) {
+    let text = if !usual.is_symlink() && may_have_segments(&usual) {
         format!(
             "There is a second WAL in {}. Run the doctor with that path as --wal-dir. If the data \
              is then sound, start etcd with that WAL.",
             usual.display()
         )
-    } else if !has_segments(wal) {
+    } else if !may_have_segments(wal) {
         format!("If {} is on a volume that is not mounted, mount it.", wal.display())
     } else {
         return None;
@@ -96,13 +97,8 @@ pub(super) fn find_wal(data: &Path, wal: &Path) -> Option<Procedure> {
 }
 
 /// A directory that cannot be read may have some.
-fn has_segments(directory: &Path) -> bool {
-    match fs::read_dir(directory) {
-        Ok(entries) => {
-            entries.flatten().any(|it| it.path().extension().is_some_and(|end| end == "wal"))
-        }
-        Err(error) => error.kind() != std::io::ErrorKind::NotFound,
-    }
+fn may_have_segments(directory: &Path) -> bool {
+    wal::has_segments(directory).unwrap_or(true)
 }
 
 /// Returns `None` if etcd has not created its files.

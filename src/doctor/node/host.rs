@@ -16,9 +16,8 @@ use crate::os::procfs;
 use crate::snap::FileKind;
 use crate::text::count;
 use crate::text::shell::quote_path;
+use crate::wal::SEGMENT_BYTES;
 
-/// etcd allocates each WAL segment at this size before it needs it.
-const SEGMENT_BYTES: u64 = 64_000_000;
 /// bbolt grows a large database by this much at a time.
 const GROWTH_BYTES: u64 = 16 << 20;
 

@@ -6,6 +6,7 @@ use super::findings::Findings;
 use super::member::Member;
 use crate::causes::{CauseId, Group};
 use crate::client::Endpoint;
+use crate::data_dir::layout;
 use crate::doctor::Start;
 use crate::doctor::data::advice::{compare_first, rejoin};
 use crate::doctor::repair::{
@@ -246,7 +247,7 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
 }
 
 fn has_old_files(member: &Member<'_>) -> bool {
-    member.data_dir.is_some_and(|directory| directory.join("member.old").is_dir())
+    member.data_dir.is_some_and(|directory| directory.join(layout::OLD_MEMBER).is_dir())
 }
 
 /// Reports sound files that are not the ones which the running etcd has open.

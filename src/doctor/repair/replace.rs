@@ -134,7 +134,8 @@ fn resume_after_removal(selector: &str) -> Plan {
 /// The new member has the name of the old one. Only the renamed data tells them apart.
 fn refuse_second_run(site: &Site) -> Plan {
     let Files::Local { data, .. } = &site.files else { return Plan::empty() };
-    let check = format!("test ! -e {}", quote_path(&unused(&data.join(layout::MEMBER), ".old")));
+    let old = unused(&data.join(layout::MEMBER), layout::OLD_SUFFIX);
+    let check = format!("test ! -e {}", quote_path(&old));
     let command = or_fail(check, "this plan is outdated; run the doctor again");
     Plan::shell("Check that this plan has not run before.", [command])
 }

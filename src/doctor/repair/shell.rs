@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use crate::data_dir::layout;
 use crate::disk::unused_path;
 use crate::text::shell::{quote, quote_path};
 
@@ -29,5 +30,5 @@ pub(crate) fn rename(from: &Path, to: &Path) -> String {
 }
 
 pub(crate) fn set_aside(path: &Path) -> String {
-    rename(path, &unused(path, ".old"))
+    rename(path, &unused(path, layout::OLD_SUFFIX))
 }

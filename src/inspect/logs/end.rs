@@ -8,10 +8,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 use crate::snap::FileKind;
-use crate::wal::{Fault, Report, SegmentName, Severity, Wal};
-
-/// The size that etcd preallocates, and at which it closes a segment.
-const SEGMENT_BYTES: u64 = 64_000_000;
+use crate::wal::{Fault, Report, SEGMENT_BYTES, SegmentName, Severity, Wal};
 
 /// A copy that is interrupted ends at a multiple of this size.
 const BLOCK_BYTES: u64 = 512;

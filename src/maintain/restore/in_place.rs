@@ -20,6 +20,7 @@ use super::{Restore, RestoreError, RestoreOptions, Restored, build_member};
 use crate::data_dir::{DataDir, layout};
 use crate::disk::{self, Exchange, Handle, Lock, Open, Storage, parent_of, unused_path};
 use crate::maintain::lock::{Access, LockError, lock_database};
+use crate::wal::has_segment_extension;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum InPlaceError {
@@ -70,7 +71,7 @@ fn lock_member(
     // etcd keeps running if its database is deleted or replaced.
     if storage.exists(files.wal())? {
         let names = storage.list(files.wal())?.into_iter().map(|it| files.wal().join(it.name));
-        if let Some(file) = names.rev().find(|it| it.extension().is_some_and(|end| end == "wal")) {
+        if let Some(file) = names.rev().find(|file| has_segment_extension(file)) {
             let segment = storage.open(&file, Open::Write)?;
             if !segment.try_lock(Lock::Segment)? {
                 return Err(InPlaceError::Running { file });
@@ -93,7 +94,7 @@ impl RestoreOptions {
         let storage: Arc<dyn Storage> = Arc::new(disk.clone());
         let member = plan.data_dir.join(layout::MEMBER);
         let is_taken = |path: &Path| disk.exists(path).unwrap_or(false);
-        let old = disk.exists(&member)?.then(|| unused_path(&member, ".old", is_taken));
+        let old = disk.exists(&member)?.then(|| unused_path(&member, layout::OLD_SUFFIX, is_taken));
         let mut target = Target::inside(disk, plan.data_dir, old.as_ref().unwrap_or(&member));
         let source = self.source(disk, plan)?;
         let built = build_member(&storage, plan, source.as_ref(), &mut target);

@@ -39,12 +39,8 @@ pub(crate) fn last_used_member(data_dir: &Path, opening: &Opening) -> Option<Pat
     if !is_unused_restore(&member, opening) {
         return Some(member);
     }
-    let is_set_aside = |name: &str| {
-        let number = name.strip_prefix("member.").and_then(|rest| rest.strip_suffix(".old"));
-        name == "member.old" || number.is_some_and(|number| number.parse::<u32>().is_ok())
-    };
     let entries = data_dir.read_dir().into_iter().flatten().flatten();
-    let set_aside = entries.filter(|it| it.file_name().to_str().is_some_and(is_set_aside));
+    let set_aside = entries.filter(|it| it.file_name().to_str().is_some_and(layout::is_old_member));
     let used = set_aside.map(|entry| entry.path()).filter(|old| !is_unused_restore(old, opening));
     used.max_by_key(|old| {
         old.join(layout::DATABASE_IN_MEMBER).metadata().and_then(|it| it.modified()).ok()

@@ -12,6 +12,7 @@ use crate::cmd::Progress;
 use crate::cmd::offline::{input_flags, salvage_hint};
 use crate::cmd::output::{Color, Format, OutputOptions, Show, escape_controls, humanize, table};
 use crate::cmd::parser;
+use crate::data_dir::layout;
 use crate::deployment::{self, Root, Settings};
 use crate::doctor::data::subject::adjacent_wal;
 use crate::doctor::data::{ClusterDiagnosis, compare_members, diagnose};
@@ -109,8 +110,10 @@ fn diagnose_files(
 
 /// A replacement renames `member`, so its directory is no longer a data directory.
 fn explain_set_aside(error: Error, arguments: &[&Path]) -> Error {
+    let is_renamed =
+        |data: &Path| data.join(layout::OLD_MEMBER).is_dir() && !data.join(layout::MEMBER).exists();
     match arguments {
-        [data] if data.join("member.old").is_dir() && !data.join("member").exists() => error.hint(
+        [data] if is_renamed(data) => error.hint(
             "a repair has renamed it to member.old; to continue, see \"Resume a replacement\" in \
              docs/guides/replace-member.md",
         ),

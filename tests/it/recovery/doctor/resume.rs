@@ -57,6 +57,13 @@ fn restored_member_names_the_members_that_are_still_missing() {
     assert!(!warnings().contains("before its restore"));
 }
 
+/// The path `.` has no file name to which the search for `member.old` could add a number.
+#[test]
+fn doctor_ends_when_it_runs_inside_the_member_directory() {
+    let work = Workspace::fixture("data-3.6");
+    assert_eq!(work.json(0, "cd data/member && ekutl doctor .")["verdict"], "sound");
+}
+
 #[test]
 fn parked_api_server_is_moved_back() {
     let (work, _) = kubeadm_node();
