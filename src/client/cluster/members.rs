@@ -93,6 +93,13 @@ pub(crate) struct Topology {
     ids_only: bool,
 }
 
+/// The URLs at which a client may dial a member.
+struct ClientUrls {
+    /// No other member advertises these.
+    own: Vec<String>,
+    shared: Vec<String>,
+}
+
 /// The endpoint that was chosen for a member, and the result of probing it.
 #[derive(Debug, Clone)]
 pub(crate) struct Location {
@@ -306,64 +313,87 @@ impl Topology {
         own.filter_map(|(seed, status)| Some((seed.as_str(), status.as_ref().ok()?)))
     }
 
+    /// Reports the first address that reaches `member`, or else why the best address does not.
     async fn locate_by_url(&self, client: &Client, member: &Member) -> Location {
-        // If all of the client's endpoints use TLS, skip the member's plaintext URLs, which would
-        // expose credentials and data.
-        let is_tls = |url: &str| Endpoint::parse(url, client.core.config.tls.is_set()).tls;
-        let allows_plaintext = self.seeds.iter().any(|(seed, _)| !is_tls(seed));
+        let urls = self.client_urls(client, member);
+        let tried = self.probe_in_order(client, member, &urls).await;
+        let to_own_urls = tried.iter().filter(|(url, _)| self.is_exclusive(client, &urls, url));
+        let own_url_connects =
+            to_own_urls.map(|(_, status)| !status.as_ref().is_err_and(found_no_server)).max();
+        let working = tried.iter().find(|probe| self.reaches(probe, member));
+        let Some((endpoint, reply)) = working.or(tried.first()) else {
+            return Location {
+                endpoint: String::new(),
+                status: Err(explain_missing_url(member).to_owned()),
+                cause: None,
+                other_cluster: None,
+                own_url_connects,
+            };
+        };
+        let cluster_id = reply.as_ref().ok().map(|status| header(status).cluster_id);
+        let other_cluster =
+            cluster_id.filter(|id| *id != self.cluster_id && urls.own.contains(endpoint));
+        let status = match reply {
+            Ok(status) if working.is_some() => Ok(status.clone()),
+            Ok(_) if other_cluster.is_some() => {
+                Err("its advertised client URL leads to another cluster".to_owned())
+            }
+            Ok(_) => Err("its advertised client URL leads to another member".to_owned()),
+            Err(error) => Err(reason(error)),
+        };
+        let cause = reply.as_ref().err().and_then(cause);
+        Location { endpoint: endpoint.clone(), status, cause, other_cluster, own_url_connects }
+    }
+
+    fn client_urls(&self, client: &Client, member: &Member) -> ClientUrls {
         // The URLs that a container or a Pod advertises mean something else on this machine.
-        let service = client.core.balancer.shared.routes.service_of(member);
-        let urls = match service {
+        let mut urls = match client.core.balancer.shared.routes.service_of(member) {
             Some(service) => vec![service.endpoint()],
             // Commands print the chosen endpoint, and a client ignores the login in it.
             None => member.client_ur_ls.iter().map(|url| Url::new(url).address()).collect(),
         };
-        let urls = urls.iter().filter(|url| allows_plaintext || is_tls(url));
-        let (own, shared): (Vec<_>, Vec<_>) = urls.partition(|url| {
-            self.members.iter().all(|other| other.id == member.id || !advertises(other, url))
+        // If all of the client's endpoints use TLS, skip the member's plaintext URLs, which would
+        // expose credentials and data.
+        let is_tls = |url: &str| Endpoint::parse(url, client.core.config.tls.is_set()).tls;
+        if self.seeds.iter().all(|(seed, _)| is_tls(seed)) {
+            urls.retain(|url| is_tls(url));
+        }
+        let (shared, own) = urls.into_iter().partition(|url| {
+            self.members.iter().any(|other| other.id != member.id && advertises(other, url))
         });
-        let works = |probe: &&Probe| self.reaches(probe, member);
-        let is_own = |(seed, _): &&Probe| {
-            self.members.len() == 1
-                || client.service_at(seed).is_some()
-                || own.iter().any(|url| same_address(url, seed))
+        ClientUrls { own, shared }
+    }
+
+    /// Returns whether `address` cannot be a load balancer in front of other members.
+    fn is_exclusive(&self, client: &Client, urls: &ClientUrls, address: &str) -> bool {
+        self.members.len() == 1
+            || client.service_at(address).is_some()
+            || urls.own.iter().any(|url| same_address(url, address))
+    }
+
+    /// Returns the replies of the addresses that were tried for `member`, the best address first.
+    ///
+    /// An exclusive seed that reaches the member needs no request. Otherwise, the order is the
+    /// member's own URLs, the other seeds that reach it, and the URLs that it shares.
+    async fn probe_in_order(
+        &self,
+        client: &Client,
+        member: &Member,
+        urls: &ClientUrls,
+    ) -> Vec<Probe> {
+        let seeds: Vec<_> = self.seeds.iter().filter(|seed| self.reaches(seed, member)).collect();
+        if let Some(&seed) = seeds.iter().find(|(url, _)| self.is_exclusive(client, urls, url)) {
+            return vec![seed.clone()];
+        }
+        let mut tried = match seeds.is_empty() {
+            true => self.probe(client, &urls.own).await,
+            false => self.probe(&client.within(OPTIONAL_PROBE_TIMEOUT), &urls.own).await,
         };
-        let seeds = || self.seeds.iter().filter(works);
-        let mut tried = Vec::from_iter(seeds().find(is_own).cloned());
-        if tried.is_empty() {
-            let hurried = seeds().next().map(|_| client.within(OPTIONAL_PROBE_TIMEOUT));
-            tried = self.probe(hurried.as_ref().unwrap_or(client), &own).await;
-            tried.extend(seeds().cloned());
+        tried.extend(seeds.into_iter().cloned());
+        if !tried.iter().any(|probe| self.reaches(probe, member)) {
+            tried.extend(self.probe(client, &urls.shared).await);
         }
-        if !tried.iter().any(|probe| works(&probe)) {
-            tried.extend(self.probe(client, &shared).await);
-        }
-        let found = tried.iter().find(works).or(tried.first());
-        let other_cluster = found
-            .filter(|(url, _)| own.contains(&url))
-            .and_then(|(_, status)| Some(header(status.as_ref().ok()?).cluster_id))
-            .filter(|id| *id != self.cluster_id);
-        let status = match found {
-            Some(probe @ (_, Ok(status))) if works(&probe) => Ok(status.clone()),
-            _ if other_cluster.is_some() => {
-                Err("its advertised client URL leads to another cluster".to_owned())
-            }
-            Some((_, Ok(_))) => Err("its advertised client URL leads to another member".to_owned()),
-            Some((_, Err(error))) => Err(reason(error)),
-            None if member.name.is_empty() => Err("it was added but has not started".to_owned()),
-            None if member.client_ur_ls.is_empty() => Err("it has no client URL".to_owned()),
-            None => Err("none of its client URLs uses TLS".to_owned()),
-        };
-        let to_own_urls = tried.iter().filter(|probe| is_own(probe));
-        Location {
-            own_url_connects: to_own_urls
-                .map(|(_, status)| !status.as_ref().is_err_and(found_no_server))
-                .max(),
-            endpoint: found.map(|probe| probe.0.clone()).unwrap_or_default(),
-            status,
-            cause: found.and_then(|(_, status)| cause(status.as_ref().err()?)),
-            other_cluster,
-        }
+        tried
     }
 
     /// Returns whether several members advertise `url`.
@@ -379,8 +409,8 @@ impl Topology {
         ids.is_ok_and(|ids| ids == (self.cluster_id, member.id))
     }
 
-    async fn probe(&self, client: &Client, urls: &[&String]) -> Vec<Probe> {
-        join_all(urls.iter().map(async |&url| {
+    async fn probe(&self, client: &Client, urls: &[String]) -> Vec<Probe> {
+        join_all(urls.iter().map(async |url| {
             // If this address already timed out as a client endpoint, reuse that error.
             let status = match self.seeds.iter().find(|(seed, _)| same_address(seed, url)) {
                 Some((_, timed_out @ Err(Error::Deadline { .. }))) => timed_out.clone(),
@@ -390,6 +420,16 @@ impl Topology {
             (url.clone(), status)
         }))
         .await
+    }
+}
+
+fn explain_missing_url(member: &Member) -> &'static str {
+    if member.name.is_empty() {
+        "it was added but has not started"
+    } else if member.client_ur_ls.is_empty() {
+        "it has no client URL"
+    } else {
+        "none of its client URLs uses TLS"
     }
 }
 

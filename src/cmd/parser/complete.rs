@@ -10,7 +10,8 @@ use std::os::unix::ffi::OsStrExt;
 use clap::Command;
 
 use super::annotation::{Annotation, WRITE_OUT, takes_program};
-use super::pflag::{Flag, Kind, Parsed};
+use super::inherited::Formats;
+use super::pflag::{Flag, Flags, Kind, Parsed};
 use super::placeholders::placeholders;
 use super::usage::flag_usages;
 use super::{Grammar, Inherited, Message, Style};
@@ -42,6 +43,63 @@ pub(in crate::cmd) struct Slot<'a> {
 
 /// Returns the values that a tool finds at run time, or `None` for a slot that has none.
 pub(in crate::cmd) type Lookup<'a> = &'a dyn Fn(&Slot<'_>) -> Option<Vec<String>>;
+
+/// The word that is being completed, and its relation to a flag.
+struct LastWord<'a, 'c> {
+    /// The word, without any `--flag=`.
+    typed: &'a str,
+    /// The earlier words, without a flag that still lacks its value.
+    before: &'a [OsString],
+    /// The flag whose value the word is.
+    flag: Option<&'a Flag<'c>>,
+    /// The name of that flag, if the command does not have it.
+    unknown_flag: Option<String>,
+}
+
+impl<'a, 'c> LastWord<'a, 'c> {
+    fn new(flags: &'a Flags<'c>, before: &'a [OsString], typed: &'a str) -> Self {
+        let plain = Self { typed, before, flag: None, unknown_flag: None };
+        let find = |name: &str| match name.strip_prefix("--") {
+            Some(long) => flags.find(long.as_bytes()),
+            None => flags.find_short(name.bytes().last()?),
+        };
+        if typed.starts_with('-') {
+            let Some((name, typed)) = typed.split_once('=') else { return plain };
+            return match find(name) {
+                Some(flag) => Self { typed, flag: Some(flag), ..plain },
+                None => Self { typed, unknown_flag: Some(name.to_owned()), ..plain },
+            };
+        }
+        let Some((name, before)) = before.split_last() else { return plain };
+        let name = name.to_string_lossy();
+        if !is_flag(&name) || name.contains('=') {
+            return plain;
+        }
+        match find(&name) {
+            Some(flag) if flag.kind == Kind::Bool => plain,
+            Some(flag) => Self { before, flag: Some(flag), ..plain },
+            None => Self { unknown_flag: Some(name.into_owned()), ..plain },
+        }
+    }
+}
+
+/// A command line that is parsed up to the word that is being completed.
+struct Request<'a, 'c> {
+    command: &'c Command,
+    path: &'a [&'c Command],
+    flags: &'a Flags<'c>,
+    parsed: Parsed,
+    formats: Formats,
+    inherited: Inherited,
+    typed: &'a str,
+    lookup: Lookup<'a>,
+}
+
+impl Request<'_, '_> {
+    fn is_after_dash(&self) -> bool {
+        self.parsed.dash.is_some()
+    }
+}
 
 /// Returns whether a completion script sent this command line.
 pub(in crate::cmd) fn is_completion_request(words: &[OsString]) -> bool {
@@ -99,108 +157,99 @@ impl<'c> Grammar<'c> {
             // A lookup needs the connection flags even before a command is typed.
             flags.0.iter_mut().for_each(|flag| flag.inherited = !flag.is_help);
         }
-        let command = found.command();
-        let mut words = &found.words[..];
-
-        // Find the flag whose value is being typed, if any.
-        let mut typed = typed;
-        let mut flag: Option<&Flag<'_>> = None;
-        let mut unknown = None;
-        let name = if typed.starts_with('-') {
-            typed.split_once('=').map(|(name, value)| {
-                typed = value;
-                (name.to_owned(), true)
-            })
-        } else {
-            words
-                .last()
-                .map(|word| word.to_string_lossy().into_owned())
-                .filter(|word| is_flag(word) && !word.contains('='))
-                .map(|word| (word, false))
-        };
-        if let Some((name, with_value)) = name {
-            let looked_up = match name.strip_prefix("--") {
-                Some(long) => flags.find(long.as_bytes()),
-                None => name.bytes().last().and_then(|letter| flags.find_short(letter)),
-            };
-            match looked_up {
-                Some(known) if with_value || known.kind != Kind::Bool => flag = Some(known),
-                Some(_) => {}
-                None => {
-                    let short = name.trim_start_matches('-').to_owned();
-                    let command =
-                        if found.path.len() == 1 { self.style.name } else { command.get_name() };
-                    unknown =
-                        Some(format!("Subcommand '{command}' does not support flag '{short}'"));
-                }
-            }
-            if !with_value && flag.is_some() {
-                words = &words[..words.len() - 1];
-            }
-        }
-        let parsed = flags.parse(words).map_err(|error| {
-            format!("Error while parsing flags from args {}: {error}", go_list(words))
+        let (command, path) = (found.command(), &found.path[..]);
+        let LastWord { typed, before, flag, unknown_flag } =
+            LastWord::new(&flags, &found.words, typed);
+        let parsed = flags.parse(before).map_err(|error| {
+            format!("Error while parsing flags from args {}: {error}", go_list(before))
         })?;
-        let flags_end = parsed.dash.is_some();
-        if let Some(error) = unknown.filter(|_| !flags_end) {
-            return Err(error);
+        let takes_flags = parsed.dash.is_none();
+        if let Some(name) = unknown_flag.filter(|_| takes_flags) {
+            let command = if path.len() == 1 { self.style.name } else { command.get_name() };
+            let name = name.trim_start_matches('-');
+            return Err(format!("Subcommand '{command}' does not support flag '{name}'"));
         }
         if parsed.help {
             return Ok((Vec::new(), Directive::Nothing));
         }
-        let formats = self.annotation(&found.path, WRITE_OUT).unwrap_or_default().formats(&parsed);
-        let inherited =
-            Inherited::new(self.native_path(&found.path), formats.clone(), &flags, &parsed);
-        let native = |name: &str| {
-            let slot = Slot { name, typed, inherited: &inherited };
-            self.native_values(&slot, flag.is_some() || flags_end, lookup)
-        };
-        if let Some(flag) = flag.filter(|_| !flags_end) {
-            // Cobra does not filter a flag's values by what is typed; the shell does.
-            let values = match formats.variant {
-                Some(_) if self.is_native() && flag.name == WRITE_OUT => formats.names,
-                _ => self.values(&found.path, flag.name),
-            };
-            if self.is_native() && values.is_empty() {
-                return native(&format!("--{}", flag.name))
-                    .unwrap_or_else(|| declared_values(flag));
+        let formats = self.annotation(path, WRITE_OUT).unwrap_or_default().formats(&parsed);
+        let inherited = Inherited::new(self.native_path(path), formats.clone(), &flags, &parsed);
+        let request =
+            Request { command, path, flags: &flags, parsed, formats, inherited, typed, lookup };
+        match flag {
+            Some(flag) if takes_flags => self.flag_value(&request, flag),
+            None if takes_flags && typed.starts_with('-') && !typed.contains('=') => {
+                Ok((flag_names(&flags.0, &request.parsed, typed), Directive::Nothing))
             }
-            return Ok((
-                plain(&values),
-                if flag.is_directory() { Directive::Directories } else { Directive::Files },
-            ));
+            _ => self.positional(&request),
         }
-        if typed.starts_with('-') && !typed.contains('=') && !flags_end {
-            return Ok((flag_names(&flags.0, &parsed, typed), Directive::Nothing));
+    }
+
+    /// Completes the value of `flag`.
+    fn flag_value(&self, request: &Request<'_, 'c>, flag: &Flag<'_>) -> Found {
+        // Cobra does not filter a flag's values by what is typed; the shell does.
+        let values = match request.formats.variant {
+            Some(_) if self.is_native() && flag.name == WRITE_OUT => request.formats.names.clone(),
+            _ => self.values(request.path, flag.name),
+        };
+        if self.is_native() && values.is_empty() {
+            let found = self.native_values(request, &format!("--{}", flag.name), true);
+            return found.unwrap_or_else(|| declared_values(flag));
         }
-        if self.is_native() && is_in_program(command, &parsed) {
+        let directive = if flag.is_directory() { Directive::Directories } else { Directive::Files };
+        Ok((plain(&values), directive))
+    }
+
+    /// Completes a word that is neither a flag nor its value.
+    fn positional(&self, request: &Request<'_, 'c>) -> Found {
+        let Request { command, path, ref parsed, typed, .. } = *request;
+        if self.is_native() && is_in_program(command, parsed) {
             let is_name = parsed.dash == Some(parsed.args.len());
             let names = if is_name { programs(typed) } else { Vec::new() };
             let directive = if names.is_empty() { Directive::Files } else { Directive::Nothing };
             return Ok((plain(&names), directive));
         }
-        if let Some(inner) = self.argument_command(&found.path) {
-            let Some((first, rest)) = parsed.args.split_first() else {
-                // A shell would insert the only candidate, but most lines have another word here.
-                let fits = !flags_end && !typed.is_empty() && inner.get_name().starts_with(typed);
-                let names = Vec::from_iter(fits.then(|| with_summary(&inner)));
-                return Ok((names, Directive::Nothing));
-            };
-            if first == inner.get_name() && !flags_end {
-                let values = placeholders(&inner).get(rest.len()).and_then(|it| native(&it.name));
-                return values.unwrap_or(Ok((Vec::new(), Directive::Nothing)));
-            }
+        if let Some(found) = self.in_argument_command(request) {
+            return found;
         }
         if !self.is_native() || command.has_subcommands() || command.get_name() == "help" {
-            return self.arguments(command, &found.path, &parsed, typed);
+            return self.arguments(command, path, parsed, typed);
         }
+        self.placeholder_value(request)
+    }
+
+    /// Completes a command that is written as an argument, such as the `ls` of `lock ls`.
+    fn in_argument_command(&self, request: &Request<'_, 'c>) -> Option<Found> {
+        let inner = self.argument_command(request.path)?;
+        let (typed, is_after_dash) = (request.typed, request.is_after_dash());
+        let Some((first, rest)) = request.parsed.args.split_first() else {
+            // A shell would insert the only candidate, but most lines have another word here.
+            let fits = !is_after_dash && !typed.is_empty() && inner.get_name().starts_with(typed);
+            let names = Vec::from_iter(fits.then(|| with_summary(&inner)));
+            return Some(Ok((names, Directive::Nothing)));
+        };
+        if first != inner.get_name() || is_after_dash {
+            return None;
+        }
+        let all = placeholders(&inner);
+        let values =
+            all.get(rest.len()).and_then(|it| self.native_values(request, &it.name, false));
+        Some(values.unwrap_or(Ok((Vec::new(), Directive::Nothing))))
+    }
+
+    /// Completes an argument by its placeholder in the usage line.
+    fn placeholder_value(&self, request: &Request<'_, 'c>) -> Found {
+        let Request { command, flags, ref parsed, typed, .. } = *request;
+        let native = |name: &str| self.native_values(request, name, request.is_after_dash());
         let all = placeholders(command);
         let repeated = all.iter().take(parsed.args.len()).find(|each| each.repeats);
         let usage = command.get_overridden_usage().map(ToString::to_string).unwrap_or_default();
         let takes_directory = flags.find(b"data-dir").is_some_and(|flag| flag.required);
         match repeated.or(all.get(parsed.args.len())) {
             // What follows `--` is another program's command line.
-            _ if flags_end && usage.contains("-- ") => Ok((Vec::new(), Directive::Files)),
+            _ if request.is_after_dash() && usage.contains("-- ") => {
+                Ok((Vec::new(), Directive::Files))
+            }
             None if takes_directory => Ok((Vec::new(), Directive::Directories)),
             None => Ok((Vec::new(), Directive::Nothing)),
             // A prefix and a file can both come here. Only a key that starts with a slash is offered.
@@ -223,13 +272,14 @@ impl<'c> Grammar<'c> {
     /// Returns the candidates that the definitions do not hold, such as keys.
     fn native_values(
         &self,
-        slot: &Slot<'_>,
+        request: &Request<'_, 'c>,
+        name: &str,
         allows_dash: bool,
-        lookup: Lookup<'_>,
     ) -> Option<Found> {
+        let slot = &Slot { name, typed: request.typed, inherited: &request.inherited };
         let mut values = fixed_values(self.style.our_name, slot.name);
         if values.is_empty() {
-            values = lookup(slot).or_else(|| offline_values(slot))?;
+            values = (request.lookup)(slot).or_else(|| offline_values(slot))?;
         }
         // A name from a cluster must not act on the terminal, break the protocol or become a flag.
         values.retain(|value| {

@@ -18,65 +18,109 @@ use crate::text;
 const ADD_VOTER: &str = "run `ekctl member add NAME --peer-urls URL --learner`, start it with an \
     empty data directory, and promote it, as docs/guides/replace-member.md describes";
 
+fn quorum_finding(severity: Severity, message: impl Into<String>) -> Finding {
+    Finding::new(Check::Quorum, severity, message.into())
+}
+
 pub(super) fn quorum(survey: &Survey) -> Finding {
-    let finding = |severity, message: String| Finding::new(Check::Quorum, severity, message);
     if survey.member_list_error.is_some() {
-        return finding(Severity::Skipped, "the members cannot be listed".to_owned());
+        return quorum_finding(Severity::Skipped, "the members cannot be listed");
     }
     let voters = survey.voter_ids().len();
     let needed = majority(voters);
     let active = survey.active_voters().len();
-    let responding = survey.responding_voters();
-    let count = format!("{} of {voters} voters respond", responding.len());
-    if survey.leader().is_none() && responding.len() >= needed {
-        return finding(Severity::Error, format!("{count}, but they have elected no leader")).hint(
-            "try again after the election, then check the network and the certificates between \
-             the peer URLs",
-        );
-    }
+    let count = format!("{} of {voters} voters respond", survey.responding_voters().len());
     if survey.leader().is_none() {
-        // The voters that do not answer this machine can still have a quorum among themselves.
-        let unseen = survey.unreachable();
-        let may_serve = unseen.iter().filter(|it| !it.is_learner && !it.is_down()).count();
-        let (message, hint) = match may_serve < needed {
-            true => (
-                format!("lost: {count}, and {needed} are needed"),
-                "start or reconnect the other voters; the cluster then recovers without loss",
-            ),
-            false => (
-                format!(
-                    "not seen from this machine: {count}, and {needed} are needed; the others \
-                     may still serve"
-                ),
-                "run `ekctl doctor` on the node of another voter; if it serves, check the \
-                 network to it; otherwise, start or reconnect the voters, which recovers the \
-                 cluster without loss",
-            ),
-        };
-        let newest = survey.reachable().filter(|(member, _)| !member.is_learner);
-        let newest = newest.max_by_key(|(_, state)| state.status.raft_applied_index);
-        if let Some(plan) = newest.and_then(|(it, _)| Some(repair::rescue(&it.site)?.via(&[it.id])))
-        {
-            return finding(Severity::Error, message).then(plan);
-        }
-        if survey.needs_login() {
-            return finding(Severity::Error, message).hint(hint).hint(
-                "only if they are lost for good, stop all members, and run `ekutl doctor \
-                 --quorum-lost DIR...`, which keeps the old files; a backup cannot work now, \
-                 because its password login needs a quorum",
-            );
-        }
-        return finding(Severity::Error, message)
-            .hint(hint)
-            .step(
-                "only if they are lost for good, save a backup",
-                newest.map(|(member, _)| Command::backup(member)),
-            )
-            .hint(repair::without_quorum(survey.reachable().map(|(member, _)| &member.site)));
+        return without_leader(survey, &count, needed);
     }
     let Some(spare) = active.checked_sub(needed) else {
         return too_few_active(survey, &count);
     };
+    let state = format!("{active} of {voters} voters are active");
+    let unseen = unseen_voters(survey);
+    if spare == 0 && !unseen.is_empty() {
+        let message = format!("at least {state}, and they are connected to {}", names(&unseen));
+        return quorum_finding(Severity::Warning, message);
+    }
+    let failures = text::count(spare as u64, "failure");
+    let (followers, links) = follower_links(survey);
+    // After the most failures that the cluster tolerates, any two followers may need each other.
+    let election = (spare > 0).then(|| links.election(&followers, followers.len()));
+    if let Some(Election::Impossible(pairs)) = &election {
+        let effect = match links.election(&followers, needed) {
+            Election::Impossible(_) => "the cluster stops if its leader fails".to_owned(),
+            _ => format!("the cluster may not tolerate {failures}"),
+        };
+        let broken = describe_broken_links(pairs, |id| names(&Vec::from_iter(survey.member(id))));
+        return quorum_finding(Severity::Warning, format!("{state}, but {broken}, so {effect}"))
+            .caused_by(CauseId::BadPeerLink)
+            .hint("check the firewalls, routes and certificates between their peer URLs");
+    }
+    let mut message = match spare {
+        0 if active < voters => format!("{state}; one more failure stops the cluster"),
+        0 => format!("{state}; the cluster tolerates no failure"),
+        _ => format!("{state}; the cluster tolerates {failures}"),
+    };
+    message += &describe_lag(survey);
+    for learner in survey.members.iter().filter(|member| member.is_learner) {
+        message += &format!("; {} is a learner, and does not vote", learner.name);
+    }
+    message += &describe_assumptions(survey, election.as_ref());
+    // Do not warn about a single-voter cluster, which is a deliberate choice.
+    let severity = if spare == 0 && voters > 1 { Severity::Warning } else { Severity::Ok };
+    advise_growth(survey, severity, message)
+}
+
+/// Judges a cluster in which no member knows a leader. `count` says how many voters respond.
+fn without_leader(survey: &Survey, count: &str, needed: usize) -> Finding {
+    let error = |message: String| quorum_finding(Severity::Error, message);
+    if survey.responding_voters().len() >= needed {
+        return error(format!("{count}, but they have elected no leader")).hint(
+            "try again after the election, then check the network and the certificates between \
+             the peer URLs",
+        );
+    }
+    // The voters that do not answer this machine can still have a quorum among themselves.
+    let unseen = survey.unreachable();
+    let may_serve = unseen.iter().filter(|it| !it.is_learner && !it.is_down()).count();
+    let (message, hint) = match may_serve < needed {
+        true => (
+            format!("lost: {count}, and {needed} are needed"),
+            "start or reconnect the other voters; the cluster then recovers without loss",
+        ),
+        false => (
+            format!(
+                "not seen from this machine: {count}, and {needed} are needed; the others \
+                 may still serve"
+            ),
+            "run `ekctl doctor` on the node of another voter; if it serves, check the \
+             network to it; otherwise, start or reconnect the voters, which recovers the \
+             cluster without loss",
+        ),
+    };
+    let newest = survey.reachable().filter(|(member, _)| !member.is_learner);
+    let newest = newest.max_by_key(|(_, state)| state.status.raft_applied_index);
+    if let Some(plan) = newest.and_then(|(it, _)| Some(repair::rescue(&it.site)?.via(&[it.id]))) {
+        return error(message).then(plan);
+    }
+    if survey.needs_login() {
+        return error(message).hint(hint).hint(
+            "only if they are lost for good, stop all members, and run `ekutl doctor \
+             --quorum-lost DIR...`, which keeps the old files; a backup cannot work now, \
+             because its password login needs a quorum",
+        );
+    }
+    error(message)
+        .hint(hint)
+        .step(
+            "only if they are lost for good, save a backup",
+            newest.map(|(member, _)| Command::backup(member)),
+        )
+        .hint(repair::without_quorum(survey.reachable().map(|(member, _)| &member.site)))
+}
+
+/// Returns the voters that do not answer this machine, but that may count toward the quorum.
+fn unseen_voters(survey: &Survey) -> Vec<&Member> {
     let mut unseen = survey.unreachable();
     unseen.retain(|member| {
         // The peers take a while to notice a frozen process.
@@ -84,50 +128,23 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
         let may_count = survey.is_connected(member) && survey.lag_of(member).is_none();
         !member.is_learner && !may_be_frozen && may_count
     });
-    if spare == 0 && !unseen.is_empty() {
-        let message = format!(
-            "at least {active} of {voters} voters are active, and they are connected to {}",
-            names(&unseen)
-        );
-        return finding(Severity::Warning, message);
-    }
-    let (followers, links) = follower_links(survey);
-    // After the most failures that the cluster tolerates, any two followers may need each other.
-    let election = (spare > 0).then(|| links.election(&followers, followers.len()));
-    if let Some(Election::Impossible(pairs)) = &election {
-        let effect = match links.election(&followers, needed) {
-            Election::Impossible(_) => "the cluster stops if its leader fails".to_owned(),
-            _ => format!("the cluster may not tolerate {}", text::count(spare as u64, "failure")),
-        };
-        let broken = describe_broken_links(pairs, |id| names(&Vec::from_iter(survey.member(id))));
-        let message = format!("{active} of {voters} voters are active, but {broken}, so {effect}");
-        return finding(Severity::Warning, message)
-            .caused_by(CauseId::BadPeerLink)
-            .hint("check the firewalls, routes and certificates between their peer URLs");
-    }
-    let tolerance = match spare {
-        0 if active < voters => "one more failure stops the cluster".to_owned(),
-        0 => "the cluster tolerates no failure".to_owned(),
-        _ => format!("the cluster tolerates {}", text::count(spare as u64, "failure")),
-    };
-    let mut message = format!("{active} of {voters} voters are active; {tolerance}");
-    message += &describe_lag(survey);
-    for learner in survey.members.iter().filter(|member| member.is_learner) {
-        message += &format!("; {} is a learner, and does not vote", learner.name);
-    }
-    message += &describe_assumptions(survey, election.as_ref());
-    let can_grow =
-        active == voters && !survey.data_is_in_doubt() && survey.roles().mislisted.is_empty();
+    unseen
+}
+
+/// Builds the finding for a cluster with a quorum, and advises another voter if one would help.
+fn advise_growth(survey: &Survey, severity: Severity, message: String) -> Finding {
+    let voters = survey.voter_ids().len();
+    let can_grow = survey.active_voters().len() == voters
+        && !survey.data_is_in_doubt()
+        && survey.roles().mislisted.is_empty();
     let wants_voter = can_grow && (voters == 1 || voters.is_multiple_of(2));
     if let Some(learner) = ready_learners(survey).first().filter(|_| wants_voter) {
-        return finding(Severity::Warning, message).step(
+        return quorum_finding(Severity::Warning, message).step(
             format!("the learner {} has caught up, so promote it", learner.name),
-            [Command::new(promote(learner), &responding)],
+            [Command::new(promote(learner), &survey.responding_voters())],
         );
     }
-    // Do not warn about a single-voter cluster, which is a deliberate choice.
-    let found =
-        finding(if spare == 0 && voters > 1 { Severity::Warning } else { Severity::Ok }, message);
+    let found = quorum_finding(severity, message);
     match survey.members.iter().find(|member| member.is_learner) {
         _ if !voters.is_multiple_of(2) || !can_grow => found,
         Some(learner) => found.hint(format!("promote {} when it has caught up", learner.name)),
@@ -172,7 +189,6 @@ fn describe_assumptions(survey: &Survey, election: Option<&Election>) -> String 
 
 /// Judges a cluster that has a leader, but no quorum of active voters. `count` says how many respond.
 fn too_few_active(survey: &Survey, count: &str) -> Finding {
-    let finding = |severity, message: String| Finding::new(Check::Quorum, severity, message);
     let voters: Vec<_> = survey.voter_ids().iter().filter_map(|id| survey.member(*id)).collect();
     let (lag, needed) = (describe_lag(survey), majority(voters.len()));
     // A voter that lags still answers heartbeats, so the leader stays and serves reads.
@@ -183,15 +199,18 @@ fn too_few_active(survey: &Survey, count: &str) -> Finding {
     if !lag.is_empty() && voters.iter().filter(may_store).count() < needed {
         let message =
             format!("writes fail, because fewer than {needed} voters can store them{lag}");
-        return finding(Severity::Error, message)
+        return quorum_finding(Severity::Error, message)
             .caused_by(CauseId::LaggingMember)
             .hint("start any voter that is down, or wait until the others have caught up");
     }
     if survey.is_outside() && !survey.active_voters().is_empty() {
         let message = format!("a linearizable read proves a quorum; {count} to this machine{lag}");
-        return finding(if lag.is_empty() { Severity::Ok } else { Severity::Warning }, message);
+        return quorum_finding(
+            if lag.is_empty() { Severity::Ok } else { Severity::Warning },
+            message,
+        );
     }
-    finding(Severity::Warning, format!("unconfirmed: there is a leader, and {count}{lag}"))
+    quorum_finding(Severity::Warning, format!("unconfirmed: there is a leader, and {count}{lag}"))
         .hint("try again with a working address for every member in --endpoints")
 }
 

@@ -31,21 +31,7 @@ pub(super) fn check(
     };
     let event = format!("{name} {event}{}", on(failure.span.last));
     let evidence = format!("; {event} {}", cite(failure));
-    if let Some(fault) = found.faults.iter_mut().find(|fault| fault.logged_cause() == Some(kind)) {
-        fault.message += &evidence;
-        fault.effect = fault.effect.max(effect);
-        return;
-    }
-    let is_in_data = match kind {
-        RemovedMember => member.data().is_some_and(|data| data.removal().is_some()),
-        _ => {
-            (kind.is_in(Group::Data) || kind.is_in(Group::Version))
-                && (data.damaged || data.has_fault || data.start >= Start::Hangs)
-        }
-    };
-    if let Some(cause) = data.causes.first_mut().filter(|_| is_in_data) {
-        cause.message += &evidence;
-        data.start = data.start.max(effect);
+    if confirm_known_cause(member, kind, &evidence, effect, data, found) {
         return;
     }
     if is_gone(member, log, failure, data, found) {
@@ -66,11 +52,61 @@ pub(super) fn check(
             cite(failure)
         ));
     }
-    let (meaning, mut repair) = match kind {
-        StorageError if looks_sound && error.contains("read-only") => {
+    let (meaning, mut repair) =
+        if kind == StorageError && looks_sound && error.contains("read-only") {
             effect = Start::Unknown;
             ("the file system was read-only for etcd", allow_writes(member))
+        } else {
+            advise(member, failure, found)
+        };
+    if member.settings.files.iter().any(|file| member.has_changed(file, failure.span.last)) {
+        let retry = "The configuration has changed since that failure. If that was the repair, start \
+            etcd and skip the rest.";
+        repair = Procedure::note(retry).then(repair);
+        if !kind.is_in(Group::Data) {
+            effect = Start::Unknown;
         }
+    }
+    found.fault(kind, effect, format!("{event}: {meaning} {}", cite(failure)), repair);
+}
+
+/// Adds `evidence` from the log to the finding that already has this cause. Returns whether there is
+/// one.
+fn confirm_known_cause(
+    member: &Member<'_>,
+    kind: CauseId,
+    evidence: &str,
+    effect: Start,
+    data: &mut Diagnosis,
+    found: &mut Findings,
+) -> bool {
+    if let Some(fault) = found.faults.iter_mut().find(|fault| fault.logged_cause() == Some(kind)) {
+        fault.message += evidence;
+        fault.effect = fault.effect.max(effect);
+        return true;
+    }
+    let is_in_data = match kind {
+        CauseId::RemovedMember => member.data().is_some_and(|data| data.removal().is_some()),
+        _ => {
+            (kind.is_in(Group::Data) || kind.is_in(Group::Version))
+                && (data.damaged || data.has_fault || data.start >= Start::Hangs)
+        }
+    };
+    let Some(cause) = data.causes.first_mut().filter(|_| is_in_data) else { return false };
+    cause.message += evidence;
+    data.start = data.start.max(effect);
+    true
+}
+
+/// Returns what a failure means for this member, and its repair.
+fn advise(
+    member: &Member<'_>,
+    failure: &Problem,
+    found: &mut Findings,
+) -> (&'static str, Procedure) {
+    use CauseId::*;
+    let kind = failure.kind;
+    match kind {
         AlreadyBootstrapped | LostEntries if member.is_empty => (
             "it lost its data, and the cluster still remembers its old log",
             recover_lost_data(member, found),
@@ -109,16 +145,7 @@ pub(super) fn check(
             (failure.meaning, Procedure::new(text, []))
         }
         _ => (failure.meaning, Procedure::new(failure.next_step, [])),
-    };
-    if member.settings.files.iter().any(|file| member.has_changed(file, failure.span.last)) {
-        let retry = "The configuration has changed since that failure. If that was the repair, start \
-            etcd and skip the rest.";
-        repair = Procedure::note(retry).then(repair);
-        if !kind.is_in(Group::Data) {
-            effect = Start::Unknown;
-        }
     }
-    found.fault(kind, effect, format!("{event}: {meaning} {}", cite(failure)), repair);
 }
 
 /// Advises on a directory that was read-only for etcd, and is writable for the doctor.

@@ -11,6 +11,27 @@ use crate::release::{EtcdVersion, RELEASED};
 use crate::server_config::file_keys::Mismatch;
 use crate::server_config::legacy::{first_release, newer_log_level};
 
+/// What one setting means for the next start.
+enum Verdict {
+    /// etcd does not start. `repair` continues the sentence "In FILE, ...".
+    Rejected {
+        text: String,
+        repair: String,
+    },
+    Warning(String),
+    /// A warning about a setting that may prevent the start.
+    Inconclusive(String),
+}
+
+/// A member, and the etcd that its next start uses.
+struct NextStart<'a> {
+    member: &'a Member<'a>,
+    version: Option<EtcdVersion>,
+    is_exact: bool,
+    /// The flags on the command line that `version` no longer has.
+    removed: Vec<String>,
+}
+
 /// Unless `is_exact`, the next start can use a newer etcd than `version`.
 pub(super) fn check(
     member: &Member<'_>,
@@ -19,64 +40,68 @@ pub(super) fn check(
     found: &mut Findings,
 ) {
     let settings = member.settings;
-    let minor = version.map(EtcdVersion::minor);
-    let etcd = version.map_or("etcd".to_owned(), |version| format!("etcd {version}"));
-    let place = settings.all_places();
-    let mut reject = |text: String, repair: String| {
-        let repair = Procedure::new(format!("In {place}, {repair}."), []);
-        found.fault(CauseId::InvalidSettings, Start::Fails, text, repair);
+    let removed = match (&settings.command_line, version) {
+        (Some(line), Some(version)) => find_flags(line, version).removed,
+        _ => Vec::new(),
     };
-    let removed =
-        settings.command_line.as_ref().zip(version).map(|(line, it)| find_flags(line, it).removed);
-    let removed = removed.unwrap_or_default();
-    for flag in &removed {
-        let successor = settings.successors.get(flag.trim_start_matches('-'));
-        let repair =
-            successor.map_or(format!("remove {flag}"), |it| format!("replace {flag} with {it}"));
-        reject(format!("{etcd} no longer accepts {flag}"), repair);
-    }
-    let (mut warnings, mut is_inconclusive) = (Vec::new(), false);
-    for rejection in &settings.rejections {
-        match rejection {
-            Rejection::Undefined { flag, .. }
-                if minor > Some(RELEASED.newest) || removed.contains(&format!("--{flag}")) => {}
-            Rejection::Undefined { flag, similar } => reject(
-                format!("etcd has no flag --{flag}"),
-                similar
-                    .map_or(format!("remove --{flag}"), |it| format!("change --{flag} to --{it}")),
-            ),
-            Rejection::TooNew(flag) if is_exact && minor < Some(6) => {
-                reject(
-                    format!("{etcd} has no flag --{flag}, which needs 3.6"),
-                    format!("remove --{flag}"),
-                );
+    let start = NextStart { member, version, is_exact, removed };
+    let mut verdicts = Vec::from_iter(start.removed.iter().map(|flag| start.judge_removed(flag)));
+    verdicts.extend(settings.rejections.iter().filter_map(|rejection| start.judge(rejection)));
+    verdicts.extend(start.judge_log_level());
+    for verdict in verdicts {
+        match verdict {
+            Verdict::Rejected { text, repair } => {
+                let repair = Procedure::new(format!("In {}, {repair}.", settings.all_places()), []);
+                found.fault(CauseId::InvalidSettings, Start::Fails, text, repair);
             }
-            Rejection::TooNew(_) => {}
+            Verdict::Warning(text) => found.warnings.push(text),
+            Verdict::Inconclusive(text) => {
+                found.warnings.push(text);
+                found.is_inconclusive = true;
+            }
+        }
+    }
+    check_forced_cluster(member, found);
+}
+
+fn reject(text: impl Into<String>, repair: impl Into<String>) -> Verdict {
+    Verdict::Rejected { text: text.into(), repair: repair.into() }
+}
+
+impl NextStart<'_> {
+    fn minor(&self) -> Option<i64> {
+        self.version.map(EtcdVersion::minor)
+    }
+
+    fn etcd(&self) -> String {
+        self.version.map_or("etcd".to_owned(), |version| format!("etcd {version}"))
+    }
+
+    fn judge_removed(&self, flag: &str) -> Verdict {
+        let repair = match self.member.settings.successors.get(flag.trim_start_matches('-')) {
+            Some(successor) => format!("replace {flag} with {successor}"),
+            None => format!("remove {flag}"),
+        };
+        reject(format!("{} no longer accepts {flag}", self.etcd()), repair)
+    }
+
+    /// Returns `None` if the rejection does not apply to this start.
+    fn judge(&self, rejection: &Rejection) -> Option<Verdict> {
+        let member = self.member;
+        Some(match rejection {
+            Rejection::Undefined { flag, similar } => return self.judge_undefined(flag, *similar),
+            Rejection::FileKey(mismatch) => return self.judge_file_key(mismatch),
+            Rejection::TooNew(flag) if self.is_exact && self.minor() < Some(6) => reject(
+                format!("{} has no flag --{flag}, which needs 3.6", self.etcd()),
+                format!("remove --{flag}"),
+            ),
+            Rejection::TooNew(_) => return None,
             Rejection::EmptyPeerSection => {
                 let text = "the section peer-transport-security is empty, so etcd 3.6 and later \
                             do not start";
-                match minor >= Some(6) {
-                    true => reject(text.to_owned(), "remove that section".to_owned()),
-                    false => warnings.push(text.to_owned()),
-                }
-            }
-            Rejection::FileKey(mismatch @ Mismatch { key, expected, releases }) => {
-                let warning = format!("{key} {}", mismatch.explain());
-                match releases.contain(version) {
-                    Some(true) => {
-                        reject(format!("{key} must be {expected}"), format!("correct {key}"));
-                    }
-                    // No upgrade makes this matter again.
-                    Some(false) if version.is_some_and(|it| releases.end_before(it)) => {}
-                    Some(false) => warnings.push(warning),
-                    None if member.has_served_as_configured() => warnings.push(warning),
-                    // A running etcd proves nothing, because the file can be newer than its start.
-                    None => {
-                        is_inconclusive = true;
-                        warnings.push(format!(
-                            "{warning}; pass etcd's exact release with --etcd-version"
-                        ));
-                    }
+                match self.minor() >= Some(6) {
+                    true => reject(text, "remove that section"),
+                    false => Verdict::Warning(text.to_owned()),
                 }
             }
             Rejection::Conflict { flag, variable } => reject(
@@ -86,52 +111,84 @@ pub(super) fn check(
                      with"
                 ),
             ),
-            Rejection::Invalid { flag, source, expected } if may_ignore(flag, member, version) => {
+            Rejection::Invalid { flag, source, expected }
+                if may_ignore(flag, member, self.version) =>
+            {
                 let (minor, patch) = first_release(flag);
-                warnings.push(format!(
+                Verdict::Warning(format!(
                     "{source} must be {expected}, or etcd 3.{minor}.{patch} and later do not start"
-                ));
+                ))
             }
             Rejection::Invalid { source, expected, .. } => {
-                reject(format!("{source} must be {expected}"), format!("correct {source}"));
+                reject(format!("{source} must be {expected}"), format!("correct {source}"))
             }
             // A running etcd, or one that has served since the last edit, got the flag from elsewhere.
             Rejection::Incomplete { .. }
-                if member.is_running() || member.has_served_as_configured() => {}
-            Rejection::Incomplete { missing, rule } => {
-                is_inconclusive = true;
-                warnings.push(format!(
-                    "{rule}, so etcd does not start unless a flag or a script sets --{missing}; \
-                     the doctor read only {place}"
-                ));
+                if member.is_running() || member.has_served_as_configured() =>
+            {
+                return None;
             }
+            Rejection::Incomplete { missing, rule } => Verdict::Inconclusive(format!(
+                "{rule}, so etcd does not start unless a flag or a script sets --{missing}; \
+                 the doctor read only {}",
+                member.settings.all_places()
+            )),
             Rejection::Stray(position) => reject(
                 format!("argument {position} of etcd's command line is not a valid flag"),
-                "write that argument as --NAME=VALUE".to_owned(),
+                "write that argument as --NAME=VALUE",
             ),
             Rejection::MissingFile(file) => reject(
                 format!("the configuration needs {}, which does not exist", file.display()),
-                "correct that path, or restore the file".to_owned(),
+                "correct that path, or restore the file",
             ),
-        }
+        })
     }
-    // Only the command line passes an empty value on.
-    let arguments = settings.command_line.iter().flat_map(CommandLine::flags);
-    let argument = arguments.filter(|(name, _)| *name == "log-level").last().map(|it| it.1);
-    if let Some((since, level)) = settings.text("log-level").or(argument).and_then(newer_log_level)
-        && minor < Some(since)
-    {
+
+    fn judge_undefined(&self, flag: &str, similar: Option<&str>) -> Option<Verdict> {
+        // A future release may have the flag, and a removed flag has its own verdict.
+        if self.minor() > Some(RELEASED.newest) || self.removed.contains(&format!("--{flag}")) {
+            return None;
+        }
+        let repair = match similar {
+            Some(similar) => format!("change --{flag} to --{similar}"),
+            None => format!("remove --{flag}"),
+        };
+        Some(reject(format!("etcd has no flag --{flag}"), repair))
+    }
+
+    fn judge_file_key(&self, mismatch: &Mismatch) -> Option<Verdict> {
+        let Mismatch { key, expected, releases } = mismatch;
+        let warning = format!("{key} {}", mismatch.explain());
+        Some(match releases.contain(self.version) {
+            Some(true) => reject(format!("{key} must be {expected}"), format!("correct {key}")),
+            // No upgrade makes this matter again.
+            Some(false) if self.version.is_some_and(|it| releases.end_before(it)) => return None,
+            Some(false) => Verdict::Warning(warning),
+            None if self.member.has_served_as_configured() => Verdict::Warning(warning),
+            // A running etcd proves nothing, because the file can be newer than its start.
+            None => Verdict::Inconclusive(format!(
+                "{warning}; pass etcd's exact release with --etcd-version"
+            )),
+        })
+    }
+
+    fn judge_log_level(&self) -> Option<Verdict> {
+        let settings = self.member.settings;
+        // Only the command line passes an empty value on.
+        let arguments = settings.command_line.iter().flat_map(CommandLine::flags);
+        let argument = arguments.filter(|(name, _)| *name == "log-level").last().map(|it| it.1);
+        let (since, level) = newer_log_level(settings.text("log-level").or(argument)?)?;
+        if self.minor() >= Some(since) {
+            return None;
+        }
         let text = format!(
             "--log-level must be spelled `{level}`, or etcd before 3.{since} does not start"
         );
-        match is_exact {
+        Some(match self.is_exact {
             true => reject(text, format!("set --log-level to {level}")),
-            false => warnings.push(text),
-        }
+            false => Verdict::Warning(text),
+        })
     }
-    found.warnings.extend(warnings);
-    found.is_inconclusive |= is_inconclusive;
-    check_forced_cluster(member, found);
 }
 
 /// Returns whether `version` may be too old to read a flag's variable or YAML key. No version

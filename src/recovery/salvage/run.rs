@@ -59,6 +59,18 @@ pub(crate) fn salvage(
 }
 
 /// Like [`salvage`], but `edit` can change or reject the result before it is written.
+///
+/// A reading of the sources distrusts some part of the databases, and then replays the WAL. This
+/// function tries these readings in order, and writes the first one that is accepted:
+///
+/// | Step | Distrusts | Accepted if |
+/// |---|---|---|
+/// | 1 | Nothing | [`is_whole`] |
+/// | 2 | Each of [`hidden_keys::READINGS`] | It has the keys that an outdated root page hides |
+/// | 3 | Nothing | [`is_settled`] |
+/// | 4 | The damaged trees | [`is_undisputed`] |
+/// | 5 | All trees | [`is_exact`] |
+/// | 6 | Nothing | Always, and the report names its problems |
 pub(in crate::recovery) fn salvage_with(
     input: Input<'_>,
     out: &Path,
@@ -74,21 +86,7 @@ pub(in crate::recovery) fn salvage_with(
             salvage_sources(input, sources, out, options, accept, &edit)
         })
     };
-    let is_settled = |found: &Timeline<'_>| {
-        // A damaged tree can be the only source of an earlier revision.
-        let can_drop_tree = found.has_reused_pages() && options.to_revision.is_none();
-        !found.doubts_damaged_trees && !found.may_waste_a_backup() && !can_drop_tree
-    };
-    let is_whole = |found: &Timeline<'_>| {
-        // A base that has replaced rows can hide that the tree contradicts the WAL.
-        let has_conflicts = !found.replay.journal.sources.conflicts.is_empty();
-        #[cfg(test)]
-        if has_conflicts {
-            cov_mark::hit!(rows_contradict_the_base);
-        }
-        is_settled(found) && !found.finds_lost_rows() && !has_conflicts
-    };
-    if let Some(report) = attempt(Distrust::None, Accept::If(&is_whole))? {
+    if let Some(report) = attempt(Distrust::None, Accept::If(&|it| is_whole(it, options)))? {
         return Ok(report);
     }
     if let Some(tree) = ShortTree::find(input, parent_of(out))? {
@@ -98,15 +96,11 @@ pub(in crate::recovery) fn salvage_with(
             }
         }
     }
-    if let Some(report) = attempt(Distrust::None, Accept::If(&is_settled))? {
+    if let Some(report) = attempt(Distrust::None, Accept::If(&|it| is_settled(it, options)))? {
         return Ok(report);
     }
     // A tree can mix pages from several commits. If the WAL contradicts it, its rows may still agree
-    // without it. If they do not, the tree was not the reason. Only an exact replay replaces a tree
-    // that shows no damage.
-    let is_undisputed =
-        |found: &Timeline<'_>| found.disputed_entries.is_none() && !found.may_waste_a_backup();
-    let is_exact = |found: &Timeline<'_>| is_undisputed(found) && found.replay.checksummed;
+    // without it. If they do not, the tree was not the reason.
     for (distrust, accept) in
         [(Distrust::Damaged, Accept::If(&is_undisputed)), (Distrust::All, Accept::If(&is_exact))]
     {
@@ -115,6 +109,34 @@ pub(in crate::recovery) fn salvage_with(
         }
     }
     Ok(attempt(Distrust::None, Accept::If(&|_| true))?.expect("every timeline is accepted"))
+}
+
+/// Returns whether the timeline is settled, and shows no sign that the tree lacks rows.
+fn is_whole(found: &Timeline<'_>, options: &SalvageOptions) -> bool {
+    // A base that has replaced rows can hide that the tree contradicts the WAL.
+    let has_conflicts = !found.replay.journal.sources.conflicts.is_empty();
+    #[cfg(test)]
+    if has_conflicts {
+        cov_mark::hit!(rows_contradict_the_base);
+    }
+    is_settled(found, options) && !found.finds_lost_rows() && !has_conflicts
+}
+
+/// Returns whether nothing suggests that a reading without some tree would be better.
+fn is_settled(found: &Timeline<'_>, options: &SalvageOptions) -> bool {
+    // A damaged tree can be the only source of an earlier revision.
+    let can_drop_tree = found.has_reused_pages() && options.to_revision.is_none();
+    !found.doubts_damaged_trees && !found.may_waste_a_backup() && !can_drop_tree
+}
+
+/// Returns whether the WAL agrees with the rows, and no tree has kept a backup from being used.
+fn is_undisputed(found: &Timeline<'_>) -> bool {
+    found.disputed_entries.is_none() && !found.may_waste_a_backup()
+}
+
+/// Only an undisputed replay of checksummed input replaces a tree that shows no damage.
+fn is_exact(found: &Timeline<'_>) -> bool {
+    is_undisputed(found) && found.replay.checksummed
 }
 
 /// Treats a reading that finds no keys, or that rejects a base, as one that was not accepted.
