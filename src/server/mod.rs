@@ -60,7 +60,7 @@ pub(crate) use net::listener::ServerBuilder;
 pub(crate) use net::supervisor::{Launch, Supervisor};
 pub(crate) use net::tls::TlsListener;
 pub(crate) use options::GRPC_OVERHEAD_BYTES;
-pub(crate) use request_log::{Entry as RequestEntry, RequestSink};
+pub(crate) use request_log::{Entry as RequestEntry, RequestLine, RequestSink};
 
 #[doc(hidden)]
 pub use self::{

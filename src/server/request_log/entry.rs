@@ -92,12 +92,48 @@ impl Entry<'_> {
     }
 }
 
-/// The readable form: `127.0.0.1:50412 app Put "a" value_size=1 -> OK revision=2 0.153ms`.
 impl fmt::Display for Entry<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.client_text())?;
-        if self.via_gateway {
-            f.write_str("/gateway")?;
+        let (client, error) = (self.client_text(), self.error_text());
+        let line = RequestLine {
+            client: &client,
+            via: self.via_gateway.then_some("gateway"),
+            user: self.user,
+            method: self.method,
+            request: self.request,
+            outcome: &self.outcome(),
+            error: error.as_deref(),
+            injected: self.injected,
+            result: self.result,
+            revision: self.revision,
+            took_seconds: self.took.as_secs_f64(),
+        };
+        line.fmt(f)
+    }
+}
+
+/// The readable form: `127.0.0.1:50412 app Put "a" value_size=1 -> OK revision=2 0.153ms`.
+///
+/// Its parts come from an [`Entry`], or from the fields of a line in the JSON log.
+pub(crate) struct RequestLine<'a> {
+    pub(crate) client: &'a str,
+    pub(crate) via: Option<&'a str>,
+    pub(crate) user: Option<&'a str>,
+    pub(crate) method: &'a str,
+    pub(crate) request: &'a str,
+    pub(crate) outcome: &'a dyn fmt::Display,
+    pub(crate) error: Option<&'a str>,
+    pub(crate) injected: Option<&'a str>,
+    pub(crate) result: &'a str,
+    pub(crate) revision: Option<i64>,
+    pub(crate) took_seconds: f64,
+}
+
+impl fmt::Display for RequestLine<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.client)?;
+        if let Some(via) = self.via {
+            write!(f, "/{via}")?;
         }
         match self.user {
             None => f.write_str(" -")?,
@@ -108,8 +144,8 @@ impl fmt::Display for Entry<'_> {
         if !self.request.is_empty() {
             write!(f, " {}", self.request)?;
         }
-        write!(f, " -> {}", self.outcome())?;
-        if let Some(text) = self.error_text() {
+        write!(f, " -> {}", self.outcome)?;
+        if let Some(text) = self.error {
             write!(f, " \"{text}\"")?;
         }
         if let Some(when) = self.injected {
@@ -121,6 +157,6 @@ impl fmt::Display for Entry<'_> {
         if let Some(revision) = self.revision {
             write!(f, " revision={revision}")?;
         }
-        write!(f, " {:.3}ms", self.took.as_secs_f64() * 1e3)
+        write!(f, " {:.3}ms", self.took_seconds * 1e3)
     }
 }

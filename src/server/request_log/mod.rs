@@ -15,5 +15,5 @@ mod replies;
 pub(super) mod stats;
 mod watch;
 
-pub(crate) use entry::{Entry, RequestSink};
+pub(crate) use entry::{Entry, RequestLine, RequestSink};
 pub(super) use recorder::Recorder;

@@ -6,6 +6,7 @@ use serde_json::{Map, Value};
 
 use crate::cmd::output::Color;
 use crate::cmd::serve::log::{escape_log_line, quote_field};
+use crate::server::RequestLine;
 
 type Fields = Map<String, Value>;
 
@@ -43,25 +44,18 @@ fn from_json(line: &str) -> Option<String> {
 /// Rebuilds a line of `--log-requests`.
 fn describe_request(fields: &Fields) -> Option<String> {
     let field = |name: &str| fields.get(name).and_then(Value::as_str);
-    let optional = |name: &str, before: &str, after: &str| {
-        field(name).map(|text| format!("{before}{text}{after}")).unwrap_or_default()
+    let line = RequestLine {
+        client: field("client")?,
+        via: field("via"),
+        user: field("user"),
+        method: field("method")?,
+        request: field("request").unwrap_or_default(),
+        outcome: &field("outcome")?,
+        error: field("error"),
+        injected: field("injected"),
+        result: field("result").unwrap_or_default(),
+        revision: fields.get("revision").and_then(Value::as_i64),
+        took_seconds: fields.get("took-seconds")?.as_f64()?,
     };
-    let parts = [
-        field("client")?.to_owned(),
-        optional("via", "/", ""),
-        match field("user") {
-            None => " -".to_owned(),
-            Some(user) if user.contains(' ') || user == "-" => format!(" \"{user}\""),
-            Some(user) => format!(" {user}"),
-        },
-        format!(" {}", field("method")?),
-        optional("request", " ", ""),
-        format!(" -> {}", field("outcome")?),
-        optional("error", " \"", "\""),
-        optional("injected", " injected=", ""),
-        optional("result", " ", ""),
-        fields.get("revision").map(|it| format!(" revision={it}")).unwrap_or_default(),
-        format!(" {:.3}ms", fields.get("took-seconds")?.as_f64()? * 1e3),
-    ];
-    Some(parts.concat())
+    Some(line.to_string())
 }
