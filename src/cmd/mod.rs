@@ -31,7 +31,6 @@ mod selection;
 pub mod serve;
 mod systemd;
 pub mod utl;
-mod voice;
 mod workload;
 
 pub use crate::pb::quote::{self, printable, quote, quote_open};

@@ -3,7 +3,7 @@
 //! ```text
 //!   runtime 0..n   Node::propose ---> one channel ---> persist thread ---> apply thread
 //!                  Inbox <------- one AppliedBatch { changes, replies } per batch --------+
-//!   Node::view, header, facts: read shared state without waiting for a thread
+//!   Node::view, header, status: read shared state without waiting for a thread
 //! ```
 //! Each tokio runtime calls [`Node::join`] once and drains its [`Inbox`]. The runtime passes each
 //! batch's changes to its watchers, and then sends the replies with `AppliedBatch::complete`. If a
@@ -246,14 +246,14 @@ impl Node {
     /// Checks that the quota has room for `cost` bytes, as computed by [`WriteRequest::cost`].
     /// Returns [`store::Refusal::NoSpace`] and raises the NOSPACE alarm if the quota is exhausted.
     /// A cost of 0 always succeeds.
-    pub fn afford(&self, cost: u64) -> Result<(), store::Refusal> {
+    pub(crate) fn check_quota(&self, cost: u64) -> Result<(), store::Refusal> {
         let state = &*self.state;
         let exceeds = |quota| state.store.sizes().0.saturating_add(cost) >= quota;
         if cost == 0 || !state.quota.is_some_and(exceeds) {
             return Ok(());
         }
         let nospace = AlarmType::Nospace as i32;
-        let raised = state.known().alarms.iter().any(|alarm| alarm.alarm == nospace);
+        let raised = state.cluster_state().alarms.iter().any(|alarm| alarm.alarm == nospace);
         if !raised && !state.alarm_pending.swap(true, Ordering::Relaxed) {
             // Sending fails only if the server has stopped, and then no alarm is needed.
             let proposal =
@@ -275,8 +275,11 @@ impl Node {
             tokio::time::sleep(REQUEST_TIMEOUT).await;
             return Err(members::Refused::NoLeader.into());
         }
-        let conf =
-            self.state.known().cluster.may(&change, self.state.next_id(), self.state.rules)?;
+        let conf = self.state.cluster_state().cluster.validate_change(
+            &change,
+            self.state.next_id(),
+            self.state.rules,
+        )?;
         let member_id = conf.node;
         if self.state.leaderless() {
             return std::future::pending().await;
@@ -296,17 +299,20 @@ impl Node {
 
     /// Returns the members, ordered by ID.
     pub fn members(&self) -> Vec<Member> {
-        self.state.known().cluster.members().cloned().collect()
+        self.state.cluster_state().cluster.members().cloned().collect()
     }
 
     /// Returns the applied membership and alarms.
-    pub fn known(&self) -> Arc<ClusterState> {
-        self.state.known()
+    pub(crate) fn cluster_state(&self) -> Arc<ClusterState> {
+        self.state.cluster_state()
     }
 
     /// Validates a membership change without proposing it.
-    pub fn may_change_members(&self, change: &MemberChange) -> Result<(), members::Refused> {
-        self.state.known().cluster.may(change, 0, self.state.rules).map(drop)
+    pub(crate) fn validate_member_change(
+        &self,
+        change: &MemberChange,
+    ) -> Result<(), members::Refused> {
+        self.state.cluster_state().cluster.validate_change(change, 0, self.state.rules).map(drop)
     }
 
     /// Returns the tracker of lease deadlines.
@@ -333,13 +339,13 @@ impl Node {
     }
 
     /// Runs `query` on the apply thread between batches. It blocks all writes, so keep it short.
-    pub async fn ask<T: Send + 'static>(
+    pub async fn query<T: Send + 'static>(
         &self,
         query: impl FnOnce(&mut Applier) -> T + Send + 'static,
     ) -> Result<T, Unanswered> {
         let (reply, answer) = oneshot::channel();
-        let ask = Box::new(move |applier: &mut Applier| drop(reply.send(query(applier))));
-        self.apply_tx.send(ApplyMessage::Query(ask)).map_err(|_| Unanswered::Stopped)?;
+        let query = Box::new(move |applier: &mut Applier| drop(reply.send(query(applier))));
+        self.apply_tx.send(ApplyMessage::Query(query)).map_err(|_| Unanswered::Stopped)?;
         answer.await.map_err(|_| Unanswered::Stopped)
     }
 
@@ -405,7 +411,7 @@ impl Node {
     /// Waits until the compaction at `revision` has finished deleting rows.
     pub async fn compaction(&self, revision: i64) -> Result<(), Unanswered> {
         while self.finished_compaction() < revision {
-            if self.life() != RunState::Serving {
+            if self.run_state() != RunState::Serving {
                 return Err(Unanswered::Stopped);
             }
             tokio::time::sleep(10 * super::write::apply_worker::POLL_INTERVAL).await;
@@ -424,11 +430,12 @@ impl Node {
         self.release() == Release::V3_4
     }
 
-    pub fn facts(&self) -> NodeStatus {
+    /// Returns the values that Status, `/health` and `/metrics` report.
+    pub fn status(&self) -> NodeStatus {
         let state = &*self.state;
-        let known = self.state.known();
+        let ClusterState { cluster, alarms } = &*state.cluster_state();
         let (db_size, db_size_in_use) = state.store.sizes();
-        let cluster_version = known.cluster.version().cloned();
+        let cluster_version = cluster.version().cloned();
         NodeStatus {
             db_size,
             db_size_in_use,
@@ -442,10 +449,10 @@ impl Node {
                 Release::V3_6 | Release::V3_7 => cluster_version.clone(),
             },
             cluster_version,
-            alarms: known.alarms.clone(),
+            alarms: alarms.clone(),
             quota: state.quota,
-            downgrade: known.cluster.downgrade().map(str::to_owned),
-            is_learner: known.cluster.member(state.member).is_some_and(|own| own.is_learner),
+            downgrade: cluster.downgrade().map(str::to_owned),
+            is_learner: cluster.member(state.member).is_some_and(|own| own.is_learner),
             proposals_pending: state.pending_proposals.load(Ordering::Relaxed) as u64,
         }
     }
@@ -455,15 +462,15 @@ impl Node {
     }
 
     /// Returns whether the server is serving, stopping or failed.
-    pub fn life(&self) -> RunState {
-        self.state.life.borrow().clone()
+    pub fn run_state(&self) -> RunState {
+        self.state.run_state.borrow().clone()
     }
 
     /// Waits until the server begins to stop or fails.
     pub async fn ended(&self) -> RunState {
-        let mut life = self.state.life.subscribe();
-        let ended = life.wait_for(|life| *life != RunState::Serving).await;
-        ended.map_or(RunState::Stopping, |life| life.clone())
+        let mut states = self.state.run_state.subscribe();
+        let ended = states.wait_for(|state| *state != RunState::Serving).await;
+        ended.map_or(RunState::Stopping, |state| state.clone())
     }
 }
 

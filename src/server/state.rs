@@ -52,7 +52,7 @@ pub struct State {
     pub(super) max_request_bytes: usize,
     pub(super) max_wals: usize,
     pub(super) store: Arc<store::Shared>,
-    pub(super) known: Mutex<Arc<ClusterState>>,
+    pub(super) cluster_state: Mutex<Arc<ClusterState>>,
     pub(super) durable: AtomicU64,
     pub(super) applied: AtomicU64,
     /// Set while the cluster has several voters. ekd has no peers, so no entry can commit then.
@@ -70,7 +70,7 @@ pub struct State {
     pub(super) counters: Counters,
     pub(super) features: Vec<(Feature, bool)>,
     pub(super) warn_apply: Duration,
-    pub(super) life: watch::Sender<RunState>,
+    pub(super) run_state: watch::Sender<RunState>,
 }
 
 impl fmt::Debug for State {
@@ -114,7 +114,7 @@ impl State {
             max_request_bytes: options.max_request_bytes,
             max_wals: options.max_wals,
             store: Arc::clone(store),
-            known: Mutex::default(),
+            cluster_state: Mutex::default(),
             durable: AtomicU64::new(0),
             applied: AtomicU64::new(0),
             leaderless: AtomicBool::new(false),
@@ -130,7 +130,7 @@ impl State {
             counters: Counters::default(),
             features: options.features.clone(),
             warn_apply: options.warn_apply,
-            life: watch::channel(RunState::Serving).0,
+            run_state: watch::channel(RunState::Serving).0,
         }
     }
 
@@ -154,7 +154,7 @@ impl State {
         if alarms.iter().any(|alarm| alarm.alarm == AlarmType::Nospace as i32) {
             self.alarm_pending.store(false, Ordering::Relaxed);
         }
-        *lock(&self.known) = Arc::new(ClusterState { cluster, alarms });
+        *lock(&self.cluster_state) = Arc::new(ClusterState { cluster, alarms });
     }
 
     pub(super) fn set_applied(&self, index: u64) {
@@ -165,8 +165,8 @@ impl State {
         self.durable.store(index, Ordering::Release);
     }
 
-    pub(super) fn known(&self) -> Arc<ClusterState> {
-        Arc::clone(&lock(&self.known))
+    pub(super) fn cluster_state(&self) -> Arc<ClusterState> {
+        Arc::clone(&lock(&self.cluster_state))
     }
 
     pub(super) fn leaderless(&self) -> bool {
@@ -174,16 +174,16 @@ impl State {
     }
 
     pub(super) fn failed(&self) -> bool {
-        matches!(*self.life.borrow(), RunState::Failed(_))
+        matches!(*self.run_state.borrow(), RunState::Failed(_))
     }
 
     /// Marks the server as failed. Only the first reason is kept.
     pub(super) fn fail(&self, reason: &str) {
-        self.life.send_if_modified(|life| {
-            let first = !matches!(life, RunState::Failed(_));
+        self.run_state.send_if_modified(|state| {
+            let first = !matches!(state, RunState::Failed(_));
             if first {
                 tracing::error!(reason, "stopping after a fatal error; fix the cause and restart");
-                *life = RunState::Failed(reason.into());
+                *state = RunState::Failed(reason.into());
             }
             first
         });
@@ -207,8 +207,8 @@ impl State {
     }
 
     /// Gives each runtime a batch's changes and replies. Call this after publishing the new view.
-    pub(super) fn deliver(&self, stepped: BatchResult) {
-        let BatchResult { changes, outcomes, leases, .. } = stepped;
+    pub(super) fn deliver(&self, batch: BatchResult) {
+        let BatchResult { changes, outcomes, leases, .. } = batch;
         self.update_leases(&leases);
         self.pending_proposals.fetch_sub(outcomes.len(), Ordering::Relaxed);
         let runtimes = lock(&self.runtimes);

@@ -497,21 +497,11 @@ impl ReadAllError {
             }
         }
     }
-
-    #[doc(hidden)]
-    pub fn words(&self, start: Start) -> (Position, String) {
-        self.message(start)
-    }
 }
 
 impl Break {
     /// Returns the error message, without the position.
     pub fn message(&self) -> String {
-        describe(&self.kind)
-    }
-
-    #[doc(hidden)]
-    pub fn words(&self) -> String {
         describe(&self.kind)
     }
 }

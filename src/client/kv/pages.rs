@@ -81,14 +81,6 @@ impl Client {
         member.options.endpoint = Some(channel);
         Ok((reply, member))
     }
-
-    #[doc(hidden)]
-    pub async fn range_and_there(
-        &self,
-        request: &RangeRequest,
-    ) -> Result<(RangeResponse, Self), Error> {
-        self.range_with_member(request).await
-    }
 }
 
 impl Pages {

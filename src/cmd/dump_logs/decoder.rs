@@ -44,7 +44,7 @@ impl Decoder {
             .stderr(Stdio::piped())
             .spawn();
         let failed = |error: &std::io::Error| DumpError::Decoder {
-            original: match (error.kind(), shown.contains('/')) {
+            compat: match (error.kind(), shown.contains('/')) {
                 _ if program.is_empty() => "exec: no command".to_owned(),
                 (std::io::ErrorKind::NotFound, false) => {
                     let program = go::flags::quoted(program.as_bytes());
@@ -52,7 +52,7 @@ impl Decoder {
                 }
                 _ => format!("fork/exec {shown}: {}", go_error(error)),
             },
-            ours: format!("stream decoder {shown}: {error}"),
+            native: format!("stream decoder {shown}: {error}"),
         };
         let mut child = child.map_err(|error| failed(&error))?;
         let stdin = child.stdin.take();
@@ -161,16 +161,16 @@ impl Decoder {
         match status {
             Ok(status) if status.success() => {}
             Ok(status) => {
-                let original = go_status(status);
+                let compat = go_status(status);
                 return Err(DumpError::Decoder {
-                    ours: format!("stream decoder {}: {original}", self.name),
-                    original,
+                    native: format!("stream decoder {}: {compat}", self.name),
+                    compat,
                 });
             }
             Err(error) => {
-                let original = go_error(&error);
-                let ours = format!("stream decoder {}: {error}", self.name);
-                return Err(DumpError::Decoder { original, ours });
+                let compat = go_error(&error);
+                let native = format!("stream decoder {}: {error}", self.name);
+                return Err(DumpError::Decoder { compat, native });
             }
         }
         if !message.is_empty() {

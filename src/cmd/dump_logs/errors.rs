@@ -21,7 +21,7 @@ pub(super) enum DumpError {
     /// Writing the output failed.
     Output(io::Error),
     /// The path is not a data directory.
-    What(DataDirError),
+    DataDir(DataDirError),
     Input(crate::input::Error),
     /// A single segment does not start with a record.
     NoRecord(PathBuf),
@@ -32,8 +32,8 @@ pub(super) enum DumpError {
     Unreadable(DiskError),
     /// The stream decoder failed. There is a message for each mode.
     Decoder {
-        original: String,
-        ours: String,
+        compat: String,
+        native: String,
     },
     /// The log is damaged, and the findings have already been printed.
     Damaged {
@@ -101,11 +101,11 @@ impl DumpError {
             Self::Input(_) | Self::NoRecord(_) | Self::NoFrames | Self::Inconclusive { .. } => {
                 fatal(&self.diagnostic().text)
             }
-            Self::What(error) => fatal(&error.to_string()),
+            Self::DataDir(error) => fatal(&error.to_string()),
             Self::Log(error) => go_log_error(error),
             Self::Unopened(error) => fatal(&format!("Error: Reading failed: {}", go_disk(error))),
             Self::Unreadable(error) => fatal(&format!("Failed reading WAL: {error}")),
-            Self::Decoder { original, .. } => format!("{}panic: {original}\n", fatal(original)),
+            Self::Decoder { compat, .. } => format!("{}panic: {compat}\n", fatal(compat)),
             Self::Damaged { findings } => fatal(&format!("damaged: {findings} findings")),
         }
     }
@@ -114,17 +114,17 @@ impl DumpError {
     fn diagnostic(&self) -> Diagnostic {
         let (text, hint) = match self {
             Self::Output(error) => (format!("writing to stdout: {error}"), None),
-            Self::What(error @ DataDirError::NoDataDir { .. }) => {
+            Self::DataDir(error @ DataDirError::NoDataDir { .. }) => {
                 (error.to_string(), Some("to read a directory of .wal files, use --wal-dir"))
             }
             Self::NoRecord(file) => {
                 (format!("{}: the file does not start with a WAL record", file.display()), AROUND)
             }
             Self::Input(error) => return error.diagnostic(),
-            Self::What(error) => (error.to_string(), None),
+            Self::DataDir(error) => (error.to_string(), None),
             Self::Log(error) => return diagnose(error),
             Self::Unopened(error) | Self::Unreadable(error) => (error.to_string(), AROUND),
-            Self::Decoder { ours, .. } => (ours.clone(), None),
+            Self::Decoder { native, .. } => (native.clone(), None),
             Self::NoFrames => {
                 ("--frames needs a WAL, and the input is a .snap file".to_owned(), None)
             }

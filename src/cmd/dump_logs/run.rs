@@ -99,11 +99,11 @@ fn dump(
     errors: &mut dyn Write,
 ) -> Result<Exit, DumpError> {
     if let (Mode::Native, Some(path), None) = (mode, &options.data_dir, &options.wal_dir) {
-        match PathKind::of(path).map_err(DumpError::What)? {
+        match PathKind::of(path).map_err(DumpError::DataDir)? {
             PathKind::Snap(_) if options.frames => return Err(DumpError::NoFrames),
             PathKind::Snap(file) => return dump_snap(&file, options, paths, out),
             PathKind::Segment(file) if options.start_snap.is_none() => paths.select_segment(file),
-            _ => drop(expect_data_dir(path).map_err(DumpError::What)?),
+            _ => drop(expect_data_dir(path).map_err(DumpError::DataDir)?),
         }
     }
     if paths.is_segment && !options.all && !options.frames {

@@ -34,7 +34,7 @@ pub fn humanize(bytes: u64) -> String {
     if bytes < 10 {
         return format!("{bytes} B");
     }
-    #[expect(clippy::cast_precision_loss, reason = "as the original rounds")]
+    #[expect(clippy::cast_precision_loss, reason = "etcdctl also rounds a float")]
     let size = bytes as f64;
     // Avoid logarithms, which would be the only reason for `ekctl` to load libm.
     let mut unit = 0;

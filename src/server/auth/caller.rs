@@ -157,7 +157,7 @@ impl Node {
         // the hold, because the call may time out or stop being polled. If it never does, the
         // server has stopped.
         let is_held = state.lessor.hold(lease, Instant::now());
-        let checked = self.ask(move |applier| -> Result<(), Refused> {
+        let checked = self.query(move |applier| -> Result<(), Refused> {
             let mut checked = Ok(());
             // An earlier keepalive of the same burst may have checked the keys meanwhile.
             if !state.auth.renewals.is_approved(lease, &identity)

@@ -210,7 +210,7 @@ async fn put_key(
 }
 
 async fn write(node: &Node, request: WriteRequest) -> Result<(), Refused> {
-    node.afford(request.cost())?;
+    node.check_quota(request.cost())?;
     node.propose(request).await?;
     Ok(())
 }
@@ -252,5 +252,5 @@ async fn finish(node: &Node, enable_auth: bool) -> Result<(), Refused> {
     }
     // Commit before checking the quota, because the quota counts only committed data.
     node.committed().await?;
-    Ok(node.afford(1)?)
+    Ok(node.check_quota(1)?)
 }

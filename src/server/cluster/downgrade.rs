@@ -86,7 +86,7 @@ impl Node {
             parse(target).ok_or(Refused::Format)?;
         }
         let linearizable = self.linearizable().await;
-        let known = self.known();
+        let state = self.cluster_state();
         let change = match (&action, linearizable) {
             // etcd only logs a failure to cancel.
             (Downgrade::Cancel, Err(error)) => {
@@ -95,19 +95,19 @@ impl Node {
             }
             (_, Err(error)) => return Err(error.into()),
             // As in etcd, canceling writes no entry unless a downgrade is in progress.
-            (Downgrade::Cancel, Ok(())) => known.cluster.downgrade().map(|_| None),
+            (Downgrade::Cancel, Ok(())) => state.cluster.downgrade().map(|_| None),
             (Downgrade::Validate(target), Ok(())) => {
-                validate_target(&known.cluster, self.release(), target)?;
+                validate_target(&state.cluster, self.release(), target)?;
                 None
             }
             (Downgrade::Enable(target), Ok(())) => {
-                Some(Some(validate_target(&known.cluster, self.release(), target)?))
+                Some(Some(validate_target(&state.cluster, self.release(), target)?))
             }
         };
         if let Some(target) = change {
             self.change_cluster(ClusterChange::Downgrade(target)).await?;
         }
-        let version = known.cluster.version().ok_or(Refused::NoVersion)?;
+        let version = state.cluster.version().ok_or(Refused::NoVersion)?;
         Ok(format!("{}.{}", version.major, version.minor))
     }
 }

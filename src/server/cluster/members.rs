@@ -150,7 +150,12 @@ impl Cluster {
     }
 
     /// Checks that a change may be proposed, and converts it to a WAL entry with request ID `id`.
-    pub fn may(&self, change: &MemberChange, id: u64, rules: Rules) -> Result<Conf, Refused> {
+    pub(crate) fn validate_change(
+        &self,
+        change: &MemberChange,
+        id: u64,
+        rules: Rules,
+    ) -> Result<Conf, Refused> {
         match change {
             MemberChange::Add { peer_urls, learner, now } => {
                 let urls =

@@ -88,13 +88,6 @@ impl Snapshots {
         Trigger { forced: self.forced, last: self.last, count: self.count }
     }
 
-    /// The released form of `trigger`.
-    #[doc(hidden)]
-    pub fn because(&self) -> (bool, u64, u64) {
-        let Trigger { forced, last, count } = self.trigger();
-        (forced, last, count)
-    }
-
     /// Captures the cluster at an index and term, and restarts the entry count from there.
     pub fn begin(&mut self, (index, term): (u64, u64), cluster: &Cluster) -> Pending {
         self.last = index;

@@ -57,11 +57,11 @@ pub(in super::super) fn render(node: &Node) -> String {
 }
 
 fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
-    let facts = node.facts();
+    let status = node.status();
     let ids = node.ids();
     let counters = node.counters();
-    let leads = u64::from(facts.leader == ids.member);
-    if let Some(version) = &facts.cluster_version {
+    let leads = u64::from(status.leader == ids.member);
+    if let Some(version) = &status.cluster_version {
         let version = format!("{}.{}", version.major, version.minor);
         let help = "Cluster version, given in the label. The value is always 1.";
         text.named("etcd_cluster_version", help, "cluster_version", &version);
@@ -87,13 +87,13 @@ fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
     text.gauge(
         "etcd_server_has_leader",
         "1 if the cluster has a leader, otherwise 0.",
-        u64::from(facts.leader != 0),
+        u64::from(status.leader != 0),
     );
     text.gauge("etcd_server_is_leader", "1 if this member is the leader, otherwise 0.", leads);
     text.gauge(
         "etcd_server_is_learner",
         "1 if this member is a learner, otherwise 0.",
-        u64::from(facts.is_learner),
+        u64::from(status.is_learner),
     );
     // The member is elected once at startup, and can only lose leadership after that.
     let changes = 2 - leads;
@@ -101,17 +101,17 @@ fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
     text.gauge(
         "etcd_server_proposals_committed_total",
         "Index of the last committed WAL entry.",
-        facts.raft_index,
+        status.raft_index,
     );
     text.gauge(
         "etcd_server_proposals_applied_total",
         "Index of the last applied WAL entry.",
-        facts.applied_index,
+        status.applied_index,
     );
     text.gauge(
         "etcd_server_proposals_pending",
         "Writes waiting to be committed.",
-        facts.proposals_pending,
+        status.proposals_pending,
     );
     let failed = counters.failed.load(Ordering::Relaxed);
     text.counter(
@@ -119,7 +119,7 @@ fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
         "Writes that timed out or were interrupted by shutdown.",
         failed,
     );
-    let quota = facts.quota.map_or(-1, |quota| i64::try_from(quota).unwrap_or(i64::MAX));
+    let quota = status.quota.map_or(-1, |quota| i64::try_from(quota).unwrap_or(i64::MAX));
     text.gauge(
         "etcd_server_quota_backend_bytes",
         "Database size in bytes at which writes are rejected.",
@@ -161,10 +161,10 @@ fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
     text.head(name, "histogram", "Time to read a key range.");
     text.successes(name, &[], &sums.ranges, &[]);
     let name = "etcd_debugging_server_alarms";
-    if !facts.alarms.is_empty() {
+    if !status.alarms.is_empty() {
         text.head(name, "gauge", "One series per active alarm.");
     }
-    for alarm in &facts.alarms {
+    for alarm in &status.alarms {
         let kind = AlarmType::try_from(alarm.alarm);
         let kind = kind.map_or(alarm.alarm.to_string(), |kind| kind.as_str_name().to_owned());
         let member = format!("{:x}", alarm.member_id);
@@ -257,17 +257,17 @@ fn keys(text: &mut Text, node: &Node, sums: &Totals) {
 }
 
 fn disk(text: &mut Text, node: &Node) {
-    let facts = node.facts();
+    let status = node.status();
     let counters = node.counters();
     text.gauge(
         "etcd_mvcc_db_total_size_in_bytes",
         "Size of the database in bytes, including free pages.",
-        facts.db_size,
+        status.db_size,
     );
     text.gauge(
         "etcd_mvcc_db_total_size_in_use_in_bytes",
         "Size of the database in bytes, excluding free pages.",
-        facts.db_size_in_use,
+        status.db_size_in_use,
     );
     let help = "Database read transactions in progress.";
     text.gauge("etcd_mvcc_db_open_read_transactions", help, node.view().base().open());
@@ -437,7 +437,7 @@ fn process(text: &mut Text) {
 
 /// Renders `/debug/vars`, with the variables that apply to this server.
 pub(in super::super) fn variables(node: &Node) -> String {
-    let facts = node.facts();
+    let status = node.status();
     let ids = node.ids();
     let limit = rustix::process::getrlimit(rustix::process::Resource::Nofile).current;
     let now = unix_time().as_secs();
@@ -447,9 +447,9 @@ pub(in super::super) fn variables(node: &Node) -> String {
         ids.member,
         ids.term,
         ids.member,
-        facts.raft_index,
-        facts.leader,
-        if facts.leader == ids.member { "StateLeader" } else { "StateFollower" },
-        facts.applied_index,
+        status.raft_index,
+        status.leader,
+        if status.leader == ids.member { "StateLeader" } else { "StateFollower" },
+        status.applied_index,
     )
 }

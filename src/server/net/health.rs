@@ -69,7 +69,7 @@ pub(super) async fn health(local: &Local, query: &Query) -> Response<Body> {
 
 /// Returns why the server is unhealthy. The checks run in etcd's order: alarms, leader, read.
 async fn unhealthy(local: &Local, serializable: bool, query: &Query) -> Option<String> {
-    for alarm in local.node.known().alarms.iter() {
+    for alarm in local.node.cluster_state().alarms.iter() {
         let name = match AlarmType::try_from(alarm.alarm) {
             Ok(AlarmType::Nospace) => "NOSPACE",
             Ok(AlarmType::Corrupt) => "CORRUPT",
@@ -175,10 +175,11 @@ impl Check {
         let corrupt = AlarmType::Corrupt as i32;
         match self {
             Self::DataCorruption => {
-                let raised = local.node.known().alarms.iter().any(|alarm| alarm.alarm == corrupt);
+                let raised =
+                    local.node.cluster_state().alarms.iter().any(|alarm| alarm.alarm == corrupt);
                 if raised { Err("alarm activated: CORRUPT".to_owned()) } else { Ok(()) }
             }
-            Self::NonLearner if local.node.facts().is_learner => {
+            Self::NonLearner if local.node.status().is_learner => {
                 Err("not supported for learner".to_owned())
             }
             Self::NonLearner => Ok(()),

@@ -143,9 +143,9 @@ pub(crate) fn error(status: StatusCode, text: impl Into<bytes::Bytes>) -> Respon
 }
 
 fn version(local: &Local) -> Response<Body> {
-    let facts = local.node.facts();
-    let cluster = facts.cluster_version.map_or("not_decided".to_owned(), |v| v.to_string());
-    let storage = facts.storage_version.map_or("unknown".to_owned(), |v| v.to_string());
+    let status = local.node.status();
+    let cluster = status.cluster_version.map_or("not_decided".to_owned(), |v| v.to_string());
+    let storage = status.storage_version.map_or("unknown".to_owned(), |v| v.to_string());
     let text =
         format!(r#"{{"etcdserver":"{VERSION}","etcdcluster":"{cluster}","storage":"{storage}"}}"#);
     with_body(StatusCode::OK, HeaderValue::from_static("application/json"), text)

@@ -91,12 +91,12 @@ impl Running {
         let Self { node, persist, apply } = self;
         // The last snapshot must queue its WAL record before the persist thread stops.
         let (reply, finished) = mpsc::sync_channel(1);
-        node.state.life.send_if_modified(|life| {
+        node.state.run_state.send_if_modified(|state| {
             // Queue the request under this lock, so that `Stopping` implies that it is queued.
             let _ = node.apply_tx.send(ApplyMessage::Drain(reply));
-            let serving = *life == RunState::Serving;
+            let serving = *state == RunState::Serving;
             if serving {
-                *life = RunState::Stopping;
+                *state = RunState::Stopping;
             }
             serving
         });
@@ -113,7 +113,7 @@ impl Running {
         join(apply);
         node.state.workers.take().into_iter().for_each(join);
         lock(&node.state.runtimes).clear();
-        match node.life() {
+        match node.run_state() {
             RunState::Failed(reason) => Err(Error::Failed { reason: reason.to_string() }),
             _ => Ok(()),
         }

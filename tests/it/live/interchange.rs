@@ -86,16 +86,16 @@ fn node_serves_every_etcd_directory() {
         let (node, running) = start_node(fixture, options(fixture, &data_dir));
         holds(&node.view(), &|file| fixture.response(file), &name);
         assert_members(fixture, &node);
-        let facts = node.facts();
+        let own = node.status();
         let status = &fixture.json("status.json")[0]["Status"];
         // etcd 3.5 does not report its storage version.
         let expected = status["storageVersion"].as_str();
         let expected = expected.or((etcd::minor(fixture.version) == "3.5").then_some("3.5.0"));
-        let found = facts.storage_version.map(|version| version.to_string());
+        let found = own.storage_version.map(|version| version.to_string());
         if !fixture.is("downgrade") {
             assert_eq!(found.as_deref(), expected, "{name}");
         }
-        assert!(facts.cluster_version.is_some());
+        assert!(own.cluster_version.is_some());
         let revision = node.view().revision();
         if !fixture.is("alarm") {
             let outcome = block_on(node.propose(put("after", "1"))).unwrap();
@@ -288,8 +288,8 @@ fn manual_older_etcd_serves_a_downgraded_directory() {
                 .any(|name| name.path().extension() == Some("snap".as_ref()))
         };
         for _ in 0..1000 {
-            let facts = node.facts();
-            if facts.storage_version.unwrap().to_string() == "3.6.0" && has_snap_file() {
+            let status = node.status();
+            if status.storage_version.unwrap().to_string() == "3.6.0" && has_snap_file() {
                 break;
             }
             tokio::time::sleep(Duration::from_millis(20)).await;

@@ -66,7 +66,7 @@ impl Workspace {
             block_on(node.propose(request)).unwrap();
         }
         block_on(node.compaction(node.view().compacted())).unwrap();
-        let last = node.facts().raft_index;
+        let last = node.status().raft_index;
         drop(node);
         running.stop().unwrap();
         last

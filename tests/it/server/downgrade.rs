@@ -70,7 +70,7 @@ fn enable_downgrade(node: &Node) {
 }
 
 fn is_downgraded(node: &Node) -> bool {
-    node.facts().cluster_version == Some(Version::new(3, 6, 0))
+    node.status().cluster_version == Some(Version::new(3, 6, 0))
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn downgrade_during_a_snapshot_forces_another() {
     enable_downgrade(&node);
     eventually("the version changes", || is_downgraded(&node));
     gate.set_closed(false);
-    let index = node.facts().raft_index;
+    let index = node.status().raft_index;
     wait_for_snap_file(&options, index);
     running.stop().unwrap();
     assert_eq!(last_snapshot(&options), index);
@@ -103,11 +103,11 @@ fn version_change_that_is_queued_at_shutdown_gets_its_snapshot() {
     gate.wait_until_blocked();
     let stopping = std::thread::spawn(move || running.stop());
     // The apply thread now sees the shutdown before it sees the entry.
-    eventually("shutdown begins", || node.life() == RunState::Stopping);
+    eventually("shutdown begins", || node.run_state() == RunState::Stopping);
     gate.set_closed(false);
     stopping.join().unwrap().unwrap();
     assert!(is_downgraded(&node));
-    assert_eq!(last_snapshot(&options), node.facts().raft_index);
+    assert_eq!(last_snapshot(&options), node.status().raft_index);
 }
 
 /// This order occurs if the version is proposed while the cancellation is being written.
@@ -124,7 +124,7 @@ fn version_change_after_a_cancellation_gets_its_snapshot() {
         block_on(node.propose(WriteRequest::Cluster(Box::new(change)))).unwrap();
     }
     running.stop().unwrap();
-    assert_eq!(last_snapshot(&options), node.facts().raft_index);
+    assert_eq!(last_snapshot(&options), node.status().raft_index);
 }
 
 /// Applies `changes` and stops as a killed server does, without a snapshot. The database holds the
@@ -174,7 +174,7 @@ fn idle_server_writes_the_missing_snapshot_after_a_startup_defragmentation() {
     apply_and_crash(&options, &changes, true);
     options.defrag_from = Some(0);
     let (node, running) = serve(&options);
-    wait_for_snap_file(&options, node.facts().raft_index);
+    wait_for_snap_file(&options, node.status().raft_index);
     running.stop().unwrap();
 }
 

@@ -25,7 +25,7 @@ async fn grant(node: &Node, id: i64, ttl: i64) {
 /// defragmentation does.
 fn stall_apply(node: &Node) -> mpsc::Sender<()> {
     let (resume, resumed) = mpsc::channel();
-    assert!(node.ask(move |_| resumed.recv().is_ok()).now_or_never().is_none());
+    assert!(node.query(move |_| resumed.recv().is_ok()).now_or_never().is_none());
     resume
 }
 

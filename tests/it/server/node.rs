@@ -64,12 +64,12 @@ fn new_directory_serves_requests() {
         let large = "v".repeat(2 << 20);
         let error = node.propose(put("a", &large)).await.unwrap_err();
         assert_eq!(error, Unanswered::TooLarge);
-        let facts = node.facts();
-        assert_eq!((facts.raft_index, facts.applied_index), (7, 7));
-        assert_eq!(facts.cluster_version.unwrap().to_string(), "3.7.0");
+        let status = node.status();
+        assert_eq!((status.raft_index, status.applied_index), (7, 7));
+        assert_eq!(status.cluster_version.unwrap().to_string(), "3.7.0");
     });
     running.stop().unwrap();
-    assert_eq!(node.life(), RunState::Stopping);
+    assert_eq!(node.run_state(), RunState::Stopping);
     assert_eq!(block_on(node.propose(put("b", "2"))).unwrap_err(), Unanswered::Stopped);
 }
 
@@ -101,7 +101,7 @@ fn each_interested_runtime_receives_a_batch_once() {
         let request = async { second.propose(WriteRequest::LeaseGrant(grant)).await.unwrap() };
         let receive = async { other.next().await.unwrap().complete() };
         tokio::join!(request, receive);
-        let leases = node.ask(|applier| {
+        let leases = node.query(|applier| {
             applier.writer().leases().iter().map(|lease| lease.ttl).collect::<Vec<_>>()
         });
         assert_eq!(leases.await.unwrap(), [2], "the TTL is raised to etcd's minimum");
@@ -273,7 +273,7 @@ fn forced_new_cluster_of_one_member_keeps_its_uncommitted_entries() {
     let mut options = options(dir.path());
     let (node, running) = serve(&options);
     block_on(node.propose(put("a", "1"))).unwrap();
-    let last = node.facts().raft_index;
+    let last = node.status().raft_index;
     drop(node);
     running.stop().unwrap();
     let release = Release::V3_7;
@@ -317,7 +317,7 @@ fn thread_panic_stops_the_server_and_is_reported() {
     let (node, running) = serve(&options);
     block_on(async {
         node.propose(put("a", "1")).await.unwrap();
-        let result = node.ask(|_| -> i32 { panic!("this panic is expected") }).await;
+        let result = node.query(|_| -> i32 { panic!("this panic is expected") }).await;
         assert_eq!(result.unwrap_err(), Unanswered::Stopped);
         let reason = "the apply thread panicked";
         assert_eq!(node.ended().await, RunState::Failed(reason.into()));
@@ -354,7 +354,7 @@ fn checkpoint_of_a_revoked_lease_changes_nothing() {
     running.stop().unwrap();
     drop(node);
     let (node, running) = serve(&options);
-    let leases = block_on(node.ask(|applier| applier.writer().leases().iter().count())).unwrap();
+    let leases = block_on(node.query(|applier| applier.writer().leases().iter().count())).unwrap();
     assert_eq!(leases, 0);
     running.stop().unwrap();
 }
@@ -420,7 +420,7 @@ fn start_defragments_if_the_free_space_exceeds_the_threshold() {
     drop(node);
     let size = |threshold| {
         let (node, running) = serve(&Options { defrag_from: threshold, ..own.clone() });
-        let size = node.facts().db_size;
+        let size = node.status().db_size;
         assert_eq!(node.view().count(KeyRange::all(), 0).unwrap(), 1);
         running.stop().unwrap();
         size

@@ -39,7 +39,7 @@ pub(crate) fn serve_puts(options: &Options, puts: usize) -> u64 {
     for number in 0..puts {
         block_on(node.propose(put(&format!("key-{number}"), &"v".repeat(2000)))).unwrap();
     }
-    let last = node.facts().raft_index;
+    let last = node.status().raft_index;
     drop(node);
     running.stop().unwrap();
     last

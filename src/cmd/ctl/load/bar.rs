@@ -94,7 +94,7 @@ impl Bar {
         let speed = self.speed(now, finished);
         let speed =
             if speed == 0.0 { "? p/s".to_owned() } else { format!("{:.0} p/s", speed.round()) };
-        #[expect(clippy::cast_precision_loss, reason = "as the original computes")]
+        #[expect(clippy::cast_precision_loss, reason = "etcdctl also computes with floats")]
         let share = if total == 0 { 0.0 } else { current as f64 / total as f64 };
         let before = format!("{current} / {total} ");
         let after = format!(" {:.2}% {speed}", share * 100.0);
@@ -103,7 +103,7 @@ impl Bar {
         format!("{before}{bar}{after}")
     }
 
-    #[expect(clippy::cast_precision_loss, reason = "as the original computes")]
+    #[expect(clippy::cast_precision_loss, reason = "etcdctl also computes with floats")]
     fn speed(&self, now: Instant, finished: bool) -> f64 {
         let mut speed = self.speed.borrow_mut();
         let current = self.current.get();

@@ -98,7 +98,7 @@ async fn authenticate(
     // Free the request headers now, because a login may wait for minutes.
     let (peer, deadline) = (call.peer, call.deadline);
     drop(call);
-    let token = node.auth().log_in(&name, password, node.facts().applied_index, deadline).await;
+    let token = node.auth().log_in(&name, password, node.status().applied_index, deadline).await;
     if token == Err(texts::AUTH_FAILED) {
         // An unknown name may be a password typed into the wrong field, so it is not logged.
         let user = node.auth().state().user(&name).is_ok().then_some(name);

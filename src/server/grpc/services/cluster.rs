@@ -46,7 +46,7 @@ async fn add(
     let change =
         MemberChange::Add { peer_urls: request.peer_ur_ls, learner: request.is_learner, now };
     // etcd reports invalid URLs before it looks at the caller.
-    if let Err(invalid @ members::Refused::BadUrls) = local.node.may_change_members(&change) {
+    if let Err(invalid @ members::Refused::BadUrls) = local.node.validate_member_change(&change) {
         return Err(invalid.into());
     }
     local.node.caller(&call)?.check_admin()?;

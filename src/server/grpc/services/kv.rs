@@ -112,7 +112,7 @@ fn put(
 }
 
 fn enqueue_put(node: &Node, call: &Call, request: PutRequest) -> Result<Enqueued, Refused> {
-    node.afford(put_cost(&request))?;
+    node.check_quota(put_cost(&request))?;
     node.enqueue_for(call, validate::put(request)?)
 }
 
@@ -157,7 +157,7 @@ pub(crate) async fn txn(
 
 /// This is a separate function so that the future of [`txn`] stores the request only once.
 fn check_txn(local: &Local, request: TxnRequest) -> Result<Validated<TxnRequest>, Refused> {
-    local.node.afford(txn_cost(&request))?;
+    local.node.check_quota(txn_cost(&request))?;
     validate::txn(request, local.rules.max_txn_ops)
 }
 
@@ -175,7 +175,7 @@ async fn compact(
     let already_compacted = matches!(&outcome, Err(refused) if *refused == texts::COMPACTED);
     if physical && (outcome.is_ok() || already_compacted) {
         while local.node.finished_compaction() < revision.min(local.node.view().compacted()) {
-            if local.node.life() != RunState::Serving {
+            if local.node.run_state() != RunState::Serving {
                 return Err(texts::STOPPED);
             }
             tokio::time::sleep(POLL_INTERVAL).await;

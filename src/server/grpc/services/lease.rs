@@ -47,7 +47,7 @@ pub(crate) async fn grant(
         request.id = local.node.lease_id();
     }
     let LeaseGrantRequest { id, ttl } = request;
-    local.node.afford(WriteRequest::LeaseGrant(request).cost())?;
+    local.node.check_quota(WriteRequest::LeaseGrant(request).cost())?;
     let outcome = local.node.write_for(&call, validate::lease_grant(request)).await?;
     Ok(LeaseGrantResponse {
         header: Some(local.node.header(outcome.revision)),
@@ -98,7 +98,7 @@ async fn time_to_live(
 /// Returns the keys attached to a lease, in order, if the caller may read all of them.
 async fn keys(local: &Local, call: &Call, id: i64) -> Result<Vec<Bytes>, Refused> {
     let identity = local.node.caller(call)?.identity;
-    let keys = local.node.ask(move |applier| {
+    let keys = local.node.query(move |applier| {
         let lease = applier.writer().leases().get(id);
         applier.auth.check_lease(identity.as_ref(), Access::Read, lease)?;
         let keys = lease.into_iter().flat_map(|lease| &lease.keys);
@@ -114,7 +114,7 @@ async fn leases(
 ) -> Result<LeaseLeasesResponse, Refused> {
     let caller = local.node.caller(&call)?;
     if caller.check_admin().is_err() {
-        let readable = local.node.ask(move |applier| {
+        let readable = local.node.query(move |applier| {
             applier.writer().leases().iter().try_for_each(|lease| {
                 applier.auth.check_lease(caller.identity.as_ref(), Access::Read, Some(lease))
             })

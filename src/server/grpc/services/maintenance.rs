@@ -57,32 +57,32 @@ async fn alarm(
 
 async fn status(local: Rc<Local>, _: Call, _: StatusRequest) -> Result<StatusResponse, Refused> {
     let node = &local.node;
-    let facts = local.node.facts();
+    let status = local.node.status();
     let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
-    let no_leader = (facts.leader == 0).then(|| texts::NO_LEADER.text.into_owned());
-    let errors = no_leader.into_iter().chain(facts.alarms.iter().map(alarm_text)).collect();
+    let no_leader = (status.leader == 0).then(|| texts::NO_LEADER.text.into_owned());
+    let errors = no_leader.into_iter().chain(status.alarms.iter().map(alarm_text)).collect();
     Ok(StatusResponse {
         header: Some(node.header_now()),
         version: VERSION.to_owned(),
-        db_size: signed(facts.db_size),
-        leader: facts.leader,
-        raft_index: facts.raft_index,
+        db_size: signed(status.db_size),
+        leader: status.leader,
+        raft_index: status.raft_index,
         raft_term: node.ids().term,
-        raft_applied_index: facts.applied_index,
+        raft_applied_index: status.applied_index,
         errors,
-        db_size_in_use: signed(facts.db_size_in_use),
-        is_learner: facts.is_learner,
-        storage_version: storage_version(&facts),
-        db_size_quota: facts.quota.map_or(-1, signed),
+        db_size_in_use: signed(status.db_size_in_use),
+        is_learner: status.is_learner,
+        storage_version: storage_version(&status),
+        db_size_quota: status.quota.map_or(-1, signed),
         downgrade_info: Some(DowngradeInfo {
-            enabled: facts.downgrade.is_some(),
-            target_version: facts.downgrade.unwrap_or_default(),
+            enabled: status.downgrade.is_some(),
+            target_version: status.downgrade.unwrap_or_default(),
         }),
     })
 }
 
-fn storage_version(facts: &NodeStatus) -> String {
-    facts.storage_version.as_ref().map(ToString::to_string).unwrap_or_default()
+fn storage_version(status: &NodeStatus) -> String {
+    status.storage_version.as_ref().map(ToString::to_string).unwrap_or_default()
 }
 
 /// Formats an alarm in protobuf text format, as etcd does. Zero fields are omitted.
@@ -111,9 +111,9 @@ async fn defragment(
         failed @ DefragmentError::Failed(_) => Refused::unknown(failed),
     })?;
     local.node.counters().defragmentations.record(begun.elapsed());
-    let facts = local.node.facts();
+    let status = local.node.status();
     let took = begun.elapsed().as_secs_f64();
-    tracing::info!(took, db_size = facts.db_size, "finished defragmentation");
+    tracing::info!(took, db_size = status.db_size, "finished defragmentation");
     Ok(DefragmentResponse::default())
 }
 
@@ -176,7 +176,7 @@ async fn snapshot(
     // its request arrived.
     local.node.caller(&call)?.check_admin()?;
     let begun = Instant::now();
-    backup::send(view, storage_version(&local.node.facts()), out).await?;
+    backup::send(view, storage_version(&local.node.status()), out).await?;
     local.node.counters().snapshots.record(begun.elapsed());
     Ok(())
 }
@@ -186,9 +186,9 @@ async fn move_leader(
     _: Call,
     request: MoveLeaderRequest,
 ) -> Result<MoveLeaderResponse, Refused> {
-    let facts = local.node.facts();
+    let status = local.node.status();
     let own = local.node.ids().member;
-    if facts.leader != own {
+    if status.leader != own {
         return Err(texts::NOT_LEADER);
     }
     let voter = local.node.members().iter().any(|m| m.id == request.target_id && !m.is_learner);
