@@ -26,6 +26,7 @@ use std::sync::{Arc, Mutex};
 
 use bytes::{BufMut, Bytes, BytesMut};
 use http::Request;
+use regex::Regex;
 
 use crate::support::cluster::Cluster;
 use crate::support::etcd;
@@ -233,11 +234,24 @@ async fn run(program: PathBuf, words: &str, address: SocketAddr) -> Output {
     tokio::task::spawn_blocking(work).await.unwrap()
 }
 
+/// Masks the port of the endpoint. A member's recorded URL has a scheme, and keeps its port.
+fn mask_endpoint(text: &str, address: SocketAddr) -> String {
+    let endpoint = Regex::new(&format!(r"(^|[^/]){}\b", regex::escape(&address.to_string())));
+    endpoint.unwrap().replace_all(text, "${1}127.0.0.1:00000").into_owned()
+}
+
+#[test]
+fn only_the_port_of_the_endpoint_is_masked() {
+    let others = "6939079302880784808, http://127.0.0.1:39079";
+    let masked =
+        mask_endpoint(&format!("127.0.0.1:39079, {others}"), ([127, 0, 0, 1], 39079).into());
+    assert_eq!(masked, format!("127.0.0.1:00000, {others}"));
+}
+
 /// Returns the escaped stdout and stderr, with ports and durations masked, and the exit code.
 fn masked_output(output: &Output, address: SocketAddr) -> (String, String, i32) {
-    let port = address.port().to_string();
     let masked = |bytes: &[u8]| {
-        let mut text = escaped(bytes).replace(&port, "00000");
+        let mut text = mask_endpoint(&escaped(bytes), address);
         while let Some(at) = text.find("took = ").or_else(|| text.find("took ")) {
             let rest = &text[at..];
             let end = rest.find("\\n").unwrap_or(rest.len());
