@@ -5,8 +5,6 @@ use std::fs;
 
 use source::{CauseId, Reference};
 
-use super::layers::sources;
-
 #[path = "../../../src/causes/mod.rs"]
 #[expect(dead_code, reason = "the catalog is private to the library, which uses the rest")]
 mod source;
@@ -64,16 +62,21 @@ fn generated_page_is_current() {
     assert!(unquoted.is_empty(), "quote these errors under their causes: {unquoted:?}");
 }
 
-/// A test expects a cause if its identifier starts a string, or a row of a table of messages.
+/// The snapshots of what the checks report. Each line starts with an identifier from a real report.
+const PRODUCED: [&str; 4] = [
+    "src/doctor/cluster/tests/snapshots/etcdkit__doctor__cluster__tests__causes__causes.snap",
+    "tests/it/recovery/doctor/snapshots/it__recovery__doctor__causes__causes.snap",
+    "tests/it/server_log/snapshots/it__server_log__causes__causes.snap",
+    "tests/it/server_log/snapshots/it__server_log__messages__causes.snap",
+];
+
 #[test]
 fn each_cause_is_expected_by_a_test() {
-    let mut tests = ["src/doctor/cluster/tests", "tests/it/server_log"].map(sources).concat();
-    let commands = ["tests/it/recovery", "tests/it/cli"].map(sources).concat();
-    let is_about_doctor = |path: &str| path.contains("/doctor") || path.contains("/diagnose");
-    tests.extend(commands.into_iter().filter(|(path, _)| is_about_doctor(&path.to_string_lossy())));
-    let starts = tests.iter().flat_map(|(_, text)| text.split(['"', '\n']));
-    let words: BTreeSet<_> = starts.filter_map(|text| text.split(' ').next()).collect();
-    let mut untested: Vec<_> = CauseId::REFERENCE.iter().map(identifier).collect();
-    untested.retain(|name| !words.contains(name.as_str()));
-    assert!(untested.is_empty(), "add a test that produces each of these causes: {untested:?}");
+    let read = |file| fs::read_to_string(format!("{}/{file}", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let text = PRODUCED.map(read).concat();
+    let produced: BTreeSet<_> =
+        text.lines().filter_map(|line| Some(line.split_once(": ")?.0)).collect();
+    let mut missing: Vec<_> = CauseId::REFERENCE.iter().map(identifier).collect();
+    missing.retain(|name| !produced.contains(name.as_str()));
+    assert!(missing.is_empty(), "no check produces {missing:?} in the tests of {PRODUCED:#?}");
 }

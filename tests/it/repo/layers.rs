@@ -26,7 +26,7 @@ fn layer(module: &str) -> Option<usize> {
     LAYERS.iter().position(|names| names.contains(&module))
 }
 
-pub(super) fn sources(directory: &str) -> Vec<(PathBuf, String)> {
+fn sources(directory: &str) -> Vec<(PathBuf, String)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut files = Vec::new();
     let mut directories = vec![root.join(directory)];

@@ -1,5 +1,7 @@
 //! One case for each known message that the recorded incidents lack, in the words of etcd's source.
 
+use std::collections::BTreeMap;
+
 use super::harness::{explain, report, rows, zap};
 
 /// Each line has the kind of problem or event, a level, and a message. A lowercase level means zap,
@@ -100,8 +102,10 @@ received-snapshot I finished applying incoming snapshot at index 1
 defragmented info finished defragmentation
 "#;
 
+/// `repo::causes` reads the snapshot.
 #[test]
 fn each_message_has_its_meaning_and_keeps_its_secrets() {
+    let mut causes = BTreeMap::new();
     for case in CASES.trim().lines() {
         let (expected, rest) = case.split_once(' ').unwrap();
         let report = report(match rest.split_once(' ').unwrap() {
@@ -121,7 +125,11 @@ fn each_message_has_its_meaning_and_keeps_its_secrets() {
             !["member remove", "replace", "empty"].iter().any(|it| steps.contains(it)),
             "{steps}"
         );
+        for cause in rows(&report["problems"], "kind") {
+            causes.entry(cause.clone()).or_insert(format!("{cause}: {rest}\n"));
+        }
     }
+    insta::assert_snapshot!("causes", String::from_iter(causes.into_values()));
 }
 
 #[test]

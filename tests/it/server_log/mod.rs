@@ -1,5 +1,6 @@
 //! `ekutl logs`.
 
+mod causes;
 mod evidence;
 mod exports;
 mod forms;

@@ -1,9 +1,13 @@
-//! The identifier that each fault of a cluster gets.
+//! The identifier that each fault of a cluster gets. `repo::causes` reads the snapshot.
 
+use std::fmt::Write as _;
 use std::time::Duration;
 
+use serde_json::json;
+
+use super::certificates::expire_server_certificate;
 use super::metrics::sampled;
-use super::{Gateway, State, Survey, causes, cluster, lines, parse_target};
+use super::{Gateway, State, Survey, causes, cluster, diagnose, lines, parse_target};
 use crate::analysis::LeaseSpace;
 use crate::client::Cause;
 use crate::excerpt::Url;
@@ -16,7 +20,19 @@ fn first(survey: &mut Survey) -> &mut State {
 
 #[test]
 fn each_fault_has_its_identifier() {
-    let cases: [(_, Change, _); 24] = [
+    let cases: [(_, Change, _); 28] = [
+        ("member-down", |it| it.members[2].cause = Some(Cause::Refused), "aa-"),
+        (
+            "not-joined",
+            |it| {
+                let new = &mut it.members[3];
+                (new.is_learner, new.has_started, new.peer_port.cluster_id) =
+                    (true, false, Some(0));
+            },
+            "aaa-",
+        ),
+        ("invalid-certificate", |it| expire_server_certificate(it, -1), "aaa"),
+        ("expiring-certificate", |it| expire_server_certificate(it, 29), "aaa"),
         ("skipped-version", |it| first(it).status.version = "3.5.33".into(), "aaa"),
         ("unsafe-version", |it| first(it).status.version = "3.5.1".into(), "a"),
         ("upgrade-blocked", |it| it.upgrade = parse_target("3.6"), "aaa"),
@@ -82,12 +98,15 @@ fn each_fault_has_its_identifier() {
             "aaa",
         ),
     ];
+    let mut text = String::new();
     for (expected, change, members) in cases {
         let mut survey = cluster(members);
         change(&mut survey);
-        let found = causes(&survey);
-        assert!(found.iter().any(|cause| cause == expected), "{expected}: {found:?}");
+        let found = diagnose(&survey).into_iter().find(|it| json!(it.cause) == expected);
+        let found = found.unwrap_or_else(|| panic!("{expected}: {:?}", causes(&survey)));
+        writeln!(text, "{expected}: {}", found.message).unwrap();
     }
+    insta::assert_snapshot!("causes", text);
     assert_eq!(causes(&cluster("aaa")), [""; 0]);
 }
 

@@ -30,7 +30,7 @@ impl Authority {
     }
 
     /// Returns the handshake of a member that has a certificate from this CA, and trusts only it.
-    fn handshake(&self, host: &str, change: Change) -> Handshake {
+    fn handshake(&self, host: &str, change: impl FnOnce(&mut CertificateParams)) -> Handshake {
         let mut params = CertificateParams::new([host.to_owned()]).unwrap();
         params.use_authority_key_identifier_extension = true;
         expire_in(&mut params, 90);
@@ -49,6 +49,12 @@ impl Authority {
         }
         survey
     }
+}
+
+/// Gives m3 a server certificate that expires in this number of days.
+pub(super) fn expire_server_certificate(survey: &mut Survey, days: i64) {
+    let handshake = Authority::new("ca").handshake("m3", |it| expire_in(it, days));
+    survey.members[2].server_certificate = Some(handshake.chain);
 }
 
 const SERVER_ONLY: Change = |it| it.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];

@@ -77,14 +77,6 @@ fn damaged_snap_file_is_set_aside() {
 }
 
 #[test]
-fn database_ahead_of_its_wal_is_inconsistent() {
-    let work = Workspace::fixture("data-3.6");
-    work.edit(WAL, |wal| wal.truncate(90_000));
-    let causes = &work.json(1, "ekutl doctor data")["causeIds"];
-    assert!(causes.as_array().unwrap().contains(&json!("inconsistent-data")), "{causes}");
-}
-
-#[test]
 fn cluster_member_is_replaced_before_it_is_salvaged() {
     let work = Workspace::fixture("data-3.5");
     work.edit(DB, Vec::clear);

@@ -1,5 +1,6 @@
 //! `ekutl doctor`, on a data directory and on a node.
 
+mod causes;
 mod data;
 mod evidence;
 mod members;

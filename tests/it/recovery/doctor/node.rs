@@ -111,8 +111,6 @@ fn healthy_node_has_no_findings() {
     let report = work.json(0, DOCTOR);
     assert_eq!([&report["causes"], &report["warnings"], &report["steps"]], [&json!([]); 3]);
     assert_eq!([&report["path"], &report["node"]["logs"][0]], ["node/var/lib/etcd", POD_LOG]);
-    let alone = work.expect(0, "ekutl doctor node/var/lib/etcd").stdout;
-    assert!(alone.contains("Only the files were judged"), "{alone}");
     work.expect(0, "rm -r node/var");
     write(&work, MANIFEST, &POD.replace("ignored", "m0"));
     assert_has(&work.json(0, DOCTOR)["warnings"], "would create a new, empty cluster");
@@ -184,19 +182,6 @@ fn wrong_settings_are_named_without_their_values() {
     }
     write(&work, MANIFEST, &POD.replace("3.5.21", "3.7.1"));
     assert_cause(&work, "skips a minor version");
-}
-
-#[test]
-fn misplaced_data_and_leftover_flags_have_their_identifiers() {
-    let (work, _) = kubeadm_node();
-    for (flag, id) in [
-        ("--data-dir=/restored", "no-volume"),
-        ("--wal-dir=/etcd/new", "wrong-wal-dir"),
-        ("--force-new-cluster", "leftover-force-flag"),
-    ] {
-        write(&work, MANIFEST, &format!("{POD}    - {flag}\n"));
-        assert_eq!(work.json(1, DOCTOR)["causeIds"], json!([id]));
-    }
 }
 
 #[test]
