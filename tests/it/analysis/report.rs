@@ -19,7 +19,7 @@ fn report_with_markup_in_keys() -> KubernetesSandbox {
         ("/b/</script>".into(), "x".repeat(1000)),
     ]);
     sandbox.script("snapshot save s.db");
-    assert_eq!(sandbox.utl("report s.db").ok(), "Wrote report.html (verify: sound)\n");
+    sandbox.utl("report s.db").ok();
     sandbox
 }
 

@@ -29,7 +29,6 @@ fn space_is_split_into_live_and_history() {
     assert_eq!(sandbox.utl("top s.db -w json --no-mmap").json(), top);
     assert_eq!(sandbox.utl("top s.db -w json --limit 1").json()["total"], top["total"]);
     assert_eq!(sandbox.utl("top s.db -w json --prefix /b/").json()["groups"], json!([groups[1]]));
-    assert!(sandbox.utl("top s.db").ok().contains("24 B (3 old revisions, 1 tombstone)"));
 
     let live = sandbox.ctl("top -w json").json();
     assert_eq!(live["total"], json!({"keys": 3, "live_bytes": 20}));

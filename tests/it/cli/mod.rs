@@ -8,6 +8,7 @@ mod dump_frames;
 mod dump_logs;
 mod dump_tree;
 mod ekd;
+mod native_output;
 mod usability;
 mod utl;
 mod verdicts;

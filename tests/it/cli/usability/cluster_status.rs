@@ -12,11 +12,7 @@ hint: add the member with --learner, start it, and then promote it\n";
 fn status_shows_ekd() {
     let home = Home::with_server(&["--quota-backend-bytes=8000000"]);
     let text = home.ok("ekctl status --settings");
-    for part in [
-        "1 of 1 voter answers, revision 2, no alarms",
-        "8000000 bytes",
-        "Cannot read the flags of m0",
-    ] {
+    for part in ["8000000 bytes", "Cannot read the flags of m0"] {
         assert_has(&text, part);
     }
     let screen = home.on_terminal_until("TERM=xterm exec ekctl status --watch", "FSYNC");

@@ -66,16 +66,12 @@ fn revoke_stops_if_the_cluster_is_unreachable() {
 }
 
 #[test]
-fn lock_list_has_headings_only_on_a_terminal() {
+fn lock_list_has_no_headings_in_a_pipe() {
     let home = Home::with_server(&[]);
     let job = r#"ekctl put "$ETCD_LOCK_KEY" web-1 --ignore-lease >/dev/null; ekctl lock ls"#;
-    let script = format!("NO_COLOR=1 ekctl lock cron --on-loss stop -- sh -c '{job}'");
+    let script = format!("ekctl lock cron --on-loss stop -- sh -c '{job}'");
     let piped = home.ok(&script);
     assert!(piped.starts_with("cron, held, ") && piped.ends_with("s, 3, web-1\n"), "{piped}");
-    let screen = home.on_terminal(80, &script, "");
-    let rows: Vec<Vec<_>> = screen.lines().map(|line| line.split_whitespace().collect()).collect();
-    assert_eq!(rows[0], ["NAME", "STATE", "LEASE", "TTL", "REVISION", "VALUE"]);
-    assert_eq!((rows.len(), rows[1][0], rows[1][5]), (2, "cron", "web-1"), "{screen}");
 }
 
 #[test]

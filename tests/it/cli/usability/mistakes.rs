@@ -82,7 +82,7 @@ fn context_survives_its_directory_and_can_be_deselected() {
     let add = "ekctl context add prod --force --endpoints unix:absent --cacert work/../pki/ca.crt";
     home.ok(add);
     assert_has(&home.ok("ekctl context show"), "/real/pki/ca.crt");
-    assert_eq!(home.ok("ekctl context deselect"), "no context is current\n");
+    home.ok("ekctl context deselect");
     home.ok(add);
     home.run("ekctl context show").exits(1).warns("no context is selected");
     home.ok("ekctl context use prod; ekctl context show");

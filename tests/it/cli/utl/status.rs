@@ -28,7 +28,6 @@ fn killed_member_shows_what_etcd_served_after_a_restart() {
             format!("Revision  {}, compacted at 5\n", header["revision"]),
             format!("Keys      {}\n", served["count"]),
             "replayed from the WAL".to_owned(),
-            "`ekutl verify`".to_owned(),
         ] {
             assert!(text.contains(&row), "{row}\n{text}");
         }

@@ -17,8 +17,7 @@ async fn keys_are_grouped_by_delimiter() {
     })
     .await;
     for (args, tree) in [
-        (&["tree", "/"][..], "/\n├── a/\n│   ├── x\n│   └── y\n└── b\n"),
-        (&["tree", "/", "--depth=1", "--count"], "/ (3)\n├── a/ (2)\n└── b\n"),
+        (&["tree", "/", "--depth=1", "--count"][..], "/ (3)\n├── a/ (2)\n└── b\n"),
         (&["tree", "/", "--delimiter=:"], "/\n├── a/x\n├── a/y\n└── b\n"),
     ] {
         assert_eq!(call("ekctl", &fake, args, "").await, outcome(tree, "", 0));
