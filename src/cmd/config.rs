@@ -9,6 +9,8 @@ pub(super) mod variables;
 
 use std::ffi::{OsStr, OsString};
 
+use crate::text::yaml::{self as strict, Entry, Purpose};
+
 /// The prefix of the variables of `ekctl`.
 pub(super) const PREFIX: &str = "ETCDCTL";
 
@@ -35,7 +37,15 @@ pub(super) fn file(path: &std::path::Path) -> std::io::Result<Vec<u8>> {
     std::fs::read(path)
 }
 
-/// Parses YAML or JSON. The error includes the position.
+/// Checks a file with the strict reader, and returns the fields that have no value.
+///
+/// Call it before [`yaml`], which would drop a tag, and give an empty field its default.
+pub(super) fn check_yaml(text: &str, skipped_levels: usize) -> Result<Vec<Entry>, String> {
+    let root = strict::parse(text, Purpose::Fields).map_err(|error| error.with_line())?;
+    Ok(root.map(|root| root.empty_fields(skipped_levels)).unwrap_or_default())
+}
+
+/// Converts YAML or JSON to a type. The error includes the position.
 pub(super) fn yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, String> {
     serde_saphyr::from_str(text).map_err(|error| describe(&error))
 }

@@ -1,4 +1,4 @@
-//! Parsing and quoting of short texts: durations, sizes, host names, shell words and encodings.
+//! Parsing and quoting of short texts: durations, sizes, host names, shell words, encodings and YAML.
 
 pub(crate) mod duration;
 mod encoding;
@@ -7,6 +7,7 @@ pub(crate) mod initial_cluster;
 mod plural;
 pub(crate) mod shell;
 pub(crate) mod size;
+pub(crate) mod yaml;
 
 pub(crate) use encoding::{decode_text, to_utf8};
 pub(crate) use plural::{and_list, count};

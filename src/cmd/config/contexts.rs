@@ -183,7 +183,14 @@ impl Contexts {
         if text.lines().all(|line| line.trim().is_empty() || line.trim_start().starts_with('#')) {
             return Ok(Self::default());
         }
-        super::private_yaml(text)
+        // An empty `current`, `contexts` or context means that there is none.
+        let empty_settings = super::check_yaml(text, 2)?;
+        // This comes first, because an unknown field can be part of a password.
+        let contexts = super::private_yaml(text)?;
+        match empty_settings.first() {
+            Some(setting) => Err(setting.empty_error().with_line()),
+            None => Ok(contexts),
+        }
     }
 
     /// Reads, modifies and rewrites the file while holding its lock.

@@ -5,10 +5,10 @@ use std::fmt::Display;
 
 use bytes::Bytes;
 
-use super::document::{Entry, Node};
 use super::{Error, Password, Range};
 use crate::mvcc::range_order::prefix_end;
 use crate::pb::authpb::{Permission, permission};
+use crate::text::yaml::{Entry, Node};
 
 /// `\0`, which is the lowest possible key. As a range end, it means that there is no upper bound.
 pub(super) const UNBOUNDED: Bytes = Bytes::from_static(&[0]);

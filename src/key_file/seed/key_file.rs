@@ -5,14 +5,15 @@ use std::io::{self, Read};
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 
-use super::document::Purpose;
 use super::form::Form;
 use super::json::skip_comments;
-use super::{Seed, check_json, document};
+use super::reader::EMPTY_FILE;
+use super::{Seed, check_json};
 use crate::key_file::export::{GetOutput, Pairs, ReadError, ValidatedExport};
 use crate::pb::etcdserverpb::PutRequest;
 use crate::pb::mvccpb::KeyValue;
 use crate::text::to_utf8;
+use crate::text::yaml::{self, Purpose};
 
 /// The format is detected from this many bytes, unless they look like a map.
 const HEAD_BYTES: u64 = 1 << 20;
@@ -215,7 +216,8 @@ fn parse_document(text: &str, purpose: Purpose) -> Result<Seed, ReadError> {
     }
     let seed = match check_json(text) {
         Err(error) if purpose != Purpose::Seed => Err(error),
-        checked => document::parse(text, purpose)
+        checked => yaml::parse(text, purpose)
+            .and_then(|root| root.ok_or_else(|| yaml::Error::new(None, EMPTY_FILE)))
             .and_then(|root| Seed::from_document(&root))
             .map(|seed| Seed { warning: checked.err(), ..seed }),
     };

@@ -4,8 +4,6 @@
 //! `docs/reference/formats/seed.md` specifies the format.
 
 mod accounts;
-mod document;
-mod error;
 mod form;
 mod json;
 mod key_file;
@@ -16,8 +14,8 @@ mod source;
 mod stored;
 mod writer;
 
+pub(crate) use crate::text::yaml::Error;
 pub(crate) use accounts::{Role, User};
-pub(crate) use error::Error;
 pub(crate) use json::check_json;
 pub(crate) use key_file::{KeyFile, Verify};
 pub(crate) use map_writer::MapWriter;

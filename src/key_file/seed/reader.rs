@@ -2,12 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use super::document::{Entry, Node, Purpose, quoted};
 use super::form::Form;
 use super::{Error, KeyFile, Role, User, Verify, accounts};
 use crate::key_file::export::ReadError;
 use crate::pb::etcdserverpb::PutRequest;
 use crate::pb::mvccpb::KeyValue;
+use crate::text::yaml::{Entry, Node, Purpose, quoted};
+
+pub(super) const EMPTY_FILE: &str = "the file is empty; write {} for no keys";
 
 /// The validated contents of a seed file.
 #[derive(Default)]
@@ -36,7 +38,7 @@ impl Seed {
     pub(crate) fn parse(text: &str) -> Result<Self, Error> {
         let file = KeyFile::read_with(&mut text.as_bytes(), None, Verify::IfHeader, Purpose::Seed);
         let seed = file.and_then(Self::from_file).map_err(|error| match error {
-            ReadError::Empty => Error::new(None, "the file is empty; write {} for no keys"),
+            ReadError::Empty => Error::new(None, EMPTY_FILE),
             ReadError::Invalid { line, reason } => Error::new(usize::try_from(line).ok(), reason),
             ReadError::Count { .. } | ReadError::Checksum { .. } | ReadError::AfterEnd { .. } => {
                 Error::new(None, format!("{error}; if you edited it, remove its header line"))

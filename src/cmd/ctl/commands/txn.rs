@@ -75,9 +75,12 @@ fn from_file(file: &OsStr, interactive: bool, context: &mut Context) -> Result<(
         let error = error.in_file(file.as_ref());
         write_stderr_line(Diagnostic::warning(format!("reading the file as YAML: {error}")));
     }
-    let request = txn_file::parse(&text).map_err(|error| {
+    let (request, warnings) = txn_file::parse(&text).map_err(|error| {
         Error::with(Exit::InvalidInput, format!("{}: {error}", file.to_string_lossy()))
     })?;
+    for warning in warnings {
+        warn(format_args!("{}: {warning}", file.to_string_lossy()));
+    }
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let response = session.run(client.txn(request))?;

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 
 use crate::cmd::ctl::commands::lease::lease_id;
 use crate::cmd::output::decode_base64;
@@ -11,12 +12,13 @@ use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{
     Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest,
 };
+use crate::text::yaml::{Entry, quoted};
 
 /// The description of the file format in `txn --help`.
 pub(crate) const EXAMPLE: &str = "\
 Format of --file:
 
-  compare:                     # all must be true; op defaults to \"=\"
+  compare:                     # all must be true; op defaults to \"=\", and needs quotes
   - {key: lock, version: 0}    # or create, mod, value, lease
   - {key: count, op: \">\", mod: 41}
   success:
@@ -27,6 +29,9 @@ Format of --file:
   - txn: {compare: [...], success: [...]}
 
 For binary data, use key_b64, value_b64 and range_end_b64 with base64 text.";
+
+/// YAML reads an unquoted `!=` as a tag, and `>` as the start of a text block.
+const OPERATORS: &str = r#""=", "!=", ">" or "<" with the quotes"#;
 
 /// The maximum depth of nested transactions in a file. etcd itself has no such limit.
 const MAX_NESTING: usize = 16;
@@ -107,12 +112,23 @@ struct Range {
     prev_kv: bool,
 }
 
-pub(crate) fn parse(text: &str) -> Result<TxnRequest, String> {
+/// Returns the transaction, and a warning for each `null` in JSON, which counts as an absent field.
+pub(crate) fn parse(text: &str) -> Result<(TxnRequest, Vec<String>), String> {
+    let empty_fields = crate::cmd::config::check_yaml(text, 0)?;
+    // Programs that generate JSON write `null` for a field that they do not set.
+    if let Some(field) = empty_fields.first()
+        && serde_json::from_str::<IgnoredAny>(text).is_err()
+    {
+        return Err(field.empty_error().with_line());
+    }
+    let warning = |Entry { name, value }: &Entry| {
+        value.error(format!("ignoring {}, because it is null", quoted(name))).with_line()
+    };
     let txn: Txn = crate::cmd::config::yaml(text)?;
     if txn.compare.is_empty() && txn.success.is_empty() && txn.failure.is_empty() {
         return Err("no transaction found; expected compare, success or failure".to_owned());
     }
-    txn.request(0)
+    Ok((txn.request(0)?, empty_fields.iter().map(warning).collect()))
 }
 
 /// Returns a field that is given either as text or as base64.
@@ -207,7 +223,7 @@ impl Comparison {
             Some(">") => CompareResult::Greater,
             Some("<") => CompareResult::Less,
             Some(other) => {
-                return Err(format!("op: {other:?} is not an operator; use =, !=, > or <"));
+                return Err(format!("op: {other:?} is not an operator; write {OPERATORS}"));
             }
         };
         Ok(Compare {
@@ -284,6 +300,10 @@ impl Range {
 mod tests {
     use super::*;
 
+    fn parse(text: &str) -> Result<TxnRequest, String> {
+        super::parse(text).map(|(request, _)| request)
+    }
+
     #[test]
     fn a_file_becomes_a_transaction() {
         let text = r#"
@@ -354,7 +374,7 @@ failure:
             ("{}", "no transaction"),
             ("# nothing\n", "no transaction"),
             ("success:\n- frob: {}\n", "frob"),
-            ("success: []\n---\nfailure: []\n", "expected one YAML document, found several"),
+            ("success: []\n---\nfailure: []\n", "line 3: found a second YAML document"),
             ("compare:\n- {key: k, version: x}\n", "expected a 64-bit integer"),
             (
                 "success:\n- get: {key: k}\n  del: {key: k}\n",
@@ -372,7 +392,8 @@ failure:
     #[test]
     fn nesting_is_limited() {
         let mut text = "{\"success\":[]}".to_owned();
-        for _ in 0..MAX_NESTING + 2 {
+        for _ in 0..=MAX_NESTING {
+            assert!(parse(&text).is_ok() || !text.contains("txn"), "{text}");
             text = format!("{{\"success\":[{{\"txn\":{text}}}]}}");
         }
         assert!(parse(&text).is_err());

@@ -18,3 +18,4 @@ mod terminal_values;
 mod wait_for_ready;
 mod walk;
 mod wrong_cluster;
+mod yaml_traps;

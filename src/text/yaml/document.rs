@@ -2,18 +2,23 @@
 //!
 //! The tree is built from parser events, because deserializing would turn `1.10` into a number.
 
+use std::borrow::Cow;
 use std::collections::HashMap;
 use std::rc::Rc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
-use serde_saphyr::granit_parser::{Event, Options, Parser, ScalarStyle, Tag};
+use serde_saphyr::granit_parser::{
+    Event, Options, Parser, ScalarStyle, ScanError, StructureStyle, Tag,
+};
 
 use super::Error;
-use crate::key_file::export::MAX_RECORD_BYTES;
+use super::spelling::quoting_advice;
 
-/// Bounds the recursion of `Drop`. A valid seed has at most five levels.
-const MAX_DEPTH: usize = 32;
+/// Bounds recursion. The deepest valid file is a transaction, with three levels per nested request.
+const MAX_DEPTH: usize = 64;
+/// The same limit as for one line of an export.
+const MAX_VALUE_BYTES: usize = 256 << 20;
 /// The maximum length of a map key, which the parser must buffer. YAML's own limit is 1024
 /// characters, but JSON and etcd have no such limit.
 const MAX_NAME_CHARS: usize = 65_536;
@@ -22,10 +27,12 @@ const NODE_BYTES: u64 = 32;
 
 /// What a document is read for, which decides its limits.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Purpose {
+pub(crate) enum Purpose {
     Seed,
     Keys,
     Access,
+    /// A transaction or the saved contexts. Their fields have types, such as integers.
+    Fields,
 }
 
 impl Purpose {
@@ -36,20 +43,33 @@ impl Purpose {
             (Self::Keys, 10_000_001..) => {
                 Err("the file has more than 10 million names and values; use NDJSON")
             }
-            (Self::Access, 1_000_001..) => Err("the file has more than 1 million names and values"),
+            (Self::Access | Self::Fields, 1_000_001..) => {
+                Err("the file has more than 1 million names and values")
+            }
             _ => Ok(()),
         }
     }
 
     /// The total size that aliases may stand for. A small file could otherwise fill the disk.
     fn max_alias_mib(self) -> u64 {
-        if self == Self::Access { 32 } else { 256 }
+        if matches!(self, Self::Access | Self::Fields) { 32 } else { 256 }
+    }
+
+    /// Returns whether the format gives `tag` its standard meaning on the node that `event` starts.
+    fn knows_tag(self, tag: &Tag, event: &Event<'_>) -> bool {
+        match (event, standard_name(tag).as_deref()) {
+            (Event::Scalar(..), Some("str" | "binary"))
+            | (Event::SequenceStart(..), Some("seq"))
+            | (Event::MappingStart(..), Some("map")) => true,
+            (Event::Scalar(..), Some("int" | "bool")) => self == Self::Fields,
+            _ => false,
+        }
     }
 }
 
 #[derive(Clone)]
-pub(super) struct Node {
-    pub(super) line: usize,
+pub(crate) struct Node {
+    pub(crate) line: usize,
     depth: usize,
     /// The size with all aliases expanded.
     bytes: u64,
@@ -67,10 +87,21 @@ enum Value {
 }
 
 /// One `name: value` pair of a map.
-pub(super) struct Entry {
-    pub(super) name: Bytes,
+pub(crate) struct Entry {
+    pub(crate) name: Bytes,
     /// The `line` of this node is the line of the name.
-    pub(super) value: Node,
+    pub(crate) value: Node,
+}
+
+impl Entry {
+    /// Returns the error for a field without a value.
+    pub(crate) fn empty_error(&self) -> Error {
+        self.value.error(format!(
+            "the value of {} is missing or null; remove the field, or give it a value \
+             (text such as \"\", \"null\" or \"#1\" needs quotes)",
+            quoted(&self.name)
+        ))
+    }
 }
 
 /// A list or a map whose end has not been read yet.
@@ -79,27 +110,37 @@ struct Parent {
     anchor: usize,
     /// The position of its first child in the stack of nodes.
     first: usize,
+    is_flow: bool,
 }
 
-/// Parses a file with exactly one document.
-pub(super) fn parse(text: &str, purpose: Purpose) -> Result<Node, Error> {
+/// Parses a file with at most one document. Returns `None` if the file is empty.
+pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error> {
     let mut alias_bytes = 0;
     let mut node_count = 0;
     let mut anchors = HashMap::<usize, Node>::new();
     let mut parents = Vec::<Parent>::new();
     let mut nodes = Vec::<Node>::new();
     let escaped = escape_json(text);
-    for event in Parser::new_from_str_with_options(escaped.as_deref().unwrap_or(text), options()) {
-        let (event, span) = event.map_err(|error| {
-            // The parser reports a key that is too long as a syntax error at its end.
-            let is_far = error.marker().col() > MAX_NAME_CHARS;
-            let limit = if is_far { " (a key is limited to 65,536 characters)" } else { "" };
-            Error::new(error.marker().line(), format!("{}{limit}", error.info()))
-        })?;
+    let text = escaped.as_deref().unwrap_or(text);
+    for event in Parser::new_from_str_with_options(text, options()) {
+        let is_in_flow = parents.last().is_some_and(|parent| parent.is_flow);
+        let (event, span) = event.map_err(|error| syntax_error(text, &error, is_in_flow))?;
+        if event.tag().is_some_and(|tag| !purpose.knows_tag(tag, &event)) {
+            let start = span.tag_start().unwrap_or(span.start);
+            let advice = quoting_advice(text, start, is_in_flow);
+            let advice = advice.as_deref().unwrap_or("quote a value that starts with `!`");
+            return Err(Error::new(start.line(), format!("unsupported YAML tag; {advice}")));
+        }
         let line = span.start.line();
+        // An empty block has the position of whatever follows it.
+        let previous_line = nodes.last().map_or(line, |node| node.line);
         let (anchor, node) = match event {
-            Event::Scalar(text, ..) if text.len() as u64 > MAX_RECORD_BYTES => {
+            Event::Scalar(text, ..) if text.len() > MAX_VALUE_BYTES => {
                 return Err(Error::new(line, "the value exceeds 256 MiB"));
+            }
+            Event::Scalar(text, ScalarStyle::Folded, ..) if text.is_empty() => {
+                let reason = r#"`>` starts a block of text, but none follows; write ">" or "" with the quotes"#;
+                return Err(Error::new(previous_line, reason));
             }
             Event::Scalar(text, style, anchor, tag) => {
                 let value = scalar(&text, style, tag.as_deref());
@@ -120,12 +161,13 @@ pub(super) fn parse(text: &str, purpose: Purpose) -> Result<Node, Error> {
                 }
                 (0, Node { line, ..node.clone() })
             }
-            Event::SequenceStart(_, anchor, _) | Event::MappingStart(_, anchor, _) => {
-                parents.push(Parent { line, anchor, first: nodes.len() });
+            Event::SequenceStart(style, anchor, _) | Event::MappingStart(style, anchor, _) => {
+                let is_flow = style == StructureStyle::Flow;
+                parents.push(Parent { line, anchor, first: nodes.len(), is_flow });
                 continue;
             }
             Event::SequenceEnd | Event::MappingEnd => {
-                let Some(Parent { line, anchor, first }) = parents.pop() else { continue };
+                let Some(Parent { line, anchor, first, .. }) = parents.pop() else { continue };
                 let children: Rc<[Node]> = nodes.drain(first..).collect();
                 let depth = 1 + children.iter().map(|child| child.depth).max().unwrap_or(0);
                 if depth > MAX_DEPTH {
@@ -148,7 +190,23 @@ pub(super) fn parse(text: &str, purpose: Purpose) -> Result<Node, Error> {
     if let Some(second) = nodes.get(1) {
         return Err(second.error("found a second YAML document; remove the `---` before it"));
     }
-    nodes.pop().ok_or_else(|| Error::new(None, "the file is empty; write {} for no keys"))
+    Ok(nodes.pop())
+}
+
+fn syntax_error(text: &str, error: &ScanError, is_in_flow: bool) -> Error {
+    let start = *error.marker();
+    let addition = match quoting_advice(text, start, is_in_flow) {
+        Some(advice) => format!("; {advice}"),
+        // The parser reports a key that is too long as a syntax error at its end.
+        None if start.col() > MAX_NAME_CHARS => " (a key is limited to 65,536 characters)".into(),
+        None => String::new(),
+    };
+    Error::new(start.line(), format!("{}{addition}", error.info()))
+}
+
+/// Returns `str` for `!!str`, and `None` for a tag that is not one of YAML's own.
+fn standard_name(tag: &Tag) -> Option<Cow<'_, str>> {
+    tag.suffix_in_namespace("tag:yaml.org,2002:")
 }
 
 fn options() -> Options {
@@ -179,36 +237,50 @@ fn escape_json(text: &str) -> Option<String> {
 
 fn scalar(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> Result<Value, &'static str> {
     let is_null = style == ScalarStyle::Plain && ["~", "null", "Null", "NULL"].contains(&text);
-    match tag
-        .map(|tag| tag.suffix_in_namespace("tag:yaml.org,2002:").unwrap_or_default())
-        .as_deref()
-    {
+    match tag.and_then(standard_name).as_deref() {
         None if is_null => Ok(Value::Null),
-        None | Some("str") => Ok(Value::Scalar(text.to_owned().into())),
+        Some("int" | "bool") if is_null || text.is_empty() => Ok(Value::Null),
         Some("binary") => BASE64_STANDARD
             .decode(text.split_whitespace().collect::<String>())
             .map(|bytes| Value::Scalar(bytes.into()))
             .map_err(|_| "the !!binary value is not valid base64"),
-        Some(_) => Err("unsupported YAML tag; quote a value that starts with `!`"),
+        _ => Ok(Value::Scalar(text.to_owned().into())),
     }
 }
 
 /// Quotes a name for an error message.
-pub(super) fn quoted(name: &[u8]) -> String {
+pub(crate) fn quoted(name: &[u8]) -> String {
     format!("{:?}", String::from_utf8_lossy(name))
 }
 
 impl Node {
-    pub(super) fn error(&self, reason: impl ToString) -> Error {
+    pub(crate) fn error(&self, reason: impl ToString) -> Error {
         Error::new(self.line, reason)
     }
 
-    pub(super) fn is_scalar(&self) -> bool {
+    pub(crate) fn is_scalar(&self) -> bool {
         matches!(self.value, Value::Scalar(_))
     }
 
+    /// Returns the fields without a value, in file order. The first `skipped_levels` of nested maps
+    /// and lists are not searched.
+    pub(crate) fn empty_fields(&self, skipped_levels: usize) -> Vec<Entry> {
+        let below = skipped_levels.saturating_sub(1);
+        let of_pair = |[name, value]: &[Self; 2]| match (&name.value, &value.value) {
+            (Value::Scalar(text), Value::Null) if skipped_levels == 0 => {
+                vec![Entry { name: text.clone(), value: Self { line: name.line, ..value.clone() } }]
+            }
+            _ => value.empty_fields(below),
+        };
+        match &self.value {
+            Value::Null | Value::Scalar(_) => Vec::new(),
+            Value::List(items) => items.iter().flat_map(|item| item.empty_fields(below)).collect(),
+            Value::Map(nodes) => nodes.as_chunks::<2>().0.iter().flat_map(of_pair).collect(),
+        }
+    }
+
     /// Returns a scalar's bytes. `subject` names the node in errors.
-    pub(super) fn bytes(&self, subject: &str) -> Result<Bytes, Error> {
+    pub(crate) fn bytes(&self, subject: &str) -> Result<Bytes, Error> {
         let problem = match &self.value {
             Value::Scalar(bytes) => return Ok(bytes.clone()),
             Value::Null => "is missing or null; write it in quotes, such as \"\" or \"null\"",
@@ -221,18 +293,18 @@ impl Node {
         Err(self.error(format!("{subject} {problem}")))
     }
 
-    pub(super) fn text(&self, subject: &str) -> Result<String, Error> {
+    pub(crate) fn text(&self, subject: &str) -> Result<String, Error> {
         String::from_utf8(self.bytes(subject)?.into())
             .map_err(|_| self.error(format!("{subject} is not UTF-8")))
     }
 
-    pub(super) fn boolean(&self, subject: &str) -> Result<bool, Error> {
+    pub(crate) fn boolean(&self, subject: &str) -> Result<bool, Error> {
         let text = self.text(subject)?.to_lowercase();
         text.parse().map_err(|_| self.error(format!("{subject} must be true or false")))
     }
 
     /// Returns the items of a list. A single value counts as a list of one.
-    pub(super) fn items(&self) -> &[Self] {
+    pub(crate) fn items(&self) -> &[Self] {
         match &self.value {
             Value::Null => &[],
             Value::List(items) => items,
@@ -241,7 +313,7 @@ impl Node {
     }
 
     /// Returns the entries of a map in file order. Their names are unique and not empty.
-    pub(super) fn entries(&self, subject: &str) -> Result<Vec<Entry>, Error> {
+    pub(crate) fn entries(&self, subject: &str) -> Result<Vec<Entry>, Error> {
         let pairs = match &self.value {
             Value::Null => return Ok(Vec::new()),
             Value::Map(nodes) => nodes.as_chunks::<2>().0,
@@ -263,7 +335,7 @@ impl Node {
     }
 
     /// Returns the value of each of `names`, and rejects any other field.
-    pub(super) fn fields<const N: usize>(
+    pub(crate) fn fields<const N: usize>(
         &self,
         subject: &str,
         names: [&str; N],

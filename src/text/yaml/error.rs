@@ -1,4 +1,4 @@
-//! The error for a seed that cannot be read or loaded.
+//! The error for a YAML file that cannot be read or loaded.
 
 use std::path::Path;
 
@@ -13,6 +13,12 @@ pub(crate) struct Error {
 impl Error {
     pub(crate) fn new(line: impl Into<Option<usize>>, reason: impl ToString) -> Self {
         Self { line: line.into(), reason: reason.to_string() }
+    }
+
+    /// Formats the error as `line N: reason`.
+    pub(crate) fn with_line(&self) -> String {
+        let line = self.line.map(|line| format!("line {line}: ")).unwrap_or_default();
+        format!("{line}{}", self.reason)
     }
 
     /// Formats the error as `path:line: reason`.
