@@ -1,7 +1,5 @@
 //! The flags of `ekutl` that select a container or a Pod, and the reading of its logs.
 
-use std::ffi::OsString;
-
 use super::output::warn;
 use super::{Error, Exit, config};
 use crate::cmd::output::write_note;
@@ -48,22 +46,6 @@ impl WorkloadArgs {
         let selector = Selector::parse(container, pod, context).map_err(Error::usage)?;
         let found = selector.map(|selector| selector.find(&Origin::default(), true, runner()));
         Ok(found.transpose().map_err(|error| Error::with(exit, error))?.inspect(report_choice))
-    }
-}
-
-/// Warns if a command line names two targets. The parser keeps only the last value of a flag.
-pub(super) fn warn_about_repeated_targets(words: &[OsString]) {
-    let words: Vec<_> =
-        words.iter().map(|it| it.to_string_lossy()).take_while(|it| it != "--").collect();
-    for flag in ["--container", "--pod"] {
-        let mut names =
-            words.iter().enumerate().filter_map(|(at, word)| match word.strip_prefix(flag)? {
-                "" => words.get(at + 1).map(|next| &**next),
-                rest => rest.strip_prefix('='),
-            });
-        if let Some(last) = names.next_back().filter(|last| names.any(|name| name != *last)) {
-            warn(format_args!("{flag} is repeated, and only {last} is used"));
-        }
     }
 }
 

@@ -12,7 +12,7 @@ use super::tally::Tally;
 use super::{KubernetesArgs, SummaryFormat, check_revision, count, escape, load_decoder};
 use crate::analysis::json::member;
 use crate::analysis::{Fetch, Found, MatchOptions, Matcher, Selector, Source, SourceError};
-use crate::cmd::output::{Color, color, escape_controls, write_note};
+use crate::cmd::output::{Color, color, escape_controls, warn, write_note};
 use crate::cmd::selection::{Coverage, SelectorArgs};
 use crate::cmd::{Exit, Mode, Progress};
 use crate::diagnostic::Diagnostic;
@@ -108,6 +108,9 @@ impl GrepFlags {
             [] => return Err("grep takes a pattern".into()),
         };
         let (selector, files) = self.keys.with_inputs(rest, inputs)?;
+        if self.regexp.iter().any(String::is_empty) {
+            warn("--regexp has an empty value");
+        }
         let options = MatchOptions {
             ignore_case: self.ignore_case,
             fixed: self.fixed_strings,

@@ -44,7 +44,7 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
     };
     mode.choose_color(line.args.globals.color.or(default_color));
     if mode == Mode::Native {
-        crate::cmd::workload::warn_about_repeated_targets(words);
+        write_stderr(&parser::lost_value_warnings(&line.given));
     }
     let mut context = Context::new(mode, words, line.args.globals, line.inherited, surplus);
     context.reach = reach(&line.args.command);

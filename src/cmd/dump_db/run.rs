@@ -47,6 +47,7 @@ fn run(name: Name, line: &[OsString]) -> Exit {
     name.mode().choose_color(color::find_flag(line));
     let read = match name {
         Name::Native => parser::parse::<DumpDb>(line, Mode::Native, &NATIVE)
+            .inspect(|line| write_stderr(&parser::lost_value_warnings(&line.given)))
             .map(|line| (line.args.globals, line.args.command)),
         Name::EtcdDumpDb => parser::parse::<EtcdDumpDb>(line, Mode::Compat, &DUMP_DB).map(|line| {
             let timeout = Some(line.args.timeout);

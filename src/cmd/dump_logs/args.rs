@@ -13,8 +13,8 @@ use clap::{ArgAction, CommandFactory, Parser, ValueEnum};
 use crate::cmd::analysis::KubernetesPrinter;
 use crate::cmd::dump_db::kubernetes::DecodeArgs;
 use crate::cmd::input::InputArgs;
-use crate::cmd::output::help;
-use crate::cmd::parser::with_switches;
+use crate::cmd::output::{help, warn};
+use crate::cmd::parser::{EMPTY_PREFIX, with_switches};
 use crate::cmd::{Exit, Mode};
 use crate::go;
 use crate::go::args::GoArgs;
@@ -307,7 +307,20 @@ fn parse_native(args: &[OsString]) -> Parsed {
             "--raw cannot be used with --start-snap, --entry-type or --stream-decoder",
         );
     }
+    warn_about_empty_filters(&options);
     Parsed::Options(Box::new(options))
+}
+
+fn warn_about_empty_filters(options: &Options) {
+    for (value, warning) in [
+        (&options.prefix, EMPTY_PREFIX),
+        (&options.key, "--key has an empty value"),
+        (&options.entry_type, "--entry-type has an empty value"),
+    ] {
+        if value.as_ref().is_some_and(|value| value.is_empty()) {
+            warn(warning);
+        }
+    }
 }
 
 /// Formats a usage error as the other tools do.

@@ -10,7 +10,7 @@ use super::native_help::Detail;
 use super::pflag::Parsed;
 use super::{
     Inherited, Message, Rejection, Style, UsageError, data_dir, is_completion_request, lock_flags,
-    usage,
+    lost_value_warnings, usage,
 };
 use crate::cmd::{Exit, Mode, definitions};
 use crate::diagnostic::Diagnostic;
@@ -61,6 +61,9 @@ impl<'c> Grammar<'c> {
             let detail = if long { Detail::Long } else { Detail::Short };
             let first = parsed.args.first().filter(|_| parsed.dash != Some(0));
             let page = self.page_for(&found.path, first, detail);
+            if self.is_native() {
+                warnings += &lost_value_warnings(&parsed.given);
+            }
             return Err(Message { stderr: warnings, ..page }.into());
         }
         if found.command().get_name() == "help" && found.path.len() == 2 {

@@ -19,6 +19,7 @@ mod find;
 mod grammar;
 mod inherited;
 mod lock_flags;
+mod lost_values;
 mod native_help;
 mod pflag;
 mod placeholders;
@@ -42,6 +43,7 @@ pub(in crate::cmd) use deferred::commands;
 pub(crate) use grammar::DASH_HINT;
 pub use grammar::Grammar;
 pub use inherited::Inherited;
+pub(crate) use lost_values::{EMPTY_PREFIX, lost_value_warnings};
 pub(in crate::cmd) use native_help::{
     as_switch, with_example_sections, with_full_usage, with_switches,
 };

@@ -9,6 +9,7 @@ use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use clap::builder::{PossibleValue, ValueParser};
 use clap::{Arg, ArgAction, Command, ValueHint};
 
+use super::lost_values::Losses;
 use super::{FlagError, annotation};
 use crate::cmd::period::{TTL_HINT, parse_seconds};
 use crate::go;
@@ -205,6 +206,11 @@ impl<'c> Flag<'c> {
         self.kind == Kind::List || matches!(&self.help, Help::Of(arg) if appends(arg))
     }
 
+    /// Returns whether the command cannot tell an empty value from an absent flag.
+    pub(super) fn defaults_to_empty(&self) -> bool {
+        matches!(&self.help, Help::Of(arg) if arg.get_default_values() == [""])
+    }
+
     pub(super) fn possible_values(&self) -> Vec<PossibleValue> {
         match &self.help {
             Help::Of(arg) => arg.get_possible_values(),
@@ -280,6 +286,7 @@ pub struct Given {
     /// Whether a parent command declares the flag.
     pub inherited: bool,
     is_switch: bool,
+    pub(super) losses: Losses,
 }
 
 // The value can be a password.
@@ -481,7 +488,7 @@ impl<'c> Flags<'c> {
 }
 
 fn set(flag: &Flag<'_>, value: &[u8], parsed: &mut Parsed) -> Result<(), FlagError> {
-    let given = given(flag, value).map_err(|cause| {
+    let mut given = given(flag, value).map_err(|cause| {
         let name = match flag.short {
             Some(short) => format!("-{short}, --{}", flag.name),
             None => format!("--{}", flag.name),
@@ -493,9 +500,17 @@ fn set(flag: &Flag<'_>, value: &[u8], parsed: &mut Parsed) -> Result<(), FlagErr
         return Ok(());
     }
     match parsed.given.iter_mut().find(|before| before.name == given.name) {
-        Some(before) if flag.is_repeatable() => before.values.extend(given.values),
-        Some(before) => before.values = given.values,
-        None => parsed.given.push(given),
+        Some(before) => {
+            before.losses.record(flag, value, before.values != given.values);
+            if !flag.is_repeatable() {
+                before.values.clear();
+            }
+            before.values.extend(given.values);
+        }
+        None => {
+            given.losses.record(flag, value, false);
+            parsed.given.push(given);
+        }
     }
     Ok(())
 }
@@ -522,5 +537,6 @@ pub(super) fn given(flag: &Flag<'_>, value: &[u8]) -> Result<Given, String> {
         values: flag.check(value)?,
         inherited: flag.inherited,
         is_switch: flag.is_switch,
+        losses: Losses::default(),
     })
 }

@@ -14,6 +14,7 @@ use crate::analysis::{Fetch, Glob, NO_PROGRESS, Patterns, Selector, Source, Sour
 use crate::cmd::Error;
 use crate::cmd::analysis::escape;
 use crate::cmd::output::warn;
+use crate::cmd::parser::EMPTY_PREFIX;
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
 use crate::text::shell::quote_path;
@@ -80,7 +81,7 @@ pub(super) fn check_spelling(Patterns { globs, exclusions }: &Patterns) {
 /// Warns about an empty prefix, which an unset variable produces.
 pub(super) fn check_empty_prefix(selector: &Selector) {
     if selector.terms().iter().any(Selector::is_all) {
-        warn("the prefix is empty, so every key has it");
+        warn(EMPTY_PREFIX);
     }
 }
 

@@ -7,7 +7,8 @@ use super::selector::bytes;
 use super::{ObjectArgs, PatternArgs, exclude};
 use crate::analysis::Selector;
 use crate::cmd::analysis::NO_KEY;
-use crate::cmd::parser::{NATIVE_ONLY, PREFIX_BOOLEAN, PREFIX_VALUE};
+use crate::cmd::output::warn;
+use crate::cmd::parser::{EMPTY_PREFIX, NATIVE_ONLY, PREFIX_BOOLEAN, PREFIX_VALUE};
 use crate::cmd::{Error, Exit};
 
 // A doc comment here would replace the description of each command that flattens these flags.
@@ -117,6 +118,9 @@ impl KeyArgs {
         }
         if keys.iter().any(Vec::is_empty) {
             return Err(Error::usage("the key must not be empty"));
+        }
+        if self.prefixes.iter().any(|prefix| prefix.is_empty()) {
+            warn(EMPTY_PREFIX);
         }
         let objects = self.objects.filter(&prefixes, false).map_err(Error::usage)?;
         Ok(Selector::new(prefixes, keys, objects).matching(patterns))

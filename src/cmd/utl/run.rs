@@ -11,7 +11,7 @@ use super::{
 };
 use crate::cmd::exit::print_message;
 use crate::cmd::offline::Reader;
-use crate::cmd::output::{color, escape_controls, stderr};
+use crate::cmd::output::{color, escape_controls, stderr, write_stderr};
 use crate::cmd::parser;
 use crate::cmd::{Error, ErrorKind, Exit, Mode, Output, completion, dump_db};
 use crate::inspect::Opening;
@@ -42,7 +42,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
             Err(rejection) => return print_message(&rejection.message),
         };
     if mode == Mode::Native {
-        crate::cmd::workload::warn_about_repeated_targets(arguments);
+        write_stderr(&parser::lost_value_warnings(&line.given));
     }
     let Utl { globals, command } = line.args;
     mode.choose_color(globals.color);

@@ -371,12 +371,20 @@ fn case_with_snapshot() -> Case {
     case
 }
 
+fn prefix_warning(args: &[&str]) -> &'static str {
+    if args == ["--prefix", ""] {
+        "warning: the prefix is empty, so every key has it\n"
+    } else {
+        ""
+    }
+}
+
 #[test]
 fn filters_search_entries_before_the_snapshot() {
     let case = case_with_snapshot();
     let count = |args: &[&str]| {
         let (code, stdout, stderr) = case.native(&[args, &["data"]].concat());
-        assert_eq!((code, stderr.as_str()), (0, ""), "{args:?}");
+        assert_eq!((code, stderr.as_str()), (0, prefix_warning(args)), "{args:?}");
         let (_, count) = stdout.split_once("count is : ").unwrap();
         count.trim().parse::<u64>().unwrap()
     };
@@ -449,7 +457,7 @@ fn entries_around_a_received_snapshot_are_found() {
             (&["--prefix", ""], 10),
         ] {
             let (code, stdout, stderr) = case.native(&[args, &["data"]].concat());
-            assert_eq!((code, stderr.as_str()), (0, note), "{args:?}");
+            assert_eq!((code, stderr), (0, [prefix_warning(args), note].concat()), "{args:?}");
             assert!(stdout.ends_with(&format!("count is : {count}\n")), "{args:?}: {stdout}");
         }
         let (_, stdout, _) = case.native(&["--from", "4", "--to", "5", "-w", "json", "data"]);

@@ -60,7 +60,7 @@ fn mistaken_targets_get_a_hint() {
         ("ekutl logs --pod etcd-0 --kubeconfig a", "KUBECONFIG"),
         ("ekctl --pod pod/etcd-0 get color", "without a kind of object"),
         ("ekctl --container store snapshot restore a.db", "but without --container"),
-        ("ekctl --container a --container store get color", "only store is used"),
+        ("ekctl --container a --container store get color", "--container is repeated"),
     ] {
         scene.run(line).warns(hint);
     }

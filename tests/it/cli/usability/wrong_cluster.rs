@@ -36,16 +36,17 @@ fn empty_endpoints_only_read_the_current_context() {
 #[test]
 fn change_names_the_context_that_an_empty_value_selected() {
     let home = production();
-    for (ekctl, empty) in [
-        ("ekctl --context ''", "--context"),
-        ("ETCDCTL_CONTEXT= ekctl", "ETCDCTL_CONTEXT"),
-        ("ETCDCTL_POD= ekctl", "ETCDCTL_POD"),
+    for (ekctl, empty, warning) in [
+        ("ekctl --context ''", "--context", "warning: --context has an empty value\n"),
+        ("ETCDCTL_CONTEXT= ekctl", "ETCDCTL_CONTEXT", ""),
+        ("ETCDCTL_POD= ekctl", "ETCDCTL_POD", ""),
     ] {
         let stderr =
             |line| home.run(&format!("unset ETCDCTL_ENDPOINTS; {ekctl} {line}")).exits(0).stderr;
-        let note = format!("note: {empty} is empty, so this change goes to context prod\n");
+        let note =
+            format!("{warning}note: {empty} is empty, so this change goes to context prod\n");
         assert_eq!(stderr("lock job -- true"), note);
-        assert_eq!(stderr("get /app/port"), "");
+        assert_eq!(stderr("get /app/port"), warning);
     }
 }
 

@@ -137,7 +137,7 @@ fn flags_of_another_member_get_a_warning() {
     let wrong = format!("{RESTORE} {own} --name {name} --initial-advertise-peer-urls {url}");
     let stderr = sandbox.succeeds(&wrong).stderr;
     assert_has(&stderr, &format!("the old data belongs to m0, but this directory is now {name}"));
-    let corrected = format!("{wrong} {}", line_after(&stderr, "restore again with "));
+    let corrected = format!("{RESTORE} {own} {}", line_after(&stderr, "restore again with "));
     let stderr = sandbox.succeeds(&corrected).stderr;
     assert!(stderr.contains("as member m0 ") && !stderr.contains("warning"), "{stderr}");
     assert_has(&sandbox.succeeds(&wrong).stderr, "the old data belongs to m0");
