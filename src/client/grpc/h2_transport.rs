@@ -9,6 +9,7 @@
 
 use std::future::poll_fn;
 use std::pin::Pin;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll, ready};
 
@@ -30,6 +31,8 @@ pub(super) struct H2Transport {
     pub(super) conn: Arc<Conn>,
     /// Set when the request is handed to the connection.
     pub(super) sent_at: Arc<OnceLock<Instant>>,
+    /// Counts the bytes of the replies as they arrive.
+    pub(super) received: Option<Arc<AtomicUsize>>,
     /// Whether the reply must consist of one message.
     pub(super) unary: bool,
 }
@@ -53,7 +56,7 @@ impl H2Transport {
         self,
         request: Request<tonic::body::Body>,
     ) -> Result<Response<ReplyBody>, AttemptError> {
-        let Self { conn, sent_at, unary } = self;
+        let Self { conn, sent_at, received, unary } = self;
         let busy = conn.busy();
         let (headers, body) = request.into_parts();
         let opened = conn.open_stream(Request::from_parts(headers, ())).await;
@@ -78,7 +81,15 @@ impl H2Transport {
             check_content_type(response.headers())?;
         }
         let single = unary.then(SingleMessage::default);
-        Ok(response.map(|stream| ReplyBody { conn, stream, upload, single, finished, _busy: busy }))
+        Ok(response.map(|stream| ReplyBody {
+            conn,
+            stream,
+            upload,
+            single,
+            received,
+            finished,
+            _busy: busy,
+        }))
     }
 }
 
@@ -124,6 +135,7 @@ pub(super) struct ReplyBody {
     stream: RecvStream,
     upload: Upload,
     single: Option<SingleMessage>,
+    received: Option<Arc<AtomicUsize>>,
     finished: bool,
     _busy: Busy,
 }
@@ -136,6 +148,9 @@ impl ReplyBody {
             // Reopen the flow-control window at once. Memory use stays bounded, because tonic
             // buffers only one message.
             let _ = self.stream.flow_control().release_capacity(chunk.len());
+            if let Some(received) = &self.received {
+                received.fetch_add(chunk.len(), Ordering::Relaxed);
+            }
             if let Some(single) = &mut self.single {
                 single.check(&chunk)?;
             }

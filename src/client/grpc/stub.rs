@@ -1,5 +1,6 @@
 //! The connection and request metadata that a generated tonic client uses for one attempt.
 
+use std::sync::atomic::AtomicUsize;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -31,11 +32,18 @@ pub(crate) struct Stub {
     pub(crate) unary: bool,
     /// Set when the request is handed to the connection.
     pub(crate) sent_at: Arc<OnceLock<Instant>>,
+    /// Counts the bytes of the replies as they arrive.
+    pub(crate) received: Option<Arc<AtomicUsize>>,
 }
 
 impl Stub {
     pub(super) fn transport(&self) -> H2Transport {
-        H2Transport { conn: self.conn.clone(), sent_at: self.sent_at.clone(), unary: self.unary }
+        H2Transport {
+            conn: self.conn.clone(),
+            sent_at: self.sent_at.clone(),
+            received: self.received.clone(),
+            unary: self.unary,
+        }
     }
 
     /// Wraps `message` with this attempt's metadata.

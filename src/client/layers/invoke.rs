@@ -66,6 +66,7 @@ impl Invoke {
             require_leader: call.require_leader,
             deadline: call.deadline,
             max_reply: self.max_reply,
+            received: None,
             unary: method.shape == Shape::Unary,
         });
         // If the connection stops responding, abandon the attempt only if the call is safe to

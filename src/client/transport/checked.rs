@@ -46,6 +46,7 @@ pub(super) async fn check(
         require_leader: false,
         deadline: None,
         max_reply: MAX_REPLY_BYTES,
+        received: None,
         unary: true,
         sent_at: Arc::default(),
     };

@@ -14,6 +14,10 @@
 //! -1, and arrive in request order. etcd 3.3 and grpc-proxy assign their own IDs, and the proxy
 //! replies in any order. To match replies to requests on those servers, the hub creates one watch
 //! at a time.
+//!
+//! etcd needs quadratic time to split a response into fragments: 19 seconds of CPU for 32,000 small
+//! events. The hub therefore asks for fragments only after a response was too large. The watches
+//! then resume on a new stream, as after any other failure.
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::sync::atomic::Ordering;
@@ -44,6 +48,10 @@ use crate::pb::etcdserverpb::{
 /// A watch whose queue exceeds this many bytes is parked: the hub cancels the watch on the server,
 /// and creates it again once the reader has emptied the queue.
 const MAX_QUEUED: usize = 32 << 20;
+
+/// A replay receives a larger response in fragments, to bound its memory. A response has at most
+/// 1,000 revisions, so one of this size usually has large events, which are cheap to split.
+const MAX_WHOLE_REPLAY: usize = 256 << 20;
 
 /// The maximum number of unanswered create requests.
 const MAX_CREATING: usize = 64;
@@ -106,6 +114,8 @@ pub(super) struct Hub {
     used: Token,
     /// The watches to create, in order.
     waiting: VecDeque<u64>,
+    /// Whether a response was too large. It is reset once no watch is left.
+    needs_fragments: bool,
     audit: Audit,
     progress_order: ProgressOrder,
 }
@@ -143,6 +153,7 @@ impl Hub {
             log_in: false,
             used: Token::default(),
             waiting: VecDeque::new(),
+            needs_fragments: false,
             progress_order: ProgressOrder::Unknown,
         }
     }
@@ -218,6 +229,7 @@ impl Hub {
             Command::Add { id, track, queue, gauge, done, wait } => {
                 if self.watches.is_empty() {
                     self.audit.reset();
+                    self.needs_fragments = false;
                 }
                 let done = Some(done);
                 let watch = Watch {
@@ -317,7 +329,8 @@ impl Hub {
             watch.at = State::Creating;
             self.last_requested_id += 1;
             let watch_id = self.last_requested_id;
-            let request = WatchCreateRequest { watch_id, ..watch.track.create() };
+            let mut request = WatchCreateRequest { watch_id, ..watch.track.create() };
+            request.fragment |= self.needs_fragments;
             if let Some(stream) = &self.stream
                 && watch.track.was_created()
             {
@@ -332,12 +345,27 @@ impl Hub {
         self.was_suspect = stream.stub.conn.health() == Health::Suspect;
         self.used = stream.stub.token.clone();
         self.log_in = false;
-        self.stream = Some(stream);
+        self.stream = Some(self.adapt_to_replay(stream));
         (self.last_requested_id, self.echoes) = (0, None);
         self.progress_order = ProgressOrder::Unknown;
         // The previous stream may have been closed while a create request was unanswered.
         self.creating.clear();
         self.ids.clear();
+    }
+
+    /// Counts and limits what an unused stream will receive, if its only watch is a replay.
+    fn adapt_to_replay(&self, stream: Duplex<WatchRequest>) -> Duplex<WatchRequest> {
+        let Some(replay) = self.watches.values().next().filter(|it| it.track.splits_responses())
+        else {
+            return stream;
+        };
+        let mut stub = stream.stub;
+        stub.received = Some(replay.gauge.received.clone());
+        // Events without values are small, so they are too expensive to split.
+        if !self.needs_fragments && replay.track.receives_values() {
+            stub.max_reply = stub.max_reply.min(MAX_WHOLE_REPLAY);
+        }
+        Duplex::new(stub)
     }
 
     fn not_opened(&mut self, error: Error) {
@@ -371,6 +399,9 @@ impl Hub {
         }
         self.breaks = self.breaks.saturating_add(1);
         match ended {
+            Some(ended) if is_too_large(&ended) && !self.needs_fragments => {
+                self.needs_fragments = true;
+            }
             Some(AttemptError::Status(status)) => {
                 let text = rpc_errors::bare(&status.message).to_owned();
                 if rpc_errors::is_stale_token(&text) && self.may_log_in() {
@@ -536,6 +567,15 @@ impl Hub {
         if gauge.bytes.load(Ordering::SeqCst) == 0 && gauge.parked.swap(false, Ordering::SeqCst) {
             self.command(Command::Unpark(id));
         }
+    }
+}
+
+/// Returns whether a response may have exceeded the limit of the client, the server or a proxy.
+fn is_too_large(error: &AttemptError) -> bool {
+    match error {
+        AttemptError::Reply { reason, .. } => reason.starts_with(rpc_errors::MESSAGE_TOO_LARGE),
+        AttemptError::Status(status) => status.upstream_code() == Code::ResourceExhausted,
+        _ => false,
     }
 }
 

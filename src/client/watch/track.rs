@@ -10,6 +10,7 @@
 //! etcd releases older than 3.4.25 and 3.5.8. If the hub has ruled that out, it passes the
 //! notification on as one that is addressed to this watcher.
 
+use crate::pb::etcdserverpb::watch_create_request::FilterType;
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::Event;
 
@@ -39,7 +40,6 @@ impl Track {
         // Progress notifications keep `resume` current while there are no events. Otherwise a
         // compaction could overtake `resume`, and the watch would fail at the next reconnect.
         request.progress_notify = true;
-        request.fragment = true;
         Self {
             request,
             floor: start,
@@ -55,6 +55,15 @@ impl Track {
     /// Delivers a large response in parts. The events of one revision still arrive together.
     pub(super) fn splitting_responses(self, splits_responses: bool) -> Self {
         Self { splits_responses, ..self }
+    }
+
+    pub(super) fn splits_responses(&self) -> bool {
+        self.splits_responses
+    }
+
+    /// Returns whether the events can have values, which deletions lack.
+    pub(super) fn receives_values(&self) -> bool {
+        self.request.prev_kv || !self.request.filters.contains(&FilterType::Noput.into())
     }
 
     /// Returns the request that creates or resumes the watch.

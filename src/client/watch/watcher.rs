@@ -80,6 +80,8 @@ pub(super) struct Gauge {
     pub(super) parked: AtomicBool,
     /// Whether the server of the current stream assigns its own watch IDs, as a gRPC proxy does.
     pub(super) is_proxied: AtomicBool,
+    /// The bytes that have arrived for a replay, including those of an incomplete response.
+    pub(super) received: Arc<AtomicUsize>,
 }
 
 /// What a watch is for.
@@ -107,8 +109,10 @@ impl Client {
     /// Starts a watch, and returns when the server has created it.
     ///
     /// This `Client`'s deadline applies only to creating the watch. By default, the watch moves
-    /// away from a member that has no leader. The client overrides the request's `fragment` and
-    /// `watch_id`.
+    /// away from a member that has no leader. The client overrides the request's `watch_id`.
+    ///
+    /// Fragments cost etcd quadratic time. Unless the request sets `fragment`, the client asks for
+    /// them only after a response has exceeded a size limit. It always joins them.
     ///
     /// # Errors
     ///
@@ -133,7 +137,7 @@ impl Client {
     /// Like [`Client::watch`], for reading past events.
     ///
     /// The watch has a stream of its own, so a progress notification proves that it has caught up.
-    /// A large response arrives in parts, so that it need not fit in memory.
+    /// A very large response arrives in parts, so that it need not fit in memory.
     pub(crate) async fn replay(&self, request: WatchCreateRequest) -> Result<Watcher, WatchError> {
         self.watch_for(request, Purpose::Replay).await
     }
@@ -288,6 +292,12 @@ impl Watcher {
     /// Returns whether the watch runs through `etcd grpc-proxy`, which ignores progress requests.
     pub(crate) fn is_proxied(&self) -> bool {
         self.gauge.is_proxied.load(Ordering::Relaxed)
+    }
+
+    /// Returns the number of bytes that have arrived for a [replay](Client::replay) since the last
+    /// call. It includes those of an incomplete response.
+    pub(crate) fn take_received_bytes(&self) -> usize {
+        self.gauge.received.swap(0, Ordering::Relaxed)
     }
 
     /// Requests a progress notification that also advances the revision at which the watch resumes.

@@ -34,6 +34,8 @@ pub(super) const PROGRESS_INTERVAL: Duration = Duration::from_millis(40);
 pub(super) const QUIET_PERIOD: Duration = Duration::from_secs(1);
 /// How long a watch through a proxy waits for an event that would end it, whatever the timeout.
 const PROXY_TIMEOUT: Duration = Duration::from_secs(5);
+/// More bytes than this in one [`PROGRESS_INTERVAL`] belong to events, and not to a notification.
+const MAX_IDLE_BYTES: usize = 1024;
 /// etcd serves the watches that are behind at the same time with one pass over its history.
 const CONCURRENT_WATCHES: usize = 128;
 
@@ -267,8 +269,8 @@ impl Watch<'_> {
     async fn receive(&self, watcher: &mut Watcher) -> Result<Option<Vec<Event>>, AnalysisError> {
         let needs_progress = self.part.newest.is_none();
         let silence = if self.replay.notifies_early { QUIET_PERIOD } else { Duration::ZERO };
-        let began = Instant::now();
-        let deadline = self.replay.client.limit();
+        let mut began = Instant::now();
+        let mut deadline = self.replay.client.limit();
         let mut ticks = tokio::time::interval(PROGRESS_INTERVAL);
         loop {
             tokio::select! {
@@ -284,6 +286,10 @@ impl Watch<'_> {
                     }
                 }
                 _ = ticks.tick() => {
+                    // A large response can take longer than the timeout on a slow link.
+                    if watcher.take_received_bytes() > MAX_IDLE_BYTES {
+                        (began, deadline) = (Instant::now(), self.replay.client.limit());
+                    }
                     let is_late = deadline.is_some_and(|deadline| deadline <= Instant::now());
                     let is_stuck = needs_progress && began.elapsed() >= PROXY_TIMEOUT;
                     // A proxy with `--namespace` can also hide the last event from a watch of all keys.

@@ -88,7 +88,7 @@ async fn disconnect_between_fragments_loses_and_repeats_no_event() {
     let fake = scripted(|stream, mut exchange| async move {
         assert_eq!(exchange.header("hasleader"), Some("true"));
         let request = create(&mut exchange).await;
-        assert!(request.fragment);
+        assert!(request.fragment, "the caller asked for fragments");
         exchange.send(&created(1, 9));
         match stream {
             0 => {
@@ -109,8 +109,61 @@ async fn disconnect_between_fragments_loses_and_repeats_no_event() {
     })
     .await;
     let client = client_of(&[fake.endpoint()], |_| {});
-    let mut watcher = client.watch(watch_from(4)).await.unwrap();
+    let request = WatchCreateRequest { fragment: true, ..watch_from(4) };
+    let mut watcher = client.watch(request).await.unwrap();
     assert_eq!(revisions(&mut watcher, 6).await, [4, 4, 5, 5, 5, 6]);
+}
+
+#[tokio::test]
+async fn fragments_are_requested_only_after_a_response_was_too_large() {
+    const RESOURCE_EXHAUSTED: u32 = 8;
+    for is_server_limit in [false, true] {
+        let fake = scripted(move |stream, mut exchange| async move {
+            let request = create(&mut exchange).await;
+            exchange.send(&created(1, 9));
+            // The revisions show whether the request was right, because a panic here is lost.
+            match (stream, request.fragment, request.start_revision) {
+                (0, false, 4) => {
+                    exchange.send(&events(1, &[4]));
+                    match is_server_limit {
+                        true => exchange.end(RESOURCE_EXHAUSTED, "trying to send a large message"),
+                        false => exchange.send(&events(1, &[5; 20])),
+                    }
+                }
+                (1, true, 5) => {
+                    exchange.send(&WatchResponse { fragment: true, ..events(1, &[5; 10]) });
+                    exchange.send(&events(1, &[5; 10]));
+                    // A proxy ignores the flag, and no server splits a single event.
+                    exchange.send(&events(1, &[6; 20]));
+                }
+                _ => exchange.send(&events(1, &[99; 2])),
+            }
+            std::future::pending::<()>().await;
+        })
+        .await;
+        let client = client_of(&[fake.endpoint()], |config| config.max_reply = 100);
+        let mut watcher = client.watch(watch_from(4)).await.unwrap();
+        assert_eq!(revisions(&mut watcher, 1).await, [4]);
+        assert_eq!(revisions(&mut watcher, 1).await, [5; 20]);
+        let error = watcher.next().await.unwrap_err();
+        assert!(matches!(error, WatchError::Failed(Error::Reply { .. })), "{error}");
+    }
+}
+
+#[tokio::test]
+async fn watches_of_one_stream_get_each_event_once_when_one_needs_fragments() {
+    let server = etcdkit::server::embedded::Server::builder().start().unwrap();
+    let client = client_of(&[server.endpoint().to_owned()], |config| config.max_reply = 3 << 20);
+    let with_values = WatchCreateRequest { prev_kv: true, ..WatchCreateRequest::prefix("k") };
+    let mut large = client.watch(with_values).await.unwrap();
+    let mut small = client.watch(WatchCreateRequest::new("k0")).await.unwrap();
+    for key in ["k0", "k1", "k2", "k3"] {
+        client.put(PutRequest::new(key, vec![0_u8; 1 << 20])).await.unwrap();
+    }
+    client.delete_range(DeleteRangeRequest::prefix("k")).await.unwrap();
+    client.put(PutRequest::new("k0", "v")).await.unwrap();
+    assert_eq!(revisions(&mut large, 9).await, [2, 3, 4, 5, 6, 6, 6, 6, 7]);
+    assert_eq!(revisions(&mut small, 3).await, [2, 6, 7]);
 }
 
 #[tokio::test]
