@@ -1,4 +1,4 @@
-"""Measures what each read-only command costs etcd: its CPU time, and the longest wait of another client's put."""
+"""Measures what each read costs etcd: its CPU time, and the longest wait of another client's put."""
 
 import argparse
 import base64
@@ -13,7 +13,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
 from http.client import HTTPConnection
-from itertools import chain
+from itertools import chain, islice
 from pathlib import Path
 
 from browse import browse
@@ -48,6 +48,7 @@ COMMANDS = {
         FULL_REPLAY,
     ],
 }
+BULK_KEY = "/bulk/sessions/eu-central/0c6f1e52-7d1b-4c0e-9a55-{:012}"
 
 
 @dataclass
@@ -135,11 +136,55 @@ def measure_all(args: argparse.Namespace, server: Server, revisions: int) -> Non
             row(" ".join(words), partial(browse if words[0] == "browse" else run, *ekctl, *words), baseline)
 
 
+def watch(count: int, *argv: object) -> None:
+    """Runs a watch until it has printed `count` keys of the bulk load."""
+    with subprocess.Popen(list(map(str, argv)), stdout=subprocess.PIPE, env=ENVIRONMENT) as process:
+        assert process.stdout
+        seen = sum(1 for _ in islice((line for line in process.stdout if line.startswith(b"/bulk/")), count))
+        process.terminate()
+    if seen != count:
+        raise SystemExit(f"{argv[0]} printed {seen} of {count} events")
+
+
+def measure_bulk(args: argparse.Namespace, server: Server, work: Path, keys: int) -> None:
+    """Loads keys in transactions of 128, deletes them in one revision, and reads those events."""
+    etcdctl, ekctl = [args.etcd / "etcdctl", *server.client_flags], [args.etcdkit / "ekctl", *server.client_flags]
+    patient = f"--command-timeout={TIMEOUT}s"
+    file = work / "keys.ndjson"
+    file.write_text("".join(json.dumps({"key": BULK_KEY.format(n), "value": "v"}) + "\n" for n in range(keys)))
+    output(*ekctl, patient, "import", "--force", file)
+
+    def row(name: str, command: Callable[[], object], baseline: float, runs: int = args.runs) -> float:
+        before = server.cpu_seconds()
+        for _ in range(runs):
+            command()
+        cpu = (server.cpu_seconds() - before) / runs
+        ratio = f"{cpu / baseline:.2f}" if baseline else ""
+        print(f"| {keys:,} | {name} | {cpu:.3f} s | {ratio} |", flush=True)
+        return cpu
+
+    def watches(name: str, revision: int) -> float:
+        words = ["watch", "/bulk/", "--prefix", f"--rev={revision}"]
+        baseline = row(f"`etcdctl watch` of the {name}", partial(watch, keys, *etcdctl, *words), 0)
+        row(f"`watch` of the {name}", partial(watch, keys, *ekctl, *words), baseline)
+        return baseline
+
+    baseline = watches("load", 2)
+    row("`history --last 5`", partial(run, *ekctl, patient, "history", "--last=5", "--prefix=/bulk/"), baseline)
+    reply = json.loads(output(*etcdctl, patient, "del", "/bulk/", "--prefix", "--write-out=json"))
+    deletion = reply["header"]["revision"]
+    watches("deletion", deletion)
+    undo = ["revert", "--prefix=/bulk/", f"--undelete={deletion}"]
+    row("`revert --undelete`, with its writes", partial(run, *ekctl, patient, *undo), 0, runs=1)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("etcd", type=Path, help="directory with etcd, etcdctl and etcdutl")
     parser.add_argument("--etcdkit", type=Path, default=TARGET / "release", help="default: target/release")
-    parser.add_argument("--revisions", type=int, nargs="+", default=[100_000, 1_000_000], help="default: %(default)s")
+    parser.add_argument("--revisions", type=int, nargs="*", default=[100_000, 1_000_000], help="default: %(default)s")
+    parser.add_argument("--bulk-keys", type=int, nargs="*", default=[10_000, 100_000], help="default: %(default)s")
+    parser.add_argument("--runs", type=int, default=10, help="runs of each read of the bulk keys; default: 10")
     parser.add_argument("--value-size", type=int, default=100, help="default: 100")
     parser.add_argument("--only", default="", metavar="REGEX", help="run the commands that match")
     args = parser.parse_args()
@@ -152,6 +197,13 @@ def main() -> None:
             # Without fsync, a put waits only for etcd's locks and for the CPU.
             with serve(args.etcd / "etcd", data, extra=["--unsafe-no-fsync"]) as server:
                 measure_all(args, server, revisions)
+    print("\n| Keys | Command | etcd's CPU time | Ratio |\n|--:|---|--:|--:|")
+    for keys in args.bulk_keys:
+        with (
+            tempfile.TemporaryDirectory(dir=TARGET) as scratch,
+            serve(args.etcd / "etcd", Path(scratch, "data"), extra=["--unsafe-no-fsync"]) as server,
+        ):
+            measure_bulk(args, server, Path(scratch), keys)
 
 
 if __name__ == "__main__":
