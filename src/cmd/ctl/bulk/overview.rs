@@ -16,9 +16,16 @@ const WARNED_KEYS: usize = 10;
 /// The number of resources that a heading names.
 const NAMED_RESOURCES: usize = 12;
 
-/// Whether a key is an Event, its position within its resource, and whether it is more than plain
-/// data. A short list thus covers several resources, and starts with what no controller re-creates.
-type Rank = (bool, u64, bool);
+/// Decides which keys a short list shows. The lowest rank comes first, and the fields compare in order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    /// Kubernetes Events come after all other keys.
+    is_event: bool,
+    /// The position of the key within its resource, so that the list covers several resources.
+    position: u64,
+    /// Plain data comes first, because no controller re-creates it.
+    is_more_than_data: bool,
+}
 
 /// A set of keys, of which a few are listed.
 #[derive(Default)]
@@ -43,14 +50,7 @@ impl Group {
         limit: usize,
         line: impl FnOnce() -> String,
     ) {
-        self.total += 1;
-        let rank = root.parse(key).map_or((false, self.total, true), |object| {
-            let group = object.group.map(|group| format!(".{}", escape(group)));
-            let name = escape(object.resource) + &group.unwrap_or_default();
-            let position = self.resources.entry(name).or_default();
-            *position += 1;
-            (object.resource == b"events", *position, !object.is_plain_data())
-        });
+        let rank = self.count_and_rank(key, root);
         if self.lines.len() == limit {
             match (0..limit).max_by_key(|index| self.lines[*index].0) {
                 Some(last) if rank < self.lines[last].0 => self.lines.remove(last),
@@ -58,6 +58,22 @@ impl Group {
             };
         }
         self.lines.push((rank, line()));
+    }
+
+    fn count_and_rank(&mut self, key: &[u8], root: &Root) -> Rank {
+        self.total += 1;
+        let Some(object) = root.parse(key) else {
+            return Rank { is_event: false, position: self.total, is_more_than_data: true };
+        };
+        let group = object.group.map(|group| format!(".{}", escape(group)));
+        let name = escape(object.resource) + &group.unwrap_or_default();
+        let position = self.resources.entry(name).or_default();
+        *position += 1;
+        Rank {
+            is_event: object.resource == b"events",
+            position: *position,
+            is_more_than_data: !object.is_plain_data(),
+        }
     }
 
     /// Returns the number of keys with their resources, as in `3 keys (pods: 2, secrets: 1)`.
