@@ -58,6 +58,11 @@ impl Glob {
         Ok(Self { text: text.to_vec(), has_implied_star: false, scope, regex })
     }
 
+    /// Returns the pattern as the user wrote it.
+    pub(crate) fn typed(&self) -> &[u8] {
+        &self.text[..self.text.len() - usize::from(self.has_implied_star)]
+    }
+
     /// Returns whether the pattern looks like a subtree, but matches only the subtree's own key.
     pub(crate) fn misses_subtree(&self) -> bool {
         self.regex.is_some() && self.text.ends_with(b"/")
@@ -112,8 +117,7 @@ impl Glob {
 
 impl fmt::Display for Glob {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let typed = &self.text[..self.text.len() - usize::from(self.has_implied_star)];
-        write!(f, "\"{}\"", typed.escape_ascii())
+        write!(f, "\"{}\"", self.typed().escape_ascii())
     }
 }
 

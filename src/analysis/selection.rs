@@ -160,6 +160,10 @@ impl Selector {
             && matches!(&self.scopes[..], [Scope::Prefix(prefix)] if prefix.is_empty())
     }
 
+    pub(crate) fn prefixes(&self) -> &[Vec<u8>] {
+        &self.prefixes
+    }
+
     pub(crate) fn exact_keys(&self) -> &[Vec<u8>] {
         &self.keys
     }

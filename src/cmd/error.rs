@@ -25,6 +25,8 @@ struct Inner {
     compat_exit: Option<Exit>,
     /// The connection settings that may be at fault, until a note names their sources.
     suspects: &'static [Setting],
+    /// Lines that follow the message and its hints.
+    epilogue: String,
 }
 
 /// What callers may need to know about an error. They must not inspect its text.
@@ -70,6 +72,7 @@ impl Error {
             compat_text: None,
             compat_exit: None,
             suspects: &[],
+            epilogue: String::new(),
         }))
     }
 
@@ -114,6 +117,12 @@ impl Error {
 
     pub(crate) fn hints(self, hints: impl IntoIterator<Item: Display>) -> Self {
         self.map_diagnostic(|diagnostic| diagnostic.hints(hints))
+    }
+
+    /// Sets lines to print last, which stay even if a caller replaces the hints.
+    pub(crate) fn followed_by(mut self, lines: String) -> Self {
+        self.0.epilogue = lines;
+        self
     }
 
     pub(crate) fn suspect(mut self, settings: &'static [Setting]) -> Self {
@@ -196,6 +205,7 @@ impl Error {
         if !self.is_silent() {
             write_stderr(&format!("Error: {}\n", self.render(mode)));
         }
+        write_stderr(&self.0.epilogue);
         self.exit(mode)
     }
 }

@@ -91,6 +91,13 @@ pub fn ignore_signal(signal: Signal, ignore: bool) -> bool {
     set_handler(signal, handler).is_ok_and(|before| matches!(before.handler(), SigHandler::SigIgn))
 }
 
+/// Ends the process with `signal`, so that a calling shell stops too. Returns only in PID 1.
+pub(crate) fn terminate_with(signal: Signal) {
+    let _ = set_handler(signal, SigHandler::SigDfl);
+    let _ = SigSet::from(signal).thread_unblock();
+    let _ = raise(signal);
+}
+
 /// The write end of the pipe that wakes the cleanup thread.
 static WAKE_FD: AtomicI32 = AtomicI32::new(-1);
 
@@ -155,10 +162,7 @@ fn start_cleanup_thread(cleanup: fn()) -> io::Result<()> {
             && let Ok(signal) = Signal::try_from(i32::from(number[0]))
         {
             cleanup();
-            // Terminate with the same signal, so that a calling shell stops too.
-            let _ = set_handler(signal, SigHandler::SigDfl);
-            let _ = SigSet::from(signal).thread_unblock();
-            let _ = raise(signal);
+            terminate_with(signal);
             // Exit explicitly, because the default action does not terminate PID 1 in a container.
             std::process::exit(128 + signal as i32);
         }

@@ -45,7 +45,7 @@ pub(crate) struct SelectorArgs {
     #[command(flatten)]
     patterns: PatternArgs,
     #[command(flatten)]
-    objects: ObjectArgs,
+    pub(crate) objects: ObjectArgs,
     /// The command parses keys as Kubernetes objects even without a filter.
     #[arg(skip)]
     needs_root: bool,

@@ -87,3 +87,18 @@ pub(crate) async fn visit_deletions(
     replay.for_deletions().run(after, current, &mut record).await?;
     Ok(())
 }
+
+/// Like [`visit_deletions`], but also visits the puts.
+pub(crate) async fn visit_changes(
+    client: &Client,
+    selector: &Selector,
+    after: i64,
+    current: i64,
+    long_replay: LongReplay,
+    mut visit: impl FnMut(&[u8], EventType, i64),
+) -> Result<(), AnalysisError> {
+    let replay = Replay::new(client, selector, current, Load::new(current, long_replay)).await?;
+    let mut record = |kind, pair: KeyValue| visit(&pair.key, kind, pair.mod_revision);
+    replay.run(after, current, &mut record).await?;
+    Ok(())
+}

@@ -18,7 +18,7 @@ mod source;
 pub(crate) use access::readable_keys;
 pub(crate) use churn::watch_writes;
 pub(crate) use error::AnalysisError;
-pub(crate) use history::{deleted_between, visit_deletions};
+pub(crate) use history::{deleted_between, visit_changes, visit_deletions};
 pub(crate) use load::LongReplay;
 pub(crate) use merged_watch::MergedWatch;
 pub(crate) use scan::{range_of, readable_scopes, scopes_to_watch};

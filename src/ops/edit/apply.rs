@@ -12,22 +12,20 @@ use crate::pb::errors;
 use crate::pb::etcdserverpb::LeaseGrantRequest;
 
 pub(crate) struct Applier<'a> {
-    pub(crate) client: &'a Client,
     /// The file whose leases are granted before their keys are written.
     pub(crate) leases: Option<&'a KeyFile>,
     pub(crate) progress: OnProgress<'a>,
-    /// Called before each transaction that leaves a part of the plan unwritten.
-    pub(crate) on_split: &'a dyn Fn(),
 }
 
 impl Applier<'_> {
-    /// Writes the changes and adds the results to `summary`. After an error, it covers the changes
-    /// whose result is known.
+    /// Writes the changes and adds the results to `summary`. After an error or a stop, it covers the
+    /// changes whose result is known.
     ///
     /// If `rejected` is given, it receives the changes that the cluster rejects, and `summary` omits
     /// them.
     pub(crate) async fn apply(
         &self,
+        writer: &mut Writer<'_>,
         plan: &Plan,
         summary: &mut Summary,
         mut rejected: Option<&mut Plan>,
@@ -39,12 +37,11 @@ impl Applier<'_> {
             }
         }
         let mut changes = batches(&plan.root, || plan.changes().map(|all| all.filter(is_batched)))?;
-        let mut writer = Writer::new(self.client).on_split(self.on_split);
         let mut granted = HashSet::new();
         let mut done = 0;
         let mut pending = plan.rescues.clone();
         let mut unwritten = HashSet::new();
-        while done < plan.writes {
+        while done < plan.writes && !writer.is_stopped() {
             if pending.is_empty() {
                 pending = changes.next().await?;
             }
@@ -54,10 +51,10 @@ impl Applier<'_> {
             }
             done += batch.len() as u64;
             if done < plan.writes {
-                (self.on_split)();
+                writer.announce_split();
             }
             for change in batch.iter().filter(|it| it.lease != 0 && granted.insert(it.lease)) {
-                self.grant(change.lease).await?;
+                self.grant(writer.client, change.lease).await?;
             }
             let mut failed = Vec::new();
             let mut count = |change: Change| {
@@ -84,9 +81,9 @@ impl Applier<'_> {
     }
 
     /// Grants a lease under its original ID, so a second run finds and reuses it.
-    async fn grant(&self, id: i64) -> Result<(), Error> {
+    async fn grant(&self, client: &Client, id: i64) -> Result<(), Error> {
         let Some(ttl) = self.leases.and_then(|file| file.ttl(id)) else { return Ok(()) };
-        match self.client.lease_grant(LeaseGrantRequest { id, ttl }).await {
+        match client.lease_grant(LeaseGrantRequest { id, ttl }).await {
             Err(error) if !error.is(errors::LEASE_EXISTS) => Err(error),
             _ => Ok(()),
         }

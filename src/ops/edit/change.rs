@@ -27,6 +27,8 @@ pub(crate) enum Action {
     Protected = 8,
     /// Skipped on request: the old or the new value has a lease.
     Leased = 9,
+    /// Skipped: the key is absent, and the history that would show a later deletion was compacted.
+    MaybeDeleted = 10,
 }
 
 /// A conditional change of one key. It is a protobuf message so that plans can be stored in a file.
@@ -96,7 +98,8 @@ impl Change {
             | Action::Expired
             | Action::TooLarge
             | Action::Protected
-            | Action::Leased => false,
+            | Action::Leased
+            | Action::MaybeDeleted => false,
         }
     }
 

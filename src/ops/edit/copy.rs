@@ -1,7 +1,9 @@
 //! Plans the changes that copy or move a key, or all keys under a prefix.
 
 use super::{Action, Change, EditError, Plan, Review, Risk};
-use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Patterns, Selector, Source, join};
+use crate::analysis::{
+    Fetch, NO_PROGRESS, ObjectFilter, OnProgress, Patterns, Selector, Source, join,
+};
 use crate::kubernetes::{json_object, opaque_format};
 use crate::pb::mvccpb::KeyValue;
 
@@ -26,6 +28,20 @@ impl CopyOptions<'_> {
         let select = if self.prefix { Selector::prefix } else { Selector::key };
         let exclusions = Patterns { globs: Vec::new(), ..self.patterns.clone() };
         [select(self.from).matching(self.patterns.clone()), select(self.to).matching(exclusions)]
+    }
+
+    /// Returns a selector with every key that is put or deleted.
+    pub(crate) fn written_keys(&self) -> Selector {
+        let mut names = vec![self.to.to_vec()];
+        names.extend(self.delete_sources.then(|| self.from.to_vec()));
+        let (prefixes, keys) = if self.prefix { (names, Vec::new()) } else { (Vec::new(), names) };
+        let all = Selector::new(prefixes, keys, ObjectFilter::default());
+        let mut exclusions = self.patterns.exclusions.clone();
+        if !self.delete_sources {
+            // The other exclusions are meant for the sources, and would match nothing here.
+            exclusions.retain(|exclusion| exclusion.typed().starts_with(self.to));
+        }
+        all.matching(Patterns { globs: Vec::new(), exclusions })
     }
 
     pub(crate) fn destination_of(&self, source: &[u8]) -> Vec<u8> {

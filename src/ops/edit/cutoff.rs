@@ -17,15 +17,19 @@ pub(crate) struct Cutoff {
 }
 
 impl Cutoff {
-    /// Returns whether `change` would undo a write or a deletion that is newer than the cutoff.
-    pub(super) fn forbids(&self, change: &Change) -> bool {
-        if change.source.as_ref().is_some_and(|source| source.mod_revision > self.revision) {
-            return change.writes();
+    /// Returns the reason to skip `change`, if it may undo a write or a deletion that is newer than
+    /// the cutoff.
+    pub(super) fn objection(&self, change: &Change) -> Option<Action> {
+        let is_newer = |revision| revision > self.revision;
+        if change.source.as_ref().is_some_and(|source| is_newer(source.mod_revision)) {
+            return change.writes().then_some(Action::Modified);
         }
-        match change.action() {
-            Action::Overwrite | Action::Delete => change.revision > self.revision,
-            Action::Create => self.deleted.as_ref().is_none_or(|keys| keys.contains(&change.key)),
+        let is_modified = match (change.action(), &self.deleted) {
+            (Action::Overwrite | Action::Delete, _) => is_newer(change.revision),
+            (Action::Create, Some(deleted)) => deleted.contains(&change.key),
+            (Action::Create, None) => return Some(Action::MaybeDeleted),
             _ => false,
-        }
+        };
+        is_modified.then_some(Action::Modified)
     }
 }

@@ -3,9 +3,8 @@
 //! A plan omits the keys that already match, so running an interrupted import again completes it.
 
 use super::writer::next_batch;
-use super::{Action, Change, Coverage, EditError, Plan, Review, Summary, Writer};
+use super::{Action, Change, Cover, Coverage, EditError, Plan, Review, Summary, Writer};
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
-use crate::client::Client;
 use crate::key_file::seed::KeyFile;
 use crate::pb::mvccpb::KeyValue;
 
@@ -25,6 +24,19 @@ pub(crate) struct Prune {
 }
 
 impl Import<'_> {
+    /// Returns a short selection that has every key to import, for an undo.
+    pub(crate) fn cover(&self) -> Result<Selector, EditError> {
+        let mut cover = Cover::default();
+        for pair in self.file.pairs() {
+            let key = pair?.key;
+            if self.selector.contains(&key) {
+                cover.add(&key);
+            }
+        }
+        let selector = cover.into_selector().under(self.selector.root().clone());
+        Ok(selector.matching(self.selector.patterns().clone()))
+    }
+
     /// Compares the keys of the file with the cluster. It reads no other key of the selection.
     pub(crate) fn plan(
         &self,
@@ -85,13 +97,13 @@ impl Import<'_> {
     /// smaller. Requires `overwrite`, because a put cannot check for a concurrent write.
     pub(crate) async fn put_oversized(
         &self,
-        client: &Client,
+        writer: &mut Writer<'_>,
         rejected: &Plan,
         summary: &mut Summary,
     ) -> Result<(), EditError> {
         for change in rejected.changes()? {
             let mut change = change?;
-            if change.action() != Action::TooLarge {
+            if change.action() != Action::TooLarge || writer.is_stopped() {
                 continue;
             }
             let too_large =
@@ -99,7 +111,7 @@ impl Import<'_> {
             if !self.overwrite {
                 return Err(too_large);
             }
-            if let Err(error) = client.put(change.to_put()).await {
+            if let Err(error) = writer.put_unchecked(&change).await {
                 return Err(if error.is_request_too_large() { too_large } else { error.into() });
             }
             change.set_action(if change.revision == 0 {

@@ -66,8 +66,8 @@ impl<'a> Review<'a> {
         current: Option<&KeyValue>,
         wanted: Option<&KeyValue>,
     ) -> Result<(), EditError> {
-        if self.options.cutoff.is_some_and(|cutoff| cutoff.forbids(&change)) {
-            change.set_action(Action::Modified);
+        if let Some(reason) = self.options.cutoff.and_then(|cutoff| cutoff.objection(&change)) {
+            change.set_action(reason);
         }
         let has_lease = [current, wanted].into_iter().flatten().any(|pair| pair.lease != 0);
         let is_unchanged = change.action() == Action::Keep && !change.writes();

@@ -19,6 +19,10 @@ impl Revisions {
         }
     }
 
+    pub(crate) fn ranges(&self) -> impl Iterator<Item = RangeInclusive<i64>> {
+        self.0.iter().cloned()
+    }
+
     pub(crate) fn contains(&self, revision: i64) -> bool {
         let index = self.0.partition_point(|range| *range.end() < revision);
         self.0.get(index).is_some_and(|range| range.contains(&revision))
@@ -35,6 +39,16 @@ impl Revisions {
     }
 }
 
+impl FromIterator<RangeInclusive<i64>> for Revisions {
+    fn from_iter<I: IntoIterator<Item = RangeInclusive<i64>>>(ranges: I) -> Self {
+        let mut ranges = Vec::from_iter(ranges);
+        ranges.sort_unstable_by_key(|range| *range.start());
+        let mut all = Self::default();
+        ranges.into_iter().for_each(|range| all.push(range));
+        all
+    }
+}
+
 impl FromStr for Revisions {
     type Err = &'static str;
 
@@ -43,14 +57,10 @@ impl FromStr for Revisions {
             let (start, end) = item.split_once('-').unwrap_or((item, item));
             let start: i64 = start.parse().ok()?;
             let end = if end.is_empty() { i64::MAX } else { end.parse().ok()? };
-            (1..=end).contains(&start).then_some((start, end))
+            (1..=end).contains(&start).then_some(start..=end)
         };
-        let ranges: Option<Vec<_>> = text.split(',').map(parse).collect();
-        let mut ranges = ranges.ok_or("expected revisions, such as 11 or 11,13-20")?;
-        ranges.sort_unstable();
-        let mut all = Self::default();
-        ranges.into_iter().for_each(|(start, end)| all.push(start..=end));
-        Ok(all)
+        let all: Option<Self> = text.split(',').map(parse).collect();
+        all.ok_or("expected revisions, such as 11 or 11,13-20")
     }
 }
 

@@ -36,7 +36,7 @@ impl Summary {
             Action::Create => &mut self.created,
             Action::Overwrite => &mut self.overwritten,
             Action::Delete => &mut self.deleted,
-            Action::Exists | Action::Modified => &mut self.conflicts,
+            Action::Exists | Action::Modified | Action::MaybeDeleted => &mut self.conflicts,
             Action::Expired => &mut self.expired,
             Action::TooLarge => &mut self.too_large,
             Action::Protected => &mut self.protected,

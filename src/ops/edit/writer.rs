@@ -4,6 +4,7 @@
 //! resends only the changes whose keys are unmodified. It never updates a change's expected
 //! revisions, because that would overwrite another client's write.
 
+use std::cell::Cell;
 use std::collections::VecDeque;
 use std::time::Duration;
 
@@ -45,7 +46,7 @@ pub(crate) struct Written {
     pub(crate) revisions: Revisions,
     /// A reply was lost, so `revisions` also has what other clients wrote at that time.
     pub(crate) includes_others: bool,
-    /// A failed request may have been applied after this revision.
+    /// A failed or abandoned request may have been applied after this revision.
     pub(crate) in_doubt_after: Option<i64>,
 }
 
@@ -54,11 +55,20 @@ impl Written {
         self.revisions.push(revision..=revision);
     }
 
-    /// Records a failed request that was sent after the cluster had reached `revision`.
-    pub(crate) fn add_failure(&mut self, error: &Error, revision: i64) {
-        if error.outcome() != Outcome::NotApplied {
-            self.in_doubt_after.get_or_insert(revision);
+    /// Sends a write after the cluster has reached `revision`. The write is in doubt until a reply
+    /// gives its outcome, so the caller can drop this future.
+    pub(crate) async fn send<T>(
+        &mut self,
+        revision: i64,
+        request: impl Future<Output = Result<T, Error>>,
+    ) -> Result<T, Error> {
+        let earlier_doubt = self.in_doubt_after;
+        self.in_doubt_after.get_or_insert(revision);
+        let reply = request.await;
+        if reply.as_ref().err().is_none_or(|error| error.outcome() == Outcome::NotApplied) {
+            self.in_doubt_after = earlier_doubt;
         }
+        reply
     }
 
     /// Adds a transaction that is only known to be in `after + 1..=last`.
@@ -71,7 +81,7 @@ impl Written {
 }
 
 pub(crate) struct Writer<'a> {
-    client: &'a Client,
+    pub(super) client: &'a Client,
     /// This limit and `max_bytes` shrink when the server rejects a transaction for exceeding them.
     max_operations: usize,
     max_bytes: usize,
@@ -79,7 +89,10 @@ pub(crate) struct Writer<'a> {
     revision: i64,
     /// The number of retries since the last transaction that made progress.
     retries: u32,
+    /// The revision of the oldest put that [`Writer::untouched`] last found already applied.
+    found_put: Option<i64>,
     on_split: &'a dyn Fn(),
+    must_stop: Option<&'a Cell<bool>>,
     pub(crate) written: Written,
 }
 
@@ -91,14 +104,29 @@ impl<'a> Writer<'a> {
             max_bytes: MAX_BYTES,
             revision: 0,
             retries: 0,
+            found_put: None,
             on_split: &|| {},
+            must_stop: None,
             written: Written::default(),
         }
     }
 
     /// Sets a function to call before each transaction that holds only a part of the changes.
-    pub(super) fn on_split(self, on_split: &'a dyn Fn()) -> Self {
+    pub(crate) fn on_split(self, on_split: &'a dyn Fn()) -> Self {
         Self { on_split, ..self }
+    }
+
+    pub(super) fn announce_split(&self) {
+        (self.on_split)();
+    }
+
+    /// Makes [`Writer::write`] return before its next transaction once `must_stop` is set.
+    pub(crate) fn until(self, must_stop: &'a Cell<bool>) -> Self {
+        Self { must_stop: Some(must_stop), ..self }
+    }
+
+    pub(crate) fn is_stopped(&self) -> bool {
+        self.must_stop.is_some_and(Cell::get)
     }
 
     /// Returns the revision of the last reply, or 0 before the first.
@@ -108,7 +136,8 @@ impl<'a> Writer<'a> {
 
     /// Applies `changes`, whose keys must be distinct. Passes each to `done` with its final action.
     ///
-    /// After an error, the changes that `done` has not received may or may not be applied.
+    /// After an error or a stop, [`Written::in_doubt_after`] says whether a change that `done` has
+    /// not received may be applied.
     pub(crate) async fn write(
         &mut self,
         changes: Vec<Change>,
@@ -125,19 +154,20 @@ impl<'a> Writer<'a> {
         }
         let mut max_changes = usize::MAX;
         let mut before_attempts = self.revision;
-        while !queue.is_empty() {
+        while !queue.is_empty() && !self.is_stopped() {
             if self.retries == 0 {
                 before_attempts = self.revision;
             }
             let length = self.fitting(&queue).min(max_changes);
             let mut part: Vec<_> = queue.drain(..length).collect();
             if !queue.is_empty() {
-                (self.on_split)();
+                self.announce_split();
             }
             let mut txn = TxnRequest::default();
             part.iter().for_each(|change| change.add_to(&mut txn));
             let operations = txn.compare.len();
-            match self.client.txn(txn).await {
+            let earlier_doubt = self.written.in_doubt_after;
+            match self.written.send(before_attempts, self.client.txn(txn)).await {
                 Ok(reply) if reply.succeeded => {
                     self.revision = reply.header.unwrap_or_default().revision;
                     self.written.add(self.revision);
@@ -163,12 +193,21 @@ impl<'a> Writer<'a> {
                     _ => max_changes = length / 2,
                 },
                 Err(error) if error.is(errors::NO_SPACE) && part.iter().all(is_deletion) => {
+                    self.written.in_doubt_after = earlier_doubt;
                     for change in part.drain(..) {
-                        done(self.delete_alone(change).await?);
+                        if !self.is_stopped() {
+                            done(self.delete_alone(change).await?);
+                        }
                     }
                 }
+                // etcd can apply the transaction that exceeds the quota, and still report the error.
+                Err(error) if error.is(errors::NO_SPACE) => {
+                    if self.check_applied(part, before_attempts, done).await.is_ok() {
+                        self.written.in_doubt_after = earlier_doubt;
+                    }
+                    return Err(error);
+                }
                 Err(error) => {
-                    self.written.add_failure(&error, before_attempts);
                     self.pause(error.clone()).await?;
                     // If the check fails too, return the transaction's error, because that error
                     // says whether the write may have been applied.
@@ -176,12 +215,45 @@ impl<'a> Writer<'a> {
                 }
             }
             if part.len() < length && self.retries > 0 {
-                self.written.add_unconfirmed(before_attempts, self.revision);
+                self.record_unconfirmed(before_attempts);
                 self.written.in_doubt_after = None;
                 self.retries = 0;
             }
             part.into_iter().rev().for_each(|change| queue.push_front(change));
         }
+        Ok(())
+    }
+
+    /// Records a transaction that was sent after the revision `before`, if it was applied despite
+    /// its error.
+    async fn check_applied(
+        &mut self,
+        changes: Vec<Change>,
+        before: i64,
+        done: &mut dyn FnMut(Change),
+    ) -> Result<(), Error> {
+        let mut touched = Vec::new();
+        let untouched = self.untouched(changes, &mut |change| touched.push(change)).await?;
+        if untouched.is_empty() && touched.iter().any(Change::writes) {
+            self.record_unconfirmed(before);
+            touched.into_iter().for_each(done);
+        }
+        Ok(())
+    }
+
+    /// Records a transaction without a successful reply. A put shows its revision, unlike a deletion.
+    fn record_unconfirmed(&mut self, before: i64) {
+        match self.found_put.filter(|revision| *revision > before) {
+            Some(revision) => self.written.add(revision),
+            None => self.written.add_unconfirmed(before, self.revision),
+        }
+    }
+
+    /// Writes a change with a plain put, which cannot check for a concurrent write.
+    pub(super) async fn put_unchecked(&mut self, change: &Change) -> Result<(), Error> {
+        let reply = self.written.send(self.revision, self.client.put(change.to_put())).await?;
+        self.revision = reply.header.unwrap_or_default().revision;
+        self.written.add(self.revision);
         Ok(())
     }
 
@@ -199,8 +271,8 @@ impl<'a> Writer<'a> {
             }
             Some(_) => {}
         }
-        let reply = self.client.delete_range(DeleteRangeRequest::new(&change.key)).await;
-        let reply = reply.inspect_err(|error| self.written.add_failure(error, self.revision))?;
+        let request = self.client.delete_range(DeleteRangeRequest::new(&change.key));
+        let reply = self.written.send(self.revision, request).await?;
         if reply.deleted == 0 {
             return Ok(not_written(change));
         }
@@ -230,12 +302,17 @@ impl<'a> Writer<'a> {
         let keys = changes.iter().flat_map(Change::guards).map(|(key, _)| key.clone());
         let mut pairs = self.read(keys.collect()).await?.into_iter();
         let mut untouched = Vec::new();
+        self.found_put = None;
         for change in changes {
             let current: Vec<_> = pairs.by_ref().take(change.guards().count()).collect();
             let found = current.iter().map(|pair| pair.as_ref().map_or(0, |it| it.mod_revision));
             if found.eq(change.guards().map(|(_, revision)| revision)) {
                 untouched.push(change);
             } else if change.is_done(&current) {
+                if matches!(change.action(), Action::Create | Action::Overwrite) {
+                    let put = current[0].as_ref().map(|pair| pair.mod_revision);
+                    self.found_put = self.found_put.into_iter().chain(put).min();
+                }
                 done(change);
             } else {
                 done(skip(change, Action::Modified));

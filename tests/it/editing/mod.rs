@@ -5,6 +5,7 @@ mod copy;
 mod del;
 mod edit;
 mod encode;
+mod ending;
 mod full_database;
 mod grpc_proxy;
 mod harness;

@@ -117,7 +117,7 @@ fn failed_deletion_prints_the_undo_of_its_finished_part() {
         80,
         "",
     );
-    assert_has(&screen, "128 of 129 keys were deleted");
+    assert_has(&screen, "deleted 128 of 129 keys");
     etcd.ok(&format!(
         "ETCDCTL_USER=u:pw {}; ekctl --user root:pw auth disable",
         undo_command(&screen)

@@ -81,7 +81,7 @@ fn undo_covers_a_failed_transaction_that_was_applied() {
         cluster.server.fail_next(outage).unwrap();
         let line = format!("ekctl del --yes {selection}");
         let screen = run_on_terminal(cluster.command(&line), 80, "");
-        assert_has(&screen, "`ekctl history --since-rev 5` lists them");
+        assert_has(&screen, "the last request may have been applied");
         cluster.server.clear_faults().unwrap();
         assert_eq!(cluster.state(), "/r=3");
         assert_has(printed_undo(&screen), "--undelete=5- ");

@@ -1,5 +1,7 @@
 //! The flags that control a plan.
 
+use bytes::Bytes;
+
 use super::report::explain;
 use crate::analysis::Selector;
 use crate::cmd::Error;
@@ -39,13 +41,25 @@ pub(crate) fn is_compacted(
     selector: &Selector,
     revision: i64,
 ) -> Result<bool, Error> {
-    // The user may have permission only for the selected keys.
-    let key = match selector.scopes().iter().find(|scope| !selector.is_speculative(scope)) {
-        Some(scope) if !scope.start().is_empty() => scope.start().to_vec(),
-        _ => vec![0],
-    };
-    let reply = session.block_on(read_at(&session.client_with_timeout(), key.into(), revision));
+    let key = first_key(selector);
+    let reply = session.block_on(read_at(&session.client_with_timeout(), key, revision));
     Ok(reply.map_err(|error| explain(error.into(), session))?.is_none())
+}
+
+/// Returns a key to read, because the user may have permission only for the selected keys.
+pub(super) fn first_key(selector: &Selector) -> Bytes {
+    match selector.scopes().iter().find(|scope| !selector.is_speculative(scope)) {
+        Some(scope) if !scope.start().is_empty() => scope.start().to_vec().into(),
+        _ => vec![0].into(),
+    }
+}
+
+/// Checks the value of `--keep-after` against a cluster at revision `current`.
+pub(crate) fn check_keep_after(revision: i64, current: i64) -> Result<(), Error> {
+    if (1..=current).contains(&revision) {
+        return Ok(());
+    }
+    Err(Error::usage(format!("--keep-after must be between 1 and the current revision, {current}")))
 }
 
 impl BulkArgs {
@@ -60,7 +74,7 @@ impl BulkArgs {
         Ok(())
     }
 
-    /// Checks `--keep-after` against a cluster at revision `current`.
+    /// Reads what `--keep-after` protects in a cluster at revision `current`.
     pub(super) fn cutoff(
         &self,
         session: &Session,
@@ -68,11 +82,7 @@ impl BulkArgs {
         current: i64,
     ) -> Result<Option<Cutoff>, Error> {
         let Some(revision) = self.keep_after else { return Ok(None) };
-        if !(1..=current).contains(&revision) {
-            return Err(Error::usage(format!(
-                "--keep-after must be between 1 and the current revision, {current}"
-            )));
-        }
+        check_keep_after(revision, current)?;
         let deleted = session.block_on(deleted_between(
             &session.client_with_timeout(),
             selector,

@@ -12,6 +12,7 @@ pub(super) fn action_labels(action: Action) -> (char, &'static str, &'static str
         Action::Keep => ('=', "unchanged", ""),
         Action::Exists => ('!', "exists", "exists with another value or lease"),
         Action::Modified => ('!', "modified", "changed by another client"),
+        Action::MaybeDeleted => ('!', "modified", "a compaction hides whether it was deleted"),
         Action::Expired => ('!', "expired", "its lease has ended"),
         Action::TooLarge => ('!', "too_large", "exceeds the request size limit"),
         Action::Protected => ('!', "protected", ""),

@@ -1,16 +1,23 @@
-//! The flags, prompt and output that `cp`, `mv`, `revert` and `import` share.
+//! The flags, prompt and output that `cp`, `mv`, `revert` and `import` share, and the ending that
+//! they share with `del`.
 
 mod args;
 mod describe;
+mod ending;
+mod interrupt;
 mod overview;
 mod report;
 mod run;
 mod skipped;
+mod undo;
 mod volumes;
 
-pub(super) use args::{BulkArgs, is_compacted};
+pub(super) use args::{BulkArgs, check_keep_after, is_compacted};
+pub(super) use ending::{Ending, Kind, Tally};
+pub(super) use interrupt::Interrupt;
 pub(super) use overview::Group;
 pub(super) use report::{Report, explain, name_permission};
 pub(super) use run::{Ask, Bulk};
 pub(super) use skipped::{list_protected, list_skipped};
+pub(super) use undo::UndoCommand;
 pub(super) use volumes::warn_about_volumes;

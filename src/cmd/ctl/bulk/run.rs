@@ -7,11 +7,10 @@ use super::describe::totals;
 use super::overview::{sections, warnings};
 use super::report::{Report, explain};
 use super::skipped::{Hints, report_skipped};
-use super::{BulkArgs, warn_about_volumes};
+use super::{BulkArgs, Ending, Interrupt, Kind, Tally, UndoCommand, warn_about_volumes};
 use crate::analysis::Selector;
 use crate::client::Client;
-use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, SummaryFormat, count};
-use crate::cmd::ctl::args::Stop;
+use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, SummaryFormat};
 use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::{write_note, write_stderr};
@@ -19,8 +18,9 @@ use crate::cmd::selection::Checked;
 use crate::cmd::{Error, Exit, Progress};
 use crate::key_file::seed::KeyFile;
 use crate::kubernetes::Root;
-use crate::ops::edit::{Applier, Cutoff, EditError, Plan, Review, ReviewOptions, Risk, Summary};
-use crate::pb::errors;
+use crate::ops::edit::{
+    Applier, Cutoff, EditError, Plan, Review, ReviewOptions, Risk, Summary, Writer,
+};
 
 /// When to ask for confirmation on a terminal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -41,8 +41,10 @@ pub(crate) struct Bulk<'a> {
     cutoff: Option<Cutoff>,
     /// The command reads its input from stdin, so an answer must come from the terminal itself.
     pub(crate) reads_stdin: bool,
-    /// The plan never replaces a key, so a second run would skip the same keys.
-    pub(crate) only_creates: bool,
+    /// The plan undoes certain revisions, so a second run would skip the same keys.
+    pub(crate) undoes_revisions: bool,
+    pub(crate) kind: Kind,
+    undo: UndoCommand,
     /// The file whose leases an import grants.
     pub(crate) leases: Option<&'a KeyFile>,
 }
@@ -54,6 +56,7 @@ impl<'a> Bulk<'a> {
         session: &'a Session,
         selector: &'a Selector,
         current: i64,
+        undo: UndoCommand,
     ) -> Result<Self, Error> {
         let printer = args.kubernetes.printer(KubernetesFormat::Yaml);
         let printer = printer.map_err(Error::usage)?;
@@ -68,7 +71,9 @@ impl<'a> Bulk<'a> {
             printer: printer.under(selector.root()).hiding_managed_fields(is_on_screen),
             cutoff: args.cutoff(session, selector, current)?,
             reads_stdin: false,
-            only_creates: false,
+            undoes_revisions: false,
+            kind: Kind::Write,
+            undo,
             leases: None,
         })
     }
@@ -136,47 +141,71 @@ impl<'a> Bulk<'a> {
     ) -> Result<(), Error> {
         if self.args.dry_run {
             self.dry_run(plan, Some(revision)).write(self.format, out)?;
-            return report_skipped(&plan.summary, &self.hints());
+            return self.report_skipped(&plan.summary);
         }
-        let start = self.args.keep_after.unwrap_or(revision);
-        let resume = format!("run the command again with --keep-after {start}");
         // A single transaction is atomic, and needs no advice. A killed process cannot print any.
+        let start = self.args.keep_after.unwrap_or(revision);
         let is_split = Cell::new(false);
         let on_split = || {
             if !is_split.replace(true) {
-                write_note(format_args!("if this is interrupted, {resume}"));
+                write_note(format_args!(
+                    "if this is interrupted, run the command again with --keep-after {start}"
+                ));
             }
         };
+        let interrupt = Interrupt::listen(self.session)?;
+        let mut writer = self.writer(&interrupt).on_split(&on_split);
         let mut summary = Summary::default();
-        if let Err(failure) = self.apply(plan, &mut summary, None, &on_split) {
-            let all = count(plan.summary.written(), "change");
-            let made = format!("made at least {} of {all}", summary.written());
-            match failure.is(errors::PERMISSION_DENIED) {
-                false if is_split.get() => write_note(format_args!("{made}; to finish, {resume}")),
-                true if summary.written() > 0 => write_note(made),
-                _ => {}
-            }
-            return Err(failure);
-        }
-        Report::finished(title, &summary, Some(revision)).write(self.format, out)?;
-        report_skipped(&summary, &self.hints())
+        let result = self.apply(&interrupt, &mut writer, plan, &mut summary, None);
+        let tally = Tally { done: summary.written(), total: Some(plan.summary.written()) };
+        self.ending(&interrupt, &writer, Some(revision), tally).report(result, || {
+            Ok(Report::finished(title, &summary, Some(revision)).write(self.format, out)?)
+        })?;
+        self.report_skipped(&summary)
+    }
+
+    pub(crate) fn writer<'w>(&'w self, interrupt: &'w Interrupt<'_>) -> Writer<'w> {
+        Writer::new(&self.client).until(&interrupt.must_stop)
     }
 
     /// Calls [`Applier::apply`] with a progress bar, until a signal arrives.
     pub(crate) fn apply(
         &self,
+        interrupt: &Interrupt<'_>,
+        writer: &mut Writer<'_>,
         plan: &Plan,
         summary: &mut Summary,
         rejected: Option<&mut Plan>,
-        on_split: &dyn Fn(),
     ) -> Result<(), Error> {
         let progress = Progress::start(self.session.mode, "writing");
         let progress = &|done, total| progress.update(done, total);
-        let applier = Applier { client: &self.client, leases: self.leases, progress, on_split };
-        let applied = self.session.block_on(async {
-            Stop::listen()?.clean_up(applier.apply(plan, summary, rejected)).await
-        });
-        applied?.map_err(|error| self.explain(error))
+        let applier = Applier { leases: self.leases, progress };
+        let applied = interrupt.run(applier.apply(writer, plan, summary, rejected))?;
+        applied.map_err(|error| self.explain(error))
+    }
+
+    pub(crate) fn ending<'e>(
+        &'e self,
+        interrupt: &'e Interrupt<'e>,
+        writer: &'e Writer<'_>,
+        read_at: Option<i64>,
+        tally: Tally,
+    ) -> Ending<'e> {
+        Ending {
+            session: self.session,
+            interrupt,
+            kind: self.kind,
+            undo: &self.undo,
+            keep_after: self.args.keep_after,
+            read_at,
+            written: &writer.written,
+            tally,
+        }
+    }
+
+    /// Lists the skipped keys. Fails if one of them needs the user's attention.
+    pub(crate) fn report_skipped(&self, summary: &Summary) -> Result<(), Error> {
+        report_skipped(summary, &self.hints())
     }
 
     pub(crate) fn explain(&self, error: EditError) -> Error {
@@ -186,8 +215,8 @@ impl<'a> Bulk<'a> {
     fn hints(&self) -> Hints {
         Hints {
             modified: match self.args.keep_after {
-                _ if self.only_creates => {
-                    "`ekctl history KEY` shows the deleted value and the later writes"
+                _ if self.undoes_revisions => {
+                    "`ekctl history KEY` shows the old value and the later writes"
                 }
                 Some(_) => {
                     "--keep-after has kept these later writes; without it, they would be overwritten or deleted"

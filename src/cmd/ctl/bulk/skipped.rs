@@ -8,6 +8,8 @@ use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
 use crate::ops::edit::{Action, Change, Risk, Summary};
 
+const CREATE_ABSENT: &str = "to create the absent keys, run the command again without --keep-after";
+
 /// The hints that depend on the command and its flags.
 pub(super) struct Hints {
     pub(super) modified: &'static str,
@@ -52,6 +54,7 @@ pub(super) fn report_skipped(summary: &Summary, hints: &Hints) -> Result<(), Err
     let reasons = [
         (Action::Exists, "pass --overwrite to replace existing keys"),
         (Action::Modified, hints.modified),
+        (Action::MaybeDeleted, CREATE_ABSENT),
         (Action::Expired, hints.expired),
         (Action::TooLarge, "raise --max-request-bytes on the server and on ekctl"),
     ];

@@ -5,11 +5,11 @@ use std::os::unix::ffi::OsStrExt;
 
 use crate::analysis::{Fetch, NO_PROGRESS, Patterns, Selector, Source};
 use crate::cmd::analysis::{escape, get_hints};
-use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, name_permission};
+use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, UndoCommand, name_permission};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{warn, write_hint};
 use crate::cmd::parser::{NATIVE_ONLY, PREFIX_SOURCE};
-use crate::cmd::selection::{Keys, PatternArgs, check_write};
+use crate::cmd::selection::{Keys, ObjectArgs, PatternArgs, check_write};
 use crate::cmd::{Error, Progress, formats};
 use crate::ops::edit::{CopyOptions, plan_copy};
 use crate::text::shell::quote;
@@ -143,7 +143,8 @@ fn copy(
     warn_about_slash(options, &context.program());
     let [from, to] = options.selectors();
     let cluster = session.source(&from, 0)?;
-    let bulk = Bulk::new(&args.bulk, &session, &to, cluster.revision())?;
+    let undo = UndoCommand::new(&options.written_keys(), &ObjectArgs::default(), context);
+    let bulk = Bulk::new(&args.bulk, &session, &to, cluster.revision(), undo)?;
     let progress = Progress::start(context.mode, "reading");
     let plan =
         plan_copy(&cluster, options, bulk.review(), &|done, total| progress.update(done, total));

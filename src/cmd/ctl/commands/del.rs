@@ -11,7 +11,6 @@ mod ranges;
 mod scan;
 mod selected;
 mod single;
-mod undo;
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
@@ -27,7 +26,6 @@ use crate::go::flags::quoted;
 use crate::ops::analysis;
 use crate::pb::etcdserverpb::DeleteRangeRequest;
 use pattern::Pattern;
-use undo::Undo;
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -68,6 +66,9 @@ pub struct DelArgs {
     /// Delete only if the key has this mod revision; else exit 7
     #[arg(long, value_name = "int", help_heading = NATIVE_ONLY)]
     pub if_rev: Option<i64>,
+    /// Do not delete a key that was written after this revision
+    #[arg(long, value_name = "int", help_heading = NATIVE_ONLY)]
+    keep_after: Option<i64>,
     #[command(flatten)]
     keys: KeyArgs,
     #[arg(hide = true)]
@@ -130,10 +131,14 @@ impl DelArgs {
 
     /// Returns the keys to scan, or `None` if the arguments name a plain key or range.
     fn selector(&self) -> Result<Option<Selector>, Error> {
-        if !self.keys.is_set() && self.pattern.is_empty() {
+        if !self.keys.is_set() && self.pattern.is_empty() && self.keep_after.is_none() {
             return Ok(None);
         }
         self.check_selection()?;
+        // With only `--keep-after`, the arguments must be those of a plain deletion.
+        if !self.keys.is_set() {
+            self.request_without_delay()?;
+        }
         let mut selector = self.keys.combine(&self.args, self.prefix, self.from_key)?;
         if !self.keys.objects.is_set() {
             let ranges = Vec::from_iter(selector.scopes().iter().map(analysis::range_of));
@@ -177,11 +182,11 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     let pattern = Pattern::parse(&args.pattern)?;
     let Some(selector) = args.selector()? else { return single::run(args, context) };
     if args.if_rev.is_some() {
-        let hint = "write `del KEY --if-rev N`, with no selection flag";
+        let hint = "write `del KEY --if-rev N`, with no selection flag or --keep-after";
         return Err(Error::usage(NOT_A_KEY).hint(hint));
     }
-    let (session, undo) = connect(args, context)?;
-    selected::run(args, &selector, pattern.as_ref(), undo.as_ref(), &session, context)
+    let session = connect(args, context)?;
+    selected::run(args, &selector, pattern.as_ref(), &session, context)
 }
 
 fn run_as_etcdctl(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
@@ -195,10 +200,10 @@ fn run_as_etcdctl(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     context.show(&session.output, &response)
 }
 
-fn connect(args: &DelArgs, context: &mut Context) -> Result<(Session, Option<Undo>), Error> {
+fn connect(args: &DelArgs, context: &mut Context) -> Result<Session, Error> {
     let setup = context.configure()?;
     if args.dry_run && setup.output.hex {
         return Err(Error::with(Exit::Unsupported, "--dry-run cannot be used with --hex"));
     }
-    Ok((setup.connect(&setup.globals.endpoints)?, Undo::prepare(args, &setup, context)))
+    setup.connect(&setup.globals.endpoints)
 }

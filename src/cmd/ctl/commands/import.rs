@@ -2,24 +2,25 @@
 
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
-use std::io::{self, BufWriter, IsTerminal, Read, Write};
+use std::io::{self, BufWriter, IsTerminal, Read};
 
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{
     ChecksumArgs, SummaryFormat, count, escape, key_file_hint, misnamed_map,
 };
 use crate::cmd::ctl::bulk::{
-    Ask, Bulk, BulkArgs, Report, list_protected, list_skipped, name_permission,
+    Ask, Bulk, BulkArgs, Interrupt, Report, Tally, UndoCommand, explain, list_protected,
+    list_skipped, name_permission,
 };
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{stderr, warn, write_note, write_stderr_line};
+use crate::cmd::output::{stderr, warn, write_stderr_line};
 use crate::cmd::selection::{Keys, Positional, SelectorArgs, check_write, name_in_prompt};
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::diagnostic::Diagnostic;
 use crate::input::{decompress, to_utf8};
 use crate::key_file::export::ReadError;
 use crate::key_file::seed::{KeyFile, Verify};
-use crate::ops::edit::{Action, Change, EditError, Import, Plan, Prune, Summary};
+use crate::ops::edit::{Action, Change, EditError, Import, Plan, Prune, Summary, Writer};
 
 /// How often a key is compared and written before the import gives up.
 const MAX_ATTEMPTS: u32 = 32;
@@ -82,9 +83,6 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
             "--prune needs --prefix or --namespace; --prefix '' selects every key",
         ));
     }
-    if args.bulk.keep_after.is_some() && !args.prune {
-        return Err(Error::usage("--keep-after needs --prune"));
-    }
     let session = context.connect()?;
     let file = read(args, path, &session)?;
     let import = Import {
@@ -94,9 +92,9 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
         ignore_leases: args.ignore_leases,
     };
     let (result, keys) = if args.prune {
-        (prune(args, import, path, &session, &mut context.out), selector.to_string())
+        (prune(args, import, path, &session, context), selector.to_string())
     } else {
-        (merge(args, import, path, &session, &mut context.out), "each key that it imports".into())
+        (merge(args, import, path, &session, context), "each key that it imports".into())
     };
     let needed = format!("import needs read and write permission for {keys}");
     result.map_err(|failure| name_permission(failure, &needed))
@@ -128,11 +126,12 @@ fn prune(
     import: Import<'_>,
     path: Option<&OsStr>,
     session: &Session,
-    out: &mut dyn Write,
+    context: &mut Context,
 ) -> Result<(), Error> {
     let selector = import.selector;
     let cluster = session.source(selector, 0)?;
-    let mut bulk = Bulk::new(&args.bulk, session, selector, cluster.revision())?;
+    let undo = UndoCommand::new(selector, &args.selector.objects, context);
+    let mut bulk = Bulk::new(&args.bulk, session, selector, cluster.revision(), undo)?;
     bulk.reads_stdin = path.is_none();
     bulk.leases = Some(import.file);
     let progress = Progress::start(session.mode, "comparing");
@@ -151,7 +150,7 @@ fn prune(
     warn_about_unselected(import.file.key_count() - coverage.selected, selector);
     let action = format!("Make {} match {}", name_in_prompt(selector), name(path));
     bulk.confirm(&action, &plan, Ask::Always, checked)?;
-    bulk.run("Imported", &plan, cluster.revision(), out)
+    bulk.run("Imported", &plan, cluster.revision(), &mut context.out)
 }
 
 /// Writes the keys of the file, and leaves all others as they are.
@@ -160,9 +159,17 @@ fn merge(
     import: Import<'_>,
     path: Option<&OsStr>,
     session: &Session,
-    out: &mut dyn Write,
+    context: &mut Context,
 ) -> Result<(), Error> {
-    let mut bulk = Bulk::new(&args.bulk, session, import.selector, 0)?;
+    // The selection can be far wider than the file, and than the user's permissions.
+    let cover = import.cover().map_err(|error| explain(error, session))?;
+    let resumed_at = match args.bulk.keep_after {
+        Some(_) => Some(session.source(&cover, 0)?.revision()),
+        None => None,
+    };
+    let undo = UndoCommand::new(&cover, &args.selector.objects, context);
+    let out = &mut context.out;
+    let mut bulk = Bulk::new(&args.bulk, session, &cover, resumed_at.unwrap_or(0), undo)?;
     bulk.reads_stdin = path.is_none();
     bulk.leases = Some(import.file);
     let progress = Progress::start(session.mode, "comparing");
@@ -175,13 +182,14 @@ fn merge(
     bulk.confirm(&format!("Import {}", name(path)), &plan, Ask::IfRisky, checked)?;
     let mut summary = Summary::default();
     if !args.bulk.dry_run {
-        write(import, plan, &bulk, session, &mut summary).inspect_err(|_| {
-            if let written @ 1.. = summary.written() {
-                let keys = count(written, "key");
-                write_note(format_args!("wrote at least {keys}; run the import again to finish"));
-            }
+        let total = Some(plan.summary.written());
+        let interrupt = Interrupt::listen(session)?;
+        let mut writer = bulk.writer(&interrupt);
+        let result = write(import, plan, &bulk, &interrupt, &mut writer, &mut summary);
+        let tally = Tally { done: summary.written(), total };
+        bulk.ending(&interrupt, &writer, resumed_at, tally).report(result, || {
+            Ok(Report::finished("Imported", &summary, None).write(bulk.format, out)?)
         })?;
-        Report::finished("Imported", &summary, None).write(bulk.format, out)?;
     } else if bulk.format == SummaryFormat::Text && !args.bulk.values {
         // Scripts expect only the summary line on stdout.
         bulk.dry_run(&plan, None).write_changes(&mut BufWriter::new(stderr()))?;
@@ -194,7 +202,10 @@ fn merge(
     if import.file.key_count() == 0 {
         warn("the input has no keys; check the command that produced it");
     }
-    report_skipped(&summary, import.file)
+    match resumed_at {
+        Some(_) => bulk.report_skipped(&summary),
+        None => report_skipped(&summary, import.file),
+    }
 }
 
 /// Applies a plan. A key that changed since it was read is compared and reviewed again.
@@ -202,19 +213,18 @@ fn write(
     import: Import<'_>,
     mut plan: Plan,
     bulk: &Bulk<'_>,
-    session: &Session,
+    interrupt: &Interrupt<'_>,
+    writer: &mut Writer<'_>,
     summary: &mut Summary,
 ) -> Result<(), Error> {
     let explain = |error| bulk.explain(error);
     for _ in 0..MAX_ATTEMPTS {
         let mut rejected = Plan::default();
-        bulk.apply(&plan, summary, Some(&mut rejected), &|| {})?;
+        bulk.apply(interrupt, writer, &plan, summary, Some(&mut rejected))?;
         if rejected.len() == 0 {
             return Ok(());
         }
-        session
-            .block_on(import.put_oversized(&bulk.client, &rejected, summary))
-            .map_err(explain)?;
+        interrupt.run(import.put_oversized(writer, &rejected, summary))?.map_err(explain)?;
         plan = import.plan_retry(&rejected, bulk.review()).map_err(explain)?;
         bulk.warn(&plan)?;
     }

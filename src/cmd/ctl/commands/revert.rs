@@ -6,8 +6,10 @@ use std::os::unix::ffi::OsStrExt;
 use super::import::warn_about_unselected;
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{ChecksumArgs, count, escape};
-use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, explain, is_compacted, name_permission};
-use crate::cmd::ctl::long_replay::FOR_DELETED;
+use crate::cmd::ctl::bulk::{
+    Ask, Bulk, BulkArgs, Kind, UndoCommand, explain, is_compacted, name_permission,
+};
+use crate::cmd::ctl::long_replay::{FOR_DELETED, FOR_HISTORY};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::input::InputArgs;
 use crate::cmd::offline::{StoredKeys, read_backup};
@@ -18,7 +20,7 @@ use crate::inspect::analysis::FileSource;
 use crate::key_file::seed::{KeyFile, Verify};
 use crate::ops::analysis::AnalysisError;
 use crate::ops::edit::{
-    Coverage, Mismatch, Revert, Revisions, Undelete, find_mismatch, plan_revert,
+    Coverage, Mismatch, Revert, Revisions, Undo, Undone, find_mismatch, plan_revert,
 };
 
 #[derive(Debug, clap::Args)]
@@ -42,6 +44,9 @@ pub struct RevertArgs {
     /// Only recreate the keys that these revisions deleted, as in 11,13-20 or 11-
     #[arg(long, value_name = "revisions")]
     undelete: Option<String>,
+    /// Only undo the puts and deletions of these revisions
+    #[arg(long, value_name = "revisions")]
+    undo: Option<String>,
     #[command(flatten)]
     selector: SelectorArgs,
     #[command(flatten)]
@@ -87,31 +92,38 @@ impl RevertArgs {
 pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Error> {
     let selector = args.selector()?;
     args.bulk.check()?;
-    let done = match &args.undelete {
-        Some(revisions) => undelete(args, revisions, &selector, context),
-        None => revert(args, &selector, context),
+    let done = match (&args.undelete, &args.undo) {
+        (Some(_), Some(_)) => Err(Error::usage("--undelete cannot be used with --undo")),
+        (Some(revisions), None) => undo(args, Undone::Deletions, revisions, &selector, context),
+        (None, Some(revisions)) => undo(args, Undone::AllWrites, revisions, &selector, context),
+        (None, None) => revert(args, &selector, context),
     };
     done.map_err(|failure| {
         name_permission(failure, &format!("revert needs read and write permission for {selector}"))
     })
 }
 
-fn undelete(
+/// Undoes certain revisions, and keeps what all others wrote.
+fn undo(
     args: &RevertArgs,
+    undone: Undone,
     revisions: &str,
     selector: &Selector,
     context: &mut Context,
 ) -> Result<(), Error> {
+    let (flag, verb, action, long_replay) = match undone {
+        Undone::Deletions => ("--undelete", "deleted", "Recreate the deleted keys of", FOR_DELETED),
+        Undone::AllWrites => ("--undo", "changed", "Undo the changes of", FOR_HISTORY),
+    };
     if args.rev.is_some() || args.from.is_some() {
-        return Err(Error::usage("--undelete cannot be used with --rev or --from"));
+        return Err(Error::usage(format!("{flag} cannot be used with --rev or --from")));
     }
-    let revisions: Revisions = revisions
-        .parse()
-        .map_err(|reason| Error::usage(format!("invalid --undelete: {reason}")))?;
+    let revisions: Revisions =
+        revisions.parse().map_err(|reason| Error::usage(format!("invalid {flag}: {reason}")))?;
     let session = context.connect()?;
     let current = session.source(selector, 0)?.revision();
     let (first, last) = revisions.bounds().unwrap_or_default();
-    // The open range of a failed `del` begins right after the current revision if nothing was deleted.
+    // The open range of a failed command begins right after the current revision if it wrote nothing.
     let last = match revisions.is_open() {
         true if first > current + 1 => first,
         true => current,
@@ -122,35 +134,38 @@ fn undelete(
             "revision {last} is in the future; the cluster is at {current}"
         )));
     }
-    let mut bulk = Bulk::new(&args.bulk, &session, selector, current)?;
-    bulk.only_creates = true;
+    let before = (first - 1).max(1);
+    let undo = UndoCommand::new(selector, &args.selector.objects, context);
+    let mut bulk = Bulk::new(&args.bulk, &session, selector, current, undo)?;
+    bulk.undoes_revisions = true;
+    bulk.kind = Kind::Restore(before);
     let progress = Progress::start(session.mode, "reading the history");
-    let deleted =
-        session.block_on(Undelete::find(&bulk.client, selector, &revisions, current, FOR_DELETED));
+    let writes = Undo::find(&bulk.client, selector, undone, &revisions, current, long_replay);
+    let writes = session.block_on(writes);
     // This check comes second, because a compaction can also happen during the search.
-    if is_compacted(&session, selector, (first - 1).max(1))? {
+    if is_compacted(&session, selector, before)? {
         return Err(Error::new(format!("the values before revision {first} were compacted"))
-            .hint("revert to a backup with --from FILE"));
+            .hint(backup_hint(before)));
     }
-    let deleted = deleted.map_err(|error| {
+    let writes = writes.map_err(|error| {
         let alternative = matches!(error, AnalysisError::Proxy).then(|| {
-            let before = (first - 1).max(1);
             format!("`--rev {before}` works through any proxy, but also undoes the later changes")
         });
         session.explain(error.into()).hints(alternative)
     })?;
-    if deleted.is_empty() {
+    if writes.is_empty() {
         return Err(Error::new(format!(
-            "revision {revisions} deleted nothing that matches {selector}"
+            "revision {revisions} {verb} nothing that matches {selector}"
         )));
     }
-    let plan = deleted.plan(&bulk.client, &session.runtime, args.restore_expired, bulk.review());
+    let plan = writes.plan(&bulk.client, &session.runtime, args.restore_expired, bulk.review());
     let plan = plan.map_err(|error| bulk.explain(error))?;
     drop(progress);
-    let before = |revision: i64| session.source(selector, (revision - 1).max(1));
-    let checked =
-        check_write(selector, &[Keys::Live(&before(first)?), Keys::Live(&before(last)?)])?;
-    let action = format!("Recreate the deleted keys of {}", name_in_prompt(selector));
+    // Only the state after the last revision has the keys that it created.
+    let newest = if undone == Undone::AllWrites { last } else { (last - 1).max(1) };
+    let [oldest, newest] = [before, newest].map(|revision| session.source(selector, revision));
+    let checked = check_write(selector, &[Keys::Live(&oldest?), Keys::Live(&newest?)])?;
+    let action = format!("{action} {}", name_in_prompt(selector));
     bulk.confirm(&action, &plan, Ask::Always, checked)?;
     bulk.run("Reverted", &plan, current, &mut context.out)
 }
@@ -161,7 +176,11 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
     let cluster = session.source(selector, 0)?;
     let current = cluster.revision();
     let revision = args.rev.unwrap_or(0);
-    let mut bulk = Bulk::new(&args.bulk, &session, selector, current)?;
+    let undo = UndoCommand::new(selector, &args.selector.objects, context);
+    let mut bulk = Bulk::new(&args.bulk, &session, selector, current, undo)?;
+    if args.from.is_none() {
+        bulk.kind = Kind::Restore(revision);
+    }
     bulk.reads_stdin = args.from.as_ref().is_some_and(|path| path == "-");
     let mut ask = Ask::Always;
     let compare = |past: &dyn Source| {
@@ -201,8 +220,7 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
             )));
         }
         None if is_compacted(&session, selector, revision)? => {
-            return Err(Error::new(format!("{target} was compacted"))
-                .hint("revert to a backup with --from FILE"));
+            return Err(Error::new(format!("{target} was compacted")).hint(backup_hint(revision)));
         }
         None => compare(&session.source(selector, revision)?)?,
     };
@@ -225,6 +243,10 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
     let action = format!("Revert {} to {target}", name_in_prompt(selector));
     bulk.confirm(&action, &plan, ask, checked)?;
     bulk.run("Reverted", &plan, current, &mut context.out)
+}
+
+fn backup_hint(revision: i64) -> String {
+    format!("revert to a backup with --from FILE; if it is newer, add --rev {revision}")
 }
 
 /// Rejects the key files that `import` rejects.

@@ -47,7 +47,7 @@ pub(crate) struct Context {
     /// The quoted flags that select this command's container or Pod, after `configure`.
     pub(super) target_flags: Option<String>,
     /// The quoted flags that reach any other cluster, after `configure`.
-    pub(super) connection_flags: Vec<String>,
+    pub(crate) connection_flags: Vec<String>,
     started: Instant,
     /// Whether the user was prompted for a password.
     pub(super) asked_for_password: bool,

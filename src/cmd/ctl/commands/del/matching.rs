@@ -2,11 +2,10 @@
 
 use bytes::Bytes;
 
-use crate::cmd::Error;
+use crate::client::Error;
 use crate::cmd::analysis::escape;
-use crate::cmd::ctl::session::Session;
 use crate::cmd::output::warn;
-use crate::ops::edit::{Action, Change, Writer, Written};
+use crate::ops::edit::{Action, Change, Writer};
 use crate::pb::etcdserverpb::DeleteRangeResponse;
 use crate::pb::mvccpb::KeyValue;
 
@@ -20,18 +19,18 @@ pub(super) fn detach(pair: &KeyValue) -> KeyValue {
 }
 
 /// Deletes each key that still has its mod revision, and adds the result to `all`. `pairs` must be
-/// sorted by key. Returns the number of skipped keys.
-pub(super) fn delete(
+/// sorted by key. It counts the other keys in `skipped`.
+pub(super) async fn delete(
     pairs: &[KeyValue],
     prev_kv: bool,
     all: &mut DeleteRangeResponse,
-    written: &mut Written,
-    session: &Session,
-) -> Result<u64, Error> {
-    let client = session.client_with_timeout();
-    let mut writer = Writer::new(&client);
-    let mut skipped = 0;
-    let result: Result<(), Error> = pairs.chunks(BATCH_KEYS).try_for_each(|batch| {
+    skipped: &mut u64,
+    writer: &mut Writer<'_>,
+) -> Result<(), Error> {
+    for batch in pairs.chunks(BATCH_KEYS) {
+        if writer.is_stopped() {
+            break;
+        }
         let changes = batch.iter().map(|pair| Change {
             action: Action::Delete.into(),
             key: pair.key.clone(),
@@ -48,7 +47,7 @@ pub(super) fn delete(
             // Another client has deleted the key.
             Action::Keep => {}
             action => {
-                skipped += 1;
+                *skipped += 1;
                 let reason = match action {
                     Action::TooLarge => "the request would be too large",
                     _ => "another client changed it",
@@ -56,11 +55,8 @@ pub(super) fn delete(
                 warn(format_args!("skipped {}: {reason}", escape(&change.key)));
             }
         };
-        session.run(writer.write(changes.collect(), &mut done))?;
+        writer.write(changes.collect(), &mut done).await?;
         all.header.get_or_insert_default().revision = writer.revision();
-        Ok(())
-    });
-    // The undo also needs the transactions before a failure.
-    *written = writer.written;
-    result.map(|()| skipped)
+    }
+    Ok(())
 }

@@ -3,7 +3,7 @@
 use crate::analysis::Scope;
 use crate::client::{Client, Error};
 use crate::ops::analysis::range_of;
-use crate::ops::edit::Written;
+use crate::ops::edit::{Writer, Written};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, DeleteRangeResponse, RangeRequest, TxnRequest};
@@ -16,7 +16,7 @@ pub(super) async fn delete(
     scopes: &[Scope],
     prev_kv: bool,
     all: &mut DeleteRangeResponse,
-    written: &mut Written,
+    writer: &mut Writer<'_>,
     client: &Client,
 ) -> Result<(), Error> {
     let request = |scope: &Scope| {
@@ -24,41 +24,43 @@ pub(super) async fn delete(
         DeleteRangeRequest { key, range_end, prev_kv }
     };
     for batch in scopes.chunks(MAX_RANGES) {
+        if writer.is_stopped() {
+            break;
+        }
+        let written = &mut writer.written;
         let txn = batch.iter().map(request).fold(TxnRequest::new(), TxnRequest::then);
-        match client.txn(txn).await {
+        match written.send(revision_of(all), client.txn(txn)).await {
             Ok(reply) => {
                 for operation in reply.responses {
                     if let Some(Response::ResponseDeleteRange(range)) = operation.response {
-                        let range = DeleteRangeResponse { header: reply.header, ..range };
-                        record(Ok(range), all, written)?;
+                        record(DeleteRangeResponse { header: reply.header, ..range }, all, written);
                     }
                 }
             }
             // If the database is full, old releases reject every transaction, but not a deletion.
             Err(error) if error.is(errors::NO_SPACE) => {
+                written.in_doubt_after = None;
                 for scope in batch {
-                    record(client.delete_range(request(scope)).await, all, written)?;
+                    let deletion = client.delete_range(request(scope));
+                    record(written.send(revision_of(all), deletion).await?, all, written);
                 }
             }
-            Err(error) => record(Err(error), all, written)?,
+            Err(error) => return Err(error),
         }
     }
     Ok(())
 }
 
+fn revision_of(response: &DeleteRangeResponse) -> i64 {
+    response.header.unwrap_or_default().revision
+}
+
 /// Adds the reply for one range to the result and to the undo.
-fn record(
-    reply: Result<DeleteRangeResponse, Error>,
-    all: &mut DeleteRangeResponse,
-    written: &mut Written,
-) -> Result<(), Error> {
-    let before = all.header.unwrap_or_default().revision;
-    let range = reply.inspect_err(|error| written.add_failure(error, before))?;
+fn record(range: DeleteRangeResponse, all: &mut DeleteRangeResponse, written: &mut Written) {
     if range.deleted > 0 {
-        written.add(range.header.unwrap_or_default().revision);
+        written.add(revision_of(&range));
     }
     all.header = range.header;
     all.deleted += range.deleted;
     all.prev_kvs.extend(range.prev_kvs);
-    Ok(())
 }

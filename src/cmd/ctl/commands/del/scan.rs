@@ -29,6 +29,8 @@ pub(super) enum Targets {
 pub(super) struct Found {
     pub(super) targets: Targets,
     pub(super) keys: u64,
+    /// The number of keys that `--keep-after` protects.
+    pub(super) kept: u64,
     /// The first keys, each after a newline.
     pub(super) preview: String,
     pub(super) endangers_volumes: bool,
@@ -63,7 +65,7 @@ impl Scan<'_> {
         let endangers_volumes = self.review(&survey)?;
         let targets =
             if self.is_filtered() { Targets::Keys(pairs) } else { Targets::Ranges(survey.ranges) };
-        Ok(Found { targets, keys, preview: preview.list(), endangers_volumes })
+        Ok(Found { targets, keys, kept: survey.kept, preview: preview.list(), endangers_volumes })
     }
 
     /// Prints the keys for `--dry-run`, with the same warnings as [`Self::find`].
@@ -76,7 +78,9 @@ impl Scan<'_> {
     }
 
     fn is_filtered(&self) -> bool {
-        self.pattern.is_some() || !self.selector.patterns().is_empty()
+        self.pattern.is_some()
+            || !self.selector.patterns().is_empty()
+            || self.args.keep_after.is_some()
     }
 
     fn explain(&self, error: SourceError) -> Error {
@@ -94,6 +98,7 @@ impl Scan<'_> {
             exposure: Exposure::default(),
             ranges: Vec::new(),
             first_keys: Vec::new(),
+            kept: 0,
         };
         // The warning about `--resource` needs the ranges even if single keys are deleted.
         let needs_ranges = !self.is_filtered() || self.selector.objects().is_set();
@@ -103,6 +108,14 @@ impl Scan<'_> {
             let key = &pair.key;
             survey.coverage.add(key);
             if self.pattern.is_some_and(|pattern| !pattern.selects(key)) {
+                continue;
+            }
+            if let Some(revision) = self.args.keep_after.filter(|it| pair.mod_revision > *it) {
+                warn(format_args!(
+                    "skipped {}: it was written after revision {revision}",
+                    escape(key)
+                ));
+                survey.kept += 1;
                 continue;
             }
             survey.exposure.add(self.selector.root(), key);
@@ -150,6 +163,7 @@ struct Survey<'a> {
     ranges: Vec<Scope>,
     /// The first key of each range.
     first_keys: Vec<Vec<u8>>,
+    kept: u64,
 }
 
 /// Warns if `--resource` matches resources of one name in several API groups.

@@ -3,14 +3,15 @@
 use std::io::Write;
 
 use super::scan::{Found, Scan, Targets};
-use super::{DelArgs, Pattern, Undo, matching, ranges};
+use super::{DelArgs, Pattern, matching, ranges};
 use crate::analysis::Selector;
 use crate::cmd::analysis::count;
+use crate::cmd::ctl::bulk::{Ending, Interrupt, Kind, Tally, UndoCommand, check_keep_after};
 use crate::cmd::ctl::confirm::{cluster_name, confirm, is_interactive};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::selection::{Keys, check_write};
 use crate::cmd::{Error, Exit};
-use crate::ops::edit::Written;
+use crate::ops::edit::Writer;
 use crate::pb::etcdserverpb::DeleteRangeResponse;
 
 /// Keys that the user has agreed to delete, or that need no question. Only [`ask`] constructs it.
@@ -20,11 +21,13 @@ pub(super) fn run(
     args: &DelArgs,
     selector: &Selector,
     pattern: Option<&Pattern>,
-    undo: Option<&Undo>,
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Error> {
     let source = &session.source(selector, 0)?;
+    if let Some(revision) = args.keep_after {
+        check_keep_after(revision, source.header().revision)?;
+    }
     let checked = check_write(selector, &[Keys::Live(source)])?;
     let scan = Scan { args, selector, pattern, source, session, _checked: checked };
     if args.dry_run {
@@ -32,7 +35,7 @@ pub(super) fn run(
     }
     let found = scan.find()?;
     let confirmed = ask(&scan, found)?;
-    delete(&scan, confirmed, undo, context)
+    delete(&scan, confirmed, context)
 }
 
 /// On a terminal, asks before more than one key is deleted, or if a volume is at risk.
@@ -64,58 +67,46 @@ fn question(scan: &Scan<'_>, found: &Found) -> String {
     )
 }
 
-/// Deletes the targets. Prints the result, and the undo of what was deleted even after a failure.
+/// Deletes the targets, and reports how that ended.
 fn delete(
     scan: &Scan<'_>,
     Confirmed(found): Confirmed,
-    undo: Option<&Undo>,
     context: &mut Context,
 ) -> Result<(), Error> {
-    let Scan { args, source, session, .. } = scan;
-    let mut written = Written::default();
+    let Scan { args, selector, source, session, .. } = scan;
+    let undo = UndoCommand::new(selector, &args.keys.objects, context);
+    let interrupt = Interrupt::listen(session)?;
+    let client = session.client_with_timeout();
+    let mut writer = Writer::new(&client).until(&interrupt.must_stop);
     let mut all = DeleteRangeResponse { header: Some(source.header()), ..Default::default() };
-    let result = match &found.targets {
-        Targets::Keys(pairs) => {
-            matching::delete(pairs, args.prev_kv, &mut all, &mut written, session)
-        }
-        Targets::Ranges(scopes) => {
-            let client = session.client_with_timeout();
-            let deletion = ranges::delete(scopes, args.prev_kv, &mut all, &mut written, &client);
-            session.run(deletion).map(|()| 0)
-        }
-    };
-    let skipped = match result {
-        Ok(skipped) => skipped,
-        Err(failure) => {
-            if let Some(undo) = undo {
-                undo.print_partial(&written);
+    let mut skipped = found.kept;
+    let sent = interrupt.run(async {
+        match &found.targets {
+            Targets::Keys(pairs) => {
+                matching::delete(pairs, args.prev_kv, &mut all, &mut skipped, &mut writer).await
             }
-            return Err(describe_progress(failure, all.deleted, found.keys, &written));
+            Targets::Ranges(scopes) => {
+                ranges::delete(scopes, args.prev_kv, &mut all, &mut writer, &client).await
+            }
         }
+    });
+    let ending = Ending {
+        session,
+        interrupt: &interrupt,
+        kind: Kind::Deletion,
+        undo: &undo,
+        keep_after: args.keep_after,
+        read_at: Some(source.header().revision),
+        written: &writer.written,
+        tally: Tally { done: all.deleted.unsigned_abs(), total: Some(found.keys) },
     };
-    context.show(&session.output, &all)?;
-    context.out.flush()?;
-    if let Some(undo) = undo.filter(|_| all.deleted > 0) {
-        undo.print(&written);
-    }
+    let result = sent.and_then(|sent| sent.map_err(|error| session.explain_request(error)));
+    ending.report(result, || {
+        context.show(&session.output, &all)?;
+        Ok(context.out.flush()?)
+    })?;
     if skipped > 0 {
         return Err(Error::with(Exit::Conflict, format!("skipped {}", count(skipped, "key"))));
     }
     Ok(())
-}
-
-/// Adds to a failure how far the deletion got.
-fn describe_progress(mut failure: Error, deleted: i64, keys: u64, written: &Written) -> Error {
-    if deleted > 0 {
-        failure = failure.hint(format!(
-            "{deleted} of {keys} keys were deleted; run the command again for the rest"
-        ));
-    }
-    if let Some(revision) = written.in_doubt_after {
-        failure = failure.hint(format!(
-            "the failed request may have deleted keys; `ekctl history --since-rev {}` lists them",
-            revision + 1
-        ));
-    }
-    failure
 }

@@ -4,16 +4,18 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use super::dry_run::KeyList;
-use super::{DelArgs, NOT_A_KEY, Undo, connect};
+use super::{DelArgs, NOT_A_KEY, connect};
+use crate::analysis::Selector;
 use crate::client::Client;
 use crate::cmd::analysis::{escape, get_hints};
-use crate::cmd::ctl::bulk::warn_about_volumes;
+use crate::cmd::ctl::bulk::{Ending, Interrupt, Kind, Tally, UndoCommand, warn_about_volumes};
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::{Error, Exit};
 use crate::go::flags::quoted;
 use crate::ops::edit::{VolumesAtRisk, Written};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     DeleteRangeRequest, DeleteRangeResponse, RangeRequest, RangeResponse,
 };
@@ -31,7 +33,7 @@ pub(super) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
         return Err(Error::usage(NOT_A_KEY));
     }
 
-    let (session, undo) = connect(args, context)?;
+    let session = connect(args, context)?;
     let client = session.client.within(session.timeout());
     let volumes = VolumesAtRisk::of_range(&client, &session.runtime, &root, range);
     let volumes = volumes.map_err(|error| session.explain(error))?;
@@ -43,8 +45,11 @@ pub(super) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     warn_about_volumes(&volumes);
 
     let confirmed = ask(args, request, !volumes.is_empty(), &client, &session)?;
-    let response = delete(confirmed, condition, &client, &session)?;
-    report(args, &response, undo, &session, context)
+    if !confirmed.0.range_end.is_empty() {
+        return delete_range(args, confirmed, &client, &session, context);
+    }
+    let response = delete_key(confirmed, condition, &client, &session)?;
+    show(args, &response, &session, context)
 }
 
 /// On a terminal, asks before more than one key is deleted, or if a volume is at risk.
@@ -71,7 +76,7 @@ fn ask(
     Ok(Confirmed(request))
 }
 
-fn delete(
+fn delete_key(
     Confirmed(request): Confirmed,
     condition: Option<Condition>,
     client: &Client,
@@ -83,11 +88,67 @@ fn delete(
     }
 }
 
-/// Prints the result, and then the undo or a hint about a pattern that matched nothing.
-fn report(
+/// Deletes a range, and prints the undo even if the outcome is unknown.
+fn delete_range(
+    args: &DelArgs,
+    Confirmed(request): Confirmed,
+    client: &Client,
+    session: &Session,
+    context: &mut Context,
+) -> Result<(), Error> {
+    let selector = match (args.prefix, &request.range_end[..]) {
+        (true, _) => Selector::prefix(args.args[0].as_bytes()),
+        (_, b"\0") => Selector::range(&request.key, None),
+        (_, end) => Selector::range(&request.key, Some(end.to_vec())),
+    };
+    let undo = UndoCommand::new(&selector, &args.keys.objects, context);
+    let read_at = current_revision(&request, client, session)?;
+    let interrupt = Interrupt::listen(session)?;
+    let mut written = Written::default();
+    let mut response = DeleteRangeResponse::default();
+    let sent = interrupt.run(async {
+        let deletion = client.delete_range(request);
+        response = match read_at {
+            Some(revision) => written.send(revision, deletion).await?,
+            None => deletion.await?,
+        };
+        Ok(())
+    });
+    if response.deleted > 0 {
+        written.add(response.header.unwrap_or_default().revision);
+    }
+    let ending = Ending {
+        session,
+        interrupt: &interrupt,
+        kind: Kind::Deletion,
+        undo: &undo,
+        keep_after: None,
+        read_at,
+        written: &written,
+        tally: Tally { done: response.deleted.unsigned_abs(), total: None },
+    };
+    let result = sent.and_then(|sent| sent.map_err(|error| session.explain_request(error)));
+    ending.report(result, || show(args, &response, session, context))
+}
+
+/// Returns `None` if the user may only write the keys.
+fn current_revision(
+    request: &DeleteRangeRequest,
+    client: &Client,
+    session: &Session,
+) -> Result<Option<i64>, Error> {
+    let read = RangeRequest { count_only: true, ..RangeRequest::new(&request.key) };
+    match session.block_on(client.range(read)) {
+        Ok(reply) => Ok(reply.header.map(|header| header.revision)),
+        Err(error) if error.is(errors::PERMISSION_DENIED) => Ok(None),
+        Err(error) => Err(session.explain_request(error)),
+    }
+}
+
+/// Prints the result, and a hint about a pattern that matched nothing.
+fn show(
     args: &DelArgs,
     response: &DeleteRangeResponse,
-    undo: Option<Undo>,
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Error> {
@@ -96,11 +157,6 @@ fn report(
     let key = args.args[0].as_bytes();
     if response.deleted == 0 && key.contains(&b'*') && context.out.is_terminal() {
         get_hints::not_found(key, false);
-    }
-    if let Some(undo) = undo.filter(|_| response.deleted > 0) {
-        let mut written = Written::default();
-        written.add(response.header.unwrap_or_default().revision);
-        undo.print(&written);
     }
     Ok(())
 }

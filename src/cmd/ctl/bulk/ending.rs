@@ -1,0 +1,238 @@
+//! The ending of `del`, `cp`, `mv`, `import` and `revert`.
+//!
+//! After success, an error or a signal, it says how far the change got, how to finish it, and how
+//! to undo all of it. A script that succeeds gets no advice, unless it has resumed a change.
+
+use nix::sys::signal::Signal;
+
+use super::{Interrupt, UndoCommand};
+use crate::cmd::Error;
+use crate::cmd::analysis::count;
+use crate::cmd::ctl::session::Session;
+use crate::cmd::output::write_stderr;
+use crate::diagnostic::Diagnostic;
+use crate::ops::edit::{Revisions, Written, read_at};
+use crate::os::signals::{ignore_signal, terminate_with};
+use crate::pb::errors;
+
+/// The kind of a change, which decides how a compaction affects a second run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Kind {
+    /// `del`, whose second run needs no history.
+    Deletion,
+    /// The values come from a file or from the current keys.
+    Write,
+    /// The values come from the cluster's history, back to this revision.
+    Restore(i64),
+}
+
+/// How far a change got.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Tally {
+    pub(crate) done: u64,
+    /// `None` if the keys of a range were not counted.
+    pub(crate) total: Option<u64>,
+}
+
+pub(crate) struct Ending<'a> {
+    pub(crate) session: &'a Session,
+    pub(crate) interrupt: &'a Interrupt<'a>,
+    pub(crate) kind: Kind,
+    pub(crate) undo: &'a UndoCommand,
+    pub(crate) keep_after: Option<i64>,
+    /// The revision at which this run read the keys, if there is one.
+    pub(crate) read_at: Option<i64>,
+    pub(crate) written: &'a Written,
+    pub(crate) tally: Tally,
+}
+
+/// Which of the revisions that the advice needs were compacted.
+#[derive(Debug, Clone, Copy, Default)]
+struct Compacted {
+    for_finish: bool,
+    for_undo: bool,
+}
+
+impl Ending<'_> {
+    /// Ends a command whose writes had this `result`. After success, `show` prints its output.
+    pub(crate) fn report(
+        &self,
+        result: Result<(), Error>,
+        show: impl FnOnce() -> Result<(), Error>,
+    ) -> Result<(), Error> {
+        let ended = match result {
+            Ok(()) => self.succeeded(show),
+            Err(failure) => Err(self.failed(failure)),
+        };
+        match self.interrupt.signal.get() {
+            // A shell loop of deletions stops only if the signal itself ends the process.
+            Some(signal) if self.kind == Kind::Deletion => {
+                let ended = ended.map_err(|error| Error::reported(error.report(self.session.mode)));
+                terminate_with(signal);
+                ended
+            }
+            _ => ended,
+        }
+    }
+
+    fn succeeded(&self, show: impl FnOnce() -> Result<(), Error>) -> Result<(), Error> {
+        let mut advice = Vec::new();
+        if self.undo.is_on_terminal || self.earlier_runs().is_some() {
+            advice = self.how_to_undo(self.find_compacted().for_undo, false);
+        }
+        // The user must be able to interrupt the long output of `del --prev-kv`.
+        if self.kind == Kind::Deletion {
+            ignore_signal(Signal::SIGINT, false);
+            ignore_signal(Signal::SIGTERM, false);
+        }
+        let shown = show();
+        write_stderr(&lines(&advice));
+        shown
+    }
+
+    fn failed(&self, failure: Error) -> Error {
+        let is_interrupted = self.interrupt.signal.get().is_some();
+        if self.revisions().bounds().is_none() && !is_interrupted {
+            return failure;
+        }
+        let is_full = failure.is(errors::NO_SPACE);
+        let compacted = self.find_compacted();
+        let mut advice = vec![Diagnostic::lone_note(self.how_far())];
+        let is_finished = match self.tally.total {
+            Some(total) => self.tally.done >= total,
+            None => self.tally.done > 0,
+        };
+        if !is_finished && self.revisions().bounds().is_some() {
+            let ways = self.how_to_finish(compacted.for_finish, is_full);
+            advice.extend(ways.into_iter().map(Diagnostic::lone_hint));
+        }
+        advice.extend(self.how_to_undo(compacted.for_undo, is_full));
+        failure.followed_by(lines(&advice))
+    }
+
+    fn how_far(&self) -> String {
+        let Tally { done, total } = self.tally;
+        let (verb, noun) =
+            if self.kind == Kind::Deletion { ("deleted", "key") } else { ("made", "change") };
+        let amount = match total {
+            Some(total) if done <= total => format!("{done} of {}", count(total, noun)),
+            _ => count(done, noun),
+        };
+        match self.written.in_doubt_after {
+            Some(_) => format!("{verb} at least {amount}; the last request may have been applied"),
+            None => format!("{verb} {amount}"),
+        }
+    }
+
+    fn how_to_finish(&self, is_compacted: bool, is_full: bool) -> Vec<String> {
+        let start = self.start();
+        let resume = format!("run the command again with --keep-after {start}");
+        // After a compaction, that flag would keep the command from creating any key.
+        let restart = "run the command again without --keep-after";
+        let with_larger_quota = format!("to finish after you raise the quota, {resume}");
+        match self.kind {
+            Kind::Write if is_compacted => {
+                vec![format!("revision {start} was compacted; to finish, {restart}")]
+            }
+            Kind::Restore(source) if is_compacted => vec![format!(
+                "revision {source} was compacted, so only a backup has the remaining values"
+            )],
+            Kind::Write if is_full => {
+                vec![with_larger_quota, format!("to finish after a compaction, {restart}")]
+            }
+            Kind::Restore(source) if is_full => vec![
+                with_larger_quota,
+                format!(
+                    "a compaction discards the remaining values, so save a snapshot first; \
+                     `revert --from FILE --rev {source}` then returns all selected keys to that \
+                     revision"
+                ),
+            ],
+            _ => vec![format!("to finish, {resume}")],
+        }
+    }
+
+    fn how_to_undo(&self, is_compacted: bool, is_full: bool) -> Vec<Diagnostic> {
+        let revisions = self.revisions();
+        let Some(before) = before(&revisions) else { return Vec::new() };
+        if is_compacted {
+            let text =
+                format!("revision {before} was compacted, so only a backup has the old values");
+            return vec![Diagnostic::lone_note(text)];
+        }
+        let flag = if self.kind == Kind::Deletion { "undelete" } else { "undo" };
+        let command = self.undo.line(flag, &revisions);
+        let mut undo = Diagnostic::lone_hint(format_args!(
+            "to undo this before the next compaction, run:\n  {command}"
+        ));
+        let wrote = if self.kind == Kind::Deletion { "deleted" } else { "wrote" };
+        if self.earlier_runs().is_some() {
+            undo = undo.note(format_args!(
+                "the undo goes back to revision {before}, so it includes what others {wrote} there \
+                 before this run"
+            ));
+        }
+        if self.written.in_doubt_after.is_some() {
+            undo = undo.note(format_args!(
+                "the undo covers the last request, and also what others {wrote} there since"
+            ));
+        } else if self.written.includes_others {
+            undo = undo.note(format_args!(
+                "a reply was lost, so the undo includes what others {wrote} there at that time"
+            ));
+        }
+        if is_full {
+            undo = undo.note(format_args!(
+                "the undo needs free space too; after a compaction, only an earlier snapshot has \
+                 revision {before}"
+            ));
+        }
+        vec![undo]
+    }
+
+    /// Returns the revision from before the first run.
+    fn start(&self) -> i64 {
+        self.keep_after.or(self.read_at).or_else(|| before(&self.revisions())).unwrap_or_default()
+    }
+
+    /// Returns the first and the last revision that the earlier runs of a resumed change can have.
+    fn earlier_runs(&self) -> Option<(i64, i64)> {
+        let (start, read_at) = self.keep_after.zip(self.read_at)?;
+        (start < read_at).then_some((start + 1, read_at))
+    }
+
+    /// Returns every revision that may belong to the change.
+    fn revisions(&self) -> Revisions {
+        let earlier = self.earlier_runs().map(|(first, last)| first..=last);
+        // A request without a reply may still be applied.
+        let in_doubt = self.written.in_doubt_after.map(|revision| revision + 1..=i64::MAX);
+        earlier.into_iter().chain(self.written.revisions.ranges()).chain(in_doubt).collect()
+    }
+
+    /// Asks the cluster. If it does not answer, the advice stays as it is.
+    fn find_compacted(&self) -> Compacted {
+        let Some(for_undo) = before(&self.revisions()) else { return Compacted::default() };
+        let for_finish = match self.kind {
+            Kind::Restore(source) => source,
+            Kind::Deletion | Kind::Write => self.start(),
+        };
+        let client = self.session.client_with_timeout();
+        let is_compacted = async |revision| {
+            matches!(read_at(&client, self.undo.readable_key.clone(), revision).await, Ok(None))
+        };
+        let both = async {
+            let for_finish = is_compacted(for_finish).await;
+            Compacted { for_finish, for_undo: is_compacted(for_undo).await }
+        };
+        self.interrupt.briefly(both).unwrap_or_default()
+    }
+}
+
+/// Returns the revision before the first of `revisions`.
+fn before(revisions: &Revisions) -> Option<i64> {
+    revisions.bounds().map(|(first, _)| first - 1)
+}
+
+fn lines(advice: &[Diagnostic]) -> String {
+    advice.iter().map(|line| format!("{line}\n")).collect()
+}
