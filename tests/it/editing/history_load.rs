@@ -66,3 +66,13 @@ async fn transactions_keep_their_order_however_far_apart_they_are() {
         assert_eq!(keys, ["/web/v", "/app/v"].repeat(transactions));
     }
 }
+
+#[test]
+fn history_above_the_reply_limit_arrives_in_fragments() {
+    let etcd = EmbeddedServer::with("");
+    etcd.ok("for key in k1 k2 k3 k4; do printf %01000000d 0 | ekctl put $key; done");
+    let limits = "--max-request-bytes 1000 --max-recv-bytes 3000000";
+    let history = etcd.json(&format!("ekctl history --prefix k -w json {limits}"));
+    let events = history["events"].as_array().unwrap();
+    assert_eq!(events.len(), 4);
+}

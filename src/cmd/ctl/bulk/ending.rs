@@ -91,9 +91,12 @@ impl Ending<'_> {
     }
 
     fn failed(&self, failure: Error) -> Error {
-        let is_interrupted = self.interrupt.signal.get().is_some();
-        if self.revisions().bounds().is_none() && !is_interrupted {
-            return failure;
+        if self.revisions().bounds().is_none() {
+            // The outcome of an uncounted range is unknown if the user may not read the revision.
+            let is_known = self.read_at.is_some() || self.tally.total.is_some();
+            let is_interrupted = self.interrupt.signal.get().is_some();
+            let note = (is_interrupted && is_known).then(|| Diagnostic::lone_note(self.how_far()));
+            return failure.followed_by(lines(note.as_slice()));
         }
         let is_full = failure.is(errors::NO_SPACE);
         let compacted = self.find_compacted();
@@ -102,7 +105,7 @@ impl Ending<'_> {
             Some(total) => self.tally.done >= total,
             None => self.tally.done > 0,
         };
-        if !is_finished && self.revisions().bounds().is_some() {
+        if !is_finished {
             let ways = self.how_to_finish(compacted.for_finish, is_full);
             advice.extend(ways.into_iter().map(Diagnostic::lone_hint));
         }
@@ -183,7 +186,7 @@ impl Ending<'_> {
         }
         if is_full {
             undo = undo.note(format_args!(
-                "the undo needs free space too; after a compaction, only an earlier snapshot has \
+                "the undo may need free space too; after a compaction, only an earlier snapshot has \
                  revision {before}"
             ));
         }
