@@ -1,16 +1,31 @@
 //! Finds the changes that cannot be undone or that act on a running system.
 
+mod cluster_owners;
+mod cutoff;
+mod encryption;
+mod locks;
+mod object_review;
+mod orphans;
+mod risk;
+mod survey;
+mod volumes;
+
 use std::collections::HashMap;
 use std::mem;
 use std::ops::ControlFlow;
 
 use tokio::runtime::Runtime;
 
-use super::locks::{is_lock, mark_permanent_lock};
-use super::object_review::ObjectReview;
-use super::orphans::Ownership;
-use super::survey::Survey;
-use super::{Action, Change, Cutoff, EditError, Exposure, Plan, Risk};
+pub(crate) use cutoff::Cutoff;
+pub(crate) use encryption::Unreadable;
+pub(crate) use risk::Risk;
+pub(crate) use volumes::{Exposure, VolumesAtRisk};
+
+use self::locks::{is_lock, mark_permanent_lock};
+use self::object_review::ObjectReview;
+use self::orphans::Ownership;
+use self::survey::Survey;
+use super::{Action, Change, EditError, Plan};
 use crate::analysis::{Fetch, Selector, SourceError};
 use crate::client::Client;
 use crate::kubernetes::{Decoder, Location, Root};

@@ -76,9 +76,9 @@ pub(super) fn claim_path(neighbor: Location<'_>, name: &[u8]) -> Vec<u8> {
 /// A root, and optionally one of its namespaces.
 type Area = (Vec<u8>, Option<String>);
 
-pub(super) struct Survey<'a> {
-    pub(super) client: &'a Client,
-    pub(super) runtime: &'a Runtime,
+pub(in crate::ops::edit) struct Survey<'a> {
+    pub(in crate::ops::edit) client: &'a Client,
+    pub(in crate::ops::edit) runtime: &'a Runtime,
     pub(super) decoder: &'a Decoder,
     leases: HashMap<i64, bool>,
     objects: HashMap<Area, Objects>,
@@ -98,7 +98,7 @@ impl<'a> Survey<'a> {
         }
     }
 
-    pub(super) fn has_lease(&mut self, id: i64) -> Result<bool, Error> {
+    pub(in crate::ops::edit) fn has_lease(&mut self, id: i64) -> Result<bool, Error> {
         if let Some(exists) = self.leases.get(&id) {
             return Ok(*exists);
         }

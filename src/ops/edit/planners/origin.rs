@@ -2,10 +2,10 @@
 
 use bytes::Bytes;
 
-use super::{EditError, Lineage, Revert};
 use crate::analysis::{Source, SourceError};
 use crate::client::{Client, Error};
 use crate::inspect::analysis::FileSource;
+use crate::ops::edit::{EditError, Lineage, Revert};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{MemberListRequest, RangeRequest, RangeResponse};
 

@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::{Action, Change, Revisions};
 use crate::client::{Client, Code, Error, Outcome};
+use crate::ops::edit::{Action, Change, Revisions};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     DeleteRangeRequest, RangeRequest, TxnRequest, response_op::Response,
@@ -26,7 +26,7 @@ const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const MAX_RETRIES: u32 = 5;
 
 /// Takes enough items for one transaction. Returns an empty batch at the end.
-pub(super) fn next_batch<T, E>(
+pub(in crate::ops::edit) fn next_batch<T, E>(
     items: &mut dyn Iterator<Item = Result<T, E>>,
     size: fn(&T) -> usize,
 ) -> Result<Vec<T>, E> {
@@ -250,7 +250,10 @@ impl<'a> Writer<'a> {
     }
 
     /// Writes a change with a plain put, which cannot check for a concurrent write.
-    pub(super) async fn put_unchecked(&mut self, change: &Change) -> Result<(), Error> {
+    pub(in crate::ops::edit) async fn put_unchecked(
+        &mut self,
+        change: &Change,
+    ) -> Result<(), Error> {
         let reply = self.written.send(self.revision, self.client.put(change.to_put())).await?;
         self.revision = reply.header.unwrap_or_default().revision;
         self.written.add(self.revision);
@@ -359,13 +362,16 @@ impl<'a> Writer<'a> {
     }
 
     /// Returns the current state of each key.
-    pub(super) async fn read(&mut self, keys: Vec<Bytes>) -> Result<Vec<Option<KeyValue>>, Error> {
+    pub(in crate::ops::edit) async fn read(
+        &mut self,
+        keys: Vec<Bytes>,
+    ) -> Result<Vec<Option<KeyValue>>, Error> {
         let ranges = keys.into_iter().map(RangeRequest::new);
         self.ranges(ranges.collect()).await
     }
 
     /// Returns the result of each request, which must be for one key.
-    pub(super) async fn ranges(
+    pub(in crate::ops::edit) async fn ranges(
         &mut self,
         ranges: Vec<RangeRequest>,
     ) -> Result<Vec<Option<KeyValue>>, Error> {

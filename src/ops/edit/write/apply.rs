@@ -4,10 +4,10 @@ use std::collections::HashSet;
 use std::io;
 
 use super::batches::batches;
-use super::{Action, Change, EditError, Plan, Summary, Writer};
 use crate::analysis::OnProgress;
 use crate::client::{Client, Error};
 use crate::key_file::seed::KeyFile;
+use crate::ops::edit::{Action, Change, EditError, Plan, Summary, Writer};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::LeaseGrantRequest;
 

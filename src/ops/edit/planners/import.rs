@@ -2,10 +2,11 @@
 //!
 //! A plan omits the keys that already match, so running an interrupted import again completes it.
 
-use super::writer::next_batch;
-use super::{Action, Change, Cover, Coverage, EditError, Plan, Review, Summary, Writer};
+use super::cover::Cover;
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
 use crate::key_file::seed::KeyFile;
+use crate::ops::edit::write::next_batch;
+use crate::ops::edit::{Action, Change, Coverage, EditError, Plan, Review, Summary, Writer};
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Clone, Copy)]

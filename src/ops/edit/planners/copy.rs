@@ -1,10 +1,10 @@
 //! Plans the changes that copy or move a key, or all keys under a prefix.
 
-use super::{Action, Change, EditError, Plan, Review, Risk};
 use crate::analysis::{
     Fetch, NO_PROGRESS, ObjectFilter, OnProgress, Patterns, Selector, Source, join,
 };
 use crate::kubernetes::{json_object, opaque_format};
+use crate::ops::edit::{Action, Change, EditError, Plan, Review, Risk};
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Clone, Copy)]

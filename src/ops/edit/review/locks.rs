@@ -3,7 +3,7 @@
 //! Such a key is `NAME/LEASE`, with the key's own lease ID in hexadecimal. The holder and each
 //! waiting client have one.
 
-use super::{Action, Change, Risk};
+use crate::ops::edit::{Action, Change, Risk};
 use crate::pb::mvccpb::KeyValue;
 
 /// A lease ID below this one can equal a key's last segment by coincidence.

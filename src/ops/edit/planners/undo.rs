@@ -8,10 +8,10 @@ use bytes::Bytes;
 use tokio::runtime::Runtime;
 
 use super::revert::restore;
-use super::{Action, Change, EditError, Plan, Review, Revisions, Writer};
 use crate::analysis::Selector;
 use crate::client::Client;
 use crate::ops::analysis::{AnalysisError, LongReplay, visit_changes, visit_deletions};
+use crate::ops::edit::{Action, Change, EditError, Plan, Review, Revisions, Writer};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::event::EventType;
 

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 
 use bytes::Bytes;
 
-use super::{Action, Change};
+use crate::ops::edit::{Action, Change};
 
 /// A revision limit: writes and deletions that are newer than `revision` must not be undone.
 #[derive(Debug)]

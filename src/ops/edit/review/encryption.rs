@@ -9,7 +9,7 @@ use crate::analysis::SourceError;
 use crate::kubernetes::{Inspection, Location};
 use crate::pb::mvccpb::KeyValue;
 
-/// The evidence for [`Risk::EncryptionKey`](super::Risk::EncryptionKey).
+/// The evidence for [`Risk::EncryptionKey`](crate::ops::edit::Risk::EncryptionKey).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, prost::Message)]
 pub(crate) struct Unreadable {
     /// The key that the value is encrypted with. It is absent for a value without encryption.

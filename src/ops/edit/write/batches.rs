@@ -4,9 +4,9 @@
 use std::mem;
 use std::time::Duration;
 
-use super::Change;
 use super::writer::next_batch;
 use crate::kubernetes::{Root, in_restore_order};
+use crate::ops::edit::Change;
 
 /// How long to wait for Kubernetes' garbage collector to see the written objects. The delay is
 /// fixed, because the collector does not report its progress.

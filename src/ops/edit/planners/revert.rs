@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::{Action, Change, Coverage, EditError, Lineage, Plan, Review};
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
+use crate::ops::edit::{Action, Change, Coverage, EditError, Lineage, Plan, Review};
 use crate::pb::mvccpb::KeyValue;
 
 /// A revert plan, with the evidence that the caller uses to detect a wrong backup or revision.

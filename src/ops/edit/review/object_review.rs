@@ -23,11 +23,11 @@ use bytes::Bytes;
 use super::encryption::find_unreadable;
 use super::orphans::{Orphans, Ownership, Replacement};
 use super::survey::{Survey, claim_path};
-use super::{Risk, Unreadable};
 use crate::analysis::SourceError;
 use crate::kubernetes::{
     Binding, Decoder, Inspection, Lifecycle, Location, Replicas, Root, Storage,
 };
+use crate::ops::edit::{Risk, Unreadable};
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Default)]
