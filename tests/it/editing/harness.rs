@@ -13,16 +13,16 @@ use crate::support::etcd;
 use crate::support::sandbox::Outcome;
 use crate::support::shell::bash_command;
 
-pub(super) fn shell(directory: &Path, endpoints: &str, script: &str) -> Command {
+pub(crate) fn shell(directory: &Path, endpoints: &str, script: &str) -> Command {
     let mut command = bash_command(directory, script);
     command.env("TMPDIR", directory).env("ETCDCTL_ENDPOINTS", endpoints);
     command
 }
 
 /// Runs a script in a directory of its own, against one server.
-pub(super) type Run<'a> = &'a dyn Fn(&str) -> Outcome;
+pub(crate) type Run<'a> = &'a dyn Fn(&str) -> Outcome;
 
-pub(super) fn on_ekd(test: impl Fn(Run<'_>)) {
+pub(crate) fn on_ekd(test: impl Fn(Run<'_>)) {
     let server = Server::builder().bcrypt_cost(4).start().unwrap();
     let directory = TempDir::new().unwrap();
     test(&|script| shell(directory.path(), server.endpoint(), script).output().unwrap().into());
@@ -30,7 +30,7 @@ pub(super) fn on_ekd(test: impl Fn(Run<'_>)) {
 
 /// Runs `test` on an empty member of each etcd version. `$REAL_CTL` is that version's etcdctl.
 #[expect(clippy::print_stdout, reason = "a failure shows its version")]
-pub(super) fn on_each_etcd(test: impl Fn(Run<'_>)) {
+pub(crate) fn on_each_etcd(test: impl Fn(Run<'_>)) {
     for (version, binary) in etcd::servers() {
         println!("etcd {version}");
         let cluster = Cluster::launch(&binary, 1, &["--unsafe-no-fsync"]);
@@ -42,14 +42,14 @@ pub(super) fn on_each_etcd(test: impl Fn(Run<'_>)) {
 }
 
 /// A server in the test process, and a working directory for scripts.
-pub(super) struct EmbeddedServer {
-    pub(super) server: Server,
+pub(crate) struct EmbeddedServer {
+    pub(crate) server: Server,
     directory: TempDir,
 }
 
 impl EmbeddedServer {
     /// Starts a server and puts each `key=value`. The first gets revision 2.
-    pub(super) fn with(pairs: &str) -> Self {
+    pub(crate) fn with(pairs: &str) -> Self {
         let directory = TempDir::new().unwrap();
         let pairs: Vec<_> = pairs.split_whitespace().map(|pair| pair.replace('=', ": ")).collect();
         let seed = directory.path().join("seed");
@@ -59,23 +59,23 @@ impl EmbeddedServer {
     }
 
     /// Loads the Kubernetes fixture.
-    pub(super) fn with_kubernetes() -> Self {
+    pub(crate) fn with_kubernetes() -> Self {
         let this = Self::with("");
         this.ok("ekutl export \"$FIXTURES\"/kubernetes/snapshot.db.gz | ekctl import");
         this
     }
 
-    pub(super) fn path(&self, name: &str) -> PathBuf {
+    pub(crate) fn path(&self, name: &str) -> PathBuf {
         self.directory.path().join(name)
     }
 
-    pub(super) fn command(&self, script: &str) -> Command {
+    pub(crate) fn command(&self, script: &str) -> Command {
         shell(self.directory.path(), self.server.endpoint(), script)
     }
 
     /// Checks the exit code and a part of stderr, and returns stdout.
     #[track_caller]
-    pub(super) fn exits(&self, script: &str, code: i32, message: &str) -> String {
+    pub(crate) fn exits(&self, script: &str, code: i32, message: &str) -> String {
         let output = self.command(script).output().unwrap();
         let stderr = String::from_utf8_lossy(&output.stderr);
         assert_eq!(output.status.code(), Some(code), "{script}: {output:?}");
@@ -84,17 +84,17 @@ impl EmbeddedServer {
     }
 
     #[track_caller]
-    pub(super) fn ok(&self, script: &str) -> String {
+    pub(crate) fn ok(&self, script: &str) -> String {
         self.exits(script, 0, "")
     }
 
     #[track_caller]
-    pub(super) fn json(&self, script: &str) -> Value {
+    pub(crate) fn json(&self, script: &str) -> Value {
         serde_json::from_str(&self.ok(script)).unwrap()
     }
 
     /// Returns all keys as `key=value`, with `*` after those that have a lease.
-    pub(super) fn state(&self) -> String {
+    pub(crate) fn state(&self) -> String {
         let describe = |line| {
             let pair: Value = serde_json::from_str(line).unwrap();
             let [key, value] = ["key", "value"].map(|name| pair[name].as_str().unwrap());
@@ -104,19 +104,19 @@ impl EmbeddedServer {
         lines.lines().map(describe).collect::<Vec<_>>().join(" ")
     }
 
-    pub(super) fn revision(&self) -> i64 {
+    pub(crate) fn revision(&self) -> i64 {
         self.json("ekctl get any -w json")["header"]["revision"].as_i64().unwrap()
     }
 
     /// Stores a Kubernetes object in JSON at `/registry/PATH`.
-    pub(super) fn put_object(&self, path: &str, kind: &str, fields: Value) {
+    pub(crate) fn put_object(&self, path: &str, kind: &str, fields: Value) {
         let mut object = json!({"apiVersion": "v1", "kind": kind});
         object.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
         self.ok(&format!("ekctl put /registry/{path} '{object}'"));
     }
 
     /// Applies the next transaction, but replies with an error.
-    pub(super) fn lose_reply(&self, error: &str) {
+    pub(crate) fn lose_reply(&self, error: &str) {
         self.server.fail_next(Fault::new(error).method("Txn").after_apply()).unwrap();
     }
 }

@@ -1,30 +1,8 @@
 //! Tests of the commands that change keys safely, run through `ekctl`.
 
-mod control_plane;
-mod copy;
-mod del;
-mod edit;
-mod encode;
-mod ending;
-mod full_database;
-mod grpc_proxy;
+mod commands;
 mod harness;
-mod history_load;
-mod import;
-mod key_files;
-mod leases;
-mod live_keys;
-mod model;
-mod object_check;
-mod objects;
-mod prompts;
-mod prune;
-mod recent_changes;
-mod revert;
+mod history;
+mod kubernetes;
+mod safety;
 mod selection;
-mod selection_model;
-mod selection_slips;
-mod undelete;
-mod volumes;
-mod wait;
-mod yaml_map;

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 
 #[test]
 fn prune_makes_the_selection_match_the_file() {

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 use crate::support::fixtures::read_fixture;
 
 #[test]

@@ -1,7 +1,7 @@
 //! Tests of `del` with two keys, and with `--match`.
 
-use super::harness::EmbeddedServer;
-use super::prompts::converse;
+use crate::editing::harness::EmbeddedServer;
+use crate::editing::safety::prompts::converse;
 
 const PAIRS: &str = "/app/a.tmp=1 /app/db=2 /app/z.tmp=3 /b.tmp=4";
 const DELETE: &str = "ekctl del --prefix /app/ --match '[.]tmp$'";

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 
 #[test]
 fn diff_and_revert_read_every_file_that_import_reads() {

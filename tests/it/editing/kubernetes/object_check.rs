@@ -1,7 +1,7 @@
 //! The check of an object against its key, in `put`, `edit`, `k8s encode` and `k8s audit`.
 
-use super::edit::edit;
-use super::harness::EmbeddedServer;
+use crate::editing::commands::edit::edit;
+use crate::editing::harness::EmbeddedServer;
 
 const WIDGET: &str = r#"{"apiVersion":"a.test/v1beta1","kind":"Widget","metadata":{"labels":{"shard":"main"},"name":"web","namespace":"shop","uid":"1"},"spec":{"size":1.0}}"#;
 

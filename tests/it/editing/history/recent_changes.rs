@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::harness::{EmbeddedServer, Run, on_each_etcd, on_ekd};
+use crate::editing::harness::{EmbeddedServer, Run, on_each_etcd, on_ekd};
 
 /// Makes eight changes, of which the last is the expiry of a lease.
 const CHANGES: &str = r"

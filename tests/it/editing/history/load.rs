@@ -3,7 +3,7 @@
 use etcdkit::pb::etcdserverpb::PutRequest;
 use futures_util::future::try_join_all;
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 use crate::support::client::client_of;
 use crate::support::process::http_get;
 

@@ -11,7 +11,7 @@ use etcdkit::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, PutReques
 use etcdkit::server::embedded::Fault;
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 use crate::support::assertions::assert_has;
 use crate::support::client::client_of;
 use crate::support::holding_proxy::Proxy;

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use etcdkit::pb::etcdserverpb::{PutRequest, WatchCreateRequest};
 
-use super::harness::shell;
+use crate::editing::harness::shell;
 use crate::support::assertions::assert_has;
 use crate::support::client::client_of;
 use crate::support::cluster::Cluster;

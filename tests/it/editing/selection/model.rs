@@ -6,7 +6,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use fastrand::Rng;
 use serde_json::Value;
 
-use super::harness::{Run, on_each_etcd, on_ekd};
+use crate::editing::harness::{Run, on_each_etcd, on_ekd};
 use crate::support::effort::seeds;
 
 type Key = Vec<u8>;

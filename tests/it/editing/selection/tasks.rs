@@ -3,7 +3,7 @@
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::json;
 
-use super::harness::{EmbeddedServer, Run, on_each_etcd, on_ekd};
+use crate::editing::harness::{EmbeddedServer, Run, on_each_etcd, on_ekd};
 use crate::support::assertions::assert_has;
 use crate::support::terminal::run_on_terminal;
 

@@ -5,8 +5,8 @@ use std::fs;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::{Value, json};
 
-use super::edit::edit;
-use super::harness::EmbeddedServer;
+use crate::editing::commands::edit::edit;
+use crate::editing::harness::EmbeddedServer;
 
 const BYPASS: &str =
     "warning: writing an object to etcd bypasses Kubernetes' validation and admission\n";

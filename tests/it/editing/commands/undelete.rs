@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use etcdkit::pb::etcdserverpb::{DeleteRangeRequest, PutRequest};
 use etcdkit::server::embedded::Fault;
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 use crate::support::assertions::assert_has;
 use crate::support::client::client_of;
 use crate::support::effort::seeds;

@@ -1,6 +1,6 @@
 //! Selections on a database that exceeds its quota, where old releases reject every transaction.
 
-use super::harness::shell;
+use crate::editing::harness::shell;
 use crate::support::assertions::assert_has;
 use crate::support::cluster::Cluster;
 use crate::support::etcd;

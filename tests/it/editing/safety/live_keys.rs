@@ -1,6 +1,6 @@
 //! Tests of the review of locks, elections and other keys on live leases.
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 
 #[test]
 fn held_lock_is_skipped_by_every_command() {

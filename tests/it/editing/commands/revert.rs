@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 
 #[test]
 fn selection_returns_to_a_revision_or_a_backup() {

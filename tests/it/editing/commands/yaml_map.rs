@@ -1,6 +1,6 @@
 //! The YAML map of `export`: leased keys, escapes, and the name of its file.
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 use crate::support::assertions::assert_has;
 
 const LOCK: &str = "/app/job/694d77aa9e38260f";

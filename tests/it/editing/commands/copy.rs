@@ -3,7 +3,7 @@
 use etcdkit::server::embedded::Fault;
 use serde_json::json;
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 use crate::support::shell::bash;
 
 #[test]

@@ -14,7 +14,7 @@ use etcdkit::server::embedded::{Fault, Server};
 use fastrand::Rng;
 use tokio::runtime::Runtime;
 
-use super::harness::shell;
+use crate::editing::harness::shell;
 use crate::support::effort::seeds;
 use crate::support::tracked_cluster::each_version;
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use etcdkit::server::embedded::Fault;
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 
 #[test]
 fn key_expires_after_its_ttl() {

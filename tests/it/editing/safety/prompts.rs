@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::harness::EmbeddedServer;
-use super::objects::{CLAIM, put_claim, put_volume};
+use crate::editing::harness::EmbeddedServer;
+use crate::editing::kubernetes::objects::{CLAIM, put_claim, put_volume};
 use crate::support::terminal::terminal;
 
 /// Waits for `prompt`, and types the result of `answer`. Returns the screen and the exit code.
-pub(super) fn converse(
+pub(crate) fn converse(
     cluster: &EmbeddedServer,
     script: &str,
     prompt: &str,

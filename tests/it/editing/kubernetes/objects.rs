@@ -2,14 +2,14 @@
 
 use serde_json::{Value, json};
 
-use super::harness::EmbeddedServer;
-use super::prompts::converse;
+use crate::editing::harness::EmbeddedServer;
+use crate::editing::safety::prompts::converse;
 
-pub(super) const CLAIM: &str = "persistentvolumeclaims/shop/data";
+pub(crate) const CLAIM: &str = "persistentvolumeclaims/shop/data";
 const VOLUME: &str = "persistentvolumes/disk";
 
 /// Returns each change of a dry run as `CHANGE KEY RISK...`, with the last segment of the key.
-pub(super) fn plan(cluster: &EmbeddedServer, command: &str) -> Vec<String> {
+pub(crate) fn plan(cluster: &EmbeddedServer, command: &str) -> Vec<String> {
     let report = cluster.json(&format!("{command} --dry-run -w json || [ $? = 7 ]"));
     let describe = |change: &Value| {
         let risks = change["risks"].as_array().into_iter().flatten();
@@ -20,16 +20,16 @@ pub(super) fn plan(cluster: &EmbeddedServer, command: &str) -> Vec<String> {
     report["changes"].as_array().unwrap().iter().map(describe).collect()
 }
 
-pub(super) fn revert(revision: i64) -> String {
+pub(crate) fn revert(revision: i64) -> String {
     format!("ekctl revert --prefix /registry/ --rev {revision}")
 }
 
-pub(super) fn put_claim(cluster: &EmbeddedServer, metadata: Value) {
+pub(crate) fn put_claim(cluster: &EmbeddedServer, metadata: Value) {
     let fields = json!({"metadata": metadata, "spec": {"volumeName": "disk"}});
     cluster.put_object(CLAIM, "PersistentVolumeClaim", fields);
 }
 
-pub(super) fn put_volume(cluster: &EmbeddedServer, claim: &str, policy: &str) {
+pub(crate) fn put_volume(cluster: &EmbeddedServer, claim: &str, policy: &str) {
     let spec = json!({"claimRef": {"uid": claim}, "persistentVolumeReclaimPolicy": policy});
     cluster.put_object(
         VOLUME,

@@ -1,6 +1,6 @@
 //! Selections that are typed by the habits of other tools.
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 use crate::support::assertions::assert_has;
 
 const KEYS: &str = "/app/a=1 /app/b=2 /app/keep/1=3";

@@ -4,7 +4,7 @@ use std::process::Stdio;
 
 use rustix::process::Signal;
 
-use super::harness::{EmbeddedServer, shell};
+use crate::editing::harness::{EmbeddedServer, shell};
 use crate::support::cluster::Cluster;
 use crate::support::etcd;
 use crate::support::process::{eventually, http_get, send_signal, wait_until};

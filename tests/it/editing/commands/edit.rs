@@ -1,9 +1,9 @@
 //! Tests of `edit`.
 
-use super::harness::EmbeddedServer;
+use crate::editing::harness::EmbeddedServer;
 
 /// Returns a command that edits with `script`, which gets the file as `$1`.
-pub(super) fn edit(cluster: &EmbeddedServer, script: &str, arguments: &str) -> String {
+pub(crate) fn edit(cluster: &EmbeddedServer, script: &str, arguments: &str) -> String {
     std::fs::write(cluster.path("editor"), script).unwrap();
     format!("umask 0; EDITOR='sh -e editor' ekctl edit {arguments}")
 }

@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use super::harness::EmbeddedServer;
 use super::objects::{CLAIM, plan, put_claim, revert};
-use super::prompts::converse;
+use crate::editing::harness::EmbeddedServer;
+use crate::editing::safety::prompts::converse;
 
 const WARNING: &str = "warning: controllers can react to this change by deleting claims, and the \
     reclaim policy would then erase 1 volume:\n  disk (claim shop/data)\n\

@@ -1,0 +1,13 @@
+//! Tests of each command by itself.
+
+mod copy;
+mod del;
+pub(super) mod edit;
+mod import;
+mod key_files;
+mod leases;
+mod prune;
+mod revert;
+mod undelete;
+mod wait;
+mod yaml_map;
