@@ -22,14 +22,14 @@ pub(crate) fn address_in_url(after_scheme: &str) -> &str {
 
 /// Splits `host:port` or `[host]:port`, if Go's `net.SplitHostPort` accepts it.
 pub(crate) fn split_host_port(address: &str) -> Option<(&str, &str)> {
-    let (host, port) = split_at_port(address).ok()?;
+    let (host, port) = split_host_port_leniently(address).ok()?;
     let has_stray_delimiter = host.contains(['[', ']']) || port.contains([':', '[', ']']);
     (!has_stray_delimiter).then_some((host, port))
 }
 
 /// Like [`split_host_port`], but does not check the characters of the two parts. The error has Go's
 /// text.
-pub(crate) fn split_at_port(address: &str) -> Result<(&str, &str), &'static str> {
+pub(crate) fn split_host_port_leniently(address: &str) -> Result<(&str, &str), &'static str> {
     const MISSING_PORT: &str = "missing port in address";
     if let Some(rest) = address.strip_prefix('[') {
         let (host, rest) = rest.split_once(']').ok_or("missing ']' in address")?;

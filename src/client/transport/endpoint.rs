@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use http::uri::{Authority, Scheme, Uri};
 
 use crate::excerpt::Url;
-use crate::text::host::{address_in_url, is_loopback, is_wildcard, split_at_port};
+use crate::text::host::{address_in_url, is_loopback, is_wildcard, split_host_port_leniently};
 
 /// Starts the placeholder of [`remove_logins`], which ends with a position in the list.
 const HIDDEN: &str = "[hidden item";
@@ -164,7 +164,7 @@ fn address_of(address: &str) -> Target {
     if address.starts_with(HIDDEN) {
         return Target::Bad("the address is invalid, and may contain a password".to_owned());
     }
-    let (host, port) = match split_at_port(address) {
+    let (host, port) = match split_host_port_leniently(address) {
         Ok(parts) => parts,
         Err(problem) => return Target::Bad(format!("address {address}: {problem}")),
     };

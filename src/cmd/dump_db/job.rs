@@ -12,8 +12,7 @@ use super::{DumpError, failure};
 use crate::cmd::Mode;
 use crate::cmd::input::{self, Opened};
 use crate::data_dir::layout;
-use crate::go::flags::GoDuration;
-use crate::go::flags::quoted;
+use crate::go::flags::{GoDuration, quoted};
 use crate::input::{Options, Subject};
 use crate::inspect::{Opening, database_path, expect_database};
 

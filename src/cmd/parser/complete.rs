@@ -163,8 +163,8 @@ impl<'c> Grammar<'c> {
         let parsed = flags.parse(before).map_err(|error| {
             format!("Error while parsing flags from args {}: {error}", go_list(before))
         })?;
-        let takes_flags = parsed.dash.is_none();
-        if let Some(name) = unknown_flag.filter(|_| takes_flags) {
+        let is_after_dash = parsed.dash.is_some();
+        if let Some(name) = unknown_flag.filter(|_| !is_after_dash) {
             let command = if path.len() == 1 { self.style.name } else { command.get_name() };
             let name = name.trim_start_matches('-');
             return Err(format!("Subcommand '{command}' does not support flag '{name}'"));
@@ -177,8 +177,8 @@ impl<'c> Grammar<'c> {
         let request =
             Request { command, path, flags: &flags, parsed, formats, inherited, typed, lookup };
         match flag {
-            Some(flag) if takes_flags => self.flag_value(&request, flag),
-            None if takes_flags && typed.starts_with('-') && !typed.contains('=') => {
+            Some(flag) if !is_after_dash => self.flag_value(&request, flag),
+            None if !is_after_dash && typed.starts_with('-') && !typed.contains('=') => {
                 Ok((flag_names(&flags.0, &request.parsed, typed), Directive::Nothing))
             }
             _ => self.positional(&request),
@@ -193,7 +193,7 @@ impl<'c> Grammar<'c> {
             _ => self.values(request.path, flag.name),
         };
         if self.is_native() && values.is_empty() {
-            let found = self.native_values(request, &format!("--{}", flag.name), true);
+            let found = self.native_values(request, &format!("--{}", flag.name));
             return found.unwrap_or_else(|| declared_values(flag));
         }
         let directive = if flag.is_directory() { Directive::Directories } else { Directive::Files };
@@ -232,15 +232,14 @@ impl<'c> Grammar<'c> {
             return None;
         }
         let all = placeholders(&inner);
-        let values =
-            all.get(rest.len()).and_then(|it| self.native_values(request, &it.name, false));
+        let values = all.get(rest.len()).and_then(|it| self.native_values(request, &it.name));
         Some(values.unwrap_or(Ok((Vec::new(), Directive::Nothing))))
     }
 
     /// Completes an argument by its placeholder in the usage line.
     fn placeholder_value(&self, request: &Request<'_, 'c>) -> Found {
         let Request { command, flags, ref parsed, typed, .. } = *request;
-        let native = |name: &str| self.native_values(request, name, request.is_after_dash());
+        let native = |name: &str| self.native_values(request, name);
         let all = placeholders(command);
         let repeated = all.iter().take(parsed.args.len()).find(|each| each.repeats);
         let usage = command.get_overridden_usage().map(ToString::to_string).unwrap_or_default();
@@ -269,18 +268,15 @@ impl<'c> Grammar<'c> {
         }
     }
 
-    /// Returns the candidates that the definitions do not hold, such as keys.
-    fn native_values(
-        &self,
-        request: &Request<'_, 'c>,
-        name: &str,
-        allows_dash: bool,
-    ) -> Option<Found> {
+    /// Returns the candidates that the definitions do not hold, such as keys. `name` is a
+    /// [`Slot::name`].
+    fn native_values(&self, request: &Request<'_, 'c>, name: &str) -> Option<Found> {
         let slot = &Slot { name, typed: request.typed, inherited: &request.inherited };
         let mut values = fixed_values(self.style.our_name, slot.name);
         if values.is_empty() {
             values = (request.lookup)(slot).or_else(|| offline_values(slot))?;
         }
+        let allows_dash = name.starts_with("--") || request.is_after_dash();
         // A name from a cluster must not act on the terminal, break the protocol or become a flag.
         values.retain(|value| {
             value.starts_with(slot.typed)

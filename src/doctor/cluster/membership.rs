@@ -68,7 +68,7 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
     message += &describe_assumptions(survey, election.as_ref());
     // Do not warn about a single-voter cluster, which is a deliberate choice.
     let severity = if spare == 0 && voters > 1 { Severity::Warning } else { Severity::Ok };
-    advise_growth(survey, severity, message)
+    advise_growth(quorum_finding(severity, message), survey)
 }
 
 /// Judges a cluster in which no member knows a leader. `count` says how many voters respond.
@@ -131,20 +131,19 @@ fn unseen_voters(survey: &Survey) -> Vec<&Member> {
     unseen
 }
 
-/// Builds the finding for a cluster with a quorum, and advises another voter if one would help.
-fn advise_growth(survey: &Survey, severity: Severity, message: String) -> Finding {
+/// Adds the advice to get another voter, if one would help. A learner that is ready is a warning.
+fn advise_growth(found: Finding, survey: &Survey) -> Finding {
     let voters = survey.voter_ids().len();
     let can_grow = survey.active_voters().len() == voters
         && !survey.data_is_in_doubt()
         && survey.roles().mislisted.is_empty();
     let wants_voter = can_grow && (voters == 1 || voters.is_multiple_of(2));
     if let Some(learner) = ready_learners(survey).first().filter(|_| wants_voter) {
-        return quorum_finding(Severity::Warning, message).step(
+        return Finding { severity: Severity::Warning, ..found }.step(
             format!("the learner {} has caught up, so promote it", learner.name),
             [Command::new(promote(learner), &survey.responding_voters())],
         );
     }
-    let found = quorum_finding(severity, message);
     match survey.members.iter().find(|member| member.is_learner) {
         _ if !voters.is_multiple_of(2) || !can_grow => found,
         Some(learner) => found.hint(format!("promote {} when it has caught up", learner.name)),

@@ -31,7 +31,16 @@ pub(super) fn check(
     };
     let event = format!("{name} {event}{}", on(failure.span.last));
     let evidence = format!("; {event} {}", cite(failure));
-    if confirm_known_cause(member, kind, &evidence, effect, data, found) {
+    if let Some(fault) = found.faults.iter_mut().find(|fault| fault.logged_cause() == Some(kind)) {
+        fault.message += &evidence;
+        fault.effect = fault.effect.max(effect);
+        return;
+    }
+    if is_shown_by_data(member, kind, data)
+        && let Some(cause) = data.causes.first_mut()
+    {
+        cause.message += &evidence;
+        data.start = data.start.max(effect);
         return;
     }
     if is_gone(member, log, failure, data, found) {
@@ -70,32 +79,13 @@ pub(super) fn check(
     found.fault(kind, effect, format!("{event}: {meaning} {}", cite(failure)), repair);
 }
 
-/// Adds `evidence` from the log to the finding that already has this cause. Returns whether there is
-/// one.
-fn confirm_known_cause(
-    member: &Member<'_>,
-    kind: CauseId,
-    evidence: &str,
-    effect: Start,
-    data: &mut Diagnosis,
-    found: &mut Findings,
-) -> bool {
-    if let Some(fault) = found.faults.iter_mut().find(|fault| fault.logged_cause() == Some(kind)) {
-        fault.message += evidence;
-        fault.effect = fault.effect.max(effect);
-        return true;
+/// Returns whether the diagnosis of the data has already found the cause of a failure.
+fn is_shown_by_data(member: &Member<'_>, kind: CauseId, data: &Diagnosis) -> bool {
+    if kind == CauseId::RemovedMember {
+        return member.data().is_some_and(|data| data.removal().is_some());
     }
-    let is_in_data = match kind {
-        CauseId::RemovedMember => member.data().is_some_and(|data| data.removal().is_some()),
-        _ => {
-            (kind.is_in(Group::Data) || kind.is_in(Group::Version))
-                && (data.damaged || data.has_fault || data.start >= Start::Hangs)
-        }
-    };
-    let Some(cause) = data.causes.first_mut().filter(|_| is_in_data) else { return false };
-    cause.message += evidence;
-    data.start = data.start.max(effect);
-    true
+    (kind.is_in(Group::Data) || kind.is_in(Group::Version))
+        && (data.damaged || data.has_fault || data.start >= Start::Hangs)
 }
 
 /// Returns what a failure means for this member, and its repair.
