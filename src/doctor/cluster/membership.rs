@@ -139,7 +139,7 @@ fn advise_growth(found: Finding, survey: &Survey) -> Finding {
         && survey.roles().mislisted.is_empty();
     let wants_voter = can_grow && (voters == 1 || voters.is_multiple_of(2));
     if let Some(learner) = ready_learners(survey).first().filter(|_| wants_voter) {
-        return Finding { severity: Severity::Warning, ..found }.step(
+        return quorum_finding(Severity::Warning, found.message).step(
             format!("the learner {} has caught up, so promote it", learner.name),
             [Command::new(promote(learner), &survey.responding_voters())],
         );
