@@ -282,6 +282,16 @@ fn snapshot_counts_against_a_voter_until_it_has_every_entry() {
 }
 
 #[test]
+fn ready_learner_is_a_warning_with_a_cause_if_a_voter_is_missing() {
+    for data in ["aL", "aaL", "aaaaL"] {
+        let findings = diagnose(&cluster(data));
+        let found = findings.iter().find(|it| it.check_name() == "quorum").unwrap();
+        assert_eq!(found.severity, Severity::Warning, "{data}");
+        assert_eq!(found.cause, Some(crate::causes::CauseId::FragileQuorum), "{data}");
+    }
+}
+
+#[test]
 fn learner_that_names_a_dead_leader_hides_no_lost_quorum() {
     let mut survey = cluster("-aL");
     survey.members[1].state.as_mut().unwrap().status.leader = 0;
