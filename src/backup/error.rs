@@ -1,6 +1,8 @@
 //! The errors of backups.
 
+use std::error::Error as _;
 use std::io::{self, ErrorKind};
+use std::iter::successors;
 use std::path::{Path, PathBuf};
 
 use crate::diagnostic::Diagnostic;
@@ -112,9 +114,12 @@ impl Error {
         }
     }
 
-    /// Returns whether a write failed for lack of space.
+    /// Returns whether a write failed for lack of space, in the storage or in `TMPDIR`.
     pub(super) fn is_out_of_space(&self) -> bool {
-        matches!(self.io_kind(), Some(ErrorKind::StorageFull | ErrorKind::QuotaExceeded))
+        use ErrorKind::{FileTooLarge, QuotaExceeded, StorageFull};
+        successors(self.source(), |&error| error.source())
+            .find_map(|error| error.downcast_ref::<io::Error>())
+            .is_some_and(|error| matches!(error.kind(), StorageFull | QuotaExceeded | FileTooLarge))
     }
 
     /// Returns the kind of an I/O error.

@@ -3,8 +3,6 @@
 //! A restored cluster can have the same ID, a higher revision and even the same last write, so
 //! only the data can decide.
 
-use std::io::ErrorKind;
-
 use super::recorder::Recorder;
 use super::source::{Member, STALL_TIMEOUT, add_row};
 use crate::backup::Error;
@@ -196,11 +194,7 @@ impl<'a> Comparison<'a> {
 
 /// A replay writes only to the temporary directory, so a lack of space is no outage of the storage.
 fn is_outage(error: &Error) -> bool {
-    use ErrorKind::{FileTooLarge, QuotaExceeded, StorageFull};
-    !error.is_permanent()
-        && error
-            .io_kind()
-            .is_some_and(|kind| ![StorageFull, QuotaExceeded, FileTooLarge].contains(&kind))
+    error.io_kind().is_some() && !error.is_permanent() && !error.is_out_of_space()
 }
 
 impl Recorder {

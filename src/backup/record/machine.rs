@@ -149,6 +149,8 @@ impl<C: Cluster> Machine<C> {
         let is_fatal = recorder.is_fatal(&error) || matches!(error, Error::Buffer { .. });
         if !recorder.is_stopping() {
             recorder.discard_unfinished().await;
+            // If the process ends, the next one needs the room.
+            recorder.make_room(&error).await;
         }
         if is_last || is_fatal || recorder.is_stopping() {
             return Err(error);
@@ -170,7 +172,6 @@ impl<C: Cluster> Machine<C> {
             _ => {}
         }
         recorder.report_retry(Failure::of(&error), &error, &mut self.failures);
-        recorder.make_room(&error).await;
         let mut delay = retry_delay(self.failures);
         // The next attempt may transfer or hash a whole database again.
         if !once && !was_recording && matches!(error, Error::Io { .. } | Error::Member(_)) {

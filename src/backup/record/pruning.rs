@@ -71,7 +71,7 @@ impl Recorder {
         }
     }
 
-    /// Prunes if `error` says that the storage is full.
+    /// Prunes if `error` says that the storage or `TMPDIR` is full.
     pub(super) async fn make_room(&self, error: &Error) {
         let Pruning { is_running, made_room, .. } = &self.pruning;
         let is_recent = made_room.get().is_some_and(|at| at.elapsed() < MAKE_ROOM_INTERVAL);

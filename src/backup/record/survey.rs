@@ -1,6 +1,7 @@
 //! Chooses a member, and decides whether to extend a chain, begin one or stand by.
 
 use std::cell::Cell;
+use std::io::ErrorKind::StorageFull;
 
 use tokio::time::Instant;
 
@@ -112,6 +113,13 @@ impl<C: Cluster> Survey<'_, C> {
         };
         if history.is_none() && recorder.has_live_writer(&end, Patience::Full).await? {
             return Err(Error::Conflict);
+        }
+        // A lack of space is no change of history, so a later start may succeed.
+        if verdict == Match::Unverified
+            && recorder.settings.on_history_change == OnHistoryChange::Stop
+            && comparison.obstacle.as_ref().is_some_and(Error::is_out_of_space)
+        {
+            return Err(Error::buffer(&recorder.settings.temporary)(StorageFull.into()));
         }
         if verdict > Match::Plausible {
             self.accept_new_history(&member, verdict, &end)?;

@@ -152,6 +152,22 @@ fn a_chain_that_is_too_large_to_replay_is_replaced() {
 }
 
 #[test]
+fn a_full_tmpdir_is_no_change_of_history_and_starts_a_prune() {
+    for on_change in ["stop", "follow"] {
+        let setup = Setup::new();
+        setup.write(vec![put("large", &"x".repeat(1_200_000), 0)]);
+        setup.run("once; once --full; once --full; ekctl put a 3; ekctl put a 4");
+        setup.run("ekctl compact 4 --physical");
+        let flags =
+            format!("--keep 1 --history-change-exit-code 78 --on-history-change {on_change}");
+        setup.expect(1, &format!("trap '' XFSZ; ulimit -f 1000; once {flags}"), "(TMPDIR)");
+        assert_eq!(setup.reasons().len(), 1, "{on_change}");
+        setup.run(&format!("once {flags}"));
+        setup.assert_equals_server("b", 4);
+    }
+}
+
+#[test]
 fn the_watchdog_is_fed_while_the_recorder_works() {
     let mut setup = Setup::new();
     let socket = UnixDatagram::bind(setup.path("notify")).unwrap();
