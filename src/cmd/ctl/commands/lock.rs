@@ -207,6 +207,8 @@ async fn with_lease(
                 let exit = ended.code().map_or(Exit::Error, Exit::Status);
                 Err(Error::with(exit, ended.to_string()))
             }
+            // The caller revokes the lease, which removes the key too, and reports a failure.
+            Ok(()) if session.behavior.revokes_leases => Ok(()),
             Ok(()) => unlocked,
         };
     }

@@ -237,3 +237,13 @@ fn on_loss_stop_does_not_interrupt_the_cleanup_after_ctrl_c() {
         "{output:?}"
     );
 }
+
+/// A caller that retries after a failure would run the job twice.
+#[test]
+fn failed_unlock_keeps_the_success_of_the_command() {
+    let script = "ekctl user add root:pw >/dev/null; \
+        ekctl lock job --ttl 60 -- sh -c \"ekctl auth enable >/dev/null\" 2>&1; echo exit $?";
+    let home = tempfile::tempdir().unwrap();
+    let text = bash(home.path(), &format!("ekd run -- sh -c '{script}'"));
+    assert!(text.contains("it will expire on its own") && text.ends_with("exit 0\n"), "{text}");
+}
