@@ -18,6 +18,7 @@ mod load;
 mod log;
 mod long_replay;
 pub(crate) mod parse;
+mod progress_output;
 mod reader;
 mod session;
 mod trace;

@@ -8,6 +8,7 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{Client, KeepAliveError};
+use crate::cmd::ctl::progress_output::ProgressOutput;
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::lease::TimeToLive;
@@ -252,12 +253,13 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Error> 
     }
     session.block_on(async {
         let mut kept = session.client_with_timeout().keep_alive(id);
+        let mut output = ProgressOutput::default();
         loop {
             match kept.next().await {
-                Ok(answer) => {
+                Ok(answer) => output.try_write(|| {
                     context.show(&session.output, &answer)?;
-                    context.out.flush()?;
-                }
+                    Ok(context.out.flush()?)
+                })?,
                 Err(gone)
                     if session.mode == Mode::Native
                         && !matches!(gone, KeepAliveError::Expired(_)) =>

@@ -10,6 +10,7 @@ use std::time::Duration;
 use crate::client::choice::revision_read;
 use crate::client::members::same_address;
 use crate::client::{self, Client, Identity, Tls, WatchError};
+use crate::cmd::ctl::progress_output::ProgressOutput;
 use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, monitor_leader, runtime};
 use crate::cmd::output::{write_note, write_stderr_line};
 use crate::cmd::workload::CONTAINER_HINT;
@@ -139,20 +140,23 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
         );
         let mut monitor = std::pin::pin!(monitor_leader(&source, "the mirror"));
         let mut noted = None;
+        let mut output = ProgressOutput::default();
         loop {
             tokio::select! {
                 biased;
                 result = &mut work => return Err(match result {
                     Ok(()) => Error::new("the watch on the source ended"),
                     Err(error) => {
-                        let hint = restart_hint(&error);
+                        let hint = restart_hint(&error, mirror.copied());
                         explain(error, &source, &destination).hints(hint)
                     }
                 }),
                 never = &mut monitor => match never {},
                 _ = report.tick() => {
-                    writeln!(context.out, "{}", mirror.copied())?;
-                    context.out.flush()?;
+                    output.try_write(|| {
+                        writeln!(context.out, "{}", mirror.copied())?;
+                        Ok(context.out.flush()?)
+                    })?;
                     if native && resume_revision() != noted {
                         noted = resume_revision();
                         note_resume_revision();
@@ -265,6 +269,10 @@ fn explain(error: MirrorError, source: &Session, destination: &Session) -> Error
         MirrorError::Read(error @ client::Error::Login(_)) => {
             source.failed(Rpc::AUTHENTICATE, &error).with_exit(Exit::BadConnection)
         }
+        // The usual hint leads to `--rev`, which would skip the rest of the initial copy.
+        MirrorError::Read(error) if error.is(errors::COMPACTED) => {
+            source.failed(Rpc::RANGE, &error).without_hints()
+        }
         MirrorError::Read(error) => source.failed(Rpc::RANGE, &error),
         MirrorError::Watch(error @ WatchError::Compacted { .. }) => {
             Error::new(error).with_compat_text(errors::COMPACTED.to_owned())
@@ -309,8 +317,8 @@ fn destination_failure(rpc: Rpc, error: &client::Error, destination: &Session) -
     })
 }
 
-/// Says how to continue after `error`.
-fn restart_hint(error: &MirrorError) -> Option<String> {
+/// Says how to continue after `error`, when `copied` changes have reached the destination.
+fn restart_hint(error: &MirrorError, copied: u64) -> Option<String> {
     let needs_copy = match error {
         MirrorError::Watch(error) => error.needs_new_read(),
         MirrorError::Put { source: error, .. } | MirrorError::Txn(error) => {
@@ -318,8 +326,10 @@ fn restart_hint(error: &MirrorError) -> Option<String> {
         }
         MirrorError::Read(_) => false,
     };
-    match needs_copy {
-        true => Some(COPY_AGAIN.to_owned()),
-        false => resume_revision().map(|revision| format!("to resume, add --rev {revision}")),
+    match resume_revision() {
+        _ if needs_copy => Some(COPY_AGAIN.to_owned()),
+        Some(revision) => Some(format!("to resume, add --rev {revision}")),
+        None if copied > 0 => Some(format!("the initial copy is incomplete; {COPY_AGAIN}")),
+        None => None,
     }
 }

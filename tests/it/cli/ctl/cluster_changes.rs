@@ -79,6 +79,31 @@ async fn mirror_batches_fit_the_request_size_limit() {
     );
 }
 
+/// `--rev` would skip the rest of the copy, so no hint may lead to it.
+#[tokio::test(flavor = "multi_thread")]
+async fn compaction_during_the_initial_copy_asks_for_a_new_copy() {
+    let source = FakeServer::start(|mut exchange: Exchange| async move {
+        let request: RangeRequest = exchange.message().await.unwrap();
+        if request.key.starts_with(b"last") {
+            let compacted = "etcdserver: mvcc: required revision has been compacted";
+            return exchange.reject(11, compacted).await;
+        }
+        let kvs = vec![KeyValue { key: "last".into(), ..Default::default() }];
+        let page = RangeResponse { header: header(4), kvs, more: true, count: 2 };
+        exchange.answer(&page).await;
+    })
+    .await;
+    let destination = FakeServer::start(|mut exchange: Exchange| async move {
+        exchange.raw_message().await.unwrap();
+        exchange.answer(&TxnResponse { succeeded: true, ..Default::default() }).await;
+    })
+    .await;
+    let done = call("ekctl", &source, &["make-mirror", &destination.endpoint()], "").await;
+    let hints = Vec::from_iter(done.stderr.lines().filter(|line| line.starts_with("hint:")));
+    let expected = "hint: the initial copy is incomplete; run the mirror without --rev";
+    assert!(matches!(hints[..], [only] if only.starts_with(expected)), "{done:?}");
+}
+
 /// The destinations have a low `--max-txn-ops` or `--max-request-bytes`. The last one cannot accept
 /// a single value.
 #[tokio::test(flavor = "multi_thread")]

@@ -7,6 +7,7 @@ mod context;
 mod context_import;
 mod del;
 mod get;
+mod lease;
 mod lock;
 mod make_mirror;
 mod put;
