@@ -40,14 +40,26 @@ pub(super) fn file(path: &std::path::Path) -> std::io::Result<Vec<u8>> {
 /// Checks a file with the strict reader, and returns the fields that have no value.
 ///
 /// Call it before [`yaml`], which would drop a tag, and give an empty field its default.
-pub(super) fn check_yaml(text: &str, skipped_levels: usize) -> Result<Vec<Entry>, String> {
-    let root = strict::parse(text, Purpose::Fields).map_err(|error| error.with_line())?;
+pub(super) fn check_yaml(
+    text: &str,
+    purpose: Purpose,
+    skipped_levels: usize,
+) -> Result<Vec<Entry>, String> {
+    let root = strict::parse(text, purpose).map_err(|error| error.with_line())?;
     Ok(root.map(|root| root.empty_fields(skipped_levels)).unwrap_or_default())
 }
 
 /// Converts YAML or JSON to a type. The error includes the position.
 pub(super) fn yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, String> {
     serde_saphyr::from_str(text).map_err(|error| describe(&error))
+}
+
+/// Returns the error of [`yaml`] if it is about an unknown field.
+pub(super) fn unknown_field<T: serde::de::DeserializeOwned>(text: &str) -> Option<String> {
+    let error = serde_saphyr::from_str::<T>(text).err()?;
+    let is_unknown =
+        matches!(error.without_snippet(), serde_saphyr::Error::SerdeUnknownField { .. });
+    is_unknown.then(|| describe(&error))
 }
 
 /// Like [`yaml`], for a file that can hold passwords. The error does not show the lines around it.

@@ -31,6 +31,7 @@ use crate::excerpt::Url;
 use crate::maintain::AtomicFile;
 use crate::password;
 use crate::pb::redact::debug_only;
+use crate::text::yaml::{Entry, Purpose};
 
 const MAX_FILE_SIZE: u64 = 1 << 20;
 const MASK: &str = "***";
@@ -183,11 +184,9 @@ impl Contexts {
         if text.lines().all(|line| line.trim().is_empty() || line.trim_start().starts_with('#')) {
             return Ok(Self::default());
         }
-        // An empty `current`, `contexts` or context means that there is none.
-        let empty_settings = super::check_yaml(text, 2)?;
-        // This comes first, because an unknown field can be part of a password.
+        let empty_settings = super::check_yaml(text, Purpose::Contexts, 2)?;
         let contexts = super::private_yaml(text)?;
-        match empty_settings.first() {
+        match empty_settings.iter().find(|setting| needs_value(setting)) {
             Some(setting) => Err(setting.empty_error().with_line()),
             None => Ok(contexts),
         }
@@ -239,6 +238,19 @@ impl Contexts {
                 names: self.contexts.keys().cloned().collect(),
             }),
         }
+    }
+}
+
+/// Returns whether the default of an empty setting would remove a guard or select another cluster.
+/// For any other setting, such as `user`, an empty value means that there is none.
+fn needs_value(Entry { name, value }: &Entry) -> bool {
+    match &name[..] {
+        b"read-only" | b"insecure-transport" => true,
+        // A generated file has `null` for each target that it does not use.
+        b"container" | b"pod" | b"kube-context" | b"discovery-srv" | b"discovery-srv-name" => {
+            value.is_blank()
+        }
+        _ => false,
     }
 }
 

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
 use serde_saphyr::granit_parser::{
-    Event, Options, Parser, ScalarStyle, ScanError, StructureStyle, Tag,
+    Event, Options, Parser, ScalarStyle, ScanError, Span, StructureStyle, Tag,
 };
 
 use super::Error;
@@ -31,8 +31,8 @@ pub(crate) enum Purpose {
     Seed,
     Keys,
     Access,
-    /// A transaction or the saved contexts. Their fields have types, such as integers.
-    Fields,
+    Transaction,
+    Contexts,
 }
 
 impl Purpose {
@@ -43,7 +43,7 @@ impl Purpose {
             (Self::Keys, 10_000_001..) => {
                 Err("the file has more than 10 million names and values; use NDJSON")
             }
-            (Self::Access | Self::Fields, 1_000_001..) => {
+            (Self::Access | Self::Transaction | Self::Contexts, 1_000_001..) => {
                 Err("the file has more than 1 million names and values")
             }
             _ => Ok(()),
@@ -52,7 +52,7 @@ impl Purpose {
 
     /// The total size that aliases may stand for. A small file could otherwise fill the disk.
     fn max_alias_mib(self) -> u64 {
-        if matches!(self, Self::Access | Self::Fields) { 32 } else { 256 }
+        if matches!(self, Self::Seed | Self::Keys) { 256 } else { 32 }
     }
 
     /// Returns whether the format gives `tag` its standard meaning on the node that `event` starts.
@@ -61,7 +61,9 @@ impl Purpose {
             (Event::Scalar(..), Some("str" | "binary"))
             | (Event::SequenceStart(..), Some("seq"))
             | (Event::MappingStart(..), Some("map")) => true,
-            (Event::Scalar(..), Some("int" | "bool")) => self == Self::Fields,
+            (Event::Scalar(..), Some("int" | "bool")) => {
+                matches!(self, Self::Transaction | Self::Contexts)
+            }
             _ => false,
         }
     }
@@ -79,7 +81,10 @@ pub(crate) struct Node {
 /// Clones share their contents, so an alias takes no extra memory.
 #[derive(Clone)]
 enum Value {
-    Null,
+    /// A blank has no text at all, unlike `null` and `~`.
+    Null {
+        is_blank: bool,
+    },
     Scalar(Bytes),
     List(Rc<[Node]>),
     /// Names and values alternate.
@@ -98,7 +103,7 @@ impl Entry {
     pub(crate) fn empty_error(&self) -> Error {
         self.value.error(format!(
             "the value of {} is missing or null; remove the field, or give it a value \
-             (text such as \"\", \"null\" or \"#1\" needs quotes)",
+             (an empty list is [], and text such as \"\", \"null\" or \"#1\" needs quotes)",
             quoted(&self.name)
         ))
     }
@@ -124,10 +129,11 @@ pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error>
     let text = escaped.as_deref().unwrap_or(text);
     for event in Parser::new_from_str_with_options(text, options()) {
         let is_in_flow = parents.last().is_some_and(|parent| parent.is_flow);
-        let (event, span) = event.map_err(|error| syntax_error(text, &error, is_in_flow))?;
+        let (event, span) =
+            event.map_err(|error| syntax_error(text, &error, is_in_flow, purpose))?;
         if event.tag().is_some_and(|tag| !purpose.knows_tag(tag, &event)) {
             let start = span.tag_start().unwrap_or(span.start);
-            let advice = quoting_advice(text, start, is_in_flow);
+            let advice = quoting_advice(text, start, is_in_flow, purpose);
             let advice = advice.as_deref().unwrap_or("quote a value that starts with `!`");
             return Err(Error::new(start.line(), format!("unsupported YAML tag; {advice}")));
         }
@@ -138,14 +144,21 @@ pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error>
             Event::Scalar(text, ..) if text.len() > MAX_VALUE_BYTES => {
                 return Err(Error::new(line, "the value exceeds 256 MiB"));
             }
-            Event::Scalar(text, ScalarStyle::Folded, ..) if text.is_empty() => {
+            Event::Scalar(block, ScalarStyle::Folded, ..)
+                if block.is_empty() && ends_with_bare_header(text, span) =>
+            {
                 let reason = r#"`>` starts a block of text, but none follows; write ">" or "" with the quotes"#;
                 return Err(Error::new(previous_line, reason));
             }
-            Event::Scalar(text, style, anchor, tag) => {
-                let value = scalar(&text, style, tag.as_deref());
+            Event::Scalar(scalar_text, style, anchor, tag) => {
+                // The parser reports a blank as `~`.
+                let is_blank = span.slice(text) != Some(&scalar_text);
+                let value = scalar(&scalar_text, style, tag.as_deref(), is_blank);
                 let value = value.map_err(|reason| Error::new(line, reason))?;
-                (anchor, Node { line, depth: 0, bytes: NODE_BYTES + text.len() as u64, value })
+                (
+                    anchor,
+                    Node { line, depth: 0, bytes: NODE_BYTES + scalar_text.len() as u64, value },
+                )
             }
             Event::Alias(anchor) => {
                 let Some(node) = anchors.get(&anchor) else {
@@ -186,22 +199,28 @@ pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error>
         }
         nodes.push(node);
     }
-    nodes.retain(|document| !matches!(document.value, Value::Null));
+    nodes.retain(|document| !matches!(document.value, Value::Null { .. }));
     if let Some(second) = nodes.get(1) {
         return Err(second.error("found a second YAML document; remove the `---` before it"));
     }
     Ok(nodes.pop())
 }
 
-fn syntax_error(text: &str, error: &ScanError, is_in_flow: bool) -> Error {
+fn syntax_error(text: &str, error: &ScanError, is_in_flow: bool, purpose: Purpose) -> Error {
     let start = *error.marker();
-    let addition = match quoting_advice(text, start, is_in_flow) {
+    let addition = match quoting_advice(text, start, is_in_flow, purpose) {
         Some(advice) => format!("; {advice}"),
         // The parser reports a key that is too long as a syntax error at its end.
         None if start.col() > MAX_NAME_CHARS => " (a key is limited to 65,536 characters)".into(),
         None => String::new(),
     };
     Error::new(start.line(), format!("{}{addition}", error.info()))
+}
+
+/// Returns whether an empty block is only `>`. A longer header, such as `>-`, is meant as a block.
+fn ends_with_bare_header(text: &str, block: Span) -> bool {
+    let before = block.end.byte_offset().and_then(|end| text.get(..end));
+    before.is_some_and(|before| before.trim_end().ends_with('>'))
 }
 
 /// Returns `str` for `!!str`, and `None` for a tag that is not one of YAML's own.
@@ -235,11 +254,16 @@ fn escape_json(text: &str) -> Option<String> {
     Some(escaped)
 }
 
-fn scalar(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> Result<Value, &'static str> {
+fn scalar(
+    text: &str,
+    style: ScalarStyle,
+    tag: Option<&Tag>,
+    is_blank: bool,
+) -> Result<Value, &'static str> {
     let is_null = style == ScalarStyle::Plain && ["~", "null", "Null", "NULL"].contains(&text);
     match tag.and_then(standard_name).as_deref() {
-        None if is_null => Ok(Value::Null),
-        Some("int" | "bool") if is_null || text.is_empty() => Ok(Value::Null),
+        None if is_null => Ok(Value::Null { is_blank }),
+        Some("int" | "bool") if is_null || text.is_empty() => Ok(Value::Null { is_blank: true }),
         Some("binary") => BASE64_STANDARD
             .decode(text.split_whitespace().collect::<String>())
             .map(|bytes| Value::Scalar(bytes.into()))
@@ -258,6 +282,11 @@ impl Node {
         Error::new(self.line, reason)
     }
 
+    /// Returns whether nothing was written in place of this value.
+    pub(crate) fn is_blank(&self) -> bool {
+        matches!(self.value, Value::Null { is_blank: true })
+    }
+
     pub(crate) fn is_scalar(&self) -> bool {
         matches!(self.value, Value::Scalar(_))
     }
@@ -267,13 +296,13 @@ impl Node {
     pub(crate) fn empty_fields(&self, skipped_levels: usize) -> Vec<Entry> {
         let below = skipped_levels.saturating_sub(1);
         let of_pair = |[name, value]: &[Self; 2]| match (&name.value, &value.value) {
-            (Value::Scalar(text), Value::Null) if skipped_levels == 0 => {
+            (Value::Scalar(text), Value::Null { .. }) if skipped_levels == 0 => {
                 vec![Entry { name: text.clone(), value: Self { line: name.line, ..value.clone() } }]
             }
             _ => value.empty_fields(below),
         };
         match &self.value {
-            Value::Null | Value::Scalar(_) => Vec::new(),
+            Value::Null { .. } | Value::Scalar(_) => Vec::new(),
             Value::List(items) => items.iter().flat_map(|item| item.empty_fields(below)).collect(),
             Value::Map(nodes) => nodes.as_chunks::<2>().0.iter().flat_map(of_pair).collect(),
         }
@@ -283,7 +312,9 @@ impl Node {
     pub(crate) fn bytes(&self, subject: &str) -> Result<Bytes, Error> {
         let problem = match &self.value {
             Value::Scalar(bytes) => return Ok(bytes.clone()),
-            Value::Null => "is missing or null; write it in quotes, such as \"\" or \"null\"",
+            Value::Null { .. } => {
+                "is missing or null; write it in quotes, such as \"\" or \"null\""
+            }
             Value::List(_) => "must be text, found a list; write it as a string",
             Value::Map(_) => {
                 "must be text, found a map; write one full key per value, or make it a string \
@@ -306,7 +337,7 @@ impl Node {
     /// Returns the items of a list. A single value counts as a list of one.
     pub(crate) fn items(&self) -> &[Self] {
         match &self.value {
-            Value::Null => &[],
+            Value::Null { .. } => &[],
             Value::List(items) => items,
             _ => std::slice::from_ref(self),
         }
@@ -315,7 +346,7 @@ impl Node {
     /// Returns the entries of a map in file order. Their names are unique and not empty.
     pub(crate) fn entries(&self, subject: &str) -> Result<Vec<Entry>, Error> {
         let pairs = match &self.value {
-            Value::Null => return Ok(Vec::new()),
+            Value::Null { .. } => return Ok(Vec::new()),
             Value::Map(nodes) => nodes.as_chunks::<2>().0,
             _ => return Err(self.error(format!("{subject} must be a map of `name: value` pairs"))),
         };

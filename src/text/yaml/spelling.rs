@@ -2,34 +2,41 @@
 
 use serde_saphyr::granit_parser::Marker;
 
+use super::Purpose;
+
 /// The characters that an unquoted value cannot start with.
 const SPECIAL: [char; 6] = ['!', '*', '@', '%', '>', '|'];
-/// An error does not show the value of a field whose name contains one of these words.
-const PRIVATE_NAMES: [&str; 4] = ["pass", "secret", "token", "user"];
 /// A longer value would not fit a message.
 const MAX_SHOWN_BYTES: usize = 80;
+/// A value of this size, such as `!=`, is too short to be a secret.
+const MAX_PUBLIC_BYTES: usize = 2;
 
 /// Returns the advice for the value at `start`, if its first character needs quotes.
 ///
-/// `is_in_flow` says whether the value is inside `{}` or `[]`, where a comma ends it.
-pub(super) fn quoting_advice(text: &str, start: Marker, is_in_flow: bool) -> Option<String> {
+/// `has_flow_parent` says whether the parser has reported an open `{` or `[`.
+pub(super) fn quoting_advice(
+    text: &str,
+    start: Marker,
+    has_flow_parent: bool,
+    purpose: Purpose,
+) -> Option<String> {
     let (before, rest) = text.split_at_checked(start.byte_offset()?)?;
     let first = rest.chars().next().filter(|first| SPECIAL.contains(first))?;
-    let line = rest.lines().next()?.split(" #").next()?;
-    let value = if is_in_flow { line.split([',', '}', ']']).next()? } else { line };
-    // The value can be the name of a field.
-    let value = value.split(": ").next()?.trim_end();
-    if may_be_private(before) || value.len() > MAX_SHOWN_BYTES {
+    let before = before.rsplit('\n').next()?;
+    let mut value = rest.lines().next()?.split(" #").next()?;
+    // The parser reads ahead, so it can fail before it reports a bracket on the same line.
+    if has_flow_parent || before.matches(['{', '[']).count() > before.matches(['}', ']']).count() {
+        value = value.split([',', '}', ']']).next()?;
+    }
+    let is_name = !before.trim_end().ends_with(':');
+    if is_name {
+        value = value.split(": ").next()?;
+    }
+    let value = value.trim_end();
+    // Any value of the other formats can be a password.
+    let limit = if purpose == Purpose::Transaction { MAX_SHOWN_BYTES } else { MAX_PUBLIC_BYTES };
+    if value.len() > limit {
         return Some(format!("put the value in quotes, as in \"{first}...\""));
     }
     Some(format!("write {} with the quotes", serde_json::Value::from(value)))
-}
-
-/// Returns whether the value after `before` may be a password.
-fn may_be_private(before: &str) -> bool {
-    let line = before.trim_end().lines().next_back().unwrap_or_default();
-    // Without a name of its own, the value can be the rest of any earlier one on its line.
-    let name = line.strip_suffix(':').and_then(|start| start.rsplit(['{', ',']).next());
-    let name = name.unwrap_or(line).to_lowercase();
-    PRIVATE_NAMES.iter().any(|word| name.contains(word))
 }

@@ -4,6 +4,7 @@ use bytes::Bytes;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
+use crate::cmd::config;
 use crate::cmd::ctl::commands::lease::lease_id;
 use crate::cmd::output::decode_base64;
 use crate::cmd::output::permission::prefix_end;
@@ -12,7 +13,7 @@ use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{
     Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest,
 };
-use crate::text::yaml::{Entry, quoted};
+use crate::text::yaml::{Entry, Purpose, quoted};
 
 /// The description of the file format in `txn --help`.
 pub(crate) const EXAMPLE: &str = "\
@@ -112,19 +113,25 @@ struct Range {
     prev_kv: bool,
 }
 
-/// Returns the transaction, and a warning for each `null` in JSON, which counts as an absent field.
+/// Returns the transaction, and a warning for each `null`, which counts as an absent field.
 pub(crate) fn parse(text: &str) -> Result<(TxnRequest, Vec<String>), String> {
-    let empty_fields = crate::cmd::config::check_yaml(text, 0)?;
-    // Programs that generate JSON write `null` for a field that they do not set.
-    if let Some(field) = empty_fields.first()
-        && serde_json::from_str::<IgnoredAny>(text).is_err()
-    {
-        return Err(field.empty_error().with_line());
+    let empty_fields = config::check_yaml(text, Purpose::Transaction, 0)?;
+    // A generated file has `null` for each field that it does not set. A typed `op: ~` or
+    // `value: null` is meant as text.
+    let is_json = serde_json::from_str::<IgnoredAny>(text).is_ok();
+    let is_mistake = |Entry { name, value }: &&Entry| {
+        let is_list = matches!(&name[..], b"compare" | b"success" | b"failure");
+        value.is_blank() || is_list || !is_json && matches!(&name[..], b"op" | b"value")
+    };
+    if let Some(field) = empty_fields.iter().find(is_mistake) {
+        // In `{value: a,b}`, the empty field `b` is the rest of a value.
+        let unknown = config::unknown_field::<Txn>(text);
+        return Err(unknown.unwrap_or_else(|| field.empty_error().with_line()));
     }
     let warning = |Entry { name, value }: &Entry| {
         value.error(format!("ignoring {}, because it is null", quoted(name))).with_line()
     };
-    let txn: Txn = crate::cmd::config::yaml(text)?;
+    let txn: Txn = config::yaml(text)?;
     if txn.compare.is_empty() && txn.success.is_empty() && txn.failure.is_empty() {
         return Err("no transaction found; expected compare, success or failure".to_owned());
     }

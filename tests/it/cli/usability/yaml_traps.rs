@@ -8,6 +8,8 @@ use serde_json::Value;
 use super::harness::Home;
 
 const MISSING: &str = "is missing or null";
+/// Stands for the advice to quote the value. Only a transaction shows more than its first character.
+const QUOTE: &str = "quote";
 
 /// What a user types as a value, and either the text that it means or a part of the error.
 const TRAPS: &[(&str, Result<&str, &str>)] = &[
@@ -25,13 +27,13 @@ const TRAPS: &[(&str, Result<&str, &str>)] = &[
     ("!!binary aGk=", Ok("hi")),
     (r#""!important note""#, Ok("!important note")),
     ("!=", Err(r#"write "!=" with the quotes"#)),
-    ("!important note", Err(r#"write "!important note" with the quotes"#)),
-    ("! grüße", Err(r#"write "! grüße" with the quotes"#)),
-    ("!!float 1", Err(r#"write "!!float 1" with the quotes"#)),
+    ("!important note", Err(QUOTE)),
+    ("! grüße", Err(QUOTE)),
+    ("!!float 1", Err(QUOTE)),
     ("!list []", Err("unsupported YAML tag")),
-    ("*.example.com", Err(r#"write "*.example.com" with the quotes"#)),
+    ("*.example.com", Err(QUOTE)),
     (">", Err(r#"write ">" "#)),
-    ("@home", Err(r#"write "@home" with the quotes"#)),
+    ("@home", Err(QUOTE)),
     ("", Err(MISSING)),
     ("~", Err(MISSING)),
     ("null", Err(MISSING)),
@@ -63,7 +65,16 @@ fn run_traps(Format { files, script, text }: &Format) {
         fs::write(home.path("f"), &file).unwrap();
         let got = home.run(script);
         let stderr = got.stderr.replace("\\\"", "\"");
+        let advice = match script.starts_with("ekctl txn") {
+            true => format!("write \"{typed}\" with the quotes"),
+            false => format!("in quotes, as in \"{}...\"", typed.get(..1).unwrap_or_default()),
+        };
         match expected {
+            // A context has no value for a setting that is `null`.
+            Err(MISSING) if file.starts_with("contexts") && ["~", "null"].contains(typed) => {
+                assert_eq!(json(&got.stdout).get("kube-context"), None);
+            }
+            Err(QUOTE) => assert!(got.code != 0 && stderr.contains(&advice), "{file}{got:?}"),
             Ok(value) => assert!(got.code == 0 && text(&got.stdout) == *value, "{file}{got:?}"),
             Err(error) => assert!(got.code != 0 && stderr.contains(error), "{file}{got:?}"),
         }
@@ -119,11 +130,11 @@ fn access_file() {
 fn contexts() {
     run_traps(&Format {
         files: [
-            "contexts:\n  c:\n    cacert: VALUE\n    read-only: true\n",
-            "contexts:\n  c: {cacert: VALUE\n    , read-only: true}\n",
+            "contexts:\n  c:\n    kube-context: VALUE\n    read-only: true\n",
+            "contexts:\n  c: {kube-context: VALUE\n    , read-only: true}\n",
         ],
         script: "cp f ekctl/config.yaml; XDG_CONFIG_HOME=$PWD ekctl context show c -w json",
-        text: |output| json(output)["cacert"].as_str().unwrap().to_owned(),
+        text: |output| json(output)["kube-context"].as_str().unwrap().to_owned(),
     });
 }
 
@@ -137,6 +148,10 @@ fn mistyped_guard_or_empty_field_writes_nothing() {
         (format!("compare:\n- {{key: /users/a, op: !=, version: 0}}\n{put}"), r#"write "!=""#),
         (guard(">"), r#"line 3: `>` starts a block of text, but none follows; write ">""#),
         (guard("<>"), r#"write "=", "!=", ">" or "<" with the quotes"#),
+        ("compare:\n- {key: count, op: >, mod: 41}\n".into(), r#"write ">" with"#),
+        ("compare:\n- {key: count, mod: 41, op: >}\n".into(), r#"write ">" with"#),
+        ("compare:\n- key: a\n  value: !note: b\n".into(), r#"write "!note: b" with"#),
+        (put.replace('}', ",rest}"), "unknown field `rest`"),
         (guard(""), r#"line 3: the value of "op" is missing"#),
         (guard("~"), r#"line 3: the value of "op" is missing"#),
         (format!("compare:\n{put}"), r#"line 1: the value of "compare" is missing"#),
@@ -152,12 +167,30 @@ fn mistyped_guard_or_empty_field_writes_nothing() {
 }
 
 #[test]
-fn null_in_a_json_transaction_is_absent_with_a_warning() {
+fn null_in_a_transaction_is_absent_with_a_warning() {
     let home = Home::with_server(&[]);
-    let file = r#"{"success": [{"put": {"key": "k", "value": "v", "lease": null}}]}"#;
-    let got = home.run(&format!("echo '{file}' | ekctl txn --file - && ekctl get k -w raw"));
-    assert_eq!(got.stderr, "warning: -: line 1: ignoring \"lease\", because it is null\n");
-    assert_eq!(got.ok(), "SUCCESS\n\nOK\nv");
+    for file in [
+        r#"{"success": [{"put": {"key": "k", "value": "v", "lease": null}}]}"#,
+        "success: [{put: {key: k, value: v, lease: null}}]",
+    ] {
+        let got = home.run(&format!("echo '{file}' | ekctl txn --file - && ekctl get k -w raw"));
+        assert_eq!(got.stderr, "warning: -: line 1: ignoring \"lease\", because it is null\n");
+        assert_eq!(got.ok(), "SUCCESS\n\nOK\nv");
+    }
+}
+
+#[test]
+fn map_keeps_an_empty_block_and_hides_its_values_in_errors() {
+    let home = Home::with_server(&[]);
+    let import = |file: &str| {
+        fs::write(home.path("f"), file).unwrap();
+        home.run("ekctl import f >&2; ekctl get a")
+    };
+    assert_eq!(import("a: >-\nb: x\n").ok(), "a\n\n");
+    for file in ["/api-key: @hunter2\n", "/db/pwd:\n  # generated\n  !hunter2\n"] {
+        let got = import(file).exits(3);
+        assert!(got.stderr.contains("quotes") && !got.stderr.contains("hunter2"), "{got:?}");
+    }
 }
 
 #[test]
@@ -173,6 +206,8 @@ fn contexts_keep_merges_and_hide_a_mistyped_password() {
     show("contexts:\n  c:\n    read-only:\n")
         .exits(128)
         .warns("line 3: the value of \"read-only\"");
+    let generated = "contexts:\n  c:\n    user:\n    cacert: null\n    pod: null\n";
+    assert_eq!(show(generated).ok(), "name: c\n");
     for setting in [
         "password: !hunter2",
         "password:\n      !hunter2",
