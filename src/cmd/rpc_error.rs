@@ -134,6 +134,9 @@ fn hint(error: &client::Error) -> Option<&'static str> {
                  server's limit too",
             );
         }
+        client::Error::Reply { .. } if error.code() == Code::ResourceExhausted => {
+            return Some("this is the client's limit; raise it with --max-recv-bytes");
+        }
         error if error.is_request_too_large() => {
             return Some("send less data at once, or start etcd with a higher --max-request-bytes");
         }

@@ -135,3 +135,13 @@ mirror --max-request-bytes 3000; await b/1; stop >/dev/null"#,
     let advice = "2000 bytes; this is ekctl's own limit, so run the mirror with a higher --max-request-bytes\n";
     assert!(output.ends_with(advice), "{output}");
 }
+
+#[test]
+fn own_response_limit_is_named() {
+    let output = with_server(
+        r#"ekctl put a/1 $(printf %02000d 0) >/dev/null
+mirror --max-recv-bytes 1000; wait $!; grep hint log
+mirror --max-recv-bytes 3000; await b/1; stop >/dev/null"#,
+    );
+    assert_eq!(output, "hint: this is the client's limit; raise it with --max-recv-bytes\n");
+}
