@@ -37,18 +37,28 @@ pub(super) fn can_be_argument(command: &Command) -> bool {
         && placeholders(command).is_empty()
 }
 
-/// Rewrites the line into the form that `command` reads.
-pub(super) fn normalize(command: &Command, flags: &Flags<'_>, parsed: &mut Parsed) {
-    let Some(flag) = flags.find(FLAG.as_bytes()) else { return };
+/// Rewrites the line into the form that `command` reads. Returns a warning if a directory may be
+/// taken for a key or a pattern.
+pub(super) fn normalize(
+    command: &Command,
+    flags: &Flags<'_>,
+    parsed: &mut Parsed,
+) -> Option<&'static str> {
+    let flag = flags.find(FLAG.as_bytes())?;
     match parsed.given.iter().position(|given| given.name == FLAG) {
         Some(index) if command.get_arguments().any(|arg| arg.get_id() == ALIAS_ID) => {
             let is_first = placeholders(command).first().is_some_and(Placeholder::is_path);
             let at = if is_first { 0 } else { parsed.args.len() };
-            parsed.args.splice(at..at, parsed.given.remove(index).values);
+            let values = parsed.given.remove(index).values;
+            let is_ambiguous = values.len() > 1 && !is_first;
+            parsed.args.splice(at..at, values);
+            return is_ambiguous
+                .then_some("--data-dir is repeated; each value counts as an argument");
         }
         None if parsed.args.len() == 1 && can_be_argument(command) => {
             parsed.given.extend(given(flag, parsed.args.remove(0).as_bytes()));
         }
         _ => {}
     }
+    None
 }

@@ -76,8 +76,10 @@ impl<'c> Grammar<'c> {
             }
             return Err(self.page(&found.path, Detail::Short).into());
         }
-        if self.is_native() {
-            data_dir::normalize(found.command(), &flags, &mut parsed);
+        if self.is_native()
+            && let Some(text) = data_dir::normalize(found.command(), &flags, &mut parsed)
+        {
+            warnings += &format!("{}\n", Diagnostic::warning(text));
         }
         self.check_arg_count(&found.path, &parsed.args)
             .map_err(|error| self.reject(&found.path, UsageError::Other(error)))?;

@@ -42,6 +42,8 @@ impl Losses {
         // The commands check the other empty values themselves.
         let is_only_prefix = flag.name == "prefix" && !flag.is_repeatable();
         let can_be_lost = flag.kind == Kind::List || flag.defaults_to_empty() || is_only_prefix;
+        // A later value replaces an empty one, except in a list.
+        self.is_empty &= flag.is_repeatable();
         self.is_empty |= value.is_empty() && can_be_lost;
     }
 }
@@ -52,7 +54,8 @@ pub(crate) fn lost_value_warnings(given: &[Given]) -> String {
     for Given { name, losses, .. } in given {
         if losses.is_replaced {
             texts.push(format!("--{name} is repeated; only its last value applies"));
-        } else if losses.is_empty && name == "prefix" {
+        }
+        if losses.is_empty && name == "prefix" {
             texts.push(EMPTY_PREFIX.to_owned());
         } else if losses.is_empty {
             texts.push(format!("--{name} has an empty value"));

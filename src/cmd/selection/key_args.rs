@@ -119,7 +119,7 @@ impl KeyArgs {
         if keys.iter().any(Vec::is_empty) {
             return Err(Error::usage("the key must not be empty"));
         }
-        if self.prefixes.iter().any(|prefix| prefix.is_empty()) {
+        if prefixes.iter().any(Vec::is_empty) {
             warn(EMPTY_PREFIX);
         }
         let objects = self.objects.filter(&prefixes, false).map_err(Error::usage)?;

@@ -42,6 +42,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
             Err(rejection) => return print_message(&rejection.message),
         };
     if mode == Mode::Native {
+        write_stderr(&line.inherited.warnings);
         write_stderr(&parser::lost_value_warnings(&line.given));
     }
     let Utl { globals, command } = line.args;

@@ -18,8 +18,8 @@ use std::time::Duration;
 
 use crate::analysis::Selector;
 use crate::cmd::ctl::session::{Context, Rpc, Session};
-use crate::cmd::output::write_stderr;
-use crate::cmd::parser::NATIVE_ONLY;
+use crate::cmd::output::{warn, write_stderr};
+use crate::cmd::parser::{EMPTY_PREFIX, NATIVE_ONLY};
 use crate::cmd::selection::{KeyArgs, exclude, range_of};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::go::flags::quoted;
@@ -180,7 +180,12 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
         return run_as_etcdctl(args, context);
     }
     let pattern = Pattern::parse(&args.pattern)?;
-    let Some(selector) = args.selector()? else { return single::run(args, context) };
+    let Some(selector) = args.selector()? else {
+        if args.prefix && args.args == [""] {
+            warn(EMPTY_PREFIX);
+        }
+        return single::run(args, context);
+    };
     if args.if_rev.is_some() {
         let hint = "write `del KEY --if-rev N`, with no selection flag or --keep-after";
         return Err(Error::usage(NOT_A_KEY).hint(hint));

@@ -90,6 +90,9 @@ const VALUES: &[(&str, [&str; 2])] = &[
     ("resource", ["configmaps", "services"]),
 ];
 
+/// The empty value as a word of its own.
+const SEPARATE_EMPTY: &str = "''";
+
 const SETUP: &str = r#"
 object() { echo '{"apiVersion":"v1","kind":"'$1'","metadata":{"name":"x","namespace":"'$2'"}}'; }
 object ConfigMap a | tee object.json | ekctl put /registry/configmaps/a/x
@@ -139,7 +142,7 @@ fn selecting_flags() -> Vec<Flag> {
     for tool in etcdkit::cmd::definitions().iter().filter(|tool| tool.get_name() != "ekd") {
         collect(tool.get_name(), tool, &mut flags);
     }
-    // `--data-dir` adds an argument wherever it repeats.
+    // A repeatable `--data-dir` is another way to write an argument.
     flags.retain(|flag| flag.name != "data-dir" || !flag.is_repeatable);
     flags
 }
@@ -152,7 +155,10 @@ fn complaints(outcome: &Outcome) -> HashSet<&str> {
 
 impl Flag {
     fn with_values(&self, values: &[&str]) -> String {
-        let flags = values.iter().map(|value| format!(" --{}={value}", self.name));
+        let flags = values.iter().map(|value| match *value {
+            SEPARATE_EMPTY => format!(" --{} ''", self.name),
+            _ => format!(" --{}={value}", self.name),
+        });
         format!("{}{}", self.command, flags.collect::<String>())
     }
 
@@ -166,7 +172,7 @@ impl Flag {
         let (_, arguments) = found.ok_or("add the command to ARGUMENTS")?;
         let is_own_selection = ["exact-key", "glob", "prefix"].contains(&&*self.name);
         let all = match &*self.name {
-            _ if is_own_selection && !values.is_empty() => "",
+            _ if is_own_selection && !values.is_empty() && values != [SEPARATE_EMPTY] => "",
             "match" => "/ --prefix",
             _ => "--glob '*'",
         };
@@ -179,9 +185,14 @@ impl Flag {
         if self.is_number || self.is_caught_by_parser(home, &[""]) {
             return Ok(());
         }
-        let (usual, empty) = (self.run(home, &[])?, self.run(home, &[""])?);
-        if complaints(&empty).is_subset(&complaints(&usual)) {
-            return Err(format!("an empty value is not reported: {}", empty.stderr));
+        let usual = self.run(home, &[])?;
+        // After a switch, the value in `--prefix ''` is an argument.
+        let spellings: &[_] = if self.name == "prefix" { &["", SEPARATE_EMPTY] } else { &[""] };
+        for value in spellings {
+            let empty = self.run(home, &[value])?;
+            if complaints(&empty).is_subset(&complaints(&usual)) {
+                return Err(format!("the empty value {value} is not reported: {}", empty.stderr));
+            }
         }
         Ok(())
     }
@@ -273,4 +284,20 @@ fn command_runs_after_the_warning() {
         let got = home.run(&format!("{line} --print-value-only"));
         assert_eq!((&*got.stdout, &*got.stderr, got.code), (value, stderr, 0), "{line}");
     }
+}
+
+#[test]
+fn widened_selection_is_reported() {
+    let home = Home::with_server(&[]);
+    home.ok("ekctl snapshot save a.db");
+    for line in [
+        "del --prefix '' --match tmp",
+        "del --prefix '' --exclude /app/",
+        "del --prefix=/a/ --prefix '' --dry-run",
+        "del --prefix ''",
+        "make-mirror --prefix /a/ --prefix '' --help",
+    ] {
+        home.run(&format!("ekctl {line}")).exits(0).warns("warning: the prefix is empty");
+    }
+    home.run("ekutl get /a --data-dir gone --data-dir a.db").warns("--data-dir is repeated");
 }
