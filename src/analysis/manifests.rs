@@ -89,8 +89,12 @@ impl Collector<'_> {
             .collect();
         if !missing.is_empty() {
             let missing = Selector::new(Vec::new(), missing, ObjectFilter::default());
-            for pair in self.source.scan(&missing, Fetch::Values, self.progress)? {
-                self.add(&pair?, &owners, &mut result);
+            // These keys are outside the selection, so a denial says nothing about the selection.
+            let failed = |error| {
+                SourceError::other(format!("cannot read the dependencies ({missing}): {error}"))
+            };
+            for pair in self.source.scan(&missing, Fetch::Values, self.progress).map_err(failed)? {
+                self.add(&pair.map_err(failed)?, &owners, &mut result);
             }
         }
         for manifest in &mut result.manifests {

@@ -152,3 +152,18 @@ fn default_rbac_is_left_out_only_if_no_client_wrote_it() {
     let printed = names(&sandbox.ctl("k8s manifests -w json").ok());
     assert_eq!(printed, "ClusterRoleBinding/add-on ClusterRoleBinding/edited");
 }
+
+#[test]
+fn denied_dependency_is_named_instead_of_the_selection() {
+    let sandbox = KubernetesSandbox::with_ekd("");
+    let object =
+        r#"{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a","namespace":"shop"}}"#;
+    sandbox.fill([("/registry/configmaps/shop/a".into(), object.into())]);
+    sandbox.script(
+        "user add root:pw; user add app:pw; role add app; user grant-role app app; \
+         role grant-permission app read /registry/configmaps/ --prefix; auth enable",
+    );
+    let command = "k8s manifests --prefix /registry/configmaps/ --user app:pw";
+    let denied = sandbox.ctl(command).exits(1).warns(r#"key "/registry/namespaces/shop""#);
+    assert!(!denied.stderr.contains("/registry/configmaps/"), "{denied:?}");
+}
