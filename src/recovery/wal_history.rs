@@ -11,8 +11,10 @@ use super::sources::Sources;
 use super::timeline::{Journal, KeyId, Origin, Outcome, Replay, ValueCache, solve, solve_strictly};
 use super::{Attribution, Error, Input, LoggedRequests, Unattributed};
 use crate::analysis::{Deletion, Deletions, PastValue, Selector, SourceError};
+use crate::inspect::UnappliedError;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
 use crate::pb::mvccpb::KeyValue;
+use crate::wal;
 
 /// A put or a delete of one key.
 #[derive(Debug, Clone, Copy)]
@@ -54,9 +56,10 @@ pub(crate) fn with_wal_history<T>(
     usage: WalUse,
     read: impl FnOnce(&WalHistory<'_>) -> T,
 ) -> Result<T, Error> {
-    if input.directory()?.is_none() {
+    let Some(directory) = input.directory()? else {
         return Err(Error::NoWal(input.path.to_owned()));
-    }
+    };
+    let lacks_wal = matches!(wal::has_segments(&directory.wal()), Ok(false));
     Sources::open(input, &[], Distrust::None, None, |sources| {
         let journal = Journal::read(&sources, &input.opening.temporary, None)?;
         let strict = if usage == WalUse::Attribution { solve_strictly(&journal)? } else { None };
@@ -64,11 +67,16 @@ pub(crate) fn with_wal_history<T>(
         let timeline = strict.map_or_else(|| solve(&journal), Ok)?;
         let disagrees = !timeline.differences()?.is_empty();
         let mut warnings = sources.problems.clone();
-        warnings.extend(sources.end_problem.clone());
+        warnings.extend(if lacks_wal {
+            Some(UnappliedError::NoLog { folder: directory.wal().to_owned() }.to_string())
+        } else {
+            sources.end_problem.clone()
+        });
+        let has_damaged_wal = !lacks_wal && sources.logs.all.iter().any(|log| log.summary.damaged);
         for (applies, warning) in [
             (sources.damaged, "the database is damaged"),
             (sources.uncommitted.is_some(), "the last WAL entries are not known to be committed"),
-            (sources.logs.all.iter().any(|log| log.summary.damaged), "the WAL is damaged"),
+            (has_damaged_wal, "the WAL is damaged"),
             (disagrees, "the database disagrees with the WAL"),
         ] {
             warnings.extend(applies.then(|| format!("{warning}, so changes may be missing")));

@@ -225,8 +225,8 @@ impl HistoryView<'_> {
     }
 
     fn write_events(&self, printer: &KubernetesPrinter, out: &mut dyn Write) -> io::Result<()> {
+        self.note_compaction();
         if self.style.is_by_revision {
-            self.note_compaction();
             return (0..self.history.len)
                 .try_for_each(|item| printer.write_event(&self.load(item)?, out));
         }

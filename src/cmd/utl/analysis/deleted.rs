@@ -6,7 +6,7 @@ use crate::analysis::Selector;
 use crate::cmd::analysis::deleted::{DeletedView, has_exact_keys, warn_compacted};
 use crate::cmd::analysis::{KubernetesPrinter, note, unknown_outcome};
 use crate::cmd::output::OutputOptions;
-use crate::cmd::output::write_hint;
+use crate::cmd::output::{write_hint, write_note};
 use crate::cmd::{Error, Mode, Progress};
 use crate::inspect::analysis::{DeletedKey, Rows, arrange, deleted};
 use crate::inspect::{Database, GetRequest, Keys};
@@ -78,10 +78,23 @@ pub(in crate::cmd::utl) fn show_deleted_in_wal(
         is_complete = has_exact_keys(selector, keys.collect::<Result<Vec<_>, _>>()?);
     }
     let found = arrange(all, request, |change| history.pair(change))?;
-    warn_compacted(&found, history.incomplete_through());
+    warn_compacted(&found, 0);
+    if found.count == 0 || !matches!(request.keys, Keys::One(_)) {
+        note_wal_limit(history);
+    }
     let load = &|change: &_| history.pair(change).map_err(io::Error::other);
     warn_unknown(&found.keys, load)?;
     let view = DeletedView { revision: history.revision(), load, request, found, printer };
     output.show(&view, out)?;
     Ok(view.has_keys() && is_complete)
+}
+
+/// Says which deleted keys the WAL can lack. Without a value, a key is not even known to have existed.
+pub(super) fn note_wal_limit(history: &WalHistory<'_>) {
+    if let revision @ 1.. = history.incomplete_through() {
+        write_note(format_args!(
+            "keys that were last put at revision {revision} or earlier may be missing; try an \
+             older snapshot"
+        ));
+    }
 }

@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 
-use super::deleted::{FROM_WAL_HINT, NO_WAL, check_from_wal};
+use super::deleted::{FROM_WAL_HINT, NO_WAL, check_from_wal, note_wal_limit};
 use super::source::{SourceArgs, one_input, warn_if_damaged};
 use crate::analysis::{Selector, SourceError};
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
@@ -53,6 +53,7 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
                     key.escape_ascii()
                 ));
             })?;
+            note_wal_limit(history);
             let ttls = history.lease_ttls();
             let ttl = |id| Ok(ttls.get(&id).copied());
             let mut all = Vec::new();

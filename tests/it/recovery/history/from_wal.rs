@@ -86,3 +86,34 @@ fn delete_before_a_put_in_one_transaction_is_listed() {
         history["events"].as_array().unwrap().iter().map(|event| &event["kv"]["value"]).collect();
     assert_eq!(json!(values), json!(["MQ==", null, "Mg=="]));
 }
+
+#[test]
+fn partial_list_of_deleted_keys_says_what_it_can_lack() {
+    let full = Workspace::serving([put("old", "1"), put("x", "1")]);
+    let start = full.serve([]);
+    full.serve([put("new", "1"), delete("new", ""), delete("old", ""), put("x", "2"), compact(7)]);
+    let purged = full.purged(start);
+    for command in ["get '' --prefix", "export"] {
+        let line = format!("ekutl {command} --deleted --from-wal data");
+        assert!(!full.expect(0, &line).stderr.contains("may be missing"));
+        purged.expect(0, &line).warns("or earlier may be missing; try an older snapshot");
+    }
+}
+
+#[test]
+fn separate_wal_is_not_called_damaged() {
+    let (_, work) = with_backup();
+    work.expect(0, "mv data/member/wal log");
+    let get = "ekutl get a --deleted --from-wal data";
+    let ran = work.expect(0, get).warns("no WAL found; if it is stored elsewhere, use --wal-dir");
+    assert!(!ran.stderr.contains("damaged"), "{ran:?}");
+    assert!(work.expect(0, &format!("{get} --wal-dir log")).stdout.ends_with("a\n2\n"));
+}
+
+#[test]
+fn every_format_of_history_reports_a_compaction() {
+    let (_, work) = with_backup();
+    for format in ["table", "k8s-yaml", "k8s-json"] {
+        work.expect(0, &format!("ekutl history a -w {format} data")).warns("compacted at revision");
+    }
+}
