@@ -89,7 +89,7 @@ fn each_native_command_has_a_snapshot() {
     let mut missing = Vec::new();
     for command in COMMANDS.iter().filter(|it| it.is_native) {
         let snapshot = directory.join(format!("snapshots/{}.snap", command.snapshot_name()));
-        // A snapshot can outlive its test.
+        // A snapshot can outlive its test. A setup script with the same command hides that.
         let has_test =
             [' ', '"'].iter().any(|end| sources.contains(&format!("{}{end}", command.name)));
         if !(snapshot.exists() && has_test) {

@@ -5,8 +5,9 @@ use super::example::Example;
 
 /// Saves the contexts `prod` and `lab`. No command connects to them.
 fn with_contexts(line: &'static str) -> Example {
+    let endpoints = "https://etcd-1:2379,https://etcd-2:2379";
     Example::offline(line)
-        .after("ekctl context add prod --endpoints https://etcd-1:2379,https://etcd-2:2379 --user alice")
+        .after(&format!("ekctl context add prod --endpoints {endpoints} --user alice"))
         .after("ekctl context add lab --endpoints lab:2379")
         .without_variables()
 }
@@ -118,7 +119,11 @@ fn context_deselect() {
 
 #[test]
 fn context_import() {
-    Example::online("ekctl context import --root . --config etcd.env").without_variables().after(r"printf 'ETCD_%s\n' NAME=m0 {LISTEN,ADVERTISE}_CLIENT_URLS=$ETCDCTL_ENDPOINTS >etcd.env").check();
+    Example::online("ekctl context import --root . --config etcd.env")
+        .after("echo ETCD_NAME=m0 >etcd.env")
+        .after(r"printf '%s\n' ETCD_{LISTEN,ADVERTISE}_CLIENT_URLS=$ETCDCTL_ENDPOINTS >>etcd.env")
+        .without_variables()
+        .check();
 }
 
 #[test]
@@ -206,7 +211,12 @@ fn k8s_manifests() {
 
 #[test]
 fn lock_ls() {
-    Example::online("ekctl lock ls").after("for id in a b; do ekctl lease grant 900 --id $id; ekctl put job/$id '' --lease $id; done").mask(r"^(job .* )\d{3}s ", "${1}###s ").mask_fields("ttl").check();
+    Example::online("ekctl lock ls")
+        .after("for id in a b; do ekctl lease grant 900 --id $id; done")
+        .after("for id in a b; do ekctl put job/$id web-$id --lease $id; done")
+        .mask(r"^(job .* )\d{3}s ", "${1}###s ")
+        .mask_fields("ttl")
+        .check();
 }
 
 #[test]

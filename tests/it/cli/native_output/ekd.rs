@@ -26,7 +26,8 @@ fn env() {
 
 #[test]
 fn logs() {
-    // `ekd start` can return before the last record is in the log. A slow fsync would add a warning.
+    // `ekd start` can return before the last record is in the log.
+    // A slow fsync would add a warning.
     background("ekd logs")
         .after("ekd start --port 0 --unsafe-no-fsync")
         .after("until grep -q milliseconds default.etcd/ekd.log; do sleep 0.05; done")
@@ -66,7 +67,7 @@ fn cluster() {
     let scene = Scene::new();
     std::os::unix::fs::symlink(etcd::binary("3.5.1", "etcd"), scene.path().join("etcd")).unwrap();
     let line = "ekd cluster --etcd ./etcd --data-dir rehearsal --ready-file ready & \
-                until [ -s ready ]; do sleep 0.05; done; kill $!; wait";
+                until [ -s ready ]; do sleep 0.05; done; kill $!; wait $!";
     Example::offline(line).mask(r"ready in .*", "ready in [time]").check_in(&scene);
 }
 
@@ -92,12 +93,12 @@ fn cluster_controls() {
     ] {
         // At most one of the three undoes the previous command, and the others fail.
         let mut example = Example::offline(line)
-            .after("for undo in resume heal start; do ekd cluster $undo m2 --data-dir rehearsal || true; done")
+            .after("export EKD_CLUSTER=$PWD/rehearsal")
+            .after("for undo in resume heal start; do ekd cluster $undo m2 || true; done")
             // The members' IDs follow from their ports.
             .mask_fields("id pid");
         if let Some(fault) = fault {
-            example =
-                example.after(&format!("ekd cluster {fault} m2 --data-dir rehearsal --no-wait"));
+            example = example.after(&format!("ekd cluster {fault} m2 --no-wait"));
         }
         example.check_in(&scene);
     }

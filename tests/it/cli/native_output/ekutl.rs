@@ -35,7 +35,7 @@ fn backup_list() {
 
 #[test]
 fn backup_prune() {
-    Example::offline("ekutl backup prune backup-v1 --keep-for 7d").with_files("backup-v1").check();
+    Example::offline("ekutl backup prune backup-v1 --keep 1").with_files("backup-v1").check();
 }
 
 #[test]
