@@ -1,6 +1,6 @@
 //! Reads the history that a cluster retains, by watching from its oldest revision.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashMap};
 
 use bytes::Bytes;
 
@@ -53,17 +53,18 @@ pub(super) async fn deletions(replay: &Replay<'_>) -> Result<Vec<(Bytes, i64)>, 
     Ok(deleted.into_iter().collect())
 }
 
-/// Returns the selected keys with an uncompacted deletion in the revisions `after + 1..=current`.
+/// Returns the selected keys with an uncompacted deletion in the revisions `after + 1..=current`,
+/// each with the revision of its first such deletion.
 pub(crate) async fn deleted_between(
     client: &Client,
     selector: &Selector,
     after: i64,
     current: i64,
     long_replay: LongReplay,
-) -> Result<HashSet<Bytes>, AnalysisError> {
-    let mut deleted = HashSet::new();
-    let record = |key: &[u8], _| {
-        deleted.insert(Bytes::copy_from_slice(key));
+) -> Result<HashMap<Bytes, i64>, AnalysisError> {
+    let mut deleted = HashMap::new();
+    let record = |key: &[u8], revision| {
+        deleted.entry(Bytes::copy_from_slice(key)).or_insert(revision);
     };
     visit_deletions(client, selector, after, current, long_replay, record).await?;
     Ok(deleted)

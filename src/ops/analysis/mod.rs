@@ -21,5 +21,5 @@ pub(crate) use error::AnalysisError;
 pub(crate) use history::{deleted_between, visit_changes, visit_deletions};
 pub(crate) use load::LongReplay;
 pub(crate) use merged_watch::MergedWatch;
-pub(crate) use scan::{range_of, readable_scopes, scopes_to_watch};
+pub(crate) use scan::{may_read, range_of, readable_scopes, scopes_to_watch};
 pub(crate) use source::ClusterSource;

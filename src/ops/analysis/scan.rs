@@ -72,7 +72,7 @@ pub(crate) async fn scopes_to_watch(
     }
 }
 
-pub(super) async fn may_read(client: &Client, scope: &Scope) -> Result<bool, Error> {
+pub(crate) async fn may_read(client: &Client, scope: &Scope) -> Result<bool, Error> {
     match check_permission(client, scope).await {
         Err(error) if error.code() == Code::PermissionDenied => Ok(false),
         result => result.map(|()| true),

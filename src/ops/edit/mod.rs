@@ -23,6 +23,8 @@ pub(crate) use planners::{
     CopyOptions, Coverage, Import, Lineage, Mismatch, Prune, Revert, Undo, Undone, common_prefix,
     find_mismatch, plan_copy, plan_revert, read_at,
 };
-pub(crate) use review::{Cutoff, Exposure, Review, ReviewOptions, Risk, Unreadable, VolumesAtRisk};
+pub(crate) use review::{
+    Cutoff, Exposure, Goal, Review, ReviewOptions, Risk, Traces, Unreadable, VolumesAtRisk,
+};
 pub(crate) use summary::Summary;
 pub(crate) use write::{Applier, Revisions, Writer, Written};

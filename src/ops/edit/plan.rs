@@ -10,7 +10,7 @@ use std::io::{self, BufReader, Read, Seek, Write};
 use bytes::Bytes;
 use prost::Message;
 
-use super::{Action, Change, Risk, Summary, VolumesAtRisk};
+use super::{Action, Change, Risk, Summary, Traces, VolumesAtRisk};
 use crate::kubernetes::Root;
 
 /// The size of the in-memory buffer. A larger plan moves to an unnamed temporary file.
@@ -34,6 +34,7 @@ pub(crate) struct Plan {
     /// The writing changes with [`Change::is_rescue`].
     pub(super) rescues: Vec<Change>,
     pub(crate) volumes: VolumesAtRisk,
+    pub(crate) traces: Traces,
     /// The Kubernetes roots, which the order of the writes depends on.
     pub(super) root: Root,
 }

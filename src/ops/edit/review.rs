@@ -2,6 +2,7 @@
 
 mod cluster_owners;
 mod cutoff;
+mod earlier_runs;
 mod encryption;
 mod locks;
 mod object_review;
@@ -17,6 +18,7 @@ use std::ops::ControlFlow;
 use tokio::runtime::Runtime;
 
 pub(crate) use cutoff::Cutoff;
+pub(crate) use earlier_runs::{Goal, Traces};
 pub(crate) use encryption::Unreadable;
 pub(crate) use risk::Risk;
 pub(crate) use volumes::{Exposure, VolumesAtRisk};
@@ -52,6 +54,7 @@ pub(crate) struct Review<'a> {
     /// Whether a lock is held, by the prefix of its keys.
     held_locks: HashMap<Vec<u8>, bool>,
     exposure: Exposure,
+    traces: Traces,
     plan: Plan,
 }
 
@@ -67,6 +70,7 @@ impl<'a> Review<'a> {
             objects: ObjectReview::new(options.root, options.decoder),
             held_locks: HashMap::new(),
             exposure: Exposure::default(),
+            traces: Traces::default(),
             plan: Plan::default(),
         }
     }
@@ -81,6 +85,9 @@ impl<'a> Review<'a> {
         current: Option<&KeyValue>,
         wanted: Option<&KeyValue>,
     ) -> Result<(), EditError> {
+        if let Some(cutoff) = self.options.cutoff.filter(|_| wanted.is_some()) {
+            self.traces.add_put(&change, cutoff);
+        }
         if let Some(reason) = self.options.cutoff.and_then(|cutoff| cutoff.objection(&change)) {
             change.set_action(reason);
         }
@@ -102,6 +109,13 @@ impl<'a> Review<'a> {
         }
         expose(&mut self.exposure, self.options.root, &change);
         Ok(self.plan.push(&change)?)
+    }
+
+    /// Notes a key among the destinations of `cp`, which an earlier run may have written.
+    pub(super) fn add_destination(&mut self, pair: &KeyValue) {
+        if let Some(cutoff) = self.options.cutoff {
+            self.traces.add_destination(pair, cutoff);
+        }
     }
 
     /// Applies the rules that need the whole plan, and returns the plan.
@@ -136,6 +150,7 @@ impl<'a> Review<'a> {
         }
         self.plan.volumes = self.exposure.volumes(&mut self.survey)?;
         self.plan.root = self.options.root.clone();
+        self.plan.traces = self.traces;
         Ok(self.plan)
     }
 

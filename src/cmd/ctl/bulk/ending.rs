@@ -5,7 +5,7 @@
 
 use nix::sys::signal::Signal;
 
-use super::{Interrupt, UndoCommand};
+use super::{EarlierRuns, Interrupt, UndoCommand};
 use crate::cmd::Error;
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::session::Session;
@@ -40,6 +40,7 @@ pub(crate) struct Ending<'a> {
     pub(crate) kind: Kind,
     pub(crate) undo: &'a UndoCommand,
     pub(crate) keep_after: Option<i64>,
+    pub(crate) earlier_runs: &'a EarlierRuns,
     /// The revision at which this run read the keys, if there is one.
     pub(crate) read_at: Option<i64>,
     pub(crate) written: &'a Written,
@@ -77,7 +78,7 @@ impl Ending<'_> {
 
     fn succeeded(&self, show: impl FnOnce() -> Result<(), Error>) -> Result<(), Error> {
         let mut advice = Vec::new();
-        if self.undo.is_on_terminal || self.earlier_runs().is_some() {
+        if self.undo.is_on_terminal || self.is_resumed() {
             advice = self.how_to_undo(self.find_compacted().for_undo, false);
         }
         // The user must be able to interrupt the long output of `del --prev-kv`.
@@ -91,7 +92,9 @@ impl Ending<'_> {
     }
 
     fn failed(&self, failure: Error) -> Error {
-        if self.revisions().bounds().is_none() {
+        let has_written =
+            self.written.in_doubt_after.is_some() || self.revisions().bounds().is_some();
+        if !has_written && !self.is_resumed() {
             // The outcome of an uncounted range is unknown if the user may not read the revision.
             let is_known = self.read_at.is_some() || self.tally.total.is_some();
             let is_interrupted = self.interrupt.signal.get().is_some();
@@ -132,7 +135,8 @@ impl Ending<'_> {
         let resume = format!("run the command again with --keep-after {start}");
         // After a compaction, that flag would keep the command from creating any key.
         let restart = "run the command again without --keep-after";
-        let with_larger_quota = format!("to finish after you raise the quota, {resume}");
+        let with_larger_quota =
+            format!("to finish after you raise the quota and disarm the alarm, {resume}");
         match self.kind {
             Kind::Write if is_compacted => {
                 vec![format!("revision {start} was compacted; to finish, {restart}")]
@@ -156,65 +160,90 @@ impl Ending<'_> {
     }
 
     fn how_to_undo(&self, is_compacted: bool, is_full: bool) -> Vec<Diagnostic> {
+        let start = self.start();
         let revisions = self.revisions();
-        let Some(before) = before(&revisions) else { return Vec::new() };
-        if is_compacted {
+        let lost = match self.earlier_runs {
+            EarlierRuns::Compacted => Some(start),
+            _ => before(&revisions).filter(|_| is_compacted),
+        };
+        if let Some(lost) = lost {
             let text =
-                format!("revision {before} was compacted, so only a backup has the old values");
+                format!("revision {lost} was compacted, so only a backup has the old values");
             return vec![Diagnostic::lone_note(text)];
         }
-        let flag = if self.kind == Kind::Deletion { "undelete" } else { "undo" };
-        let command = self.undo.line(flag, &revisions);
-        let mut undo = Diagnostic::lone_hint(format_args!(
-            "to undo this before the next compaction, run:\n  {command}"
-        ));
-        let wrote = if self.kind == Kind::Deletion { "deleted" } else { "wrote" };
-        if self.earlier_runs().is_some() {
-            undo = undo.note(format_args!(
-                "the undo goes back to revision {before}, so it includes what others {wrote} there \
-                 before this run"
-            ));
+        let mut advice = Vec::new();
+        if let Some(before) = before(&revisions) {
+            let flag = if self.kind == Kind::Deletion { "undelete" } else { "undo" };
+            let command = self.undo.line(flag, &revisions);
+            let text = format!("to undo this before the next compaction, run:\n  {command}");
+            advice.push(Diagnostic::lone_hint(text));
+            advice.extend(is_full.then(|| {
+                Diagnostic::lone_note(format_args!(
+                    "the undo may need free space too; after a compaction, only an earlier \
+                     snapshot has revision {before}"
+                ))
+            }));
         }
-        if self.written.in_doubt_after.is_some() {
-            undo = undo.note(format_args!(
-                "the undo covers the last request, and also what others {wrote} there since"
-            ));
-        } else if self.written.includes_others {
-            undo = undo.note(format_args!(
-                "a reply was lost, so the undo includes what others {wrote} there at that time"
-            ));
+        advice.extend(self.limits_of_undo().into_iter().map(Diagnostic::lone_note));
+        advice
+    }
+
+    /// Says in which ways the undo covers more or less than this run.
+    fn limits_of_undo(&self) -> Vec<String> {
+        let start = self.start();
+        let mut notes = Vec::new();
+        match self.earlier_runs {
+            EarlierRuns::Unknown => notes.push(format!(
+                "the undo lacks any earlier run, because the history since revision {start} cannot \
+                 be read"
+            )),
+            _ if self.is_resumed() => {
+                notes.push(format!("the undo includes the earlier runs, back to revision {start}"));
+            }
+            _ => {}
         }
-        if is_full {
-            undo = undo.note(format_args!(
-                "the undo may need free space too; after a compaction, only an earlier snapshot has \
-                 revision {before}"
-            ));
+        match (self.written.in_doubt_after, self.kind) {
+            (Some(_), Kind::Deletion) => notes.push(
+                "the undo covers the last request, and also what others delete before you run it"
+                    .into(),
+            ),
+            (Some(_), _) => notes
+                .push("only the undo that the next run prints can cover the last request".into()),
+            (None, _) => {}
         }
-        vec![undo]
+        if self.written.includes_others {
+            notes.push("a reply was lost, so the undo also covers what others wrote then".into());
+        }
+        notes
     }
 
     /// Returns the revision from before the first run.
     fn start(&self) -> i64 {
-        self.keep_after.or(self.read_at).or_else(|| before(&self.revisions())).unwrap_or_default()
+        let before_writes = || before(&self.revisions()).or(self.written.in_doubt_after);
+        self.keep_after.or(self.read_at).or_else(before_writes).unwrap_or_default()
     }
 
-    /// Returns the first and the last revision that the earlier runs of a resumed change can have.
-    fn earlier_runs(&self) -> Option<(i64, i64)> {
-        let (start, read_at) = self.keep_after.zip(self.read_at)?;
-        (start < read_at).then_some((start + 1, read_at))
+    /// Returns whether an earlier run may have written something.
+    fn is_resumed(&self) -> bool {
+        !matches!(self.earlier_runs, EarlierRuns::Known(revisions) if revisions.bounds().is_none())
     }
 
-    /// Returns every revision that may belong to the change.
+    /// Returns the revisions to undo.
     fn revisions(&self) -> Revisions {
-        let earlier = self.earlier_runs().map(|(first, last)| first..=last);
-        // A request without a reply may still be applied.
-        let in_doubt = self.written.in_doubt_after.map(|revision| revision + 1..=i64::MAX);
-        earlier.into_iter().chain(self.written.revisions.ranges()).chain(in_doubt).collect()
+        let mut ranges = Vec::from_iter(self.written.revisions.ranges());
+        if let EarlierRuns::Known(earlier) = self.earlier_runs {
+            ranges.extend(earlier.ranges());
+        }
+        // A request without a reply may still be applied. An open range is acceptable only if its
+        // undo replaces no value.
+        let in_doubt_after = self.written.in_doubt_after.filter(|_| self.kind == Kind::Deletion);
+        ranges.extend(in_doubt_after.map(|revision| revision + 1..=i64::MAX));
+        ranges.into_iter().collect()
     }
 
     /// Asks the cluster. If it does not answer, the advice stays as it is.
     fn find_compacted(&self) -> Compacted {
-        let Some(for_undo) = before(&self.revisions()) else { return Compacted::default() };
+        let for_undo = before(&self.revisions()).unwrap_or_else(|| self.start());
         let for_finish = match self.kind {
             Kind::Restore(source) => source,
             Kind::Deletion | Kind::Write => self.start(),

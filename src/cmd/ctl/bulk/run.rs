@@ -7,7 +7,9 @@ use super::describe::totals;
 use super::overview::{sections, warnings};
 use super::report::{Report, explain};
 use super::skipped::{Hints, report_skipped};
-use super::{BulkArgs, Ending, Interrupt, Kind, Tally, UndoCommand, warn_about_volumes};
+use super::{
+    BulkArgs, EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, warn_about_volumes,
+};
 use crate::analysis::Selector;
 use crate::client::Client;
 use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, SummaryFormat};
@@ -19,7 +21,7 @@ use crate::cmd::{Error, Exit, Progress};
 use crate::key_file::seed::KeyFile;
 use crate::kubernetes::Root;
 use crate::ops::edit::{
-    Applier, Cutoff, EditError, Plan, Review, ReviewOptions, Risk, Summary, Writer,
+    Applier, Cutoff, EditError, Goal, Plan, Review, ReviewOptions, Risk, Summary, Writer,
 };
 
 /// When to ask for confirmation on a terminal.
@@ -73,7 +75,7 @@ impl<'a> Bulk<'a> {
             reads_stdin: false,
             undoes_revisions: false,
             kind: Kind::Write,
-            undo,
+            undo: undo.with_safety_flags(args),
             leases: None,
         })
     }
@@ -136,6 +138,7 @@ impl<'a> Bulk<'a> {
         &self,
         title: &str,
         plan: &Plan,
+        goal: Goal<'_>,
         revision: i64,
         out: &mut dyn Write,
     ) -> Result<(), Error> {
@@ -153,15 +156,22 @@ impl<'a> Bulk<'a> {
                 ));
             }
         };
+        let earlier_runs = self.earlier_runs(plan, goal);
         let interrupt = Interrupt::listen(self.session)?;
         let mut writer = self.writer(&interrupt).on_split(&on_split);
         let mut summary = Summary::default();
         let result = self.apply(&interrupt, &mut writer, plan, &mut summary, None);
         let tally = Tally { done: summary.written(), total: Some(plan.summary.written()) };
-        self.ending(&interrupt, &writer, Some(revision), tally).report(result, || {
-            Ok(Report::finished(title, &summary, Some(revision)).write(self.format, out)?)
-        })?;
+        self.ending(&interrupt, &writer, &earlier_runs, Some(revision), tally)
+            .report(result, || {
+                Ok(Report::finished(title, &summary, Some(revision)).write(self.format, out)?)
+            })?;
         self.report_skipped(&summary)
+    }
+
+    pub(crate) fn earlier_runs(&self, plan: &Plan, goal: Goal<'_>) -> EarlierRuns {
+        let find = |cutoff| EarlierRuns::find(self.session, cutoff, &plan.traces, goal);
+        self.cutoff.as_ref().map(find).unwrap_or_default()
     }
 
     pub(crate) fn writer<'w>(&'w self, interrupt: &'w Interrupt<'_>) -> Writer<'w> {
@@ -188,6 +198,7 @@ impl<'a> Bulk<'a> {
         &'e self,
         interrupt: &'e Interrupt<'e>,
         writer: &'e Writer<'_>,
+        earlier_runs: &'e EarlierRuns,
         read_at: Option<i64>,
         tally: Tally,
     ) -> Ending<'e> {
@@ -197,6 +208,7 @@ impl<'a> Bulk<'a> {
             kind: self.kind,
             undo: &self.undo,
             keep_after: self.args.keep_after,
+            earlier_runs,
             read_at,
             written: &writer.written,
             tally,

@@ -7,18 +7,20 @@ use std::io::{self, IsTerminal};
 
 use bytes::Bytes;
 
+use super::BulkArgs;
 use super::args::first_key;
 use crate::analysis::{Glob, Scope, Selector};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::printable;
 use crate::cmd::selection::ObjectArgs;
 use crate::ops::edit::{Revisions, common_prefix};
-use crate::text::shell::quote;
+use crate::text::shell::{quote, quote_path};
 
 pub(crate) struct UndoCommand {
     /// The quoted flags that select the keys.
     selection: Vec<String>,
-    connection: Vec<String>,
+    /// The quoted flags that follow the revisions, such as those of the connection.
+    options: Vec<String>,
     /// A key that the user may read.
     pub(super) readable_key: Bytes,
     pub(super) is_on_terminal: bool,
@@ -34,16 +36,25 @@ impl UndoCommand {
         selection.extend(objects.quoted_flags().into_iter().filter(is_needed));
         Self {
             selection,
-            connection: context.connection_flags.clone(),
+            options: context.connection_flags.clone(),
             readable_key: first_key(selector),
             is_on_terminal: context.out.is_terminal() && io::stderr().is_terminal(),
         }
     }
 
+    /// Repeats the flags that decide which changes count as safe.
+    pub(super) fn with_safety_flags(mut self, args: &BulkArgs) -> Self {
+        self.options.splice(..0, args.allow_unsafe.then(|| "--allow-unsafe".to_owned()));
+        let keys = args.kubernetes.encryption_config.as_deref();
+        self.options
+            .splice(..0, keys.map(|path| format!("--encryption-config={}", quote_path(path))));
+        self
+    }
+
     /// Returns the command line. `flag` is the name of the flag that takes the revisions.
     pub(super) fn line(&self, flag: &str, revisions: &Revisions) -> String {
         let revisions = [format!("--{flag}={revisions}")];
-        let flags = [&self.selection[..], &revisions[..], &self.connection[..]].concat();
+        let flags = [&self.selection[..], &revisions[..], &self.options[..]].concat();
         format!("ekctl revert {}", flags.join(" "))
     }
 }

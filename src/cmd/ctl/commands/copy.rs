@@ -11,7 +11,7 @@ use crate::cmd::output::{warn, write_hint};
 use crate::cmd::parser::{NATIVE_ONLY, PREFIX_SOURCE};
 use crate::cmd::selection::{Keys, ObjectArgs, PatternArgs, check_write};
 use crate::cmd::{Error, Progress, formats};
-use crate::ops::edit::{CopyOptions, plan_copy};
+use crate::ops::edit::{CopyOptions, Goal, plan_copy};
 use crate::text::shell::quote;
 
 #[derive(Debug, clap::Args)]
@@ -143,8 +143,9 @@ fn copy(
     warn_about_slash(options, &context.program());
     let [from, to] = options.selectors();
     let cluster = session.source(&from, 0)?;
-    let undo = UndoCommand::new(&options.written_keys(), &ObjectArgs::default(), context);
-    let bulk = Bulk::new(&args.bulk, &session, &to, cluster.revision(), undo)?;
+    let written = options.written_keys();
+    let undo = UndoCommand::new(&written, &ObjectArgs::default(), context);
+    let bulk = Bulk::new(&args.bulk, &session, &written, cluster.revision(), undo)?;
     let progress = Progress::start(context.mode, "reading");
     let plan =
         plan_copy(&cluster, options, bulk.review(), &|done, total| progress.update(done, total));
@@ -176,7 +177,7 @@ fn copy(
         if operation == Operation::Move { ("Move", "Moved") } else { ("Copy", "Copied") };
     let ask = if options.prefix { Ask::Always } else { Ask::IfRisky };
     bulk.confirm(&format!("{verb} {from} to {to}"), &plan, ask, checked)?;
-    bulk.run(title, &plan, cluster.revision(), &mut context.out)?;
+    bulk.run(title, &plan, Goal::Copies(options), cluster.revision(), &mut context.out)?;
     // The source of a skipped key also remains.
     if operation == Operation::Move && !args.bulk.dry_run && plan.summary.skipped() == 0 {
         warn_if_not_empty(options, &from, &session);

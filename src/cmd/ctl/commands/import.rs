@@ -20,7 +20,7 @@ use crate::diagnostic::Diagnostic;
 use crate::input::{decompress, to_utf8};
 use crate::key_file::export::ReadError;
 use crate::key_file::seed::{KeyFile, Verify};
-use crate::ops::edit::{Action, Change, EditError, Import, Plan, Prune, Summary, Writer};
+use crate::ops::edit::{Action, Change, EditError, Goal, Import, Plan, Prune, Summary, Writer};
 
 /// How often a key is compared and written before the import gives up.
 const MAX_ATTEMPTS: u32 = 32;
@@ -150,7 +150,7 @@ fn prune(
     warn_about_unselected(import.file.key_count() - coverage.selected, selector);
     let action = format!("Make {} match {}", name_in_prompt(selector), name(path));
     bulk.confirm(&action, &plan, Ask::Always, checked)?;
-    bulk.run("Imported", &plan, cluster.revision(), &mut context.out)
+    bulk.run("Imported", &plan, Goal::Deletes(&|_| true), cluster.revision(), &mut context.out)
 }
 
 /// Writes the keys of the file, and leaves all others as they are.
@@ -162,7 +162,8 @@ fn merge(
     context: &mut Context,
 ) -> Result<(), Error> {
     // The selection can be far wider than the file, and than the user's permissions.
-    let cover = import.cover().map_err(|error| explain(error, session))?;
+    let cover = import.cover(&session.client_with_timeout(), &session.runtime);
+    let cover = cover.map_err(|error| explain(error, session))?;
     let resumed_at = match args.bulk.keep_after {
         Some(_) => Some(session.source(&cover, 0)?.revision()),
         None => None,
@@ -183,13 +184,15 @@ fn merge(
     let mut summary = Summary::default();
     if !args.bulk.dry_run {
         let total = Some(plan.summary.written());
+        let earlier_runs = bulk.earlier_runs(&plan, Goal::Puts);
         let interrupt = Interrupt::listen(session)?;
         let mut writer = bulk.writer(&interrupt);
         let result = write(import, plan, &bulk, &interrupt, &mut writer, &mut summary);
         let tally = Tally { done: summary.written(), total };
-        bulk.ending(&interrupt, &writer, resumed_at, tally).report(result, || {
-            Ok(Report::finished("Imported", &summary, None).write(bulk.format, out)?)
-        })?;
+        bulk.ending(&interrupt, &writer, &earlier_runs, resumed_at, tally)
+            .report(result, || {
+                Ok(Report::finished("Imported", &summary, None).write(bulk.format, out)?)
+            })?;
     } else if bulk.format == SummaryFormat::Text && !args.bulk.values {
         // Scripts expect only the summary line on stdout.
         bulk.dry_run(&plan, None).write_changes(&mut BufWriter::new(stderr()))?;

@@ -20,7 +20,7 @@ use crate::inspect::analysis::FileSource;
 use crate::key_file::seed::{KeyFile, Verify};
 use crate::ops::analysis::AnalysisError;
 use crate::ops::edit::{
-    Coverage, Mismatch, Revert, Revisions, Undo, Undone, find_mismatch, plan_revert,
+    Coverage, Goal, Mismatch, Revert, Revisions, Undo, Undone, find_mismatch, plan_revert,
 };
 
 #[derive(Debug, clap::Args)]
@@ -167,7 +167,13 @@ fn undo(
     let checked = check_write(selector, &[Keys::Live(&oldest?), Keys::Live(&newest?)])?;
     let action = format!("{action} {}", name_in_prompt(selector));
     bulk.confirm(&action, &plan, Ask::Always, checked)?;
-    bulk.run("Reverted", &plan, current, &mut context.out)
+    bulk.run(
+        "Reverted",
+        &plan,
+        Goal::Deletes(&|key| writes.contains(key)),
+        current,
+        &mut context.out,
+    )
 }
 
 fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Result<(), Error> {
@@ -242,7 +248,7 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
     }
     let action = format!("Revert {} to {target}", name_in_prompt(selector));
     bulk.confirm(&action, &plan, ask, checked)?;
-    bulk.run("Reverted", &plan, current, &mut context.out)
+    bulk.run("Reverted", &plan, Goal::Deletes(&|_| true), current, &mut context.out)
 }
 
 fn backup_hint(revision: i64) -> String {

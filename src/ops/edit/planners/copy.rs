@@ -47,6 +47,18 @@ impl CopyOptions<'_> {
     pub(crate) fn destination_of(&self, source: &[u8]) -> Vec<u8> {
         [self.to, &source[self.from.len()..]].concat()
     }
+
+    pub(crate) fn source_of(&self, destination: &[u8]) -> Vec<u8> {
+        [self.from, &destination[self.to.len()..]].concat()
+    }
+
+    pub(crate) fn has_source(&self, key: &[u8]) -> bool {
+        let is_named = if self.prefix { key.starts_with(self.from) } else { key == self.from };
+        let globs = &self.patterns.globs;
+        is_named
+            && (globs.is_empty() || globs.iter().any(|glob| glob.matches(key)))
+            && !self.patterns.excludes(key)
+    }
 }
 
 pub(crate) fn plan_copy(
@@ -55,7 +67,6 @@ pub(crate) fn plan_copy(
     mut review: Review<'_>,
     progress: OnProgress<'_>,
 ) -> Result<Plan, EditError> {
-    let CopyOptions { from, to, .. } = options;
     let [sources, destinations] = options.selectors();
     // Replacing a prefix keeps the keys sorted, as `join` requires.
     let rename = |pair: KeyValue| KeyValue {
@@ -66,12 +77,16 @@ pub(crate) fn plan_copy(
     let copies = cluster.scan(&sources, Fetch::Values, progress)?.map(|pair| pair.map(rename));
     let existing = cluster.scan(&destinations, Fetch::Values, NO_PROGRESS)?;
     for pairs in join(Box::new(copies), existing) {
-        let [Some(copy), current] = pairs? else { continue };
+        let [copy, current] = pairs?;
+        if let Some(current) = current.as_ref().filter(|_| !options.delete_sources) {
+            review.add_destination(current);
+        }
+        let Some(copy) = copy else { continue };
         if options.patterns.excludes(&copy.key) {
             continue;
         }
         let source = KeyValue {
-            key: [from, &copy.key[to.len()..]].concat().into(),
+            key: options.source_of(&copy.key).into(),
             mod_revision: copy.mod_revision,
             ..KeyValue::default()
         };

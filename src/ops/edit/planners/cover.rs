@@ -1,34 +1,68 @@
 //! Describes any number of keys with a few keys and prefixes, so that a command line can name them.
 
+use std::cmp::Reverse;
+use std::collections::HashSet;
+
 use crate::analysis::{ObjectFilter, Scope, Selector};
 
 const MAX_SCOPES: usize = 6;
+/// Only a user with many separate permissions needs more than [`MAX_SCOPES`].
+const MAX_PERMITTED_SCOPES: usize = 256;
 
-/// Sorted and disjoint keys and prefixes that hold every added key.
 #[derive(Debug, Default)]
-pub(super) struct Cover(Vec<Scope>);
+pub(super) struct Cover {
+    /// Sorted and disjoint keys and prefixes that hold every added key.
+    scopes: Vec<Scope>,
+    /// The prefixes that the user may not read.
+    denied: HashSet<Vec<u8>>,
+}
 
 impl Cover {
-    pub(super) fn add(&mut self, key: &[u8]) {
-        if self.0.iter().any(|scope| scope.contains(key)) {
-            return;
+    /// Adds a key. The cover grows only to the prefixes that `may_read` accepts.
+    pub(super) fn add<E>(
+        &mut self,
+        key: &[u8],
+        may_read: &mut dyn FnMut(&[u8]) -> Result<bool, E>,
+    ) -> Result<(), E> {
+        if self.scopes.iter().any(|scope| scope.contains(key)) {
+            return Ok(());
         }
         self.insert(Scope::Key(key.to_vec()));
-        if self.0.len() > MAX_SCOPES {
-            let shared = self.0.windows(2).map(|it| common_prefix(it[0].start(), it[1].start()));
-            let longest = shared.max_by_key(|prefix| prefix.len()).unwrap_or_default();
-            self.insert(Scope::Prefix(directory_of(longest).to_vec()));
+        if self.scopes.len() <= MAX_SCOPES {
+            return Ok(());
         }
+        let is_too_long = self.scopes.len() > MAX_PERMITTED_SCOPES;
+        for prefix in self.candidates() {
+            if is_too_long || !self.denied.contains(&prefix) && may_read(&prefix)? {
+                self.insert(Scope::Prefix(prefix));
+                break;
+            }
+            self.denied.insert(prefix);
+        }
+        Ok(())
+    }
+
+    /// Returns the prefixes that would replace two neighbors. The closest neighbors come first.
+    fn candidates(&self) -> Vec<Vec<u8>> {
+        let neighbors = self.scopes.windows(2);
+        let mut shared =
+            Vec::from_iter(neighbors.map(|it| common_prefix(it[0].start(), it[1].start())));
+        shared.sort_by_key(|prefix| Reverse(prefix.len()));
+        shared
+            .into_iter()
+            .flat_map(|prefix| [directory_of(prefix), prefix])
+            .map(Vec::from)
+            .collect()
     }
 
     fn insert(&mut self, scope: Scope) {
-        self.0.push(scope);
-        self.0 = Scope::disjoint(std::mem::take(&mut self.0));
+        self.scopes.push(scope);
+        self.scopes = Scope::disjoint(std::mem::take(&mut self.scopes));
     }
 
     pub(super) fn into_selector(self) -> Selector {
         let (keys, prefixes): (Vec<_>, Vec<_>) =
-            self.0.into_iter().partition(|scope| matches!(scope, Scope::Key(_)));
+            self.scopes.into_iter().partition(|scope| matches!(scope, Scope::Key(_)));
         let starts = |scopes: Vec<Scope>| scopes.iter().map(|it| it.start().to_vec()).collect();
         Selector::new(starts(prefixes), starts(keys), ObjectFilter::default())
     }

@@ -2,9 +2,13 @@
 //!
 //! A plan omits the keys that already match, so running an interrupted import again completes it.
 
+use tokio::runtime::Runtime;
+
 use super::cover::Cover;
-use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
+use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Scope, Selector, Source, join};
+use crate::client::Client;
 use crate::key_file::seed::KeyFile;
+use crate::ops::analysis;
 use crate::ops::edit::write::next_batch;
 use crate::ops::edit::{Action, Change, Coverage, EditError, Plan, Review, Summary, Writer};
 use crate::pb::mvccpb::KeyValue;
@@ -25,13 +29,16 @@ pub(crate) struct Prune {
 }
 
 impl Import<'_> {
-    /// Returns a short selection that has every key to import, for an undo.
-    pub(crate) fn cover(&self) -> Result<Selector, EditError> {
+    /// Returns a short selection that has every key to import, and that the user may read.
+    pub(crate) fn cover(&self, client: &Client, runtime: &Runtime) -> Result<Selector, EditError> {
+        let mut may_read = |prefix: &[u8]| {
+            runtime.block_on(analysis::may_read(client, &Scope::Prefix(prefix.to_vec())))
+        };
         let mut cover = Cover::default();
         for pair in self.file.pairs() {
             let key = pair?.key;
             if self.selector.contains(&key) {
-                cover.add(&key);
+                cover.add(&key, &mut may_read)?;
             }
         }
         let selector = cover.into_selector().under(self.selector.root().clone());

@@ -80,6 +80,10 @@ impl Undo {
         self.0.is_empty()
     }
 
+    pub(crate) fn contains(&self, key: &[u8]) -> bool {
+        self.0.binary_search_by(|(each, _)| each[..].cmp(key)).is_ok()
+    }
+
     /// Returns the plan. It skips a key that was changed after the write to undo.
     pub(crate) fn plan(
         &self,

@@ -1,7 +1,7 @@
 //! Implements `--keep-after`, which stops a bulk edit from undoing writes and deletions that are
 //! newer than a given revision.
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 
 use bytes::Bytes;
 
@@ -11,9 +11,9 @@ use crate::ops::edit::{Action, Change};
 #[derive(Debug)]
 pub(crate) struct Cutoff {
     pub(crate) revision: i64,
-    /// The keys deleted after `revision`. `None` if that history was compacted, in which case every
-    /// absent key counts as deleted.
-    pub(crate) deleted: Option<HashSet<Bytes>>,
+    /// The keys deleted after `revision`, each with the revision of its first deletion. `None` if
+    /// that history was compacted, in which case every absent key counts as deleted.
+    pub(crate) deleted: Option<HashMap<Bytes, i64>>,
 }
 
 impl Cutoff {
@@ -26,7 +26,7 @@ impl Cutoff {
         }
         let is_modified = match (change.action(), &self.deleted) {
             (Action::Overwrite | Action::Delete, _) => is_newer(change.revision),
-            (Action::Create, Some(deleted)) => deleted.contains(&change.key),
+            (Action::Create, Some(deleted)) => deleted.contains_key(&change.key),
             (Action::Create, None) => return Some(Action::MaybeDeleted),
             _ => false,
         };

@@ -166,6 +166,7 @@ impl<'a> Writer<'a> {
             let mut txn = TxnRequest::default();
             part.iter().for_each(|change| change.add_to(&mut txn));
             let operations = txn.compare.len();
+            let has_deletion = part.iter().any(deletes_a_key);
             let earlier_doubt = self.written.in_doubt_after;
             match self.written.send(before_attempts, self.client.txn(txn)).await {
                 Ok(reply) if reply.succeeded => {
@@ -215,7 +216,7 @@ impl<'a> Writer<'a> {
                 }
             }
             if part.len() < length && self.retries > 0 {
-                self.record_unconfirmed(before_attempts);
+                self.record_unconfirmed(before_attempts, has_deletion);
                 self.written.in_doubt_after = None;
                 self.retries = 0;
             }
@@ -235,17 +236,19 @@ impl<'a> Writer<'a> {
         let mut touched = Vec::new();
         let untouched = self.untouched(changes, &mut |change| touched.push(change)).await?;
         if untouched.is_empty() && touched.iter().any(Change::writes) {
-            self.record_unconfirmed(before);
+            self.record_unconfirmed(before, touched.iter().any(deletes_a_key));
             touched.into_iter().for_each(done);
         }
         Ok(())
     }
 
     /// Records a transaction without a successful reply. A put shows its revision, unlike a deletion.
-    fn record_unconfirmed(&mut self, before: i64) {
+    fn record_unconfirmed(&mut self, before: i64, has_deletion: bool) {
         match self.found_put.filter(|revision| *revision > before) {
             Some(revision) => self.written.add(revision),
-            None => self.written.add_unconfirmed(before, self.revision),
+            None if has_deletion => self.written.add_unconfirmed(before, self.revision),
+            // Other clients have replaced every put, so nothing is left to undo.
+            None => {}
         }
     }
 
@@ -416,6 +419,10 @@ impl<'a> Writer<'a> {
         self.retries += 1;
         Ok(())
     }
+}
+
+fn deletes_a_key(change: &Change) -> bool {
+    is_deletion(change) || change.source.is_some()
 }
 
 fn is_deletion(change: &Change) -> bool {

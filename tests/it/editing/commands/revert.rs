@@ -103,7 +103,7 @@ fn second_run_keeps_what_was_written_after_the_first() {
     cluster.exits(
         &format!("{revert} --max-request-bytes 30"),
         1,
-        "raise the quota, run the command again with --keep-after 6",
+        "disarm the alarm, run the command again with --keep-after 6",
     );
     assert_eq!(cluster.state(), "a=x");
     cluster.ok("ekctl del a; ekctl put b y; ekctl put e y");

@@ -88,6 +88,9 @@ impl Trial {
         let key = format!("{prefix}other{}", self.others.len());
         self.client.put(PutRequest::new(&key, "kept")).await.unwrap();
         self.others.insert(key, "kept".into());
+        let temporary = format!("{prefix}t");
+        self.client.put(PutRequest::new(&temporary, "gone")).await.unwrap();
+        self.client.delete_range(DeleteRangeRequest::new(&temporary)).await.unwrap();
     }
 
     async fn read(&self) -> Keys {
@@ -119,9 +122,13 @@ impl Trial {
             // The proxy also holds the transactions that only read.
             if self.revision().await > revision && transactions < limit {
                 transactions += 1;
-                // The undo of a resumed or unconfirmed change cannot tell who wrote a selected key.
-                let is_exact = next == Next::Undo && stop != Stop::SignalWithoutReply;
-                for prefix in if is_exact { &["a/", "b/"][..] } else { &["z/"] } {
+                // A run without `--keep-after` would change the other client's keys.
+                let is_protected = matches!(next, Next::Undo | Next::FinishAndUndo);
+                // A resumed `cp` copies new sources.
+                let sources = if self.line.contains(" cp ") { "z/" } else { "a/" };
+                // The open range of an unconfirmed `del` covers the deletions of others.
+                let is_open = stop == Stop::SignalWithoutReply && next == Next::Undo;
+                for prefix in if is_protected && !is_open { [sources, "b/"] } else { ["z/"; 2] } {
                     self.write_as_other(prefix).await;
                 }
                 revision = self.revision().await;
@@ -158,7 +165,7 @@ impl Trial {
     /// Runs the command again as `hint` says, and returns its stderr.
     fn finish(&self, hint: &str) -> String {
         let flag = hint.split_once("again with ").map_or("", |(_, flag)| flag);
-        self.etcd.ok(&format!("{} {flag} 2>&1 >/dev/null", self.line))
+        self.etcd.ok(&format!("{} {flag} 2>&1 >/dev/null || [ $? = 7 ]", self.line))
     }
 
     async fn follow_advice(&mut self, advice: &str, next: Next, after: &str) {
@@ -234,7 +241,10 @@ async fn check(arguments: &str, after: &str) {
                 _ => (Some(1), None),
             };
             assert_eq!((status.code(), status.signal()), expected, "{place}");
-            if stop != Stop::SignalWithoutReply {
+            if stop == Stop::SignalWithoutReply {
+                let has_open_range = printed_undo(&advice).is_some_and(|it| it.contains("- --"));
+                assert_eq!(has_open_range, is_deletion, "{place}");
+            } else {
                 let (before, now) = (trial.with_others(BEFORE), trial.read().await);
                 let total = differences(&keys(BEFORE), &keys(after));
                 assert_has(&place, &format!(" {} of {total} ", differences(&before, &now)));
@@ -339,6 +349,55 @@ fn resumed_commands_keep_later_writes() {
     assert_eq!(etcd.state(), "a=2 b=1");
     etcd.exits("ekctl del '' --prefix --keep-after 3", 7, "skipped a");
     assert_eq!(etcd.state(), "a=2");
+}
+
+#[test]
+fn undo_of_a_resumed_change_keeps_the_writes_of_others() {
+    const START: &str = "a1=x a2=x a3=x";
+    // The first command of each script stands for the earlier run, if there is one.
+    for (between, command, expected) in [
+        ("put a2 y; put a4 y", "revert --prefix a --rev 2", "a1=x a2=y a3=x a4=y"),
+        ("del a2; del a1", "revert --prefix a --rev 2", "a2=x a3=x"),
+        ("mv a1 b1; del a2; put b9 y", "mv a b --prefix", "a1=x a3=x b9=y"),
+        ("cp a1 b1; put a1 y; put b2 y", "cp a b --prefix", "a1=y a2=x a3=x b2=y"),
+        ("del a1; del a2", "del a --prefix --match '[13]'", "a1=x a3=x"),
+    ] {
+        let etcd = EmbeddedServer::with(START);
+        etcd.ok(&format!("ekctl {}", between.replace("; ", "; ekctl ")));
+        let resume = etcd.command(&format!("ekctl {command} --keep-after 4 --yes"));
+        let screen = run_on_terminal(resume, 80, "");
+        etcd.ok(printed_undo(&screen).expect(&screen));
+        assert_eq!(etcd.state(), expected, "{screen}");
+    }
+}
+
+#[test]
+fn restricted_user_can_resume_and_undo_an_import() {
+    let etcd = EmbeddedServer::with("");
+    etcd.ok(
+        "ekctl user add root:pw; ekctl user add u:pw; ekctl role add r; ekctl user grant-role u r
+        for prefix in /svc/web- /{a..g}/; do
+            ekctl role grant-permission r readwrite $prefix --prefix
+            seq -f \"$prefix%g: v\" 12 >> new.yaml
+        done
+        head -1 new.yaml | ekctl import; ekctl auth enable",
+    );
+    let advice = etcd.ok("ekctl --user u:pw import new.yaml --keep-after 1 2>&1");
+    let undo = printed_undo(&advice).expect(&advice);
+    etcd.ok(&format!("{undo} --password pw; ekctl --user root:pw auth disable"));
+    assert_eq!(etcd.state(), "");
+}
+
+#[test]
+fn undo_repeats_allow_unsafe() {
+    let etcd = EmbeddedServer::with("");
+    etcd.ok("id=$(ekctl lease grant 600 | cut -d' ' -f2); ekctl put /a/$(printf %x 0x$id) '' --lease $id");
+    let before = etcd.state();
+    etcd.exits("ekctl mv /a/ /b/ --prefix", 7, "as unsafe");
+    let command = etcd.command("ekctl mv /a/ /b/ --prefix --allow-unsafe --yes");
+    let screen = run_on_terminal(command, 80, "");
+    etcd.ok(printed_undo(&screen).expect(&screen));
+    assert_eq!(etcd.state(), before);
 }
 
 #[test]

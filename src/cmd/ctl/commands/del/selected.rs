@@ -6,7 +6,9 @@ use super::scan::{Found, Scan, Targets};
 use super::{DelArgs, Pattern, matching, ranges};
 use crate::analysis::Selector;
 use crate::cmd::analysis::count;
-use crate::cmd::ctl::bulk::{Ending, Interrupt, Kind, Tally, UndoCommand, check_keep_after};
+use crate::cmd::ctl::bulk::{
+    EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, check_keep_after,
+};
 use crate::cmd::ctl::confirm::{cluster_name, confirm, is_interactive};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::selection::{Keys, check_write};
@@ -75,6 +77,10 @@ fn delete(
 ) -> Result<(), Error> {
     let Scan { args, selector, source, session, .. } = scan;
     let undo = UndoCommand::new(selector, &args.keys.objects, context);
+    let read_at = source.header().revision;
+    let matches = |key: &[u8]| scan.pattern.is_none_or(|pattern| pattern.selects(key));
+    let find = |start| EarlierRuns::of_deletion(session, selector, [start, read_at], &matches);
+    let earlier_runs = args.keep_after.map(find).unwrap_or_default();
     let interrupt = Interrupt::listen(session)?;
     let client = session.client_with_timeout();
     let mut writer = Writer::new(&client).until(&interrupt.must_stop);
@@ -96,7 +102,8 @@ fn delete(
         kind: Kind::Deletion,
         undo: &undo,
         keep_after: args.keep_after,
-        read_at: Some(source.header().revision),
+        earlier_runs: &earlier_runs,
+        read_at: Some(read_at),
         written: &writer.written,
         tally: Tally { done: all.deleted.unsigned_abs(), total: Some(found.keys) },
     };

@@ -8,7 +8,9 @@ use super::{DelArgs, NOT_A_KEY, connect};
 use crate::analysis::Selector;
 use crate::client::Client;
 use crate::cmd::analysis::{escape, get_hints};
-use crate::cmd::ctl::bulk::{Ending, Interrupt, Kind, Tally, UndoCommand, warn_about_volumes};
+use crate::cmd::ctl::bulk::{
+    EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, warn_about_volumes,
+};
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
 use crate::cmd::ctl::session::{Context, Session};
@@ -123,6 +125,7 @@ fn delete_range(
         kind: Kind::Deletion,
         undo: &undo,
         keep_after: None,
+        earlier_runs: &EarlierRuns::default(),
         read_at,
         written: &written,
         tally: Tally { done: response.deleted.unsigned_abs(), total: None },
