@@ -125,6 +125,7 @@ impl Ending<'_> {
             _ => count(done, noun),
         };
         match self.written.in_doubt_after {
+            Some(_) if done == 0 => "the last request may have been applied".to_owned(),
             Some(_) => format!("{verb} at least {amount}; the last request may have been applied"),
             None => format!("{verb} {amount}"),
         }
@@ -150,9 +151,9 @@ impl Ending<'_> {
             Kind::Restore(source) if is_full => vec![
                 with_larger_quota,
                 format!(
-                    "a compaction discards the remaining values, so save a snapshot first; \
-                     `revert --from FILE --rev {source}` then returns all selected keys to that \
-                     revision"
+                    "a compaction discards the remaining values, so save a snapshot first; `{}` \
+                     then returns all selected keys to that revision",
+                    self.undo.line(format!("--from FILE --rev={source}"))
                 ),
             ],
             _ => vec![format!("to finish, {resume}")],
@@ -160,13 +161,8 @@ impl Ending<'_> {
     }
 
     fn how_to_undo(&self, is_compacted: bool, is_full: bool) -> Vec<Diagnostic> {
-        let start = self.start();
         let revisions = self.revisions();
-        let lost = match self.earlier_runs {
-            EarlierRuns::Compacted => Some(start),
-            _ => before(&revisions).filter(|_| is_compacted),
-        };
-        if let Some(lost) = lost {
+        if let Some(lost) = before(&revisions).filter(|_| is_compacted) {
             let text =
                 format!("revision {lost} was compacted, so only a backup has the old values");
             return vec![Diagnostic::lone_note(text)];
@@ -174,7 +170,7 @@ impl Ending<'_> {
         let mut advice = Vec::new();
         if let Some(before) = before(&revisions) {
             let flag = if self.kind == Kind::Deletion { "undelete" } else { "undo" };
-            let command = self.undo.line(flag, &revisions);
+            let command = self.undo.line(format!("--{flag}={revisions}"));
             let text = format!("to undo this before the next compaction, run:\n  {command}");
             advice.push(Diagnostic::lone_hint(text));
             advice.extend(is_full.then(|| {
@@ -193,6 +189,9 @@ impl Ending<'_> {
         let start = self.start();
         let mut notes = Vec::new();
         match self.earlier_runs {
+            EarlierRuns::Compacted => notes.push(format!(
+                "revision {start} was compacted, so only a backup can undo an earlier run"
+            )),
             EarlierRuns::Unknown => notes.push(format!(
                 "the undo lacks any earlier run, because the history since revision {start} cannot \
                  be read"

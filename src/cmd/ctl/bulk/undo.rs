@@ -13,13 +13,13 @@ use crate::analysis::{Glob, Scope, Selector};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::printable;
 use crate::cmd::selection::ObjectArgs;
-use crate::ops::edit::{Revisions, common_prefix};
+use crate::ops::edit::common_prefix;
 use crate::text::shell::{quote, quote_path};
 
 pub(crate) struct UndoCommand {
     /// The quoted flags that select the keys.
     selection: Vec<String>,
-    /// The quoted flags that follow the revisions, such as those of the connection.
+    /// The quoted flags that follow the target, such as those of the connection.
     options: Vec<String>,
     /// A key that the user may read.
     pub(super) readable_key: Bytes,
@@ -51,10 +51,9 @@ impl UndoCommand {
         self
     }
 
-    /// Returns the command line. `flag` is the name of the flag that takes the revisions.
-    pub(super) fn line(&self, flag: &str, revisions: &Revisions) -> String {
-        let revisions = [format!("--{flag}={revisions}")];
-        let flags = [&self.selection[..], &revisions[..], &self.options[..]].concat();
+    /// Returns the command line. `target` has the flags that say what to revert to.
+    pub(super) fn line(&self, target: String) -> String {
+        let flags = [&self.selection[..], &[target], &self.options[..]].concat();
         format!("ekctl revert {}", flags.join(" "))
     }
 }

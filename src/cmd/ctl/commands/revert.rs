@@ -145,7 +145,12 @@ fn undo(
     // This check comes second, because a compaction can also happen during the search.
     if is_compacted(&session, selector, before)? {
         return Err(Error::new(format!("the values before revision {first} were compacted"))
-            .hint(backup_hint(before)));
+            .hint(format_args!(
+                "replace {flag} with --from FILE to revert all selected keys to a backup"
+            ))
+            .hint(format_args!(
+                "if the backup is newer than revision {before}, add --rev {before}"
+            )));
     }
     let writes = writes.map_err(|error| {
         let alternative = matches!(error, AnalysisError::Proxy).then(|| {
@@ -226,7 +231,8 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
             )));
         }
         None if is_compacted(&session, selector, revision)? => {
-            return Err(Error::new(format!("{target} was compacted")).hint(backup_hint(revision)));
+            return Err(Error::new(format!("{target} was compacted"))
+                .hint("revert to a backup with --from FILE"));
         }
         None => compare(&session.source(selector, revision)?)?,
     };
@@ -249,10 +255,6 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
     let action = format!("Revert {} to {target}", name_in_prompt(selector));
     bulk.confirm(&action, &plan, ask, checked)?;
     bulk.run("Reverted", &plan, Goal::Deletes(&|_| true), current, &mut context.out)
-}
-
-fn backup_hint(revision: i64) -> String {
-    format!("revert to a backup with --from FILE; if it is newer, add --rev {revision}")
 }
 
 /// Rejects the key files that `import` rejects.

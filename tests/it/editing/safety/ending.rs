@@ -179,13 +179,23 @@ impl Trial {
                 assert_has(advice, "was compacted, so only a backup has the old values");
                 assert_eq!(printed_undo(advice), None, "{advice}");
             }
-            Next::CompactAfter => self.compact().await,
+            Next::CompactAfter => {
+                if self.line.contains("revert") {
+                    self.etcd.ok("ekctl snapshot save FILE");
+                }
+                self.compact().await;
+            }
             Next::Undo | Next::FinishAndUndo => {}
         }
         let is_compacted = matches!(next, Next::CompactDuring | Next::CompactAfter);
         if is_compacted && is_restore && is_unfinished {
-            assert!(next == Next::CompactAfter || way.is_none(), "{advice}");
-            return assert_has(advice, "the remaining values");
+            if next == Next::CompactDuring {
+                assert_eq!(way, None, "{advice}");
+                return assert_has(advice, "only a backup has the remaining values");
+            }
+            let command = advice.split('`').find(|part| part.starts_with("ekctl revert"));
+            self.etcd.ok(command.expect(advice));
+            return assert_eq!(self.read().await, self.with_others(AT_REVISION_5), "{advice}");
         }
         if next != Next::Undo {
             if let Some(way) = way {
@@ -410,4 +420,9 @@ fn compaction_is_not_blamed_on_another_client() {
     for wrong in ["another client", "later writes", "ekctl revert"] {
         assert!(!errors.contains(wrong), "{errors}");
     }
+    // The writes after the compaction can still be undone.
+    let advice = etcd.ok("ekctl del a --prefix --keep-after 3 2>&1");
+    assert_has(&advice, "only a backup can undo an earlier run");
+    etcd.ok(printed_undo(&advice).expect(&advice));
+    assert_eq!(etcd.state(), "a2=x b1=x");
 }
