@@ -113,7 +113,7 @@ struct Range {
     prev_kv: bool,
 }
 
-/// Returns the transaction, and a warning for each `null`, which counts as an absent field.
+/// Returns the transaction and its warnings. A `null` gets one, and counts as an absent field.
 pub(crate) fn parse(text: &str) -> Result<(TxnRequest, Vec<String>), String> {
     let empty_fields = config::check_yaml(text, Purpose::Transaction, 0)?;
     // A generated file has `null` for each field that it does not set. A typed `op: ~` or
@@ -135,7 +135,21 @@ pub(crate) fn parse(text: &str) -> Result<(TxnRequest, Vec<String>), String> {
     if txn.compare.is_empty() && txn.success.is_empty() && txn.failure.is_empty() {
         return Err("no transaction found; expected compare, success or failure".to_owned());
     }
-    Ok((txn.request(0)?, empty_fields.iter().map(warning).collect()))
+    let request = txn.request(0)?;
+    let mut warnings = Vec::from_iter(empty_fields.iter().map(warning));
+    // An unset variable in a template leaves an empty key.
+    if deletes_all_keys(&request) {
+        warnings.push("a del has an empty key, so it covers the whole cluster".to_owned());
+    }
+    Ok((request, warnings))
+}
+
+fn deletes_all_keys(txn: &TxnRequest) -> bool {
+    txn.success.iter().chain(&txn.failure).any(|op| match &op.request {
+        Some(Request::RequestDeleteRange(range)) => range.key == "\0" && range.range_end == "\0",
+        Some(Request::RequestTxn(nested)) => deletes_all_keys(nested),
+        _ => false,
+    })
 }
 
 /// Returns a field that is given either as text or as base64.

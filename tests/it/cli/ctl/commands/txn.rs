@@ -8,6 +8,7 @@ use etcdkit::pb::etcdserverpb::*;
 
 use crate::cli::ctl::harness::{call, command_as, outcome};
 use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::shell::bash;
 
 const COMPLETE: &str = "ver(\"k\") = \"0\"\n\nput k v\n\nget k\n\n";
 
@@ -88,4 +89,15 @@ async fn runs_while_the_pipe_stays_open() {
     let mut pipe = child.stdin.take().unwrap();
     pipe.write_all(COMPLETE.as_bytes()).unwrap();
     assert_eq!(child.wait_with_output().unwrap().stdout, b"SUCCESS\n");
+}
+
+#[test]
+fn deletion_of_an_empty_prefix_causes_a_warning() {
+    let home = tempfile::tempdir().unwrap();
+    for (key, warns) in [("", true), ("/app/", false)] {
+        let file = format!("success:\n- txn: {{success: [del: {{key: '{key}', prefix: true}}]}}\n");
+        std::fs::write(home.path().join("t.yaml"), file).unwrap();
+        let output = bash(home.path(), "ekd run -- ekctl txn --file t.yaml 2>&1");
+        assert_eq!(output.contains("covers the whole cluster"), warns, "{output}");
+    }
 }
