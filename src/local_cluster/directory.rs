@@ -122,8 +122,12 @@ impl Directory {
         let mut relays = Vec::new();
         for number in 0..size.unwrap_or(DEFAULT_SIZE) {
             let name = format!("m{number}");
-            if fs::symlink_metadata(root.join(&name)).is_ok() {
-                return Err(Error::ForeignData(root.join(name)));
+            let path = root.join(&name);
+            if has_data(&path) {
+                return Err(Error::ForeignData(path));
+            }
+            if fs::symlink_metadata(&path).is_ok() {
+                return Err(Error::Leftover(path));
             }
             let relay = ports::listen_on_new_peer_port().map_err(Error::system("open a port"))?;
             let address = relay.local_addr().map_err(Error::system("open a port"))?;

@@ -37,6 +37,8 @@ pub(crate) enum Error {
     DirectoryInUse(PathBuf),
     #[error("{} holds etcd data that `ekd cluster` did not create", .0.display())]
     ForeignData(PathBuf),
+    #[error("{} already exists, but has no WAL", .0.display())]
+    Leftover(PathBuf),
     #[error("{} holds a cluster of {found} members, but --size is {wanted}", root.display())]
     SizeDiffers { root: PathBuf, found: usize, wanted: usize },
     #[error("the client port of {name}, {port}, is unavailable: {source}")]
@@ -73,6 +75,9 @@ pub(crate) enum Error {
     NoFormerLeader,
     #[error("no member has data in {}", .0.display())]
     NoData(PathBuf),
+    /// The path is the data directory of a remaining member.
+    #[error("the cluster cannot start, because its running members have no quorum")]
+    NoQuorum(PathBuf),
     #[error("{0} is not running")]
     NotRunning(String),
     #[error("{0} is already running")]
@@ -127,6 +132,15 @@ impl Error {
             Self::ForeignData(path) => format!(
                 "choose another --data-dir; `--from {}` starts a cluster with a copy of this data",
                 quote_path(path)
+            ),
+            Self::Leftover(_) => {
+                "if a failed first start has left the members' directories, remove \
+                 them; otherwise, choose another --data-dir"
+                    .to_owned()
+            }
+            Self::NoQuorum(member) => format!(
+                "with another --data-dir, `--from {}` starts a new cluster with a copy of its data",
+                quote_path(member)
             ),
             Self::SizeDiffers { .. } => "remove --size, or choose another --data-dir".to_owned(),
             Self::ClientPortTaken { .. } => {

@@ -141,6 +141,14 @@ async fn launch(
             _ => supervisor.monitor(member),
         }
     }
+    let only_lacks_data = failures.iter().all(|error| matches!(error, Error::CannotJoin { .. }));
+    if is_rerun
+        && status.leader.is_none()
+        && only_lacks_data
+        && let Some(member) = members.iter().find(|member| has_data(&member.data_dir))
+    {
+        return Err(Error::NoQuorum(member.data_dir.clone()));
+    }
     let fatal = failures.pop_if(|_| status.leader.is_none() || !is_rerun);
     if let Some(error) = fatal.or_else(|| status.leader.is_none().then_some(Error::NoLeader)) {
         return Err(error);

@@ -389,3 +389,16 @@ fn port_sets_consecutive_client_ports() {
     let _taken = bind(port + 1).unwrap();
     user.in_cluster(&flags, "true").exits(1).warns("the client port of m1");
 }
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn rerun_without_a_quorum_names_data_for_a_new_cluster() {
+    let etcd = etcd::newest();
+    let user = User::new(&etcd);
+    user.in_cluster("--data-dir d", "on m0 put color green").ok();
+    user.run("rm -r d/m1 d/m2").ok();
+    let refusal = user.in_cluster("--data-dir d", "true").exits(1).warns("have no quorum");
+    let flag = refusal.stderr.split('`').nth(1).unwrap();
+    let served = user.in_cluster(flag, "on m0 get color --print-value-only");
+    assert_eq!(served.exits(0).stdout, "green\n");
+}

@@ -160,7 +160,7 @@ fn rerun_after_a_failed_start_deletes_no_file() {
     run(&dir, "mkdir data/m0; ekd run -- ekctl snapshot save data/m0/backup.db").ok();
     run(&dir, &format!("{start} --from data/m0/backup.db -- true"))
         .exits(1)
-        .warns("did not create");
+        .warns("data/m0 already exists, but has no WAL");
     assert!(dir.path().join("data/m0/backup.db").exists());
 }
 
