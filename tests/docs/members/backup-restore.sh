@@ -53,6 +53,15 @@ for n in 1 2 3; do
   if [ $n = 2 ]; then mv "$lib/etcd-wal" "$lib/disk" && ln -s disk "$lib/etcd-wal"; fi
   echo "ETCD_WAL_DIR=$lib/etcd-wal" >>"$work/hosts/$n/etc/default/etcd"
 done
+
+# A copy that stops halfway leaves the WAL unchanged.
+lib=$work/hosts/1/var/lib
+before=$(cksum "$lib"/etcd-wal/*.wal)
+stop_copy='s/-exec cp/-exec prlimit --fsize=512 --core=0 cp/; s#^DATA=/var/lib/etcd#&/default#'
+(follow backup-restore#with-a-separate-wal-directory 1 "$stop_copy") && fail "the copy was whole"
+[ "$(cksum "$lib"/etcd-wal/*.wal)" = "$before" ] || fail "the WAL changed"
+mv "$lib/etcd/default/member/wal" "$lib/etcd/default/member/wal.partial"
+
 follow_on_each_host backup-restore#4-start-every-member
 follow backup-restore#5-check-the-cluster
 restore_again with-a-separate-wal-directory restore-3 3000000000
