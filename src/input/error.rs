@@ -121,7 +121,7 @@ impl Error {
             ErrorKind::Terminal => "pipe a backup into the command, or name a file",
             ErrorKind::Truncated | ErrorKind::Corrupt(_) => {
                 "download it again. If this is the only copy, unpack the readable part with \
-                 `age -d`, `gzip -dc`, `zstd -dc` or `xz -dc`. `ekutl salvage part.db --out \
+                 `age -d`, `gzip -dc`, `zstd -dc`, `xz -dc` or `tar -x`. `ekutl salvage part.db --out \
                  recovered.db` recovers a partial snapshot"
             }
             ErrorKind::Unsupported(_) | ErrorKind::TooDeep(_) => {

@@ -59,7 +59,7 @@ pub(crate) fn with_wal_history<T>(
     let Some(directory) = input.directory()? else {
         return Err(Error::NoWal(input.path.to_owned()));
     };
-    let lacks_wal = matches!(wal::has_segments(&directory.wal()), Ok(false));
+    let lacks_wal = matches!(wal::has_segments(directory.wal()), Ok(false));
     Sources::open(input, &[], Distrust::None, None, |sources| {
         let journal = Journal::read(&sources, &input.opening.temporary, None)?;
         let strict = if usage == WalUse::Attribution { solve_strictly(&journal)? } else { None };

@@ -23,9 +23,10 @@ use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Progress};
 use crate::data_dir::layout;
 use crate::maintain::{
-    ClusterError, InitialCluster, PeerUrl, Release, Resolver, Restore, Restored, SEGMENT_BYTES,
+    ClusterError, InitialCluster, PeerUrl, Release, Resolver, Restore, RestoreError, Restored,
+    SEGMENT_BYTES,
 };
-use crate::recovery::preflight::NewTarget;
+use crate::recovery::preflight::{NewTarget, TargetError};
 use crate::text::shell::quote_path;
 use owner::NewFiles;
 
@@ -217,7 +218,12 @@ fn restore_members(
     };
     // Check every target before unpacking or creating anything.
     let targets: Result<Vec<_>, _> = plans.into_iter().map(check).collect();
-    let targets = targets.map_err(target::explain)?;
+    let targets = targets.map_err(|error| match error {
+        TargetError::Restore(error @ RestoreError::Occupied { .. }) if !args.member.is_empty() => {
+            Error::from(error).without_hints().hint("choose a new or empty directory for --out")
+        }
+        error => target::explain(error),
+    })?;
     let source = source::open(input, args, context)?;
     for target in &targets {
         let new_files = NewFiles::of(target.plan(), context.mode);

@@ -33,7 +33,9 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
     let (name, cluster) = choose_cluster(args, stored.as_ref(), context)?;
     let source = source::open(input, args, context)?;
     let revision_warning = check_revision(args, &source, context)?;
-    let used = last_used_member(data_dir, opening).and_then(|it| current_members(&it, opening));
+    let member = data_dir.join(layout::MEMBER);
+    let last_used = last_used_member(data_dir, opening);
+    let used = last_used.as_ref().and_then(|it| current_members(it, opening));
     let member_warning = used.as_ref().and_then(|used| check_member(used, &cluster, &name));
 
     let plan = plan(args, source.path(), &cluster, &name, data_dir, None);
@@ -47,8 +49,9 @@ pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result
         error => target::explain_in_place(error),
     })?;
     report(&plan, &restored, context);
-    match old {
-        Some(old) => show_way_back(&data_dir.join(layout::MEMBER), &old, context),
+    // After a restore that never ran, the old data is what that restore has set aside.
+    match last_used.filter(|used| *used != member).or(old) {
+        Some(old) => show_way_back(&member, &old, context),
         None => context.warn(format_args!(
             "{} had no member directory; check that it is etcd's --data-dir",
             data_dir.display()

@@ -45,9 +45,30 @@ fn single_member_keeps_its_identity_and_owner_and_can_go_back_also_as_root() {
     let owner = |name: &str| sandbox.path(name).metadata().unwrap().uid();
     assert_eq!(owner("data/member/snap/db"), owner("data/member.old"));
 
-    assert_has(&sandbox.succeeds(RESTORE).stderr, "the old data is in data/member.2.old");
-    bash(&sandbox.path(""), line_after(&stderr, "run:\n"));
+    // etcd never ran the first restore, so both ways back lead to the original data.
+    let repeated = sandbox.succeeds(RESTORE).stderr;
+    assert_eq!(line_after(&repeated, "run:\n"), line_after(&stderr, "run:\n"));
+    bash(&sandbox.path(""), line_after(&repeated, "run:\n"));
     assert!(files(&sandbox.path("data/member")) == before);
+}
+
+#[test]
+fn way_back_leads_to_an_earlier_restore_that_has_run() {
+    let sandbox = member("data-3.6");
+    sandbox.succeeds(RESTORE);
+    sandbox.succeeds("ekd run --data-dir data -- ekctl put later 1");
+    assert_has(&sandbox.succeeds(RESTORE).stderr, "the old data is in data/member.2.old");
+}
+
+#[test]
+fn occupied_directory_of_several_members_gets_no_advice_to_restore_in_place() {
+    let sandbox = member("data-3.6");
+    let members = "--member a=http://127.0.0.1:1,b=http://127.0.0.1:2";
+    let restore = format!("ekutl snapshot restore backup {members} --out");
+    sandbox.succeeds(&format!("{restore} out"));
+    let refusal = sandbox.fails(&format!("{restore} out"), 1, "empty directory for --out");
+    assert!(!refusal.stderr.contains("--in-place"), "{refusal:?}");
+    sandbox.succeeds(&format!("{restore} other"));
 }
 
 #[test]
