@@ -7,6 +7,7 @@ use crate::container::{self, Container, Origin, Runner, Selector, Service, Workl
 use crate::deployment;
 use crate::diagnostic::Diagnostic;
 use crate::server_log::LogReader;
+use crate::text::shell::quote_path;
 
 /// The hint for a command that found no etcd.
 pub(super) const CONTAINER_HINT: &str =
@@ -81,6 +82,7 @@ pub(super) fn read_cluster_logs(workload: Workload, reader: &mut LogReader) -> R
     let mut failures = Vec::new();
     for Service { workload, .. } in &members {
         failures.extend(read_logs(workload, None, reader).err());
+        warn_about_log_file(workload);
         let state = workload.state();
         if !state.is_running || state.restarts > 0 {
             let hint = format!("`ekutl doctor {}` looks for the cause", workload.quoted_flags());
@@ -92,4 +94,21 @@ pub(super) fn read_cluster_logs(workload: Workload, reader: &mut LogReader) -> R
     }
     failures.iter().for_each(warn);
     Ok(())
+}
+
+/// Names the file of `--log-outputs`, if etcd writes its records nowhere else.
+fn warn_about_log_file(workload: &Workload) {
+    let settings = deployment::connection_settings(workload);
+    let files = settings.log_files();
+    let Some(file) = files.first() else { return };
+    if files.len() < settings.list("log-outputs").len() {
+        return;
+    }
+    let local = deployment::load_workload(workload).ok().and_then(|it| it.locate(file).ok());
+    let hint = match local.filter(|it| it.is_file()) {
+        Some(local) => format!("run `ekutl logs {}`", quote_path(&local)),
+        None => "copy that file to this machine, and pass it to `ekutl logs`".to_owned(),
+    };
+    let text = format!("{workload} logs to {file} (--log-outputs), and that file was not read");
+    warn(Diagnostic::new(text).hint(hint));
 }

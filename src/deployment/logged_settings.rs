@@ -77,6 +77,17 @@ pub(crate) fn logged_wal_dir(
     })
 }
 
+/// Returns whether the log's only member has another name and another data directory than `settings`.
+pub(crate) fn is_of_another_etcd(settings: &Settings, log: &Report) -> bool {
+    let [member] = &log.members[..] else { return false };
+    let (Some(name), Some(data_dir), Some(logged)) =
+        (settings.member_facts().name, settings.own_data_dir(), value(member, "data-dir"))
+    else {
+        return false;
+    };
+    name != member.name && !data_dir.ends_with(logged)
+}
+
 fn logged_member<'a>(settings: &Settings, log: &'a Report) -> Option<&'a Member> {
     let name = settings.text("name");
     let mut members = log.members.iter().filter(|it| name.is_none_or(|name| it.name == name));

@@ -34,7 +34,7 @@ pub(crate) use config::{
 pub(crate) use discover::discover;
 pub(crate) use error::Error;
 pub(crate) use installer::Installer;
-pub(crate) use logged_settings::{add_logged_settings, logged_wal_dir};
+pub(crate) use logged_settings::{add_logged_settings, is_of_another_etcd, logged_wal_dir};
 pub(crate) use peers::{PATIENCE, PeerSearch, peers};
 pub(crate) use process::Process;
 pub(crate) use root::Root;

@@ -39,6 +39,8 @@ pub(crate) struct Settings {
     pub(crate) files: Vec<PathBuf>,
     /// Names the file of `--config-file`, which replaces all flags and variables.
     pub(super) config_file: Option<String>,
+    /// That file, if it is on this machine.
+    pub(crate) config_path: Option<PathBuf>,
     /// The values that apply, by flag name. A boolean is `true` or `false`.
     pub(super) values: BTreeMap<&'static str, String>,
     /// Every source of settings was read, so a flag without a value has its default.
@@ -57,6 +59,12 @@ pub(crate) struct Settings {
     /// The version in the name of the image.
     pub(crate) version: Option<EtcdVersion>,
     pub(crate) user_id: Option<u32>,
+    /// Whether etcd's user is in a group, for each group ID for which that is known.
+    pub(crate) groups: BTreeMap<u32, bool>,
+    /// etcd is known to reach its files through the host's directories.
+    pub(crate) has_host_paths: bool,
+    /// The unit may create paths before it starts etcd.
+    pub(crate) prepares_paths: bool,
     pub(crate) working_directory: Option<PathBuf>,
     pub(crate) mounts: Vec<Mount>,
     /// The URLs, without paths, of the probes whose failure makes the kubelet stop etcd.
@@ -195,6 +203,17 @@ impl Settings {
         items.filter(|item| !item.is_empty()).map(str::to_owned).collect()
     }
 
+    /// Returns the files among the values of `--log-outputs`, as etcd sees them.
+    pub(crate) fn log_files(&self) -> Vec<String> {
+        let mut outputs = self.list("log-outputs");
+        outputs.retain(|it| {
+            !["default", "stderr", "stdout", "systemd/journal"].contains(&it.as_str())
+                && !["/dev/", "/proc/"].iter().any(|start| it.starts_with(start))
+                && !it.contains("://")
+        });
+        outputs
+    }
+
     /// Returns the local path that a flag names, or the reason why it is unknown.
     pub(crate) fn path(&self, flag: &str) -> Result<Option<PathBuf>, String> {
         let path = self.values.get(flag).map(|value| self.locate(value)).transpose();
@@ -228,6 +247,12 @@ impl Settings {
                     Err(error) => format!("is {value}, which cannot be read: {error}"),
                 }
             });
+        }
+        if self.unit.is_some()
+            && path.starts_with("/run/credentials")
+            && !self.root.locate(&path).exists()
+        {
+            return Err(format!("is {value}, which systemd provides only while the unit runs"));
         }
         if self.is_wrapped && !self.root.locate(&path).exists() {
             return Err(format!("is {value}, which may be a path inside a container"));

@@ -139,6 +139,7 @@ impl Launch {
                 Ok((Ok(text), path)) => {
                     apply_yaml(&parse_yaml(&path, &text)?, settings);
                     self.note_ignored(&flags, path.display().to_string(), settings);
+                    settings.config_path = Some(path.clone());
                     settings.files.push(path);
                 }
                 Ok((Err(error), path)) if error.kind() == ErrorKind::NotFound => {

@@ -21,6 +21,14 @@ const DIRECTORIES: [&str; 5] = [
     "/lib/systemd/system",
 ];
 
+/// These keys give a service other paths than the host has.
+const MOUNT_KEYS: [&str; 5] =
+    ["RootDirectory", "RootImage", "BindPaths", "BindReadOnlyPaths", "TemporaryFileSystem"];
+
+/// These keys can create a path before the service starts.
+const SETUP_KEYS: [&str; 5] =
+    ["ExecStartPre", "StateDirectory", "LogsDirectory", "RuntimeDirectory", "CacheDirectory"];
+
 /// The values of each key in the `[Service]` sections.
 type Service = BTreeMap<String, Vec<String>>;
 
@@ -49,11 +57,20 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
     let values = |key: &str| -> Vec<_> {
         service.get(key).into_iter().flatten().map(|it| specifiers(it, &name, &host)).collect()
     };
-    settings.user_id = match values("User").pop() {
+    let line = values("ExecStart").pop().unwrap_or_default();
+    let user = values("User").pop();
+    settings.user_id = match &user {
         _ if service.contains_key("DynamicUser") => None,
-        Some(user) => user_id(&user, &root),
+        // Such a capability overrides the modes of files.
+        Some(_) if values("AmbientCapabilities").iter().any(|it| it.contains("CAP_DAC_")) => None,
+        // With these prefixes, systemd does not apply `User`.
+        Some(_) if line.trim_start_matches('-').starts_with(['+', '!']) => Some(0),
+        Some(user) => user_id(user, &root),
         None => Some(0),
     };
+    let named = [values("Group"), values("SupplementaryGroups")].concat().join(" ");
+    settings.groups = user.and_then(|user| groups(&user, &named, &root)).unwrap_or_default();
+    settings.prepares_paths = SETUP_KEYS.iter().any(|key| !values(key).is_empty());
     let directory = values("WorkingDirectory").pop().unwrap_or("/".to_owned());
     settings.working_directory =
         (!directory.contains(UNKNOWN)).then(|| directory.trim_start_matches('-').into());
@@ -67,13 +84,14 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
     for value in values("EnvironmentFile") {
         has_all_variables &= read_variables(&value, &mut environment, settings)?;
     }
-    let line = values("ExecStart").pop().unwrap_or_default();
     let command = command(&line, &environment, if has_all_variables { "" } else { UNKNOWN });
     let arguments = etcd_arguments(&command, &mut environment);
     if arguments.is_none() {
         settings.skipped.push("the command line: the unit does not run etcd directly".to_owned());
         (settings.user_id, settings.is_wrapped) = (None, true);
     }
+    settings.has_host_paths =
+        arguments.is_some() && MOUNT_KEYS.iter().all(|key| values(key).is_empty());
     settings.unit = Some(name);
     Ok(Launch { command, arguments, environment, has_all_variables, uses_host_network: true })
 }
@@ -224,4 +242,27 @@ fn user_id(user: &str, root: &Root) -> Option<u32> {
         let line = users.lines().find(|line| line.split(':').next() == Some(user))?;
         line.split(':').nth(2)?.parse().ok()
     })
+}
+
+/// Returns for each local group whether a local user is in it. `named` lists the unit's own groups.
+fn groups(user: &str, named: &str, root: &Root) -> Option<BTreeMap<u32, bool>> {
+    // The IDs in a copy of a node may be those of another machine.
+    if root.directory().is_some() || named.contains(UNKNOWN) {
+        return None;
+    }
+    let users = read_named(Path::new("/etc/passwd")).ok()?;
+    let (name, primary) = users.lines().find_map(|line| {
+        let [name, _, id, group, ..] = Vec::from_iter(line.split(':'))[..] else { return None };
+        (name == user || id == user).then_some((name, group))
+    })?;
+    let named = split(named);
+    let mut groups = BTreeMap::new();
+    for line in read_named(Path::new("/etc/group")).ok()?.lines() {
+        let [group, _, id, members] = Vec::from_iter(line.split(':'))[..] else { continue };
+        let Ok(number) = id.parse() else { continue };
+        *groups.entry(number).or_default() |= id == primary
+            || members.split(',').any(|member| member.trim() == name)
+            || named.iter().any(|it| it == group || it == id);
+    }
+    Some(groups)
 }

@@ -1,5 +1,6 @@
 //! Judges the error with which the member's last process exited.
 
+use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
@@ -45,7 +46,14 @@ pub(super) fn check(
     }
     if is_gone(member, log, failure, data, found) {
         if !member.is_running() {
-            found.warnings.push(format!("{event}, but the cause of that failure is gone"));
+            let proof = match kind {
+                PermissionDenied => {
+                    "the owners and modes now allow that access; the doctor does not check \
+                     SELinux or AppArmor"
+                }
+                _ => "the cause of that failure is gone",
+            };
+            found.warnings.push(format!("{event}, but {proof}"));
         }
         return;
     }
@@ -57,6 +65,15 @@ pub(super) fn check(
         return found.warnings.push(format!(
             "{event}: {} {}; the doctor sees free space now, but only a start shows whether that \
              is enough",
+            failure.meaning,
+            cite(failure)
+        ));
+    }
+    if looks_sound && may_be_repaired(member, failure) {
+        found.is_inconclusive = true;
+        return found.warnings.push(format!(
+            "{event}: {} {}; files have changed since, but only a start shows whether that was \
+             the repair",
             failure.meaning,
             cite(failure)
         ));
@@ -211,11 +228,10 @@ fn is_gone(
         // Only a process that runs there shows that etcd's own view of the file system is sound.
         DiskFull => member.is_running() && is_ruled_out && !error.contains("quota"),
         StorageError => member.is_running() && is_ruled_out && error.contains("read-only"),
-        // SELinux denies access with the same error, so the file must have changed too.
-        PermissionDenied => is_ruled_out && paths_in(member, error).iter().any(has_changed),
-        // etcd can reject a file that the doctor accepts, so something must have changed too.
+        // SELinux denies access with the same error, so a file must have changed too.
+        PermissionDenied => found.is_access_proven && may_be_repaired(member, failure),
         UnusableCertificate => {
-            is_ruled_out && member.tls_files().iter().chain(&settings.files).any(has_changed)
+            is_ruled_out && may_be_repaired(member, failure) && is_checked(member, failure)
         }
         // Only the whole command line shows that a flag is gone.
         InvalidSettings if settings.command_line.is_none() || !settings.is_complete => false,
@@ -237,14 +253,42 @@ fn is_gone(
     }
 }
 
-/// Returns each path that an error names, and its directory.
-fn paths_in(member: &Member<'_>, error: &str) -> Vec<PathBuf> {
-    let named = error.split([' ', ':', '"']).filter(|word| word.starts_with('/'));
-    let mut paths = Vec::new();
-    for path in named.flat_map(|path| member.settings.locate(path)) {
-        paths.extend(path.ancestors().take(2).map(Path::to_owned));
+/// Returns whether a file that matters for a denial or an unusable certificate has changed since.
+fn may_be_repaired(member: &Member<'_>, failure: &Problem) -> bool {
+    let has_changed = |file: &Path| member.has_changed(file, failure.span.last);
+    match failure.kind {
+        CauseId::PermissionDenied => {
+            // A new entry also changes a directory, but it sets both times.
+            let has_new_mode = |directory: &Path| {
+                let is_attribute =
+                    |it: Metadata| (it.ctime(), it.ctime_nsec()) != (it.mtime(), it.mtime_nsec());
+                has_changed(directory) && directory.metadata().is_ok_and(is_attribute)
+            };
+            let named = member.paths_in(failure.detail.as_deref().unwrap_or_default());
+            named.iter().any(|path| {
+                let targets: Vec<_> = path.ancestors().flat_map(Path::canonicalize).collect();
+                path.ancestors().take(2).any(has_changed)
+                    || targets.iter().flat_map(|it| it.ancestors()).any(has_new_mode)
+            })
+        }
+        CauseId::UnusableCertificate => {
+            member.tls_files().iter().chain(&member.settings.files).any(|it| has_changed(it))
+        }
+        _ => false,
     }
-    paths
+}
+
+/// Returns whether the doctor's check of the certificates would find the logged error. etcd can
+/// reject a file that the doctor accepts, and a sandbox can hide a file from it.
+fn is_checked(member: &Member<'_>, failure: &Problem) -> bool {
+    let error = failure.detail.as_deref().unwrap_or_default();
+    if error.contains("no such file") {
+        let files = member.tls_files();
+        let is_repaired =
+            |it: &PathBuf| !files.contains(it) || member.has_changed(it, failure.span.last);
+        return member.paths_in(error).iter().all(is_repaired);
+    }
+    ["does not match public key", "PEM data"].iter().any(|part| error.contains(part))
 }
 
 /// Returns whether a change of version failed, and the image now has another one. Whether that

@@ -1,11 +1,11 @@
 //! Checks the file systems of the data, and etcd's access to its files.
 
-use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use rustix::fs::{StatVfsMountFlags, statvfs};
 
+use super::access;
 use super::findings::Findings;
 use super::member::Member;
 use crate::causes::CauseId;
@@ -14,21 +14,24 @@ use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
 use crate::os::procfs;
 use crate::snap::FileKind;
-use crate::text::count;
 use crate::text::shell::quote_path;
 use crate::wal::SEGMENT_BYTES;
 
 /// bbolt grows a large database by this much at a time.
 const GROWTH_BYTES: u64 = 16 << 20;
 
-const READ: u32 = 0o4;
-const READ_WRITE: u32 = 0o6;
-const ALL: u32 = 0o7;
-
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
-    let Some(data_dir) = member.data_dir else { return };
-    let owner = data_dir.metadata().ok().map(|it| it.uid());
+    let owner = member.data_dir.and_then(|it| it.metadata().ok()).map(|it| it.uid());
     let user = member.settings.user_id.or(owner);
+    if let Some(data_dir) = member.data_dir {
+        check_file_systems(member, data_dir, user == Some(0), found);
+    }
+    if let Some(user) = user.filter(|user| *user != 0) {
+        access::check(member, user, found);
+    }
+}
+
+fn check_file_systems(member: &Member<'_>, data_dir: &Path, is_root: bool, found: &mut Findings) {
     let directories = [Some(data_dir), member.wal_dir.as_deref()].into_iter().flatten();
     let mut mounts: Vec<_> = directories.filter_map(mount_point).collect();
     mounts.dedup();
@@ -41,10 +44,7 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
         }
     }
     for mount in &mounts {
-        check_file_system(member, mount, user == Some(0), found);
-    }
-    if let Some(user) = user.filter(|user| *user != 0) {
-        check_access(member, data_dir, user, found);
+        check_file_system(member, mount, is_root, found);
     }
 }
 
@@ -145,82 +145,4 @@ fn defrag_copy_bytes(member: &Member<'_>, mount: &Path) -> u64 {
 fn has_read_only_superblock(mount: &Path) -> bool {
     let topmost = procfs::mounts("self").into_iter().rfind(|entry| entry.point == mount);
     topmost.is_some_and(|entry| entry.has_read_only_superblock)
-}
-
-fn check_access(member: &Member<'_>, data_dir: &Path, user: u32, found: &mut Findings) {
-    let root = &member.settings.root;
-    let inside = |path: &str| root.confine(&data_dir.join(path));
-    let directories = [data_dir.to_owned(), inside(layout::MEMBER), inside(layout::SNAP)];
-    let mut needs: Vec<_> =
-        directories.into_iter().chain(member.wal_dir.clone()).map(|it| (it, ALL)).collect();
-    needs.push((inside(layout::DATABASE), READ_WRITE));
-    needs.extend(member.wal_files().into_iter().map(|file| (file, READ_WRITE)));
-    needs.extend(member.tls_files().into_iter().map(|file| (file, READ)));
-    let files: Vec<_> = needs
-        .iter()
-        .filter_map(|(file, need)| Some((file, *need, file.metadata().ok()?)))
-        .collect();
-
-    let is_logged = member.failed_with(CauseId::PermissionDenied);
-    if member.may_be_copy() && !is_logged && files.iter().all(|(.., it)| it.uid() != user) {
-        if !files.is_empty() {
-            found
-                .skipped
-                .push(format!("owners: no file belongs to etcd's user {user}, as in a copy"));
-        }
-        return;
-    }
-    let denied: Vec<_> =
-        files.iter().filter(|(_, need, it)| !may_access(it, user, *need, is_logged)).collect();
-    let Some((file, _, metadata)) = denied.first() else {
-        return found.ruled_out.push(CauseId::PermissionDenied);
-    };
-    let mut text = format!(
-        "{} belongs to user {} and has mode {:o}, so user {user} lacks the permission to use it",
-        file.display(),
-        metadata.uid(),
-        metadata.mode() & 0o777
-    );
-    if denied.len() > 1 {
-        text += &format!(" and {}", count(denied.len() as u64 - 1, "more file"));
-    }
-    if member.settings.user_id.is_none() && !is_logged {
-        // etcd often runs as root in a directory that belongs to another user.
-        if member.log.is_none() && !member.is_running() {
-            found.warnings.push(format!(
-                "{text}; that user owns the data directory, and etcd fails if it runs as that user"
-            ));
-        }
-        return;
-    }
-    let mut commands = Vec::new();
-    for (file, need, metadata) in denied {
-        let whole = [Some(data_dir), member.wal_dir.as_deref()]
-            .into_iter()
-            .flatten()
-            .find(|it| file.starts_with(it));
-        let command = match whole {
-            _ if metadata.uid() == user => {
-                format!("chmod u+{} {}", if *need == READ { "r" } else { "rwX" }, quote_path(file))
-            }
-            Some(directory) => format!("chown -RH {user} {}", quote_path(directory)),
-            None => format!("chown {user} {}", quote_path(file)),
-        };
-        if !commands.contains(&command) {
-            commands.push(command);
-        }
-    }
-    let repair = Procedure::each("Give etcd's user access to its files.", commands);
-    found.fault(CauseId::PermissionDenied, Start::Fails, text, repair);
-}
-
-/// The user's groups and ACLs are unknown. The group's bits limit both, so they count as granted.
-/// After a logged denial, those of root's group do not.
-fn may_access(file: &Metadata, user: u32, need: u32, was_denied: bool) -> bool {
-    let granted = match file.mode() {
-        mode if file.uid() == user => mode >> 6,
-        mode if was_denied && file.gid() == 0 => mode,
-        mode => mode | mode >> 3,
-    };
-    granted & need == need
 }

@@ -205,6 +205,12 @@ impl<'a> Member<'a> {
         !self.may_be_copy() && changed() > Some(time.end_of_whole_second())
     }
 
+    /// Returns the local path of each absolute path that a logged error names.
+    pub(super) fn paths_in(&self, error: &str) -> Vec<PathBuf> {
+        let named = error.split([' ', ':', '"']).filter(|word| word.starts_with('/'));
+        named.flat_map(|path| self.settings.locate(path)).collect()
+    }
+
     /// Returns the certificates and keys that the settings name.
     pub(super) fn tls_files(&self) -> Vec<PathBuf> {
         let is_tls = |flag: &&str| {

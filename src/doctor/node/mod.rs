@@ -5,6 +5,7 @@
 //! that it is over. A value that is unknown is never a fault: its checks are listed as skipped.
 //! Whatever the log shows about the present is at least a warning.
 
+mod access;
 mod answer;
 mod certificates;
 mod diagnosis;

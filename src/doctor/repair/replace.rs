@@ -1,5 +1,8 @@
 //! Removes members from a cluster that has a quorum, and adds them again without their data.
 
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+
 use super::member::access_note;
 use super::plan::check_all;
 use super::shell::or_fail;
@@ -56,6 +59,7 @@ impl Replace {
             self.version_rule(),
             self.interruption_rule()
         ));
+        let note = self.add.iter().map(prepare_wal_dir).fold(note, Plan::then);
         let removals =
             self.remove.iter().map(|(member, selector)| remove(member, selector, self.is_listed));
         let steps = removals.chain(self.between).chain(join_all(self.add, self.staying));
@@ -98,6 +102,35 @@ impl Replace {
             false => "",
         }
     }
+}
+
+/// etcd creates a new WAL beside `--wal-dir`, and renames it. A member that cannot do so fails only
+/// after its removal, so this step comes first.
+fn prepare_wal_dir(Member { identity, site, .. }: &Member) -> Plan {
+    let is_on_host = matches!(site.deployment, Deployment::Systemd { .. } | Deployment::Unknown);
+    let parent = match &site.files {
+        Files::Local { data, wal: Some(wal), may_be_copy } if !wal.starts_with(data) => {
+            match wal.parent().filter(|_| is_on_host && !may_be_copy) {
+                Some(parent) if owner_can_replace(wal, parent) => return Plan::empty(),
+                parent => parent,
+            }
+        }
+        Files::Container { data, wal: Some(wal) } if !wal.starts_with(data) => None,
+        _ => return Plan::empty(),
+    };
+    let parent = parent.map_or("its parent directory".to_owned(), |it| it.display().to_string());
+    Plan::manual(format!(
+        "The new {} must create its --wal-dir, and fails if it cannot. Before you continue, make \
+         sure that etcd's user can write to {parent}. If --wal-dir is a mount point, plan to use a \
+         directory inside it instead.",
+        identity.name
+    ))
+}
+
+/// Returns whether the owner of the directory `wal` can put another one in its place.
+fn owner_can_replace(wal: &Path, parent: &Path) -> bool {
+    let (Ok(wal), Ok(parent)) = (wal.metadata(), parent.metadata()) else { return false };
+    wal.dev() == parent.dev() && wal.uid() == parent.uid() && parent.mode() & 0o300 == 0o300
 }
 
 fn remove(member: &Member, selector: &str, is_listed: bool) -> Plan {

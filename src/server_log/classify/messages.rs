@@ -318,6 +318,8 @@ pub(crate) static MESSAGES: &[(&str, Meaning)] = {
 pub(crate) static EXIT_CAUSES: &[(CauseId, &[&str])] = {
     use CauseId::*;
     &[
+    // etcd opens its configuration file and its log while it verifies the flags.
+    (PermissionDenied, &[": permission denied"]),
     (InvalidSettings, &["verify flags", "verifying flags", "conflicting environment variable"]),
     (InvalidSettings, &["panic: unrecognized level", "panic: unknown level"]),
     (DiskFull, &["no space left on device", "disk quota exceeded"]),

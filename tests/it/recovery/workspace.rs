@@ -44,6 +44,14 @@ impl Workspace {
         Self::copy_of(&fixture(name))
     }
 
+    /// Copies a fixture to a directory whose parents every user can enter, unlike some `TMPDIR`s.
+    #[cfg(target_os = "linux")]
+    pub(super) fn public_fixture(name: &str) -> Self {
+        let workspace = Self(tempfile::tempdir_in("/tmp").unwrap());
+        copy_dir(&fixture(name), &workspace.path("data"));
+        workspace
+    }
+
     /// Unpacks an archive of `tests/fixtures/recovery`, which has a directory `data`.
     pub(super) fn archived(name: &str) -> Self {
         let workspace = Self(tempfile::tempdir().unwrap());

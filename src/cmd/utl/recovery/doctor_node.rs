@@ -101,6 +101,19 @@ impl NodeArgs {
             })?,
             _ => Settings::unavailable(&root, "pass --config FILE"),
         };
+        if let Some(Ok(log)) = &given_log
+            && is_discovery
+            && workload.is_none()
+            && source.is_empty()
+            && deployment::is_of_another_etcd(&settings, log)
+        {
+            let reason = format!(
+                "the log is from {}, and {} configures another etcd; pass --config FILE",
+                log.members[0].name,
+                settings.place()
+            );
+            settings = Settings::unavailable(&root, &reason);
+        }
         let log = match given_log {
             Some(log) => log,
             None if is_discovery || workload.is_some() => node_logs::read_log(&settings, now)

@@ -101,3 +101,13 @@ fn a_pod_with_a_password_still_shows_its_alarm() {
     assert!(report.contains("ekctl doctor --pod shop/etcd-0"), "{report}");
     assert!(report.contains(" --user root\n"), "{report}");
 }
+
+#[test]
+fn logs_names_a_log_file_that_it_does_not_read() {
+    let scene = Scene::new();
+    for (outputs, is_named) in [("/data/etcd.log", true), ("/data/etcd.log,stderr", false)] {
+        scene.container(|it| it["Args"] = json!(["--log-outputs", outputs]));
+        let stderr = scene.run("ekutl logs --container store").stderr;
+        assert_eq!(stderr.contains("logs to /data/etcd.log"), is_named, "{stderr}");
+    }
+}

@@ -1,5 +1,7 @@
 //! `ekutl doctor`, on a data directory and on a node.
 
+#[cfg(target_os = "linux")]
+mod access;
 mod causes;
 mod data;
 mod evidence;

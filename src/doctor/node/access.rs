@@ -1,0 +1,325 @@
+//! Checks that etcd's user can reach and use its files.
+
+use std::fs::Metadata;
+use std::io::ErrorKind;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
+
+use super::findings::Findings;
+use super::log::Log;
+use super::member::Member;
+use crate::causes::CauseId;
+use crate::data_dir::layout;
+use crate::deployment::Settings;
+use crate::doctor::Start;
+use crate::doctor::repair::Procedure;
+use crate::text::count;
+use crate::text::shell::quote_path;
+
+/// The doctor follows this many links in a row.
+const MAX_LINKS: usize = 8;
+
+/// What etcd does with a path.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Need {
+    Read,
+    Append,
+    ReadWrite,
+    /// One of etcd's own directories.
+    All,
+    /// A directory on the way to another path.
+    Search,
+    /// A directory in which etcd creates a missing path.
+    Create,
+}
+
+impl Need {
+    fn bits(self) -> u32 {
+        match self {
+            Self::Read => 0o4,
+            Self::Append => 0o2,
+            Self::ReadWrite => 0o6,
+            Self::All => 0o7,
+            Self::Search => 0o1,
+            Self::Create => 0o3,
+        }
+    }
+
+    /// Returns whether other programs may share the directory, so that it must keep its owner.
+    fn is_shared(self) -> bool {
+        matches!(self, Self::Search | Self::Create)
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Verdict {
+    Granted,
+    Denied,
+    /// It depends on the user's groups.
+    Unknown,
+}
+
+struct Entry {
+    path: PathBuf,
+    need: Need,
+    metadata: Metadata,
+    verdict: Verdict,
+}
+
+pub(super) fn check(member: &Member<'_>, user: u32, found: &mut Findings) {
+    let settings = member.settings;
+    let is_logged = member.failed_with(CauseId::PermissionDenied);
+    // A copy has other parent directories, and often other owners.
+    let is_original = !member.may_be_copy()
+        || is_logged && settings.root.directory().is_some() && member.is_in_place();
+    let needs = needs(member, is_original && settings.user_id.is_some());
+    let mut entries = Vec::new();
+    let mut has_seen_all = true;
+    for (path, need) in needs {
+        match path.metadata() {
+            Ok(metadata) => {
+                let verdict = match judge(&path, &metadata, need, user, settings) {
+                    // Few users are in root's group, so it does not explain away a logged denial.
+                    Verdict::Unknown
+                        if is_logged
+                            && metadata.gid() == 0
+                            && !need.is_shared()
+                            && read_acl(&path).is_none() =>
+                    {
+                        Verdict::Denied
+                    }
+                    verdict => verdict,
+                };
+                entries.push(Entry { path, need, metadata, verdict });
+            }
+            Err(error) => has_seen_all &= error.kind() == ErrorKind::NotFound,
+        }
+    }
+
+    if member.may_be_copy() && !is_logged && entries.iter().all(|it| it.metadata.uid() != user) {
+        if !entries.is_empty() {
+            found
+                .skipped
+                .push(format!("owners: no file belongs to etcd's user {user}, as in a copy"));
+        }
+        return;
+    }
+    let denied: Vec<_> = entries.iter().filter(|it| it.verdict == Verdict::Denied).collect();
+    if denied.is_empty() {
+        found.ruled_out.push(CauseId::PermissionDenied);
+        found.is_access_proven = is_original
+            && settings.user_id.is_some()
+            && settings.has_host_paths
+            && has_seen_all
+            && entries.iter().all(|it| it.verdict == Verdict::Granted)
+            && covers_failure(member, &entries);
+        return;
+    }
+    let text = describe(&denied, user);
+    if settings.user_id.is_none() && !is_logged {
+        // etcd often runs as root in a directory that belongs to another user.
+        if member.log.is_none() && !member.is_running() {
+            found.warnings.push(format!(
+                "{text}; that user owns the data directory, and etcd fails if it runs as that user"
+            ));
+        }
+        return;
+    }
+    found.fault(CauseId::PermissionDenied, Start::Fails, text, repair(member, &denied, user));
+}
+
+/// Lists what etcd needs. `is_exact` says that the user and the paths are those of the settings.
+fn needs(member: &Member<'_>, is_exact: bool) -> Vec<(PathBuf, Need)> {
+    let settings = member.settings;
+    let mut data = Vec::new();
+    if let Some(data_dir) = member.data_dir {
+        let inside = |path: &str| settings.root.confine(&data_dir.join(path));
+        let directories = [data_dir.to_owned(), inside(layout::MEMBER), inside(layout::SNAP)];
+        data.extend(
+            directories.into_iter().chain(member.wal_dir.clone()).map(|it| (it, Need::All)),
+        );
+        data.push((inside(layout::DATABASE), Need::ReadWrite));
+        data.extend(member.wal_files().into_iter().map(|file| (file, Need::ReadWrite)));
+    }
+    let mut files: Vec<_> = member.tls_files().into_iter().map(|it| (it, Need::Read)).collect();
+    if !is_exact {
+        return [data, files].concat();
+    }
+    let logs: Vec<_> = settings.log_files().iter().flat_map(|it| settings.locate(it)).collect();
+    files.extend(settings.config_path.clone().map(|it| (it, Need::Read)));
+    files.extend(logs.iter().map(|it| (it.clone(), Need::Append)));
+
+    // An argument can name the data by another path than etcd does.
+    let data_dir = settings.data_dir().ok();
+    let wal_dir = settings.path("wal-dir").ok().flatten();
+    let inside = [layout::DATABASE, layout::WAL].into_iter().filter_map(|path| {
+        data_dir.as_ref().map(|data_dir| settings.root.confine(&data_dir.join(path)))
+    });
+    let targets = inside.chain(wal_dir.clone()).chain(files.iter().map(|(it, _)| it.clone()));
+    let mut shared = Vec::new();
+    for parent in targets.flat_map(|target| searched_directories(settings, &target)) {
+        let is_own = |(own, _): &(PathBuf, Need)| own.canonicalize().is_ok_and(|it| it == parent);
+        if !data.iter().any(is_own) && !shared.contains(&(parent.clone(), Need::Search)) {
+            shared.push((parent, Need::Search));
+        }
+    }
+    if settings.has_host_paths && !settings.prepares_paths {
+        // Without any data, etcd creates its WAL beside --wal-dir, and then renames it.
+        let new_wal = wal_dir.filter(|_| member.is_empty).map(|it| it.with_extension("tmp"));
+        for path in data_dir.iter().chain(&new_wal).chain(&logs) {
+            let is_missing = |it: &&Path| it.try_exists().is_ok_and(|exists| !exists);
+            let parent = path.ancestors().take_while(is_missing).last().and_then(Path::parent);
+            let is_own = |parent: &&Path| data.iter().any(|(own, _)| own == parent);
+            shared.extend(parent.filter(|it| !is_own(it)).map(|it| (it.to_owned(), Need::Create)));
+        }
+    }
+    [shared, data, files].concat()
+}
+
+/// Returns the directories that etcd is known to pass on its way to `path`, the outermost first.
+fn searched_directories(settings: &Settings, path: &Path) -> Vec<PathBuf> {
+    let root = &settings.root;
+    // A container enters a volume at its top, whatever is above it on the host.
+    let volumes = settings.mounts.iter().filter_map(|it| Some(root.locate(it.host.as_ref()?)));
+    let top = match settings.has_host_paths {
+        true => Some(root.locate("/")),
+        false => volumes.filter(|it| path.starts_with(it)).max_by_key(|it| it.as_os_str().len()),
+    };
+    let Some(Ok(top)) = top.map(|it| it.canonicalize()) else { return Vec::new() };
+    // The directory of `--root` only stands for the node's `/`.
+    let stand_in = root.directory().and_then(|it| it.canonicalize().ok());
+    let mut directories = Vec::new();
+    add_parents(path, MAX_LINKS, &mut directories);
+    directories.retain(|it| it.starts_with(&top) && it.is_dir() && Some(it) != stand_in.as_ref());
+    directories.sort();
+    directories
+}
+
+/// Adds the parents of `path`, and those of the target of each link in it.
+fn add_parents(path: &Path, links_left: usize, parents: &mut Vec<PathBuf>) {
+    for step in path.ancestors() {
+        let Some(parent) = step.parent().and_then(|it| it.canonicalize().ok()) else { continue };
+        if let Some(target) = step.read_link().ok().filter(|_| links_left > 0) {
+            add_parents(&parent.join(target), links_left - 1, parents);
+        }
+        parents.push(parent);
+    }
+}
+
+fn judge(path: &Path, file: &Metadata, need: Need, user: u32, settings: &Settings) -> Verdict {
+    let allows = |bits: u32| bits & need.bits() == need.bits();
+    let exactly = |bits| if allows(bits) { Verdict::Granted } else { Verdict::Denied };
+    // With an ACL, the group's bits are the mask, which limits every entry.
+    let (owner, group, other) = (file.mode() >> 6, file.mode() >> 3, file.mode());
+    if file.uid() == user {
+        return exactly(owner);
+    }
+    let acl = read_acl(path);
+    if let Some(bits) = acl.as_deref().and_then(|acl| acl_entry(acl, user)) {
+        return exactly(bits & group);
+    }
+    match settings.groups.get(&file.gid()).filter(|_| acl.is_none()) {
+        Some(true) => exactly(group),
+        Some(false) => exactly(other),
+        None if allows(group) && !allows(other) => Verdict::Unknown,
+        None => exactly(other),
+    }
+}
+
+/// Returns the POSIX ACL of a file. One that exceeds the buffer is returned without entries.
+fn read_acl(path: &Path) -> Option<Vec<u8>> {
+    let mut buffer = [0_u8; 4096];
+    match rustix::fs::getxattr(path, "system.posix_acl_access", &mut buffer[..]) {
+        Ok(length) => Some(buffer[..length].to_vec()),
+        Err(error) => (error == rustix::io::Errno::RANGE).then(Vec::new),
+    }
+}
+
+/// Returns the permissions of the entry that names `user`. All numbers are little-endian.
+///
+/// ```text
+/// version: u32 | tag: u16, permissions: u16, id: u32 | tag ...
+/// ```
+fn acl_entry(acl: &[u8], user: u32) -> Option<u32> {
+    const NAMED_USER: [u8; 2] = [2, 0];
+    let (entries, _) = acl.get(4..)?.as_chunks::<8>();
+    let entry = entries.iter().find(|it| it[..2] == NAMED_USER && it[4..] == user.to_le_bytes())?;
+    Some(entry[2].into())
+}
+
+/// Returns whether the logged error names paths, and the entries decide the access to each.
+fn covers_failure(member: &Member<'_>, entries: &[Entry]) -> bool {
+    let failure = member.log.as_ref().and_then(Log::failure);
+    let error = failure.and_then(|it| it.detail.as_deref()).unwrap_or_default();
+    let is_covered = |path: &PathBuf| {
+        entries.iter().any(|entry| match entry.need {
+            Need::Search => false,
+            _ if entry.path == *path => true,
+            Need::All | Need::Create => path.parent() == Some(&entry.path) && !path.exists(),
+            _ => false,
+        })
+    };
+    let paths = member.paths_in(error);
+    // A mode never causes "operation not permitted".
+    error.contains("permission denied") && !paths.is_empty() && paths.iter().all(is_covered)
+}
+
+fn describe(denied: &[&Entry], user: u32) -> String {
+    let Entry { path, need, metadata, .. } = denied[0];
+    let action = match need {
+        Need::Search => "enter",
+        Need::Create => "create files in",
+        _ => "use",
+    };
+    let mut text = format!(
+        "{} belongs to user {} and has mode {:o}, so user {user} lacks the permission to {action} it",
+        path.display(),
+        metadata.uid(),
+        metadata.mode() & 0o777
+    );
+    if denied.len() > 1 {
+        let verb = if need.is_shared() { "to use " } else { "" };
+        text += &format!(" and {verb}{}", count(denied.len() as u64 - 1, "more file"));
+    }
+    text
+}
+
+fn repair(member: &Member<'_>, denied: &[&Entry], user: u32) -> Procedure {
+    let mut manual = Procedure::empty();
+    let mut commands = Vec::new();
+    for Entry { path, need, metadata, .. } in denied {
+        let quoted = quote_path(path);
+        let mut own = [member.data_dir, member.wal_dir.as_deref()].into_iter().flatten();
+        let command = match (need, own.find(|it| path.starts_with(it))) {
+            (Need::Read, _) if metadata.uid() == user => format!("chmod u+r {quoted}"),
+            _ if metadata.uid() == user => format!("chmod u+rwX {quoted}"),
+            (Need::Search, _) => {
+                let text = format!(
+                    "Let user {user} enter {}, for example with `setfacl -m u:{user}:x {quoted}`.",
+                    path.display()
+                );
+                manual = manual.then(Procedure::new(text, []));
+                continue;
+            }
+            (Need::Create, _) => {
+                let text = format!(
+                    "etcd must create a missing data directory, WAL directory or log file below \
+                     {}. If that path is on a volume that is not mounted, mount it. Otherwise, let \
+                     user {user} write there, or move the path into a directory of that user.",
+                    path.display()
+                );
+                manual = manual.then(Procedure::new(text, []));
+                continue;
+            }
+            (_, Some(directory)) => format!("chown -RH {user} {}", quote_path(directory)),
+            (_, None) => format!("chown {user} {quoted}"),
+        };
+        if !commands.contains(&command) {
+            commands.push(command);
+        }
+    }
+    match commands.is_empty() {
+        true => manual,
+        false => manual.then(Procedure::each("Give etcd's user access to its files.", commands)),
+    }
+}

@@ -1,0 +1,193 @@
+//! `ekutl doctor` on a host where etcd runs as another user than root.
+
+use std::os::unix::fs::MetadataExt as _;
+
+use serde_json::{Value, json};
+
+use super::node::{POD_LOG, READY, START, fatal, kubeadm_node, write, write_log};
+use crate::recovery::workspace::Workspace;
+
+/// This user owns no file, so the modes for other users apply to it.
+const USER: u32 = 23790;
+const UNIT: &str = "--config etcd.service";
+
+/// Returns a host where every user can use the data in `disk/data`.
+fn host() -> Workspace {
+    let work = Workspace::public_fixture("data-3.5");
+    work.expect(0, "mkdir disk; mv data disk; chmod -R a+rwX disk; chmod 755 . disk");
+    write_unit(&work, "", "--data-dir disk/data");
+    work
+}
+
+fn write_unit(work: &Workspace, lines: &str, flags: &str) {
+    let unit = format!(
+        "[Service]\nUser={USER}\nWorkingDirectory={}\nExecStart=/bin/etcd --name m0 {flags}\n{lines}\n",
+        work.path("").display()
+    );
+    write(work, "etcd.service", &unit);
+}
+
+#[track_caller]
+fn doctor(work: &Workspace, code: i32, flags: &str) -> Value {
+    work.json(code, &format!("ekutl doctor {flags}"))
+}
+
+/// Runs the doctor on the unit, with a log that ends with `error`.
+#[track_caller]
+fn after_failure(work: &Workspace, code: i32, error: &str) -> Value {
+    write_log(work, &[START, &fatal(error)]);
+    doctor(work, code, &format!("{UNIT} --log {POD_LOG}"))
+}
+
+fn denial(work: &Workspace, path: &str) -> String {
+    format!("open {}: permission denied", work.path(path).display())
+}
+
+#[track_caller]
+fn assert_has(value: &Value, text: &str) {
+    assert!(value.to_string().contains(text), "{text:?} is missing from {value:#}");
+}
+
+#[test]
+fn closed_parent_directory_is_a_cause_until_it_is_opened() {
+    let work = host();
+    doctor(&work, 0, UNIT);
+    work.expect(0, "chmod 700 disk; ln -s disk/data link");
+    let error = denial(&work, "disk/data/.touch");
+    for report in [doctor(&work, 1, UNIT), after_failure(&work, 1, &error)] {
+        assert_eq!(report["causeIds"], json!(["permission-denied"]));
+        assert_has(&report["causes"], "/disk belongs to user");
+        assert!(!report["steps"].to_string().contains("chown"), "{report:#}");
+    }
+    write_unit(&work, "", "--data-dir link");
+    assert_has(&doctor(&work, 1, UNIT)["causes"], "/disk belongs to user");
+
+    write_unit(&work, "", "--data-dir disk/data");
+    work.expect(0, "chmod 711 disk");
+    assert_has(&after_failure(&work, 0, &error)["warnings"], "now allow that access");
+}
+
+#[test]
+fn closed_parent_directory_is_no_cause_if_etcd_can_pass_it() {
+    let work = host();
+    work.expect(0, "chmod 700 disk");
+    for line in ["User=0", "BindPaths=/a", "AmbientCapabilities=CAP_DAC_OVERRIDE"] {
+        write_unit(&work, line, "--data-dir disk/data");
+        assert_eq!(doctor(&work, 0, UNIT)["causeIds"], json!([]), "{line}");
+    }
+    let pod = json!({"kind": "Pod", "spec": {
+        "securityContext": {"runAsUser": USER},
+        "volumes": [{"name": "data", "hostPath": {"path": work.path("disk/data")}}],
+        "containers": [{
+            "command": ["etcd", "--name=m0", "--data-dir=/data"],
+            "volumeMounts": [{"name": "data", "mountPath": "/data"}],
+        }],
+    }});
+    write(&work, "pod.json", &pod.to_string());
+    write_log(&work, &[START, READY, r#""level":"info","msg":"received signal; shutting down""#]);
+    let report = work.run(&format!("ekutl doctor --config pod.json --log {POD_LOG} -w json"));
+    assert!(report.stdout.contains("causeIds") && !report.stdout.contains("permission-denied"));
+}
+
+#[test]
+fn group_of_a_parent_directory_counts_if_the_user_is_in_it() {
+    let work = host();
+    work.expect(0, "chmod 750 disk");
+    // The groups of a user without an account are unknown.
+    doctor(&work, 0, UNIT);
+    let error = denial(&work, "disk/data/.touch");
+    assert_has(&after_failure(&work, 2, &error)["warnings"], "only a start shows");
+
+    write_unit(&work, "User=daemon", "--data-dir disk/data");
+    let group = work.path("disk").metadata().unwrap().gid();
+    // So are the members of a group without an entry.
+    let is_local = work.run(&format!("cut -d: -f3 /etc/group | grep -qx {group}")).code == 0;
+    doctor(&work, is_local.into(), UNIT);
+    write_unit(&work, &format!("User=daemon\nSupplementaryGroups={group}"), "--data-dir disk/data");
+    doctor(&work, 0, UNIT);
+}
+
+#[test]
+fn denial_is_not_over_if_the_doctor_does_not_judge_its_path() {
+    let work = host();
+    write(&work, "disk/other", "");
+    for error in [
+        denial(&work, "disk/other"),
+        denial(&work, "disk/data/.touch").replace("permission denied", "operation not permitted"),
+    ] {
+        assert_has(&after_failure(&work, 2, &error)["warnings"], "only a start shows");
+    }
+}
+
+#[test]
+fn certificate_error_is_over_only_if_the_doctor_checks_for_it() {
+    let (work, _) = kubeadm_node();
+    let pki = work.path(super::node::PKI).display().to_string();
+    let flags = format!(
+        "--data-dir node/var/lib/etcd --cert-file '{pki}/server.crt' --key-file '{pki}/server.key'"
+    );
+    write_unit(&work, "User=0", &flags);
+    let report = after_failure(&work, 0, "tls: private key does not match public key");
+    assert_has(&report["warnings"], "is gone");
+    let report = after_failure(&work, 2, "x509: negative serial number");
+    assert_has(&report["warnings"], "only a start shows");
+}
+
+#[test]
+fn configuration_file_and_log_file_need_access() {
+    let work = host();
+    write_unit(&work, "", "--config-file etcd.yml");
+    write(&work, "etcd.yml", "name: m0\ndata-dir: disk/data\n");
+    work.expect(0, "chmod 600 etcd.yml");
+    assert_has(&doctor(&work, 1, UNIT)["causes"], "etcd.yml belongs to user");
+    let error = denial(&work, "etcd.yml");
+    let record = format!(r#""level":"warn","msg":"failed to verify flags","error":"{error}""#);
+    write_log(&work, &[&record]);
+    let report = doctor(&work, 1, &format!("{UNIT} --log {POD_LOG}"));
+    assert_eq!(report["causeIds"], json!(["permission-denied"]));
+
+    let flags = "--data-dir disk/data --log-outputs disk/etcd.log";
+    write_unit(&work, "", flags);
+    assert_has(&doctor(&work, 1, UNIT)["causes"], "to create files in it");
+    write_unit(&work, "ExecStartPre=+/bin/prepare", flags);
+    doctor(&work, 0, UNIT);
+}
+
+#[test]
+fn credential_of_a_stopped_unit_is_not_checked() {
+    let work = host();
+    let directory = "/run/credentials/absent.service";
+    let flags = format!(
+        "--data-dir disk/data --cert-file {directory}/crt --key-file {directory}/key \
+         --listen-client-urls https://127.0.0.1:1 --advertise-client-urls https://127.0.0.1:1"
+    );
+    write_unit(&work, "LoadCredential=key:/etc/key", &flags);
+    assert_has(&doctor(&work, 0, UNIT)["node"]["skipped"], "only while the unit runs");
+}
+
+#[test]
+fn replacement_names_the_parent_of_the_wal_before_the_removal() {
+    let work = host();
+    work.expect(0, "mkdir ssd; mv disk/data/member/wal ssd");
+    write_unit(&work, "User=0", "--data-dir disk/data --wal-dir ssd/wal");
+    let error = "found data inconsistency with peers";
+    let request = format!("can write to {}.", work.path("ssd").display());
+    assert!(!after_failure(&work, 1, error)["steps"].to_string().contains(&request));
+    work.expect(0, "chmod 555 ssd");
+    let plan = after_failure(&work, 1, error)["steps"][0].to_string();
+    work.expect(0, "chmod 755 ssd");
+    assert!(plan.find(&request).expect(&plan) < plan.find("member remove").expect(&plan));
+}
+
+#[test]
+fn log_of_another_etcd_is_not_applied_to_the_installed_one() {
+    let work = Workspace::fixture("data-3.5");
+    work.expect(0, "mkdir node; mv data node");
+    let unit = "[Service]\nExecStart=/bin/etcd --name m0 --data-dir /data\n";
+    write(&work, "node/etc/systemd/system/etcd.service", unit);
+    let start = format!(r#"{},"data-dir":"/other""#, START.replace("m0", "other"));
+    write_log(&work, &[&start, &fatal("invalid database")]);
+    let report = doctor(&work, 1, &format!("--root node --log {POD_LOG}"));
+    assert_has(&report["causes"], "other failed to start");
+    assert_has(&report["node"]["skipped"], "configures another etcd");
+}
