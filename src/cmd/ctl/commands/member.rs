@@ -143,7 +143,11 @@ pub(crate) fn run(args: &Member, context: &mut Context) -> Result<(), Error> {
 }
 
 fn member_of(args: &[OsString], mode: Mode) -> Result<MemberRef, Error> {
-    let [member] = args else { return Err(Error::usage("member ID is not provided")) };
+    let [member] = args else {
+        let missing = "member ID is not provided";
+        let text = if args.is_empty() { missing } else { "name only one member" };
+        return Err(Error::usage(text).with_compat_text(missing.to_owned()));
+    };
     MemberRef::parse(member, mode)
         .map_err(|error| Error::usage(format!("bad member ID arg ({error}), expecting ID in Hex")))
 }
