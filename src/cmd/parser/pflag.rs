@@ -22,6 +22,9 @@ pub const NATIVE_ONLY: &str = "Beyond etcd";
 /// pflag's error for `-h` or `--help` if the command defines neither.
 const HELP: &str = "pflag: help requested";
 
+/// The flags whose value is stored text or a pattern for it, and so can look like a flag.
+const USER_TEXT: [&str; 3] = ["if-value", "match", "value"];
+
 /// pflag's type of a flag.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
@@ -90,6 +93,8 @@ pub(super) struct Flag<'c> {
     pub(super) is_size: bool,
     /// Whether the number of seconds may be a period, as in `5m`.
     is_ttl: bool,
+    /// Whether the next argument is no value if it names a flag.
+    rejects_flags: bool,
     rule: StringRule,
 }
 
@@ -131,6 +136,7 @@ impl<'c> Flag<'c> {
             is_switch: true,
             is_size: false,
             is_ttl: false,
+            rejects_flags: false,
             rule: StringRule::Anything,
         }
     }
@@ -163,6 +169,7 @@ impl<'c> Flag<'c> {
             is_switch: matches!(arg.get_action(), ArgAction::SetTrue),
             is_size: false,
             is_ttl: false,
+            rejects_flags: false,
             rule: StringRule::of(arg),
         })
     }
@@ -182,6 +189,7 @@ impl<'c> Flag<'c> {
             is_switch,
             is_size: false,
             is_ttl: false,
+            rejects_flags: false,
             rule: StringRule::Anything,
         }
     }
@@ -353,6 +361,7 @@ impl<'c> Flags<'c> {
                     .map(|flag| Flag {
                         is_size: is_native && flag.counts_bytes(),
                         is_ttl: is_native && flag.kind == Kind::Int && flag.name == "ttl",
+                        rejects_flags: is_native && !USER_TEXT.contains(&flag.name),
                         ..flag
                     }),
             );
@@ -362,6 +371,11 @@ impl<'c> Flags<'c> {
 
     pub(super) fn find(&self, name: &[u8]) -> Option<&Flag<'c>> {
         self.0.iter().find(|flag| flag.name.as_bytes() == name || flag.has_alias(name))
+    }
+
+    /// Returns the flag of an argument such as `--name` or `--name=value`.
+    fn named_by(&self, word: &[u8]) -> Option<&Flag<'c>> {
+        self.find(word.strip_prefix(b"--")?.split(|byte| *byte == b'=').next()?)
     }
 
     pub(super) fn find_short(&self, byte: u8) -> Option<&Flag<'c>> {
@@ -426,7 +440,18 @@ impl<'c> Flags<'c> {
             None if flag.kind == Kind::Bool => b"true",
             None if self.is_bare_prefix(flag, words.as_slice()) => super::BARE_PREFIX,
             None => {
-                words.next().ok_or_else(|| format!("flag needs an argument: --{shown}"))?.as_bytes()
+                let next =
+                    words.next().ok_or_else(|| format!("flag needs an argument: --{shown}"))?;
+                // After an empty variable, `--exclude $X --dry-run` would make a real change.
+                if let Some(taken) = self.named_by(next.as_bytes()).filter(|_| flag.rejects_flags) {
+                    let taken = taken.name;
+                    return Err(format!(
+                        "flag needs an argument: --{shown} is followed by --{taken}; if that is \
+                         the value, write --{shown}=VALUE"
+                    )
+                    .into());
+                }
+                next.as_bytes()
             }
         };
         for flag in receivers {

@@ -301,3 +301,31 @@ fn widened_selection_is_reported() {
     }
     home.run("ekutl get /a --data-dir gone --data-dir a.db").warns("--data-dir is repeated");
 }
+
+/// An empty variable without quotes leaves these lines.
+#[test]
+fn flag_without_its_value_does_not_take_the_next_flag() {
+    let home = Home::with_server(&[]);
+    home.ok("ekctl put /app/a 1; ekctl snapshot save a.db");
+    for line in [
+        "ekctl del /app/ --prefix --exclude --dry-run",
+        "ekctl del /app/a --endpoints $ETCDCTL_ENDPOINTS --endpoints --dry-run",
+        "ekctl del /app/a --password --context=absent",
+        "ekctl defrag --compact --metrics-urls --dry-run",
+        "ekctl member remove default --metrics-urls --if-safe",
+        "ekutl get /app/ a.db --prefix --exclude --keys-only",
+    ] {
+        let refusal = home.run(line).warns("is followed by --");
+        assert_ne!(refusal.code, 0, "{line}");
+    }
+    // The key and the history are still there.
+    assert_eq!(home.ok("ekctl get /app/a --rev 1; ekctl get /app/a --print-value-only"), "1\n");
+    // A stored value can look like a flag, and so can any value after `=`.
+    home.ok("ekctl put /app/a -- --debug; ekctl put /app/a 2 --if-value --debug");
+    assert_eq!(home.ok("ekctl get --exact-key=--limit --exact-key --other"), "");
+}
+
+#[test]
+fn second_member_to_remove_is_not_called_missing() {
+    Home::with_server(&[]).run("ekctl member remove m1 m2").exits(128).warns("only one member");
+}
