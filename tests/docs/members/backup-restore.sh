@@ -24,14 +24,15 @@ done
 follow_on_each_host backup-restore#4-start-every-member
 follow backup-restore#5-check-the-cluster
 
-# usage: restore_again SECTION TOKEN BUMP
-# Takes the directories from the output of step 1, as the reader does.
+# usage: restore_again SECTION TOKEN BUMP [FUNCTION]
+# Takes the directories from the output of step 1, as the reader does. FUNCTION runs before step 3.
 restore_again() {
   ekctl put /app/color red
   for n in 1 2 3; do
     follow backup-restore#1-prepare-every-host $n "s/restore-1/$2/" >"found-$n"
   done
   follow_on_each_host backup-restore#2-stop-every-member
+  ${4:-}
   for n in 1 2 3; do
     follow "backup-restore#$1" $n "s/1000000000/$3/; s/^DATA=.*/DATA=\$(found Data $n) WAL=\$(found WAL $n)/"
   done
@@ -64,4 +65,10 @@ mv "$lib/etcd/default/member/wal" "$lib/etcd/default/member/wal.partial"
 
 follow_on_each_host backup-restore#4-start-every-member
 follow backup-restore#5-check-the-cluster
-restore_again with-a-separate-wal-directory restore-3 3000000000
+
+# Host 2 has lost only its data disk, and host 3 is new.
+lose_disks() {
+  for n in 2 3; do rm -r "$(found Data $n)" && mkdir -p "$(found Data $n)/member"; done
+  rm "$(found WAL 3)"/*
+}
+restore_again with-a-separate-wal-directory restore-3 3000000000 lose_disks
