@@ -4,6 +4,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use super::config::unit;
+use super::error::unreadable;
 use super::{Error, Installer, Root, Settings, load};
 
 /// The file of a second etcd on the node.
@@ -41,6 +42,11 @@ pub(crate) fn discover(root: &Root) -> Result<Settings, Error> {
     };
     let mut settings = load(first, root)?;
     for other in others.iter().filter(|it| !settings.files.contains(&root.confine(it))) {
+        if let Err(error) = root.confine(other).try_exists() {
+            let error = unreadable(other, error);
+            settings.skipped.push(format!("whether there is another configuration: {error}"));
+            continue;
+        }
         let other = OtherConfiguration(other.clone());
         settings.skipped.push(other.to_string());
         settings.other_configurations.push(other);

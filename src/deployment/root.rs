@@ -1,6 +1,7 @@
 //! Finds a node's files, on this machine or in a directory that holds its file system.
 
 use std::fs;
+use std::io::{self, ErrorKind};
 use std::path::{Component, Path, PathBuf};
 
 /// Linux follows as many links in one path.
@@ -54,11 +55,23 @@ impl Root {
 
     /// Returns the names in a local directory, in order, each with the file that it leads to.
     pub(crate) fn list(&self, directory: &Path) -> Vec<(String, PathBuf)> {
-        let entries = fs::read_dir(self.confine(directory)).into_iter().flatten().flatten();
+        self.try_list(directory).unwrap_or_default()
+    }
+
+    /// Like [`Root::list`], but fails if the directory may exist and cannot be read.
+    pub(crate) fn try_list(&self, directory: &Path) -> io::Result<Vec<(String, PathBuf)>> {
+        let entries = match fs::read_dir(self.confine(directory)) {
+            Err(error)
+                if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) =>
+            {
+                return Ok(Vec::new());
+            }
+            entries => entries?.flatten(),
+        };
         let mut entries: Vec<_> = entries
             .map(|it| (it.file_name().to_string_lossy().into_owned(), self.confine(&it.path())))
             .collect();
         entries.sort();
-        entries
+        Ok(entries)
     }
 }

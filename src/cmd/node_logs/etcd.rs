@@ -1,6 +1,7 @@
 //! Reads etcd's log from where its installer keeps it.
 
 use std::fs::File;
+use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::process::{ChildStdout, Command, Stdio};
 
@@ -16,11 +17,20 @@ const MAX_LOG_LINES: u32 = 100_000;
 pub(in crate::cmd) struct NoLog {
     pub(in crate::cmd) reason: String,
     pub(in crate::cmd) starter_errors: Vec<StarterError>,
+    /// This process lacks the permission to read the log.
+    pub(in crate::cmd) is_denied: bool,
+}
+
+impl NoLog {
+    fn unreadable(path: &Path, error: &io::Error) -> Self {
+        let reason = format!("{}: {}", path.display(), io_text(error));
+        Self { is_denied: error.kind() == ErrorKind::PermissionDenied, ..reason.into() }
+    }
 }
 
 impl From<String> for NoLog {
     fn from(reason: String) -> Self {
-        Self { reason, starter_errors: Vec::new() }
+        Self { reason, starter_errors: Vec::new(), is_denied: false }
     }
 }
 
@@ -29,7 +39,7 @@ impl From<server_log::Error> for NoLog {
         let reason = error.to_string();
         match error {
             server_log::Error::NoRecords(absence) => {
-                Self { reason, starter_errors: absence.starter_errors }
+                Self { reason, starter_errors: absence.starter_errors, is_denied: false }
             }
             _ => reason.into(),
         }
@@ -38,6 +48,17 @@ impl From<server_log::Error> for NoLog {
 
 /// Reads the log from where the installer keeps it. The error says where that is.
 pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report, NoLog> {
+    read_first_source(settings, now).map_err(|absence| {
+        let mut files = settings.log_files().into_iter().flat_map(|it| settings.locate(&it));
+        match files.find_map(|file| is_file(&file).err()) {
+            Some(denial) => NoLog { starter_errors: absence.starter_errors, ..denial },
+            None => absence,
+        }
+    })
+}
+
+/// Reads etcd's log file if one is visible, and otherwise the output of its process.
+fn read_first_source(settings: &Settings, now: Time) -> Result<Report, NoLog> {
     let root = &settings.root;
     let mut reader = LogReader::new(Options::new(now));
     let outputs = settings.list("log-outputs");
@@ -58,13 +79,14 @@ pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report,
         }
         (.., Some(Installer::Kubeadm | Installer::Rke2)) => {
             let directory = root.locate("/var/log/pods");
-            let pods = root
-                .list(&directory)
-                .into_iter()
-                .filter(|(name, _)| name.starts_with("kube-system_etcd-"));
-            for (_, file) in pods.flat_map(|(_, pod)| root.list(&pod.join("etcd"))) {
-                if file.is_file() {
-                    read_file(&file, &mut reader)?;
+            let list = |path: &Path| root.try_list(path).map_err(|it| NoLog::unreadable(path, &it));
+            let mut pods = list(&directory)?;
+            pods.retain(|(name, _)| name.starts_with("kube-system_etcd-"));
+            for (_, pod) in pods {
+                for (_, file) in list(&pod.join("etcd"))? {
+                    if is_file(&file)? {
+                        read_file(&file, &mut reader)?;
+                    }
                 }
             }
             format!("{}/kube-system_etcd-*/etcd", directory.display())
@@ -78,9 +100,20 @@ pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report,
     })
 }
 
-fn read_file(file: &Path, reader: &mut LogReader) -> Result<(), String> {
+/// Fails if this process lacks the permission to look.
+fn is_file(path: &Path) -> Result<bool, NoLog> {
+    match path.metadata() {
+        Ok(metadata) => Ok(metadata.is_file()),
+        Err(error) if error.kind() == ErrorKind::PermissionDenied => {
+            Err(NoLog::unreadable(path, &error))
+        }
+        Err(_) => Ok(false),
+    }
+}
+
+fn read_file(file: &Path, reader: &mut LogReader) -> Result<(), NoLog> {
     let name = file.display().to_string();
-    reader.read(&name, File::open(file).map_err(|error| format!("{name}: {}", io_text(&error)))?);
+    reader.read(&name, File::open(file).map_err(|error| NoLog::unreadable(file, &error))?);
     Ok(())
 }
 

@@ -29,8 +29,8 @@ use crate::server_log::{self, LogReader, Options, Time};
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "logs [file...]",
-    after_help = "Exit codes: 0 if the input was read, 1 if a file cannot be opened, 2 if the \
-        input has no etcd record.",
+    after_help = "Exit codes: 0 if the input was read, 1 if a file cannot be opened, 2 if no \
+        etcd record was read.",
     after_long_help = "  ekutl logs m1.log m2.log m3.log.gz\n  ekutl logs --pod apisix/etcd-0\n  \
         journalctl -u etcd | ekutl logs --since '2h ago'",
     arg = unused_timeout(),

@@ -47,7 +47,7 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
     let mut service = Service::new();
     add_section(text, &mut service);
     settings.warnings.extend(broken_continuation(file, text));
-    for path in drop_ins(file, &name, &root) {
+    for path in drop_ins(file, &name, &root)? {
         let text = read_named(&path).map_err(|error| unreadable(&path, error))?;
         add_section(&text, &mut service);
         settings.warnings.extend(broken_continuation(&path, &text));
@@ -97,7 +97,7 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
 }
 
 /// Returns the drop-ins in the order in which they apply.
-fn drop_ins(file: &Path, name: &str, root: &Root) -> Vec<PathBuf> {
+fn drop_ins(file: &Path, name: &str, root: &Root) -> Result<Vec<PathBuf>, Error> {
     let name_d = format!("{name}.d");
     let mut directories = vec![file.with_file_name(&name_d)];
     // This machine's drop-ins do not amend a unit that was copied from elsewhere.
@@ -106,9 +106,11 @@ fn drop_ins(file: &Path, name: &str, root: &Root) -> Vec<PathBuf> {
             .extend(DIRECTORIES.iter().rev().map(|it| root.locate(Path::new(it).join(&name_d))));
     }
     let mut files = BTreeMap::new();
-    files.extend(directories.iter().flat_map(|directory| root.list(directory)));
+    for directory in &directories {
+        files.extend(root.try_list(directory).map_err(|error| unreadable(directory, error))?);
+    }
     files.retain(|name, path| name.ends_with(".conf") && path.is_file());
-    files.into_values().collect()
+    Ok(files.into_values().collect())
 }
 
 /// Describes the first line that has a space after its final backslash.

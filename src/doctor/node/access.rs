@@ -125,7 +125,11 @@ pub(super) fn check(member: &Member<'_>, user: u32, found: &mut Findings) {
         }
         return;
     }
-    found.fault(CauseId::PermissionDenied, Start::Fails, text, repair(member, &denied, user));
+    let (effect, text) = match settings.prepares_paths && !is_logged {
+        true => (Start::Unknown, format!("{text}, unless the unit corrects that at the start")),
+        false => (Start::Fails, text),
+    };
+    found.fault(CauseId::PermissionDenied, effect, text, repair(member, &denied, user));
 }
 
 /// Lists what etcd needs. `is_exact` says that the user and the paths are those of the settings.
@@ -167,7 +171,7 @@ fn needs(member: &Member<'_>, is_exact: bool) -> Vec<(PathBuf, Need)> {
         // Without any data, etcd creates its WAL beside --wal-dir, and then renames it.
         let new_wal = wal_dir.filter(|_| member.is_empty).map(|it| it.with_extension("tmp"));
         for path in data_dir.iter().chain(&new_wal).chain(&logs) {
-            let is_missing = |it: &&Path| it.try_exists().is_ok_and(|exists| !exists);
+            let is_missing = |it: &&Path| !it.is_symlink() && matches!(it.try_exists(), Ok(false));
             let parent = path.ancestors().take_while(is_missing).last().and_then(Path::parent);
             let is_own = |parent: &&Path| data.iter().any(|(own, _)| own == parent);
             shared.extend(parent.filter(|it| !is_own(it)).map(|it| (it.to_owned(), Need::Create)));

@@ -1,6 +1,7 @@
 //! Finds and reads the member's data directory and its WAL.
 
 use std::fs;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use super::Node;
@@ -121,11 +122,20 @@ pub(super) fn read_data<'a>(
             return Err(format!("{} is a link, which could lead out of --root", link.display()));
         }
     }
+    let denied =
+        |path: &Path| format!("{}: permission denied; run the command with sudo", path.display());
+    let database = path.join(layout::DATABASE);
     match member.try_exists() {
-        Err(error) if error.kind() == std::io::ErrorKind::PermissionDenied => {
-            Err(format!("{}: permission denied; run the command with sudo", path.display()))
+        Err(error) if error.kind() == ErrorKind::PermissionDenied => Err(denied(path)),
+        // Only the lock on the database shows whether etcd runs.
+        _ if is_denied(&database) => Err(denied(&database)),
+        Ok(_) if node.data_dir.is_none() && [snap, wal].into_iter().all(is_absent) => {
+            // etcd cannot create a directory in the place of a link.
+            match member.ancestors().find(|it| it.is_symlink() && !it.exists()) {
+                Some(link) => Err(format!("{} is a link to a missing path", link.display())),
+                None => Ok(None),
+            }
         }
-        Ok(_) if node.data_dir.is_none() && [snap, wal].into_iter().all(is_absent) => Ok(None),
         _ => {
             let input = Input { path, wal_dir, opening: node.opening };
             Subject::read(input, node.archive, node.settings)
@@ -135,10 +145,19 @@ pub(super) fn read_data<'a>(
     }
 }
 
+/// Returns whether this process lacks the permission to read a file.
+fn is_denied(file: &Path) -> bool {
+    let error = match file.metadata() {
+        Ok(metadata) if metadata.is_file() => fs::File::open(file).err(),
+        other => other.err(),
+    };
+    error.is_some_and(|error| error.kind() == ErrorKind::PermissionDenied)
+}
+
 /// Returns whether a directory is missing or has no entries.
 fn is_absent(directory: PathBuf) -> bool {
     match fs::read_dir(directory) {
         Ok(mut entries) => entries.next().is_none(),
-        Err(error) => error.kind() == std::io::ErrorKind::NotFound,
+        Err(error) => error.kind() == ErrorKind::NotFound,
     }
 }

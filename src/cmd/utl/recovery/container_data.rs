@@ -25,6 +25,13 @@ impl DataCopy {
     pub(super) fn diagnose(&self, node: &Node<'_>) -> Diagnosis {
         let (data_dir, archive) = (Some(self.input.path()), Some(Path::new(self.input.name())));
         let mut diagnosis = diagnose_node(&Node { data_dir, archive, ..*node });
+        if let Some(report) = &mut diagnosis.node {
+            report.skipped.push(
+                "owners and free space: the data is a copy; these checks need a volume, and root \
+                 on the engine's machine"
+                    .to_owned(),
+            );
+        }
         let is_running = diagnosis.node.as_ref().is_some_and(|node| node.running);
         if is_running && (diagnosis.damaged || diagnosis.start == Start::Fails) {
             diagnosis = diagnose_node(node);

@@ -117,7 +117,11 @@ impl NodeArgs {
         let log = match given_log {
             Some(log) => log,
             None if is_discovery || workload.is_some() => node_logs::read_log(&settings, now)
-                .map_err(|it| NoLog { reason: it.reason + "; pass --log FILE", ..it }),
+                .map_err(|it| {
+                    let advice =
+                        if it.is_denied { "run the command with sudo" } else { "pass --log FILE" };
+                    NoLog { reason: format!("{}; {advice}", it.reason), ..it }
+                }),
             None => Err("pass --log FILE".to_owned().into()),
         };
         if let Ok(log) = &log {

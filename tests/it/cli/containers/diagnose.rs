@@ -5,6 +5,19 @@ use serde_json::json;
 use super::scene::Scene;
 
 #[test]
+fn a_copy_of_the_data_lists_the_checks_that_it_skips() {
+    let scene = Scene::new();
+    scene.container(|it| it["State"] = json!({"Status": "exited", "Running": false}));
+    scene.run("ekctl --endpoints 127.0.0.1:$(cat port) snapshot save db").ok();
+    scene.run("ekutl snapshot restore db --data-dir restored").ok();
+    let docker = "case $1 in inspect) cat inspect.json ;; cp) tar -cC restored member ;; esac";
+    scene.program("docker", docker);
+    let report = scene.run("ekutl doctor --container store --offline -w json");
+    let skipped = report.json_lines()[0]["node"]["skipped"].to_string();
+    assert!(skipped.contains("owners and free space: the data is a copy"), "{report:?}");
+}
+
+#[test]
 fn the_status_of_a_pod_decides_the_verdict() {
     let scene = Scene::new();
     let looping = json!({"waiting": {"reason": "CrashLoopBackOff"}});

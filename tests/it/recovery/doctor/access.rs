@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use super::node::{POD_LOG, READY, START, fatal, kubeadm_node, write, write_log};
 use crate::recovery::workspace::Workspace;
+use crate::support::sandbox::Outcome;
 
 /// This user owns no file, so the modes for other users apply to it.
 const USER: u32 = 23790;
@@ -46,6 +47,93 @@ fn denial(work: &Workspace, path: &str) -> String {
 #[track_caller]
 fn assert_has(value: &Value, text: &str) {
     assert!(value.to_string().contains(text), "{text:?} is missing from {value:#}");
+}
+
+/// Runs the doctor as an ordinary owner of the files, while `path` has mode 0.
+fn doctor_without(work: &Workspace, path: &str, flags: &str) -> Outcome {
+    let owner = match rustix::process::geteuid().is_root() {
+        true => "setpriv --bounding-set -dac_override,-dac_read_search",
+        false => "",
+    };
+    work.expect(0, &format!("chmod 0 {path}"));
+    let outcome = work.run(&format!("{owner} ekutl doctor {flags}"));
+    work.expect(0, &format!("chmod 777 {path}"));
+    outcome
+}
+
+#[track_caller]
+fn assert_asks_for_sudo(outcome: &Outcome, path: &str) {
+    let text = format!("{path}: permission denied; run the command with sudo");
+    assert!(outcome.stdout.contains(&text), "{outcome:?}");
+}
+
+#[test]
+fn member_with_an_unreadable_database_is_not_called_stopped() {
+    let work = host();
+    write_unit(&work, "User=0", "--data-dir disk/data");
+    for path in ["disk/data/member/snap", "disk/data/member/snap/db"] {
+        let outcome = doctor_without(&work, path, &format!("{UNIT} -w json"));
+        assert_asks_for_sudo(&outcome, "member/snap/db");
+        assert!(outcome.code == 2 && !outcome.stdout.contains("is not running"), "{outcome:?}");
+    }
+}
+
+#[test]
+fn log_in_a_closed_directory_is_not_called_empty() {
+    let (work, _) = kubeadm_node();
+    let flags = "--root node -w json";
+    assert_asks_for_sudo(&doctor_without(&work, "node/var/log/pods", flags), "log/pods");
+    let pod = "node/var/log/pods/kube-system_etcd-m0_1";
+    assert_asks_for_sudo(&doctor_without(&work, pod, flags), "m0_1/etcd");
+
+    work.expect(0, &format!("rm -r node/etc; mv {POD_LOG} node/var/log/etcd.log"));
+    let variables = "ETCD_DATA_DIR=/var/lib/etcd\nETCD_LOG_OUTPUTS=/var/log/etcd.log";
+    write(&work, "node/etc/etcd.env", variables);
+    assert_asks_for_sudo(&doctor_without(&work, "node/var/log", flags), "etcd.log");
+}
+
+#[test]
+fn closed_drop_in_directory_is_an_error() {
+    let work = host();
+    work.expect(0, "mkdir etcd.service.d");
+    let outcome = doctor_without(&work, "etcd.service.d", UNIT);
+    assert_eq!(outcome.code, 2, "{outcome:?}");
+    assert!(outcome.stderr.contains("etcd.service.d: permission denied"), "{outcome:?}");
+}
+
+#[test]
+fn closed_directory_is_not_called_another_configuration() {
+    let (work, _) = kubeadm_node();
+    work.expect(0, "mkdir node/etc/etcd");
+    let report = doctor_without(&work, "node/etc/etcd", "--root node -w json").stdout;
+    assert!(report.contains("etcd.conf: permission denied"), "{report}");
+    assert!(!report.contains("pass --config"), "{report}");
+}
+
+#[test]
+fn unit_that_prepares_paths_may_correct_the_owner() {
+    let work = host();
+    work.expect(0, "chmod 700 disk/data");
+    let text = |flags: &str| work.expect(1, &format!("ekutl doctor {UNIT} {flags}")).stdout;
+    assert!(text("").contains("would not start"));
+    for line in ["StateDirectory=etcd", "ExecStartPre=+/bin/prepare"] {
+        write_unit(&work, line, "--data-dir disk/data");
+        assert!(text("").contains("may or may not start"), "{line}");
+    }
+    write_log(&work, &[START, &fatal(&denial(&work, "disk/data/.touch"))]);
+    assert!(text(&format!("--log {POD_LOG}")).contains("would not start"));
+}
+
+#[test]
+fn dangling_link_is_not_a_new_data_directory() {
+    let work = host();
+    work.expect(0, "ln -s gone link; mkdir -m 777 new; ln -s gone new/member");
+    for (data_dir, link) in [("link", "link"), ("link/m0", "link"), ("new", "new/member")] {
+        write_unit(&work, "", &format!("--data-dir {data_dir}"));
+        let report = doctor(&work, 2, UNIT);
+        assert_has(&report["node"]["skipped"], &format!("{link} is a link to a missing path"));
+        assert_eq!([&report["causes"], &report["warnings"]], [&json!([]); 2]);
+    }
 }
 
 #[test]
