@@ -94,8 +94,8 @@ async fn compaction_during_the_initial_copy_asks_for_a_new_copy() {
     })
     .await;
     let destination = FakeServer::start(|mut exchange: Exchange| async move {
-        exchange.raw_message().await.unwrap();
-        exchange.answer(&TxnResponse { succeeded: true, ..Default::default() }).await;
+        exchange.message::<PutRequest>().await.unwrap();
+        exchange.answer(&PutResponse::default()).await;
     })
     .await;
     let done = call("ekctl", &source, &["make-mirror", &destination.endpoint()], "").await;

@@ -98,7 +98,7 @@ fn invalid_arguments_are_explained() {
         ("--listen-client-urls http://127.0.0.1:1", 1, "each member needs its own value"),
         ("--auto-auth --from old", 1, "--auto-auth applies only to a new store"),
         ("--etcd ./etcd --data-dir old", 1, "`--from old` starts a cluster with a copy"),
-        ("--etcd ./etcd --data-dir other", 1, "other/m1 holds etcd data that"),
+        ("--etcd ./etcd --data-dir other", 1, "other/m1 already exists, but has no WAL"),
         ("--etcd ./etcd --from old --data-dir old/new", 1, "must stay unchanged"),
         ("status", 1, "no cluster is running\n"),
         ("kill m0 --data-dir old", 1, "no cluster is running in old"),
