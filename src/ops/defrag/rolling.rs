@@ -58,6 +58,10 @@ pub(crate) async fn defragment(
         let is_defragmented = run.process(member, &members[at + 1..]).await?;
         if is_defragmented && options.needs_cluster() {
             wait_for_catch_up(member).await?;
+            // The next member stops serving, so the others must still be there, as at the start.
+            for other in members.iter().filter(|_| at + 1 < members.len()) {
+                client.at(&other.name).status().await?;
+            }
         }
     }
     if options.disarm {

@@ -3,6 +3,7 @@
 use super::scene::run_at;
 use crate::support::cluster::Cluster;
 use crate::support::etcd::servers;
+use crate::support::process::eventually;
 
 const FILL: &str = "while head -c 200000 /dev/zero | ekctl put k 2>error; do :; done
                     grep -q 'space exceeded' error";
@@ -62,6 +63,29 @@ fn leadership_does_not_move_to_a_dead_member() {
     let done = run_at(&cluster, &cluster.url(leader), "ekctl defrag --move-leader").ok();
     assert_eq!(cluster.leader(), Some(alive), "{done}");
     assert_eq!(roles_when_defragmented(&cluster.log(leader)), ["became follower at term"]);
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn run_stops_if_a_member_dies_between_two_turns() {
+    let cluster = start(&crate::support::etcd::newest());
+    let leader = cluster.leader().unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    let go = dir.path().join("go");
+    // The full pipe holds the command at its first line of output.
+    let script = format!(
+        "{{ head -c 65536 /dev/zero; ekctl defrag --cluster; }} |
+         {{ until [ -e {go:?} ]; do sleep 0.05; done; cat >/dev/null; }}"
+    );
+    let outcome = std::thread::scope(|scope| {
+        let run = scope.spawn(|| run_at(&cluster, &cluster.url(0), &script));
+        eventually("one member is done", || defragmentations(&cluster) == [true, false]);
+        cluster.control(&["kill", &format!("m{leader}")]);
+        std::fs::write(&go, "").unwrap();
+        run.join().unwrap()
+    });
+    outcome.warns("stopped early").warns(&cluster.url(leader));
+    assert_eq!(defragmentations(&cluster), [true, false]);
 }
 
 /// Returns the command of the systemd unit, with a condition.
