@@ -72,3 +72,11 @@ lose_disks() {
   rm "$(found WAL 3)"/*
 }
 restore_again with-a-separate-wal-directory restore-3 3000000000 lose_disks
+
+# The last lines change nothing once they have finished.
+follow_on_each_host backup-restore#2-stop-every-member
+before=$(cksum "$lib"/etcd-wal/*.wal)
+last_lines='s/^sudo mkdir.*(sudo test -d)/\1/; s#^DATA=/var/lib/etcd#&/default#'
+(follow backup-restore#with-a-separate-wal-directory 1 "$last_lines") && fail "they ran again"
+[ -d "$lib/etcd/default/member/wal" ] && fail "the whole command ran"
+[ "$(cksum "$lib"/etcd-wal/*.wal)" = "$before" ] || fail "the WAL changed"
