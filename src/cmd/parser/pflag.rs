@@ -23,7 +23,7 @@ pub const NATIVE_ONLY: &str = "Beyond etcd";
 const HELP: &str = "pflag: help requested";
 
 /// The flags whose value is stored text or a pattern for it, and so can look like a flag.
-const USER_TEXT: [&str; 3] = ["if-value", "match", "value"];
+const USER_TEXT: [&str; 4] = ["if-value", "match", "regexp", "value"];
 
 /// pflag's type of a flag.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

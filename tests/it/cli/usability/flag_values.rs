@@ -321,7 +321,8 @@ fn flag_without_its_value_does_not_take_the_next_flag() {
     // The key and the history are still there.
     assert_eq!(home.ok("ekctl get /app/a --rev 1; ekctl get /app/a --print-value-only"), "1\n");
     // A stored value can look like a flag, and so can any value after `=`.
-    home.ok("ekctl put /app/a -- --debug; ekctl put /app/a 2 --if-value --debug");
+    home.ok("ekctl put /app/a -- --debug && ekctl grep --regexp --debug");
+    home.ok("ekctl put /app/a 2 --if-value --debug");
     assert_eq!(home.ok("ekctl get --exact-key=--limit --exact-key --other"), "");
 }
 
