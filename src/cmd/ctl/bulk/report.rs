@@ -128,6 +128,7 @@ pub(crate) fn name_permission(failure: Error, needed: &str) -> Error {
     failure
         .without_hints()
         .hint(format_args!("{needed}; `ekctl role get ROLE` lists the ranges that a role grants"))
+        .hint("a key with a lease also needs write permission for the other keys of that lease")
 }
 
 pub(crate) fn explain(error: EditError, session: &Session) -> Error {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
@@ -51,6 +51,10 @@ pub(crate) struct Setup {
     pub(super) expected_members: BTreeMap<String, u64>,
 }
 
+fn is_stream(path: &str) -> bool {
+    path.starts_with("/dev/fd/") || path == "/dev/stdin" || !Path::new(path).is_file()
+}
+
 impl Setup {
     /// Returns the flags with which a printed command reaches the same cluster. It omits secrets.
     ///
@@ -80,6 +84,8 @@ impl Setup {
                 _ if !selects_cluster && !typed.is_given(name) => continue,
                 None if ["write-out", "hex", "color", "debug"].contains(&name) => continue,
                 Some(Flag::Password | Flag::AuthJwtToken) => continue,
+                // A pipe is gone when the printed command runs, which then prompts for the password.
+                Some(Flag::PasswordFile) if is_stream(&value) => continue,
                 Some(Flag::Endpoints) => Url::join(&Url::list(&value), ","),
                 Some(Flag::User) => value.split(':').next().unwrap_or_default().to_owned(),
                 _ => value,

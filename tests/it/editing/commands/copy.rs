@@ -5,6 +5,7 @@ use serde_json::json;
 
 use crate::editing::harness::EmbeddedServer;
 use crate::support::shell::bash;
+use crate::support::terminal::run_on_terminal;
 
 #[test]
 fn copies_share_the_lease_of_their_source() {
@@ -165,4 +166,27 @@ fn denied_move_names_the_ranges_and_the_access() {
         );
         assert!(errors.contains(&hint) && !errors.contains("again"), "{errors}");
     }
+}
+
+#[test]
+fn denied_lease_is_explained_and_a_password_pipe_is_not_repeated() {
+    let cluster = EmbeddedServer::with("");
+    let seed = "keys: {/a/1: x}\nusers: {u: {password: p, roles: [r]}, root: {password: p}}\n\
+                roles: {r: [{access: read, prefix: /a/}, {access: readwrite, prefix: /b/}]}";
+    std::fs::write(cluster.path("users"), seed).unwrap();
+    let script = "unset ETCDCTL_USER ETCDCTL_PASSWORD; echo p >saved
+        ekctl --user root:p put /a/2 x --ttl 600
+        ekctl --user u:p cp /a/2 /b/2 --yes
+        ekctl --user u --password-file <(echo p) cp /a/1 /b/piped --yes
+        ekctl --user u --password-file saved cp /a/1 /b/saved --yes";
+    std::fs::write(cluster.path("script"), script).unwrap();
+    let text = run_on_terminal(
+        cluster.command("ekd run --bcrypt-cost 4 --seed users -- bash script"),
+        300,
+        "",
+    );
+    assert!(text.contains("write permission for the other keys of that lease"), "{text}");
+    let undos = Vec::from_iter(text.lines().filter(|line| line.contains("ekctl revert")));
+    let names_file = Vec::from_iter(undos.iter().map(|line| line.contains("--password-file")));
+    assert_eq!(names_file, [false, true], "{text}");
 }
