@@ -5,7 +5,7 @@ use std::fs;
 use super::node::{
     DOCTOR, MANIFEST, PKI, START, fatal, kubeadm_node, write, write_log, write_pair,
 };
-use crate::recovery::workspace::{DB, PAGE, Workspace, pairs};
+use crate::recovery::workspace::{DB, PAGE, WAL, Workspace, pairs};
 use crate::support::advice::{accept_loss, commands};
 use crate::support::assertions::assert_has;
 use crate::support::etcd;
@@ -257,8 +257,9 @@ fn restore_bumps_the_revision_after_a_loss_in_the_middle() {
 #[test]
 fn removal_of_a_running_member_by_name_runs_only_once() {
     let work = Workspace::fixture("data-3.5");
-    let _running = work.lock_as_etcd();
-    let plan = first_plan(&work, 1, "rm data/member/wal/*.wal; ekutl doctor data");
+    // The doctor reads all open files of the lock's holder, and this process has other tests' WALs.
+    let doctor = format!("exec 9<{WAL}; rm {WAL}; flock {DB} ekutl doctor data");
+    let plan = first_plan(&work, 1, &doctor);
     assert_order(&plan[1..], &["snapshot save", "--can-stop NAME", "member remove NAME"]);
     work.expect(0, &plan[0]);
     work.expect(0, plan.iter().find(|it| it.starts_with("mv ")).unwrap());
