@@ -1,6 +1,7 @@
 //! Parses `/proc/locks`.
 
-use std::fs;
+use std::fs::{self, File};
+use std::io::{BufRead as _, BufReader};
 
 use super::entry;
 
@@ -16,7 +17,11 @@ pub(crate) struct Flock {
 
 /// Returns the locks that are held, and not those that a process waits for.
 pub(crate) fn flocks() -> Vec<Flock> {
-    fs::read_to_string("/proc/locks").unwrap_or_default().lines().filter_map(Flock::parse).collect()
+    let Ok(file) = File::open("/proc/locks") else { return Vec::new() };
+    // The kernel resumes at a position in its list, and skips a lock if an earlier one is released
+    // between two reads. `read_to_string` starts with a tiny read, but a buffer gets a whole page.
+    let lines = BufReader::new(file).lines().map_while(Result::ok);
+    lines.filter_map(|line| Flock::parse(&line)).collect()
 }
 
 impl Flock {
