@@ -39,7 +39,7 @@ pub(crate) use certificate::{CertificateInfo, common_name};
 pub(crate) use chain::{Chain, Distrust};
 pub(crate) use client::ServerVerifier;
 pub(crate) use error::{Error, describe, handshake_error, io_text};
-pub(crate) use observer::{Handshake, observe_handshake};
+pub(crate) use observer::{Greeting, Handshake, observe_handshake};
 pub(crate) use pem::{PemFile, read_certificates};
 pub(crate) use policy::Usage;
 pub(crate) use protocol::{CipherSuite, Protocol, provider};

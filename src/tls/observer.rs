@@ -1,5 +1,6 @@
 //! Reads what a server shows in its handshake, without trusting it.
 
+use std::io;
 use std::sync::{Arc, OnceLock};
 
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -7,7 +8,7 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::client::ResolvesClientCert;
 use tokio_rustls::rustls::pki_types::ServerName;
 use tokio_rustls::rustls::sign::CertifiedKey;
-use tokio_rustls::rustls::{ClientConfig, SignatureScheme};
+use tokio_rustls::rustls::{AlertDescription, ClientConfig, Error, SignatureScheme};
 
 use super::chain::Chain;
 use super::client::ServerVerifier;
@@ -22,12 +23,32 @@ pub(crate) struct Handshake {
     pub(crate) client_authorities: Option<Vec<Vec<u8>>>,
 }
 
+/// How a port responded to the start of a handshake.
+#[derive(Debug, Clone, Default)]
+pub(crate) enum Greeting {
+    Handshake(Handshake),
+    /// It sent this alert instead of a certificate, as etcd does if it cannot load its key pair.
+    InternalError,
+    /// It showed no certificate for another reason, or does not use TLS.
+    #[default]
+    None,
+}
+
+impl Greeting {
+    pub(crate) fn into_handshake(self) -> Option<Handshake> {
+        match self {
+            Self::Handshake(handshake) => Some(handshake),
+            Self::InternalError | Self::None => None,
+        }
+    }
+}
+
 /// Shakes hands without a client certificate. It consumes `stream`, so that nobody can send a
 /// request to the unverified server.
 pub(crate) async fn observe_handshake(
     stream: impl AsyncRead + AsyncWrite + Unpin,
     host: &str,
-) -> Option<Handshake> {
+) -> Greeting {
     let certificates = Arc::new(OnceLock::new());
     let request = Arc::new(CertificateRequest::default());
     let config = ClientConfig::builder_with_provider(Arc::clone(provider()))
@@ -36,11 +57,21 @@ pub(crate) async fn observe_handshake(
         .dangerous()
         .with_custom_certificate_verifier(Arc::new(ServerVerifier::Recording(certificates.clone())))
         .with_client_cert_resolver(request.clone());
-    let name = ServerName::try_from(host.to_owned()).ok()?;
+    let Ok(name) = ServerName::try_from(host.to_owned()) else { return Greeting::None };
     // A TLS 1.2 server that requires a certificate ends the handshake, but has shown its own.
-    let _ = TlsConnector::from(Arc::new(config)).connect(name, stream).await;
-    let chain = Chain::new(certificates.get()?.clone())?;
-    Some(Handshake { chain, client_authorities: request.0.get().cloned() })
+    let result = TlsConnector::from(Arc::new(config)).connect(name, stream).await;
+    match certificates.get().cloned().and_then(Chain::new) {
+        Some(chain) => {
+            Greeting::Handshake(Handshake { chain, client_authorities: request.0.get().cloned() })
+        }
+        None if result.is_err_and(|error| is_internal_error(&error)) => Greeting::InternalError,
+        None => Greeting::None,
+    }
+}
+
+fn is_internal_error(error: &io::Error) -> bool {
+    let error = error.get_ref().and_then(|source| source.downcast_ref());
+    matches!(error, Some(Error::AlertReceived(AlertDescription::InternalError)))
 }
 
 #[derive(Debug, Default)]

@@ -11,7 +11,7 @@ use crate::client::error::Cause;
 use crate::client::transport::dial::{dial_http1, socket};
 use crate::client::transport::endpoint::Endpoint;
 use crate::container::Service;
-use crate::tls::{Handshake, observe_handshake};
+use crate::tls::{Greeting, observe_handshake};
 
 /// Firewalls often drop connections to peer ports, and that must not delay a report for long.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
@@ -35,15 +35,15 @@ impl Client {
         &self,
         port: &Endpoint,
         deadline: Instant,
-    ) -> Result<Option<Handshake>, Cause> {
+    ) -> Result<Greeting, Cause> {
         let limit = CONNECT_TIMEOUT.min(deadline - Instant::now());
         let dialing = &self.core.balancer.shared;
         let stream = socket(port, dialing, Instant::now() + limit, limit).await?;
         if !port.tls {
-            return Ok(None);
+            return Ok(Greeting::None);
         }
         let name = dialing.route(port).map_or(&port.name, |it| &it.service.server_name);
-        Ok(timeout_at(deadline, observe_handshake(stream, name)).await.ok().flatten())
+        Ok(timeout_at(deadline, observe_handshake(stream, name)).await.unwrap_or_default())
     }
 
     /// Fetches a page from a peer port. With TLS, the client's CA must vouch for that port, even

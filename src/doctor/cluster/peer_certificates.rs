@@ -28,6 +28,9 @@ pub(super) fn problems(
     local: &LocalCertificates,
     now: i64,
 ) -> Vec<Problem> {
+    if member.peer_port.has_internal_error {
+        return vec![unusable_key_pair()];
+    }
     let Some(own @ Handshake { chain, .. }) = enforced(&member.peer_port) else {
         return Vec::new();
     };
@@ -71,6 +74,14 @@ pub(super) fn problems(
 /// Returns whether the member cannot dial its peers with the certificate that it serves.
 pub(super) fn needs_second_certificate(handshake: &Handshake) -> bool {
     handshake.client_authorities.is_some() && !handshake.chain.allows(Usage::Client)
+}
+
+/// etcd loads its key pair for each handshake, and exits at its start if that fails.
+fn unusable_key_pair() -> Problem {
+    let text = "is not served: the peer port ends the TLS handshake with an internal error";
+    let hint = "check that etcd can read its --peer-cert-file and --peer-key-file, and that the key \
+                belongs to the certificate; until then, restart no member";
+    Problem { severity: Severity::Error, text: text.to_owned(), hint: hint.to_owned() }
 }
 
 fn missing_client_usage() -> Problem {

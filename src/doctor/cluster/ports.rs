@@ -8,7 +8,7 @@ use tokio::time::Instant;
 use super::survey::Member;
 use crate::client::{Cause, Client, Endpoint};
 use crate::schema;
-use crate::tls::{Chain, Handshake};
+use crate::tls::{Chain, Greeting, Handshake};
 
 const MAX_PROBE_TIME: Duration = Duration::from_secs(2);
 
@@ -18,6 +18,8 @@ pub(super) struct PeerPort {
     /// Whether it accepted a connection. `None` if none was tried.
     pub(super) connection: Option<Result<(), String>>,
     pub(super) handshake: Option<Handshake>,
+    /// Whether it ended the handshake with an internal error, before it showed a certificate.
+    pub(super) has_internal_error: bool,
     /// This field and the following ones are requested only if the client port fails.
     pub(super) cluster_id: Option<u64>,
     /// The list may be outdated.
@@ -33,11 +35,16 @@ impl PeerPort {
     }
 
     async fn observe(client: &Client, url: &Endpoint, deadline: Instant) -> Self {
-        let (connection, handshake) = match client.observe_port(url, deadline).await {
-            Ok(handshake) => (Ok(()), handshake),
-            Err(cause) => (Err(format!("{}: {cause}", url.text)), None),
+        let (connection, greeting) = match client.observe_port(url, deadline).await {
+            Ok(greeting) => (Ok(()), greeting),
+            Err(cause) => (Err(format!("{}: {cause}", url.text)), Greeting::None),
         };
-        Self { connection: Some(connection), handshake, ..Self::default() }
+        Self {
+            connection: Some(connection),
+            has_internal_error: matches!(greeting, Greeting::InternalError),
+            handshake: greeting.into_handshake(),
+            ..Self::default()
+        }
     }
 
     /// Reads the two pages that need no quorum and have no side effects.
@@ -74,7 +81,7 @@ pub(super) async fn server_certificate(
         return client.server_certificate(endpoint);
     }
     let port = Endpoint::parse(endpoint, client.config().tls.is_set());
-    Some(client.observe_port(&port, deadline).await.ok()??.chain)
+    Some(client.observe_port(&port, deadline).await.ok()?.into_handshake()?.chain)
 }
 
 /// Fills in the server certificate and the peer port of every member.

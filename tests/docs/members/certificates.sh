@@ -12,6 +12,13 @@ check_served() {
 create_cluster "$NEW_ETCD" 's/-days 365/-days 20/'
 # Python 3.13 verifies this strictly. OpenSSL 4 adds no key identifiers unless it is asked to.
 openssl verify -x509_strict -CAfile ca.crt m1/server.crt m1/peer.crt root.crt
+
+# The open connections hide a certificate that was issued for another key, until a member restarts.
+installed=$work/hosts/1/etc/etcd/pki/peer.crt
+cp m1/server.crt "$installed"
+! ekctl doctor -w json >mismatch.json || fail "the doctor accepts a certificate of another key"
+jq -e '.findings[] | select(.status == "error").message | startswith("the peer certificate of m1 is not served")' mismatch.json
+cp m1/peer.crt "$installed"
 start_writer
 
 sed -i 's/-days 20/-days 365/' issue.sh
