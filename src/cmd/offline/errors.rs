@@ -128,9 +128,10 @@ impl From<ReplayError> for Error {
     fn from(error: ReplayError) -> Self {
         let converted = Self::new(&error);
         match error {
-            ReplayError::NoLog { .. } => converted.hint("if it is stored elsewhere, use --wal-dir"),
             ReplayError::Disk(DiskError::Locked { .. }) => converted.hint(STOP_SERVER),
-            ReplayError::Directory(_) | ReplayError::Disk(_) => converted,
+            ReplayError::NoLog { .. } | ReplayError::Directory(_) | ReplayError::Disk(_) => {
+                converted
+            }
             _ => converted.with_kind(ErrorKind::Damage),
         }
     }

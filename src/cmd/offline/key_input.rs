@@ -125,6 +125,7 @@ pub(crate) fn read_backup<T>(
     crate::os::signals::exit_on_sigbus(Exit::CannotTell.code());
     let opening = Opening { temporary: std::env::temp_dir(), ..Opening::default() };
     let mut reader = Reader::new(Mode::Native, opening, flags.options());
+    reader.accepts_wal_dir = false;
     let opened = KeyInput::open(argument, verify, &reader).and_then(|input| {
         let replay = input.is_data_dir().then_some(Purpose::Complete);
         input.read(replay, None, revision, &mut reader, |keys, _| Ok(read(keys)))

@@ -18,6 +18,8 @@ pub(crate) struct Reader {
     pub(super) mode: Mode,
     pub(crate) opening: Opening,
     pub(crate) options: Options,
+    /// Whether the command has `--wal-dir`, so that a message can name it.
+    pub(crate) accepts_wal_dir: bool,
     /// Keeps unpacked files alive until the command ends.
     inputs: RefCell<Vec<Opened>>,
 }
@@ -30,7 +32,7 @@ impl AsRef<Self> for Reader {
 
 impl Reader {
     pub(crate) fn new(mode: Mode, opening: Opening, options: Options) -> Self {
-        Self { mode, opening, options, inputs: RefCell::default() }
+        Self { mode, opening, options, accepts_wal_dir: true, inputs: RefCell::default() }
     }
 
     /// Unpacks an argument if it needs that. Returns a readable path, and the name to show.

@@ -6,7 +6,9 @@ use super::Reader;
 use crate::cmd::{Error, ErrorKind, Progress};
 use crate::data_dir::DataDir;
 use crate::diagnostic::Diagnostic;
-use crate::inspect::{self, Database, DiskError, OpenError, Opening, Unapplied, UnappliedCount};
+use crate::inspect::{
+    self, Database, DiskError, OpenError, Opening, Unapplied, UnappliedCount, UnappliedError,
+};
 use crate::maintain::RestoreError;
 use crate::recovery::{self, WalHistory, WalUse, with_wal_history};
 use crate::store::{self, ReplayError, Replayed};
@@ -14,6 +16,8 @@ use crate::text::count;
 
 /// How often a running member is read before an error counts.
 const LIVE_ATTEMPTS: usize = 3;
+
+const USE_WAL_DIR: &str = "if it is stored elsewhere, use --wal-dir";
 
 /// What the data is for. This decides which inputs a replay accepts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -93,7 +97,7 @@ impl Source<'_> {
                 self.replay_live(&file, opening, reader)?
             }
             Err(error) if purpose == Purpose::Restore => return Err(restore_error(error)),
-            replayed => replayed?,
+            replayed => replayed.map_err(|error| read_error(error, reader))?,
         };
         drop(progress);
         if let Some(corruption) = &replayed.corruption
@@ -153,7 +157,7 @@ impl Source<'_> {
             match store::replay_live(self.path, self.wal_dir, copy.into(), opening) {
                 // The server may have been writing a record, or adding or purging a segment.
                 Err(_) if attempt < LIVE_ATTEMPTS => attempt += 1,
-                replayed => return Ok(replayed?),
+                replayed => return replayed.map_err(|error| read_error(error, reader)),
             }
         }
     }
@@ -168,7 +172,13 @@ impl Source<'_> {
         if let Some(beyond) = unapplied
             && let Some(message) = describe_unapplied(&beyond)
         {
-            let hint = if beyond.ahead.is_ok() { "; pass --replay to include them" } else { "" };
+            let hint = match beyond.ahead {
+                Ok(_) => "; pass --replay to include them".to_owned(),
+                Err(UnappliedError::NoLog { .. }) if reader.accepts_wal_dir => {
+                    format!("; {USE_WAL_DIR}")
+                }
+                Err(_) => String::new(),
+            };
             reader.note(format_args!("{}: {message}{hint}", self.path.display()));
         }
     }
@@ -182,6 +192,10 @@ pub(crate) fn describe_unapplied(beyond: &Unapplied) -> Option<String> {
             "the WAL has {} beyond the database ({committed} known to be committed)",
             count(entries, "entry")
         ),
+        // The error's own text names --wal-dir, which some commands lack.
+        Err(UnappliedError::NoLog { ref folder }) => {
+            format!("could not check the WAL for newer entries: {}: no WAL found", folder.display())
+        }
         Err(ref error) => format!("could not check the WAL for newer entries: {error}"),
     })
 }
@@ -194,6 +208,11 @@ pub(crate) fn describe_unread_wal(file: &Path) -> Option<String> {
     });
     let message = describe_unapplied(&inspect::unapplied(&member, None, applied.ok()?)?)?;
     Some(format!("acknowledged writes may be missing: {message}"))
+}
+
+fn read_error(error: ReplayError, reader: &Reader) -> Error {
+    let has_hint = matches!(error, ReplayError::NoLog { .. }) && reader.accepts_wal_dir;
+    Error::from(error).hints(has_hint.then_some(USE_WAL_DIR))
 }
 
 /// A restore has other flags for the WAL, and needs a stopped member.

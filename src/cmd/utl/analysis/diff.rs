@@ -73,6 +73,7 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
         warn_if_unmatched(&unmatched);
         Ok(exit)
     };
+    context.reader.accepts_wal_dir = false;
     let inputs = files.iter().map(|input| KeyInput::open(input, flags.verify(), &context.reader));
     let inputs = inputs.collect::<Result<Vec<_>, _>>()?;
     let source = |side: usize| SourceArgs::new(args.replay && inputs[side].is_data_dir());

@@ -101,6 +101,22 @@ fn partial_list_of_deleted_keys_says_what_it_can_lack() {
 }
 
 #[test]
+fn commands_without_wal_dir_do_not_advise_it() {
+    let work = Workspace::fixture("data-3.6");
+    work.expect(0, "mv data/member/wal log");
+    for command in [
+        "ekutl diff data data",
+        "ekutl diff --replay data data",
+        "ekd run -- ekctl diff data",
+        "ekutl hashkv data",
+    ] {
+        let ran = work.run(command);
+        let has_advice = ran.stderr.contains("--wal-dir");
+        assert!(ran.stderr.contains("no WAL found") && !has_advice, "{command}: {ran:?}");
+    }
+}
+
+#[test]
 fn separate_wal_is_not_called_damaged() {
     let (_, work) = with_backup();
     work.expect(0, "mv data/member/wal log");
