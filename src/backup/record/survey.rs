@@ -114,15 +114,8 @@ impl<C: Cluster> Survey<'_, C> {
         if history.is_none() && recorder.has_live_writer(&end, Patience::Full).await? {
             return Err(Error::Conflict);
         }
-        // A lack of space is no change of history, so a later start may succeed.
-        if verdict == Match::Unverified
-            && recorder.settings.on_history_change == OnHistoryChange::Stop
-            && comparison.obstacle.as_ref().is_some_and(Error::is_out_of_space)
-        {
-            return Err(Error::buffer(&recorder.settings.temporary)(StorageFull.into()));
-        }
         if verdict > Match::Plausible {
-            self.accept_new_history(&member, verdict, &end)?;
+            self.accept_new_history(&member, verdict, comparison.obstacle.as_ref(), &end)?;
         }
         let predecessor = Predecessor::Ended(Some(end));
         let plan = Plan { number: newest.number + 1, reason, history, predecessor };
@@ -299,8 +292,10 @@ impl<C: Cluster> Survey<'_, C> {
         &self,
         member: &C::Member,
         verdict: Match,
+        obstacle: Option<&Error>,
         end: &Header,
     ) -> Result<(), Error> {
+        let settings = &self.recorder.settings;
         let endpoint = member.endpoint();
         let chain = &end.origin.name;
         let problem = if verdict == Match::Different {
@@ -308,7 +303,11 @@ impl<C: Cluster> Survey<'_, C> {
         } else {
             format!("cannot confirm that {endpoint} continues {chain}")
         };
-        if self.recorder.settings.on_history_change == OnHistoryChange::Stop {
+        if settings.on_history_change == OnHistoryChange::Stop {
+            // A lack of space is no change of history, so a later start may succeed.
+            if verdict == Match::Unverified && obstacle.is_some_and(Error::is_out_of_space) {
+                return Err(Error::buffer(&settings.temporary)(StorageFull.into()));
+            }
             return Err(Error::HistoryChanged(Diagnostic::new(problem).hint(
                 "if this is the right cluster, run the command once with --once \
                  --on-history-change=follow",

@@ -327,3 +327,21 @@ fn repair(member: &Member<'_>, denied: &[&Entry], user: u32) -> Procedure {
         false => manual.then(Procedure::each("Give etcd's user access to its files.", commands)),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_entry_of_a_named_user_counts() {
+        // Linux stored these bytes after `setfacl -m u:23790:rx,g:23791:rw` on a file with mode 640.
+        let acl = hex::decode(concat!(
+            "0200000001000600ffffffff02000500ee5c000004000400ffffffff",
+            "08000600ef5c000010000700ffffffff20000000ffffffff"
+        ))
+        .unwrap();
+        assert_eq!(acl_entry(&acl, 23790), Some(0o5));
+        assert_eq!(acl_entry(&acl, 23791), None);
+        assert_eq!(acl_entry(&acl[..3], 23790), None);
+    }
+}

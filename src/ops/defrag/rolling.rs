@@ -59,8 +59,10 @@ pub(crate) async fn defragment(
         if is_defragmented && options.needs_cluster() {
             wait_for_catch_up(member).await?;
             // The next member stops serving, so the others must still be there, as at the start.
-            for other in members.iter().filter(|_| at + 1 < members.len()) {
-                client.at(&other.name).status().await?;
+            if at + 1 < members.len() {
+                for other in &members {
+                    client.at(&other.name).status().await?;
+                }
             }
         }
     }

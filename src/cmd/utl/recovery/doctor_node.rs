@@ -88,40 +88,12 @@ impl NodeArgs {
         let mut settings = match (&workload, &self.config) {
             (Some(workload), _) => deployment::load_workload(workload)?,
             (_, Some(file)) => deployment::load(file, &root)?,
-            _ if is_discovery => deployment::discover(&root).or_else(|error| {
-                let has_evidence = |log: &Result<_, NoLog>| {
-                    log.as_ref().err().is_none_or(|it| !it.starter_errors.is_empty())
-                };
-                let reason = format!("{}; pass --config FILE", error.summary());
-                given_log
-                    .as_ref()
-                    .is_some_and(has_evidence)
-                    .then(|| Settings::unavailable(&root, &reason))
-                    .ok_or(error)
-            })?,
+            _ if is_discovery => discover_settings(&root, given_log.as_ref(), source.is_empty())?,
             _ => Settings::unavailable(&root, "pass --config FILE"),
         };
-        if let Some(Ok(log)) = &given_log
-            && is_discovery
-            && workload.is_none()
-            && source.is_empty()
-            && deployment::is_of_another_etcd(&settings, log)
-        {
-            let reason = format!(
-                "the log is from {}, and {} configures another etcd; pass --config FILE",
-                log.members[0].name,
-                settings.place()
-            );
-            settings = Settings::unavailable(&root, &reason);
-        }
         let log = match given_log {
             Some(log) => log,
-            None if is_discovery || workload.is_some() => node_logs::read_log(&settings, now)
-                .map_err(|it| {
-                    let advice =
-                        if it.is_denied { "run the command with sudo" } else { "pass --log FILE" };
-                    NoLog { reason: format!("{}; {advice}", it.reason), ..it }
-                }),
+            None if is_discovery || workload.is_some() => discover_log(&settings, now),
             None => Err("pass --log FILE".to_owned().into()),
         };
         if let Ok(log) = &log {
@@ -183,6 +155,38 @@ impl NodeArgs {
             Err(error) => Err(Error::from(error).with_exit(Exit::CannotTell)),
         }
     }
+}
+
+/// Finds the settings of the installed etcd. If that fails, a log from `--log` can stand in for them.
+/// With `log_chooses`, they are also left out if that log is from another etcd.
+fn discover_settings(
+    root: &Root,
+    log: Option<&Result<Report, NoLog>>,
+    log_chooses: bool,
+) -> Result<Settings, Error> {
+    let unavailable =
+        |reason: &str| Ok(Settings::unavailable(root, &format!("{reason}; pass --config FILE")));
+    match (deployment::discover(root), log) {
+        (Ok(settings), Some(Ok(log)))
+            if log_chooses && deployment::is_of_another_etcd(&settings, log) =>
+        {
+            let (name, place) = (&log.members[0].name, settings.place());
+            unavailable(&format!("the log is from {name}, and {place} configures another etcd"))
+        }
+        (Ok(settings), _) => Ok(settings),
+        (Err(error), Some(Ok(_))) => unavailable(&error.summary()),
+        (Err(error), Some(Err(log))) if !log.starter_errors.is_empty() => {
+            unavailable(&error.summary())
+        }
+        (Err(error), _) => Err(error.into()),
+    }
+}
+
+fn discover_log(settings: &Settings, now: Time) -> Result<Report, NoLog> {
+    node_logs::read_log(settings, now).map_err(|it| {
+        let advice = if it.is_denied { "run the command with sudo" } else { "pass --log FILE" };
+        NoLog { reason: format!("{}; {advice}", it.reason), ..it }
+    })
 }
 
 fn read_logs(files: &[PathBuf], root: &Root, now: Time) -> Result<Report, server_log::Error> {
