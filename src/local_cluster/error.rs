@@ -139,7 +139,7 @@ impl Error {
                     .to_owned()
             }
             Self::NoQuorum(member) => format!(
-                "with another --data-dir, `--from {}` starts a new cluster with a copy of its data",
+                "to start a new cluster with a copy of the data, pass `--from {}` and another --data-dir",
                 quote_path(member)
             ),
             Self::SizeDiffers { .. } => "remove --size, or choose another --data-dir".to_owned(),
