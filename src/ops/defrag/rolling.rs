@@ -58,11 +58,8 @@ pub(crate) async fn defragment(
         let is_defragmented = run.process(member, &members[at + 1..]).await?;
         if is_defragmented && options.needs_cluster() {
             wait_for_catch_up(member).await?;
-            // The next member stops serving, so the others must still be there, as at the start.
             if at + 1 < members.len() {
-                for other in &members {
-                    client.at(&other.name).status().await?;
-                }
+                check_again(client, &members).await?;
             }
         }
     }
@@ -137,6 +134,15 @@ async fn plan(
         successor(client, endpoint, status.leader, &[], options.metrics_urls).await?;
     }
     Ok(members)
+}
+
+/// The next member stops serving, so all must still answer and have a leader, as at the start.
+async fn check_again(client: &Client, members: &[Probe]) -> Result<(), DefragError> {
+    let mut statuses = Vec::new();
+    for member in members {
+        statuses.push((client.at(&member.name).status().await?, member.name.clone()));
+    }
+    check_leader(&statuses)
 }
 
 fn check_leader(members: &[(StatusResponse, String)]) -> Result<(), DefragError> {

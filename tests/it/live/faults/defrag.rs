@@ -68,6 +68,25 @@ fn leadership_does_not_move_to_a_dead_member() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn run_stops_if_a_member_dies_between_two_turns() {
+    assert_stops_after_one_turn(|cluster, leader| {
+        cluster.control(&["kill", &format!("m{leader}")]);
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn run_stops_if_a_member_is_cut_off_between_two_turns() {
+    assert_stops_after_one_turn(|cluster, leader| {
+        cluster.control(&["isolate", &format!("m{leader}")]);
+        eventually("the member has stepped down", || {
+            let status = run_at(cluster, &cluster.url(leader), "ekctl endpoint status -w fields");
+            status.stdout.contains("\"Leader\" : 0\n")
+        });
+    });
+}
+
+/// Applies `fault` to the leader once the first member is defragmented.
+fn assert_stops_after_one_turn(fault: fn(&Cluster, usize)) {
     let cluster = start(&crate::support::etcd::newest());
     let leader = cluster.leader().unwrap();
     let dir = tempfile::tempdir().unwrap();
@@ -80,7 +99,7 @@ fn run_stops_if_a_member_dies_between_two_turns() {
     let outcome = std::thread::scope(|scope| {
         let run = scope.spawn(|| run_at(&cluster, &cluster.url(0), &script));
         eventually("one member is done", || defragmentations(&cluster) == [true, false]);
-        cluster.control(&["kill", &format!("m{leader}")]);
+        fault(&cluster, leader);
         std::fs::write(&go, "").unwrap();
         run.join().unwrap()
     });
