@@ -91,9 +91,27 @@ fn read_first_source(settings: &Settings, now: Time) -> Result<Report, NoLog> {
             }
             format!("{}/kube-system_etcd-*/etcd", directory.display())
         }
-        (.., Some(Installer::K3s)) => read_journal("k3s.service", root, &mut reader)?,
-        _ => read_journal(settings.unit.as_deref().unwrap_or("etcd.service"), root, &mut reader)?,
+        (.., Some(Installer::K3s)) => return report_from_journal("k3s.service", root, reader),
+        _ => {
+            let unit = settings.unit.as_deref().unwrap_or("etcd.service");
+            return report_from_journal(unit, root, reader);
+        }
     };
+    finish(reader, &place)
+}
+
+/// Reads a journal that is the only source.
+fn report_from_journal(unit: &str, root: &Root, mut reader: LogReader) -> Result<Report, NoLog> {
+    let name = read_journal(unit, root, &mut reader)?;
+    if rustix::process::geteuid().is_root() {
+        return finish(reader, &name);
+    }
+    // journalctl skips the files that it cannot read, and still succeeds.
+    finish(reader, &format!("the part of {name} that this user can read"))
+        .map_err(|absence| NoLog { is_denied: absence.starter_errors.is_empty(), ..absence })
+}
+
+fn finish(reader: LogReader, place: &str) -> Result<Report, NoLog> {
     reader.finish().map_err(|error| NoLog {
         reason: format!("found no record of etcd in {place}"),
         ..error.into()

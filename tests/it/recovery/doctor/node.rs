@@ -286,6 +286,20 @@ fn journal_of_the_unit_is_read() {
 }
 
 #[test]
+fn silent_journal_may_be_unreadable_also_as_root() {
+    let work = bare_node();
+    write(&work, "node/etc/etcd.env", "ETCD_DATA_DIR=/var/lib/etcd");
+    write(&work, "node/var/log/journal/system.journal", "");
+    write(&work, "script", "#!/bin/sh");
+    let report = work.run(&format!("install script journalctl; PATH=$PWD:$PATH {DOCTOR} -w json"));
+    let expected = match rustix::process::geteuid().is_root() {
+        true => "in the journal of etcd.service; pass --log FILE",
+        false => "etcd.service that this user can read; run the command with sudo",
+    };
+    assert!(report.stdout.contains(expected), "{report:?}");
+}
+
+#[test]
 fn links_stay_inside_the_root() {
     let (work, _) = kubeadm_node();
     work.expect(0, "mv node/var/lib/etcd node/disk; ln -s /../disk node/var/lib/etcd");
