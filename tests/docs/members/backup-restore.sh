@@ -79,4 +79,6 @@ before=$(cksum "$lib"/etcd-wal/*.wal)
 last_lines='s/^sudo mkdir.*(sudo test -d)/\1/; s#^DATA=/var/lib/etcd#&/default#'
 (follow backup-restore#with-a-separate-wal-directory 1 "$last_lines") && fail "they ran again"
 [ -d "$lib/etcd/default/member/wal" ] && fail "the whole command ran"
+said=$(unset DATA && follow backup-restore#with-a-separate-wal-directory 1 "/^DATA=/d; $last_lines" 2>&1) || true
+[[ $said = *"DATA: parameter null or not set"* ]] || fail "in a new shell, they say: $said"
 [ "$(cksum "$lib"/etcd-wal/*.wal)" = "$before" ] || fail "the WAL changed"
