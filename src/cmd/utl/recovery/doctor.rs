@@ -108,15 +108,16 @@ fn diagnose_files(
     Ok(diagnosis)
 }
 
-/// A replacement renames `member`, so its directory is no longer a data directory.
+/// A replacement renames `member`, and so does the way back from a restore. Either can stop there.
 fn explain_set_aside(error: Error, arguments: &[&Path]) -> Error {
     let is_renamed =
         |data: &Path| data.join(layout::OLD_MEMBER).is_dir() && !data.join(layout::MEMBER).exists();
     match arguments {
-        [data] if is_renamed(data) => error.hint(
-            "a repair has renamed it to member.old; to continue, see \"Resume a replacement\" in \
+        [data] if is_renamed(data) => error.hints([
+            "member.old exists; if you were replacing this member, see \"Resume a replacement\" in \
              docs/guides/replace-member.md",
-        ),
+            "if you were undoing a restore, see \"Restore in place\" in docs/reference/backup.md",
+        ]),
         _ => error,
     }
 }

@@ -17,6 +17,15 @@ fn renamed_data_leads_to_the_guide() {
 }
 
 #[test]
+fn half_undone_restore_leads_to_the_way_back() {
+    let work = Workspace::fixture("data-3.6");
+    work.expect(0, "cp -R data/member{,.old} && mv data/member{,.undone}");
+    let error = work.expect(2, "ekutl doctor data").stderr;
+    assert_has(&error, "if you were undoing a restore, see \"Restore in place\"");
+    assert!(!error.contains("has renamed"), "{error}");
+}
+
+#[test]
 #[cfg(target_os = "linux")]
 fn first_kubeadm_node_joins_after_an_interruption_with_parked_manifests() {
     let (work, _) = kubeadm_node();
