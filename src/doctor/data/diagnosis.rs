@@ -37,7 +37,7 @@ pub(crate) fn assess(subject: &Subject<'_>, requested: Option<EtcdVersion>) -> D
     let Subject { evidence, input, .. } = subject;
     if evidence.is_empty() {
         let cause =
-            "the directory is empty: the member never joined its cluster, or it lost its data";
+            "the directory has no keys: the member has not joined its cluster, or it lost its data";
         return Diagnosis {
             causes: vec![Finding::fault(CauseId::LostEntries, Start::Unknown, cause)],
             steps: advice::fill_empty(subject),

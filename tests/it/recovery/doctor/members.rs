@@ -234,6 +234,7 @@ fn empty_member_is_replaced_and_never_kept_or_salvaged() {
         copy_dir(&Workspace::archived(name).path("data"), &work.path("empty"));
         let alone = work.json(1, "ekutl doctor empty");
         assert_eq!([&alone["verdict"], &alone["start"]], ["empty", "unknown"]);
+        assert!(alone["causes"].to_string().contains("the directory has no keys"), "{alone}");
         let all = work.json(1, "ekutl doctor empty a b");
         assert_eq!([&all["members"][0]["state"], &all["keep"]], ["empty", "b"]);
         for steps in [alone, all].map(|report| report["steps"].to_string()) {
