@@ -113,8 +113,9 @@ impl Trouble {
             ),
             Self::Tls => format!("{name} runs, but the TLS handshake fails: {reason}"),
             Self::Rejected => format!("{name} runs, but does not report its status: {reason}"),
+            // A copy that was started with `--force-new-cluster` has the same ID in its metrics.
             Self::WrongAddress if !endpoint.exact().is_empty() => {
-                format!("{name} runs, but is unreachable at {endpoint}: {reason}")
+                format!("{name} appears to run, but is unreachable at {endpoint}: {reason}")
             }
             _ => format!("{name} is unreachable: {reason}"),
         }

@@ -7,6 +7,7 @@ use tokio::time::Instant;
 use super::metrics::sampled;
 use super::{Member, cluster, diagnose, problem_lines};
 use crate::client::Cause;
+use crate::excerpt::Url;
 use crate::ops::survey::Metrics;
 
 #[test]
@@ -59,6 +60,17 @@ fn silent_member_that_its_peers_hear_is_not_called_frozen() {
     survey.members[2].cause = Some(Cause::Silent(Duration::from_secs(5)));
     let found = diagnose(&survey).remove(0);
     assert!(found.message.starts_with("m3 still votes") && found.removes.is_empty(), "{found:?}");
+}
+
+#[test]
+fn metrics_do_not_prove_that_a_member_runs() {
+    let mut survey = cluster("aa-");
+    let member = &mut survey.members[2];
+    member.endpoint = Url::new("http://m3:2379");
+    member.cause = Some(Cause::Refused);
+    member.metrics = Some(sampled(|_| {}, |_| {}));
+    let found = diagnose(&survey).remove(0);
+    assert!(found.message.starts_with("m3 appears to run, but is unreachable"), "{found:?}");
 }
 
 #[test]
