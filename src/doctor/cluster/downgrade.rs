@@ -97,7 +97,8 @@ impl Downgrade {
             Self::Off => None,
             Self::InProgress { target: Some(target) } if wanted.minor() <= target.minor() => None,
             Self::InProgress { .. } => {
-                let message = format!("cannot go to {wanted} while a downgrade is in progress");
+                let message =
+                    format!("cannot upgrade to {wanted} while a downgrade is in progress");
                 Some(Finding::new(Check::Upgrade, Severity::Error, message).hint(
                     "run `ekctl downgrade cancel --endpoints CLIENT_URLS`, and wait a few seconds \
                      for the cluster version to rise",

@@ -1,6 +1,7 @@
 //! Checks the quorum, and plans the replacement of failed members.
 
 use super::checks::{Check, MAX_LAG};
+use super::downgrade::Downgrade;
 use super::finding::Finding;
 use super::revision::lowest_revision;
 use super::survey::{Member, Survey, alternatives, names};
@@ -369,6 +370,13 @@ fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) ->
             )));
         }
         replace.add.push(member);
+    }
+    if !replace.add.is_empty() && matches!(survey.downgrade, Downgrade::InProgress { .. }) {
+        replace.between.push(Plan::manual(
+            "No new member can join during a downgrade. Unless it has finished, end it with \
+             `ekctl downgrade cancel --endpoints CLIENT_URLS`. On etcd 3.5, that request times \
+             out, but takes effect.",
+        ));
     }
     replace
 }

@@ -39,7 +39,7 @@ fn versions(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
     let mut findings = Vec::from_iter(survey.downgrade.upgrade_obstacle(target));
     for (version, members) in &by_version {
         let Some(hint) = obstacle(version, target) else { continue };
-        let message = format!("cannot go from {version} to {target} on {}", names(members));
+        let message = format!("cannot upgrade from {version} to {target} on {}", names(members));
         findings.push(Finding::new(Check::Upgrade, Severity::Error, message).hint(hint));
     }
     if findings.iter().all(|finding| finding.severity != Severity::Error) {

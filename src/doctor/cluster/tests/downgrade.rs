@@ -25,12 +25,28 @@ fn mixed_versions_of_a_downgrade_are_not_an_unfinished_upgrade() {
 }
 
 #[test]
+fn replacement_ends_the_downgrade_before_it_adds_a_member() {
+    let plan = |survey: &Survey| diagnose(survey).remove(0).repair.unwrap().text(" ");
+    let mut survey = cluster("aa-");
+    assert!(!plan(&survey).contains("downgrade cancel"));
+
+    survey.downgrade = Downgrade::InProgress { target: Some(EtcdVersion::new(3, 6)) };
+    let plan = plan(&survey);
+    let (before, _) = plan.split_once("Add m3 as a learner").expect(&plan);
+    assert!(before.contains("downgrade cancel"), "{plan}");
+}
+
+#[test]
 fn upgrade_is_not_allowed_during_a_downgrade() {
     let mut survey = downgrading(["3.6.14"; 3]);
     survey.upgrade = Some(EtcdVersion::new(3, 7));
     let report = lines(&survey);
-    assert!(report.contains("error upgrade: cannot go to 3.7 while a downgrade"), "{report}");
+    assert!(report.contains("error upgrade: cannot upgrade to 3.7 while a downgrade"), "{report}");
     assert!(!report.contains("allow 3.7"), "{report}");
+
+    survey.upgrade = Some(EtcdVersion::new(3, 5));
+    let report = lines(&survey);
+    assert!(report.contains("error upgrade: cannot upgrade from 3.6.14 to 3.5"), "{report}");
 
     survey.downgrade = Downgrade::Unknown("permission denied".to_owned());
     let report = lines(&survey);
