@@ -51,7 +51,7 @@ pub(crate) fn key_file_hint(error: &ReadError) -> &'static str {
         ReadError::Io(_) => "check that the file is readable and complete",
         ReadError::Spool(_) => "set TMPDIR to a directory with enough free space",
         ReadError::Empty => "check the command that produced the input",
-        ReadError::Binary => "to import from a snapshot, run `ekutl export FILE | ekctl import`",
+        ReadError::Binary => "if this is a snapshot, `ekutl export FILE` converts it to a key file",
         ReadError::NotUtf8 { .. } => "save the file with UTF-8 encoding",
         ReadError::Version(_) => "use a newer etcdkit",
         ReadError::Invalid { .. } | ReadError::Content(_) => {

@@ -105,9 +105,9 @@ pub(crate) fn run(
 }
 
 /// Warns if only one name ends with a slash, because a slash has no special meaning in a key.
-fn warn_about_slash(options: CopyOptions<'_>, program: &str) {
-    let CopyOptions { from, to, prefix, delete_sources, .. } = options;
-    if from.ends_with(b"/") == to.ends_with(b"/") || to.is_empty() {
+fn warn_about_slash(options: CopyOptions<'_>) {
+    let CopyOptions { from, to, prefix, .. } = options;
+    if from.ends_with(b"/") == to.ends_with(b"/") {
         return;
     }
     let from = escape(from);
@@ -124,12 +124,12 @@ fn warn_about_slash(options: CopyOptions<'_>, program: &str) {
         true if from.ends_with('/') || from.is_empty() => "NAME",
         true => "/NAME",
     };
-    let command = if delete_sources { "mv" } else { "cp" };
     warn(format_args!(
         "only one of the names ends with a slash, so the key {from}{rest} becomes the key {to}{rest}"
     ));
     if !from.is_empty() {
-        write_hint(format_args!("you may have meant `{program} {command} {arguments}`"));
+        // A whole command would lack the user's other flags, such as `--dry-run`.
+        write_hint(format_args!("you may have meant the arguments `{arguments}`"));
     }
 }
 
@@ -140,7 +140,12 @@ fn copy(
     context: &mut Context,
 ) -> Result<(), Error> {
     let session = context.connect()?;
-    warn_about_slash(options, &context.program());
+    if options.to.is_empty() {
+        let from = escape(options.from);
+        warn(format_args!("the destination is empty, so the key {from}NAME becomes the key NAME"));
+    } else {
+        warn_about_slash(options);
+    }
     let [from, to] = options.selectors();
     let cluster = session.source(&from, 0)?;
     let written = options.written_keys();
@@ -176,7 +181,9 @@ fn copy(
     let (verb, title) =
         if operation == Operation::Move { ("Move", "Moved") } else { ("Copy", "Copied") };
     let ask = if options.prefix { Ask::Always } else { Ask::IfRisky };
-    bulk.confirm(&format!("{verb} {from} to {to}"), &plan, ask, checked)?;
+    let destination =
+        if options.to.is_empty() { "the empty prefix".into() } else { to.to_string() };
+    bulk.confirm(&format!("{verb} {from} to {destination}"), &plan, ask, checked)?;
     bulk.run(title, &plan, Goal::Copies(options), cluster.revision(), &mut context.out)?;
     // The source of a skipped key also remains.
     if operation == Operation::Move && !args.bulk.dry_run && plan.summary.skipped() == 0 {

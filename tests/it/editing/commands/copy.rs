@@ -120,21 +120,24 @@ fn retry_does_not_undo_a_deletion() {
 }
 
 #[test]
-fn one_slash_gets_the_likely_command() {
+fn one_slash_gets_the_likely_arguments() {
     let cluster = EmbeddedServer::with("/apple=x /app/a=x");
     for (arguments, result, likely) in [
-        ("mv /apple /app/", "/apple becomes the key /app/\n", "mv /apple /app/apple"),
-        (
-            "cp --prefix /app/ /bak",
-            "/app/NAME becomes the key /bakNAME\n",
-            "cp --prefix /app/ /bak/",
-        ),
-        ("cp /apple 'a b/'", "/apple becomes the key a b/\n", "cp /apple 'a b/apple'"),
+        ("mv /apple /app/", "/apple becomes the key /app/\n", "/apple /app/apple"),
+        ("cp --prefix /app/ /bak", "/app/NAME becomes the key /bakNAME\n", "--prefix /app/ /bak/"),
+        ("cp /apple 'a b/'", "/apple becomes the key a b/\n", "/apple 'a b/apple'"),
     ] {
-        let ekctl = format!("ekctl --endpoints={}", cluster.server.endpoint());
-        let message = format!("{result}hint: you may have meant `{ekctl} {likely}`\n");
+        let message = format!("{result}hint: you may have meant the arguments `{likely}`\n");
         cluster.exits(&format!("ekctl {arguments} --dry-run"), 0, &message);
     }
+}
+
+#[test]
+fn empty_destination_gets_a_warning() {
+    let cluster = EmbeddedServer::with("/app/a=x");
+    let warning = "warning: the destination is empty, so the key /app/NAME becomes the key NAME\n";
+    cluster.exits("ekctl mv --prefix /app/ ''", 0, warning);
+    assert_eq!(cluster.state(), "a=x");
 }
 
 #[test]

@@ -71,6 +71,15 @@ fn second_file_does_not_become_a_prefix() {
 }
 
 #[test]
+fn hint_for_a_snapshot_writes_to_no_cluster() {
+    let cluster = EmbeddedServer::with("/a=1");
+    cluster.ok("ekctl snapshot save old.db");
+    let hint = "hint: if this is a snapshot, `ekutl export FILE` converts it to a key file\n";
+    cluster.exits("ekctl import --dry-run old.db", 3, hint);
+    cluster.ok("ekutl export old.db > old.ndjson; ekctl import --dry-run old.ndjson");
+}
+
+#[test]
 fn saved_error_message_is_not_read_as_a_backup() {
     let cluster = EmbeddedServer::with("/a=1");
     cluster.ok(r#"echo '{"error":"AccessDenied"}' | tee backup.db db.json > download"#);
