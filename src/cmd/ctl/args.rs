@@ -33,8 +33,11 @@ pub(crate) fn warn_ignored(arguments: &[OsString], behavior: Behavior) {
 
 pub(crate) fn ignored_message(arguments: &[OsString]) -> Diagnostic {
     let list: Vec<_> = arguments.iter().map(|arg| quoted(arg.as_encoded_bytes())).collect();
-    Diagnostic::new(format!("ignoring extra arguments: {}", list.join(" ")))
-        .hint("quote an argument that contains spaces")
+    let hint = match arguments.iter().any(|arg| arg.as_encoded_bytes().starts_with(b"--")) {
+        true => "a flag after -- has no effect; write all flags first",
+        false => "quote an argument that contains spaces",
+    };
+    Diagnostic::new(format!("ignoring extra arguments: {}", list.join(" "))).hint(hint)
 }
 
 /// clientv3's default session TTL, in seconds.

@@ -24,7 +24,8 @@ pub struct Grammar<'c> {
     pub(super) style: &'c Style,
 }
 
-pub(crate) const DASH_HINT: &str = "to pass an argument that starts with a dash, put -- before it";
+pub(crate) const DASH_HINT: &str =
+    "to pass an argument that starts with a dash, write all flags first, and put -- before it";
 
 type Validated<'c> = (Vec<&'c Command>, Parsed, Inherited);
 

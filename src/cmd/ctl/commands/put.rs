@@ -25,7 +25,7 @@ use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest,
     long_about = concat!(
         "Write a key\n\n",
         "Without a value argument, the value is all of stdin.\n",
-        "If the key or value starts with a dash, put -- before it.",
+        "If the key or value starts with a dash, write all flags first, and put -- before it.",
     ),
     after_long_help = concat!(
         "  ekctl put /app/port 8080\n",
