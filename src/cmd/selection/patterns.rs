@@ -31,7 +31,7 @@ impl PatternArgs {
         !self.glob.is_empty() || !self.exclude.is_empty()
     }
 
-    pub(super) fn follows_exclusion(&self, argument: &OsString) -> bool {
+    pub(crate) fn follows_exclusion(&self, argument: &OsString) -> bool {
         self.after_exclude.contains(argument)
     }
 

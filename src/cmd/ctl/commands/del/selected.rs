@@ -40,9 +40,12 @@ pub(super) fn run(
     delete(&scan, confirmed, context)
 }
 
-/// On a terminal, asks before more than one key is deleted, or if a volume is at risk.
+/// On a terminal, asks before more than one key is deleted, if a volume is at risk, or if the key
+/// may be meant as an exclusion.
 fn ask(scan: &Scan<'_>, found: Found) -> Result<Confirmed, Error> {
-    let is_risky = found.keys > 1 || found.endangers_volumes;
+    let DelArgs { args: words, keys, .. } = scan.args;
+    let is_doubtful = words.iter().any(|word| keys.patterns.follows_exclusion(word));
+    let is_risky = found.keys > 1 || found.endangers_volumes || found.keys == 1 && is_doubtful;
     if !is_risky || scan.args.yes || !is_interactive() {
         scan.args.warn_and_wait();
     } else if !confirm(&question(scan, &found))? {
