@@ -163,6 +163,10 @@ fn undo(
             "revision {revisions} {verb} nothing that matches {selector}"
         )));
     }
+    // Such an argument is often a second revision or prefix.
+    for key in args.args.iter().map(|key| key.as_bytes()).filter(|key| !writes.contains(key)) {
+        warn(format_args!("revision {revisions} {verb} no key named {}", escape(key)));
+    }
     let plan = writes.plan(&bulk.client, &session.runtime, args.restore_expired, bulk.review());
     let plan = plan.map_err(|error| bulk.explain(error))?;
     drop(progress);

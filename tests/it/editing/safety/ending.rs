@@ -353,6 +353,15 @@ fn undo_skips_keys_that_were_written_again() {
 }
 
 #[test]
+fn undo_names_an_argument_that_selects_nothing() {
+    let etcd = EmbeddedServer::with("a=1 b=1");
+    etcd.ok("ekctl put a 2; ekctl del b");
+    etcd.exits("ekctl revert --prefix a --undo 4 5", 0, "revision 4 changed no key named 5\n");
+    etcd.exits("ekctl revert b c --undelete 5", 0, "revision 5 deleted no key named c\n");
+    assert_eq!(etcd.state(), "a=1 b=1");
+}
+
+#[test]
 fn resumed_commands_keep_later_writes() {
     let etcd = EmbeddedServer::with("a=1 b=1");
     etcd.exits("echo '{a: 2, b: 2}' | ekctl import --overwrite --keep-after 2", 7, "! b");
