@@ -130,10 +130,22 @@ async fn start_with_auth(binary: &Path, login: Login) -> Cluster {
     cluster.write("f", "auth: true\nusers: {root: {password: pw}}");
     for change in ["+ role root", "+ user root", "+ user root: role root", "~ auth: enabled"] {
         let (outcome, _) = apply(&cluster, "", Some(1), async || {}).await;
-        outcome.exits(1).warns(&format!("not confirmed: {change}\n"));
+        let outcome = outcome.exits(1).warns(&format!("not confirmed: {change}\n"));
+        let names_login = outcome.stderr.contains("log in as a user with the root role");
+        assert_eq!(names_login, change == "~ auth: enabled", "{}", outcome.stderr);
     }
     assert_eq!(cluster.run("ekctl auth apply f").ok(), "No changes\n");
     cluster
+}
+
+#[tokio::test]
+async fn unconfirmed_password_change_names_the_new_login() {
+    let cluster = start_with_auth(EKD.as_ref(), Login::Simple).await;
+    cluster.write("f", "auth: true\nusers: {root: {password: new}}");
+    let (outcome, _) = apply(&cluster, "--update-passwords", Some(1), async || {}).await;
+    outcome.exits(1).warns("again; if your own password has changed, log in with the new one\n");
+    let again = "ETCDCTL_USER=root:new ekctl auth apply f --update-passwords";
+    assert_eq!(cluster.run(again).ok(), "No changes\n");
 }
 
 async fn check_random_case(cluster: &Cluster, seed: u64) {

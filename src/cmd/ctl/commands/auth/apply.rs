@@ -291,5 +291,12 @@ fn unfinished(error: Error, changes: &[Change<'_>], applied: usize) -> Error {
     let next = describe(&changes[applied]);
     let note = format!("applied {applied} of {total}; the next one is not confirmed: {next}");
     let risk = "some users may have extra access until the command runs again";
-    error.map_diagnostic(|it| it.note(note).note(risk)).hint("to finish, run the command again")
+    // If the unconfirmed change was applied, the caller's login may no longer work.
+    let login = match changes[applied] {
+        Change::EnableAuth => "; if authentication is now on, log in as a user with the root role",
+        Change::SetPassword { .. } => "; if your own password has changed, log in with the new one",
+        _ => "",
+    };
+    let hint = format!("to finish, run the command again{login}");
+    error.map_diagnostic(|it| it.note(note).note(risk)).hint(hint)
 }
