@@ -77,7 +77,8 @@ pub(crate) struct GrepFlags {
     max_count: Option<usize>,
     /// Decode every value, and exit with 2 if one cannot be fully searched
     ///
-    /// That includes a value that cannot be decrypted or decoded.
+    /// That includes a value that cannot be decrypted or decoded. Masked data does not count: to
+    /// search the data of Secrets, also pass --show-secrets.
     #[arg(long)]
     strict: bool,
     /// On a terminal, also print the matches in metadata.managedFields

@@ -76,6 +76,7 @@ fn masked_data_neither_matches_nor_prints() {
     };
     // The password, its base64 form and its placeholder.
     grep("loduza|bG9kdXph|masked").exits(1).warns("--show-secrets to search the data of 1 Secret");
+    grep("loduza --strict").exits(1).warns("--show-secrets to search the data of 1 Secret");
     assert_eq!(grep("^data.password").ok(), format!("{KEY}:data.password: <masked>\n"));
     assert_eq!(grep("loduza --show-secrets").ok(), format!("{KEY}:data.password: loduza\n"));
 }
