@@ -377,7 +377,8 @@ impl Export<'_> {
 /// Returns the warning for a value that comes from the WAL and is not proven.
 pub(crate) fn unknown_outcome(key: &[u8]) -> Diagnostic {
     Diagnostic::warning(format_args!(
-        "the outcome of a request on {} is unknown, so it may never have had this value",
+        "the last value of {} is not proven: a request may have failed, or the WAL may lack later \
+         changes",
         key.escape_ascii()
     ))
 }

@@ -49,11 +49,24 @@ fn request_with_an_unknown_outcome_is_marked() {
     assert_eq!(work.json(0, filtered)["kvs"][0]["key"], "YQ==");
     let ran = work.expect(0, "ekutl export --deleted --from-wal data | tee a.ndjson");
     assert!(
-        ran.stdout.contains(r#""outcome_unknown":true"#) && ran.stderr.contains("on a is unknown"),
+        ran.stdout.contains(r#""outcome_unknown":true"#)
+            && ran.stderr.contains("of a is not proven"),
         "{ran:?}"
     );
     let imported = work.expect(0, "ekd run -- sh -c 'ekctl import a.ndjson >&2 && ekctl get a'");
     assert_eq!(imported.stdout, "a\nrejected\n");
+}
+
+#[test]
+fn proven_value_before_a_gap_may_not_be_the_last() {
+    let full = Workspace::serving([put("a", "1")]);
+    let left = full.serve([]);
+    let returned = full.serve([put("a", "2"), delete("a", ""), put("b", "1"), compact(5)]);
+    full.serve([put("b", "2")]);
+    let work = full.caught_up(left, returned);
+    let ran = work.expect(0, "ekutl get a --deleted --from-wal data");
+    assert!(ran.stdout.ends_with("written at revision 2 (outcome unknown)\na\n1\n"), "{ran:?}");
+    ran.warns("or the WAL may lack later changes");
 }
 
 #[test]
