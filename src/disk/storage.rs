@@ -103,7 +103,13 @@ pub trait Storage: Send + Sync + Debug {
         if let Some(parent) = path.parent() {
             self.create_dir_all(parent, mode)?;
         }
-        self.create_dir(path, mode)?;
+        match self.create_dir(path, mode) {
+            // Another process has created the directory since the check above.
+            Err(Error::Failed { source, .. })
+                if source.kind() == std::io::ErrorKind::AlreadyExists
+                    && self.kind(path)? == Some(true) => {}
+            outcome => outcome?,
+        }
         self.sync_dir(parent_of(path))
     }
 
