@@ -10,7 +10,9 @@ use rustix::fs::Access;
 use rustix::io::Errno;
 
 use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
-use crate::server::STAGING_DIR;
+use crate::server::{Options, STAGING_DIR};
+use crate::server_config::Values;
+use crate::server_config::rules::log_outputs;
 use crate::text::shell::quote_path;
 
 /// Keeps the check quick in a directory with many files.
@@ -29,7 +31,8 @@ pub(super) fn check(data_dir: &Path, mistake: Option<&str>) {
 }
 
 /// Must run before the server creates its log, sockets and ready file, which may be in `data_dir`.
-pub(super) fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<String> {
+pub(super) fn likely_mistake(options: &Options, values: &Values) -> Option<String> {
+    let (data_dir, wal_dir) = (options.data_dir.as_path(), options.wal_dir.as_deref());
     let text = data_dir.to_string_lossy();
     if text.starts_with('~') || text.contains('$') {
         return Some("ekd does not expand ~ or $ in --data-dir; write the full path".to_owned());
@@ -55,6 +58,8 @@ pub(super) fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<
             .iter()
             .any(|name| path.ends_with(name))
             || wal_dir.is_some_and(|wal| wal.starts_with(path))
+            // A failed start leaves its log.
+            || log_outputs(values).iter().any(|log| Path::new(log).starts_with(path))
             || path.metadata().is_ok_and(|it| it.file_type().is_socket())
     };
     let entries = fs::read_dir(data_dir).ok()?.take(MAX_ENTRIES).flatten();

@@ -17,7 +17,7 @@ use super::invocation::{Form, Invocation, respell_as_flag};
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
-use super::{background, cluster, file_limit, help, load, parent, signals};
+use super::{background, cluster, data_dir, file_limit, help, load, parent, signals};
 use crate::cmd::compat::go_error;
 use crate::cmd::output::color;
 use crate::cmd::parser::Slot;
@@ -121,6 +121,10 @@ impl Startup<'_> {
                 Prepared::Running { endpoint, pid, warning } => {
                     return Ok(report_running(&endpoint, pid, warning));
                 }
+            }
+            // Until now, another start may have been changing the directory.
+            if settings.data_dir_mistake.is_some() {
+                settings.data_dir_mistake = data_dir::likely_mistake(&settings.options, &values);
             }
         }
         let log = self.open_log(&values, detached.as_mut())?;

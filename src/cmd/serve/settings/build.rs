@@ -82,7 +82,7 @@ impl Settings {
         let data_dir_mistake = if ephemeral || values.path("from").is_some() {
             None
         } else {
-            data_dir::likely_mistake(&options.data_dir, options.wal_dir.as_deref())
+            data_dir::likely_mistake(&options, values)
         };
         let tls = TlsSettings::new(values, &listeners)?;
         let is_exposed_by_default = values.default_host.is_some_and(|host| !host.is_loopback())

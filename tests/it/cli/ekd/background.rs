@@ -67,6 +67,27 @@ fn simultaneous_starts_give_one_server() {
 }
 
 #[test]
+fn simultaneous_starts_share_new_parent_directories() {
+    let script = r#"d=$(seq -s / 40)
+        for n in 1 2 3 4; do ekd start --data-dir $d --port 0 >>urls & done; wait
+        ekd stop --data-dir $d; grep -c http urls"#;
+    assert_eq!(run(script).ok(), "4\n");
+}
+
+#[test]
+fn start_after_a_failed_start_has_no_warning() {
+    let script = r#"start() { ekd start --port 0 --log-outputs default.etcd/my.log "$@"; }
+        code start --seed missing.yaml; start >&2
+        printf 'keys: {a: %03000000d}' 0 >large.yaml
+        ekd start --name b --port 0 --seed large.yaml & first=$!
+        while [ ! -e b.etcd/member.seeding ] && kill -0 $first; do :; done
+        ekd start --name b --port 0 >&2"#;
+    let outcome = run(script);
+    assert!(!outcome.stderr.contains("a new database is created"), "{}", outcome.stderr);
+    assert_eq!(outcome.ok(), "1\n");
+}
+
+#[test]
 fn stop_trusts_no_stale_or_copied_file() {
     let script = r#"ekd start --port 0 --pid-file p >&2; eval "$(ekd env)"
         cp -R default.etcd copy.etcd; cp p q
