@@ -1,12 +1,15 @@
-//! Splits changes into batches. Kubernetes objects come last, in a safe order for a restore, with
-//! pauses that let the Kubernetes garbage collector catch up.
+//! Splits changes into batches.
+//!
+//! Kubernetes objects follow the other puts, in a safe order for a restore, with pauses that let
+//! the Kubernetes garbage collector catch up. The deletions of other keys come last. If a rename
+//! stops halfway, each value then still has one of its names.
 
-use std::mem;
 use std::time::Duration;
+use std::{iter, mem};
 
 use super::writer::next_batch;
 use crate::kubernetes::{Root, in_restore_order};
-use crate::ops::edit::Change;
+use crate::ops::edit::{Action, Change};
 
 /// How long to wait for Kubernetes' garbage collector to see the written objects. The delay is
 /// fixed, because the collector does not report its progress.
@@ -21,10 +24,22 @@ pub(super) struct Batches<S> {
 /// Batches the changes from `read`. Every call of `read` must yield the same list.
 pub(super) fn batches<E, I: Iterator<Item = Result<Change, E>>>(
     root: &Root,
-    read: impl Fn() -> Result<I, E>,
+    read: impl Fn() -> Result<I, E> + Copy,
 ) -> Result<Batches<impl Iterator<Item = Result<Option<Change>, E>>>, E> {
-    let steps = in_restore_order(root, read, |change| [&change.key[..], &change.value[..]])?;
-    Ok(Batches { steps, must_pause: false })
+    let read_early = move || Ok(read()?.filter(|change| !change.as_ref().is_ok_and(comes_last)));
+    let early = in_restore_order(root, read_early, |change| [&change.key[..], &change.value[..]])?;
+    // The second reading begins only after the first has ended, because they can share a file.
+    let last = iter::once_with(read).flat_map(|reading| {
+        let (changes, error) = reading.map_or_else(|it| (None, Some(it)), |it| (Some(it), None));
+        changes.into_iter().flatten().chain(error.map(Err))
+    });
+    let last = last.filter(|change| change.as_ref().map_or(true, comes_last));
+    Ok(Batches { steps: early.chain(last.map(|change| change.map(Some))), must_pause: false })
+}
+
+/// Kubernetes objects are deleted first, because a restored object can conflict with them.
+fn comes_last(change: &Change) -> bool {
+    change.action() == Action::Delete && !change.replaces_object
 }
 
 impl<E, S: Iterator<Item = Result<Option<Change>, E>>> Batches<S> {
