@@ -11,7 +11,7 @@ pub(super) fn action_labels(action: Action) -> (char, &'static str, &'static str
         Action::Delete => ('-', "removed", ""),
         Action::Keep => ('=', "unchanged", ""),
         Action::Exists => ('!', "exists", "exists with another value or lease"),
-        Action::Modified => ('!', "modified", "changed by another client"),
+        Action::Modified => ('!', "modified", "changed in the meantime"),
         Action::MaybeDeleted => ('!', "modified", "a compaction hides whether it was deleted"),
         Action::Expired => ('!', "expired", "its lease has ended"),
         Action::TooLarge => ('!', "too_large", "exceeds the request size limit"),

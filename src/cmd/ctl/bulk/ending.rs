@@ -20,8 +20,10 @@ use crate::pb::errors;
 pub(crate) enum Kind {
     /// `del`, whose second run needs no history.
     Deletion,
-    /// The values come from a file or from the current keys.
+    /// The values come from the current keys.
     Write,
+    /// The values come from a file, or from a command that may have read the history.
+    Import,
     /// The values come from the cluster's history, back to this revision.
     Restore(i64),
 }
@@ -139,7 +141,7 @@ impl Ending<'_> {
         let with_larger_quota =
             format!("to finish after you raise the quota and disarm the alarm, {resume}");
         match self.kind {
-            Kind::Write if is_compacted => {
+            Kind::Write | Kind::Import if is_compacted => {
                 vec![format!("revision {start} was compacted; to finish, {restart}")]
             }
             Kind::Restore(source) if is_compacted => vec![format!(
@@ -148,6 +150,13 @@ impl Ending<'_> {
             Kind::Write if is_full => {
                 vec![with_larger_quota, format!("to finish after a compaction, {restart}")]
             }
+            Kind::Import if is_full => vec![
+                with_larger_quota,
+                "a compaction discards deleted keys and old values, so if a command produces the \
+                 input, save the input to a file first"
+                    .to_owned(),
+                format!("to finish after a compaction, {restart}"),
+            ],
             Kind::Restore(source) if is_full => vec![
                 with_larger_quota,
                 format!(
@@ -245,7 +254,7 @@ impl Ending<'_> {
         let for_undo = before(&self.revisions()).unwrap_or_else(|| self.start());
         let for_finish = match self.kind {
             Kind::Restore(source) => source,
-            Kind::Deletion | Kind::Write => self.start(),
+            Kind::Deletion | Kind::Write | Kind::Import => self.start(),
         };
         let client = self.session.client_with_timeout();
         let is_compacted = async |revision| {

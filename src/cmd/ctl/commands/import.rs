@@ -9,7 +9,7 @@ use crate::cmd::analysis::{
     ChecksumArgs, SummaryFormat, count, escape, key_file_hint, misnamed_map,
 };
 use crate::cmd::ctl::bulk::{
-    Ask, Bulk, BulkArgs, Interrupt, Report, Tally, UndoCommand, explain, list_protected,
+    Ask, Bulk, BulkArgs, Interrupt, Kind, Report, Tally, UndoCommand, explain, list_protected,
     list_skipped, name_permission,
 };
 use crate::cmd::ctl::session::{Context, Session};
@@ -132,6 +132,7 @@ fn prune(
     let cluster = session.source(selector, 0)?;
     let undo = UndoCommand::new(selector, &args.selector.objects, context);
     let mut bulk = Bulk::new(&args.bulk, session, selector, cluster.revision(), undo)?;
+    bulk.kind = Kind::Import;
     bulk.reads_stdin = path.is_none();
     bulk.leases = Some(import.file);
     let progress = Progress::start(session.mode, "comparing");
@@ -171,6 +172,7 @@ fn merge(
     let undo = UndoCommand::new(&cover, &args.selector.objects, context);
     let out = &mut context.out;
     let mut bulk = Bulk::new(&args.bulk, session, &cover, resumed_at.unwrap_or(0), undo)?;
+    bulk.kind = Kind::Import;
     bulk.reads_stdin = path.is_none();
     bulk.leases = Some(import.file);
     let progress = Progress::start(session.mode, "comparing");

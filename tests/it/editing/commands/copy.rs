@@ -112,7 +112,7 @@ fn retry_does_not_undo_a_deletion() {
     cluster.lose_reply("timeout");
     cluster.server.fail_next(Fault::new("timeout").method("Txn").count(100_000)).unwrap();
     std::thread::scope(|threads| {
-        let copy = threads.spawn(|| cluster.exits("ekctl cp a b", 7, "changed by another client"));
+        let copy = threads.spawn(|| cluster.exits("ekctl cp a b", 7, "changed in the meantime"));
         while cluster.ok("ekctl del b") != "1\n" && !copy.is_finished() {}
         cluster.server.clear_faults().unwrap();
     });

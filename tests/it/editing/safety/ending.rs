@@ -7,7 +7,10 @@ use std::os::unix::process::ExitStatusExt;
 use std::process::{ExitStatus, Stdio};
 
 use etcdkit::client::Client;
-use etcdkit::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, PutRequest, RangeRequest};
+use etcdkit::pb::etcdserverpb::alarm_request::AlarmAction;
+use etcdkit::pb::etcdserverpb::{
+    AlarmRequest, AlarmType, CompactionRequest, DeleteRangeRequest, PutRequest, RangeRequest,
+};
 use etcdkit::server::embedded::Fault;
 use rustix::process::{Pid, Signal, kill_process};
 
@@ -350,6 +353,39 @@ fn undo_skips_keys_that_were_written_again() {
     assert_eq!(etcd.state(), "a=3 c=3");
     etcd.exits("ekctl revert a --undo 3", 1, "revision 3 changed nothing");
     etcd.exits("ekctl revert a --undo 4 --undelete 4", 128, "cannot be used with");
+}
+
+#[tokio::test]
+async fn rename_on_a_full_database_deletes_nothing() {
+    // The keys to delete sort first, and each transaction has room for one change.
+    for (setup, command) in [
+        ("ekctl mv z a --prefix", "revert --prefix '' --undo 4"),
+        ("ekctl mv z a --prefix", "revert --prefix '' --rev 3"),
+        ("ekctl mv z a --prefix; echo '{z1: x, z2: x}' > f", "import --prune --prefix '' f"),
+    ] {
+        let etcd = EmbeddedServer::with("z1=x z2=x");
+        etcd.ok(setup);
+        let alarm = AlarmRequest {
+            action: AlarmAction::Activate.into(),
+            member_id: 1,
+            alarm: AlarmType::Nospace.into(),
+        };
+        client_of(&[etcd.server.endpoint().to_owned()], |_| {}).alarm(alarm).await.unwrap();
+        etcd.exits(&format!("ekctl --max-request-bytes 40 {command}"), 1, "space exceeded");
+        assert_eq!(etcd.state(), "a1=x a2=x", "{command}");
+    }
+}
+
+#[tokio::test]
+async fn advice_on_a_full_database_keeps_the_input_and_the_leased_keys() {
+    for (arguments, expected) in [
+        ("import --overwrite < new.yaml", "save the input to a file first"),
+        ("revert --prefix a/ --rev 5 --skip-leased", "--from FILE --rev=5 --skip-leased"),
+    ] {
+        let mut trial = Trial::start(arguments).await;
+        let (_, advice) = trial.run_until(1, Stop::FullDatabase, Next::CompactAfter).await;
+        assert_has(&advice, expected);
+    }
 }
 
 #[test]
