@@ -80,9 +80,8 @@ pub(super) const GRACE: Duration = Duration::from_secs(2);
 
 const NOT_A_KEY: &str = "--if-rev applies to a single key, not a range";
 
-const SEVERAL_KEYS: &str = "to delete several keys, pipe their names to \
-                            `tr -s '\\n' '\\0' | xargs -0 -r -n 1 ekctl del`, or select them with \
-                            --exact-key or --glob";
+const SEVERAL_KEYS: &str =
+    "to delete several keys, write --exact-key before each, or select them with --glob";
 
 impl DelArgs {
     /// Builds the request. Like etcdctl, it warns and waits if it gets two keys without `--range`.

@@ -29,10 +29,20 @@ fn yes_skips_the_wait_but_not_the_warning() {
 
 #[test]
 fn three_keys_get_a_hint_that_deletes_only_them() {
+    let cluster = EmbeddedServer::with("a=1 b=1 bb=1 c=1");
+    let hint =
+        "hint: to delete several keys, write --exact-key before each, or select them with --glob\n";
+    cluster.exits("ekctl del a b c", 128, hint);
+    cluster.ok("ekctl del --exact-key a --exact-key b --exact-key c");
+    assert_eq!(cluster.state(), "bb=1");
+}
+
+#[test]
+fn pipeline_of_the_manual_deletes_each_listed_key() {
     let cluster = EmbeddedServer::with(PAIRS);
     let list = "ekctl grep -l --in keys tmp";
     let advice = r"tr -s '\n' '\0' | xargs -0 -r -n 1 ekctl del";
-    cluster.exits(&format!("ekctl del $({list})"), 128, &format!("`{advice}`"));
+    assert!(include_str!("../../../../docs/reference/ekctl.md").contains(advice));
     cluster.ok("ekctl put '/app/db tmp' x");
     assert_eq!(cluster.ok(&format!("{list} | {advice}")), "1\n1\n1\n1\n");
     assert_eq!(cluster.state(), "/app/db=2");
