@@ -164,7 +164,9 @@ fn undo(
         )));
     }
     // Such an argument is often a second revision or prefix.
-    for key in args.args.iter().map(|key| key.as_bytes()).filter(|key| !writes.contains(key)) {
+    let is_argument = |key: &&Vec<u8>| args.args.iter().any(|word| word.as_bytes() == *key);
+    for key in selector.exact_keys().iter().filter(is_argument).filter(|key| !writes.contains(key))
+    {
         warn(format_args!("revision {revisions} {verb} no key named {}", escape(key)));
     }
     let plan = writes.plan(&bulk.client, &session.runtime, args.restore_expired, bulk.review());

@@ -395,6 +395,10 @@ fn undo_names_an_argument_that_selects_nothing() {
     etcd.exits("ekctl revert --prefix a --undo 4 5", 0, "revision 4 changed no key named 5\n");
     etcd.exits("ekctl revert b c --undelete 5", 0, "revision 5 deleted no key named c\n");
     assert_eq!(etcd.state(), "a=1 b=1");
+    assert_eq!(
+        etcd.ok("ekctl put b1 1 >/dev/null; ekctl revert b --prefix --undo 8 2>&1 >/dev/null"),
+        ""
+    );
 }
 
 #[test]
