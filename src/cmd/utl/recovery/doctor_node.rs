@@ -92,6 +92,11 @@ impl NodeArgs {
             _ => Settings::unavailable(&root, "pass --config FILE"),
         };
         let log = match given_log {
+            Some(Ok(log))
+                if self.config.is_some() && deployment::is_of_another_etcd(&settings, &log) =>
+            {
+                Err(describe_other_etcd(&settings, &log).into())
+            }
             Some(log) => log,
             None if is_discovery || workload.is_some() => discover_log(&settings, now),
             None => Err("pass --log FILE".to_owned().into()),
@@ -158,20 +163,19 @@ impl NodeArgs {
 }
 
 /// Finds the settings of the installed etcd. If that fails, a log from `--log` can stand in for them.
-/// With `log_chooses`, they are also left out if that log is from another etcd.
+/// With `follows_log`, they are also left out if that log is from another etcd.
 fn discover_settings(
     root: &Root,
     log: Option<&Result<Report, NoLog>>,
-    log_chooses: bool,
+    follows_log: bool,
 ) -> Result<Settings, Error> {
     let unavailable =
         |reason: &str| Ok(Settings::unavailable(root, &format!("{reason}; pass --config FILE")));
     match (deployment::discover(root), log) {
         (Ok(settings), Some(Ok(log)))
-            if log_chooses && deployment::is_of_another_etcd(&settings, log) =>
+            if follows_log && deployment::is_of_another_etcd(&settings, log) =>
         {
-            let (name, place) = (&log.members[0].name, settings.place());
-            unavailable(&format!("the log is from {name}, and {place} configures another etcd"))
+            unavailable(&describe_other_etcd(&settings, log))
         }
         (Ok(settings), _) => Ok(settings),
         (Err(error), Some(Ok(_))) => unavailable(&error.summary()),
@@ -180,6 +184,11 @@ fn discover_settings(
         }
         (Err(error), _) => Err(error.into()),
     }
+}
+
+fn describe_other_etcd(settings: &Settings, log: &Report) -> String {
+    let (name, place) = (&log.members[0].name, settings.place());
+    format!("the log is from {name}, and {place} configures another etcd")
 }
 
 fn discover_log(settings: &Settings, now: Time) -> Result<Report, NoLog> {

@@ -278,4 +278,8 @@ fn log_of_another_etcd_is_not_applied_to_the_installed_one() {
     let report = doctor(&work, 1, &format!("--root node --log {POD_LOG}"));
     assert_has(&report["causes"], "other failed to start");
     assert_has(&report["node"]["skipped"], "configures another etcd");
+
+    write_unit(&work, "User=0", "--data-dir node/data");
+    let report = doctor(&work, 0, &format!("{UNIT} --log {POD_LOG}"));
+    assert_has(&report["node"]["skipped"], "the log is from other");
 }
