@@ -373,9 +373,9 @@ fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) ->
     }
     if !replace.add.is_empty() && matches!(survey.downgrade, Downgrade::InProgress { .. }) {
         replace.between.push(Plan::manual(
-            "No new member can join during a downgrade. Unless it has finished, end it with \
-             `ekctl downgrade cancel --endpoints CLIENT_URLS`. On etcd 3.5, that request times \
-             out, but takes effect.",
+            "No new member can join during a downgrade. If `ekctl doctor` still reports one, end \
+             it with `ekctl downgrade cancel --endpoints CLIENT_URLS`. On etcd 3.5, that request \
+             times out, but takes effect. You can enable the downgrade again after this plan.",
         ));
     }
     replace

@@ -32,8 +32,8 @@ pub(super) fn about_data(evidence: &Evidence) -> Vec<String> {
     }
     if let Some(target) = evidence.downgrade_target() {
         warnings.push(format!(
-            "a downgrade to {target} is in progress, so the cluster version cannot rise; unless \
-             you are going back to {target}, end it with \
+            "a downgrade to {target} is in progress, so the cluster version cannot rise, and no \
+             member can join; before you add a member or upgrade, end it with \
              `ekctl downgrade cancel --endpoints CLIENT_URLS`"
         ));
     }

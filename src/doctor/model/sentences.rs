@@ -175,6 +175,7 @@ const REMARKS: &[&str] = &[
     // The model has no clients, owners, copies or raft indexes.
     "Stop the clients that write",
     "Give the new files to etcd's user",
+    "If it has a --wal-dir, rename that too",
     "If this directory is a copy, ",
     "Check that this is the right directory",
     "If the member is new, ",

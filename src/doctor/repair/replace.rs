@@ -268,8 +268,8 @@ fn empty(name: &str, site: &Site) -> Plan {
     }
     let Files::Local { data, wal, may_be_copy } = &site.files else {
         return Plan::manual(format!(
-            "Set the data of {name} aside: rename `member` in its data directory, and its \
-             --wal-dir if it has one."
+            "Set the data of {name} aside: rename `member` in its data directory. If it has \
+             a --wal-dir, rename that too, and let etcd's user write to its parent directory."
         ));
     };
     if *may_be_copy {

@@ -129,7 +129,8 @@ fn downgrade_in_progress_is_cancelled_before_an_upgrade() {
     };
     let work = Workspace::fixture("data-3.6");
     enable(&work, "3.5.0");
-    assert!(work.json(0, "ekutl doctor data")["warnings"].to_string().contains("downgrade cancel"));
+    let warnings = work.json(0, "ekutl doctor data")["warnings"].to_string();
+    assert!(warnings.contains("no member can join") && warnings.contains("downgrade cancel"));
     let report = work.json(1, "ekutl doctor data --etcd-version 3.7");
     let cause = "a downgrade to 3.5 is in progress, so 3.7 skips a minor version";
     assert_eq!(report["causes"], json!([cause]));
