@@ -27,9 +27,9 @@ pub(crate) struct Handshake {
 #[derive(Debug, Clone, Default)]
 pub(crate) enum Greeting {
     Handshake(Handshake),
-    /// It sent this alert instead of a certificate, as etcd does if it cannot load its key pair.
+    /// The server sent an `internal_error` alert, as etcd does if it cannot load its key pair.
     InternalError,
-    /// It showed no certificate for another reason, or does not use TLS.
+    /// The server showed no certificate for another reason, or does not use TLS.
     #[default]
     None,
 }

@@ -203,7 +203,8 @@ fn unchecked(survey: &Survey, local: &LocalCertificates, now: i64) -> Option<Str
             it.server_certificate.is_none() && is_tls(&it.endpoint)
         }),
         gap("the peer certificate", &|it| {
-            it.peer_port.handshake.is_none() && it.peer_urls.iter().any(is_tls)
+            let port = &it.peer_port;
+            port.handshake.is_none() && !port.has_internal_error && it.peer_urls.iter().any(is_tls)
         }),
         gap(
             "the --peer-client-cert-file that must provide clientAuth for the peer connections",

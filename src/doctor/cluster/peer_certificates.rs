@@ -76,11 +76,12 @@ pub(super) fn needs_second_certificate(handshake: &Handshake) -> bool {
     handshake.client_authorities.is_some() && !handshake.chain.allows(Usage::Client)
 }
 
-/// etcd loads its key pair for each handshake, and exits at its start if that fails.
+/// etcd loads its key pair for each handshake. It does not start if the pair is unusable.
 fn unusable_key_pair() -> Problem {
     let text = "is not served: the peer port ends the TLS handshake with an internal error";
     let hint = "check that etcd can read its --peer-cert-file and --peer-key-file, and that the key \
-                belongs to the certificate; until then, restart no member";
+                belongs to the certificate; until then, restart no member, unless it uses \
+                --peer-auto-tls";
     Problem { severity: Severity::Error, text: text.to_owned(), hint: hint.to_owned() }
 }
 

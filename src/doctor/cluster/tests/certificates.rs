@@ -138,6 +138,16 @@ fn ok_names_what_was_not_seen() {
 }
 
 #[test]
+fn peer_port_without_a_usable_key_is_an_error_and_no_gap() {
+    let mut survey = Authority::new("peers").cluster("aaa", |_| {});
+    let port = &mut survey.members[2].peer_port;
+    (port.handshake, port.has_internal_error) = (None, true);
+    let report = lines(&survey);
+    assert!(report.contains("error certificates: the peer certificate of m3 is not"), "{report}");
+    assert!(!report.contains("not checked: the peer certificate"), "{report}");
+}
+
+#[test]
 fn defect_that_several_members_share_is_reported() {
     let ca = Authority::new("peers");
     let report = problem_lines(&ca.cluster("aa-", SERVER_ONLY));
