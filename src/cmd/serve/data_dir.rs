@@ -30,6 +30,11 @@ pub(super) fn check(data_dir: &Path, mistake: Option<&str>) {
     check_permissions(&data_dir.join(layout::MEMBER));
 }
 
+fn is_inside(path: &Path, directory: &Path) -> bool {
+    let [path, directory] = [path, directory].map(std::path::absolute);
+    matches!((path, directory), (Ok(path), Ok(directory)) if path.starts_with(&directory))
+}
+
 /// Must run before the server creates its log, sockets and ready file, which may be in `data_dir`.
 pub(super) fn likely_mistake(options: &Options, values: &Values) -> Option<String> {
     let (data_dir, wal_dir) = (options.data_dir.as_path(), options.wal_dir.as_deref());
@@ -59,7 +64,7 @@ pub(super) fn likely_mistake(options: &Options, values: &Values) -> Option<Strin
             .any(|name| path.ends_with(name))
             || wal_dir.is_some_and(|wal| wal.starts_with(path))
             // A failed start leaves its log.
-            || log_outputs(values).iter().any(|log| Path::new(log).starts_with(path))
+            || log_outputs(values).iter().any(|log| is_inside(Path::new(log), path))
             || path.metadata().is_ok_and(|it| it.file_type().is_socket())
     };
     let entries = fs::read_dir(data_dir).ok()?.take(MAX_ENTRIES).flatten();

@@ -76,7 +76,7 @@ fn simultaneous_starts_share_new_parent_directories() {
 
 #[test]
 fn start_after_a_failed_start_has_no_warning() {
-    let script = r#"start() { ekd start --port 0 --log-outputs default.etcd/my.log "$@"; }
+    let script = r#"start() { ekd start --port 0 --log-outputs ./default.etcd/my.log "$@"; }
         code start --seed missing.yaml; start >&2
         printf 'keys: {a: %03000000d}' 0 >large.yaml
         ekd start --name b --port 0 --seed large.yaml & first=$!
