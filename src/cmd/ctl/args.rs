@@ -33,7 +33,8 @@ pub(crate) fn warn_ignored(arguments: &[OsString], behavior: Behavior) {
 
 pub(crate) fn ignored_message(arguments: &[OsString]) -> Diagnostic {
     let list: Vec<_> = arguments.iter().map(|arg| quoted(arg.as_encoded_bytes())).collect();
-    let hint = match arguments.iter().any(|arg| arg.as_encoded_bytes().starts_with(b"--")) {
+    let is_flag = |arg: &OsString| matches!(arg.as_encoded_bytes(), [b'-', b'-' | b'a'..=b'z', ..]);
+    let hint = match arguments.iter().any(is_flag) {
         true => "a flag after -- has no effect; write all flags first",
         false => "quote an argument that contains spaces",
     };

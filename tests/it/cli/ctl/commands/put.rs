@@ -48,8 +48,10 @@ async fn extra_words_and_leading_dashes_are_reported() {
     let warning = "warning: ignoring extra arguments: \"at\" \"noon\"\nhint: quote an argument that contains spaces\n";
     assert_eq!(call("ekctl", &fake, &args, "").await, outcome("OK\n", warning, 0));
     assert_eq!(call("etcdctl", &fake, &args, "").await, outcome("OK\n", "", 0));
-    let late_flag = call("ekctl", &fake, &["put", "k", "--", "-1", "--if-absent"], "").await;
-    assert!(late_flag.stderr.contains("a flag after -- has no effect"), "{late_flag:?}");
+    for flag in ["--if-absent", "-wjson"] {
+        let got = call("ekctl", &fake, &["put", "k", "--", "-1", flag], "").await;
+        assert!(got.stderr.contains("a flag after -- has no effect"), "{got:?}");
+    }
     for value in ["-40", "--verbose", "-----BEGIN"] {
         let got = call("ekctl", &fake, &["put", "k", value], "").await;
         let hint = "write all flags first, and put -- before it";
