@@ -17,7 +17,7 @@ use crate::text::count;
 /// How often a running member is read before an error counts.
 const LIVE_ATTEMPTS: usize = 3;
 
-const USE_WAL_DIR: &str = "if it is stored elsewhere, use --wal-dir";
+const USE_WAL_DIR: &str = "if the WAL is stored elsewhere, use --wal-dir";
 
 /// What the data is for. This decides which inputs a replay accepts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -286,7 +286,7 @@ fn journal_of_the_unit_is_read() {
 }
 
 #[test]
-fn silent_journal_may_be_unreadable_also_as_root() {
+fn advice_for_a_silent_journal_fits_the_user_also_as_root() {
     let work = bare_node();
     write(&work, "node/etc/etcd.env", "ETCD_DATA_DIR=/var/lib/etcd");
     write(&work, "node/var/log/journal/system.journal", "");
