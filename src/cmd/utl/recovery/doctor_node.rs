@@ -92,14 +92,17 @@ impl NodeArgs {
             _ => Settings::unavailable(&root, "pass --config FILE"),
         };
         let log = match given_log {
-            Some(Ok(log))
-                if self.config.is_some() && deployment::is_of_another_etcd(&settings, &log) =>
-            {
-                Err(describe_other_etcd(&settings, &log).into())
-            }
             Some(log) => log,
             None if is_discovery || workload.is_some() => discover_log(&settings, now),
             None => Err("pass --log FILE".to_owned().into()),
+        };
+        // A unit that has lost its environment file also differs from its log, so the log stays.
+        let mismatch = match (&log, &self.config) {
+            (Ok(log), Some(_)) if deployment::is_of_another_etcd(&settings, log) => Some(format!(
+                "{}; check that they belong together",
+                describe_mismatch(&settings, log)
+            )),
+            _ => None,
         };
         if let Ok(log) = &log {
             add_logged_settings(&mut settings, log, data_dir.as_deref(), opening);
@@ -137,6 +140,7 @@ impl NodeArgs {
             return Ok(copy.diagnose(&node));
         }
         let mut diagnosis = diagnose_node(&node);
+        diagnosis.warnings.splice(0..0, mismatch);
         if is_discovery
             && workload.is_none()
             && settings.installer == Some(Installer::Kubeadm)
@@ -175,7 +179,7 @@ fn discover_settings(
         (Ok(settings), Some(Ok(log)))
             if follows_log && deployment::is_of_another_etcd(&settings, log) =>
         {
-            unavailable(&describe_other_etcd(&settings, log))
+            unavailable(&describe_mismatch(&settings, log))
         }
         (Ok(settings), _) => Ok(settings),
         (Err(error), Some(Ok(_))) => unavailable(&error.summary()),
@@ -186,9 +190,9 @@ fn discover_settings(
     }
 }
 
-fn describe_other_etcd(settings: &Settings, log: &Report) -> String {
+fn describe_mismatch(settings: &Settings, log: &Report) -> String {
     let (name, place) = (&log.members[0].name, settings.place());
-    format!("the log is from {name}, and {place} configures another etcd")
+    format!("the log is from {name}, and {place} has another name and data directory")
 }
 
 fn discover_log(settings: &Settings, now: Time) -> Result<Report, NoLog> {

@@ -277,9 +277,11 @@ fn log_of_another_etcd_is_not_applied_to_the_installed_one() {
     write_log(&work, &[&start, &fatal("invalid database")]);
     let report = doctor(&work, 1, &format!("--root node --log {POD_LOG}"));
     assert_has(&report["causes"], "other failed to start");
-    assert_has(&report["node"]["skipped"], "configures another etcd");
+    assert_has(&report["node"]["skipped"], "has another name and data directory");
 
+    // The user has named both files, and the unit may have lost its settings.
     write_unit(&work, "User=0", "--data-dir node/data");
     let report = doctor(&work, 0, &format!("{UNIT} --log {POD_LOG}"));
-    assert_has(&report["node"]["skipped"], "the log is from other");
+    assert_has(&report["warnings"][0], "the log is from other, and etcd.service has another name");
+    assert_has(&report["warnings"][1], "failed to start");
 }
