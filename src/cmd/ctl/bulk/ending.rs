@@ -96,14 +96,16 @@ impl Ending<'_> {
     fn failed(&self, failure: Error) -> Error {
         let has_written =
             self.written.in_doubt_after.is_some() || self.revisions().bounds().is_some();
-        if !has_written && !self.is_resumed() {
+        let is_full = failure.is(errors::NO_SPACE);
+        // The usual repair of a full database compacts the values that a restore still needs.
+        let needs_history = is_full && matches!(self.kind, Kind::Restore(_));
+        if !has_written && !self.is_resumed() && !needs_history {
             // The outcome of an uncounted range is unknown if the user may not read the revision.
             let is_known = self.read_at.is_some() || self.tally.total.is_some();
             let is_interrupted = self.interrupt.signal.get().is_some();
             let note = (is_interrupted && is_known).then(|| Diagnostic::lone_note(self.how_far()));
             return failure.followed_by(lines(note.as_slice()));
         }
-        let is_full = failure.is(errors::NO_SPACE);
         let compacted = self.find_compacted();
         let mut advice = vec![Diagnostic::lone_note(self.how_far())];
         let is_finished = match self.tally.total {

@@ -1,8 +1,8 @@
 //! Splits changes into batches.
 //!
 //! Kubernetes objects follow the other puts, in a safe order for a restore, with pauses that let
-//! the Kubernetes garbage collector catch up. The deletions of other keys come last. If a rename
-//! stops halfway, each value then still has one of its names.
+//! the Kubernetes garbage collector catch up. The deletions of other keys come last, so that a
+//! rename which stops halfway has not deleted a value that it has yet to write.
 
 use std::time::Duration;
 use std::{iter, mem};
@@ -30,7 +30,10 @@ pub(super) fn batches<E, I: Iterator<Item = Result<Change, E>>>(
     let early = in_restore_order(root, read_early, |change| [&change.key[..], &change.value[..]])?;
     // The second reading begins only after the first has ended, because they can share a file.
     let last = iter::once_with(read).flat_map(|reading| {
-        let (changes, error) = reading.map_or_else(|it| (None, Some(it)), |it| (Some(it), None));
+        let (changes, error) = match reading {
+            Ok(changes) => (Some(changes), None),
+            Err(error) => (None, Some(error)),
+        };
         changes.into_iter().flatten().chain(error.map(Err))
     });
     let last = last.filter(|change| change.as_ref().map_or(true, comes_last));

@@ -371,7 +371,8 @@ async fn rename_on_a_full_database_deletes_nothing() {
             alarm: AlarmType::Nospace.into(),
         };
         client_of(&[etcd.server.endpoint().to_owned()], |_| {}).alarm(alarm).await.unwrap();
-        etcd.exits(&format!("ekctl --max-request-bytes 40 {command}"), 1, "space exceeded");
+        let advice = if command.starts_with("revert") { "save a snapshot first" } else { "space" };
+        etcd.exits(&format!("ekctl --max-request-bytes 40 {command}"), 1, advice);
         assert_eq!(etcd.state(), "a1=x a2=x", "{command}");
     }
 }
