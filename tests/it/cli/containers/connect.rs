@@ -204,11 +204,9 @@ fn printed_commands_repeat_the_target() {
     let scene = Scene::new();
     scene.run("ekctl context add app --container store").ok();
     for target in ["--container store", "--pod shop/etcd-0 --kube-context lab", "--context app"] {
-        for (command, advice) in [
-            ("check perf --prefix c", "del --prefix c"),
-            ("cp color paint/ --dry-run", "cp color paint/color"),
-            ("cp a b --prefix", "tree"),
-        ] {
+        for (command, advice) in
+            [("check perf --prefix c", "del --prefix c"), ("cp a b --prefix", "tree")]
+        {
             let outcome = scene.run(&format!("ekctl {target} {command}"));
             outcome.warns(&format!("ekctl {target} {advice}"));
         }

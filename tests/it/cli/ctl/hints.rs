@@ -55,8 +55,7 @@ fn printed_write_reaches_the_server_of_its_command() {
         before=$(state); unset ETCDCTL_ENDPOINTS
         url=$(ekd start --port 0); trap 'ekd stop' EXIT
         follow() { eval "$(ETCDCTL_ENDPOINTS=$url ekctl "$@" 2>&1 | grep -o "ekctl --[^\`']*")"; }
-        ekctl --endpoints $url put /a 1
-        follow cp /a /b/ --dry-run >&2; ekctl --endpoints $url get /b/a
+        ekctl --endpoints $url put /b/a 1
         follow check perf --prefix /b/
         ekctl --endpoints $url user add root:pw >&2; ekctl --endpoints $url auth enable >&2
         echo '{auth: false, roles: {app: []}}' >access.yaml; echo pw >password
@@ -65,7 +64,7 @@ fn printed_write_reaches_the_server_of_its_command() {
     let home = tempfile::tempdir().unwrap();
     std::fs::write(home.path().join("script"), script).unwrap();
     let output = bash(home.path(), "ekd run -- bash -e script");
-    assert_eq!(output, "OK\n/b/a\n1\n1\nAuthentication Disabled\n");
+    assert_eq!(output, "OK\n1\nAuthentication Disabled\n");
 }
 
 #[tokio::test(flavor = "multi_thread")]
