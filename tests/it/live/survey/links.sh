@@ -7,8 +7,15 @@ for n in 1 2; do
     ekctl member update m$n --peer-urls http://127.0.0.1:$n --force
     ekd cluster start m$n
 done
-exits 0 ekctl status --can-stop m1 --wait 1m "${METRICS[@]}"
-exits 1 ekctl status --can-stop m0 "${METRICS[@]}"
+# A member that replays its log can connect to an old peer URL for a moment. One end then still
+# reports the link, and the answer must say so. Another restart resets the metrics of m2.
+for _ in {1..10}; do
+    exits 0 ekctl status --can-stop m1 --wait 1m "${METRICS[@]}"
+    if exits 1 ekctl status --can-stop m0 "${METRICS[@]}"; then break; fi
+    grep 'not checked: .*only one of them reports their link' err
+    ekd cluster kill m2
+    ekd cluster start m2
+done
 grep 'cannot elect a leader, because m1 has no peer connection to m2' err
 exits 0 ekctl member remove m0 --dry-run -w json "${METRICS[@]}"
 is '[.risks[].kind] == ["loses-quorum", "still-connected"]'
