@@ -97,14 +97,14 @@ impl Ending<'_> {
         let has_written =
             self.written.in_doubt_after.is_some() || self.revisions().bounds().is_some();
         let is_full = failure.is(errors::NO_SPACE);
-        // The usual repair of a full database compacts the values that a restore still needs.
-        let needs_history = is_full && matches!(self.kind, Kind::Restore(_));
-        if !has_written && !self.is_resumed() && !needs_history {
+        // The usual repair of a full database is a compaction.
+        let precaution = self.before_compaction().filter(|_| is_full).map(Diagnostic::lone_hint);
+        if !has_written && !self.is_resumed() {
             // The outcome of an uncounted range is unknown if the user may not read the revision.
             let is_known = self.read_at.is_some() || self.tally.total.is_some();
             let is_interrupted = self.interrupt.signal.get().is_some();
             let note = (is_interrupted && is_known).then(|| Diagnostic::lone_note(self.how_far()));
-            return failure.followed_by(lines(note.as_slice()));
+            return failure.followed_by(lines(note.as_slice()) + &lines(precaution.as_slice()));
         }
         let compacted = self.find_compacted();
         let mut advice = vec![Diagnostic::lone_note(self.how_far())];
@@ -113,6 +113,7 @@ impl Ending<'_> {
             None => self.tally.done > 0,
         };
         if !is_finished {
+            advice.extend(precaution.filter(|_| !compacted.for_finish));
             let ways = self.how_to_finish(compacted.for_finish, is_full);
             advice.extend(ways.into_iter().map(Diagnostic::lone_hint));
         }
@@ -135,6 +136,20 @@ impl Ending<'_> {
         }
     }
 
+    /// Says how to keep the old values that the change still needs.
+    fn before_compaction(&self) -> Option<&'static str> {
+        match self.kind {
+            Kind::Deletion | Kind::Write => None,
+            Kind::Import => Some(
+                "a compaction discards deleted keys and old values, so if a command produces the \
+                 input, save the input to a file first",
+            ),
+            Kind::Restore(_) => {
+                Some("a compaction discards the values to restore, so save a snapshot first")
+            }
+        }
+    }
+
     fn how_to_finish(&self, is_compacted: bool, is_full: bool) -> Vec<String> {
         let start = self.start();
         let resume = format!("run the command again with --keep-after {start}");
@@ -149,24 +164,10 @@ impl Ending<'_> {
             Kind::Restore(source) if is_compacted => vec![format!(
                 "revision {source} was compacted, so only a backup has the remaining values"
             )],
-            Kind::Write if is_full => {
+            Kind::Write | Kind::Import if is_full => {
                 vec![with_larger_quota, format!("to finish after a compaction, {restart}")]
             }
-            Kind::Import if is_full => vec![
-                with_larger_quota,
-                "a compaction discards deleted keys and old values, so if a command produces the \
-                 input, save the input to a file first"
-                    .to_owned(),
-                format!("to finish after a compaction, {restart}"),
-            ],
-            Kind::Restore(source) if is_full => vec![
-                with_larger_quota,
-                format!(
-                    "a compaction discards the remaining values, so save a snapshot first; `{}` \
-                     then returns all selected keys to that revision",
-                    self.undo.line(format!("--from FILE --rev={source}"))
-                ),
-            ],
+            Kind::Restore(_) if is_full => vec![with_larger_quota],
             _ => vec![format!("to finish, {resume}")],
         }
     }

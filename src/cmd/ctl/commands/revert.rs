@@ -146,7 +146,8 @@ fn undo(
     if is_compacted(&session, selector, before)? {
         return Err(Error::new(format!("the values before revision {first} were compacted"))
             .hint(format_args!(
-                "replace {flag} with --from FILE to revert all selected keys to a backup"
+                "replace {flag} with --from FILE to revert all selected keys to a backup; that \
+                 also undoes all later changes to them"
             ))
             .hint(format_args!(
                 "if the backup is newer than revision {before}, add --rev {before}"

@@ -171,6 +171,19 @@ impl Trial {
         self.etcd.ok(&format!("{} {flag} 2>&1 >/dev/null || [ $? = 7 ]", self.line))
     }
 
+    /// Runs the command again after a compaction, and follows the hints of its error.
+    fn revert_to_snapshot(&self) {
+        let Some((start, revisions)) = self.line.split_once(" --und") else {
+            self.etcd.exits(&self.line, 1, "revert to a backup with --from FILE");
+            return drop(self.etcd.ok(&format!("{} --from FILE", self.line)));
+        };
+        let flag = revisions.split(' ').next().unwrap();
+        self.etcd.exits(&self.line, 1, &format!("replace --und{flag} with --from FILE"));
+        self.etcd.exits(&self.line, 1, "that also undoes all later changes");
+        self.etcd.exits(&self.line, 1, "add --rev 5");
+        self.etcd.ok(&format!("{start} --from FILE --rev 5"));
+    }
+
     async fn follow_advice(&mut self, advice: &str, next: Next, after: &str) {
         let mut ways = advice.lines().filter(|line| line.contains("to finish"));
         let way = if next == Next::CompactAfter { ways.next_back() } else { ways.next() };
@@ -196,8 +209,8 @@ impl Trial {
                 assert_eq!(way, None, "{advice}");
                 return assert_has(advice, "only a backup has the remaining values");
             }
-            let command = advice.split('`').find(|part| part.starts_with("ekctl revert"));
-            self.etcd.ok(command.expect(advice));
+            assert_has(advice, "save a snapshot first");
+            self.revert_to_snapshot();
             return assert_eq!(self.read().await, self.with_others(AT_REVISION_5), "{advice}");
         }
         if next != Next::Undo {
@@ -362,6 +375,7 @@ async fn rename_on_a_full_database_deletes_nothing() {
         ("ekctl mv z a --prefix", "revert --prefix '' --undo 4"),
         ("ekctl mv z a --prefix", "revert --prefix '' --rev 3"),
         ("ekctl mv z a --prefix; echo '{z1: x, z2: x}' > f", "import --prune --prefix '' f"),
+        ("ekctl mv z a --prefix; echo '{z1: x, z2: x}' > f", "import < f"),
     ] {
         let etcd = EmbeddedServer::with("z1=x z2=x");
         etcd.ok(setup);
@@ -371,21 +385,23 @@ async fn rename_on_a_full_database_deletes_nothing() {
             alarm: AlarmType::Nospace.into(),
         };
         client_of(&[etcd.server.endpoint().to_owned()], |_| {}).alarm(alarm).await.unwrap();
-        let advice = if command.starts_with("revert") { "save a snapshot first" } else { "space" };
+        let advice =
+            if command.starts_with("revert") { "save a snapshot" } else { "save the input" };
         etcd.exits(&format!("ekctl --max-request-bytes 40 {command}"), 1, advice);
         assert_eq!(etcd.state(), "a1=x a2=x", "{command}");
     }
 }
 
 #[tokio::test]
-async fn advice_on_a_full_database_keeps_the_input_and_the_leased_keys() {
+async fn advice_on_a_full_database_keeps_the_values_and_prints_no_wider_revert() {
     for (arguments, expected) in [
         ("import --overwrite < new.yaml", "save the input to a file first"),
-        ("revert --prefix a/ --rev 5 --skip-leased", "--from FILE --rev=5 --skip-leased"),
+        ("revert --prefix a/ --undelete 6-8", "save a snapshot first"),
     ] {
         let mut trial = Trial::start(arguments).await;
         let (_, advice) = trial.run_until(1, Stop::FullDatabase, Next::CompactAfter).await;
         assert_has(&advice, expected);
+        assert!(!advice.contains("--from"), "{advice}");
     }
 }
 
