@@ -9,7 +9,7 @@ use super::log::{Log, cite, on};
 use super::member::Member;
 use super::membership::{correct_initial_cluster, recover_lost_data, replace, restore};
 use crate::causes::{CauseId, Group};
-use crate::deployment::Installer;
+use crate::deployment::{Installer, is_of_another_etcd};
 use crate::doctor::repair::{Deployment, Plan, Procedure, finish_join};
 use crate::doctor::{Diagnosis, Start};
 use crate::release::EtcdVersion;
@@ -24,7 +24,9 @@ pub(super) fn check(
     found: &mut Findings,
 ) {
     use CauseId::*;
-    let (name, kind) = (member.name, failure.kind);
+    let kind = failure.kind;
+    let is_foreign = is_of_another_etcd(member.settings, log.report);
+    let name = if is_foreign { &log.member.name } else { member.name };
     let (event, mut effect) = match failure.phase {
         Phase::FailedStart => ("failed to start", Start::Fails),
         _ if kind.is_in(Group::Data) => ("exited", Start::Fails),

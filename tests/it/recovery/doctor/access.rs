@@ -283,5 +283,5 @@ fn log_of_another_etcd_is_not_applied_to_the_installed_one() {
     write_unit(&work, "User=0", "--data-dir node/data");
     let report = doctor(&work, 0, &format!("{UNIT} --log {POD_LOG}"));
     assert_has(&report["warnings"][0], "the log is from other, and etcd.service has another name");
-    assert_has(&report["warnings"][1], "failed to start");
+    assert_has(&report["warnings"][1], "other failed to start");
 }
