@@ -28,8 +28,9 @@ pub(super) fn check(
     let is_foreign = is_of_another_etcd(member.settings, log.report);
     let name = if is_foreign { &log.member.name } else { member.name };
     let (event, mut effect) = match failure.phase {
+        Phase::FailedStart if is_foreign => ("failed to start", Start::Unknown),
         Phase::FailedStart => ("failed to start", Start::Fails),
-        _ if kind.is_in(Group::Data) => ("exited", Start::Fails),
+        _ if kind.is_in(Group::Data) && !is_foreign => ("exited", Start::Fails),
         _ => ("exited", Start::Unknown),
     };
     let event = format!("{name} {event}{}", on(failure.span.last));
