@@ -28,6 +28,22 @@ pub(crate) enum Kind {
     Restore(i64),
 }
 
+impl Kind {
+    /// Says how to keep the old values that the change still needs.
+    pub(super) fn before_compaction(self) -> Option<&'static str> {
+        match self {
+            Self::Deletion | Self::Write => None,
+            Self::Import => Some(
+                "a compaction discards deleted keys and old values, so if a command produces the \
+                 input, save the input to a file first",
+            ),
+            Self::Restore(_) => {
+                Some("a compaction discards the values to restore, so save a snapshot first")
+            }
+        }
+    }
+}
+
 /// How far a change got.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Tally {
@@ -96,16 +112,14 @@ impl Ending<'_> {
     fn failed(&self, failure: Error) -> Error {
         let has_written =
             self.written.in_doubt_after.is_some() || self.revisions().bounds().is_some();
-        let is_full = failure.is(errors::NO_SPACE);
-        // The usual repair of a full database is a compaction.
-        let precaution = self.before_compaction().filter(|_| is_full).map(Diagnostic::lone_hint);
         if !has_written && !self.is_resumed() {
             // The outcome of an uncounted range is unknown if the user may not read the revision.
             let is_known = self.read_at.is_some() || self.tally.total.is_some();
             let is_interrupted = self.interrupt.signal.get().is_some();
             let note = (is_interrupted && is_known).then(|| Diagnostic::lone_note(self.how_far()));
-            return failure.followed_by(lines(note.as_slice()) + &lines(precaution.as_slice()));
+            return failure.followed_by(lines(note.as_slice()));
         }
+        let is_full = failure.is(errors::NO_SPACE);
         let compacted = self.find_compacted();
         let mut advice = vec![Diagnostic::lone_note(self.how_far())];
         let is_finished = match self.tally.total {
@@ -113,7 +127,6 @@ impl Ending<'_> {
             None => self.tally.done > 0,
         };
         if !is_finished {
-            advice.extend(precaution.filter(|_| !compacted.for_finish));
             let ways = self.how_to_finish(compacted.for_finish, is_full);
             advice.extend(ways.into_iter().map(Diagnostic::lone_hint));
         }
@@ -133,20 +146,6 @@ impl Ending<'_> {
             Some(_) if done == 0 => "the last request may have been applied".to_owned(),
             Some(_) => format!("{verb} at least {amount}; the last request may have been applied"),
             None => format!("{verb} {amount}"),
-        }
-    }
-
-    /// Says how to keep the old values that the change still needs.
-    fn before_compaction(&self) -> Option<&'static str> {
-        match self.kind {
-            Kind::Deletion | Kind::Write => None,
-            Kind::Import => Some(
-                "a compaction discards deleted keys and old values, so if a command produces the \
-                 input, save the input to a file first",
-            ),
-            Kind::Restore(_) => {
-                Some("a compaction discards the values to restore, so save a snapshot first")
-            }
         }
     }
 

@@ -23,6 +23,7 @@ use crate::kubernetes::Root;
 use crate::ops::edit::{
     Applier, Cutoff, EditError, Goal, Plan, Review, ReviewOptions, Risk, Summary, Writer,
 };
+use crate::pb::errors;
 
 /// When to ask for confirmation on a terminal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -221,7 +222,10 @@ impl<'a> Bulk<'a> {
     }
 
     pub(crate) fn explain(&self, error: EditError) -> Error {
-        explain(error, self.session)
+        let failure = explain(error, self.session);
+        // The usual repair of a full database is a compaction.
+        let precaution = self.kind.before_compaction().filter(|_| failure.is(errors::NO_SPACE));
+        failure.hints(precaution)
     }
 
     fn hints(&self) -> Hints {

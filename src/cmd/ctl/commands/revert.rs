@@ -239,7 +239,10 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
         }
         None if is_compacted(&session, selector, revision)? => {
             return Err(Error::new(format!("{target} was compacted"))
-                .hint("revert to a backup with --from FILE"));
+                .hint("revert to a backup with --from FILE")
+                .hint(format_args!(
+                    "if the backup is newer than {target}, keep --rev {revision}"
+                )));
         }
         None => compare(&session.source(selector, revision)?)?,
     };

@@ -175,6 +175,7 @@ impl Trial {
     fn revert_to_snapshot(&self) {
         let Some((start, revisions)) = self.line.split_once(" --und") else {
             self.etcd.exits(&self.line, 1, "revert to a backup with --from FILE");
+            self.etcd.exits(&self.line, 1, "keep --rev 5");
             return drop(self.etcd.ok(&format!("{} --from FILE", self.line)));
         };
         let flag = revisions.split(' ').next().unwrap();

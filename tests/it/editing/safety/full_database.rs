@@ -33,5 +33,13 @@ fn selections_are_read_and_deleted_under_nospace() {
             ["/big", "/c/keep"],
             "{version}"
         );
+        // The six puts have the revisions 2 to 7.
+        for (line, expected) in [
+            ("ekctl export --deleted --prefix /a/ | ekctl import", "save the input to a file"),
+            ("ekctl revert --prefix /a/ --undelete 8-", "save a snapshot first"),
+            ("ekctl revert --prefix /a/ --rev 7", "save a snapshot first"),
+        ] {
+            assert_has(&run(&format!("! {line} 2>&1")).ok(), expected);
+        }
     }
 }
