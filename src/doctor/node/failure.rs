@@ -50,6 +50,7 @@ pub(super) fn check(
     if is_gone(member, log, failure, data, found) {
         if !member.is_running() {
             let proof = match kind {
+                _ if is_foreign => "the doctor has not checked that member's files",
                 PermissionDenied => {
                     "the owners and modes now allow that access; the doctor does not check \
                      SELinux or AppArmor"

@@ -284,6 +284,7 @@ fn log_of_another_etcd_is_not_applied_to_the_installed_one() {
     let report = doctor(&work, 0, &format!("{UNIT} --log {POD_LOG}"));
     assert_has(&report["warnings"][0], "the log is from other, and etcd.service has another name");
     assert_has(&report["warnings"][1], "other failed to start");
+    assert_has(&report["warnings"][1], "but the doctor has not checked that member's files");
     write_log(&work, &[&start, &fatal("an error of no known kind")]);
     let report = doctor(&work, 1, &format!("{UNIT} --log {POD_LOG}"));
     assert_has(&report["causes"], "other failed to start");
