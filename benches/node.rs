@@ -22,8 +22,8 @@ use std::time::{Duration, Instant};
 
 use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest, RangeResponse};
-use etcdkit::server::{Checked, Node, Options, start};
-use etcdkit::store::{self, View};
+use etcdkit::testing::server::{Node, Options, WriteRequest, start};
+use etcdkit::testing::store::{self, View};
 use tokio::task::LocalSet;
 
 #[global_allocator]
@@ -101,7 +101,7 @@ fn serve(node: &Node, left: &Arc<AtomicU64>, keys: u64) {
                     let key = format!("/bench/{:012}", number * 7919 % keys).into();
                     let value = vec![b'v'; 256].into();
                     let put = PutRequest { key, value, ..PutRequest::default() };
-                    node.propose(Checked::Put(put)).await.expect("a put");
+                    node.propose(WriteRequest::Put(put)).await.expect("a put");
                 }
             })
         })

@@ -10,10 +10,10 @@ use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use etcdkit::bolt::{Bulk, check};
-use etcdkit::disk::{Mapped, OnDisk, Open, Storage, open_read_only};
 use etcdkit::inspect::{self, Opening, StatusError, with_steady_database};
 use etcdkit::mvcc::{KeyValue, Revision};
+use etcdkit::testing::bolt::{Bulk, check};
+use etcdkit::testing::disk::{Mapped, OnDisk, Open, Storage, open_read_only};
 
 const ROWS: i64 = 400_000;
 const ROUNDS: usize = 5;

@@ -20,10 +20,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
-use etcdkit::bolt::{Db, Options};
-use etcdkit::disk::simulator::Random;
 use etcdkit::disk::{OnDisk, Storage};
-use etcdkit::store::{Background, KeyRange, Loaded, Writer, load};
+use etcdkit::testing::bolt::{Db, Options};
+use etcdkit::testing::disk::simulator::Random;
+use etcdkit::testing::store::{Background, KeyRange, Loaded, Writer, load};
 
 /// Returns the CPU seconds of this process.
 fn cpu() -> f64 {

@@ -77,9 +77,6 @@ pub struct UnexpectedFile {
     directory: Option<PathBuf>,
 }
 
-#[doc(hidden)]
-pub use self::UnexpectedFile as Found;
-
 impl UnexpectedFile {
     fn new(kind: Kind) -> Self {
         let file = match &kind {

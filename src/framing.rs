@@ -11,9 +11,7 @@
 use bytes::{Buf as _, Bytes, BytesMut};
 
 /// The size of the header before each message.
-pub const HEADER_BYTES: usize = 5;
-#[doc(hidden)]
-pub use self::HEADER_BYTES as HEAD;
+pub(crate) const HEADER_BYTES: usize = 5;
 
 /// Splits the DATA frames of a stream into messages.
 ///
@@ -54,7 +52,7 @@ impl Frames {
     }
 
     /// Returns the compression flag and length of the next message, once its header has arrived.
-    pub fn head(&self) -> Option<(u8, usize)> {
+    pub(crate) fn head(&self) -> Option<(u8, usize)> {
         let mut head = self.buffered().get(..HEADER_BYTES)?;
         Some((head.get_u8(), head.get_u32() as usize))
     }
@@ -75,22 +73,22 @@ impl Frames {
     }
 
     /// Returns the number of buffered bytes.
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.buffered().len()
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.buffered().is_empty()
     }
 
     /// Returns the number of buffered bytes that were copied because their message spans chunks.
-    pub fn copied(&self) -> usize {
+    pub(crate) fn copied(&self) -> usize {
         self.joined.len()
     }
 }
 
 /// Decodes `%XX` escapes. Invalid escapes are left unchanged.
-pub fn percent_decoded(text: &[u8]) -> Vec<u8> {
+pub(crate) fn percent_decoded(text: &[u8]) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text;
     while let Some((&first, after)) = rest.split_first() {

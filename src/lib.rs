@@ -30,92 +30,63 @@
 //!
 //! # Feature flags
 //!
-//! All features are on by default. `test-util` adds a fault-injecting file system and the fuzzing
-//! entry points. `browse`, `encryption` and `s3` affect only the command-line tools, so a
+//! All features are on by default. `test-util` is for etcdkit's own tests, benchmarks and fuzz
+//! targets. `browse`, `encryption` and `s3` affect only the command-line tools, so a
 //! program that uses the library can set `default-features = false`. Every build needs a C compiler,
 //! for TLS, compression and the allocator.
 
 #![cfg_attr(
     not(all(feature = "browse", feature = "test-util")),
-    allow(dead_code, unused_imports, reason = "the default build reports code that is never used")
+    allow(dead_code, unused_imports, unreachable_pub, reason = "the default build reports these")
 )]
 
-// The modules are listed by layer, from the command line down. A module uses only the modules of
-// the groups below its own. `docs/architecture.md` has the details.
-
-// The five programs: arguments, output and exit codes. A new command starts here.
-#[doc(hidden)]
-pub mod cmd;
-
-// Diagnosis and repair.
-mod doctor;
-
-// How a real etcd is run: by systemd, kubeadm, k3s or a container engine.
-mod deployment;
-
-// etcd's flags, variables and YAML file.
-mod server_config;
-
-// Whole jobs: the server, salvage, continuous backup, and local clusters of real etcd.
-mod backup;
-mod local_cluster;
-mod recovery;
-pub mod server;
-
-// Operations that make many calls to a live cluster, such as edits and membership checks.
-mod ops;
-
-// Access to a cluster or a member: calls and their retries, offline reads and writes, the live key
-// space, server logs, files of keys, and descriptions of requests.
-pub mod client;
-pub mod inspect;
-mod key_file;
-pub mod maintain;
-mod request_text;
-mod server_log;
-#[doc(hidden)]
-pub mod store;
-
-// Key selection and analysis, and the unpacking of archives.
-mod analysis;
-mod input;
-
-// The layout of a data directory, and etcd's buckets.
-pub mod data_dir;
-pub mod schema;
-
-// etcd's file formats and revisions, and the formats and conventions of other programs.
+// `docs/architecture.md` describes the modules and their layers.
 pub mod bolt;
-mod container;
-mod go;
-mod kubernetes;
+pub mod client;
+pub mod data_dir;
+pub mod disk;
+pub mod inspect;
+pub mod maintain;
 pub mod mvcc;
-mod password;
+pub mod pb;
+pub mod schema;
+pub mod server;
 pub mod snap;
-mod tls;
 pub mod wal;
 
-// Files, protobuf messages, gRPC frames and dates.
 #[doc(hidden)]
-pub mod calendar;
-pub mod disk;
-#[doc(hidden)]
-pub mod framing;
-pub mod pb;
-
-// The base: known faults and releases of etcd, error text, redaction, processes and parsing.
-mod causes;
-mod diagnostic;
-mod excerpt;
-mod os;
-mod release;
-mod sha256;
-mod text;
-
-// Entry points for the fuzzers, which may use any layer.
+pub mod cmd;
 #[cfg(feature = "test-util")]
 #[doc(hidden)]
-pub mod fuzzing;
+pub mod testing;
+
+mod analysis;
+mod backup;
+mod calendar;
+mod causes;
+mod container;
+mod deployment;
+mod diagnostic;
+mod doctor;
+mod excerpt;
+mod framing;
+mod go;
+mod input;
+mod key_file;
+mod kubernetes;
+mod local_cluster;
+mod ops;
+mod os;
+mod password;
+mod recovery;
+mod release;
+mod request_text;
+mod server_config;
+mod server_log;
+mod sha256;
+mod store;
+mod text;
+mod tls;
 
 /// Compiles and runs the guide's code.
 #[cfg(doctest)]

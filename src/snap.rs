@@ -33,11 +33,10 @@
     warn(clippy::indexing_slicing, clippy::unwrap_used, clippy::cast_possible_truncation)
 )]
 
-mod released;
 mod store;
 
-mod v2;
-mod write;
+pub(crate) mod v2;
+pub(crate) mod write;
 
 use std::fmt;
 use std::io;
@@ -49,13 +48,8 @@ use crate::pb::wire::{BYTES, Bad, Wire, conf_state, low_32};
 
 pub(crate) use store::Node;
 pub use store::{Attributes, Key, Member, Store};
-#[doc(hidden)]
-pub use v2::{Membership, generate, update_membership};
-#[doc(hidden)]
-pub use write::{Chosen, Saved, choose, encode, purge, release_databases, remove_leftovers, save};
-
-#[doc(hidden)]
-pub use released::*;
+pub(crate) use v2::{Membership, generate, update_membership};
+pub(crate) use write::{choose, encode, purge, release_databases, remove_leftovers, save};
 
 /// The reason that a `.snap` file cannot be used.
 #[derive(Debug, thiserror::Error)]

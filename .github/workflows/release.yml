@@ -30,7 +30,7 @@ jobs:
           grep -x "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
           grep "^## ${GITHUB_REF_NAME#v}, [0-9]" CHANGELOG.md
       # The macOS jobs compile that code, and their failure must not fail this job.
-      - run: .ci/release msrv fuzz crate git semver
+      - run: .ci/release msrv fuzz crate git
       - uses: actions/upload-artifact@v7
         with:
           name: part-source

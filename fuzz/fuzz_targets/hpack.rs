@@ -2,4 +2,4 @@
 
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::fuzzing::hpack(bytes));
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::testing::fuzzing::hpack(bytes));

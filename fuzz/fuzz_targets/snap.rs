@@ -2,4 +2,4 @@
 
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::fuzzing::snap(bytes));
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::testing::fuzzing::snap(bytes));

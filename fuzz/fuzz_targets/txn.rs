@@ -2,4 +2,4 @@
 
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::fuzzing::txn(bytes));
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::testing::fuzzing::txn(bytes));

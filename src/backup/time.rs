@@ -20,7 +20,7 @@ impl BackupTime {
             "now" => Some(now),
             text => match text.strip_suffix("ago") {
                 Some(age) => parse_age(age).map(|age| now.minus(age)),
-                None => Timestamp::parse_typed(text).map(|time| Self(time.unix_micros())),
+                None => Timestamp::parse_rfc3339(text).map(|time| Self(time.unix_micros())),
             },
         };
         match time {

@@ -19,7 +19,7 @@ const PURGE_DELAY_MS: i64 = 50;
 fn main() -> ExitCode {
     // SAFETY: the function takes two integers, and may be called at any time.
     unsafe { mi_option_set_default(PURGE_DELAY, PURGE_DELAY_MS) };
-    etcdkit::cmd::serve::main_with(std::env::args_os(), release_free_memory)
+    etcdkit::cmd::serve::main(std::env::args_os(), release_free_memory)
 }
 
 /// Returns the buffers of the index build to the system. An idle server would keep them.

@@ -16,7 +16,6 @@
 //! The meta pages are written last, after an fsync. A crash therefore never leaves a partial file
 //! that opens as a database.
 
-use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::commit::meta_page;
@@ -32,7 +31,7 @@ use crate::disk::{self, Corrupt, Handle};
 const WRITE_BUFFER_BYTES: usize = 1 << 20;
 
 /// How many value bytes a full scan reads before it drops mapped pages from resident memory.
-pub const SCAN_RELEASE_BYTES: usize = 16 << 20;
+pub(crate) const SCAN_RELEASE_BYTES: usize = 16 << 20;
 
 /// A page that is still being filled. `data` holds the keys and values of its elements in order.
 #[derive(Debug, Default)]
@@ -135,10 +134,6 @@ impl Bulk {
         }
     }
 
-    fn file(&self) -> PathBuf {
-        self.handle.path().to_owned()
-    }
-
     /// Begins the next bucket.
     ///
     /// # Errors
@@ -171,7 +166,7 @@ impl Bulk {
     /// # Errors
     /// Fails if the source is corrupt or has nested buckets, which etcd never creates, or if a
     /// write fails.
-    pub fn copy(&mut self, tx: Tx<'_>) -> Result<(), WriteError> {
+    pub(crate) fn copy(&mut self, tx: Tx<'_>) -> Result<(), WriteError> {
         let image = tx.reader().image();
         let mut walked = 0;
         let mut buckets = tx.root().cursor();
@@ -384,16 +379,6 @@ impl Bulk {
         handle.set_length((meta.hwm.0 + 1) * u64::from(meta.page_size))?;
         handle.sync_all()?;
         Ok(meta)
-    }
-
-    /// Returns the number of pages allocated so far, including buffered pages and the meta pages.
-    pub fn pages(&self) -> u64 {
-        self.next_page
-    }
-
-    /// Returns the path of the output file.
-    pub fn path(&self) -> PathBuf {
-        self.file()
     }
 }
 

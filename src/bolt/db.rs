@@ -29,7 +29,7 @@ use super::tx::Tx;
 use crate::disk::{self, Fields, Handle, Lock, Open, Storage, Window, parent_of, with_suffix};
 
 /// The extra bytes added each time the file grows. etcd grows its database by the same amount.
-pub const HEADROOM: u64 = 16 << 20;
+pub(crate) const HEADROOM: u64 = 16 << 20;
 
 /// The reason that a database could not be written.
 #[derive(Debug, thiserror::Error)]
@@ -148,7 +148,10 @@ impl Db {
     }
 
     /// Like [`Db::open`], but for a file that is already open and locked.
-    pub fn of_handle(handle: Arc<dyn Handle>, options: &Options) -> Result<Self, WriteError> {
+    pub(crate) fn of_handle(
+        handle: Arc<dyn Handle>,
+        options: &Options,
+    ) -> Result<Self, WriteError> {
         let length = handle.length()?;
         let window = handle.window(map_size(length, options.reserve))?;
         let (meta, alloc) = scan_free_pages(&*window)?;
@@ -165,7 +168,7 @@ impl Db {
         Ok(Self { window, state })
     }
 
-    pub fn path(&self) -> &Path {
+    pub(crate) fn path(&self) -> &Path {
         self.state.handle.path()
     }
 
@@ -180,7 +183,7 @@ impl Db {
     }
 
     /// Returns the allocated and used bytes, which etcd calls `dbSize` and `dbSizeInUse`.
-    pub fn sizes(&self) -> (u64, u64) {
+    pub(crate) fn sizes(&self) -> (u64, u64) {
         let (free, pending) = self.state.alloc.counts();
         let used = self.state.meta.hwm.0.saturating_sub(free + pending);
         let page_size = u64::from(self.state.meta.page_size);
@@ -370,18 +373,18 @@ impl Snapshot {
         Ok(found)
     }
 
-    pub fn meta(&self) -> &Meta {
+    pub(crate) fn meta(&self) -> &Meta {
         &self.meta
     }
 
     /// Returns the number of open snapshots of the database, including this one.
-    pub fn open(&self) -> usize {
+    pub(crate) fn open(&self) -> usize {
         self.readers.count()
     }
 
     /// Returns the two meta pages that start a file copy of this snapshot. Read the remaining
     /// pages, from page 2 on, from [`Snapshot::image`].
-    pub fn meta_pages(&self) -> [Vec<u8>; 2] {
+    pub(crate) fn meta_pages(&self) -> [Vec<u8>; 2] {
         [0, 1].map(|id| {
             let mut meta = self.meta;
             // As in a copy made by bbolt, page 1 has the same tree as page 0, but a lower txid.
@@ -392,13 +395,13 @@ impl Snapshot {
     }
 
     /// Releases the mapped pages from this process's resident memory. Call this after a full scan.
-    pub fn forget(&self) {
+    pub(crate) fn forget(&self) {
         self.window.forget(0, self.window.len());
     }
 
     /// Returns the underlying file. It has every page below `meta().hwm`, but its meta pages may
     /// belong to later commits.
-    pub fn image(&self) -> &dyn disk::Image {
+    pub(crate) fn image(&self) -> &dyn disk::Image {
         &*self.window
     }
 }
@@ -456,7 +459,7 @@ impl<'a> WriteTx<'a> {
     }
 
     /// Opens the top-level bucket called `name`.
-    pub fn bucket(&mut self, name: &[u8]) -> Result<Option<BucketId>, WriteError> {
+    pub(crate) fn bucket(&mut self, name: &[u8]) -> Result<Option<BucketId>, WriteError> {
         if let Some(at) = self.buckets.iter().position(|bucket| bucket.name == name) {
             return Ok(Some(BucketId(at)));
         }
@@ -514,7 +517,7 @@ impl<'a> WriteTx<'a> {
     }
 
     /// Sets a key, and borrows the value instead of copying it.
-    pub fn put_lent(
+    pub(crate) fn put_lent(
         &mut self,
         bucket: BucketId,
         key: &[u8],

@@ -39,32 +39,26 @@
 
 mod alloc;
 mod bucket;
-mod bulk;
+pub(crate) mod bulk;
 pub mod check;
 mod commit;
 mod cursor;
-mod db;
+pub(crate) mod db;
 mod file_order;
 mod meta;
 mod multi_get;
 mod node;
 mod page;
 mod reader;
-mod released;
 pub(crate) mod trailer;
 mod tx;
 
 pub use bucket::{Bucket, Parts, Root};
-#[doc(hidden)]
-pub use bulk::{Bulk, SCAN_RELEASE_BYTES};
+pub(crate) use bulk::{Bulk, SCAN_RELEASE_BYTES};
 pub use cursor::{Cursor, Entry};
-#[doc(hidden)]
-pub use db::{BucketId, Db, HEADROOM, Options, Snapshot, WriteError, WriteTx};
+pub(crate) use db::{Db, Options, Snapshot, WriteError, WriteTx};
 pub use meta::{Meta, MetaFault};
 pub(crate) use page::with_leaf_element;
 pub use page::{BranchElement, Fault, Kind, LeafElement, Page, PageHeader, Pgid};
 pub use reader::{Error, Metas, Reader};
 pub use tx::Tx;
-
-#[doc(hidden)]
-pub use released::*;

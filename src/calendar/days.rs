@@ -10,7 +10,7 @@ const YEARS_PER_ERA: i64 = 400;
 const DAYS_PER_ERA: i64 = 146_097;
 
 /// Returns the year, month and day of the month for a day number.
-pub fn date(day: i64) -> (i64, u32, u32) {
+pub(crate) fn date(day: i64) -> (i64, u32, u32) {
     let (eras, day) = (day / DAYS_PER_ERA, (day % DAYS_PER_ERA) as i32);
     let date = Date::from_julian_day(EPOCH_JULIAN_DAY + day).expect("one era is in range");
     let (year, month, day) = date.to_calendar_date();
@@ -18,7 +18,7 @@ pub fn date(day: i64) -> (i64, u32, u32) {
 }
 
 /// Returns the day number of a date. A day past the end of the month carries into the next month.
-pub fn day(year: u32, month: u32, day: u32) -> i64 {
+pub(crate) fn day(year: u32, month: u32, day: u32) -> i64 {
     let months = i64::from(year) * 12 + i64::from(month) - 1;
     let (year, month) =
         (months.div_euclid(12), Month::January.nth_next(months.rem_euclid(12) as u8));
@@ -28,7 +28,7 @@ pub fn day(year: u32, month: u32, day: u32) -> i64 {
 }
 
 /// Converts Unix seconds to a UTC date, hour, minute and second.
-pub fn date_time(seconds: i64) -> ((i64, u32, u32), u32, u32, u32) {
+pub(crate) fn date_time(seconds: i64) -> ((i64, u32, u32), u32, u32, u32) {
     let of_day = u32::try_from(seconds.rem_euclid(86_400)).unwrap_or(0);
     (date(seconds.div_euclid(86_400)), of_day / 3600, of_day / 60 % 60, of_day % 60)
 }

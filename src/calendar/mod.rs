@@ -4,12 +4,8 @@
 //! binaries need no time zone data.
 
 mod days;
-mod released;
 mod timestamp;
 
 pub(crate) use days::utc_minute;
-pub use days::{date, date_time, day};
+pub(crate) use days::{date_time, day};
 pub(crate) use timestamp::{Timestamp, unix_time};
-
-#[doc(hidden)]
-pub use released::*;

@@ -1,24 +1,14 @@
 //! Parses and prints a point in time.
 
 use std::fmt;
-use std::sync::LazyLock;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use regex::Regex;
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
 use super::date_time;
 
 const SECOND: i128 = 1_000_000_000;
-
-/// The forms of RFC 3339 that people type, and that programs such as `date` and `git` print.
-static TYPED_TIME: LazyLock<Regex> = LazyLock::new(|| {
-    let pattern = r"(?xi) ^ \s* \+? ([0-9]{1,4}) \s*-\s* ([0-9]{1,2}) \s*-\s* ([0-9]{1,2})
-        [T\ ] \s* ([0-9]{1,2}) \s*:\s* ([0-9]{1,2}) \s*:\s* ([0-9]{1,2}) (\.[0-9]+|)
-        \s* (Z | UTC | [-+−] [0-9]{2} [:\s]* [0-9]{2}) \s* $";
-    Regex::new(pattern).expect("the pattern is valid")
-});
 
 /// Nanoseconds since the Unix epoch. It is displayed as RFC 3339, with the fraction that it needs.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,31 +25,13 @@ impl Timestamp {
         Self(i128::from(micros) * 1000)
     }
 
-    /// Parses a time that a program wrote, such as `2026-01-02T03:04:05.678+01:00`.
+    /// Parses a time such as `2026-01-02T03:04:05.678+01:00`.
     pub(crate) fn parse_rfc3339(text: &str) -> Option<Self> {
         // The `time` crate accepts any character after the date.
         if !matches!(text.as_bytes().get(10), Some(b'T' | b't' | b' ')) {
             return None;
         }
         Some(Self(OffsetDateTime::parse(text, &Rfc3339).ok()?.unix_timestamp_nanos()))
-    }
-
-    /// Parses a time that a person typed, such as `2026-1-2 3:04:05 +0100`. It must have a zone.
-    pub(crate) fn parse_typed(text: &str) -> Option<Self> {
-        let (_, [year, month, day, hour, minute, second, fraction, zone]) =
-            TYPED_TIME.captures(text)?.extract();
-        let zone_digits: String = zone.matches(|it: char| it.is_ascii_digit()).collect();
-        let offset = match zone_digits.split_at_checked(2) {
-            Some((hours, minutes)) if zone.starts_with('+') => format!("+{hours}:{minutes}"),
-            Some((hours, minutes)) => format!("-{hours}:{minutes}"),
-            None => "Z".to_owned(),
-        };
-        // Unix time has no leap seconds, so second 60 is the first one of the next minute.
-        let (second, carry) = if second == "60" { ("59", SECOND) } else { (second, 0) };
-        let time = Self::parse_rfc3339(&format!(
-            "{year:0>4}-{month:0>2}-{day:0>2}T{hour:0>2}:{minute:0>2}:{second:0>2}{fraction}{offset}"
-        ))?;
-        Some(Self(time.0 + carry))
     }
 
     pub(crate) fn unix_seconds(self) -> i64 {
@@ -129,22 +101,17 @@ mod tests {
     const SUMMER: i64 = 1_774_746_000;
 
     #[test]
-    fn typed_spellings_name_one_instant() {
+    fn spellings_name_one_instant() {
         for text in [
             "2026-03-29T01:00:00Z",
             "2026-03-29t01:00:00z",
-            "2026-03-29 01:00:00 UTC",
-            "2026-03-29 01:00:00utc",
-            "2026-3-29  1:0:0Z",
             "2026-03-29T02:00:00+01:00",
-            "2026-03-29 03:00:00 +0200",
+            "2026-03-29 03:00:00+02:00",
             "2026-03-28T21:30:00-03:30",
-            "2026-03-28T20:00:00−05:00",
-            "2026-03-29T00:59:60Z",
             "2026-03-29T01:00:00.0000000001Z",
         ] {
             let expected = Timestamp::from_unix_micros(SUMMER * 1_000_000);
-            assert_eq!(Timestamp::parse_typed(text), Some(expected), "{text}");
+            assert_eq!(Timestamp::parse_rfc3339(text), Some(expected), "{text}");
         }
     }
 
@@ -161,22 +128,7 @@ mod tests {
             "2026-03-29_01:00:00Z",
             "2026-02-29T01:00:00Z",
         ] {
-            assert_eq!(Timestamp::parse_typed(text), None, "{text}");
             assert_eq!(Timestamp::parse_rfc3339(text), None, "{text}");
-        }
-    }
-
-    proptest::proptest! {
-        #[test]
-        fn typed_times_mean_what_chrono_reads(
-            date in "(19|20)?[0-9]{2} ?-(0?[1-9]|1[0-3])- ?(0?[1-9]|2[89]|3[01])",
-            clock in r"[Tt ] ?[0-2]?[0-4]:[0-5]?[09] ?:[056]?[09](\.[0-9]{0,11})?",
-            zone in " ?(Z|z|UTC|utc|GMT|[-+−][0-2][0-4][: ]?(00|30|45|60|)) ?",
-        ) {
-            let text = date + &clock + &zone;
-            let expected = text.parse::<chrono::DateTime<chrono::Utc>>().ok();
-            let found = Timestamp::parse_typed(&text).map(Timestamp::unix_micros);
-            assert_eq!(found, expected.map(|time| time.timestamp_micros()), "{text}");
         }
     }
 

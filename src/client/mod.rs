@@ -65,7 +65,6 @@ mod grpc;
 mod kv;
 mod layers;
 mod monitoring;
-mod released;
 mod rpc;
 pub(crate) mod snapshot;
 mod state;
@@ -105,6 +104,3 @@ pub use transport::proxy::Proxy;
 pub(crate) use transport::tls::NO_CLIENT_CERTIFICATE;
 pub(crate) use watch::{ConnectionId, PinnedWatch};
 pub use watch::{WatchError, Watcher};
-
-#[doc(hidden)]
-pub use released::*;

@@ -237,7 +237,6 @@ impl From<ShowError> for Error {
             ShowError::Unsupported(_) => {
                 Self::with(Exit::Unsupported, error.to_string()).with_kind(ErrorKind::Format)
             }
-            ShowError::Unmarshalled(_) => Self::with(Exit::Unsupported, error.to_string()),
         }
     }
 }

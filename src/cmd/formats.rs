@@ -59,16 +59,9 @@ pub(super) fn check(name: &str, command: &Inherited) -> Result<(), Error> {
 }
 
 /// Every value of `ekctl -w` in native mode, apart from the Kubernetes formats.
-pub(super) const ALL: &[&str] = &[
-    Fields.as_str(),
-    Json.as_str(),
-    Protobuf.as_str(),
-    Simple.as_str(),
-    Table.as_str(),
-    Ndjson.as_str(),
-    Yaml.as_str(),
-    Raw.as_str(),
-];
+pub(super) fn online() -> Arg {
+    set(&[Fields, Json, Protobuf, Simple, Table, Ndjson, Yaml, Raw])
+}
 
 /// Every value of `ekutl -w` in native mode.
 pub(super) fn offline() -> Arg {
@@ -77,7 +70,7 @@ pub(super) fn offline() -> Arg {
 
 /// The key that holds a lock or leads an election.
 pub(super) fn holder() -> Arg {
-    parser::formats(ALL)
+    online()
 }
 
 /// The key that holds a lock, or the list of locks.

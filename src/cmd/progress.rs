@@ -19,7 +19,7 @@ const TICK: Duration = Duration::from_millis(120);
 
 /// A progress indicator that is erased on drop. It is a spinner until it has a total.
 #[derive(Debug, Default)]
-pub struct Progress {
+pub(crate) struct Progress {
     state: Arc<State>,
     drawing: Option<(Sender<()>, JoinHandle<()>)>,
 }
@@ -57,28 +57,23 @@ impl Progress {
     }
 
     /// Sets the amount of work, in any unit.
-    pub fn set_total(&self, total: u64) {
+    pub(crate) fn set_total(&self, total: u64) {
         self.state.total.store(total, Relaxed);
     }
 
     /// Sets the amount of work in bytes. Zero means that it is unknown.
-    pub fn set_total_bytes(&self, total: u64) {
+    pub(crate) fn set_total_bytes(&self, total: u64) {
         self.state.in_bytes.store(true, Relaxed);
         self.set_total(total);
     }
 
     /// Sets the amount of finished work.
-    pub fn set_position(&self, position: u64) {
+    pub(crate) fn set_position(&self, position: u64) {
         self.state.position.store(position, Relaxed);
     }
 
-    /// Adds to the amount of finished work.
-    pub fn advance(&self, amount: u64) {
-        self.state.position.fetch_add(amount, Relaxed);
-    }
-
     /// Sets both the finished and the total amount of work.
-    pub fn update(&self, done: u64, total: u64) {
+    pub(crate) fn update(&self, done: u64, total: u64) {
         self.set_total(total);
         self.set_position(done);
     }

@@ -46,7 +46,7 @@ const MIN_SPARSE_CHECK: u64 = 64 << 20;
 /// always detected, and one under 512 KiB never is.
 ///
 /// Decoders reject such a range, so that a sparse file cannot cause a huge allocation.
-pub fn has_large_hole(image: &(impl Image + ?Sized), offset: u64, length: u64) -> bool {
+pub(crate) fn has_large_hole(image: &(impl Image + ?Sized), offset: u64, length: u64) -> bool {
     const STEP: u64 = 1 << 19;
     let end = offset.saturating_add(length);
     let mut at = if length < MIN_SPARSE_CHECK { end } else { offset };

@@ -11,50 +11,43 @@ mod atomic_file;
 mod error;
 mod exchange;
 mod fields;
-mod image;
+pub(crate) mod image;
 mod inherit_owner;
 mod lockable;
-mod mapped;
+pub(crate) mod mapped;
 #[cfg(any(test, feature = "test-util"))]
-mod memory;
+pub(crate) mod memory;
 mod open;
 mod owner;
-mod positioned;
+pub(crate) mod positioned;
 mod real;
-mod released;
 #[cfg(any(test, feature = "test-util"))]
-#[doc(hidden)]
-pub mod simulator;
+pub(crate) mod simulator;
 mod sparse;
 mod storage;
 mod sync;
-mod unsynced;
+pub(crate) mod unsynced;
 mod zeros;
 
 pub(crate) use atomic_file::{AtomicFile, is_at};
 pub use error::{Corrupt, Error};
 pub(crate) use exchange::Exchange;
 pub use fields::{Fields, Short};
-pub use image::{Image, Memory, has_large_hole};
+pub use image::Image;
+pub(crate) use image::{Memory, has_large_hole};
 pub(crate) use inherit_owner::InheritOwner;
-pub use lockable::Lockable;
-pub use mapped::Mapped;
-#[cfg(any(test, feature = "test-util"))]
-#[doc(hidden)]
-pub use memory::InMemory;
+pub(crate) use lockable::Lockable;
+pub(crate) use mapped::Mapped;
 pub use open::{image, open_read_only};
 pub(crate) use owner::Owner;
-pub use positioned::Positioned;
+pub(crate) use positioned::Positioned;
 pub use real::OnDisk;
-#[cfg(any(test, feature = "test-util"))]
-#[doc(hidden)]
-pub use simulator::Simulator;
-pub use sparse::copy_sparse;
-pub use storage::{Handle, Lock, Name, Open, Storage, Window, clean, parent_of, with_suffix};
+pub(crate) use sparse::copy_sparse;
+pub use storage::{Handle, Lock, Name, Open, Storage, Window};
+pub(crate) use storage::{clean, parent_of, with_suffix};
 pub(crate) use storage::{numbered_paths, unused_path};
 pub(crate) use sync::{sync_all, sync_data};
-pub use unsynced::Unsynced;
+pub(crate) use unsynced::Unsynced;
 pub(crate) use zeros::{first_not_zero, is_zero};
-
-#[doc(hidden)]
-pub use released::*;
+#[cfg(test)]
+pub(crate) use {memory::InMemory, simulator::Simulator};

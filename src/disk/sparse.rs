@@ -53,7 +53,7 @@ fn reported_data(file: &File, offset: u64) -> Option<u64> {
 ///
 /// # Errors
 /// Fails if `to` exists, or on an I/O error.
-pub fn copy_sparse(from: &Path, to: &Path) -> io::Result<()> {
+pub(crate) fn copy_sparse(from: &Path, to: &Path) -> io::Result<()> {
     let mut source = File::open(from)?;
     let metadata = source.metadata()?;
     let mode = metadata.mode() & 0o7777;

@@ -159,7 +159,7 @@ pub trait Storage: Send + Sync + Debug {
 }
 
 /// Returns the directory that contains `path`, which is `.` for a bare file name.
-pub fn parent_of(path: &Path) -> &Path {
+pub(crate) fn parent_of(path: &Path) -> &Path {
     match path.parent() {
         Some(parent) if !parent.as_os_str().is_empty() => parent,
         Some(_) => Path::new("."),
@@ -168,7 +168,7 @@ pub fn parent_of(path: &Path) -> &Path {
 }
 
 /// Resolves `.` and `..` lexically, like Go's `filepath.Clean`.
-pub fn clean(path: &Path) -> PathBuf {
+pub(crate) fn clean(path: &Path) -> PathBuf {
     let mut clean = PathBuf::new();
     for part in path.components() {
         match part {
@@ -182,7 +182,7 @@ pub fn clean(path: &Path) -> PathBuf {
 }
 
 /// Appends `suffix` to the last component of `path`, ignoring a trailing slash.
-pub fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
+pub(crate) fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
     let mut name = path.file_name().unwrap_or_default().to_owned();
     name.push(suffix);
     path.with_file_name(name)

@@ -6,11 +6,11 @@ use crate::pb::quote::quote;
 
 /// Go's `time.Duration`: a signed count of nanoseconds, up to about 292 years.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
-pub struct GoDuration(pub i64);
+pub(crate) struct GoDuration(pub i64);
 
 impl GoDuration {
     /// Converts to a standard duration. A negative value becomes zero.
-    pub fn wait(self) -> std::time::Duration {
+    pub(crate) fn wait(self) -> std::time::Duration {
         std::time::Duration::from_nanos(u64::try_from(self.0).unwrap_or(0))
     }
 }
@@ -73,7 +73,7 @@ fn decimal(value: u64, digits: usize) -> String {
 }
 
 /// Quotes `text` as Go's `%q` does.
-pub fn quoted(text: &[u8]) -> String {
+pub(crate) fn quoted(text: &[u8]) -> String {
     let mut out = Vec::with_capacity(text.len() + 2);
     quote(&mut out, text);
     String::from_utf8(out).expect("a quoted text is made of printable characters")
@@ -98,7 +98,7 @@ impl NumError {
 
 /// Parses an `i64` as `strconv.ParseInt` does. Base 0 accepts `16`, `0x10`, `0o20`, `020`, `0b1`
 /// and `1_000`. Other bases accept no prefix or underscore.
-pub fn int(text: &[u8], base: u32) -> Result<i64, String> {
+pub(crate) fn int(text: &[u8], base: u32) -> Result<i64, String> {
     signed(text, base).map_err(|bad| bad.message("ParseInt", text))
 }
 
@@ -112,7 +112,7 @@ pub(crate) fn signed(text: &[u8], base: u32) -> Result<i64, NumError> {
 }
 
 /// Parses a `u64` as `strconv.ParseUint` does. A sign is not allowed.
-pub fn uint(text: &[u8], base: u32) -> Result<u64, String> {
+pub(crate) fn uint(text: &[u8], base: u32) -> Result<u64, String> {
     magnitude(text, base).map_err(|bad| bad.message("ParseUint", text))
 }
 
@@ -169,7 +169,7 @@ fn underscores_are_valid(text: &[u8]) -> bool {
 }
 
 /// Parses a boolean as `strconv.ParseBool` does.
-pub fn boolean(text: &[u8]) -> Result<bool, String> {
+pub(crate) fn boolean(text: &[u8]) -> Result<bool, String> {
     match text {
         b"1" | b"t" | b"T" | b"TRUE" | b"true" | b"True" => Ok(true),
         b"0" | b"f" | b"F" | b"FALSE" | b"false" | b"False" => Ok(false),
@@ -178,7 +178,7 @@ pub fn boolean(text: &[u8]) -> Result<bool, String> {
 }
 
 /// Parses `1m30s`, `1.5h`, `-2us` or `0` into nanoseconds, as `time.ParseDuration` does.
-pub fn duration(text: &[u8]) -> Result<i64, String> {
+pub(crate) fn duration(text: &[u8]) -> Result<i64, String> {
     let invalid = || format!("time: invalid duration {}", time_quote(text));
     let (negative, mut rest) = match text {
         [b'-', rest @ ..] => (true, rest),
@@ -283,7 +283,7 @@ fn time_quote(text: &[u8]) -> String {
 
 /// Parses the first CSV record as Go's `encoding/csv` does: `a,b` or `"a,b",c`. Empty input is an
 /// empty list.
-pub fn comma_list(text: &[u8]) -> Result<Vec<Vec<u8>>, String> {
+pub(crate) fn comma_list(text: &[u8]) -> Result<Vec<Vec<u8>>, String> {
     if text.is_empty() {
         return Ok(Vec::new());
     }

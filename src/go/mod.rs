@@ -1,4 +1,4 @@
 //! Go's syntax for command lines and flag values, which etcd and its tools use.
 
 pub(crate) mod args;
-pub mod flags;
+pub(crate) mod flags;

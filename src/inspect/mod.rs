@@ -54,7 +54,6 @@ pub mod logs;
 mod members;
 mod open;
 mod precheck;
-mod released;
 pub(crate) mod restored;
 pub(crate) mod snap;
 mod unapplied;
@@ -63,8 +62,7 @@ pub mod verify;
 pub use crate::bolt::Error as BoltError;
 pub use crate::data_dir::{DataDir, Error as DataDirError};
 pub use crate::disk::Error as DiskError;
-#[doc(hidden)]
-pub use crate::disk::clean;
+pub(crate) use crate::disk::clean;
 pub use crate::mvcc::OutOfRange;
 pub use keyspace::get::{Between, Found, GetRequest, Keys, Order, SortBy, get};
 pub use keyspace::hashkv::{HashKvReport, hashkv};
@@ -80,6 +78,3 @@ pub use open::{
 pub(crate) use open::{consistent_copy, truncation};
 pub(crate) use precheck::{LostMeta, is_of_another_program, lacks_key_bucket};
 pub use unapplied::{Unapplied, UnappliedCount, UnappliedError, applied, unapplied};
-
-#[doc(hidden)]
-pub use released::*;

@@ -49,7 +49,6 @@ mod disk_speed;
 mod lock;
 mod migrate;
 mod peer_url;
-mod released;
 mod restore;
 
 pub(crate) use crate::disk::{AtomicFile, Owner, is_at, unused_path};
@@ -67,6 +66,3 @@ pub(crate) use restore::{InPlaceError, RestoreOptions, expect_stopped};
 pub use restore::{
     Occupant, Restore, RestoreError, Restored, SEGMENT_BYTES, check_target, restore,
 };
-
-#[doc(hidden)]
-pub use released::*;

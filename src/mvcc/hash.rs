@@ -117,7 +117,7 @@ impl Checksum {
 
     /// Returns the checksum of this input followed by the input of `next`.
     #[must_use]
-    pub fn then(self, next: Self) -> Self {
+    pub(crate) fn then(self, next: Self) -> Self {
         // Appending a byte multiplies a CRC by x^8. `crc32c_combine` builds matrices for that on each
         // call, which is too slow for one call per page.
         let bits =

@@ -14,19 +14,16 @@
 use std::hash::{BuildHasher, Hasher as _, RandomState};
 
 /// Reads a key from the location that it was inserted with.
-pub trait KeyAt {
+pub(crate) trait KeyAt {
     type Error;
 
     /// Calls `read` with the key at `location` and returns the result.
     fn key_at<R>(&self, location: u64, read: impl FnOnce(&[u8]) -> R) -> Result<R, Self::Error>;
-
-    /// Does nothing. `KeySet` never calls this method.
-    fn warm(&self, _locations: &[u64]) {}
 }
 
 /// A set of keys that stores only their locations.
 #[derive(Debug)]
-pub struct KeySet<S = RandomState> {
+pub(crate) struct KeySet<S = RandomState> {
     shards: Vec<Shard>,
     location_mask: u64,
     hasher: S,
@@ -42,7 +39,7 @@ struct Shard {
 
 impl KeySet {
     /// Creates a set for locations below `limit`. For file offsets, pass the file's length.
-    pub fn new(limit: u64) -> Self {
+    pub(crate) fn new(limit: u64) -> Self {
         Self::with_hasher(limit, RandomState::new())
     }
 
@@ -62,18 +59,9 @@ impl<S: BuildHasher> KeySet<S> {
         Self { shards: vec![Shard { slots: vec![0; 8], used: 0 }; SHARDS], location_mask, hasher }
     }
 
-    /// Returns the number of keys.
-    pub fn len(&self) -> usize {
-        self.shards.iter().map(|shard| shard.used).sum()
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.len() == 0
-    }
-
     /// Returns the hash to pass to [`KeySet::insert`].
     #[inline]
-    pub fn hash(&self, key: &[u8]) -> u64 {
+    pub(crate) fn hash(&self, key: &[u8]) -> u64 {
         hash(&self.hasher, key)
     }
 
@@ -81,7 +69,7 @@ impl<S: BuildHasher> KeySet<S> {
     ///
     /// The result only exists to keep the compiler from removing the loads.
     #[inline]
-    pub fn warm(&self, hashes: &[u64]) -> u64 {
+    pub(crate) fn warm(&self, hashes: &[u64]) -> u64 {
         hashes.iter().fold(0, |all, &hash| {
             let shard = &self.shards[hash as usize % SHARDS];
             all ^ shard.slots[shard.first_slot(hash & !self.location_mask)]
@@ -93,7 +81,7 @@ impl<S: BuildHasher> KeySet<S> {
     /// # Errors
     /// Returns the error of `keys` if a stored key cannot be read.
     #[inline]
-    pub fn insert<K: KeyAt>(
+    pub(crate) fn insert<K: KeyAt>(
         &mut self,
         key: &[u8],
         hash: u64,
@@ -214,7 +202,7 @@ mod tests {
             let added = set.insert(key, hash, location as u64, &keys).unwrap();
             assert_eq!(added, expected.insert(key.clone()), "{location}");
         }
-        assert_eq!(set.len(), expected.len());
+        assert_eq!(set.shards.iter().map(|shard| shard.used).sum::<usize>(), expected.len());
     }
 
     /// Returns 6,000 keys, in which each key appears at least twice.

@@ -20,7 +20,7 @@ fn set_handler(signal: Signal, handler: SigHandler) -> nix::Result<SigAction> {
 /// Makes SIGBUS print an error and exit with the code `exit`.
 ///
 /// The signal is raised when a mapped file is truncated, or the disk fails, during a read.
-pub fn exit_on_sigbus(exit: u8) {
+pub(crate) fn exit_on_sigbus(exit: u8) {
     static EXIT: AtomicU8 = AtomicU8::new(1);
     extern "C" fn report(_signal: libc::c_int) {
         const MESSAGE: &[u8] = b"Error: a file became shorter while it was read, or a disk failed \
@@ -39,7 +39,7 @@ pub fn exit_on_sigbus(exit: u8) {
 /// Discards the signals that Go programs discard, such as SIGUSR1 and SIGXFSZ.
 ///
 /// A write beyond `ulimit -f` then fails with EFBIG. Child processes keep the default actions.
-pub fn discard_nonfatal_signals() {
+pub(crate) fn discard_nonfatal_signals() {
     use Signal::{SIGALRM, SIGPROF, SIGUSR1, SIGUSR2, SIGVTALRM, SIGXCPU, SIGXFSZ};
     extern "C" fn discard(_signal: libc::c_int) {}
     for signal in [SIGXFSZ, SIGUSR1, SIGUSR2, SIGALRM, SIGVTALRM, SIGPROF, SIGXCPU] {
@@ -86,7 +86,7 @@ extern "C" fn terminate(signal: libc::c_int) {
 }
 
 /// Ignores a signal or restores its default action. Returns whether it was ignored before.
-pub fn ignore_signal(signal: Signal, ignore: bool) -> bool {
+pub(crate) fn ignore_signal(signal: Signal, ignore: bool) -> bool {
     let handler = if ignore { SigHandler::SigIgn } else { default_handler(signal) };
     set_handler(signal, handler).is_ok_and(|before| matches!(before.handler(), SigHandler::SigIgn))
 }

@@ -10,7 +10,7 @@ const ENGINE: GeneralPurpose =
     GeneralPurpose::new(&alphabet::STANDARD, PAD.with_decode_allow_trailing_bits(true));
 
 /// Encodes `bytes` to `out` without allocating.
-pub fn write(out: &mut dyn Write, bytes: &[u8]) -> io::Result<()> {
+pub(crate) fn write(out: &mut dyn Write, bytes: &[u8]) -> io::Result<()> {
     let mut text = [0; 1024];
     for chunk in bytes.chunks(text.len() / 4 * 3) {
         let length = ENGINE.encode_slice(chunk, &mut text).map_err(io::Error::other)?;

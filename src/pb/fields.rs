@@ -44,9 +44,16 @@ pub struct Enum {
 
 impl Enum {
     /// Returns the name of `number`, or `None` if the schema has no such value.
-    pub fn name(&self, number: i32) -> Option<&'static str> {
+    pub(crate) fn name(&self, number: i32) -> Option<&'static str> {
         self.values.iter().find(|(value, _)| *value == number).map(|(_, name)| *name)
     }
 }
 
-include!(concat!(env!("OUT_DIR"), "/fields.rs"));
+pub use tables::*;
+
+#[allow(dead_code, unreachable_pub, reason = "generated for every message")]
+mod tables {
+    use super::{Enum, Field, Kind, Message};
+
+    include!(concat!(env!("OUT_DIR"), "/fields.rs"));
+}

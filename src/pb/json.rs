@@ -23,7 +23,7 @@ use super::text::{decimal, enum_number};
 use super::wire::{BYTES, FIXED32, FIXED64, MAX_DEPTH, VARINT, Wire};
 
 /// Deserializes `null` as the default value, because Go writes an empty list as `null`.
-pub fn null_is_default<'de, D, T>(from: D) -> Result<T, D::Error>
+pub(crate) fn null_is_default<'de, D, T>(from: D) -> Result<T, D::Error>
 where
     D: Deserializer<'de>,
     T: Default + Deserialize<'de>,
@@ -195,12 +195,12 @@ fn value(out: &mut Vec<u8>, field: &'static Field, value: Value<'_>, depth: usiz
 }
 
 /// Appends a JSON string.
-pub fn string(out: &mut Vec<u8>, text: &str) {
+pub(crate) fn string(out: &mut Vec<u8>, text: &str) {
     let _ = write!(out, "\"{}\"", Escaped(text, Escapes::Minimal));
 }
 
 /// Appends base64 with padding.
-pub fn base64(out: &mut Vec<u8>, bytes: &[u8]) {
+pub(crate) fn base64(out: &mut Vec<u8>, bytes: &[u8]) {
     super::base64::write(out, bytes).expect("writing to a vector");
 }
 

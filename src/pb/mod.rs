@@ -17,27 +17,19 @@
     warn(clippy::indexing_slicing, clippy::unwrap_used, clippy::cast_possible_truncation)
 )]
 
-#[doc(hidden)]
-pub mod base64;
+pub(crate) mod base64;
 pub(crate) mod errors;
-#[doc(hidden)]
-pub mod fields;
-#[doc(hidden)]
-pub mod json;
+pub(crate) mod fields;
+pub(crate) mod json;
 pub(crate) mod json_escape;
-#[doc(hidden)]
-pub mod nested;
-#[doc(hidden)]
-pub mod quote;
+pub(crate) mod nested;
+pub(crate) mod quote;
 pub(crate) mod redact;
 pub(crate) mod requests;
 pub(crate) mod status;
-#[doc(hidden)]
-pub mod text;
-#[doc(hidden)]
-pub mod wire;
-#[doc(hidden)]
-pub mod write;
+pub(crate) mod text;
+pub(crate) mod wire;
+pub(crate) mod write;
 
 macro_rules! package {
     ($name:ident) => {

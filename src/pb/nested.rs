@@ -27,10 +27,10 @@ const TXN: u32 = 6;
 
 /// Wraps a message so that its decoder accepts deeply nested transactions.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Deep<M>(pub M);
+pub(crate) struct Deep<M>(pub M);
 
 /// A message that can contain a transaction.
-pub trait Nests: Message {
+pub(crate) trait Nests: Message {
     /// Decodes one field into `self`.
     fn field(
         &mut self,

@@ -57,14 +57,14 @@ const HEX: &[u8; 16] = b"0123456789abcdef";
 const BLOCK: usize = 64;
 
 /// Appends `bytes` in quotes.
-pub fn quote(out: &mut Vec<u8>, bytes: &[u8]) {
+pub(crate) fn quote(out: &mut Vec<u8>, bytes: &[u8]) {
     out.push(b'"');
     quote_open(out, bytes);
     out.push(b'"');
 }
 
 /// Appends the escaped bytes without the surrounding quotes.
-pub fn quote_open(out: &mut Vec<u8>, mut bytes: &[u8]) {
+pub(crate) fn quote_open(out: &mut Vec<u8>, mut bytes: &[u8]) {
     // This loop dominates a dump. It copies plain text in blocks, and escapes the rest by table.
     while !bytes.is_empty() {
         let block = &bytes[..bytes.len().min(BLOCK)];
@@ -143,7 +143,7 @@ fn escape(out: &mut Vec<u8>, character: char) {
 }
 
 /// Implements Go's `strconv.IsPrint`: letters, marks, numbers, punctuation, symbols and U+0020.
-pub fn printable(character: char) -> bool {
+pub(crate) fn printable(character: char) -> bool {
     if character.is_ascii() {
         return matches!(character, ' '..='~');
     }

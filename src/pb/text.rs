@@ -14,14 +14,14 @@ use super::quote::quote;
 use super::wire::{BYTES, FIXED32, FIXED64, GROUP, MAX_DEPTH, Tag, VARINT, Wire, low_32};
 
 /// Appends a message as text. If [`super::wire::check`] rejects it, only the readable part appears.
-pub fn write(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8]) {
+pub(crate) fn write(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8]) {
     let merge_budget = bytes.len().saturating_mul(4);
     Writer { out, hide_password: false, omit_unknown_raft_fields: false, merge_budget }
         .message(message, bytes, MAX_DEPTH);
 }
 
 /// Like [`write()`], but omits the unknown fields of raft messages, as etcd 3.6 does.
-pub fn write_as_original(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8]) {
+pub(crate) fn write_as_original(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8]) {
     let merge_budget = bytes.len().saturating_mul(4);
     Writer { out, hide_password: false, omit_unknown_raft_fields: true, merge_budget }
         .message(message, bytes, MAX_DEPTH);
@@ -283,7 +283,7 @@ const ESCAPES: ([[u8; 4]; 256], [u8; 256]) = {
 
 /// Appends bytes in quotes, with C-style and octal escapes.
 #[expect(clippy::indexing_slicing, reason = "a byte indexes the table, and yields at most four")]
-pub fn quoted(out: &mut Vec<u8>, bytes: &[u8]) {
+pub(crate) fn quoted(out: &mut Vec<u8>, bytes: &[u8]) {
     const CHUNK: usize = 64;
     out.reserve(bytes.len() + 2);
     out.push(b'"');
@@ -313,7 +313,7 @@ pub fn quoted(out: &mut Vec<u8>, bytes: &[u8]) {
 
 /// Appends a number.
 #[expect(clippy::indexing_slicing, reason = "a u64 has at most 20 digits")]
-pub fn decimal(out: &mut Vec<u8>, mut number: u64) {
+pub(crate) fn decimal(out: &mut Vec<u8>, mut number: u64) {
     let mut digits = [0; 20];
     let mut start = digits.len();
     loop {

@@ -47,37 +47,37 @@ pub enum What {
 }
 
 /// The maximum nesting of messages. Each nested transaction adds two levels.
-pub const MAX_DEPTH: usize = 256;
+pub(crate) const MAX_DEPTH: usize = 256;
 
 /// A field's number and wire type, and the offset of its tag.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Tag {
+pub(crate) struct Tag {
     pub number: u32,
     pub wire: u8,
     pub start: usize,
 }
 
-pub const VARINT: u8 = 0;
-pub const FIXED64: u8 = 1;
-pub const BYTES: u8 = 2;
-pub const GROUP: u8 = 3;
-pub const END_GROUP: u8 = 4;
-pub const FIXED32: u8 = 5;
+pub(crate) const VARINT: u8 = 0;
+pub(crate) const FIXED64: u8 = 1;
+pub(crate) const BYTES: u8 = 2;
+pub(crate) const GROUP: u8 = 3;
+pub(crate) const END_GROUP: u8 = 4;
+pub(crate) const FIXED32: u8 = 5;
 
 /// A cursor over an encoded message.
 #[derive(Debug, Clone)]
-pub struct Wire<'a> {
+pub(crate) struct Wire<'a> {
     bytes: &'a [u8],
     at: usize,
 }
 
 impl<'a> Wire<'a> {
-    pub fn new(bytes: &'a [u8]) -> Self {
+    pub(crate) fn new(bytes: &'a [u8]) -> Self {
         Self { bytes, at: 0 }
     }
 
     /// Returns the offset of the next byte.
-    pub fn at(&self) -> usize {
+    pub(crate) fn at(&self) -> usize {
         self.at
     }
 
@@ -86,7 +86,7 @@ impl<'a> Wire<'a> {
     }
 
     /// Reads the next tag, or returns `None` at the end of the message.
-    pub fn tag(&mut self) -> Result<Option<Tag>, Bad> {
+    pub(crate) fn tag(&mut self) -> Result<Option<Tag>, Bad> {
         let start = self.at;
         if start >= self.bytes.len() {
             return Ok(None);
@@ -107,7 +107,7 @@ impl<'a> Wire<'a> {
 
     /// Reads a varint, and drops any bits beyond 64.
     #[inline]
-    pub fn varint(&mut self) -> Result<u64, Bad> {
+    pub(crate) fn varint(&mut self) -> Result<u64, Bad> {
         let mut value = 0;
         for shift in (0..64).step_by(7) {
             let Some(&byte) = self.bytes.get(self.at) else {
@@ -123,7 +123,7 @@ impl<'a> Wire<'a> {
     }
 
     /// Reads the value of a varint field.
-    pub fn number(&mut self, tag: Tag) -> Result<u64, Bad> {
+    pub(crate) fn number(&mut self, tag: Tag) -> Result<u64, Bad> {
         if tag.wire != VARINT {
             let what = What::WireType { number: tag.number, found: tag.wire };
             return Err(Bad { at: tag.start, what });
@@ -133,7 +133,7 @@ impl<'a> Wire<'a> {
 
     /// Reads the value of a bytes, string or message field.
     #[inline]
-    pub fn bytes(&mut self, tag: Tag) -> Result<&'a [u8], Bad> {
+    pub(crate) fn bytes(&mut self, tag: Tag) -> Result<&'a [u8], Bad> {
         if tag.wire != BYTES {
             let what = What::WireType { number: tag.number, found: tag.wire };
             return Err(Bad { at: tag.start, what });
@@ -153,7 +153,7 @@ impl<'a> Wire<'a> {
     }
 
     /// Calls `each` with the values of a repeated integer field, whether packed or not.
-    pub fn numbers(&mut self, tag: Tag, mut each: impl FnMut(u64)) -> Result<(), Bad> {
+    pub(crate) fn numbers(&mut self, tag: Tag, mut each: impl FnMut(u64)) -> Result<(), Bad> {
         if tag.wire != BYTES {
             each(self.number(tag)?);
             return Ok(());
@@ -169,7 +169,7 @@ impl<'a> Wire<'a> {
     }
 
     /// Skips a field and returns its bytes, including the tag.
-    pub fn skip(&mut self, tag: Tag) -> Result<&'a [u8], Bad> {
+    pub(crate) fn skip(&mut self, tag: Tag) -> Result<&'a [u8], Bad> {
         let mut depth = 0_usize;
         self.at = tag.start;
         loop {
@@ -197,7 +197,7 @@ impl<'a> Wire<'a> {
 impl Message {
     /// Returns the field with this number, and its index in `fields`.
     #[inline]
-    pub fn field(&'static self, number: u32) -> Option<(usize, &'static Field)> {
+    pub(crate) fn field(&'static self, number: u32) -> Option<(usize, &'static Field)> {
         self.fields.iter().enumerate().find(|(_, field)| field.number == number)
     }
 }
@@ -232,12 +232,12 @@ fn check_within(message: &'static Message, bytes: &[u8], depth: usize) -> Result
 
 /// Truncates to 32 bits, as Go's `uint32(number)` does.
 #[expect(clippy::cast_possible_truncation, reason = "Go's conversion drops the high half too")]
-pub fn low_32(number: u64) -> u32 {
+pub(crate) fn low_32(number: u64) -> u32 {
     number as u32
 }
 
 /// Merges an encoded `raftpb.ConfState` into `state`. The WAL and `.snap` files both contain one.
-pub fn conf_state(state: &mut ConfState, bytes: &[u8]) -> Result<(), Bad> {
+pub(crate) fn conf_state(state: &mut ConfState, bytes: &[u8]) -> Result<(), Bad> {
     let mut wire = Wire::new(bytes);
     while let Some(tag) = wire.tag()? {
         match tag.number {

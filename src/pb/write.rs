@@ -57,10 +57,10 @@ impl Release {
 }
 
 /// The maximum length of a varint.
-pub const MAX_VARINT: usize = 10;
+pub(crate) const MAX_VARINT: usize = 10;
 
 /// Returns the length of `value` as a varint.
-pub fn varint_length(value: u64) -> usize {
+pub(crate) fn varint_length(value: u64) -> usize {
     let bits = 64 - (value | 1).leading_zeros() as usize;
     bits.div_ceil(7)
 }
@@ -77,27 +77,27 @@ pub fn varint(out: &mut Vec<u8>, mut value: u64) {
 
 /// Appends a field that holds a number.
 #[inline]
-pub fn number(out: &mut Vec<u8>, field: u32, value: u64) {
+pub(crate) fn number(out: &mut Vec<u8>, field: u32, value: u64) {
     varint(out, u64::from(field) << 3);
     varint(out, value);
 }
 
 /// Appends the tag and length of a field. The caller appends its `length` bytes.
 #[inline]
-pub fn bytes_head(out: &mut Vec<u8>, field: u32, length: usize) {
+pub(crate) fn bytes_head(out: &mut Vec<u8>, field: u32, length: usize) {
     varint(out, u64::from(field) << 3 | 2);
     varint(out, length as u64);
 }
 
 /// Appends a field that holds bytes, a string or a message.
 #[inline]
-pub fn bytes(out: &mut Vec<u8>, field: u32, value: &[u8]) {
+pub(crate) fn bytes(out: &mut Vec<u8>, field: u32, value: &[u8]) {
     bytes_head(out, field, value.len());
     out.extend_from_slice(value);
 }
 
 /// Encodes a `raftpb.ConfState`. Up to 3.6, an unset `auto_leave` is written as false.
-pub fn conf_state(state: &ConfState, release: Release) -> Vec<u8> {
+pub(crate) fn conf_state(state: &ConfState, release: Release) -> Vec<u8> {
     let mut out = Vec::new();
     let lists = [&state.voters, &state.learners, &state.voters_outgoing, &state.learners_next];
     for (field, list) in (1..).zip(lists) {
@@ -113,7 +113,7 @@ pub fn conf_state(state: &ConfState, release: Release) -> Vec<u8> {
 
 /// Appends a quoted string as Go's JSON encoder does, which also escapes `<`, `>`, `&`, U+2028 and
 /// U+2029.
-pub fn json_string(out: &mut String, text: &str) {
+pub(crate) fn json_string(out: &mut String, text: &str) {
     let _ = write!(out, "\"{}\"", Escaped(text, Escapes::Go));
 }
 

@@ -23,7 +23,6 @@ mod decode;
 pub(crate) mod keys;
 mod membership;
 mod meta;
-mod released;
 mod roster;
 
 pub use bucket::Bucket;
@@ -35,6 +34,3 @@ pub(crate) use roster::replay::{LoggedChange, is_replayed};
 pub use roster::{ChangeRequest, MAX_LEARNERS, Membership, Refusal, Roster, validate_change};
 
 pub use crate::release::Version;
-
-#[doc(hidden)]
-pub use released::*;

@@ -21,11 +21,11 @@ pub struct Refused {
 }
 
 impl Refused {
-    pub const fn new(code: Code, text: &'static str) -> Self {
+    pub(crate) const fn new(code: Code, text: &'static str) -> Self {
         Self { code, text: Cow::Borrowed(text) }
     }
 
-    pub fn with(code: Code, text: String) -> Self {
+    pub(crate) fn with(code: Code, text: String) -> Self {
         Self { code, text: Cow::Owned(text) }
     }
 

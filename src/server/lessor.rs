@@ -54,7 +54,7 @@ struct Lease {
 
 /// The result of a keepalive.
 #[derive(Debug)]
-pub enum Renewal {
+pub(crate) enum Renewal {
     /// The lease was renewed for its granted TTL, in seconds.
     Renewed(i64),
     /// The lease does not exist.
@@ -106,7 +106,7 @@ impl Lease {
 
 impl Lessor {
     /// Creates an empty lessor. `checkpoints` is the `LeaseCheckpoint` feature gate.
-    pub fn new(checkpoints: bool) -> Self {
+    pub(crate) fn new(checkpoints: bool) -> Self {
         Self { state: Mutex::default(), checkpoints }
     }
 
@@ -115,7 +115,7 @@ impl Lessor {
     }
 
     /// Records the lease changes of an applied batch.
-    pub fn follow(&self, changes: &[LeaseChange], now: Instant) {
+    pub(crate) fn follow(&self, changes: &[LeaseChange], now: Instant) {
         let mut state = self.state();
         for change in changes {
             match *change {
@@ -151,7 +151,7 @@ impl Lessor {
     ///
     /// `extend` is added to each deadline, so that clients have time to reconnect. If many leases
     /// would expire together, their deadlines are spread out.
-    pub fn promote(&self, now: Instant, extend: Duration) {
+    pub(crate) fn promote(&self, now: Instant, extend: Duration) {
         let mut state = self.state();
         let mut order: Vec<(Instant, i64)> = state
             .leases
@@ -220,7 +220,7 @@ impl Lessor {
     }
 
     /// Handles a keepalive.
-    pub fn renew(&self, id: i64, now: Instant) -> Renewal {
+    pub(crate) fn renew(&self, id: i64, now: Instant) -> Renewal {
         let mut state = self.state();
         let Some(lease) = state.leases.get_mut(&id) else { return Renewal::Gone };
         if lease.deadline <= now && lease.holds == 0 {
@@ -243,7 +243,7 @@ impl Lessor {
     }
 
     /// Finishes a keepalive after [`Renewal::Checkpointed`]. Returns the TTL if the lease exists.
-    pub fn renew_cleared(&self, id: i64, now: Instant) -> Option<i64> {
+    pub(crate) fn renew_cleared(&self, id: i64, now: Instant) -> Option<i64> {
         let mut state = self.state();
         let lease = state.leases.get_mut(&id)?;
         lease.deadline = now + seconds(lease.initial_ttl());
@@ -263,7 +263,7 @@ impl Lessor {
     }
 
     /// Returns the IDs of all leases, earliest deadline first.
-    pub fn by_deadline(&self) -> Vec<i64> {
+    pub(crate) fn by_deadline(&self) -> Vec<i64> {
         let state = self.state();
         let mut order: Vec<_> = state.leases.iter().map(|(id, l)| (l.deadline, *id)).collect();
         drop(state);
@@ -276,18 +276,10 @@ impl Lessor {
         self.state().renewed
     }
 
-    pub fn len(&self) -> usize {
-        self.state().leases.len()
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.len() == 0
-    }
-
     /// Returns up to `max` expired leases for the caller to revoke.
     ///
     /// A lease that still exists after the retry delay is returned again.
-    pub fn expired(&self, now: Instant, max: usize) -> Vec<i64> {
+    pub(crate) fn expired(&self, now: Instant, max: usize) -> Vec<i64> {
         let mut state = self.state();
         let mut expired = Vec::new();
         while expired.len() < max {
@@ -312,7 +304,7 @@ impl Lessor {
     }
 
     /// Returns up to 1,000 checkpoints that are due.
-    pub fn due_checkpoints(&self, now: Instant) -> Vec<LeaseCheckpoint> {
+    pub(crate) fn due_checkpoints(&self, now: Instant) -> Vec<LeaseCheckpoint> {
         let mut state = self.state();
         let mut due = Vec::new();
         while due.len() < MAX_CHECKPOINTS {
@@ -394,7 +386,7 @@ mod tests {
         assert_eq!(lessor.expired(after(start, 14_000), 10), [2]);
         lessor.follow(&[LeaseChange::Revoked { id: 1 }, LeaseChange::Revoked { id: 2 }], start);
         assert_eq!(lessor.expired(after(start, 17_000), 10), [3]);
-        assert_eq!(lessor.len(), 1);
+        assert_eq!(lessor.state().leases.len(), 1);
     }
 
     #[test]

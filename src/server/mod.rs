@@ -22,31 +22,27 @@
 
 pub(crate) mod auth;
 mod blocking;
-mod bootstrap;
-mod cluster;
+pub(crate) mod bootstrap;
+pub(crate) mod cluster;
 mod concurrency;
 mod controls;
 pub mod embedded;
-mod error;
+pub(crate) mod error;
 pub(crate) mod gateway;
-#[doc(hidden)]
-pub mod grpc;
+pub(crate) mod grpc;
 mod lessor;
 mod maintenance;
 mod metrics;
-mod net;
-mod node;
-mod options;
+pub(crate) mod net;
+pub(crate) mod node;
+pub(crate) mod options;
 mod paths;
-#[doc(hidden)]
-pub mod read;
-mod released;
+pub(crate) mod read;
 mod request_log;
-mod state;
+pub(crate) mod state;
 mod sync;
-#[doc(hidden)]
-pub mod watch;
-mod write;
+pub(crate) mod watch;
+pub(crate) mod write;
 
 pub(crate) use bootstrap::data::Data;
 pub(crate) use bootstrap::owned_directory::{OwnedDirectory, guarded};
@@ -62,36 +58,20 @@ pub(crate) use net::tls::TlsListener;
 pub(crate) use options::GRPC_OVERHEAD_BYTES;
 pub(crate) use request_log::{Entry as RequestEntry, RequestLine, RequestSink};
 
-#[doc(hidden)]
-pub use self::{
+pub(crate) use self::{
     bootstrap::error::Error,
-    bootstrap::from_backup::{Error as FromError, is_write_error, on_backup},
+    bootstrap::from_backup::{Error as FromError, is_write_error},
     bootstrap::refused::Refused as DirectoryRefused,
-    bootstrap::start::{Parts, start},
-    cluster::downgrade::{Downgrade, Refused as DowngradeRefused},
-    cluster::features::{FEATURES, Feature},
-    cluster::members::{Cluster, MemberChange, Refused as MembersRefused, Rules},
+    cluster::features::FEATURES,
     cluster::version::VERSION,
-    error::{Refused, texts},
-    lessor::{Lessor, Renewal, TimeToLive},
-    maintenance::auto_compact::{Compactor, Retention},
-    maintenance::hashes::CompactionHash,
-    maintenance::snapshot::{Pending, Snapshots},
-    metrics::{Tally, Traffic},
-    net::context::{Local, Rules as LocalRules},
-    net::listener::{GRACE, Listen, RESERVED_FILES, Serving, file_limit, on_disk, serve},
+    error::Refused,
+    maintenance::auto_compact::Retention,
+    net::context::Rules as LocalRules,
+    net::listener::{GRACE, Listen, RESERVED_FILES, file_limit, on_disk},
     net::listener_kind::ListenerKind,
-    net::socket::{Address, Socket, SocketFile},
-    node::{DefragmentError, Ids, Node, NodeStatus, REQUEST_TIMEOUT},
-    options::{MAX_REQUEST_BYTES, NewMember, Options, QUOTA},
-    state::{AppliedBatch, ClusterState, Inbox, Interest, RunState, State},
+    net::socket::{Address, Socket},
+    node::Node,
+    options::{NewMember, Options, QUOTA},
     watch::driver::NOTIFY_INTERVAL,
-    write::apply::{Applier, ApplyOptions},
-    write::batch::{BatchResult, Changes, LeaseChange, LeaseHook, RangeFn},
-    write::entry::UnsupportedEntry,
-    write::persist::{Durable, Persister},
-    write::propose::{ClusterChange, Conf, Outcome, Proposal, Unanswered, Waiter, WriteRequest},
     write::threads::Running,
 };
-#[doc(hidden)]
-pub use released::*;

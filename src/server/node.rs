@@ -43,7 +43,7 @@ use super::write::propose::{
 use crate::server::sync::lock;
 
 /// The timeout of a proposal or a linearizable read: etcd's 5 seconds plus two election timeouts.
-pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(7);
+pub(crate) const REQUEST_TIMEOUT: Duration = Duration::from_secs(7);
 
 /// The limit on proposals in flight. etcd also limits committed but unapplied entries to 5,000. ekd
 /// needs no such limit, because the apply thread's queue is bounded.
@@ -53,7 +53,7 @@ const MAX_PENDING_PROPOSALS: usize = 200_000;
 #[must_use]
 pub(crate) struct Enqueued(Option<oneshot::Receiver<Result<Outcome, ProposalError>>>);
 
-pub(super) enum PersistMessage {
+pub(crate) enum PersistMessage {
     Propose(Proposal),
     /// Appends the record of a durable `.snap` file to the WAL, then purges old files.
     RecordSnapshot(SnapshotRecord, Purge),
@@ -62,7 +62,7 @@ pub(super) enum PersistMessage {
     Stop,
 }
 
-pub(super) enum ApplyMessage {
+pub(crate) enum ApplyMessage {
     Batch(Durable),
     /// Makes the apply thread start the work that is due, and set its timer again.
     Wake,
@@ -144,13 +144,13 @@ impl Node {
     }
 
     /// Builds a response header with the given revision.
-    pub fn header(&self, revision: i64) -> ResponseHeader {
+    pub(crate) fn header(&self, revision: i64) -> ResponseHeader {
         let Ids { cluster, member, term } = self.ids();
         ResponseHeader { cluster_id: cluster, member_id: member, revision, raft_term: term }
     }
 
     /// Builds a response header with the current revision.
-    pub fn header_now(&self) -> ResponseHeader {
+    pub(crate) fn header_now(&self) -> ResponseHeader {
         self.header(self.view().revision())
     }
 
@@ -293,7 +293,10 @@ impl Node {
     }
 
     /// Proposes a change to a member's attributes, the cluster version or the downgrade state.
-    pub async fn change_cluster(&self, change: ClusterChange) -> Result<Outcome, Unanswered> {
+    pub(crate) async fn change_cluster(
+        &self,
+        change: ClusterChange,
+    ) -> Result<Outcome, Unanswered> {
         self.propose(WriteRequest::Cluster(Box::new(change))).await
     }
 
@@ -383,7 +386,7 @@ impl Node {
 
     /// Returns the hash of the compaction at `revision`, if this process ran that compaction
     /// recently. Waits if the hash is still being computed.
-    pub async fn compaction_hash(&self, revision: i64) -> Option<CompactionHash> {
+    pub(crate) async fn compaction_hash(&self, revision: i64) -> Option<CompactionHash> {
         self.state.hashes.get(revision).await
     }
 

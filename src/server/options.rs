@@ -99,10 +99,10 @@ impl Default for NewMember {
 }
 
 /// etcd's default quota.
-pub const QUOTA: u64 = 2 << 30;
+pub(crate) const QUOTA: u64 = 2 << 30;
 
 /// etcd's default for `--max-request-bytes`.
-pub const MAX_REQUEST_BYTES: usize = 1536 * 1024;
+pub(crate) const MAX_REQUEST_BYTES: usize = 1536 * 1024;
 
 /// How much a gRPC message may exceed `--max-request-bytes`. The value is etcd's.
 pub(crate) const GRPC_OVERHEAD_BYTES: usize = 512 << 10;

@@ -26,7 +26,7 @@ use crate::server::write::batch::{BatchResult, Changes, LeaseChange, LeaseHook};
 
 /// The membership and alarms that readers see.
 #[derive(Debug, Default)]
-pub struct ClusterState {
+pub(crate) struct ClusterState {
     pub cluster: Cluster,
     pub alarms: Vec<AlarmMember>,
 }
@@ -134,7 +134,7 @@ impl State {
         }
     }
 
-    pub fn member(&self) -> u64 {
+    pub(crate) fn member(&self) -> u64 {
         self.member
     }
 

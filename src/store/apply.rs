@@ -47,7 +47,7 @@ pub enum Refusal {
 
 /// Why a request could not be applied.
 #[derive(Debug, thiserror::Error)]
-pub enum Failure {
+pub(crate) enum Failure {
     /// The request was rejected, and nothing changed.
     #[error(transparent)]
     Refused(#[from] Refusal),
@@ -72,7 +72,7 @@ pub enum Applied {
 
 /// The operation of a request in the WAL.
 #[derive(Debug, Clone, Copy)]
-pub enum Op<'r> {
+pub(crate) enum Op<'r> {
     Put(&'r PutRequest),
     DeleteRange(&'r DeleteRangeRequest),
     Txn(&'r TxnRequest),
@@ -87,7 +87,7 @@ pub enum Op<'r> {
 
 impl<'r> Op<'r> {
     /// Returns the operation in `request`. If several fields are set, the first wins, as in etcd.
-    pub fn of(request: &'r InternalRaftRequest) -> Self {
+    pub(crate) fn of(request: &'r InternalRaftRequest) -> Self {
         None.or(request.put.as_ref().map(Self::Put))
             .or(request.delete_range.as_ref().map(Self::DeleteRange))
             .or(request.txn.as_ref().map(Self::Txn))
@@ -127,7 +127,7 @@ impl<'r> Op<'r> {
 /// A callback that serves the range operations of a transaction. It need not set response headers.
 ///
 /// With `None`, range operations are skipped and their responses stay empty.
-pub type Ranges<'r> =
+pub(crate) type Ranges<'r> =
     Option<&'r mut dyn FnMut(&View, &RangeRequest) -> Result<RangeResponse, Error>>;
 
 /// etcd's maximum lease TTL, in seconds.
@@ -135,11 +135,11 @@ const MAX_LEASE_TTL: i64 = 9_000_000_000;
 
 /// The active alarms, as pairs of member ID and alarm type.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Alarms(BTreeSet<(u64, i32)>);
+pub(crate) struct Alarms(BTreeSet<(u64, i32)>);
 
 impl Alarms {
     /// Reads the alarms from the database.
-    pub fn load(view: &View) -> Result<Self, Error> {
+    pub(crate) fn load(view: &View) -> Result<Self, Error> {
         let (tx, mut alarms) = (view.base().tx(), BTreeSet::new());
         load::each(tx, Bucket::Alarm, |key, value| {
             if let Row::Alarm(alarm) = load::decode(tx, Bucket::Alarm, key, value)? {
@@ -150,11 +150,11 @@ impl Alarms {
         Ok(Self(alarms))
     }
 
-    pub fn raised(&self, kind: AlarmType) -> bool {
+    pub(crate) fn raised(&self, kind: AlarmType) -> bool {
         self.0.iter().any(|(_, raised)| *raised == kind as i32)
     }
 
-    pub fn iter(&self) -> impl Iterator<Item = AlarmMember> + '_ {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = AlarmMember> + '_ {
         self.0.iter().map(|&(member_id, alarm)| AlarmMember { member_id, alarm })
     }
 
@@ -216,7 +216,7 @@ impl Alarms {
 ///
 /// # Errors
 /// Fails if the request is rejected or the store fails. See [`Failure`].
-pub fn apply(
+pub(crate) fn apply(
     writer: &mut Writer,
     alarms: &mut Alarms,
     op: Op<'_>,
@@ -275,7 +275,7 @@ fn lease_grant(writer: &mut Writer, grant: &LeaseGrantRequest) -> Result<(), Ref
 }
 
 /// Applies a put as its own transaction.
-pub fn put(writer: &mut Writer, request: &PutRequest) -> Result<PutResponse, Failure> {
+pub(crate) fn put(writer: &mut Writer, request: &PutRequest) -> Result<PutResponse, Failure> {
     let mut txn = writer.txn();
     if request.lease != 0 && txn.leases().get(request.lease).is_none() {
         return Err(Refusal::LeaseNotFound.into());
@@ -337,7 +337,7 @@ fn chosen_ops(request: &TxnRequest, succeeded: bool) -> &[RequestOp] {
 }
 
 /// Applies a transaction.
-pub fn txn(
+pub(crate) fn txn(
     writer: &mut Writer,
     request: &TxnRequest,
     mut ranges: Ranges<'_>,
@@ -395,7 +395,7 @@ fn all_hold(view: &View, compare: &Compare) -> Result<bool, Error> {
 
 /// Evaluates a comparison in bounded steps, so that the caller can yield during a large range.
 #[derive(Debug)]
-pub struct Comparing<'c> {
+pub(crate) struct Comparing<'c> {
     compare: &'c Compare,
     /// The key at which the next step resumes.
     next: Vec<u8>,
@@ -403,12 +403,12 @@ pub struct Comparing<'c> {
 }
 
 impl<'c> Comparing<'c> {
-    pub fn begin(compare: &'c Compare) -> Self {
+    pub(crate) fn begin(compare: &'c Compare) -> Self {
         Self { compare, next: compare.key.to_vec(), found_any: false }
     }
 
     /// Compares up to `max_keys` more keys. Returns the result, or `None` if keys remain.
-    pub fn step(&mut self, view: &View, max_keys: usize) -> Result<Option<bool>, Error> {
+    pub(crate) fn step(&mut self, view: &View, max_keys: usize) -> Result<Option<bool>, Error> {
         let (compare, start) = (self.compare, std::mem::take(&mut self.next));
         let end = KeyRange::new(&compare.key, &compare.range_end).end;
         let (mut examined, mut holds) = (0, true);

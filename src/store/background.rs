@@ -7,8 +7,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
+use super::Error;
 use super::committer::{Committer, Defrag, Job};
-use super::{Error, Shared};
 use crate::disk::Storage;
 
 enum Command {
@@ -30,10 +30,9 @@ pub struct Background {
 
 /// A handle for sending work to the commit thread. Its calls fail after the thread exits.
 #[derive(Debug, Clone)]
-pub struct Commits {
+pub(crate) struct Commits {
     commands: SyncSender<Command>,
     failed: Arc<Mutex<Option<String>>>,
-    shared: Arc<Shared>,
 }
 
 impl std::fmt::Debug for Command {
@@ -52,7 +51,6 @@ impl Background {
         committer: Committer,
         failed: impl FnOnce(&Error) + Send + 'static,
     ) -> std::io::Result<Self> {
-        let shared = Arc::clone(&committer.shared);
         let (commands, receiver) = sync_channel(2);
         let reason = Arc::new(Mutex::new(None));
         let failure = Arc::clone(&reason);
@@ -65,16 +63,12 @@ impl Background {
             }
             outcome
         })?;
-        Ok(Self { commits: Commits { commands, failed: reason, shared }, thread })
+        Ok(Self { commits: Commits { commands, failed: reason }, thread })
     }
 
     /// Returns a new handle to the thread.
-    pub fn commits(&self) -> Commits {
+    pub(crate) fn commits(&self) -> Commits {
         self.commits.clone()
-    }
-
-    pub fn shared(&self) -> &Arc<Shared> {
-        self.commits.shared()
     }
 
     /// Queues a job. See [`Commits::hand`].
@@ -83,7 +77,7 @@ impl Background {
     }
 
     /// Returns an error if the thread has exited.
-    pub fn check(&self) -> Result<(), Error> {
+    pub(crate) fn check(&self) -> Result<(), Error> {
         if self.thread.is_finished() { Err(self.commits.stop_reason()) } else { Ok(()) }
     }
 
@@ -102,22 +96,18 @@ impl Background {
 }
 
 impl Commits {
-    pub fn shared(&self) -> &Arc<Shared> {
-        &self.shared
-    }
-
     /// Queues a job. [`super::Writer::freeze`] creates no other job until this one is committed.
     ///
     /// # Errors
     /// Fails if the thread has exited.
-    pub fn hand(&self, job: Job) -> Result<(), Error> {
+    pub(crate) fn hand(&self, job: Job) -> Result<(), Error> {
         self.commands.send(Command::Job(job)).map_err(|_| self.stop_reason())
     }
 
     /// Defragments the database, and blocks until that is done.
     ///
     /// Jobs continue to commit in the meantime. Concurrent calls run one after another.
-    pub fn defrag(&self, storage: Arc<dyn Storage>) -> Result<(), Error> {
+    pub(crate) fn defrag(&self, storage: Arc<dyn Storage>) -> Result<(), Error> {
         let (reply, receiver) = sync_channel(1);
         self.commands.send(Command::Defrag(storage, reply)).map_err(|_| self.stop_reason())?;
         receiver.recv().unwrap_or_else(|_| Err(self.stop_reason()))

@@ -10,7 +10,7 @@
 
 use std::collections::BTreeSet;
 use std::collections::VecDeque;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError};
 use std::time::Instant;
@@ -34,17 +34,7 @@ pub struct Job {
     pub(super) compaction: Option<i64>,
 }
 
-impl Job {
-    /// Returns the number of rows for the `key` bucket.
-    pub fn rows(&self) -> usize {
-        self.rows.length
-    }
-
-    /// Returns the consistent index that the database will have after the commit.
-    pub fn applied(&self) -> u64 {
-        self.applied.0
-    }
-}
+impl Job {}
 
 #[derive(Debug)]
 struct Compaction {
@@ -90,12 +80,8 @@ impl Committer {
     }
 
     /// Returns the database's total size and its size in use, in bytes.
-    pub fn sizes(&self) -> (u64, u64) {
+    pub(crate) fn sizes(&self) -> (u64, u64) {
         self.db.sizes()
-    }
-
-    pub fn path(&self) -> &Path {
-        self.db.path()
     }
 
     /// Commits a job durably, and publishes a view that reads the job's rows from the database.
@@ -151,7 +137,7 @@ impl Committer {
     /// Sets whether commits store the term.
     ///
     /// Pass `false` for an etcd 3.4 database, because etcd treats a database with a term as 3.5.
-    pub fn set_stores_term(&mut self, stores: bool) {
+    pub(crate) fn set_stores_term(&mut self, stores: bool) {
         self.stores_term = stores;
     }
 
@@ -274,7 +260,7 @@ impl Committer {
     }
 
     /// Cancels a defragmentation and removes its file.
-    pub fn abandon_defrag(&mut self, defrag: &Defrag) -> Result<(), Error> {
+    pub(crate) fn abandon_defrag(&mut self, defrag: &Defrag) -> Result<(), Error> {
         self.changed = None;
         Ok(defrag.storage.remove_all(&defrag.path)?)
     }
@@ -288,7 +274,7 @@ impl Committer {
     /// Updates the copy with the rows that changed after the defragmentation began.
     ///
     /// This writes only to the copy, so the caller can abandon the defragmentation after an error.
-    pub fn carry_over(&mut self, defrag: &Defrag) -> Result<Db, Error> {
+    pub(crate) fn carry_over(&mut self, defrag: &Defrag) -> Result<Db, Error> {
         let db_path = self.db.path().to_owned();
         // Lock the copy before the rename, so that the database is never unlocked.
         if !defrag.file.try_lock(Lock::Database)? {
@@ -317,7 +303,7 @@ impl Committer {
     }
 
     /// Renames the copy over the database, and uses it for all later commits.
-    pub fn take_over(&mut self, defrag: Defrag, mut new: Db) -> Result<(), Error> {
+    pub(crate) fn take_over(&mut self, defrag: Defrag, mut new: Db) -> Result<(), Error> {
         let db_path = self.db.path().to_owned();
         defrag.storage.rename(&defrag.path, &db_path)?;
         defrag.storage.sync_dir(parent_of(&db_path))?;

@@ -8,7 +8,7 @@ use crate::calendar::unix_time;
 
 /// Compaction metrics, which the commit thread updates.
 #[derive(Debug)]
-pub struct Compactions {
+pub(crate) struct Compactions {
     /// The time to find the rows to delete.
     pub found: Durations,
     /// The time to delete one batch of rows.
@@ -43,12 +43,12 @@ impl Compactions {
     }
 
     /// Returns the number of rows deleted so far.
-    pub fn keys(&self) -> u64 {
+    pub(crate) fn keys(&self) -> u64 {
         self.keys.load(Ordering::Relaxed)
     }
 
     /// Returns the Unix time at which the last compaction finished, or 0 if none has since startup.
-    pub fn last(&self) -> u64 {
+    pub(crate) fn last(&self) -> u64 {
         self.last.load(Ordering::Relaxed)
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 /// A lock-free histogram of durations with exponential buckets.
 #[derive(Debug)]
-pub struct Durations {
+pub(crate) struct Durations {
     /// The inclusive upper bound of each bucket, in nanoseconds.
     bounds: Box<[u64]>,
     /// The count of each bucket, followed by the count above the last bound.
@@ -15,7 +15,7 @@ pub struct Durations {
 
 impl Durations {
     /// Creates a histogram whose bucket bounds start at `first` and then double.
-    pub fn new(first: Duration, buckets: u32) -> Self {
+    pub(crate) fn new(first: Duration, buckets: u32) -> Self {
         let first = nanoseconds(first);
         let bounds: Box<[u64]> =
             (0..buckets).map(|bucket| first.saturating_mul(1 << bucket.min(63))).collect();
@@ -23,12 +23,12 @@ impl Durations {
         Self { bounds, counts, nanoseconds: AtomicU64::new(0) }
     }
 
-    pub fn record(&self, duration: Duration) {
+    pub(crate) fn record(&self, duration: Duration) {
         self.record_many(duration, 1);
     }
 
     /// Records the same duration `count` times.
-    pub fn record_many(&self, duration: Duration, count: u64) {
+    pub(crate) fn record_many(&self, duration: Duration, count: u64) {
         let nanoseconds = nanoseconds(duration);
         let bucket = self.bounds.partition_point(|bound| *bound < nanoseconds);
         self.counts[bucket].fetch_add(count, Ordering::Relaxed);
@@ -36,7 +36,7 @@ impl Durations {
     }
 
     /// Adds the counts of `other`, which must have the same buckets.
-    pub fn add(&self, other: &Self) {
+    pub(crate) fn add(&self, other: &Self) {
         debug_assert_eq!(self.bounds, other.bounds);
         for (own, count) in self.counts.iter().zip(&other.counts) {
             own.fetch_add(count.load(Ordering::Relaxed), Ordering::Relaxed);
@@ -46,7 +46,7 @@ impl Durations {
     }
 
     /// Returns each upper bound with its cumulative count. The last bound is `None`, for infinity.
-    pub fn cumulative(&self) -> Vec<(Option<Duration>, u64)> {
+    pub(crate) fn cumulative(&self) -> Vec<(Option<Duration>, u64)> {
         let bounds = self.bounds.iter().map(|bound| Some(Duration::from_nanos(*bound)));
         let mut sum = 0;
         let add = |(bound, count): (_, &AtomicU64)| {
@@ -57,7 +57,7 @@ impl Durations {
     }
 
     /// Returns the sum of all recorded durations.
-    pub fn total(&self) -> Duration {
+    pub(crate) fn total(&self) -> Duration {
         Duration::from_nanos(self.nanoseconds.load(Ordering::Relaxed))
     }
 }

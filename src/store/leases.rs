@@ -29,25 +29,12 @@ impl Leases {
         leases
     }
 
-    pub fn get(&self, id: i64) -> Option<&Lease> {
+    pub(crate) fn get(&self, id: i64) -> Option<&Lease> {
         self.by_id.get(&id)
     }
 
     pub fn iter(&self) -> impl Iterator<Item = &Lease> {
         self.by_id.values()
-    }
-
-    pub fn len(&self) -> usize {
-        self.by_id.len()
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.by_id.is_empty()
-    }
-
-    /// Returns the ID of the lease that `key` is attached to, or 0 if there is none.
-    pub fn of_key(&self, key: &[u8]) -> i64 {
-        self.of_key.get(key).copied().unwrap_or(0)
     }
 
     /// Adds a lease. Returns false, and changes nothing, if the ID is in use.
@@ -108,15 +95,15 @@ mod tests {
         assert!(leases.grant(1, 60, 0) && leases.grant(2, 60, 0) && !leases.grant(2, 5, 0));
         assert!(leases.attach(b"a", 0));
         assert!(leases.attach(b"a", 1) && leases.attach(b"a", 1) && leases.attach(b"b", 1));
-        assert_eq!((leases.of_key(b"a"), leases.get(1).unwrap().keys.len()), (1, 2));
+        assert_eq!((leases.of_key[&b"a"[..]], leases.get(1).unwrap().keys.len()), (1, 2));
         assert!(leases.attach(b"a", 2));
         assert_eq!(leases.get(1).unwrap().keys.len(), 1);
         assert!(!leases.attach(b"a", 9), "no such lease");
-        assert_eq!((leases.of_key(b"a"), leases.get(2).unwrap().keys.len()), (0, 0));
+        assert_eq!((leases.of_key.get(&b"a"[..]), leases.get(2).unwrap().keys.len()), (None, 0));
         assert!(leases.attach(b"b", 0));
         assert!(leases.get(1).unwrap().keys.is_empty());
         let revoked = leases.revoke(1).unwrap();
-        assert_eq!((revoked.ttl, leases.len(), leases.checkpoint(1, 4)), (60, 1, None));
+        assert_eq!((revoked.ttl, leases.by_id.len(), leases.checkpoint(1, 4)), (60, 1, None));
         assert_eq!(leases.checkpoint(2, 4).unwrap().remaining, 4);
     }
 }

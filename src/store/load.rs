@@ -120,7 +120,7 @@ pub fn each_row(tx: Tx<'_>, bucket: Bucket, mut visit: impl FnMut(Row<'_>)) -> R
 }
 
 /// Reads the `meta` bucket.
-pub fn read_meta(tx: Tx<'_>) -> Result<schema::Meta, Error> {
+pub(crate) fn read_meta(tx: Tx<'_>) -> Result<schema::Meta, Error> {
     let mut meta = schema::Meta::default();
     each(tx, Bucket::Meta, |key, value| {
         // Like etcd, treat an invalid storage version as absent.

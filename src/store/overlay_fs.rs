@@ -39,7 +39,7 @@ impl Image for Prefix {
 
 /// A [`Storage`] in which one path is an in-memory overlay of another file.
 #[derive(Debug)]
-pub struct OverlayFs<S> {
+pub(crate) struct OverlayFs<S> {
     inner: S,
     /// The overlay and its current path, or `None` after it was removed or replaced.
     mount: Mutex<Option<(PathBuf, Overlay)>>,
@@ -52,7 +52,12 @@ impl<S: Storage> OverlayFs<S> {
     ///
     /// # Errors
     /// Fails if `file` cannot be opened or a server has locked it.
-    pub fn new(inner: S, file: &Path, length: u64, mount_path: &Path) -> Result<Self, Error> {
+    pub(crate) fn new(
+        inner: S,
+        file: &Path,
+        length: u64,
+        mount_path: &Path,
+    ) -> Result<Self, Error> {
         let handle = inner.open(file, Open::Read)?;
         if !handle.try_lock(Lock::DatabaseShared)? {
             return Err(Error::Locked { file: file.to_owned() });

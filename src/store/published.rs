@@ -30,7 +30,7 @@ impl PublishedRows {
         self.to - self.from
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.to == self.from
     }
 

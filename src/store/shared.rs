@@ -20,12 +20,12 @@ pub struct Shared {
 
 impl Shared {
     /// Returns the histogram of commit durations, which has the same buckets as etcd's.
-    pub fn commit_durations(&self) -> &Durations {
+    pub(crate) fn commit_durations(&self) -> &Durations {
         &self.commits
     }
 
     /// Returns the compaction metrics.
-    pub fn compactions(&self) -> &Compactions {
+    pub(crate) fn compactions(&self) -> &Compactions {
         &self.compactions
     }
 
@@ -35,7 +35,7 @@ impl Shared {
     }
 
     /// Returns etcd's `dbSize` and `dbSizeInUse` as of the last commit, in bytes.
-    pub fn sizes(&self) -> (u64, u64) {
+    pub(crate) fn sizes(&self) -> (u64, u64) {
         let [all, used] = &self.sizes;
         (all.load(Ordering::Relaxed), used.load(Ordering::Relaxed))
     }

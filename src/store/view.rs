@@ -110,7 +110,7 @@ pub enum WalkOutcome {
 /// The count starts as the number of keys at the view's revision. Each step corrects the count for
 /// keys that changed after the older revision.
 #[derive(Debug)]
-pub struct Counting {
+pub(crate) struct Counting {
     at: i64,
     count: u64,
     /// The key at which the next step resumes, or `None` if the count is complete.
@@ -119,7 +119,7 @@ pub struct Counting {
 
 impl Counting {
     /// Starts counting the keys of `range` at revision `at`, which must come from [`View::at`].
-    pub fn begin(view: &View, range: KeyRange<'_>, at: i64) -> Self {
+    pub(crate) fn begin(view: &View, range: KeyRange<'_>, at: i64) -> Self {
         let (count, next) = match range.end {
             End::One => {
                 let alive = view.index.get(range.start).is_some_and(|entry| !entry.tombstone);
@@ -135,7 +135,7 @@ impl Counting {
     ///
     /// # Errors
     /// Fails if the revision was compacted in the meantime.
-    pub fn step(&mut self, view: &View, range: KeyRange<'_>) -> Result<bool, Error> {
+    pub(crate) fn step(&mut self, view: &View, range: KeyRange<'_>) -> Result<bool, Error> {
         let Some(start) = self.next.take() else { return Ok(true) };
         let mut changed: Vec<(&[u8], Entry)> = Vec::with_capacity(FIRST_BATCH_KEYS);
         let end = match range.end {
@@ -174,7 +174,7 @@ impl Counting {
     }
 
     /// Returns the count, which is valid only after [`Counting::step`] has returned true.
-    pub fn count(&self) -> u64 {
+    pub(crate) fn count(&self) -> u64 {
         self.count
     }
 }
@@ -201,7 +201,7 @@ impl View {
     }
 
     /// Resolves the revision of a read. 0 or less means the view's revision.
-    pub fn at(&self, requested: i64) -> Result<i64, OutOfRange> {
+    pub(crate) fn at(&self, requested: i64) -> Result<i64, OutOfRange> {
         self.bounds().read_at(requested)
     }
 
@@ -465,7 +465,7 @@ impl View {
     ///
     /// `before` is the previous compaction revision. The result is valid only if the latest
     /// compaction has not yet deleted any row in this view.
-    pub fn hash_compaction(&self, before: i64) -> Result<u32, Error> {
+    pub(crate) fn hash_compaction(&self, before: i64) -> Result<u32, Error> {
         let at = self.compacted;
         let deleted = self.keys_deleted_at(at)?;
         // Unlike HashKV's keep set (see `keeps`), the keep set of etcd's compaction includes the
@@ -593,7 +593,7 @@ impl View {
     /// Calls `visit` with the decoded key, raw key and raw value of each row up to revision `at`.
     ///
     /// The rows come in revision order, and include the uncommitted ones.
-    pub fn each_row(
+    pub(crate) fn each_row(
         &self,
         at: i64,
         mut visit: impl FnMut(RowKey, &[u8], &[u8]) -> Result<(), Error>,

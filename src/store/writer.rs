@@ -26,7 +26,7 @@ use crate::pb::leasepb;
 use crate::schema::{Bucket, keys};
 
 /// The total size of pending values that triggers a commit. It bounds memory use for large values.
-pub const BATCH_BYTES: usize = 32 << 20;
+pub(crate) const BATCH_BYTES: usize = 32 << 20;
 
 /// The minimum and maximum number of keys that one sweep removes from the index.
 ///
@@ -98,7 +98,7 @@ impl Writer {
     }
 
     /// Sets a row of a bucket other than `key` in the next job. `None` deletes the row.
-    pub fn set(&mut self, bucket: Bucket, key: impl Into<Vec<u8>>, value: Option<Vec<u8>>) {
+    pub(crate) fn set(&mut self, bucket: Bucket, key: impl Into<Vec<u8>>, value: Option<Vec<u8>>) {
         debug_assert_ne!(bucket, Bucket::Key, "only a transaction writes to the key bucket");
         self.other_rows.insert((bucket, key.into()), value);
     }
@@ -111,7 +111,7 @@ impl Writer {
     /// Returns a view that includes the unpublished changes.
     ///
     /// Drop the view soon, because a write must copy any index node that the view still shares.
-    pub fn now(&self) -> View {
+    pub(crate) fn now(&self) -> View {
         let view = self.shared.view();
         self.view_over(&view)
     }
@@ -154,27 +154,27 @@ impl Writer {
     }
 
     /// Returns the number of rows that are not yet in a job.
-    pub fn pending(&self) -> usize {
+    pub(crate) fn pending(&self) -> usize {
         self.rows.len()
     }
 
     /// Returns the total size of the pending rows' values.
-    pub fn pending_bytes(&self) -> usize {
+    pub(crate) fn pending_bytes(&self) -> usize {
         self.rows.bytes()
     }
 
     /// Returns whether the previous job is still being committed.
-    pub fn commits(&self) -> bool {
+    pub(crate) fn commits(&self) -> bool {
         self.shared.view().frozen.is_some()
     }
 
     /// Sets the minimum lease TTL in seconds. A shorter grant gets this TTL. The default is 0.
-    pub fn set_least_ttl(&mut self, seconds: i64) {
+    pub(crate) fn set_least_ttl(&mut self, seconds: i64) {
         self.min_lease_ttl = seconds;
     }
 
     /// Sets the limits that trigger a commit.
-    pub fn set_pace(&mut self, pace: Pace) {
+    pub(crate) fn set_pace(&mut self, pace: Pace) {
         self.pace = pace;
     }
 
@@ -302,7 +302,7 @@ impl Writer {
     }
 
     /// Records a lease's remaining TTL, and persists it if `store` is true. Ignores unknown leases.
-    pub fn checkpoint(&mut self, id: i64, remaining: i64, store: bool) {
+    pub(crate) fn checkpoint(&mut self, id: i64, remaining: i64, store: bool) {
         let Some(lease) = self.leases.checkpoint(id, remaining) else { return };
         let ttl = lease.ttl;
         if store {
@@ -334,17 +334,17 @@ impl Txn<'_> {
         self.sub
     }
 
-    pub fn leases(&self) -> &Leases {
+    pub(crate) fn leases(&self) -> &Leases {
         &self.writer.leases
     }
 
     /// Returns the compaction revision, or -1 if there was no compaction.
-    pub fn compacted(&self) -> i64 {
+    pub(crate) fn compacted(&self) -> i64 {
         self.writer.compacted
     }
 
     /// Returns the revision at which the transaction reads. It includes the writes made so far.
-    pub fn revision(&self) -> i64 {
+    pub(crate) fn revision(&self) -> i64 {
         if self.sub == 0 { self.main - 1 } else { self.main }
     }
 
@@ -434,7 +434,7 @@ impl Txn<'_> {
     }
 
     /// Returns a view that includes this transaction's writes. See [`Writer::now`].
-    pub fn now(&self) -> View {
+    pub(crate) fn now(&self) -> View {
         let mut view = self.writer.now();
         view.revision = self.revision();
         view

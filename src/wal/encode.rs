@@ -41,7 +41,7 @@ pub enum EncodeError {
 
 /// Frames to be written together, and whether a sync or a rotation follows them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Batch {
+pub(crate) struct Batch {
     pub(super) bytes: Vec<u8>,
     /// Whether the batch must be durable before it is acknowledged.
     pub(super) sync: bool,
@@ -56,23 +56,23 @@ pub(super) struct Rotation {
 }
 
 impl Batch {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self::default()
     }
 
     /// Returns the encoded frames.
-    pub fn bytes(&self) -> &[u8] {
+    pub(crate) fn bytes(&self) -> &[u8] {
         &self.bytes
     }
 
     /// Returns whether the batch needs a sync. It does if it has entries, a snapshot record, or a
     /// new term or vote, or if it ends a segment.
-    pub fn must_sync(&self) -> bool {
+    pub(crate) fn must_sync(&self) -> bool {
         self.sync || self.rotation.is_some()
     }
 
     /// Empties the batch, and keeps its buffer.
-    pub fn clear(&mut self) {
+    pub(crate) fn clear(&mut self) {
         self.bytes.clear();
         self.sync = false;
         self.rotation = None;
@@ -150,7 +150,7 @@ impl Encoder {
     ///
     /// The entries may overwrite earlier entries, as after a leader change, but must not leave a
     /// gap.
-    pub fn encode<'a>(
+    pub(crate) fn encode<'a>(
         &mut self,
         batch: &mut Batch,
         entries: impl IntoIterator<Item = Entry<'a>> + Clone,
@@ -195,7 +195,7 @@ impl Encoder {
     }
 
     /// Replaces the content of `batch` with a snapshot record. This never rotates the segment.
-    pub fn encode_snapshot(
+    pub(crate) fn encode_snapshot(
         &mut self,
         batch: &mut Batch,
         snapshot: &SnapshotRecord,

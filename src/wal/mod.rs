@@ -50,18 +50,17 @@ mod cursor;
 mod frame;
 mod log;
 mod payload;
-mod released;
 mod request;
 mod segment;
 mod tail;
 
-mod encode;
+pub(crate) mod encode;
 mod leader_snapshot;
-mod open;
+pub(crate) mod open;
 mod order;
-mod prepare;
+pub(crate) mod prepare;
 mod repair;
-mod writer;
+pub(crate) mod writer;
 
 pub use check::{Change, Fault, Finding, Report, Severity, UnsupportedRequest, check};
 pub use cursor::{Break, BreakKind, Cursor, Event, Located, Position};
@@ -83,13 +82,9 @@ pub use segment::{
 pub(crate) use segment::{SEGMENT_BYTES, has_segment_extension, has_segments};
 pub(crate) use tail::corrupt_tail;
 
-#[doc(hidden)]
-pub use self::{
-    encode::{Batch, EncodeError, Encoder},
+pub(crate) use self::{
+    encode::{Batch, Encoder},
     open::{Opened, open},
     prepare::Preallocation,
-    writer::{Appender, Options, WriteError, Writer, create, temporary_path},
+    writer::{Appender, Options, WriteError, Writer, create},
 };
-
-#[doc(hidden)]
-pub use released::*;

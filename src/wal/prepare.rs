@@ -35,7 +35,7 @@ pub enum Preallocation {
 
 impl Preallocation {
     /// The default, which prepares a 64 MB segment in about two seconds.
-    pub const DEFAULT: Self = Self::Background(Duration::from_millis(10));
+    pub(crate) const DEFAULT: Self = Self::Background(Duration::from_millis(10));
 }
 
 const ZERO_CHUNK_BYTES: u64 = 512 * 1024;

@@ -74,7 +74,7 @@ pub enum WriteError {
 
 /// The half of a [`Writer`] that does the I/O.
 #[derive(Debug)]
-pub struct Appender {
+pub(crate) struct Appender {
     storage: Arc<dyn Storage>,
     folder: PathBuf,
     /// The segments that this writer has locked. It appends to the last one.
@@ -106,11 +106,6 @@ impl Appender {
         Ok(Self { storage, folder, locked, offset, buffered, preparer, failure, last_timing })
     }
 
-    /// Returns the WAL directory.
-    pub fn folder(&self) -> &Path {
-        &self.folder
-    }
-
     /// Runs `write` unless an earlier write failed. A failure disables all later writes.
     fn attempt(
         &mut self,
@@ -127,7 +122,7 @@ impl Appender {
     }
 
     /// Returns the durations of the write and of the sync for the last batch that was written.
-    pub fn took(&self) -> (Duration, Duration) {
+    pub(crate) fn took(&self) -> (Duration, Duration) {
         self.last_timing
     }
 
@@ -135,7 +130,7 @@ impl Appender {
     ///
     /// If the batch [needs a sync](Batch::must_sync), it and all earlier batches are durable when
     /// this returns.
-    pub fn append(&mut self, batch: &Batch) -> Result<(), WriteError> {
+    pub(crate) fn append(&mut self, batch: &Batch) -> Result<(), WriteError> {
         self.attempt(|log| {
             if !batch.must_sync() && log.buffered.len() + batch.bytes.len() <= MAX_BUFFERED_BYTES {
                 log.buffered.extend_from_slice(&batch.bytes);
@@ -190,7 +185,7 @@ impl Appender {
     }
 
     /// Writes and syncs the buffered frames. Call this before a clean shutdown.
-    pub fn flush(&mut self) -> Result<(), WriteError> {
+    pub(crate) fn flush(&mut self) -> Result<(), WriteError> {
         self.attempt(|log| {
             log.write(&[])?;
             log.last().sync_data()
@@ -200,7 +195,7 @@ impl Appender {
     /// Unlocks the segments that are not needed to restart from a snapshot at `index`, so that they
     /// can be purged. As in etcd, the last segment that starts before `index` stays locked, and so
     /// do all later segments.
-    pub fn release(&mut self, index: u64) {
+    pub(crate) fn release(&mut self, index: u64) {
         let needed = self.locked.iter().rposition(|(name, _)| name.index < index);
         self.locked.drain(..needed.unwrap_or(0));
     }
@@ -210,7 +205,7 @@ impl Appender {
     ///
     /// As in etcd, locked segments count toward `keep`, and the purge stops at the first locked
     /// segment. Each removal is synced before the next, so that a crash cannot leave a gap.
-    pub fn purge(&mut self, keep: usize) -> Result<Vec<PathBuf>, WriteError> {
+    pub(crate) fn purge(&mut self, keep: usize) -> Result<Vec<PathBuf>, WriteError> {
         let mut removed = Vec::new();
         if keep == 0 {
             return Ok(removed);
@@ -251,7 +246,7 @@ impl Writer {
     }
 
     /// Splits the writer into its encoder and its appender.
-    pub fn split(self) -> (Encoder, Appender) {
+    pub(crate) fn split(self) -> (Encoder, Appender) {
         (self.encoder, self.appender)
     }
 
@@ -296,7 +291,7 @@ impl Writer {
 }
 
 /// Returns the temporary path under which [`create`] builds a log.
-pub fn temporary_path(folder: &Path) -> PathBuf {
+pub(crate) fn temporary_path(folder: &Path) -> PathBuf {
     with_suffix(folder, ".tmp")
 }
 

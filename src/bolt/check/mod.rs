@@ -13,7 +13,6 @@
 
 mod by_level;
 mod finding;
-mod released;
 mod run;
 mod task;
 mod walk;
@@ -22,6 +21,3 @@ pub use finding::{Finding, Problem, WithoutByte};
 pub(super) use run::reachable_if_sound;
 pub use run::{Reached, Report, check, check_below, reachable};
 pub(crate) use run::{check_and_scan, guess_page_size};
-
-#[doc(hidden)]
-pub use released::*;

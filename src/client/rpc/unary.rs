@@ -13,7 +13,6 @@ use crate::client::layers::call::TokenChoice;
 use crate::client::state::core::{Core, Options};
 use crate::client::state::login::{LoggedIn, Token};
 use crate::client::transport::dial::Peer;
-use crate::client::transport::proxy::Proxy;
 use crate::pb::etcdserverpb::*;
 use crate::pb::{v3electionpb, v3lockpb};
 use crate::release::Version;
@@ -55,7 +54,7 @@ impl Client {
     /// # Ok::<(), etcdkit::client::Error>(())
     /// ```
     pub fn new(config: Config) -> Result<Self, Error> {
-        Self::with_proxy(config, Proxy::default())
+        Self::builder(config).build()
     }
 
     pub(crate) fn config(&self) -> &Config {
@@ -73,21 +72,10 @@ impl Client {
         self.core.channel(endpoint).server_certificate()
     }
 
-    #[doc(hidden)]
-    pub fn with_proxy(config: Config, proxy: Proxy) -> Result<Self, Error> {
-        Self::builder(config).proxy(proxy).build()
-    }
-
     /// Returns a handle whose calls must all finish by `deadline`.
     #[must_use]
     pub fn with_deadline(&self, deadline: Instant) -> Self {
         self.with(|options| options.deadline = Some(deadline))
-    }
-
-    #[doc(hidden)]
-    #[must_use]
-    pub fn by(&self, deadline: Instant) -> Self {
-        self.with_deadline(deadline)
     }
 
     /// Returns a handle whose calls each time out after `time`, including retries.

@@ -72,7 +72,7 @@ impl Table {
         }
         writeln!(out, "\n{}", self.title)?;
         let rows = self.rows.iter().map(|row| row.iter().map(Cell::text).collect());
-        table::list(out, &self.headings, &rows.collect::<Vec<_>>())
+        table::borderless(out, &self.headings, &rows.collect::<Vec<_>>())
     }
 }
 

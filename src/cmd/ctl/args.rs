@@ -60,7 +60,7 @@ pub(crate) async fn grant_ordered_lease(
         if checks_leader { session.client.require_leader(true) } else { session.client.clone() };
     let granting =
         if limits_every_call { client.within(session.timeout()) } else { client.clone() };
-    let granting = by.map_or(granting.clone(), |by| granting.by(by));
+    let granting = by.map_or(granting.clone(), |by| granting.with_deadline(by));
     loop {
         let sent = Instant::now();
         let request =

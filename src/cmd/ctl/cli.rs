@@ -14,7 +14,7 @@ use super::commands::{
 };
 use super::globals::Globals;
 use crate::cmd::formats;
-use crate::cmd::parser::{Here, NATIVE_ONLY, Style, Tree, commands};
+use crate::cmd::parser::{NATIVE_ONLY, Style, Tree, commands};
 
 const ABOUT: &str = "Read and write keys, and manage an etcd cluster";
 const EXAMPLES: &str = concat!(
@@ -27,8 +27,8 @@ const EXAMPLES: &str = concat!(
 
 /// The command line of `ekctl`.
 #[derive(Debug, clap::Parser)]
-#[command(name = "etcdctl", about = ABOUT, after_long_help = EXAMPLES)]
-pub struct Ctl {
+#[command(name = "etcdctl", about = ABOUT, after_long_help = EXAMPLES, arg = formats::online())]
+pub(crate) struct Ctl {
     #[command(flatten)]
     pub globals: Globals,
     #[command(subcommand)]
@@ -38,7 +38,7 @@ pub struct Ctl {
 commands! {
     /// The commands in etcdctl's order, which is also the order of suggestions.
     #[derive(Debug)]
-    pub enum Command {
+    pub(crate) enum Command {
         /// Read a key or a range of keys
         "get" Get(get::GetArgs);
         /// Write a key
@@ -190,13 +190,13 @@ impl Tree for Ctl {
 /// The arguments of a command that has no flags.
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::text_only())]
-pub struct Ignored {
+pub(crate) struct Ignored {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
 /// How etcdctl 3.7 lays out its help.
-pub const STYLE: Style = Style {
+pub(crate) const STYLE: Style = Style {
     name: "etcdctl",
     our_name: "ekctl",
     groups: &[
@@ -258,7 +258,6 @@ pub const STYLE: Style = Style {
         ("perf", "load", &["small", "medium", "large", "xLarge"]),
         ("completion", "", &["bash", "zsh", "fish", "powershell"]),
     ],
-    here: &[("", "write-out", Here::Formats(formats::ALL))],
 };
 
 #[cfg(test)]
@@ -266,6 +265,20 @@ mod tests {
     use clap::CommandFactory;
 
     use super::Tree as _;
+
+    #[test]
+    fn debug_output_hides_secrets() {
+        for line in [
+            "ekctl get k --user app:hunter2 --password hunter2 --auth-jwt-token hunter2",
+            "ekctl make-mirror standby:2379 --dest-user app:hunter2 --dest-password hunter2",
+            "ekctl user add app:hunter2 --new-user-password hunter2",
+        ] {
+            let parsed = <super::Ctl as clap::Parser>::try_parse_from(line.split(' ')).unwrap();
+            let (text, bytes) = (format!("{parsed:?}"), format!("{:?}", b"hunter2"));
+            assert!(!text.contains("hunter2"), "{text}");
+            assert!(!text.contains(bytes.trim_matches(['[', ']'])), "{text}");
+        }
+    }
 
     #[test]
     fn definitions_are_valid() {

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::process::ExitCode;
 
-use super::cli::{Command, Ctl, STYLE};
+use super::cli::{Command, Ctl, Ignored, STYLE};
 use super::commands::{
     alarm, auth, backup, bench, browse, check, compaction, context, copy, defrag, del, diff,
     doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, k8s, lease, lock,
@@ -131,8 +131,8 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Error> {
         Command::Context(args) => context::run(&args.command, context),
         Command::Check(args) => check::run(&args.command, context),
         Command::Bench(args) => bench::run(&args.command, context),
-        Command::Version(_) => Ok(version(context.mode, &mut context.out)?),
-        Command::Options(_) => Ok(options(context.mode, &mut context.out)?),
+        Command::Version(Ignored { .. }) => Ok(version(context.mode, &mut context.out)?),
+        Command::Options(Ignored { .. }) => Ok(options(context.mode, &mut context.out)?),
         Command::Completion(args) => {
             Ok(completion::script(&args.args, &STYLE, context.mode, &mut context.out)?)
         }

@@ -10,7 +10,7 @@ use crate::pb::redact::debug_only;
 
 /// Connection, authentication and output flags.
 #[derive(Clone, clap::Args)]
-pub struct Globals {
+pub(crate) struct Globals {
     /// Comma-separated client addresses
     #[arg(long, global = true, value_name = "strings", default_value = "127.0.0.1:2379")]
     pub endpoints: Vec<String>,

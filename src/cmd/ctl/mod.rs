@@ -23,6 +23,6 @@ mod reader;
 mod session;
 mod trace;
 
-pub use cli::{Ctl, STYLE};
+pub(super) use cli::{Ctl, STYLE};
 pub(super) use commands::doctor::ask_member;
 pub use dispatch::main;

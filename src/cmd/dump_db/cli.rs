@@ -46,7 +46,7 @@ pub(super) const BBOLT: Style = Style { name: "bbolt", whole_names: true, ..BASE
     after_help = "Inputs may be gzip, zstd, xz, zip or tar files. The file name - reads stdin.",
     after_long_help = "  ek-dump-db iterate-bucket backup.db key --decode --limit 10"
 )]
-pub struct DumpDb {
+pub(crate) struct DumpDb {
     #[command(flatten)]
     pub(super) globals: Globals,
     #[command(subcommand)]

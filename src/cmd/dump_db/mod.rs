@@ -17,7 +17,7 @@ mod row;
 mod run;
 mod tree;
 
-pub use cli::DumpDb;
+pub(super) use cli::DumpDb;
 pub use run::main;
 pub(super) use run::run_for_utl;
 

@@ -33,7 +33,7 @@ pub(super) const DEFAULT_TYPES: &str = "Normal,ConfigChange";
 #[command(override_usage = NATIVE_USAGE, after_help = EXAMPLES)]
 // Shared flags carry a heading that only the cobra-style tools interpret.
 #[command(mut_args = |arg| arg.help_heading(None::<&str>))]
-pub struct Cli {
+pub(crate) struct Cli {
     /// Data directory, .wal or .snap file, an archive of one, or - for stdin
     #[arg(value_name = "DATA_DIR|FILE", required_unless_present = "wal_dir")]
     data_dir: Option<PathBuf>,

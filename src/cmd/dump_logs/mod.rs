@@ -26,7 +26,7 @@ mod run;
 mod select;
 mod table;
 
-pub use args::Cli;
+pub(super) use args::Cli;
 pub(in crate::cmd) use row::entry_type_names;
 pub use run::run;
 

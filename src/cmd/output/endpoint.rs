@@ -10,7 +10,7 @@ const FORMATS: &[Format] = &[Format::Simple, Format::Json, Format::Fields, Forma
 
 /// The result of an endpoint's health check.
 #[derive(Debug)]
-pub struct Health {
+pub(crate) struct Health {
     pub endpoint: String,
     pub healthy: bool,
     /// The duration of the check, or `None` if no client could be created.
@@ -25,14 +25,14 @@ impl Health {
     }
 
     /// Returns the line for stderr about an unhealthy endpoint.
-    pub fn complaint(&self) -> String {
+    pub(crate) fn complaint(&self) -> String {
         format!("{} is unhealthy: failed to commit proposal: {}\n", self.endpoint, self.error)
     }
 }
 
 /// Health check results, in the order of their arrival.
 #[derive(Debug)]
-pub struct Healths(pub Vec<Health>);
+pub(crate) struct Healths(pub Vec<Health>);
 
 impl Show for Healths {
     const FORMATS: &'static [Format] = FORMATS;
@@ -97,13 +97,13 @@ fn list<T>(
 
 /// The status of one endpoint.
 #[derive(Debug)]
-pub struct Status {
+pub(crate) struct Status {
     pub endpoint: String,
     pub response: StatusResponse,
 }
 
 #[derive(Debug)]
-pub struct Statuses(pub Vec<Status>);
+pub(crate) struct Statuses(pub Vec<Status>);
 
 const STATUS_HEADINGS: [&str; 16] = [
     "endpoint",
@@ -236,13 +236,13 @@ fn json_status(response: &StatusResponse, object: &mut json::Object<'_>) -> io::
 
 /// The hash of a member's keys.
 #[derive(Debug)]
-pub struct Hash {
+pub(crate) struct Hash {
     pub endpoint: String,
     pub response: HashKvResponse,
 }
 
 #[derive(Debug)]
-pub struct Hashes(pub Vec<Hash>);
+pub(crate) struct Hashes(pub Vec<Hash>);
 
 fn hash_row(each: &Hash) -> Vec<String> {
     vec![

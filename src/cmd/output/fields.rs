@@ -7,12 +7,16 @@ use super::OutputOptions;
 use crate::pb::etcdserverpb::ResponseHeader;
 
 /// Writes a field with an unquoted value.
-pub fn plain(out: &mut dyn Write, name: &str, value: impl std::fmt::Display) -> io::Result<()> {
+pub(crate) fn plain(
+    out: &mut dyn Write,
+    name: &str,
+    value: impl std::fmt::Display,
+) -> io::Result<()> {
     writeln!(out, "\"{name}\" : {value}")
 }
 
 /// Writes a field whose value is quoted as by Go's `%q`.
-pub fn quoted(out: &mut dyn Write, name: &str, value: &[u8]) -> io::Result<()> {
+pub(crate) fn quoted(out: &mut dyn Write, name: &str, value: &[u8]) -> io::Result<()> {
     let mut text = Vec::with_capacity(value.len() + name.len() + 8);
     text.extend_from_slice(b"\"");
     text.extend_from_slice(name.as_bytes());
@@ -23,12 +27,22 @@ pub fn quoted(out: &mut dyn Write, name: &str, value: &[u8]) -> io::Result<()> {
 }
 
 /// Writes a member or cluster ID: in decimal, or in unpadded hex with `--hex`.
-pub fn id(out: &mut dyn Write, name: &str, id: u64, output: &OutputOptions) -> io::Result<()> {
+pub(crate) fn id(
+    out: &mut dyn Write,
+    name: &str,
+    id: u64,
+    output: &OutputOptions,
+) -> io::Result<()> {
     if output.hex { plain(out, name, format_args!("{id:x}")) } else { plain(out, name, id) }
 }
 
 /// Writes a lease ID: in decimal, or as 16 hex digits with `--hex`.
-pub fn lease(out: &mut dyn Write, name: &str, id: i64, output: &OutputOptions) -> io::Result<()> {
+pub(crate) fn lease(
+    out: &mut dyn Write,
+    name: &str,
+    id: i64,
+    output: &OutputOptions,
+) -> io::Result<()> {
     if output.hex {
         plain(out, name, format_args!("{}", lease_hex(id)))
     } else {
@@ -37,12 +51,12 @@ pub fn lease(out: &mut dyn Write, name: &str, id: i64, output: &OutputOptions) -
 }
 
 /// Formats a lease ID as Go's `%016x` does. A minus sign counts toward the width.
-pub fn lease_hex(id: i64) -> String {
+pub(crate) fn lease_hex(id: i64) -> String {
     if id < 0 { format!("-{:015x}", id.unsigned_abs()) } else { format!("{id:016x}") }
 }
 
 /// Writes the fields of a response header. A missing header prints as zeros.
-pub fn header(
+pub(crate) fn header(
     header: Option<&ResponseHeader>,
     output: &OutputOptions,
     out: &mut dyn Write,

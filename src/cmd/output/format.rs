@@ -7,7 +7,7 @@ use super::plain;
 
 /// The formats of `--write-out`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Format {
+pub(crate) enum Format {
     Simple,
     Json,
     Fields,
@@ -36,7 +36,7 @@ impl Format {
     }
 
     /// Parses a format name in compatibility mode.
-    pub fn named(name: &str) -> Option<Self> {
+    pub(crate) fn named(name: &str) -> Option<Self> {
         Some(match name {
             "simple" => Self::Simple,
             "json" => Self::Json,
@@ -47,7 +47,7 @@ impl Format {
         })
     }
 
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Simple => "simple",
             Self::Json => "json",
@@ -63,7 +63,7 @@ impl Format {
 
 /// Output options.
 #[derive(Debug, Clone, Copy)]
-pub struct OutputOptions {
+pub(crate) struct OutputOptions {
     pub format: Format,
     /// `--hex`. Depending on the format, it applies to keys and values or to IDs.
     pub hex: bool,
@@ -75,24 +75,21 @@ pub struct OutputOptions {
 
 /// An error from printing a response.
 #[derive(Debug, thiserror::Error)]
-pub enum ShowError {
+pub(crate) enum ShowError {
     #[error("{} not supported as output format", .0.name())]
     Unsupported(Format),
-    /// etcdctl cannot encode this response as protobuf. Holds Go's description of the response.
-    #[error("marshal unsupported for type {0}")]
-    Unmarshalled(String),
     #[error(transparent)]
     Io(#[from] io::Error),
 }
 
 /// The formats that nearly every response supports.
-pub const COMMON: &[Format] = &[Format::Simple, Format::Json, Format::Protobuf];
+pub(crate) const COMMON: &[Format] = &[Format::Simple, Format::Json, Format::Protobuf];
 /// [`COMMON`] plus the `fields` format.
-pub const WITH_FIELDS: &[Format] =
+pub(crate) const WITH_FIELDS: &[Format] =
     &[Format::Simple, Format::Json, Format::Fields, Format::Protobuf];
 
 /// A response that can be printed.
-pub trait Show {
+pub(crate) trait Show {
     /// The supported formats. JSON implies NDJSON and YAML.
     const FORMATS: &'static [Format];
     /// Additional formats in native mode.
@@ -137,12 +134,12 @@ pub trait Show {
 
 impl OutputOptions {
     /// Returns the default options for `format`.
-    pub fn of(format: Format) -> Self {
+    pub(crate) fn of(format: Format) -> Self {
         Self { format, hex: false, value_only: false, keys_only: false }
     }
 
     /// Writes `answer` in the selected format. JSON ends with a newline, and protobuf does not.
-    pub fn show<T: Show>(&self, answer: &T, out: &mut dyn Write) -> Result<(), ShowError> {
+    pub(crate) fn show<T: Show>(&self, answer: &T, out: &mut dyn Write) -> Result<(), ShowError> {
         self.allows::<T>()?;
         match self.format {
             Format::Simple => answer.simple(self, out)?,
@@ -194,7 +191,7 @@ impl OutputOptions {
     }
 
     /// Checks that `T` supports the format. Call this before a request with side effects.
-    pub fn allows<T: Show>(&self) -> Result<(), ShowError> {
+    pub(crate) fn allows<T: Show>(&self) -> Result<(), ShowError> {
         let has = |format| T::FORMATS.contains(&format) || T::OURS.contains(&format);
         let allowed = match self.format {
             Format::Ndjson | Format::Yaml => has(Format::Json),

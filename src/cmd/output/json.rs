@@ -9,7 +9,7 @@ use crate::pb::json_escape::{Escaped, Escapes};
 
 /// A JSON object that is being written. Its methods omit zero and empty values, as `omitempty`
 /// does, except for the `always_` methods.
-pub struct Object<'w> {
+pub(crate) struct Object<'w> {
     out: &'w mut dyn Write,
     empty: bool,
 }
@@ -21,17 +21,17 @@ impl std::fmt::Debug for Object<'_> {
 }
 
 impl<'w> Object<'w> {
-    pub fn open(out: &'w mut dyn Write) -> io::Result<Self> {
+    pub(crate) fn open(out: &'w mut dyn Write) -> io::Result<Self> {
         out.write_all(b"{")?;
         Ok(Self { out, empty: true })
     }
 
-    pub fn close(self) -> io::Result<()> {
+    pub(crate) fn close(self) -> io::Result<()> {
         self.out.write_all(b"}")
     }
 
     /// Writes a member's name, and returns the writer for its value.
-    pub fn member(&mut self, name: &str) -> io::Result<&mut dyn Write> {
+    pub(crate) fn member(&mut self, name: &str) -> io::Result<&mut dyn Write> {
         self.out.write_all(if self.empty { b"\"" } else { b",\"" })?;
         self.empty = false;
         self.out.write_all(name.as_bytes())?;
@@ -39,48 +39,43 @@ impl<'w> Object<'w> {
         Ok(self.out)
     }
 
-    /// Returns the writer, to continue a value that `member` started.
-    pub fn value(&mut self) -> &mut dyn Write {
-        self.out
-    }
-
-    pub fn always_uint(&mut self, name: &str, value: u64) -> io::Result<()> {
+    pub(crate) fn always_uint(&mut self, name: &str, value: u64) -> io::Result<()> {
         write!(self.member(name)?, "{value}")
     }
 
-    pub fn uint(&mut self, name: &str, value: u64) -> io::Result<()> {
+    pub(crate) fn uint(&mut self, name: &str, value: u64) -> io::Result<()> {
         if value == 0 { Ok(()) } else { self.always_uint(name, value) }
     }
 
-    pub fn always_int(&mut self, name: &str, value: i64) -> io::Result<()> {
+    pub(crate) fn always_int(&mut self, name: &str, value: i64) -> io::Result<()> {
         write!(self.member(name)?, "{value}")
     }
 
-    pub fn int(&mut self, name: &str, value: i64) -> io::Result<()> {
+    pub(crate) fn int(&mut self, name: &str, value: i64) -> io::Result<()> {
         if value == 0 { Ok(()) } else { self.always_int(name, value) }
     }
 
-    pub fn always_flag(&mut self, name: &str, value: bool) -> io::Result<()> {
+    pub(crate) fn always_flag(&mut self, name: &str, value: bool) -> io::Result<()> {
         write!(self.member(name)?, "{value}")
     }
 
-    pub fn flag(&mut self, name: &str, value: bool) -> io::Result<()> {
+    pub(crate) fn flag(&mut self, name: &str, value: bool) -> io::Result<()> {
         if value { self.always_flag(name, true) } else { Ok(()) }
     }
 
-    pub fn always_text(&mut self, name: &str, value: &str) -> io::Result<()> {
+    pub(crate) fn always_text(&mut self, name: &str, value: &str) -> io::Result<()> {
         text(self.member(name)?, value.as_bytes())
     }
 
-    pub fn text(&mut self, name: &str, value: &str) -> io::Result<()> {
+    pub(crate) fn text(&mut self, name: &str, value: &str) -> io::Result<()> {
         if value.is_empty() { Ok(()) } else { self.always_text(name, value) }
     }
 
-    pub fn bytes(&mut self, name: &str, value: &[u8]) -> io::Result<()> {
+    pub(crate) fn bytes(&mut self, name: &str, value: &[u8]) -> io::Result<()> {
         if value.is_empty() { Ok(()) } else { bytes(self.member(name)?, value) }
     }
 
-    pub fn object(
+    pub(crate) fn object(
         &mut self,
         name: &str,
         fill: impl FnOnce(&mut Object<'_>) -> io::Result<()>,
@@ -94,7 +89,7 @@ impl<'w> Object<'w> {
     }
 
     /// Writes a list member, unless the list is empty.
-    pub fn list<T>(
+    pub(crate) fn list<T>(
         &mut self,
         name: &str,
         items: &[T],
@@ -103,13 +98,13 @@ impl<'w> Object<'w> {
         if items.is_empty() { Ok(()) } else { list(self.member(name)?, items, each) }
     }
 
-    pub fn texts(&mut self, name: &str, items: &[String]) -> io::Result<()> {
+    pub(crate) fn texts(&mut self, name: &str, items: &[String]) -> io::Result<()> {
         self.list(name, items, |out, item| text(out, item.as_bytes()))
     }
 }
 
 /// Writes an object with the members that `fill` adds.
-pub fn object(
+pub(crate) fn object(
     out: &mut dyn Write,
     fill: impl FnOnce(&mut Object<'_>) -> io::Result<()>,
 ) -> io::Result<()> {
@@ -119,7 +114,7 @@ pub fn object(
 }
 
 /// Writes an array. `each` writes one item.
-pub fn list<T>(
+pub(crate) fn list<T>(
     out: &mut dyn Write,
     items: &[T],
     mut each: impl FnMut(&mut dyn Write, &T) -> io::Result<()>,
@@ -135,7 +130,7 @@ pub fn list<T>(
 }
 
 /// Writes bytes as a base64 string.
-pub fn bytes(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
+pub(crate) fn bytes(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
     out.write_all(b"\"")?;
     base64::write(out, value)?;
     out.write_all(b"\"")
@@ -143,7 +138,7 @@ pub fn bytes(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
 
 /// Writes a string. Like Go, it also escapes `<`, `>`, `&`, U+2028 and U+2029, and replaces invalid
 /// UTF-8 with `\ufffd`.
-pub fn text(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
+pub(crate) fn text(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
     out.write_all(b"\"")?;
     for chunk in value.utf8_chunks() {
         write!(out, "{}", Escaped(chunk.valid(), Escapes::Go))?;
@@ -156,7 +151,7 @@ pub fn text(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
 }
 
 /// Writes the fields of a response header into `object`.
-pub fn header(header: &ResponseHeader, object: &mut Object<'_>) -> io::Result<()> {
+pub(crate) fn header(header: &ResponseHeader, object: &mut Object<'_>) -> io::Result<()> {
     object.uint("cluster_id", header.cluster_id)?;
     object.uint("member_id", header.member_id)?;
     object.int("revision", header.revision)?;

@@ -15,7 +15,11 @@ use crate::pb::etcdserverpb::{
 use crate::pb::mvccpb::{Event, KeyValue};
 
 /// Writes the key and the value on separate lines.
-pub fn simple_pair(pair: &KeyValue, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+pub(crate) fn simple_pair(
+    pair: &KeyValue,
+    output: &OutputOptions,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     if !output.value_only {
         simple_bytes(&pair.key, output.hex, out)?;
     }
@@ -40,7 +44,7 @@ fn simple_bytes(bytes: &[u8], hex: bool, out: &mut dyn Write) -> io::Result<()> 
 }
 
 /// Writes a pair as a JSON object.
-pub fn json_pair(pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
+pub(crate) fn json_pair(pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
     json::object(out, |object| {
         object.bytes("key", &pair.key)?;
         object.int("create_revision", pair.create_revision)?;
@@ -52,7 +56,7 @@ pub fn json_pair(pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// Writes the six fields of a pair. Each name starts with `prefix`.
-pub fn fields_pair(
+pub(crate) fn fields_pair(
     prefix: &str,
     pair: &KeyValue,
     output: &OutputOptions,
@@ -323,7 +327,7 @@ impl Show for TxnResponse {
 }
 
 /// Returns `PUT` or `DELETE`.
-pub fn event_name(event: &Event) -> &'static str {
+pub(crate) fn event_name(event: &Event) -> &'static str {
     event.r#type().as_str_name()
 }
 

@@ -51,14 +51,14 @@ impl Show for LeaseGrantResponse {
 
 /// A revoked lease.
 #[derive(Debug)]
-pub struct Revoked {
+pub(crate) struct Revoked {
     pub id: i64,
     pub response: LeaseRevokeResponse,
 }
 
 impl Revoked {
     /// Returns the Go type and value that etcdctl prints in its error for `-w protobuf`.
-    pub fn unmarshalled(response: &LeaseRevokeResponse) -> String {
+    pub(crate) fn unmarshalled(response: &LeaseRevokeResponse) -> String {
         let header = response.header.unwrap_or_default();
         let mut fields = Vec::new();
         for (name, value) in [
@@ -122,7 +122,7 @@ impl Show for LeaseKeepAliveResponse {
 
 /// A lease's remaining time, and whether its keys were requested.
 #[derive(Debug)]
-pub struct TimeToLive {
+pub(crate) struct TimeToLive {
     pub response: LeaseTimeToLiveResponse,
     pub keys: bool,
 }

@@ -80,13 +80,13 @@ impl Show for MemberAddResponse {
 
 /// The response to a membership change. It prints as `Member <id> <what> cluster <id>`.
 #[derive(Debug)]
-pub struct Changed<M> {
+pub(crate) struct Changed<M> {
     pub id: u64,
     pub response: M,
 }
 
 /// A response type that [`Changed`] can print.
-pub trait Change: Message {
+pub(crate) trait Change: Message {
     /// The verb phrase: `removed from`, `updated in` or `promoted in`.
     const WHAT: &'static str;
 

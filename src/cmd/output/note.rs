@@ -8,13 +8,13 @@ use crate::pb::etcdserverpb::ResponseHeader;
 /// A response whose `simple` format is one line that the command supplies, such as `User u1
 /// created`. `L` is bytes if the line contains a key.
 #[derive(Debug)]
-pub struct Note<'a, M, L = String> {
+pub(crate) struct Note<'a, M, L = String> {
     pub line: L,
     pub message: &'a M,
 }
 
 /// A response that has a header and a JSON form.
-pub trait Headed: prost::Message {
+pub(crate) trait Headed: prost::Message {
     fn header(&self) -> Option<&ResponseHeader>;
 
     /// Writes the JSON members after the header. By default there are none.
@@ -25,7 +25,7 @@ pub trait Headed: prost::Message {
 
 /// The formats of a [`Note`]. Role and user responses support `fields`, and cluster responses do
 /// not.
-pub trait Noted: Headed {
+pub(crate) trait Noted: Headed {
     const FORMATS: &'static [Format];
 }
 

@@ -67,7 +67,7 @@ impl Show for AuthStatusResponse {
 
 /// A role and its permissions.
 #[derive(Debug)]
-pub struct RoleView<'a> {
+pub(crate) struct RoleView<'a> {
     pub role: &'a str,
     pub response: &'a AuthRoleGetResponse,
 }
@@ -90,7 +90,7 @@ fn write_range(permission: &Permission, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// Returns the range end for `prefix`, or `\0` if the range has no upper bound.
-pub fn prefix_end(prefix: &[u8]) -> Vec<u8> {
+pub(crate) fn prefix_end(prefix: &[u8]) -> Vec<u8> {
     crate::client::prefix_end(prefix).to_vec()
 }
 
@@ -179,7 +179,7 @@ impl Show for AuthRoleListResponse {
 
 /// A user and their roles.
 #[derive(Debug)]
-pub struct UserView<'a> {
+pub(crate) struct UserView<'a> {
     pub user: &'a str,
     pub response: &'a AuthUserGetResponse,
 }

@@ -11,7 +11,7 @@ use crate::pb::mvccpb::KeyValue;
 
 /// Writes a range incrementally. Call `begin`, then `pairs` for each page, and then `end`.
 #[derive(Debug)]
-pub struct RangeWriter {
+pub(crate) struct RangeWriter {
     output: OutputOptions,
     any: bool,
     /// The buffered table rows. Only a table is buffered, because its column widths depend on all
@@ -21,7 +21,7 @@ pub struct RangeWriter {
 
 impl RangeWriter {
     /// Starts the output. `output` must have a format that ranges support.
-    pub fn begin(
+    pub(crate) fn begin(
         output: OutputOptions,
         header: Option<&ResponseHeader>,
         out: &mut dyn Write,
@@ -48,7 +48,7 @@ impl RangeWriter {
         Ok(Self { output, any: false, rows: Vec::new() })
     }
 
-    pub fn pairs(&mut self, pairs: &[KeyValue], out: &mut dyn Write) -> io::Result<()> {
+    pub(crate) fn pairs(&mut self, pairs: &[KeyValue], out: &mut dyn Write) -> io::Result<()> {
         for pair in pairs {
             self.pair(pair, out)?;
             self.any = true;
@@ -90,7 +90,7 @@ impl RangeWriter {
     }
 
     /// Writes the fields that follow the pairs.
-    pub fn end(self, more: bool, count: i64, out: &mut dyn Write) -> io::Result<()> {
+    pub(crate) fn end(self, more: bool, count: i64, out: &mut dyn Write) -> io::Result<()> {
         match self.output.format {
             Format::Json => {
                 if self.any {

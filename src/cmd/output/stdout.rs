@@ -8,7 +8,7 @@ use crate::kubernetes::contains_binary_object;
 
 /// Buffered stdout that knows whether it is a terminal.
 #[derive(Debug)]
-pub struct Output {
+pub(crate) struct Output {
     out: Escaping<BufWriter<io::StdoutLock<'static>>>,
     terminal: bool,
     escaped_object: bool,
@@ -16,7 +16,7 @@ pub struct Output {
 
 impl Output {
     /// Locks stdout for as long as the command runs. Nothing is escaped.
-    pub fn stdout() -> Self {
+    pub(crate) fn stdout() -> Self {
         let stdout = io::stdout();
         let terminal = stdout.is_terminal();
         let out = Escaping::new(BufWriter::with_capacity(64 * 1024, stdout.lock()), false);
@@ -31,7 +31,7 @@ impl Output {
     }
 
     /// Returns whether stdout is a terminal.
-    pub fn is_terminal(&self) -> bool {
+    pub(crate) fn is_terminal(&self) -> bool {
         self.terminal
     }
 

@@ -1,6 +1,6 @@
 //! Tables. On a terminal they have no borders, and they are rearranged to fit.
 //!
-//! In a pipe, [`draw`] and `list` keep their released boxes. New commands use `borderless`.
+//! In a pipe, [`draw`] prints the boxes of etcdctl. Tables that etcd's tools lack use [`borderless`].
 
 use std::io::{self, IsTerminal, Write};
 
@@ -8,7 +8,7 @@ use comfy_table::{Cell, CellAlignment, ContentLineStyle, LineStyle, Table, Table
 use unicode_width::UnicodeWidthStr;
 
 use super::columns::Columns;
-use super::{color, fit, single_line};
+use super::{color, fit};
 
 const BOX: TableStyle = TableStyle::new()
     .top_border(LineStyle::new('┌', '─', '┬', '┐'))
@@ -22,7 +22,7 @@ const BOX: TableStyle = TableStyle::new()
 /// Headings are upper-cased, and their underscores become spaces.
 ///
 /// If stdout is a terminal, the table has no borders and is rearranged to fit.
-pub fn draw(out: &mut dyn Write, headings: &[&str], rows: &[Vec<String>]) -> io::Result<()> {
+pub(crate) fn draw(out: &mut dyn Write, headings: &[&str], rows: &[Vec<String>]) -> io::Result<()> {
     if io::stdout().is_terminal() {
         return borderless(out, headings, rows);
     }
@@ -42,7 +42,7 @@ pub(crate) fn draw_full_width(
 pub(super) type Draw = fn(&mut dyn Write, &[&str], &[Vec<String>]) -> io::Result<()>;
 
 fn etcd_layout(headings: &[&str], rows: &[Vec<String>]) -> Table {
-    let mut table = boxed(headings, rows, |cell| cell.trim_end().to_owned());
+    let mut table = boxed(headings, rows);
     let widths = table.column_max_content_widths();
     table.set_header(headings.iter().zip(widths).map(|(heading, width)| {
         let mut title = title(heading);
@@ -89,24 +89,6 @@ pub(crate) fn omit_to_fit(headings: &mut Vec<&str>, rows: &mut [Vec<String>], op
     }
 }
 
-/// Like [`borderless`], but a pipe gets a box without color.
-pub(crate) fn list(out: &mut dyn Write, headings: &[&str], rows: &[Vec<String>]) -> io::Result<()> {
-    if io::stdout().is_terminal() {
-        return borderless(out, headings, rows);
-    }
-    writeln!(out, "{}", list_layout(headings, rows))
-}
-
-fn list_layout(headings: &[&str], rows: &[Vec<String>]) -> Table {
-    let mut table = boxed(headings, rows, single_line);
-    for (index, column) in table.column_iter_mut().enumerate() {
-        if is_numeric(rows.iter().filter_map(|row| row.get(index)).map(String::as_str)) {
-            column.set_cell_alignment(CellAlignment::Right);
-        }
-    }
-    table
-}
-
 /// Returns whether a column has values, and all of them are quantities.
 pub(super) fn is_numeric<'a>(cells: impl Iterator<Item = &'a str>) -> bool {
     let mut cells = cells.filter(|cell| !matches!(*cell, "" | "-")).peekable();
@@ -119,12 +101,13 @@ pub(super) fn is_quantity(cell: &str) -> bool {
     cell.len() - number.len() <= 4 && number.trim_end().replace(',', "").parse::<f64>().is_ok()
 }
 
-fn boxed(headings: &[&str], rows: &[Vec<String>], text: impl Fn(&str) -> String) -> Table {
+fn boxed(headings: &[&str], rows: &[Vec<String>]) -> Table {
     let mut table = Table::new();
     table.load_style(if rows.is_empty() { BOX.header_separator(LineStyle::none()) } else { BOX });
     table.set_header(headings.iter().map(|heading| title(heading)));
     for row in rows {
-        let cells = row.iter().take(headings.len()).map(|cell| text(&color::strip(cell).1));
+        let cells =
+            row.iter().take(headings.len()).map(|cell| color::strip(cell).1.trim_end().to_owned());
         table.add_row(cells.map(Cell::new_owned));
     }
     table
@@ -151,14 +134,6 @@ mod tests {
                 format!("┌{rule}┐\n│ {heading:^width$} │\n├{rule}┤\n│ {pad}{cell} │\n└{rule}┘\n");
             prop_assert_eq!(text, expected);
         }
-    }
-
-    #[test]
-    fn lists_align_by_content() {
-        let rows =
-            [vec!["a\n".into(), "7 B".into()], vec!["/registry/pods".into(), "3.4 MB".into()]];
-        let wide = list_layout(&["key", "size"], &rows).to_string();
-        assert!(wide.contains("│ a\\n            │    7 B │"), "{wide}");
     }
 
     fn drawn(headings: &[&str], rows: &[Vec<String>]) -> String {

@@ -6,7 +6,7 @@ use super::terminal::{Notation, escape_text};
 use crate::cmd::{printable, quote_open};
 
 /// Escapes control characters other than newline and tab, so that a terminal cannot act on them.
-pub fn escape_controls(text: &str) -> Cow<'_, str> {
+pub(crate) fn escape_controls(text: &str) -> Cow<'_, str> {
     escape_text(text, Notation::Rust)
 }
 
@@ -29,7 +29,7 @@ pub(crate) fn printable_bytes(bytes: &[u8]) -> String {
 }
 
 /// Formats a size as etcdctl does: in powers of 1000, with one decimal below ten.
-pub fn humanize(bytes: u64) -> String {
+pub(crate) fn humanize(bytes: u64) -> String {
     const UNITS: [&str; 7] = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
     if bytes < 10 {
         return format!("{bytes} B");

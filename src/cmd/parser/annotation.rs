@@ -5,8 +5,8 @@
 
 use clap::{Arg, Command};
 
+use super::Parsed;
 use super::inherited::Formats;
-use super::{Here, Parsed, Style};
 
 const PREFIX: &str = "annotation:";
 pub(super) const WRITE_OUT: &str = "write-out";
@@ -77,21 +77,10 @@ pub(super) struct Annotation {
 }
 
 impl Annotation {
-    /// Finds the innermost annotation of `flag` along `path`. `name` is the command's full name.
-    ///
-    /// Without one, it uses [`Style::here`], which is a released way to give the same information.
-    pub(super) fn find(path: &[&Command], name: &str, flag: &str, style: &Style) -> Option<Self> {
+    /// Finds the innermost annotation of `flag` along `path`.
+    pub(super) fn find(path: &[&Command], flag: &str) -> Option<Self> {
         let mut args = path.iter().rev().flat_map(|command| command.get_arguments());
-        let own = args.find(|arg| target(arg) == Some(flag)).map(Self::of);
-        own.or_else(|| {
-            Some(match style.here(name, flag)? {
-                Here::Formats(names) => Self {
-                    values: names.iter().map(ToString::to_string).collect(),
-                    ..Self::default()
-                },
-                Here::Says(text) => Self { help: Some(text.to_owned()), ..Self::default() },
-            })
-        })
+        args.find(|arg| target(arg) == Some(flag)).map(Self::of)
     }
 
     fn of(arg: &Arg) -> Self {

@@ -172,7 +172,7 @@ impl<'c> Grammar<'c> {
         if parsed.help {
             return Ok((Vec::new(), Directive::Nothing));
         }
-        let formats = self.annotation(path, WRITE_OUT).unwrap_or_default().formats(&parsed);
+        let formats = Annotation::find(path, WRITE_OUT).unwrap_or_default().formats(&parsed);
         let inherited = Inherited::new(self.native_path(path), formats.clone(), &flags, &parsed);
         let request =
             Request { command, path, flags: &flags, parsed, formats, inherited, typed, lookup };
@@ -330,8 +330,7 @@ impl<'c> Grammar<'c> {
 
     /// The known values of a flag of the command, or of its arguments if `flag` is empty.
     pub(super) fn values(&self, path: &[&'c Command], flag: &str) -> Vec<String> {
-        let annotation =
-            self.annotation(path, flag).or_else(|| Annotation::find(&[], "", flag, self.style));
+        let annotation = Annotation::find(path, flag);
         if let Some(annotation) = annotation.filter(|it| self.is_native() && !it.values.is_empty())
         {
             return annotation.values;

@@ -18,7 +18,7 @@ use crate::go;
 
 /// A tool's commands in either native or compatibility mode.
 #[derive(Debug, Clone, Copy)]
-pub struct Grammar<'c> {
+pub(crate) struct Grammar<'c> {
     pub(super) root: &'c Command,
     pub(super) mode: Mode,
     pub(super) style: &'c Style,
@@ -96,7 +96,7 @@ impl<'c> Grammar<'c> {
             let text = format!("required flag(s) {} not set", missing.join(", "));
             return Err(self.reject(&found.path, UsageError::Other(text)));
         }
-        let formats = self.annotation(&found.path, WRITE_OUT).unwrap_or_default().formats(&parsed);
+        let formats = Annotation::find(&found.path, WRITE_OUT).unwrap_or_default().formats(&parsed);
         let mut inherited = Inherited::new(self.native_path(&found.path), formats, &flags, &parsed);
         inherited.warnings = warnings;
         Ok((found.path, parsed, inherited))
@@ -221,10 +221,6 @@ impl<'c> Grammar<'c> {
                 Message { stdout: String::new(), stderr, exit: Exit::Success }
             }
         }
-    }
-
-    pub(super) fn annotation(&self, path: &[&'c Command], flag: &str) -> Option<Annotation> {
-        Annotation::find(path, &self.native_path(path), flag, self.style)
     }
 
     pub(super) fn native_path(&self, path: &[&'c Command]) -> String {

@@ -1,14 +1,12 @@
 //! Flags that a command inherits, which environment variables and contexts can also set.
 
-use std::ffi::OsString;
-
 use super::pflag::{self, Flags, Given, Parsed, given};
 use super::suggest::closest;
 use crate::diagnostic::Diagnostic;
 
 /// The flags that a command inherits, and the values set so far.
 #[derive(Debug, Clone, Default)]
-pub struct Inherited {
+pub(crate) struct Inherited {
     /// The inherited flags that have been set.
     pub given: Vec<Given>,
     flags: Vec<OwnedFlag>,
@@ -100,7 +98,7 @@ impl Inherited {
     }
 
     /// Returns the flag names in sorted order.
-    pub fn names(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
         self.flags.iter().map(|flag| flag.name.as_str())
     }
 
@@ -108,7 +106,7 @@ impl Inherited {
     ///
     /// An invalid value returns the reason and leaves the flag as Go's parser does: zero, false, or
     /// the nearest end of the range.
-    pub fn set(&mut self, name: &str, value: &[u8]) -> Result<(), String> {
+    pub(crate) fn set(&mut self, name: &str, value: &[u8]) -> Result<(), String> {
         let Some(flag) = self.flags.iter().find(|flag| flag.name == name) else {
             return Err(format!("no flag --{name}"));
         };
@@ -129,12 +127,12 @@ impl Inherited {
         }
     }
 
-    pub fn is_given(&self, name: &str) -> bool {
+    pub(crate) fn is_given(&self, name: &str) -> bool {
         self.given.iter().any(|given| given.name == name)
     }
 
     /// Returns the name and value of every flag. Values are formatted as Go prints them.
-    pub fn values(&self) -> impl Iterator<Item = (&str, String)> {
+    pub(crate) fn values(&self) -> impl Iterator<Item = (&str, String)> {
         self.flags.iter().map(|flag| {
             let given = self.given.iter().find(|given| given.name == flag.name);
             let value = given.map_or_else(
@@ -150,10 +148,5 @@ impl Inherited {
             );
             (flag.name.as_str(), value)
         })
-    }
-
-    /// Returns the flags that have been set, as arguments for clap.
-    pub fn canonical(&self) -> Vec<OsString> {
-        self.given.iter().flat_map(Given::canonical).collect()
     }
 }

@@ -25,7 +25,6 @@ mod pflag;
 mod placeholders;
 mod read;
 mod rejection;
-mod released;
 mod style;
 mod suggest;
 mod usage;
@@ -38,20 +37,18 @@ pub(in crate::cmd) use annotation::{
 pub(crate) use bare_prefix::{BARE_PREFIX, PREFIX_BOOLEAN, PREFIX_SOURCE, PREFIX_VALUE};
 pub(in crate::cmd) use complete::{Lookup, Slot, complete, is_completion_request};
 pub(in crate::cmd) use data_dir::with_data_dir_flag;
-pub use deferred::Tree;
+pub(crate) use deferred::Tree;
 pub(in crate::cmd) use deferred::commands;
 pub(crate) use grammar::DASH_HINT;
-pub use grammar::Grammar;
-pub use inherited::Inherited;
+pub(crate) use grammar::Grammar;
+pub(crate) use inherited::Inherited;
 pub(crate) use lost_values::{EMPTY_PREFIX, lost_value_warnings};
 pub(in crate::cmd) use native_help::{
     as_switch, with_example_sections, with_full_usage, with_switches,
 };
-pub use pflag::{Given, NATIVE_ONLY, Parsed};
-pub use read::{Line, Message, read_flags};
+pub use pflag::NATIVE_ONLY;
+pub(crate) use pflag::{Given, Parsed};
+pub(crate) use read::{Message, read_flags};
 pub(crate) use read::{global_flags, parse, parse_with_surplus, usage_error, with_help};
 pub(crate) use rejection::{FlagError, Rejection, UsageError};
-pub use style::{Here, Style};
-
-#[doc(hidden)]
-pub use released::*;
+pub(crate) use style::Style;

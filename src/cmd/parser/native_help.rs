@@ -11,7 +11,7 @@ use clap::{Arg, ArgAction, Command};
 
 use super::annotation::{Annotation, target};
 use super::pflag::NATIVE_ONLY;
-use super::{Grammar, Style, usage};
+use super::{Grammar, usage};
 use crate::cmd::output::color::paint_help;
 use crate::cmd::output::help::{self, GLOBAL_HEADING};
 
@@ -84,7 +84,7 @@ impl<'c> Grammar<'c> {
             path.iter().any(|each| each.get_next_help_heading() == Some(NATIVE_ONLY));
         let mut page = command.clone().next_help_heading(None).mut_args(|mut arg| {
             if path.len() == 1
-                && let Some(own) = arg.get_long().and_then(|flag| self.annotation(path, flag))
+                && let Some(own) = arg.get_long().and_then(|flag| Annotation::find(path, flag))
             {
                 arg = own.apply(arg);
             }
@@ -102,7 +102,7 @@ impl<'c> Grammar<'c> {
                 }
                 let mut arg = arg.clone().global(false);
                 if let Some(annotation) =
-                    arg.get_long().and_then(|flag| self.annotation(path, flag))
+                    arg.get_long().and_then(|flag| Annotation::find(path, flag))
                 {
                     arg = annotation.apply(arg);
                 }
@@ -117,7 +117,7 @@ impl<'c> Grammar<'c> {
 
     /// Lists all formats of the tool. A flag's own summary has only those of etcd's tool.
     fn with_native_values(&self, arg: Arg) -> Arg {
-        match arg.get_long().and_then(|flag| Annotation::find(&[], "", flag, self.style)) {
+        match arg.get_long().and_then(|flag| Annotation::find(&[self.root], flag)) {
             Some(annotation) => annotation.apply(arg),
             None => arg,
         }
@@ -219,12 +219,11 @@ pub(in crate::cmd) fn with_example_sections(mut command: Command) -> Command {
 
 /// Prepares a tool for man pages: usage lines get the full command path, and global flags get their
 /// per-command descriptions.
-pub(in crate::cmd) fn with_full_usage(root: Command, style: &Style) -> Command {
+pub(in crate::cmd) fn with_full_usage(root: Command) -> Command {
     fn qualify(
         mut command: Command,
         above: &str,
         globals: &[(Arg, Option<Annotation>)],
-        style: &Style,
     ) -> Command {
         let own = command.get_name().to_owned();
         let name = format!("{above} {own}");
@@ -234,7 +233,7 @@ pub(in crate::cmd) fn with_full_usage(root: Command, style: &Style) -> Command {
         let mut globals = globals.to_vec();
         for (arg, annotation) in &mut globals {
             let flag = arg.get_long().unwrap_or_default();
-            *annotation = Annotation::find(&[&command], &name, flag, style).or(annotation.take());
+            *annotation = Annotation::find(&[&command], flag).or(annotation.take());
             let Some(annotation) = annotation else { continue };
             let shown = annotation.apply(arg.clone().global(false));
             let own = command.get_arguments().find(|own| target(own) == Some(flag));
@@ -243,7 +242,7 @@ pub(in crate::cmd) fn with_full_usage(root: Command, style: &Style) -> Command {
                 None => command.arg(shown),
             };
         }
-        let command = command.mut_subcommands(|each| qualify(each, &name, &globals, style));
+        let command = command.mut_subcommands(|each| qualify(each, &name, &globals));
         match usage {
             Some(usage) => command.override_usage(usage),
             None => command,
@@ -252,10 +251,10 @@ pub(in crate::cmd) fn with_full_usage(root: Command, style: &Style) -> Command {
     let name = root.get_name().to_owned();
     let globals = root.get_arguments().cloned();
     let globals: Vec<_> = globals.filter(Arg::is_global_set).map(|arg| (arg, None)).collect();
-    let own = |arg: &Arg| Annotation::find(&[&root], &name, arg.get_long()?, style);
+    let own = |arg: &Arg| Annotation::find(&[&root], arg.get_long()?);
     let described = root.clone().mut_args(|arg| match own(&arg) {
         Some(annotation) => annotation.apply(arg),
         None => arg,
     });
-    described.mut_subcommands(|each| qualify(each, &name, &globals, style))
+    described.mut_subcommands(|each| qualify(each, &name, &globals))
 }

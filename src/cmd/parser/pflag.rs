@@ -287,7 +287,7 @@ pub(super) struct Flags<'c>(pub(super) Vec<Flag<'c>>);
 
 /// A flag given on a command line (or through a variable), with its checked values.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Given {
+pub(crate) struct Given {
     pub name: String,
     /// One value, or the items of a list.
     pub values: Vec<OsString>,
@@ -302,7 +302,7 @@ debug_only!(Given: name, inherited);
 
 impl Given {
     /// Returns the arguments for clap: one `--name=value` per value.
-    pub fn canonical(&self) -> Vec<OsString> {
+    pub(crate) fn canonical(&self) -> Vec<OsString> {
         let with = |value: &OsStr| {
             let mut text = OsString::from(format!("--{}=", self.name));
             text.push(value);
@@ -321,7 +321,7 @@ impl Given {
 
 /// A parsed command line.
 #[derive(Clone, Default, PartialEq, Eq)]
-pub struct Parsed {
+pub(crate) struct Parsed {
     /// The flags in order of first use. A repeated flag replaces its value, unless it is a list.
     pub given: Vec<Given>,
     pub args: Vec<OsString>,
@@ -335,7 +335,7 @@ debug_only!(Parsed: given, dash, help);
 
 impl Parsed {
     /// Returns the command line for clap, without a program name.
-    pub fn canonical(&self) -> Vec<OsString> {
+    pub(crate) fn canonical(&self) -> Vec<OsString> {
         let mut words: Vec<OsString> = self.given.iter().flat_map(Given::canonical).collect();
         words.push("--".into());
         words.extend(self.args.iter().cloned());

@@ -11,7 +11,7 @@ use crate::cmd::{Exit, Mode};
 
 /// A help page or usage error, which is printed instead of running a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Message {
+pub(crate) struct Message {
     pub stdout: String,
     pub stderr: String,
     pub exit: Exit,
@@ -19,12 +19,10 @@ pub struct Message {
 
 /// A parsed command line.
 #[derive(Debug)]
-pub struct Line<C> {
+pub(crate) struct Line<C> {
     pub args: C,
     /// The flags of the parent commands. Environment variables can set only these.
     pub inherited: Inherited,
-    /// The number of positional arguments before `--`, if it is present.
-    pub dash: Option<usize>,
     /// Every flag on the command line.
     pub given: Vec<Given>,
 }
@@ -70,7 +68,7 @@ pub(crate) fn parse_with_surplus<C: Tree>(
         Ok(args) => {
             let limit = max_arguments(path[path.len() - 1]);
             let surplus = parsed.args.into_iter().skip(limit.unwrap_or(usize::MAX)).collect();
-            Ok((Line { args, inherited, dash: parsed.dash, given: parsed.given }, surplus))
+            Ok((Line { args, inherited, given: parsed.given }, surplus))
         }
         // The line violates a constraint that only clap checks.
         Err(error) => {
@@ -160,7 +158,7 @@ pub(crate) fn global_flags<C: CommandFactory>(mode: Mode, style: &Style) -> Stri
 
 /// Parses the arguments of one interactive command, without its name. Also returns the number of
 /// positional arguments before `--`. Errors use pflag's text.
-pub fn read_flags<A: clap::Args>(words: &[OsString]) -> Result<(A, Option<usize>), String> {
+pub(crate) fn read_flags<A: clap::Args>(words: &[OsString]) -> Result<(A, Option<usize>), String> {
     let command = A::augment_args(Command::new("line").no_binary_name(true));
     let flags = Flags::of(&[&command], false, false);
     let parsed = flags.parse(words).map_err(|error| error.to_string())?;

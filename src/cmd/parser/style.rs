@@ -2,7 +2,7 @@
 
 /// Describes how one of etcd's tools parses arguments and lays out help.
 #[derive(Debug, Clone, Copy)]
-pub struct Style {
+pub(crate) struct Style {
     /// The name of etcd's tool.
     pub name: &'static str,
     pub our_name: &'static str,
@@ -28,18 +28,6 @@ pub struct Style {
     pub exact_args: &'static [(&'static str, usize)],
     /// Flags whose values can be completed: command (empty for the root), flag, values.
     pub values: &'static [(&'static str, &'static str, &'static [&'static str])],
-    /// Descriptions of global flags in native mode: command, flag, description. An empty command
-    /// sets the default. An annotation on a command overrides them.
-    pub here: &'static [(&'static str, &'static str, Here)],
-}
-
-/// Overrides the description of a global flag for one command.
-#[derive(Debug, Clone, Copy)]
-pub enum Here {
-    /// The command supports only these output formats.
-    Formats(&'static [&'static str]),
-    /// Replaces the text and hides the default.
-    Says(&'static str),
 }
 
 impl Style {
@@ -59,17 +47,6 @@ impl Style {
             bare_usage: &[],
             exact_args: &[],
             values: &[],
-            here: &[],
         }
-    }
-
-    /// Finds the entry for a command such as `ekctl user get`: `user get`, else `user`, else `get`.
-    pub(super) fn here(&self, command: &str, flag: &str) -> Option<Here> {
-        let path = command.split_once(' ').map_or(command, |(_, path)| path);
-        let (group, leaf) = path.rsplit_once(' ').unwrap_or((path, path));
-        let found = [path, group, leaf].into_iter().find_map(|wanted| {
-            self.here.iter().rfind(|(each, name, _)| *each == wanted && *name == flag)
-        });
-        found.map(|(_, _, here)| *here)
     }
 }

@@ -127,7 +127,7 @@ impl<'c> Grammar<'c> {
         let mut root = self.root.clone();
         if self.mode == Mode::Native {
             root = root.mut_args(|arg| {
-                match arg.get_long().and_then(|flag| Annotation::find(&[], "", flag, self.style)) {
+                match arg.get_long().and_then(|flag| Annotation::find(&[self.root], flag)) {
                     Some(annotation) => annotation.apply(arg),
                     None => arg,
                 }

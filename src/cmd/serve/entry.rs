@@ -27,13 +27,10 @@ use crate::server::{self, RequestSink};
 use crate::server_config::rules::NO_ADVERTISED_URL;
 use crate::server_config::{self, Values};
 
-/// Runs `ekd` until it is stopped. The first argument is the program name.
-pub fn main(args: impl Iterator<Item = OsString>) -> ExitCode {
-    main_with(args, || {})
-}
-
-/// Like [`main`], and calls `on_ready` once the server accepts requests.
-pub fn main_with(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> ExitCode {
+/// Runs `ekd` until it is stopped, and calls `on_ready` once the server accepts requests.
+///
+/// The first argument is the program name.
+pub fn main(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> ExitCode {
     crate::os::signals::enable_termination_as_init();
     let program = args.next().unwrap_or_default();
     crate::cmd::Mode::of(&program).choose_color(None);

@@ -54,7 +54,7 @@ Examples:
   ekd run --from backup.db -- ekctl get --prefix /app/";
 
 /// Returns the definition of `ekd` for help, man pages and completions. It is not used to parse.
-pub fn command() -> clap::Command {
+pub(crate) fn command() -> clap::Command {
     described("ekd", ABOUT)
         .version(env!("CARGO_PKG_VERSION"))
         .override_usage(USAGE)

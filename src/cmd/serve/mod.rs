@@ -39,5 +39,5 @@ mod store;
 mod temporary_dir;
 mod volumes;
 
-pub use entry::{main, main_with};
-pub use help::command;
+pub use entry::main;
+pub(super) use help::command;

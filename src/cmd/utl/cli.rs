@@ -22,7 +22,7 @@ use clap::Arg;
         ekutl get /app/ --prefix /var/lib/etcd"
 )]
 #[command(mut_subcommands = parser::with_data_dir_flag, arg = formats::offline())]
-pub struct Utl {
+pub(crate) struct Utl {
     #[command(flatten)]
     pub(super) globals: Globals,
     #[command(subcommand)]
@@ -128,7 +128,7 @@ pub(super) struct Ignored {
 }
 
 /// The help layout and completion values of `ekutl`.
-pub const STYLE: Style = Style {
+pub(crate) const STYLE: Style = Style {
     name: "etcdutl",
     our_name: "ekutl",
     groups: &[
@@ -159,7 +159,6 @@ pub const STYLE: Style = Style {
         ("get", "sort-by", &["CREATE", "KEY", "MODIFY", "VALUE", "VERSION"]),
         ("completion", "", &["bash", "zsh", "fish", "powershell"]),
     ],
-    here: &[],
 };
 
 /// Describes `--timeout` for a command that can read a database in use.

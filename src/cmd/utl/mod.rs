@@ -24,7 +24,7 @@ mod snapshot;
 mod status;
 mod verify;
 
-pub use cli::{STYLE, Utl};
+pub(super) use cli::{STYLE, Utl};
 pub use run::main;
 
 use super::{Exit, Mode};

@@ -122,7 +122,7 @@ impl Show for SnapReport {
             field("removed members", &hex_ids(&store.removed))?;
             writeln!(out, "\nmembers:")?;
             let rows: Vec<_> = store.members.iter().map(member_row).collect();
-            table::list(out, &["id", "name", "role", "peer addrs", "client addrs"], &rows)?;
+            table::borderless(out, &["id", "name", "role", "peer addrs", "client addrs"], &rows)?;
         }
         if let Some(root) = &self.tree {
             writeln!(out, "\nv2 store:\n/")?;
@@ -234,7 +234,7 @@ impl Show for SnapListing {
         };
         let rows: Vec<_> = self.files.iter().map(row).collect();
         if !rows.is_empty() {
-            table::list(out, &["file", "size", "term", "index", "status"], &rows)?;
+            table::borderless(out, &["file", "size", "term", "index", "status"], &rows)?;
         }
         let is_purged = self.records.as_ref().is_ok_and(|all| all.iter().all(|at| at.index > 0));
         let start = match self.selected() {

@@ -20,7 +20,7 @@ use crate::store::OverlayFs;
 
 /// Why a backup cannot be served.
 #[derive(Debug, thiserror::Error)]
-pub enum Error {
+pub(crate) enum Error {
     #[error(transparent)]
     What(#[from] data_dir::Error),
     #[error("{}: {source}", path.display())]
@@ -45,7 +45,7 @@ pub(super) fn at(path: &Path) -> impl FnOnce(io::Error) -> Error {
 }
 
 /// Whether an error was caused by a full or read-only disk.
-pub fn is_write_error(error: &(dyn std::error::Error + 'static)) -> bool {
+pub(crate) fn is_write_error(error: &(dyn std::error::Error + 'static)) -> bool {
     use io::ErrorKind::{FileTooLarge, QuotaExceeded, ReadOnlyFilesystem, StorageFull};
     let full = |error: &io::Error| {
         matches!(error.kind(), StorageFull | QuotaExceeded | FileTooLarge | ReadOnlyFilesystem)
@@ -58,7 +58,7 @@ pub fn is_write_error(error: &(dyn std::error::Error + 'static)) -> bool {
 ///
 /// `options.data_dir` must be empty. Fails if `backup` is neither a snapshot nor a data directory,
 /// is damaged, or is in use by a server.
-pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, Error> {
+pub(crate) fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, Error> {
     let kind = data_dir::Kind::with_database(backup)?;
     let file = kind.file();
     let length = fs::metadata(&file).map_err(at(&file))?.len();

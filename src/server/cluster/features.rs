@@ -18,7 +18,7 @@ const fn beta(name: &'static str, default: bool) -> Feature {
 }
 
 /// All feature gates.
-pub const FEATURES: [Feature; 11] = [
+pub(crate) const FEATURES: [Feature; 11] = [
     alpha("AllAlpha"),
     beta("AllBeta", false),
     alpha("CompactHashCheck"),
@@ -37,7 +37,7 @@ impl Feature {
     ///
     /// As in etcd, the gate's own name overrides `AllAlpha` and `AllBeta`, and the last setting
     /// wins.
-    pub fn is_open(&self, settings: &[(&str, bool)]) -> bool {
+    pub(crate) fn is_open(&self, settings: &[(&str, bool)]) -> bool {
         let setting =
             |name| settings.iter().rfind(|(gate, _)| *gate == name).map(|(_, open)| *open);
         let stage = if self.stage == "ALPHA" { "AllAlpha" } else { "AllBeta" };

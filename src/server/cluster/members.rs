@@ -98,7 +98,7 @@ impl Default for Rules {
 
 /// The applied membership, cluster version and downgrade state.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Cluster {
+pub(crate) struct Cluster {
     pub(crate) members: BTreeMap<u64, Member>,
     pub(crate) removed: BTreeSet<u64>,
     /// `None` until the first version entry.
@@ -112,35 +112,35 @@ fn started(member: &Member) -> bool {
 
 impl Cluster {
     /// Returns the members, ordered by ID.
-    pub fn members(&self) -> impl Iterator<Item = &Member> {
+    pub(crate) fn members(&self) -> impl Iterator<Item = &Member> {
         self.members.values()
     }
 
-    pub fn member(&self, id: u64) -> Option<&Member> {
+    pub(crate) fn member(&self, id: u64) -> Option<&Member> {
         self.members.get(&id)
     }
 
     /// Returns the IDs of the removed members.
-    pub fn removed(&self) -> impl Iterator<Item = u64> + '_ {
+    pub(crate) fn removed(&self) -> impl Iterator<Item = u64> + '_ {
         self.removed.iter().copied()
     }
 
     /// Returns the cluster version, if it has been set.
-    pub fn version(&self) -> Option<&Version> {
+    pub(crate) fn version(&self) -> Option<&Version> {
         self.version.as_ref()
     }
 
     /// Returns the target version of a downgrade in progress.
-    pub fn downgrade(&self) -> Option<&str> {
+    pub(crate) fn downgrade(&self) -> Option<&str> {
         self.downgrade.enabled.then_some(self.downgrade.target_version.as_str())
     }
 
-    pub fn voters(&self) -> impl Iterator<Item = &Member> {
+    pub(crate) fn voters(&self) -> impl Iterator<Item = &Member> {
         self.members.values().filter(|member| !member.is_learner)
     }
 
     /// Returns the membership as a Raft `ConfState`.
-    pub fn conf_state(&self) -> raftpb::ConfState {
+    pub(crate) fn conf_state(&self) -> raftpb::ConfState {
         raftpb::ConfState {
             voters: self.voters().map(|member| member.id).collect(),
             learners: self.members().filter(|m| m.is_learner).map(|member| member.id).collect(),

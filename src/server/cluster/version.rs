@@ -4,7 +4,7 @@ use crate::pb::write::Release;
 use crate::schema::Version;
 
 /// The etcd version that the server reports. Clients use it to detect features.
-pub const VERSION: &str = crate::release::NEWEST;
+pub(crate) const VERSION: &str = crate::release::NEWEST;
 
 /// Returns the cluster version of a data directory in the format of `release`.
 pub(crate) fn version_of(release: Release) -> Version {

@@ -15,7 +15,7 @@ use crate::pb::v3electionpb::{
 };
 use crate::server::error::Refused;
 use crate::server::grpc::transport::router::Interrupt;
-use crate::server::grpc::{Call, Gone, Outgoing, Table};
+use crate::server::grpc::{Call, Outgoing, StreamClosed, Table};
 use crate::server::net::context::Local;
 
 const NO_LEADER: Refused = Refused::new(Code::Unknown, "election: no leader");
@@ -95,7 +95,7 @@ async fn send_leaders(
     client: &KvClient,
     name: &[u8],
     out: &Outgoing<LeaderResponse>,
-) -> Result<(), Gone> {
+) -> Result<(), StreamClosed> {
     let local = &*client.local;
     let send = |revision, kv| {
         out.send(LeaderResponse { header: Some(local.node.header(revision)), kv: Some(kv) })

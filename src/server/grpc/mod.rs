@@ -15,18 +15,17 @@
 //! A prototype on tonic's server used 2.5 times the CPU per put. All RPCs use this layer, so there
 //! is one set of limits and error strings.
 
-mod released;
 pub(crate) mod services;
 pub(crate) mod transport;
 
 pub use transport::body::Body;
 pub use transport::call::Call;
 pub use transport::connection::{Limits, Served, Stop, connection};
-pub use transport::frame::{Encoded, Reply};
-pub use transport::hooks::{Admit, Ended};
+pub use transport::frame::Encoded;
+pub(crate) use transport::frame::Reply;
+pub use transport::hooks::Admit;
+pub(crate) use transport::hooks::Ended;
 pub use transport::router::Table;
-pub use transport::stream::{Incoming, Outgoing, StreamClosed};
+pub(crate) use transport::stream::StreamClosed;
+pub use transport::stream::{Incoming, Outgoing};
 pub use transport::wait::PingAcks;
-
-#[doc(hidden)]
-pub use released::*;

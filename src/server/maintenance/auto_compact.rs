@@ -30,7 +30,7 @@ const SAMPLES: u32 = 10;
 
 /// Decides when to compact and at which revision, on etcd's schedule.
 #[derive(Debug)]
-pub struct Compactor {
+pub(crate) struct Compactor {
     retention: Retention,
     /// The sampled revisions, oldest first.
     samples: VecDeque<i64>,
@@ -41,7 +41,7 @@ pub struct Compactor {
 }
 
 impl Compactor {
-    pub fn new(retention: Retention, now: Instant) -> Self {
+    pub(crate) fn new(retention: Retention, now: Instant) -> Self {
         let next_compaction = now + Self::first_delay(retention);
         Self { retention, samples: VecDeque::new(), next_sample: now, next_compaction, last: 0 }
     }
@@ -62,7 +62,7 @@ impl Compactor {
     }
 
     /// Returns when to call [`Compactor::tick`] next.
-    pub fn next(&self) -> Instant {
+    pub(crate) fn next(&self) -> Instant {
         match self.retention {
             Retention::Time(_) => self.next_sample,
             Retention::Revisions(_) => self.next_compaction,
@@ -70,7 +70,7 @@ impl Compactor {
     }
 
     /// Samples the current `revision`. Returns the revision to compact at, if a compaction is due.
-    pub fn tick(&mut self, now: Instant, revision: i64) -> Option<i64> {
+    pub(crate) fn tick(&mut self, now: Instant, revision: i64) -> Option<i64> {
         match self.retention {
             Retention::Time(kept) => {
                 if now < self.next_sample {
@@ -100,7 +100,7 @@ impl Compactor {
     }
 
     /// Records the result of a compaction. A revision that was already compacted counts as success.
-    pub fn done(&mut self, now: Instant, at: i64, compacted: bool) {
+    pub(crate) fn done(&mut self, now: Instant, at: i64, compacted: bool) {
         if compacted {
             self.last = at;
         }

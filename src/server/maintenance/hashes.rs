@@ -17,7 +17,7 @@ const MAX_HASHES: usize = 10;
 
 /// The hash of one compaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct CompactionHash {
+pub(crate) struct CompactionHash {
     /// The compacted revision.
     pub revision: i64,
     /// The revision of the previous compaction, or -1 if there was none.

@@ -41,7 +41,7 @@ pub struct Snapshots {
 
 /// A snapshot that can be written once the database has committed its index.
 #[derive(Debug, Clone)]
-pub struct Pending {
+pub(crate) struct Pending {
     name: SnapName,
     cluster: Cluster,
     conf_state: ConfState,
@@ -75,12 +75,12 @@ impl Snapshots {
     /// Requests a snapshot regardless of the entry count.
     ///
     /// After a downgrade, this keeps the older etcd from replaying entries that it cannot read.
-    pub fn force(&mut self) {
+    pub(crate) fn force(&mut self) {
         self.forced = true;
     }
 
     /// Returns whether a snapshot is due. As in etcd, more than `count` entries must be new.
-    pub fn due(&self, applied: u64) -> bool {
+    pub(crate) fn due(&self, applied: u64) -> bool {
         applied.saturating_sub(self.last) > self.count || self.forced && applied > self.last
     }
 
@@ -89,7 +89,7 @@ impl Snapshots {
     }
 
     /// Captures the cluster at an index and term, and restarts the entry count from there.
-    pub fn begin(&mut self, (index, term): (u64, u64), cluster: &Cluster) -> Pending {
+    pub(crate) fn begin(&mut self, (index, term): (u64, u64), cluster: &Cluster) -> Pending {
         self.last = index;
         self.forced = false;
         let name = SnapName { term, index };
@@ -97,7 +97,11 @@ impl Snapshots {
     }
 
     /// Writes the `.snap` file durably.
-    pub fn write(&mut self, storage: &dyn Storage, pending: &Pending) -> Result<Written, Error> {
+    pub(crate) fn write(
+        &mut self,
+        storage: &dyn Storage,
+        pending: &Pending,
+    ) -> Result<Written, Error> {
         let begun = Instant::now();
         let Pending { name, cluster, conf_state } = pending;
         let members: Vec<snap::Member> = cluster
@@ -134,7 +138,7 @@ impl Snapshots {
 
 /// A `.snap` file that is durable.
 #[derive(Debug)]
-pub struct Written {
+pub(crate) struct Written {
     /// The record to append to the WAL.
     pub record: SnapshotRecord,
     /// The cleanup to run after the record is durable.
@@ -148,7 +152,7 @@ pub struct Written {
 
 /// Removes the files that a snapshot made obsolete.
 #[derive(Debug)]
-pub struct Purge {
+pub(crate) struct Purge {
     directory: PathBuf,
     keep: usize,
     index: u64,
@@ -156,7 +160,7 @@ pub struct Purge {
 
 impl Purge {
     /// Removes old `.snap.db` and `.snap` files.
-    pub fn run(&self, storage: &dyn Storage) -> Result<(), disk::Error> {
+    pub(crate) fn run(&self, storage: &dyn Storage) -> Result<(), disk::Error> {
         snap::release_databases(storage, &self.directory, self.index)?;
         snap::purge(storage, &self.directory, self.keep)?;
         Ok(())

@@ -73,7 +73,7 @@ impl Tally {
     }
 
     /// Returns the total number of entries.
-    pub fn all(&self) -> u32 {
+    pub(crate) fn all(&self) -> u32 {
         self.0.iter().flatten().sum()
     }
 }

@@ -11,9 +11,9 @@ mod render;
 mod text;
 
 pub(super) use applies::Applies;
-pub use applies::Tally;
+pub(crate) use applies::Tally;
 pub(super) use calls::Calls;
-pub use calls::Traffic;
+pub(crate) use calls::Traffic;
 pub(super) use counters::{Count, Counters};
 pub(super) use render::{CONTENT_TYPE, render, variables};
 pub(crate) use text::Text as MetricsText;

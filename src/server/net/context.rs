@@ -61,7 +61,7 @@ impl Default for Rules {
 
 /// The state that the handlers of one runtime share.
 #[derive(Debug)]
-pub struct Local {
+pub(crate) struct Local {
     pub node: Node,
     pub rules: Rc<Rules>,
     pub watching: WatchDriver,
@@ -75,7 +75,7 @@ pub struct Local {
 
 impl Local {
     /// Creates the state of a runtime. `interest` must belong to that runtime's inbox.
-    pub fn new(
+    pub(crate) fn new(
         node: Node,
         rules: Rules,
         interest: Interest,
@@ -92,7 +92,7 @@ impl Local {
 
     /// Runs a stream handler. As in etcd, a call that requires a leader is ended with an error
     /// after three election timeouts without one.
-    pub async fn unless_leaderless(
+    pub(crate) async fn unless_leaderless(
         &self,
         call: &Call,
         work: impl Future<Output = Result<(), Refused>>,

@@ -23,10 +23,10 @@ use crate::server::request_log::RequestSink;
 use crate::server::write::threads::Running;
 
 /// How long open calls have to finish at shutdown. The value is etcd's.
-pub const GRACE: Duration = Duration::from_secs(7);
+pub(crate) const GRACE: Duration = Duration::from_secs(7);
 
 /// The file descriptors reserved for uses other than connections. The value is etcd's.
-pub const RESERVED_FILES: u64 = 150;
+pub(crate) const RESERVED_FILES: u64 = 150;
 
 /// The sockets and request limits of a server.
 #[derive(Debug)]
@@ -56,7 +56,7 @@ impl Listen {
 /// Returns disk storage. `syncs` enables fsync, and `locks` locks the database in RAM.
 ///
 /// A file that root creates gets the owner of its directory.
-pub fn on_disk(syncs: bool, locks: bool) -> Arc<dyn Storage> {
+pub(crate) fn on_disk(syncs: bool, locks: bool) -> Arc<dyn Storage> {
     let disk = InheritOwner(OnDisk { locks, ..OnDisk::default() });
     if syncs { Arc::new(disk) } else { Arc::new(Unsynced(disk)) }
 }
@@ -201,7 +201,7 @@ impl Serving {
 }
 
 /// Returns the process's limit on open files.
-pub fn file_limit() -> u64 {
+pub(crate) fn file_limit() -> u64 {
     let limit = rustix::process::getrlimit(rustix::process::Resource::Nofile).current;
     limit.unwrap_or(u64::MAX)
 }

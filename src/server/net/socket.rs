@@ -33,12 +33,12 @@ pub enum Address {
 
 impl Address {
     /// Returns the Unix socket address for a percent-encoded URL path.
-    pub fn file(path: &str) -> Self {
+    pub(crate) fn file(path: &str) -> Self {
         Self::Unix(OsString::from_vec(percent_decoded(path.as_bytes())).into())
     }
 
     /// Returns Go's name for the network.
-    pub fn network(&self) -> &'static str {
+    pub(crate) fn network(&self) -> &'static str {
         match self {
             Self::Tcp(_) => "tcp",
             Self::Unix(_) => "unix",

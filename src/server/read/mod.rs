@@ -6,16 +6,13 @@
 
 pub(crate) mod prefetch;
 mod range;
-mod released;
 mod scan;
 mod sink;
 mod stream;
 mod txn;
 
-pub use range::{Page, encoded, is_page, range};
+pub use range::range;
+pub(crate) use range::{Page, encoded, is_page};
 pub(crate) use scan::has_filters;
-pub use stream::RangeChunks;
-pub use txn::txn;
-
-#[doc(hidden)]
-pub use released::*;
+pub(crate) use stream::RangeChunks;
+pub(crate) use txn::txn;

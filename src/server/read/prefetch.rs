@@ -29,7 +29,7 @@ const PAGE_TTL: Duration = Duration::from_secs(1);
 
 /// Predicts and prefetches page requests.
 #[derive(Debug, Default)]
-pub struct Prefetcher {
+pub(crate) struct Prefetcher {
     expected: RefCell<VecDeque<Prediction>>,
     next_id: Cell<u64>,
 }
@@ -45,7 +45,7 @@ struct Prediction {
 impl Prefetcher {
     /// Returns a prefetched page, or reads the page from `view`. Fails if the revision is compacted
     /// or in the future, or if the store cannot be read.
-    pub async fn page(
+    pub(crate) async fn page(
         self: &Rc<Self>,
         node: &Node,
         view: &View,

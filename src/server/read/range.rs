@@ -34,7 +34,7 @@ pub(super) async fn range_yielding(
 }
 
 /// Like [`range()`], but yields periodically and returns the encoded response with `header`.
-pub async fn encoded(
+pub(crate) async fn encoded(
     view: &View,
     request: &RangeRequest,
     header: &ResponseHeader,
@@ -54,7 +54,7 @@ pub(super) const INITIAL_CAPACITY: usize = 512;
 const MAX_HEADER_BYTES: usize = 2 + 4 * 11;
 
 /// Returns whether `request` asks for one page of an unfiltered listing in key order.
-pub fn is_page(request: &RangeRequest) -> bool {
+pub(crate) fn is_page(request: &RangeRequest) -> bool {
     request.limit > 0
         && !request.count_only
         && request.sort_target() == SortTarget::Key
@@ -64,7 +64,7 @@ pub fn is_page(request: &RangeRequest) -> bool {
 
 /// An encoded page without its header, which is added when the page is sent.
 #[derive(Debug)]
-pub struct Page {
+pub(crate) struct Page {
     reply: Encoded,
     /// The request for the next page at the same revision, if there is one.
     pub next: Option<RangeRequest>,
@@ -73,7 +73,11 @@ pub struct Page {
 impl Page {
     /// Reads a page, with `size` bytes reserved for it. `request` must satisfy [`is_page`]. Fails
     /// in the same cases as [`range()`].
-    pub async fn read(view: &View, request: &RangeRequest, size: usize) -> Result<Self, Error> {
+    pub(crate) async fn read(
+        view: &View,
+        request: &RangeRequest,
+        size: usize,
+    ) -> Result<Self, Error> {
         let mut scan = Scan::begin(view, request)?;
         scan.last = Some(Vec::new());
         let mut reply = Encoded::with_front(MAX_HEADER_BYTES, size.max(INITIAL_CAPACITY));
@@ -88,12 +92,12 @@ impl Page {
     }
 
     /// Returns the size of the reply without its header.
-    pub fn size(&self) -> usize {
+    pub(crate) fn size(&self) -> usize {
         self.reply.len() - MAX_HEADER_BYTES
     }
 
     /// Adds the header and returns the finished reply.
-    pub fn with(mut self, header: &ResponseHeader) -> Encoded {
+    pub(crate) fn with(mut self, header: &ResponseHeader) -> Encoded {
         let mut fields = Vec::with_capacity(MAX_HEADER_BYTES);
         message::encode(1, header, &mut fields);
         self.reply.put_front(MAX_HEADER_BYTES, &fields);

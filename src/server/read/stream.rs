@@ -18,7 +18,7 @@ use crate::store::{Error, RangeSummary, View};
 /// A range that is not sorted by key is read whole and then split, because the next chunk cannot be
 /// found by resuming from a key.
 #[derive(Debug)]
-pub struct RangeChunks {
+pub(crate) struct RangeChunks {
     request: RangeRequest,
     /// The header from the start of the call. The last chunk carries it.
     header: ResponseHeader,
@@ -76,7 +76,7 @@ impl Sink for Splitter {
 impl RangeChunks {
     /// Starts a stream. `header` has the revision of `view`, and `target` is `--max-request-bytes`.
     /// Fails if the revision is compacted or in the future.
-    pub fn begin(
+    pub(crate) fn begin(
         view: &View,
         mut request: RangeRequest,
         header: ResponseHeader,
@@ -96,7 +96,7 @@ impl RangeChunks {
 
     /// Returns the next encoded `RangeStreamResponse`, or `None` after the last. Fails if the
     /// revision has been compacted, or if the store cannot be read.
-    pub async fn next(&mut self, view: &View) -> Result<Option<Encoded>, Error> {
+    pub(crate) async fn next(&mut self, view: &View) -> Result<Option<Encoded>, Error> {
         if self.done {
             return Ok(None);
         }

@@ -21,7 +21,7 @@ async fn holds(view: &View, compare: &Compare) -> Result<bool, Error> {
 
 /// Runs a read-only transaction. The caller sets the header of the response. Fails if a revision is
 /// compacted or in the future, or if the store cannot be read.
-pub async fn txn(view: &View, request: &TxnRequest) -> Result<TxnResponse, Error> {
+pub(crate) async fn txn(view: &View, request: &TxnRequest) -> Result<TxnResponse, Error> {
     let mut succeeded = true;
     for compare in &request.compare {
         succeeded = holds(view, compare).await?;

@@ -100,7 +100,7 @@ impl Groups {
 impl Hub {
     /// Advances one group by one step through the current `view`. Returns whether work remains.
     /// Fails if the store cannot be read.
-    pub fn catch_up(&mut self, view: &View) -> Result<bool, Error> {
+    pub(crate) fn catch_up(&mut self, view: &View) -> Result<bool, Error> {
         let Some((group_id, mut group)) = self.groups.next() else { return Ok(false) };
         if group.position < view.compacted() {
             self.flush(group_id, &mut group, view.revision());

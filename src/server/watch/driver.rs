@@ -17,12 +17,12 @@ use crate::server::state::Interest;
 use crate::store::{self, View};
 
 /// The default of `--watch-progress-notify-interval`.
-pub const NOTIFY_INTERVAL: Duration = Duration::from_secs(600);
+pub(crate) const NOTIFY_INTERVAL: Duration = Duration::from_secs(600);
 const MIN_NOTIFY_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Owns the watch hub of one server thread.
 #[derive(Debug)]
-pub struct WatchDriver {
+pub(crate) struct WatchDriver {
     hub: RefCell<Hub>,
     interest: Interest,
     interval: Duration,
@@ -51,17 +51,17 @@ impl WatchDriver {
     }
 
     /// Borrows the hub. Dropping the guard wakes the streams that have new responses.
-    pub fn hub(&self) -> HubGuard<'_> {
+    pub(crate) fn hub(&self) -> HubGuard<'_> {
         HubGuard { hub: self.hub.borrow_mut(), calls: &self.calls }
     }
 
-    pub fn open(&self) -> StreamId {
+    pub(crate) fn open(&self) -> StreamId {
         // Subscribe to applied writes before the stream first reads the store, so none is missed.
         self.interest.set(true);
         self.hub().open()
     }
 
-    pub fn close(&self, stream: StreamId) {
+    pub(crate) fn close(&self, stream: StreamId) {
         let mut hub = self.hub();
         hub.close(stream);
         if hub.counts().streams == 0 {
@@ -69,22 +69,18 @@ impl WatchDriver {
         }
     }
 
-    pub fn counts(&self) -> Counts {
-        self.hub.borrow().counts()
-    }
-
     /// Returns a stream's progress notification interval, with up to 10% of jitter added.
-    pub fn interval(&self) -> Duration {
+    pub(crate) fn interval(&self) -> Duration {
         self.interval + self.interval.mul_f64(fastrand::f64() / 10.0)
     }
 
     /// Passes `view` to [`Hub::feed`], which queues new events. Fails if the store cannot be read.
-    pub fn feed(&self, view: &View) -> Result<(), store::Error> {
+    pub(crate) fn feed(&self, view: &View) -> Result<(), store::Error> {
         self.hub().feed(view)
     }
 
     /// Runs catch-up steps, and yields between them. Returns only if the store cannot be read.
-    pub async fn catch_up(&self, node: &Node) -> Result<(), store::Error> {
+    pub(crate) async fn catch_up(&self, node: &Node) -> Result<(), store::Error> {
         loop {
             // Take a new view for each step, because a long-lived view pins old database pages.
             if !self.hub().catch_up(&node.view())? {
@@ -109,7 +105,7 @@ impl WatchDriver {
 
 /// A borrowed hub. Dropping it wakes streams and updates the watch metrics.
 #[derive(Debug)]
-pub struct HubGuard<'w> {
+pub(crate) struct HubGuard<'w> {
     hub: RefMut<'w, Hub>,
     calls: &'w Calls,
 }

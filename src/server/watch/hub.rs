@@ -30,11 +30,11 @@ use crate::store::{Change, Error, View};
 
 /// Identifies a watch stream within its hub.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct StreamId(u32);
+pub(crate) struct StreamId(u32);
 
 /// The statistics of a hub.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Counts {
+pub(crate) struct Counts {
     pub streams: usize,
     pub watchers: usize,
     /// Watchers that are catching up or parked.
@@ -110,7 +110,7 @@ pub(super) struct Stream {
 
 /// All watchers of one runtime. The hub has no lock, clock or thread.
 #[derive(Debug)]
-pub struct Hub {
+pub(crate) struct Hub {
     ids: Ids,
     /// A response of at least this many bytes is fragmented, if its watcher allows fragments.
     limit: usize,
@@ -132,7 +132,7 @@ pub struct Hub {
 
 impl Hub {
     /// Creates a hub at the revision of `view`. `limit` is the fragmentation threshold in bytes.
-    pub fn new(ids: Ids, limit: usize, view: &View) -> Self {
+    pub(crate) fn new(ids: Ids, limit: usize, view: &View) -> Self {
         Self {
             ids,
             limit,
@@ -151,11 +151,11 @@ impl Hub {
         }
     }
 
-    pub fn counts(&self) -> Counts {
+    pub(crate) fn counts(&self) -> Counts {
         Counts { bytes: self.budget.bytes(), ..self.counts }
     }
 
-    pub fn open(&mut self) -> StreamId {
+    pub(crate) fn open(&mut self) -> StreamId {
         self.counts.streams += 1;
         let stream = Some(Stream::default());
         StreamId(match self.free_streams.pop() {
@@ -171,7 +171,7 @@ impl Hub {
     }
 
     /// Closes a stream and removes its watchers.
-    pub fn close(&mut self, stream: StreamId) {
+    pub(crate) fn close(&mut self, stream: StreamId) {
         let Some(open) = self.streams[stream.0 as usize].as_mut() else { return };
         let slots: Vec<u32> = open.ids.values().copied().collect();
         self.counts.pending -= open.queue.clear(&self.budget);
@@ -185,7 +185,7 @@ impl Hub {
     }
 
     /// Handles a create request. `view` is the current view, which may be ahead of the hub.
-    pub fn create(&mut self, stream: StreamId, request: &WatchCreateRequest, view: &View) {
+    pub(crate) fn create(&mut self, stream: StreamId, request: &WatchCreateRequest, view: &View) {
         if self.counts.watchers == 0 {
             // `feed` may be skipped while there are no watchers, so `self.revision` can be stale.
             self.revision = self.revision.max(view.revision());
@@ -215,7 +215,7 @@ impl Hub {
     }
 
     /// Rejects a create request, for example because the caller lacks permission.
-    pub fn refuse(&mut self, stream: StreamId, reason: String, view: &View) {
+    pub(crate) fn refuse(&mut self, stream: StreamId, reason: String, view: &View) {
         let current = self.revision.max(view.revision());
         self.reply(stream.0, NO_WATCHER, current, Payload::Refused(reason.into()));
     }
@@ -287,7 +287,7 @@ impl Hub {
     }
 
     /// Handles a cancel request. An unknown ID gets no response.
-    pub fn cancel(&mut self, stream: StreamId, id: i64, view: &View) {
+    pub(crate) fn cancel(&mut self, stream: StreamId, id: i64, view: &View) {
         let Some(slot) = self.stream(stream.0).ids.get(&id).copied() else { return };
         self.remove(slot);
         let current = self.revision.max(view.revision());
@@ -298,7 +298,7 @@ impl Hub {
     ///
     /// There is no response if the stream has no watchers or its queue is full. There is also none
     /// if any of its watchers is behind, starts in the future or was canceled by a compaction.
-    pub fn progress(&mut self, stream: StreamId, view: &View) {
+    pub(crate) fn progress(&mut self, stream: StreamId, view: &View) {
         let (revision, progress_revision) = (self.revision, view.revision());
         let open = self.stream_mut(stream.0);
         if revision >= progress_revision && open.progress_requests == 0 {
@@ -331,7 +331,7 @@ impl Hub {
 
     /// Sends a progress notification to each synced watcher that set `progress_notify` and has had
     /// no event since the last call.
-    pub fn notify(&mut self, stream: StreamId) {
+    pub(crate) fn notify(&mut self, stream: StreamId) {
         let slots: Vec<u32> = self.stream(stream.0).ids.values().copied().collect();
         let revision = self.revision;
         for slot in slots {
@@ -354,7 +354,7 @@ impl Hub {
     /// batches, their events are lost and no error is returned.
     ///
     /// Fails if the store cannot be read. Delivery may then be partial, so all streams must end.
-    pub fn feed(&mut self, view: &View) -> Result<(), Error> {
+    pub(crate) fn feed(&mut self, view: &View) -> Result<(), Error> {
         if view.revision() > self.revision {
             if self.synced.len() > 0 {
                 self.send_new_events(view)?;
@@ -482,7 +482,7 @@ impl Hub {
     }
 
     /// Wakes each stream that has new responses.
-    pub fn wake(&mut self) {
+    pub(crate) fn wake(&mut self) {
         for at in self.to_wake.drain(..) {
             if let Some(stream) = self.streams[at as usize].as_mut() {
                 stream.woken = false;
@@ -494,7 +494,7 @@ impl Hub {
     }
 
     /// Returns a stream's next response. If there is none, `waker` is woken when one arrives.
-    pub fn next(&mut self, stream: StreamId, waker: &Waker) -> Option<Response> {
+    pub(crate) fn next(&mut self, stream: StreamId, waker: &Waker) -> Option<Response> {
         let (limit, at) = (self.limit, stream.0);
         let open = self.streams[at as usize].as_mut().expect("the stream is open");
         let response = open.queue.next(limit, &self.budget);
@@ -513,17 +513,17 @@ impl Hub {
 
     /// Returns whether a stream may read more requests. Reading pauses while the stream's queue
     /// holds too many responses without events, such as create and cancel confirmations.
-    pub fn takes_requests(&self, stream: StreamId) -> bool {
+    pub(crate) fn takes_requests(&self, stream: StreamId) -> bool {
         self.stream(stream.0).queue.takes_requests()
     }
 
     /// Returns whether [`Hub::catch_up`] has work to do.
-    pub fn is_behind(&self) -> bool {
+    pub(crate) fn is_behind(&self) -> bool {
         !self.groups.is_empty()
     }
 
     /// Registers `waker` to be woken when there is catch-up work.
-    pub fn wait_behind(&mut self, waker: &Waker) {
+    pub(crate) fn wait_behind(&mut self, waker: &Waker) {
         self.catch_up_waker = Some(waker.clone());
     }
 

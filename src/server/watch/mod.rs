@@ -22,8 +22,8 @@ mod matcher;
 mod queue;
 mod response;
 
-pub use hub::{Counts, Hub, StreamId};
-pub use response::{Ids, NO_WATCHER, Response};
+pub(crate) use hub::{Counts, Hub, StreamId};
+pub(crate) use response::{Ids, Response};
 
 #[cfg(test)]
 mod tests;

@@ -9,14 +9,14 @@ use super::event::Events;
 use crate::pb::write;
 
 /// The watch ID of a rejected create request, or of a progress response for a whole stream.
-pub const NO_WATCHER: i64 = -1;
+pub(crate) const NO_WATCHER: i64 = -1;
 
 /// A response has at most nine tagged varints before its events or its cancel reason.
 const MAX_HEAD_BYTES: usize = 9 * (1 + write::MAX_VARINT);
 
 /// The fields of a response header that never change.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Ids {
+pub(crate) struct Ids {
     pub cluster: u64,
     pub member: u64,
     pub term: u64,
@@ -24,7 +24,7 @@ pub struct Ids {
 
 /// A `WatchResponse`.
 #[derive(Debug, Clone)]
-pub struct Response {
+pub(crate) struct Response {
     pub(super) ids: Ids,
     pub(super) watch_id: i64,
     /// The revision in the header.
@@ -108,13 +108,13 @@ impl Response {
     }
 
     /// Returns the size of the encoded message.
-    pub fn encoded_len(&self) -> usize {
+    pub(crate) fn encoded_len(&self) -> usize {
         let events = if let Payload::Events(list) = &self.payload { list.bytes() } else { 0 };
         self.head_length() + events
     }
 
     /// Appends the encoded message.
-    pub fn encode(&self, out: &mut BytesMut) {
+    pub(crate) fn encode(&self, out: &mut BytesMut) {
         // The small fields go through a stack buffer, which avoids growing `out` byte by byte.
         let mut buffer = [0; MAX_HEAD_BYTES];
         let mut head = &mut buffer[..];

@@ -583,7 +583,7 @@ fn read(client: &mut Client, response: &WatchResponse, all: &[ModelEvent], compa
         assert!(client.seen.insert(id, seen).is_none_or(|before| before.canceled));
         return;
     }
-    if id == NO_WATCHER {
+    if id == super::response::NO_WATCHER {
         for seen in client.seen.values().filter(|seen| !seen.canceled) {
             let expected = all.iter().filter(|entry| entry.0 <= at && wanted(seen, entry));
             assert_eq!(expected.count(), seen.received.len(), "progress must not pass an event");

@@ -25,7 +25,7 @@ use crate::server::state::State;
 
 /// The settings of an [`Applier`].
 #[derive(Debug, Clone, Copy)]
-pub struct ApplyOptions {
+pub(crate) struct ApplyOptions {
     /// The etcd release whose format the data directory uses.
     pub release: Release,
     pub member: u64,
@@ -78,11 +78,7 @@ impl Applier {
         &self.writer
     }
 
-    pub fn alarms(&self) -> &Alarms {
-        &self.alarms
-    }
-
-    pub fn cluster(&self) -> &Cluster {
+    pub(crate) fn cluster(&self) -> &Cluster {
         &self.cluster
     }
 
@@ -90,7 +86,7 @@ impl Applier {
     ///
     /// An error means that the store failed and the server must stop. A rejected request is not an
     /// error: its caller receives the rejection as the outcome.
-    pub fn step(
+    pub(crate) fn step(
         &mut self,
         batch: Durable,
         state: &State,

@@ -9,7 +9,7 @@ use crate::store::{self, PublishedRows, View};
 
 /// Evaluates a range operation of a transaction, and returns a response without a header. The
 /// server uses `read::range`.
-pub type RangeFn = fn(&View, &RangeRequest) -> Result<RangeResponse, store::Error>;
+pub(crate) type RangeFn = fn(&View, &RangeRequest) -> Result<RangeResponse, store::Error>;
 
 /// The changes that one batch made to the key space.
 #[derive(Debug)]
@@ -41,7 +41,7 @@ pub enum LeaseChange {
 
 /// A callback for lease changes. It runs in the apply stage, after the view is published and
 /// before the replies are sent, so it must not block.
-pub type LeaseHook = Arc<dyn Fn(&[LeaseChange]) + Send + Sync>;
+pub(crate) type LeaseHook = Arc<dyn Fn(&[LeaseChange]) + Send + Sync>;
 
 /// The results of a batch, before they are delivered to clients.
 #[derive(Debug)]

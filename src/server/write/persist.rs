@@ -19,7 +19,7 @@ use super::propose::Proposal;
 ///
 /// The fields are private, so that no other module can claim an fsync.
 #[derive(Debug)]
-pub struct Durable {
+pub(crate) struct Durable {
     first: u64,
     term: u64,
     proposals: Vec<Proposal>,
@@ -55,7 +55,7 @@ pub struct Persister {
 
 impl Persister {
     /// Continues an open WAL as the leader of `term`.
-    pub fn new(encoder: Encoder, appender: Appender, member: u64, term: u64) -> Self {
+    pub(crate) fn new(encoder: Encoder, appender: Appender, member: u64, term: u64) -> Self {
         Self { encoder, appender, batch: Batch::new(), member, term }
     }
 
@@ -65,7 +65,7 @@ impl Persister {
     }
 
     /// Writes the new term and this member's vote for itself. Call this before the first batch.
-    pub fn begin_term(&mut self) -> Result<(), WriteError> {
+    pub(crate) fn begin_term(&mut self) -> Result<(), WriteError> {
         let commit = self.encoder.hard_state().commit();
         let state = self.state(commit);
         self.encoder.encode(&mut self.batch, [], Some(state))?;
@@ -77,7 +77,7 @@ impl Persister {
     }
 
     /// Writes and fsyncs a batch.
-    pub fn step(&mut self, proposals: Vec<Proposal>) -> Result<Durable, WriteError> {
+    pub(crate) fn step(&mut self, proposals: Vec<Proposal>) -> Result<Durable, WriteError> {
         let term = self.term;
         let first = self.encoder.last_index() + 1;
         let last = self.encoder.last_index() + proposals.len() as u64;
@@ -92,14 +92,14 @@ impl Persister {
     }
 
     /// Returns how long the last write and the last fsync took.
-    pub fn took(&self) -> (Duration, Duration) {
+    pub(crate) fn took(&self) -> (Duration, Duration) {
         self.appender.took()
     }
 
     /// Appends a snapshot record, and unlocks the older segments so that they can be purged.
     ///
     /// The `.snap` file must already be durable.
-    pub fn mark(&mut self, snapshot: &SnapshotRecord) -> Result<(), WriteError> {
+    pub(crate) fn mark(&mut self, snapshot: &SnapshotRecord) -> Result<(), WriteError> {
         self.encoder.encode_snapshot(&mut self.batch, snapshot)?;
         self.appender.append(&self.batch)?;
         self.appender.release(snapshot.index);
@@ -108,12 +108,12 @@ impl Persister {
 
     /// Deletes the oldest unlocked segments while more than `keep` segments exist, and returns
     /// their paths. A `keep` of 0 deletes none.
-    pub fn purge(&mut self, keep: usize) -> Result<Vec<std::path::PathBuf>, WriteError> {
+    pub(crate) fn purge(&mut self, keep: usize) -> Result<Vec<std::path::PathBuf>, WriteError> {
         self.appender.purge(keep)
     }
 
     /// Flushes buffered records during a clean shutdown.
-    pub fn finish(mut self) -> Result<(), WriteError> {
+    pub(crate) fn finish(mut self) -> Result<(), WriteError> {
         self.appender.flush()
     }
 }

@@ -76,7 +76,7 @@ pub struct Conf {
 
 impl Conf {
     /// Returns the JSON context of the `ConfChange`, in etcd's format.
-    pub fn context(&self) -> String {
+    pub(crate) fn context(&self) -> String {
         match &self.member {
             Some(member) if self.promote => {
                 let mut text = member.encode();
@@ -98,7 +98,7 @@ impl Conf {
 }
 
 impl WriteRequest {
-    pub fn kind(&self) -> EntryKind {
+    pub(crate) fn kind(&self) -> EntryKind {
         match self {
             Self::Cluster(change) if matches!(**change, ClusterChange::Conf(_)) => {
                 EntryKind::ConfChange
@@ -108,7 +108,7 @@ impl WriteRequest {
     }
 
     /// Returns the operation on the key space.
-    pub fn op(&self) -> Op<'_> {
+    pub(crate) fn op(&self) -> Op<'_> {
         match self {
             Self::Put(put) => Op::Put(put),
             Self::DeleteRange(delete) => Op::DeleteRange(delete),
@@ -126,7 +126,7 @@ impl WriteRequest {
     ///
     /// A put costs 256 plus its key and value, and a lease grant costs 64. A transaction costs as
     /// much as its more expensive branch. Everything else is free.
-    pub fn cost(&self) -> u64 {
+    pub(crate) fn cost(&self) -> u64 {
         match self {
             Self::Put(put) => put_cost(put),
             Self::Txn(txn) => txn_cost(txn),
@@ -381,7 +381,7 @@ pub struct Waiter {
 
 impl Waiter {
     /// Sends the outcome. It is discarded if the caller has stopped waiting.
-    pub fn complete(self, outcome: Result<Outcome, Unanswered>) {
+    pub(crate) fn complete(self, outcome: Result<Outcome, Unanswered>) {
         let _ = self.reply.send(outcome.map_err(ProposalError::from));
     }
 

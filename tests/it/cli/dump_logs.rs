@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use etcdkit::pb::write::varint;
+use etcdkit::testing::pb::write::varint;
 
 use crate::support::fixtures::read_fixture;
 use crate::support::sandbox::{self, Outcome};

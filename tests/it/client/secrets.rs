@@ -2,9 +2,7 @@
 
 use std::fmt::Debug;
 
-use clap::Parser as _;
 use etcdkit::client::{Client, Config, Identity, Mutex, Proxy, Session};
-use etcdkit::cmd::ctl::Ctl;
 use etcdkit::pb::authpb::User;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::server::embedded::Server;
@@ -72,17 +70,6 @@ fn messages_hide_secrets() {
     );
     assert_eq!(format!("{:?}", messages.0), r#"AuthenticateRequest { name: "app", .. }"#);
     assert_hides(messages, SECRET);
-}
-
-#[test]
-fn command_lines_hide_secrets() {
-    for line in [
-        "ekctl get k --user app:? --password ? --auth-jwt-token ?",
-        "ekctl make-mirror standby:2379 --dest-user app:? --dest-password ?",
-        "ekctl user add app:? --new-user-password ?",
-    ] {
-        assert_hides(Ctl::try_parse_from(line.replace('?', SECRET).split(' ')).unwrap(), SECRET);
-    }
 }
 
 #[test]

@@ -13,7 +13,6 @@ use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use etcdkit::client::{self, Client, Config, Error, Watcher};
-use etcdkit::disk::simulator::Random;
 use etcdkit::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::response_op::Response;
@@ -22,6 +21,7 @@ use etcdkit::pb::etcdserverpb::{
 };
 use etcdkit::pb::mvccpb;
 use etcdkit::pb::mvccpb::event::EventType;
+use etcdkit::testing::disk::simulator::Random;
 use rustix::process::Signal;
 
 use crate::support::ekd::start_ekd;

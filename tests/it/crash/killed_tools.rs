@@ -9,13 +9,13 @@ use std::process::{Child, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use etcdkit::bolt::{Bulk, Reader, check};
-use etcdkit::disk::simulator::Random;
 use etcdkit::disk::{OnDisk, Open, Storage};
 use etcdkit::mvcc::Revision;
 use etcdkit::pb::mvccpb::KeyValue;
-use etcdkit::pb::write::Release;
-use etcdkit::wal;
+use etcdkit::testing::bolt::{Bulk, Reader, check};
+use etcdkit::testing::disk::simulator::Random;
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::wal;
 use prost::Message;
 use sha2::{Digest, Sha256};
 

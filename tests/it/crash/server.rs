@@ -17,13 +17,13 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use etcdkit::disk::simulator::{Fault, Random, Simulator, each_seed};
-use etcdkit::disk::{OnDisk, Storage, Unsynced};
 use etcdkit::mvcc::KeyValue;
 use etcdkit::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, PutRequest};
-use etcdkit::pb::write::Release;
-use etcdkit::server::{Error, Options, Parts, Proposal, RunState, WriteRequest, start};
-use etcdkit::store::View;
+use etcdkit::testing::disk::simulator::{Fault, Random, Simulator, each_seed};
+use etcdkit::testing::disk::{OnDisk, Storage, Unsynced};
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::server::{Error, Options, Parts, Proposal, RunState, WriteRequest, start};
+use etcdkit::testing::store::View;
 use etcdkit::wal;
 use rustix::io::Errno;
 
@@ -41,7 +41,7 @@ fn options(release: Release) -> Options {
     let mut options = Options::new("/data", range);
     options.new.release = release;
     options.now = 1_700_000_000_000;
-    options.ahead = etcdkit::wal::Preallocation::Steps;
+    options.ahead = etcdkit::testing::wal::Preallocation::Steps;
     options.segment_bytes = 4096;
     options.snapshot_count = Some(9);
     options.max_snapshots = 2;
@@ -380,7 +380,7 @@ fn failed_sync_stops_the_server() {
         let storage: Arc<dyn Storage> = Arc::new(simulator.clone());
         let mut options = options(Release::V3_7);
         options.segment_bytes = 1 << 20;
-        options.ahead = etcdkit::wal::Preallocation::Never;
+        options.ahead = etcdkit::testing::wal::Preallocation::Never;
         let parts = start(&storage, &options).unwrap();
         let (node, running) = parts.run(storage).unwrap();
         let (mut acknowledged, mut rejected) = (0, 0);
@@ -514,7 +514,7 @@ fn write_is_not_acknowledged_before_its_sync() {
     let storage: Arc<dyn Storage> = Arc::new(Simulator::new(3));
     let mut options = options(Release::V3_7);
     options.segment_bytes = 1 << 20;
-    options.ahead = etcdkit::wal::Preallocation::Never;
+    options.ahead = etcdkit::testing::wal::Preallocation::Never;
     options.snapshot_count = None;
     // Let the syncs of the startup through.
     (0..200).for_each(|_| go.send(()).unwrap());

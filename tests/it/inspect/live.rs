@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use etcdkit::bolt::check::check;
-use etcdkit::bolt::{Db, Options};
 use etcdkit::disk::OnDisk;
 use etcdkit::inspect::db::database_hash;
 use etcdkit::inspect::{OpenError, Opening, with_database, with_steady_database};
 use etcdkit::mvcc::Revision;
+use etcdkit::testing::bolt::{Db, Options};
 
 /// Writes as etcd does, and holds the database lock.
 struct Writer {

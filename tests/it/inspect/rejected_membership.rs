@@ -6,9 +6,9 @@
 //! report the same members as before, also after a restart.
 
 use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode, UpdateNode};
-use etcdkit::pb::write::Release;
-use etcdkit::server::{MemberChange, Options};
-use etcdkit::store::{ReplayOptions, replay};
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::server::{MemberChange, Options};
+use etcdkit::testing::store::{ReplayOptions, replay};
 use etcdkit::wal::{ConfChange, ConfChangeType, EntryKind};
 use serde_json::Value;
 

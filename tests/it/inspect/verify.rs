@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use etcdkit::inspect::verify::{As, Kind, Report, Severity, verify};
-use etcdkit::pb::write::Release;
+use etcdkit::testing::pb::write::Release;
 
 use crate::support::data_dir::{db_of, new_directory};
 use crate::support::database::set;

@@ -24,9 +24,9 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use etcdkit::disk::simulator::Random;
 use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::*;
+use etcdkit::testing::disk::simulator::Random;
 use prost::Message;
 
 use crate::support::cluster::Cluster;

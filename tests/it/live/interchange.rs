@@ -13,9 +13,9 @@ use etcdkit::pb::etcdserverpb::{
     PutRequest, RangeRequest, RequestOp, TxnRequest,
 };
 use etcdkit::pb::mvccpb;
-use etcdkit::pb::write::Release;
-use etcdkit::server::{Downgrade, Node, Options, Running, WriteRequest, start};
-use etcdkit::store::{KeyRange, View};
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::server::{Downgrade, Node, Options, Running, WriteRequest, start};
+use etcdkit::testing::store::{KeyRange, View};
 use prost::Message;
 use tokio::task::JoinSet;
 
@@ -30,7 +30,7 @@ use crate::support::scenarios::{Etcd, Fixture, each_fixture, release};
 
 fn options(fixture: &Fixture, data_dir: &Path) -> Options {
     let mut options = Options::new(data_dir.to_owned(), range);
-    options.ahead = etcdkit::wal::Preallocation::Never;
+    options.ahead = etcdkit::testing::wal::Preallocation::Never;
     options.new.release = Release::V3_7;
     options.new.name = "m0".to_owned();
     options.client_urls = vec![fixture.client_url.clone()];

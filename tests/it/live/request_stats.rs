@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::time::Duration;
 
-use etcdkit::disk::simulator::Random;
 use etcdkit::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RangeRequest};
+use etcdkit::testing::disk::simulator::Random;
 use prost::Message as _;
 use serde_json::Value;
 

@@ -4,7 +4,6 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use etcdkit::bolt::Bulk;
 use etcdkit::disk::{OnDisk, Open, Storage};
 use etcdkit::maintain::{
     InitialCluster, PeerUrl, Resolver, Restore, Restored, SEGMENT_BYTES, restore,
@@ -14,9 +13,10 @@ use etcdkit::pb::etcdserverpb::{
     PutRequest, RangeRequest, RangeResponse, RequestHeader,
 };
 use etcdkit::pb::raftpb::ConfState;
-use etcdkit::pb::write::Release;
-use etcdkit::snap::{self, Member, Membership, SnapName};
-use etcdkit::wal::{
+use etcdkit::testing::bolt::Bulk;
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::snap::{self, Member, Membership, SnapName};
+use etcdkit::testing::wal::{
     self, ConfChange, ConfChangeType, Entry, EntryKind, Metadata, Options, SnapshotRecord, Start,
     Writer,
 };

@@ -4,14 +4,14 @@ use std::path::Path;
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
-use etcdkit::bolt::{Db, Options, check};
 use etcdkit::data_dir::{DataDir, Kind};
-use etcdkit::disk::simulator::{Fault, Random, Simulator, each_seed};
-use etcdkit::disk::{InMemory, OnDisk, Open, Storage};
 use etcdkit::maintain::{DefragError, MigrateError, defrag, migrate, plan};
 use etcdkit::pb::etcdserverpb::Request;
 use etcdkit::schema::Version;
-use etcdkit::wal;
+use etcdkit::testing::bolt::{Db, Options, check};
+use etcdkit::testing::disk::simulator::{Fault, Random, Simulator, each_seed};
+use etcdkit::testing::disk::{InMemory, OnDisk, Open, Storage};
+use etcdkit::testing::wal;
 use prost::Message as _;
 
 use crate::support::database::{Rows, rows_of};
@@ -162,7 +162,7 @@ fn crash(seed: u64, each: bool, change: Change<'_>) {
         let options = wal::Options {
             ahead: wal::Preallocation::Never,
             segment_bytes: 4096,
-            ..wal::Options::new(etcdkit::pb::write::Release::V3_6)
+            ..wal::Options::new(etcdkit::testing::pb::write::Release::V3_6)
         };
         let metadata = wal::Metadata { node_id: 1, cluster_id: 2 };
         let log = wal::create(&storage, Path::new("d/member/wal"), metadata, &options);
@@ -250,7 +250,7 @@ fn on_disk(meta: &[(&str, &[u8])]) -> (tempfile::TempDir, Arc<dyn Storage>) {
     let mut bytes = vec![0; usize::try_from(file.length().unwrap()).unwrap()];
     file.read_at(&mut bytes, 0).unwrap();
     std::fs::write(dir.path().join("member/snap/db"), bytes).unwrap();
-    let options = wal::Options::new(etcdkit::pb::write::Release::V3_6);
+    let options = wal::Options::new(etcdkit::testing::pb::write::Release::V3_6);
     let metadata = wal::Metadata { node_id: 1, cluster_id: 2 };
     drop(wal::create(&storage, &dir.path().join("member/wal"), metadata, &options).unwrap());
     (dir, storage)
@@ -396,7 +396,7 @@ fn invalid_entries_and_v2_requests_are_reported_differently() {
         (v2.encode_to_vec(), 7, None, Some(v2_request)),
     ] {
         let (dir, storage) = on_disk(META);
-        let options = wal::Options::new(etcdkit::pb::write::Release::V3_6);
+        let options = wal::Options::new(etcdkit::testing::pb::write::Release::V3_6);
         let log = dir.path().join("member/wal");
         let mut opened = wal::open(&storage, &log, wal::Start::default(), 0, &options).unwrap();
         let kind = wal::EntryKind::Normal;

@@ -4,14 +4,14 @@ use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Barrier, Mutex, Once};
 
-use etcdkit::bolt::{Bulk, Db, Options, check};
-use etcdkit::disk::simulator::{Fault, Random, each_seed};
-use etcdkit::disk::{InMemory, Lock, OnDisk, Open, Simulator, Storage};
 use etcdkit::maintain::{
     InitialCluster, Occupant, Release, Restore, RestoreError, Restored, restore,
 };
-use etcdkit::snap;
-use etcdkit::wal::{self, Preallocation, Start};
+use etcdkit::testing::bolt::{Bulk, Db, Options, check};
+use etcdkit::testing::disk::simulator::{Fault, Random, each_seed};
+use etcdkit::testing::disk::{InMemory, Lock, OnDisk, Open, Simulator, Storage};
+use etcdkit::testing::snap;
+use etcdkit::testing::wal::{self, Preallocation, Start};
 use sha2::{Digest, Sha256};
 
 use crate::support::database::forward;

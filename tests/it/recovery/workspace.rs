@@ -10,8 +10,8 @@ use etcdkit::pb::etcdserverpb::{
     CompactionRequest, Compare, LeaseGrantRequest, LeaseRevokeRequest, PutRequest, RequestOp,
     TxnRequest,
 };
-use etcdkit::pb::write::Release;
-use etcdkit::server::WriteRequest;
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::server::WriteRequest;
 use serde_json::Value;
 
 use crate::support::data_dir::small_options;

@@ -45,7 +45,7 @@ fn compare(folder: &str, write: impl Fn(&Path)) {
 #[test]
 fn man_pages_are_current() {
     compare("man", |folder| {
-        for command in etcdkit::cmd::definitions() {
+        for command in etcdkit::testing::cmd::definitions() {
             super::man::write_pages(&[&command], folder);
         }
     });
@@ -54,7 +54,7 @@ fn man_pages_are_current() {
 #[test]
 fn man_pages_describe_every_option_and_have_the_standard_sections() {
     let directory = tempfile::tempdir().unwrap();
-    for command in etcdkit::cmd::definitions() {
+    for command in etcdkit::testing::cmd::definitions() {
         super::man::write_pages(&[&command], directory.path());
     }
     for (name, page) in files(directory.path()) {
@@ -83,7 +83,7 @@ fn man_pages_describe_every_option_and_have_the_standard_sections() {
 #[test]
 fn completions_are_current_and_work_for_an_alias() {
     compare("completions", |folder| {
-        for command in etcdkit::cmd::definitions() {
+        for command in etcdkit::testing::cmd::definitions() {
             let name = command.get_name();
             for shell in SHELLS {
                 bash(folder, &format!("{name} completion {shell} > {}", shell.file_name(name)));
@@ -108,7 +108,7 @@ fn completions_are_current_and_work_for_an_alias() {
 
 #[test]
 fn every_binary_has_its_definition() {
-    let mut names: Vec<_> = etcdkit::cmd::definitions()
+    let mut names: Vec<_> = etcdkit::testing::cmd::definitions()
         .into_iter()
         .map(|command| command.get_name().to_owned())
         .collect();

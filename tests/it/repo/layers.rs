@@ -79,7 +79,7 @@ fn a_module_uses_only_the_layers_below() {
         let module = module_of(&path);
         let Some(here) = layer(&module) else {
             assert!(
-                matches!(module.as_str(), "lib" | "bin" | "fuzzing"),
+                matches!(module.as_str(), "lib" | "bin" | "testing"),
                 "{module} is in no layer"
             );
             continue;

@@ -4,8 +4,7 @@ use std::path::Path;
 
 use clap::{Arg, Command};
 use clap_mangen::roff::{Inline, Roff, bold, italic, roman};
-use etcdkit::cmd::cobra::NATIVE_ONLY;
-use etcdkit::cmd::{ctl, utl};
+use etcdkit::testing::cmd::{NATIVE_ONLY, command_groups};
 
 const TOOLS: [&str; 5] = ["ekctl", "ekutl", "ekd", "ek-dump-db", "ek-dump-logs"];
 
@@ -78,11 +77,7 @@ impl Page<'_> {
         if self.command.has_subcommands() {
             self.section("COMMANDS");
         }
-        let groups = match join(self.path, " ").as_str() {
-            "ekctl" => ctl::STYLE.groups,
-            "ekutl" => utl::STYLE.groups,
-            _ => &[],
-        };
+        let groups = command_groups(&join(self.path, " "));
         let mut rest: Vec<_> = children(self.command).collect();
         for &(title, names) in groups {
             self.roff.control("SS", [title]);

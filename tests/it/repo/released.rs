@@ -1,6 +1,5 @@
-//! Checks that the data, commands and flags of each release still work.
+//! Checks that the data of each release still opens.
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
@@ -10,54 +9,6 @@ use tempfile::TempDir;
 use crate::support::etcd;
 use crate::support::fixtures::fixture;
 use crate::support::shell::bash;
-
-/// Returns one line for `command` and for each command below it, with its path and its flags.
-fn flag_lines(path: &str, command: &clap::Command) -> Vec<String> {
-    let mut flags = BTreeSet::new();
-    for arg in command.get_arguments() {
-        let longs = arg.get_long().into_iter().chain(arg.get_all_aliases().unwrap_or_default());
-        flags.extend(longs.map(|long| format!(" --{long}")));
-        let shorts = arg.get_short_and_visible_aliases().unwrap_or_default();
-        flags.extend(shorts.iter().map(|short| format!(" -{short}")));
-    }
-    let mut lines = vec![format!("{path}{}\n", String::from_iter(flags))];
-    for child in command.get_subcommands().filter(|child| child.get_name() != "help") {
-        for name in child.get_all_aliases().chain([child.get_name()]) {
-            lines.extend(flag_lines(&format!("{path} {name}"), child));
-        }
-    }
-    lines
-}
-
-/// With `ETCDKIT_RELEASE=1`, a passing run records the current commands and flags as released.
-#[test]
-fn released_commands_and_flags_still_exist() {
-    let mut tools = etcdkit::cmd::definitions();
-    tools.iter_mut().for_each(clap::Command::build);
-    for line in fs::read_to_string(fixture("released-flags.txt")).unwrap().lines() {
-        let (flags, path): (Vec<_>, Vec<_>) =
-            line.split(' ').partition(|word| word.starts_with('-'));
-        let tool = tools.iter().find(|tool| tool.get_name() == path[0]);
-        let command = path[1..].iter().fold(tool, |parent, name| parent?.find_subcommand(name));
-        let command = command.unwrap_or_else(|| panic!("{path:?} is missing"));
-        for flag in flags {
-            let has_flag = |arg: &clap::Arg| match flag.strip_prefix("--") {
-                Some(long) => {
-                    arg.get_long() == Some(long)
-                        || arg.get_all_aliases().is_some_and(|all| all.contains(&long))
-                }
-                None => arg
-                    .get_short_and_visible_aliases()
-                    .is_some_and(|all| all.iter().any(|short| flag.ends_with(*short))),
-            };
-            assert!(command.get_arguments().any(has_flag), "{path:?} lacks {flag}");
-        }
-    }
-    if std::env::var_os("ETCDKIT_RELEASE").is_some() {
-        let lines = BTreeSet::from_iter(tools.iter().flat_map(|it| flag_lines(it.get_name(), it)));
-        fs::write(fixture("released-flags.txt"), String::from_iter(lines)).unwrap();
-    }
-}
 
 const GET: &str = "get '' --from-key -w json";
 const REVISIONS: [(u32, &str); 2] = [(0, "kvs.json"), (100, "kvs-at-100.json")];

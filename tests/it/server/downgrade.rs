@@ -6,10 +6,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Instant;
 
-use etcdkit::disk::{OnDisk, Unsynced};
-use etcdkit::pb::write::Release;
 use etcdkit::schema::Version;
-use etcdkit::server::{
+use etcdkit::testing::disk::{OnDisk, Unsynced};
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::server::{
     ClusterChange, Downgrade, Node, Options, Proposal, RunState, Running, WriteRequest, start,
 };
 

@@ -4,8 +4,10 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use etcdkit::client::Code;
-use etcdkit::server::Refused;
-use etcdkit::server::grpc::{Admit, Body, Call, Limits, PingAcks, Served, Stop, Table, connection};
+use etcdkit::testing::server::Refused;
+use etcdkit::testing::server::grpc::{
+    Admit, Body, Call, Limits, PingAcks, Served, Stop, Table, connection,
+};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, DuplexStream};
 use tokio::task::LocalSet;
 use tokio::time::{Instant, sleep};

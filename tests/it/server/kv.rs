@@ -9,7 +9,7 @@ use etcdkit::pb::etcdserverpb::{
     PutRequest, PutResponse, RangeRequest, RangeResponse, RangeStreamResponse, RequestOp,
     TxnRequest, TxnResponse,
 };
-use etcdkit::server::{self, texts};
+use etcdkit::testing::server::{self, texts};
 use proptest::prelude::*;
 use prost::Message;
 

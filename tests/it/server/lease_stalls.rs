@@ -6,7 +6,7 @@ use std::sync::mpsc;
 use std::time::Instant;
 
 use etcdkit::pb::etcdserverpb::*;
-use etcdkit::server::{self, Listen, Node, WriteRequest};
+use etcdkit::testing::server::{self, Listen, Node, WriteRequest};
 use futures_util::FutureExt as _;
 use prost::Message;
 

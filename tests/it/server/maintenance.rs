@@ -2,7 +2,7 @@
 
 use etcdkit::client::Code;
 use etcdkit::pb::etcdserverpb::*;
-use etcdkit::pb::write::Release;
+use etcdkit::testing::pb::write::Release;
 use prost::Message;
 use sha2::{Digest as _, Sha256};
 
@@ -200,7 +200,7 @@ async fn snapshot_streams_the_database_and_its_checksum() {
     assert_eq!((checksum.remaining_bytes, &checksum.blob[..]), (0, &Sha256::digest(&file)[..]));
     assert_eq!(file.len() % 4096, 0);
     // The snapshot is a valid database with every write.
-    let image = etcdkit::disk::Memory { name: "db".into(), content: file };
+    let image = etcdkit::testing::disk::Memory { name: "db".into(), content: file };
     let database = etcdkit::inspect::Database::of(&image).unwrap();
     let status = etcdkit::inspect::status(&database).unwrap();
     assert_eq!(status.revision, 41);

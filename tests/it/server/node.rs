@@ -3,7 +3,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use etcdkit::bolt::Db;
 use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::response_op::Response;
@@ -11,11 +10,12 @@ use etcdkit::pb::etcdserverpb::{
     CompactionRequest, DeleteRangeRequest, LeaseCheckpoint, LeaseCheckpointRequest,
     LeaseGrantRequest, LeaseRevokeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest,
 };
-use etcdkit::pb::write::Release;
-use etcdkit::server::{
+use etcdkit::testing::bolt::Db;
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::server::{
     Downgrade, DowngradeRefused, MemberChange, Options, RunState, Unanswered, WriteRequest, start,
 };
-use etcdkit::store::{Applied, KeyRange};
+use etcdkit::testing::store::{Applied, KeyRange};
 use etcdkit::wal;
 
 use crate::support::files::{copy_dir, open_wal};
@@ -299,7 +299,7 @@ fn keys_without_a_consistent_index_are_rejected() {
     running.stop().unwrap();
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let path = options.data_dir.join("member/snap/db");
-    let mut db = Db::open(&*storage, &path, &etcdkit::bolt::Options::default()).unwrap();
+    let mut db = Db::open(&*storage, &path, &etcdkit::testing::bolt::Options::default()).unwrap();
     let mut tx = db.begin().unwrap();
     let meta = tx.bucket_or_create(b"meta").unwrap();
     assert!(tx.delete(meta, b"consistent_index").unwrap());

@@ -16,12 +16,12 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use etcdkit::client::{Client, Config};
-use etcdkit::disk::simulator::Random;
 use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::{
     LeaseKeepAliveRequest, PutRequest, RangeRequest, WatchCreateRequest, WatchRequest,
 };
-use etcdkit::pb::write::varint;
+use etcdkit::testing::disk::simulator::Random;
+use etcdkit::testing::pb::write::varint;
 
 use crate::support::frames::{
     ACK, CONTINUATION, DATA, END_HEADERS, END_STREAM, Frame, HEADERS, PING, PREFACE, RST_STREAM,
@@ -544,7 +544,7 @@ fn burst_of_lease_renewals_is_answered() {
         frame(WINDOW_UPDATE, 0, 1, &window),
     ];
     assert!(connection.send(&frames.concat()));
-    let (mut replies, mut count) = (etcdkit::framing::Frames::default(), 0);
+    let (mut replies, mut count) = (etcdkit::testing::framing::Frames::default(), 0);
     loop {
         match connection.read_frame().expect("the connection stays open") {
             (DATA, _, _, payload) => replies.push(payload.into()),

@@ -6,11 +6,13 @@ use std::path::Path;
 
 use etcdkit::pb::etcdserverpb::{InternalRaftRequest, Request};
 use etcdkit::pb::raftpb::ConfState;
-use etcdkit::pb::write::Release;
-use etcdkit::server::{ClusterChange, DirectoryRefused, Error, Options, WriteRequest, start};
-use etcdkit::snap::{self, Membership, SnapName};
-use etcdkit::store::KeyRange;
-use etcdkit::wal::{
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::server::{
+    ClusterChange, DirectoryRefused, Error, Options, WriteRequest, start,
+};
+use etcdkit::testing::snap::{self, Membership, SnapName};
+use etcdkit::testing::store::KeyRange;
+use etcdkit::testing::wal::{
     self, ConfChange, ConfChangeType, Cursor, Entry, EntryKind, Metadata, OpenError, RecordKind,
     SnapshotRecord, Start,
 };
@@ -361,7 +363,7 @@ fn conf_change_v2_entry_is_rejected() {
     let data = put("k", "v").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::ConfChangeV2, &[&data]);
     assert!(start_error(&options).contains("a ConfChangeV2 entry"));
-    let replayed = etcdkit::store::replay(&options.data_dir, None, Default::default());
+    let replayed = etcdkit::testing::store::replay(&options.data_dir, None, Default::default());
     assert!(replayed.unwrap_err().to_string().contains("of kind ConfChangeV2"));
 }
 
@@ -462,7 +464,7 @@ fn sparse_snap_and_wal_files_are_rejected_without_being_read() {
     let (at, _) = frame(&options, 2);
     sparse(&segment(&options), at as u64, 1 << 38);
     let file = std::fs::File::open(segment(&options)).unwrap();
-    let image = etcdkit::disk::Positioned::new(&segment(&options), file.into()).unwrap();
+    let image = etcdkit::testing::disk::Positioned::new(&segment(&options), file.into()).unwrap();
     let name = wal::SegmentName { sequence: 0, index: 0 };
     let wal = wal::Wal::new(vec![wal::Segment::new(name, Box::new(image))]);
     let (_, message) = wal::read_all(&wal, Start::default()).unwrap_err().message(Start::default());

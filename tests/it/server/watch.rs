@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
-use etcdkit::disk::simulator::Random;
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::{
@@ -12,6 +11,7 @@ use etcdkit::pb::etcdserverpb::{
     PutResponse, RequestOp, TxnRequest, TxnResponse, WatchCancelRequest, WatchCreateRequest,
     WatchProgressRequest, WatchRequest, WatchResponse,
 };
+use etcdkit::testing::disk::simulator::Random;
 
 use crate::support::effort::quick_or_long;
 use crate::support::grpc_stream::Stream;

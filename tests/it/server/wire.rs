@@ -10,11 +10,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use etcdkit::client::Code;
 use etcdkit::pb::etcdserverpb::{PutRequest, PutResponse, RangeRequest, ResponseHeader};
-use etcdkit::server::grpc::{
+use etcdkit::testing::server::grpc::{
     Admit, Body, Call, Encoded, Incoming, Limits, Outgoing, PingAcks, Served, Stop, Table,
     connection,
 };
-use etcdkit::server::{Refused, texts};
+use etcdkit::testing::server::{Refused, texts};
 use http::Response;
 use prost::Message;
 use tokio::sync::Semaphore;

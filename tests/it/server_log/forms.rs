@@ -178,6 +178,6 @@ proptest! {
             if byte % 3 == 0 { line.truncate(at) } else { line.insert(at, byte) }
             log.extend(line.into_iter().chain([b'\n']));
         }
-        etcdkit::fuzzing::server_log(&log);
+        etcdkit::testing::fuzzing::server_log(&log);
     }
 }

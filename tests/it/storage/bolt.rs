@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use etcdkit::bolt::{Bucket, Error, Reader, Tx};
-use etcdkit::disk::{Image, Mapped, Memory, Positioned, open_read_only};
+use etcdkit::testing::disk::{Image, Mapped, Memory, Positioned, open_read_only};
 use proptest::prelude::*;
 
 use crate::support::bolt_builder::{self, Builder, Content};

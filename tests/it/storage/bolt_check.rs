@@ -2,7 +2,7 @@
 
 use etcdkit::bolt::check::{Problem, Report, check};
 use etcdkit::bolt::{Fault, Pgid};
-use etcdkit::disk::Memory;
+use etcdkit::testing::disk::Memory;
 
 use crate::support::bolt_builder::{self, Builder, Content, PAGE};
 use crate::support::fixtures::bolt_fixture;

@@ -5,12 +5,12 @@ use std::ops::ControlFlow;
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
-use etcdkit::bolt::{Db, Options, Reader, Root};
-use etcdkit::disk::simulator::Random;
-use etcdkit::disk::{Memory, OnDisk, Positioned, open_read_only};
 use etcdkit::mvcc::Revision;
 use etcdkit::pb::etcdserverpb::RangeRequest;
-use etcdkit::store::{End, KeyRange, Loaded, RangeItem, View, WalkOutcome, load};
+use etcdkit::testing::bolt::{Db, Options, Reader, Root};
+use etcdkit::testing::disk::simulator::Random;
+use etcdkit::testing::disk::{Memory, OnDisk, Positioned, open_read_only};
+use etcdkit::testing::store::{End, KeyRange, Loaded, RangeItem, View, WalkOutcome, load};
 use proptest::prelude::*;
 
 use crate::support::bolt_builder::{self, Content};
@@ -281,6 +281,6 @@ fn walk_at_an_old_revision_pauses_among_later_keys() {
         key: vec![0].into(),
         ..Default::default()
     };
-    let answer = etcdkit::server::read::range(&view, &request).unwrap();
+    let answer = etcdkit::testing::server::read::range(&view, &request).unwrap();
     assert_eq!((answer.kvs.len(), answer.count), (3, 3));
 }

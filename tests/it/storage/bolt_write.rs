@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
-use etcdkit::bolt::{Bulk, Db, Options, Root, Snapshot, Tx, WriteError, check};
-use etcdkit::disk::simulator::{Random, Simulator, each_seed};
-use etcdkit::disk::{Handle, InMemory, OnDisk, Open, Storage};
+use etcdkit::testing::bolt::{Bulk, Db, Options, Root, Snapshot, Tx, WriteError, check};
+use etcdkit::testing::disk::simulator::{Random, Simulator, each_seed};
+use etcdkit::testing::disk::{Handle, InMemory, OnDisk, Open, Storage};
 use proptest::prelude::*;
 
 use crate::support::effort::seeds;
@@ -401,7 +401,7 @@ fn manual_long_after_a_crash_at_any_operation_ten_thousand_seeds() {
 
 #[test]
 fn after_a_failed_write_or_sync_nothing_is_written() {
-    use etcdkit::disk::simulator::Fault;
+    use etcdkit::testing::disk::simulator::Fault;
     let history = history(5);
     let whole = Simulator::new(5);
     run(&whole, &history);

@@ -1,6 +1,6 @@
 //! Runs each fuzz target a bounded number of times, on random bytes and on mutated files.
 
-use etcdkit::fuzzing;
+use etcdkit::testing::fuzzing;
 use proptest::prelude::*;
 
 use crate::support::effort::quick_or_long;

@@ -3,11 +3,11 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use etcdkit::disk::simulator::each_seed;
-use etcdkit::disk::{InMemory, Memory, Open, Simulator, Storage};
 use etcdkit::pb::raftpb::ConfState;
-use etcdkit::pb::write::Release;
-use etcdkit::snap::{
+use etcdkit::testing::disk::simulator::each_seed;
+use etcdkit::testing::disk::{InMemory, Memory, Open, Simulator, Storage};
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::snap::{
     Member, Membership, Snap, SnapName, Store, choose, encode, generate, purge, release_databases,
     remove_leftovers, save, update_membership,
 };

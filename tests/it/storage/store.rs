@@ -5,11 +5,11 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use etcdkit::bolt::{Db, Options};
-use etcdkit::disk::simulator::{Random, Simulator, each_seed};
-use etcdkit::disk::{InMemory, OnDisk, Storage};
-use etcdkit::mvcc::{HashKv, KeyIndex, KeyValue, RowKey};
-use etcdkit::store::{
+use etcdkit::testing::bolt::{Db, Options};
+use etcdkit::testing::disk::simulator::{Random, Simulator, each_seed};
+use etcdkit::testing::disk::{InMemory, OnDisk, Storage};
+use etcdkit::testing::mvcc::{HashKv, KeyIndex, KeyValue, RowKey};
+use etcdkit::testing::store::{
     Background, Defrag, End, Error, Job, KeyRange, Loaded, Pace, View, Writer, load,
 };
 use proptest::prelude::*;
@@ -238,7 +238,7 @@ fn compare(view: &View, model: &Model, range: KeyRange<'_>, at: i64, limit: u64)
 /// Compares the changes since `from`. At the compaction revision, only each key's last one counts.
 fn compare_changes(view: &View, model: &Model, from: i64) {
     let mut found = Vec::new();
-    let note = |change: etcdkit::store::Change<'_>| {
+    let note = |change: etcdkit::testing::store::Change<'_>| {
         let record = KeyValue::decode(change.record).unwrap();
         let value = (!change.tombstone).then(|| (record.value.to_vec(), record.lease));
         found.push((change.revision, (change.revision.main, record.key.to_vec(), value)));

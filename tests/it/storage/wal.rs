@@ -1,7 +1,7 @@
 //! Tests of the WAL reader and checker on etcd's logs, intact and damaged.
 
-use etcdkit::disk::Memory;
 use etcdkit::snap::Snap;
+use etcdkit::testing::disk::Memory;
 use etcdkit::wal::{
     Cursor, Fault, Report, Segment, SegmentName, Severity, Start, Wal, check, read_all,
     valid_snapshots,

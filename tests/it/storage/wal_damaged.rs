@@ -4,16 +4,16 @@
 
 use std::time::Instant;
 
-use etcdkit::disk::Memory;
 use etcdkit::inspect::logs::{Log, each_entry};
-use etcdkit::pb::{fields, json, text, wire};
+use etcdkit::testing::disk::Memory;
+use etcdkit::testing::pb::{fields, json, text, wire};
 use etcdkit::wal::{Fault, Segment, SegmentName, Start, Wal, check};
 
 use crate::support::fixtures::read_fixture;
 
 /// Formats a segment as `ek-dump-logs` does, and discards the text.
 fn dump(bytes: &[u8]) {
-    etcdkit::fuzzing::wal(bytes);
+    etcdkit::testing::fuzzing::wal(bytes);
     let name = SegmentName { sequence: 0, index: 0 };
     let image = Memory { name: "input".into(), content: bytes.to_vec() };
     let log = Log::of(Wal::new(vec![Segment::new(name, Box::new(image))]));

@@ -7,8 +7,8 @@ use etcdkit::pb::etcdserverpb::{
     InternalRaftRequest, LeaseCheckpoint, LeaseCheckpointRequest, LeaseGrantRequest,
 };
 use etcdkit::pb::leasepb::Lease;
-use etcdkit::pb::write::Release;
-use etcdkit::store::{ReplayError, ReplayOptions, replay};
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::store::{ReplayError, ReplayOptions, replay};
 use etcdkit::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
 use prost::Message;
 use serde_json::Value;

@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-use etcdkit::disk::simulator::{Fault, Random, each_seed};
-use etcdkit::disk::{InMemory, Memory, Open, Simulator, Storage};
 use etcdkit::pb::raftpb::{ConfState, HardState};
-use etcdkit::pb::write::Release;
-use etcdkit::wal::{
+use etcdkit::testing::disk::simulator::{Fault, Random, each_seed};
+use etcdkit::testing::disk::{InMemory, Memory, Open, Simulator, Storage};
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::wal::{
     self, Cursor, EncodeError, Entry, EntryKind, Metadata, Opened, Options, Preallocation,
     RecordKind, Segment, SegmentName, SnapshotRecord, Start, Wal, WriteError, Writer,
 };

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::raftpb::HardState;
-use etcdkit::pb::write::Release;
-use etcdkit::server::Options;
-use etcdkit::wal::{self, Entry, EntryKind, Start};
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::server::Options;
+use etcdkit::testing::wal::{self, Entry, EntryKind, Start};
 
 use super::node::{options, put, serve};
 use super::runtime::block_on;

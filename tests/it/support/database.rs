@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use etcdkit::bolt::{self, Bucket, Db, Error, Reader};
 use etcdkit::disk::{Open, Storage};
+use etcdkit::testing::bolt::{self, Bucket, Db, Error, Reader};
 
 use super::data_dir::disk;
 

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use etcdkit::disk::{OnDisk, Storage};
-use etcdkit::pb::write::Release;
-use etcdkit::wal;
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::wal;
 
 /// Copies a directory recursively.
 pub(crate) fn copy_dir(from: &Path, to: &Path) {

@@ -4,8 +4,8 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
 
-use etcdkit::disk::{InMemory, Storage};
-use etcdkit::server::{self, Address, Listen, Node, Options, Serving, Socket};
+use etcdkit::testing::disk::{InMemory, Storage};
+use etcdkit::testing::server::{self, Address, Listen, Node, Options, Serving, Socket};
 
 /// Listens on a random port. Dropping it stops the server, unless the test is panicking.
 pub(crate) struct InMemoryServer {

@@ -3,10 +3,10 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use etcdkit::disk::{OnDisk, Storage, Unsynced};
 use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest, RangeResponse};
-use etcdkit::server::{Node, Options, Running, WriteRequest, start};
-use etcdkit::store::{self, KeyRange, View};
+use etcdkit::testing::disk::{OnDisk, Storage, Unsynced};
+use etcdkit::testing::server::{Node, Options, Running, WriteRequest, start};
+use etcdkit::testing::store::{self, KeyRange, View};
 
 /// A minimal range handler that only counts keys.
 pub(crate) fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse, store::Error> {
@@ -16,7 +16,10 @@ pub(crate) fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse
 }
 
 pub(crate) fn options(dir: &Path) -> Options {
-    Options { ahead: etcdkit::wal::Preallocation::Never, ..Options::new(dir.join("data"), range) }
+    Options {
+        ahead: etcdkit::testing::wal::Preallocation::Never,
+        ..Options::new(dir.join("data"), range)
+    }
 }
 
 /// Starts a node without fsync, which can outlast the proposal timeout on a busy disk. The crash

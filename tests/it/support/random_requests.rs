@@ -2,12 +2,12 @@
 //! revisions, so that they often interact.
 
 use bytes::Bytes;
-use etcdkit::disk::simulator::Random;
 use etcdkit::pb::authpb::Permission;
 use etcdkit::pb::etcdserverpb::compare::TargetUnion;
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::*;
+use etcdkit::testing::disk::simulator::Random;
 use prost::Message;
 
 /// The number of watch streams.

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 
-use etcdkit::store::{KeyRange, View};
+use etcdkit::testing::store::{KeyRange, View};
 use serde_json::Value;
 
 use super::fixtures;
@@ -13,7 +13,7 @@ pub(crate) fn number(value: &Value) -> i64 {
 }
 
 pub(crate) fn base64(text: &str) -> Vec<u8> {
-    etcdkit::pb::base64::decode(text).unwrap()
+    etcdkit::testing::pb::base64::decode(text).unwrap()
 }
 
 /// Checks `view` against the recorded responses of a restarted etcd and the acknowledged writes.

@@ -17,7 +17,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use etcdkit::pb::etcdserverpb::*;
-use etcdkit::pb::write::Release;
+use etcdkit::testing::pb::write::Release;
 use serde_json::{Value, json};
 use tokio::runtime::Runtime;
 

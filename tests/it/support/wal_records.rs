@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use etcdkit::pb::write::varint;
+use etcdkit::testing::pb::write::varint;
 use etcdkit::wal::{Access, Cursor, Entry, Listing, RecordKind, SnapshotRecord, Wal};
 
 use super::fixtures::copy_data_dir;

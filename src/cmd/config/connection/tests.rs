@@ -228,7 +228,7 @@ fn describe(scene: &Scene) -> String {
         Ok(connection) => connection,
         Err(error) => return format!("error: {}", error.without_hints().diagnostic()),
     };
-    let mut words = Vec::from_iter(connection.flags.canonical());
+    let mut words = Vec::from_iter(connection.flags.given.iter().flat_map(|it| it.canonical()));
     words.sort();
     let words = words.iter().map(|word| word.to_str().unwrap().replace(EKD, "ekd"));
     let mut text = Vec::from_iter(words).join(" ").replace("--", "");

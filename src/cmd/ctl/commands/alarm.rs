@@ -10,13 +10,13 @@ use crate::pb::etcdserverpb::{AlarmRequest, AlarmResponse, AlarmType};
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::response())]
-pub struct Alarm {
+pub(crate) struct Alarm {
     #[command(subcommand)]
     pub command: AlarmCommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-pub enum AlarmCommand {
+pub(crate) enum AlarmCommand {
     /// Clear every active alarm
     #[command(override_usage = "disarm")]
     #[command(after_long_help = "  ekctl alarm disarm")]
@@ -28,7 +28,7 @@ pub enum AlarmCommand {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct AlarmArgs {
+pub(crate) struct AlarmArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }

@@ -21,13 +21,13 @@ use crate::pb::etcdserverpb::{AuthRoleAddRequest, AuthUserGrantRoleRequest};
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::text_only())]
-pub struct Auth {
+pub(crate) struct Auth {
     #[command(subcommand)]
     pub command: AuthCommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-pub enum AuthCommand {
+pub(crate) enum AuthCommand {
     /// Show whether authentication is on
     #[command(override_usage = "status", arg = formats::message())]
     #[command(after_long_help = "  ekctl auth status")]
@@ -74,7 +74,7 @@ pub enum AuthCommand {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct AuthArgs {
+pub(crate) struct AuthArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }

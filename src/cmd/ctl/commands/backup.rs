@@ -35,7 +35,7 @@ const EXAMPLES: &str = "  ekctl backup run /var/backups/etcd
     after_help = "`ekutl backup` lists, verifies, restores and prunes the result.",
     after_long_help = EXAMPLES
 )]
-pub struct BackupArgs {
+pub(crate) struct BackupArgs {
     #[command(subcommand)]
     command: Command,
 }

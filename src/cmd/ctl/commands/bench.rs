@@ -17,13 +17,13 @@ use harness::{Harness, run_single};
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::report())]
-pub struct Bench {
+pub(crate) struct Bench {
     #[command(subcommand)]
     pub command: BenchCommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-pub enum BenchCommand {
+pub(crate) enum BenchCommand {
     /// Measure writes of random or sequential keys
     #[command(override_usage = "put [options]")]
     #[command(after_long_help = "  ekctl bench put --clients 100 --conns 10 --total 100000")]
@@ -60,7 +60,7 @@ pub enum BenchCommand {
 
 /// The flags that every benchmark accepts.
 #[derive(Debug, clap::Args)]
-pub struct Shared {
+pub(crate) struct Shared {
     /// Concurrent clients, each with one request in flight
     #[arg(long, value_name = "uint", default_value = "1")]
     pub clients: u64,

@@ -11,7 +11,7 @@ use crate::cmd::{Error, formats};
     after_help = "The browser never writes. Press ? for its key bindings.",
     arg = formats::no_effect()
 )]
-pub struct BrowseArgs {
+pub(crate) struct BrowseArgs {
     #[command(flatten)]
     flags: BrowseFlags,
 }

@@ -18,13 +18,13 @@ use crate::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, RangeReques
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::text_only())]
-pub struct Check {
+pub(crate) struct Check {
     #[command(subcommand)]
     pub command: CheckCommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-pub enum CheckCommand {
+pub(crate) enum CheckCommand {
     /// Write keys for 60 seconds and grade throughput and latency
     #[command(override_usage = "perf [options]")]
     #[command(after_long_help = "  ekctl check perf --load m")]
@@ -44,7 +44,7 @@ pub enum CheckCommand {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct PerfArgs {
+pub(crate) struct PerfArgs {
     /// Writes per second: s (150), m (1,000), l (8,000) or xl (15,000)
     #[arg(long, value_name = "string", default_value = "s")]
     pub load: String,
@@ -62,7 +62,7 @@ pub struct PerfArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct DatascaleArgs {
+pub(crate) struct DatascaleArgs {
     /// Keys to write: s (10,000), m (100,000), l (1 million) or xl (3 million)
     #[arg(long, value_name = "string", default_value = "s")]
     pub load: String,

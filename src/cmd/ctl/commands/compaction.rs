@@ -22,7 +22,7 @@ use crate::pb::etcdserverpb::{CompactionRequest, RangeRequest};
     after_long_help = "  ekctl compaction 1200 --physical\n  ekctl compaction --keep 1000",
     arg = formats::text_only()
 )]
-pub struct CompactionArgs {
+pub(crate) struct CompactionArgs {
     /// Return only after the old revisions are deleted from the database
     #[arg(long)]
     pub physical: bool,

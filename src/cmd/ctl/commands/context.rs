@@ -19,13 +19,13 @@ use show::{Details, List, show};
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::text_only())]
-pub struct ClusterContexts {
+pub(crate) struct ClusterContexts {
     #[command(subcommand)]
     pub command: ContextCommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-pub enum ContextCommand {
+pub(crate) enum ContextCommand {
     /// Save the given connection flags under a name
     #[command(override_usage = "add [options] <name>")]
     #[command(
@@ -68,7 +68,7 @@ pub enum ContextCommand {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct AddArgs {
+pub(crate) struct AddArgs {
     /// Read the password from the first line of this file
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     pub password_file: String,
@@ -92,13 +92,13 @@ pub struct AddArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct NameArgs {
+pub(crate) struct NameArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
 #[derive(Debug, clap::Args)]
-pub struct ImportArgs {
+pub(crate) struct ImportArgs {
     /// Context name; defaults to that of the installer or the container
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     pub name: String,

@@ -21,7 +21,7 @@ use crate::text::shell::quote;
                         another client changed them, or the change is unsafe.",
     arg = formats::summary()
 )]
-pub struct CopyArgs {
+pub(crate) struct CopyArgs {
     /// Treat the source and the destination as prefixes
     #[arg(long)]
     prefix: bool,

@@ -28,7 +28,7 @@ use crate::ops::survey::{METRICS_HINT, Transfer};
   ekctl defrag --cluster --compact --move-leader --disarm",
     arg = formats::json_flag()
 )]
-pub struct DefragArgs {
+pub(crate) struct DefragArgs {
     /// Defragment every member of the cluster, one at a time
     ///
     /// The leader comes last. The command skips learners, and stops at the first failure.

@@ -41,7 +41,7 @@ use pattern::Pattern;
     ),
     arg = formats::deletion()
 )]
-pub struct DelArgs {
+pub(crate) struct DelArgs {
     /// Delete every key that starts with the given key
     #[arg(long)]
     pub prefix: bool,

@@ -25,7 +25,7 @@ use crate::cmd::{Error, Exit, Progress, formats};
                        ekctl diff --prefixes /staging/ /prod/",
     arg = formats::summary()
 )]
-pub struct DiffArgs {
+pub(crate) struct DiffArgs {
     /// Compare the keys below the first argument (A) with those below the second (B)
     #[arg(long)]
     prefixes: bool,

@@ -47,7 +47,7 @@ const EXAMPLES: &str = "  ekctl doctor --endpoints 10.0.0.1:2379,10.0.0.2:2379
     after_long_help = EXAMPLES,
     arg = formats::summary()
 )]
-pub struct DoctorArgs {
+pub(crate) struct DoctorArgs {
     /// Also list the passed checks on a terminal
     #[arg(long)]
     all: bool,

@@ -12,13 +12,13 @@ use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::message())]
-pub struct Downgrade {
+pub(crate) struct Downgrade {
     #[command(subcommand)]
     pub command: DowngradeCommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-pub enum DowngradeCommand {
+pub(crate) enum DowngradeCommand {
     /// Check whether the cluster can move to a version
     #[command(override_usage = "validate <TARGET_VERSION>")]
     #[command(after_long_help = "  ekctl downgrade validate 3.6")]
@@ -34,7 +34,7 @@ pub enum DowngradeCommand {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct DowngradeArgs {
+pub(crate) struct DowngradeArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }

@@ -38,7 +38,7 @@ use crate::text::shell::quote_path;
     after_long_help = "  ekctl edit /app/config\n  EDITOR='code --wait' ekctl edit /app/config",
     arg = formats::summary()
 )]
-pub struct EditArgs {
+pub(crate) struct EditArgs {
     /// Start with an empty value if the key does not exist
     #[arg(long)]
     create: bool,

@@ -20,7 +20,7 @@ use crate::pb::etcdserverpb::RangeRequest;
     ),
     arg = formats::holder()
 )]
-pub struct ElectArgs {
+pub(crate) struct ElectArgs {
     /// Print each new leader instead of campaigning
     #[arg(long, short = 'l')]
     pub listen: bool,

@@ -25,7 +25,7 @@ const LEARNER_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::status())]
-pub struct Endpoint {
+pub(crate) struct Endpoint {
     #[command(subcommand)]
     pub command: EndpointCommand,
     /// Query every member, not only --endpoints
@@ -34,7 +34,7 @@ pub struct Endpoint {
 }
 
 #[derive(Debug, clap::Subcommand)]
-pub enum EndpointCommand {
+pub(crate) enum EndpointCommand {
     /// Test that each endpoint can reach a quorum and has no alarms
     #[command(override_usage = "health")]
     #[command(after_long_help = "  ekctl endpoint health --cluster")]
@@ -52,19 +52,19 @@ pub enum EndpointCommand {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct HealthArgs {
+pub(crate) struct HealthArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
 #[derive(Debug, clap::Args)]
-pub struct StatusArgs {
+pub(crate) struct StatusArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
 #[derive(Debug, clap::Args)]
-pub struct HashkvArgs {
+pub(crate) struct HashkvArgs {
     /// Hash up to this revision instead of the current one
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     pub rev: i64,
@@ -151,7 +151,10 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
                 });
                 continue;
             }
-            checks.spawn(check(at, session.client.by((Instant::now() + session.timeout()).into())));
+            checks.spawn(check(
+                at,
+                session.client.with_deadline((Instant::now() + session.timeout()).into()),
+            ));
         }
         while let Some(checked) = checks.join_next().await {
             // A join error can only be a panic, which has already been printed.

@@ -19,7 +19,7 @@ use crate::ops::analysis::{AnalysisError, LongReplay};
                        ekctl export --deleted --exact-key /app/config | ekctl import",
     arg = formats::summary()
 )]
-pub struct ExportArgs {
+pub(crate) struct ExportArgs {
     #[command(flatten)]
     flags: ExportFlags,
     #[arg(hide = true)]

@@ -29,7 +29,7 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
     ),
     arg = formats::keys()
 )]
-pub struct GetArgs {
+pub(crate) struct GetArgs {
     /// Read mode: l is linearizable; s is local and may be stale
     #[arg(long, value_name = "string", default_value = "l")]
     pub consistency: String,

@@ -12,7 +12,7 @@ use crate::cmd::{Error, Exit, formats};
                        ekctl grep 'image: nginx' --namespace shop",
     arg = formats::summary()
 )]
-pub struct GrepArgs {
+pub(crate) struct GrepArgs {
     #[command(flatten)]
     flags: GrepFlags,
 }

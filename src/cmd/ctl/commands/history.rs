@@ -12,7 +12,7 @@ use crate::cmd::{Error, formats};
     after_long_help = "  ekctl history /app/config --diff\n  ekctl history --last 20 -w table",
     arg = formats::history()
 )]
-pub struct HistoryArgs {
+pub(crate) struct HistoryArgs {
     #[command(flatten)]
     flags: HistoryFlags,
 }

@@ -39,7 +39,7 @@ const MAX_ATTEMPTS: u32 = 32;
                        ekutl export --deleted --exact-key /app/config backup.db | ekctl import",
     arg = formats::summary()
 )]
-pub struct ImportArgs {
+pub(crate) struct ImportArgs {
     /// Replace keys that exist with another value or lease
     #[arg(long)]
     overwrite: bool,

@@ -10,7 +10,7 @@ use crate::cmd::ctl::session::Context;
 use crate::cmd::{Error, Exit, formats};
 
 #[derive(Debug, clap::Args)]
-pub struct K8sArgs {
+pub(crate) struct K8sArgs {
     #[command(subcommand)]
     command: Command,
 }

@@ -23,13 +23,13 @@ use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseTimeToLiveRequest, RangeRe
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::response())]
-pub struct Lease {
+pub(crate) struct Lease {
     #[command(subcommand)]
     pub command: LeaseCommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-pub enum LeaseCommand {
+pub(crate) enum LeaseCommand {
     /// Create a lease that expires after ttl seconds
     #[command(override_usage = "grant <ttl>")]
     #[command(after_long_help = "  ekctl lease grant 60\n  ekctl lease grant 12h")]
@@ -66,13 +66,13 @@ pub enum LeaseCommand {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct LeaseArgs {
+pub(crate) struct LeaseArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
 #[derive(Debug, clap::Args)]
-pub struct GrantArgs {
+pub(crate) struct GrantArgs {
     /// Use this lease ID instead of one that the server chooses
     #[arg(long, value_name = "hex", help_heading = NATIVE_ONLY)]
     id: Option<OsString>,
@@ -81,7 +81,7 @@ pub struct GrantArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct ListArgs {
+pub(crate) struct ListArgs {
     /// Also show each lease's TTL, remaining time and number of keys
     #[arg(long, help_heading = NATIVE_ONLY)]
     details: bool,
@@ -90,7 +90,7 @@ pub struct ListArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct TimetoliveArgs {
+pub(crate) struct TimetoliveArgs {
     /// Also list the keys that use the lease
     #[arg(long)]
     pub keys: bool,
@@ -99,7 +99,7 @@ pub struct TimetoliveArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct KeepAliveArgs {
+pub(crate) struct KeepAliveArgs {
     /// Renew the lease once and exit
     #[arg(long)]
     pub once: bool,

@@ -45,7 +45,7 @@ const CLEANUP_GRACE: Duration = Duration::from_secs(1);
     arg = formats::locks(),
     arg = runs_program()
 )]
-pub struct LockArgs {
+pub(crate) struct LockArgs {
     /// Seconds until the lock is released if this process dies
     ///
     /// ekctl also accepts a duration, such as 90s or 5m.

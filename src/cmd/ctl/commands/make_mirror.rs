@@ -30,7 +30,7 @@ use crate::pb::redact::debug_only;
     after_long_help = "  ekctl make-mirror standby-1:2379,standby-2:2379,standby-3:2379 --prefix /app/",
     arg = formats::text_only()
 )]
-pub struct MirrorArgs {
+pub(crate) struct MirrorArgs {
     /// Copy only the keys that start with this prefix
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     pub prefix: OsString,

@@ -31,13 +31,13 @@ use crate::pb::etcdserverpb::{
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::member_change())]
-pub struct Member {
+pub(crate) struct Member {
     #[command(subcommand)]
     pub command: MemberCommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-pub enum MemberCommand {
+pub(crate) enum MemberCommand {
     /// Register a new member and print the settings to start it with
     #[command(override_usage = "add <memberName> [options]")]
     #[command(
@@ -76,7 +76,7 @@ pub enum MemberCommand {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct AddArgs {
+pub(crate) struct AddArgs {
     /// URLs at which other members reach this one, separated by commas
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     pub peer_urls: String,
@@ -93,7 +93,7 @@ pub struct AddArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct MemberArgs {
+pub(crate) struct MemberArgs {
     /// Retry for this long while the cluster is not ready for the change
     #[arg(long, value_name = "duration", help_heading = NATIVE_ONLY)]
     wait: Option<GoDuration>,
@@ -104,7 +104,7 @@ pub struct MemberArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct PromoteArgs {
+pub(crate) struct PromoteArgs {
     /// Retry for this long while the learner starts and catches up
     #[arg(long, value_name = "duration", help_heading = NATIVE_ONLY)]
     pub wait: Option<GoDuration>,
@@ -113,7 +113,7 @@ pub struct PromoteArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct UpdateArgs {
+pub(crate) struct UpdateArgs {
     /// URLs at which other members reach this one, separated by commas
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     pub peer_urls: String,
@@ -124,7 +124,7 @@ pub struct UpdateArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct ListArgs {
+pub(crate) struct ListArgs {
     /// Read mode: l is linearizable; s is local and may be stale
     #[arg(long, value_name = "string", default_value = "l")]
     pub consistency: String,

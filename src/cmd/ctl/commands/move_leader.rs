@@ -23,7 +23,7 @@ use crate::pb::etcdserverpb::MoveLeaderRequest;
     after_long_help = "  ekctl move-leader m1\n  ekctl move-leader 8211f1d0f64f3269",
     arg = formats::message()
 )]
-pub struct MoveLeaderArgs {
+pub(crate) struct MoveLeaderArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }

@@ -36,7 +36,7 @@ use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest,
     ),
     arg = formats::response()
 )]
-pub struct PutArgs {
+pub(crate) struct PutArgs {
     /// Delete the key when this lease (hex ID) ends
     #[arg(long, value_name = "string", default_value = "0")]
     pub lease: String,

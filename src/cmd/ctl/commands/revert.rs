@@ -34,7 +34,7 @@ use crate::ops::edit::{
                        ekctl revert --prefix /app/ --from backup.db --dry-run",
     arg = formats::summary()
 )]
-pub struct RevertArgs {
+pub(crate) struct RevertArgs {
     /// Revision to return to
     #[arg(long, value_name = "int", visible_alias = "to-rev")]
     rev: Option<i64>,

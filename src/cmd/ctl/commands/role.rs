@@ -20,13 +20,13 @@ use crate::store::{End, KeyRange};
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::response())]
-pub struct Role {
+pub(crate) struct Role {
     #[command(subcommand)]
     pub command: RoleCommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-pub enum RoleCommand {
+pub(crate) enum RoleCommand {
     /// Create a role with no permissions
     #[command(override_usage = "add <role name>")]
     #[command(after_long_help = "  ekctl role add app")]
@@ -56,13 +56,13 @@ pub enum RoleCommand {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct RoleArgs {
+pub(crate) struct RoleArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
 #[derive(Debug, clap::Args)]
-pub struct GrantArgs {
+pub(crate) struct GrantArgs {
     /// Apply to every key that starts with the given key
     #[arg(long)]
     pub prefix: bool,
@@ -74,7 +74,7 @@ pub struct GrantArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct RevokeArgs {
+pub(crate) struct RevokeArgs {
     /// Apply to every key that starts with the given key
     #[arg(long)]
     pub prefix: bool,

@@ -33,13 +33,13 @@ const EXAMPLES: &str = "  ekctl snapshot save backup.db
 
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXAMPLES, arg = formats::text_only())]
-pub struct Snapshot {
+pub(crate) struct Snapshot {
     #[command(subcommand)]
     pub command: SnapshotCommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-pub enum SnapshotCommand {
+pub(crate) enum SnapshotCommand {
     /// Download a member's database and verify its hash
     ///
     /// ekctl takes the snapshot from a voter that has every acknowledged write and no CORRUPT
@@ -60,7 +60,7 @@ pub enum SnapshotCommand {
 
 /// The flags of the commands that moved from etcdctl to etcdutl after 3.5.
 #[derive(Debug, clap::Args)]
-pub struct MovedArgs {
+pub(crate) struct MovedArgs {
     #[arg(long, value_name = "string", hide = true)]
     pub data_dir: Option<OsString>,
     #[arg(long, value_name = "string", hide = true)]
@@ -87,7 +87,7 @@ fn moved(name: &str, context: &Context) -> Error {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct SaveArgs {
+pub(crate) struct SaveArgs {
     /// Compress the snapshot with gzip or zstd; auto follows the file extension
     #[arg(long, value_name = "string", help_heading = NATIVE_ONLY)]
     pub compress: Option<String>,

@@ -40,7 +40,7 @@ can be queried; otherwise 1. An endpoint of another cluster also gives 1.";
     after_long_help = "  ekctl status\n  ekctl status --watch\n  ekctl status --settings",
     arg = formats::summary()
 )]
-pub struct StatusArgs {
+pub(crate) struct StatusArgs {
     /// Refresh until Ctrl-C, and add writes, reads, watchers and fsync latency
     #[arg(long)]
     watch: bool,

@@ -24,7 +24,7 @@ use crate::ops::space::lease_space;
     after_long_help = "  ekctl top --by resource\n  ekctl top --watch 30s --prefix /registry/",
     arg = formats::summary()
 )]
-pub struct TopArgs {
+pub(crate) struct TopArgs {
     #[command(flatten)]
     query: QueryArgs,
     /// Show write rates instead, measured for this long or until Ctrl-C

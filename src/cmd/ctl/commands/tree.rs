@@ -10,7 +10,7 @@ use crate::cmd::{Error, formats};
     after_long_help = "  ekctl tree /registry/ --depth 2 --count",
     arg = formats::report()
 )]
-pub struct TreeArgs {
+pub(crate) struct TreeArgs {
     #[command(flatten)]
     flags: TreeFlags,
 }

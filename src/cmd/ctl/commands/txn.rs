@@ -31,7 +31,7 @@ use crate::key_file::seed::check_json;
     ),
     arg = formats::response()
 )]
-pub struct TxnArgs {
+pub(crate) struct TxnArgs {
     /// Print a prompt before each section
     #[arg(long, short = 'i')]
     pub interactive: bool,

@@ -23,13 +23,13 @@ use crate::pb::redact::debug_only;
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::response())]
-pub struct User {
+pub(crate) struct User {
     #[command(subcommand)]
     pub command: UserCommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-pub enum UserCommand {
+pub(crate) enum UserCommand {
     /// Create a user
     #[command(override_usage = "add <user name or user:password> [options]")]
     #[command(
@@ -64,7 +64,7 @@ pub enum UserCommand {
 }
 
 #[derive(clap::Args)]
-pub struct UserAddArgs {
+pub(crate) struct UserAddArgs {
     /// Prompt twice for the password; if false, use the first word of stdin
     #[arg(long, value_name = "bool", num_args = 0..=1, default_value = "true", default_missing_value = "true", action = clap::ArgAction::Set)]
     pub interactive: bool,
@@ -82,13 +82,13 @@ pub struct UserAddArgs {
 debug_only!(UserAddArgs: interactive, no_password);
 
 #[derive(Debug, clap::Args)]
-pub struct UserArgs {
+pub(crate) struct UserArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
 #[derive(Debug, clap::Args)]
-pub struct UserGetArgs {
+pub(crate) struct UserGetArgs {
     /// Include the permissions of each role
     #[arg(long)]
     pub detail: bool,
@@ -97,7 +97,7 @@ pub struct UserGetArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct PasswdArgs {
+pub(crate) struct PasswdArgs {
     /// Prompt twice for the password; if false, use the first word of stdin
     #[arg(long, value_name = "bool", num_args = 0..=1, default_value = "true", default_missing_value = "true", action = clap::ArgAction::Set)]
     pub interactive: bool,

@@ -21,7 +21,7 @@ use crate::pb::etcdserverpb::RangeRequest;
                        ekctl wait /app/maintenance --absent",
     arg = formats::value()
 )]
-pub struct WaitArgs {
+pub(crate) struct WaitArgs {
     /// Wait until the key has exactly this value
     #[arg(long, value_name = "string")]
     value: Option<OsString>,

@@ -49,7 +49,7 @@ use task::{Message, Stop, Task};
     ),
     arg = formats::events()
 )]
-pub struct WatchArgs {
+pub(crate) struct WatchArgs {
     /// Read watch and progress commands from stdin
     #[arg(long, short = 'i')]
     #[arg(hide_short_help = true)]

@@ -58,7 +58,6 @@ const STYLE: Style = Style {
     bare_usage: &[],
     exact_args: &[],
     values: &[],
-    here: &[],
 };
 
 pub(crate) struct TxnReader<R> {

@@ -111,7 +111,7 @@ impl Claim {
             directory: self.directory.canonicalize().ok().map(absolute),
             input_version: self.input_version.clone(),
             store_inode: self.owned.store_inode(),
-            command: Some(command.clone()),
+            command: command.clone(),
             handover: handover.clone(),
         };
         // A file that was copied here may have another mode.

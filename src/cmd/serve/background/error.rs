@@ -24,8 +24,6 @@ pub(super) enum Error {
     NotRunning(PathBuf),
     #[error("no server is running in {}", .0.display())]
     NothingToRestart(PathBuf),
-    #[error("cannot restart the server in {}: an older ekd started it, and did not record its command", .0.display())]
-    OldRelease(PathBuf),
     #[error("cannot restart the server in {}: it or its directory belongs to another user", .0.display())]
     OtherUser(PathBuf),
     #[error(
@@ -94,7 +92,7 @@ impl Error {
             Self::NothingToRestart(_) => diagnostic.hint(
                 "use `ekd start` with the server's flags, or select another server with --data-dir or --name",
             ),
-            Self::OldRelease(directory) | Self::NoWorkingDir { directory, .. } | Self::NoTemporaryDir { directory, .. } => {
+            Self::NoWorkingDir { directory, .. } | Self::NoTemporaryDir { directory, .. } => {
                 diagnostic.hint(start_anew(directory))
             }
             Self::NoLog(_) => diagnostic

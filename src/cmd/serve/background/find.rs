@@ -62,7 +62,7 @@ impl Server {
         let pid = text.trim().parse().map_err(|_| Error::NotPidFile(path.to_owned()))?;
         let server = Self { file, pid: Pid::from_raw(pid) };
         let is_proven = server.is_running().map_err(at(path))?;
-        // Every release holds this lock, but those before 0.9.0 hold no other.
+        // A process that holds this lock, but not the one that names its pid, may not be the server.
         match server.file.try_lock_shared() {
             Ok(()) => Ok(None),
             Err(TryLockError::WouldBlock) if is_proven => Ok(Some(server)),

@@ -24,15 +24,13 @@ pub(super) struct Record {
     pub(super) flags: Flags,
     /// They can include root's password.
     pub(super) variables: Variables,
-    /// The canonical path of the directory at the start. 0.9.0 records none.
+    /// The canonical path of the directory at the start.
     pub(super) directory: Option<String>,
     /// The result of [`input_version`] at the start.
     pub(super) input_version: Option<String>,
     /// Identifies the store of a server that keeps its data.
     pub(super) store_inode: Option<u64>,
-    /// 0.10.0 records neither this nor a handover.
-    pub(super) command: Option<StartCommand>,
-    #[serde(default)]
+    pub(super) command: StartCommand,
     pub(super) handover: Handover,
 }
 
@@ -66,8 +64,9 @@ impl Record {
         };
         (self.endpoint, self.log) = (moved(&self.endpoint), moved(&self.log));
         self.variables.map_paths(moved);
-        let working_dir = self.command.as_mut().map(|command| &mut command.working_dir);
-        for path in working_dir.into_iter().chain(&mut self.handover.temporary_dir) {
+        for path in
+            [&mut self.command.working_dir].into_iter().chain(&mut self.handover.temporary_dir)
+        {
             *path = moved(path);
         }
         for (_, value) in self.flags.0.iter_mut().filter(|(name, _)| is_path(name)) {

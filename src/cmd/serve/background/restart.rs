@@ -103,7 +103,7 @@ fn repeatable_command(
     server: &Server,
     record: &Record,
 ) -> Result<StartCommand, Error> {
-    let command = record.command.clone().ok_or_else(|| Error::OldRelease(directory.to_owned()))?;
+    let command = record.command.clone();
     // The new server would run as this user, with a command that the file's owner can edit.
     let user = rustix::process::geteuid().as_raw();
     if command.user != user || server.file_owner().map_err(at(directory))? != user {

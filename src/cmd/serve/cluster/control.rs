@@ -128,7 +128,11 @@ fn render_status(status: &Status) -> io::Result<String> {
     };
     let rows: Vec<_> = status.members.iter().map(row).collect();
     let mut text = Vec::new();
-    table::list(&mut text, &["NAME", "STATE", "ROLE", "REVISION", "VERSION", "ENDPOINT"], &rows)?;
+    table::borderless(
+        &mut text,
+        &["NAME", "STATE", "ROLE", "REVISION", "VERSION", "ENDPOINT"],
+        &rows,
+    )?;
     writeln!(text, "data and logs: {}", status.data_dir.display())?;
     for error in status.members.iter().filter_map(|member| member.error.as_ref()) {
         writeln!(text, "{error}")?;

@@ -170,7 +170,7 @@ impl Show for AuthListing {
         });
         let gap = if io::stdout().is_terminal() { "\n" } else { "" };
         write!(out, "{gap}")?;
-        table::list(out, &["user", "password", "roles"], &users.collect::<Vec<_>>())?;
+        table::borderless(out, &["user", "password", "roles"], &users.collect::<Vec<_>>())?;
         let escape = |key: &[u8]| key.escape_ascii().to_string();
         let mut rows = Vec::new();
         for role in &self.roles {
@@ -190,7 +190,7 @@ impl Show for AuthListing {
             );
         }
         write!(out, "{gap}")?;
-        table::list(out, &["role", "access", "keys"], &rows)
+        table::borderless(out, &["role", "access", "keys"], &rows)
     }
 
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {

@@ -276,7 +276,7 @@ impl Show for ClusterDiagnosis {
                 member.revision.map(|revision| revision.to_string()).unwrap_or_default(),
             ]
         });
-        table::list(out, &headings, &rows.collect::<Vec<_>>())?;
+        table::borderless(out, &headings, &rows.collect::<Vec<_>>())?;
         paragraph(out, "", &self.summary)?;
         let members = self.members.iter();
         let causes = members

@@ -79,7 +79,7 @@ impl Default for Encoded {
 
 impl Encoded {
     /// Creates an empty message with capacity for `length` bytes.
-    pub fn with_capacity(length: usize) -> Self {
+    pub(crate) fn with_capacity(length: usize) -> Self {
         let mut bytes = BytesMut::with_capacity(HEADER_BYTES + length);
         bytes.put_bytes(0, HEADER_BYTES);
         Self(bytes)
@@ -87,7 +87,7 @@ impl Encoded {
 
     /// Like [`Encoded::with_capacity`], but reserves `front` bytes for fields that go first. The
     /// caller must write those fields later with [`Encoded::put_front`].
-    pub fn with_front(front: usize, length: usize) -> Self {
+    pub(crate) fn with_front(front: usize, length: usize) -> Self {
         let mut out = Self::with_capacity(front + length);
         out.0.put_bytes(0, front);
         out
@@ -97,7 +97,7 @@ impl Encoded {
     ///
     /// # Panics
     /// `fields` must not be longer than `front`.
-    pub fn put_front(&mut self, front: usize, fields: &[u8]) {
+    pub(crate) fn put_front(&mut self, front: usize, fields: &[u8]) {
         let free = front - fields.len();
         self.0.advance(free);
         self.0[..HEADER_BYTES].fill(0);
@@ -110,17 +110,13 @@ impl Encoded {
     }
 
     /// Returns the message without the frame prefix.
-    pub fn message(&self) -> &[u8] {
+    pub(crate) fn message(&self) -> &[u8] {
         &self.0[HEADER_BYTES..]
     }
 
     /// Returns the length of the message without the frame prefix.
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.0.len() - HEADER_BYTES
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.len() == 0
     }
 }
 
@@ -419,7 +415,7 @@ mod tests {
         let message = PutRequest { key: "k".into(), value: "v".into(), ..PutRequest::default() };
         let mut encoded = Encoded::with_capacity(1);
         message.encode_raw(encoded.fields());
-        assert_eq!((encoded.len(), encoded.is_empty()), (6, false));
+        assert_eq!(encoded.len(), 6);
         let mut appended = BytesMut::new();
         encoded.append(&mut appended);
         assert_eq!(appended[..], b"\0\0\0\0\x06\x0a\x01k\x12\x01v"[..]);

@@ -52,7 +52,7 @@ impl<Q: Message + Default> Incoming<Q> {
     }
 
     /// The polling form of [`Incoming::next`].
-    pub fn poll_next(&mut self, cx: &mut Context<'_>) -> Poll<Result<Option<Q>, Refused>> {
+    pub(crate) fn poll_next(&mut self, cx: &mut Context<'_>) -> Poll<Result<Option<Q>, Refused>> {
         if self.ended {
             return Poll::Ready(Ok(None));
         }
@@ -111,7 +111,7 @@ impl fmt::Debug for Shared {
 
 impl<R: Reply> Outgoing<R> {
     /// The number of buffered bytes at which [`Outgoing::send`] waits.
-    pub const ROOM: usize = 64 << 10;
+    pub(crate) const ROOM: usize = 64 << 10;
 
     pub(crate) fn new(gzip: bool, observed: Observed) -> Self {
         let shared = Shared {
@@ -140,12 +140,12 @@ impl<R: Reply> Outgoing<R> {
     }
 
     /// Waits for buffer space. Fails if the stream has ended.
-    pub async fn ready(&self) -> Result<(), StreamClosed> {
+    pub(crate) async fn ready(&self) -> Result<(), StreamClosed> {
         poll_fn(|cx| self.poll_ready(cx)).await
     }
 
     /// The polling form of [`Outgoing::ready`].
-    pub fn poll_ready(&self, cx: &mut Context<'_>) -> Poll<Result<(), StreamClosed>> {
+    pub(crate) fn poll_ready(&self, cx: &mut Context<'_>) -> Poll<Result<(), StreamClosed>> {
         self.poll_below(Self::ROOM, cx)
     }
 
@@ -166,10 +166,6 @@ impl<R: Reply> Outgoing<R> {
             writers.push(cx.waker().clone());
         }
         Poll::Pending
-    }
-
-    pub fn has_room(&self) -> bool {
-        self.shared.buffer.borrow().len() < Self::ROOM
     }
 
     /// Sends a reply without waiting. Fails if the stream has ended.
@@ -199,10 +195,6 @@ impl<R: Reply> Outgoing<R> {
         drop(buffer);
         wake(&self.shared.reader);
         Ok(())
-    }
-
-    pub fn is_closed(&self) -> bool {
-        self.shared.closed.get()
     }
 }
 

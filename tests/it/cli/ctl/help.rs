@@ -3,6 +3,8 @@
 use std::ffi::OsString;
 use std::path::Path;
 
+use etcdkit::testing::cmd::{check_ekctl_line, definitions};
+
 use crate::cli::ctl::harness::{command_as, ekctl};
 
 #[test]
@@ -33,9 +35,8 @@ fn help(line: &str) -> String {
 
 #[test]
 fn every_command_has_valid_examples() {
-    use etcdkit::cmd::{Voice, cobra, ctl};
-
-    let mut pending = vec![(String::new(), <ctl::Ctl as clap::CommandFactory>::command())];
+    let tool = definitions().into_iter().find(|tool| tool.get_name() == "ekctl").unwrap();
+    let mut pending = vec![(String::new(), tool)];
     while let Some((path, command)) = pending.pop() {
         pending.extend(
             command
@@ -52,7 +53,7 @@ fn every_command_has_valid_examples() {
             let words =
                 example.split_whitespace().take_while(|word| !word.starts_with(['<', '>', '|']));
             let words: Vec<OsString> = words.map(Into::into).collect();
-            let parsed = cobra::read::<ctl::Ctl>(&words, Voice::Ours, &ctl::STYLE);
+            let parsed = check_ekctl_line(&words);
             assert!(parsed.is_ok(), "{example}: {parsed:?}");
         }
     }

@@ -9,7 +9,6 @@ mod errors;
 mod harness;
 mod help;
 mod hints;
-mod output;
 mod recorded;
 mod terminal;
 mod unhealthy;

@@ -133,13 +133,9 @@ fn removed_directory_or_another_user_prevents_a_restart() {
 }
 
 #[test]
-fn restart_needs_a_server_that_has_recorded_its_command() {
-    let script = r#"code ekd restart; ekd start --port 0 >&2
-        record=$(jq 'del(.command, .handover, .store_inode)' default.etcd/ekd.lock)
-        echo "$record" >default.etcd/ekd.lock; refused
-        kill -9 $(field pid); code ekd restart"#;
-    let outcome = restart(script)
-        .warns("ekd: no server is running in default.etcd\nhint: use `ekd start`")
-        .warns("an older ekd started it");
+fn restart_needs_a_running_server() {
+    let script = "code ekd restart; ekd start --port 0 >&2; kill -9 $(field pid); code ekd restart";
+    let outcome =
+        restart(script).warns("ekd: no server is running in default.etcd\nhint: use `ekd start`");
     assert_eq!(outcome.ok(), "1\n1\n");
 }

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::LazyLock;
 
-use etcdkit::cmd::cobra::NATIVE_ONLY;
+use etcdkit::testing::cmd::NATIVE_ONLY;
 
 /// The native commands that have no snapshot, each with the reason.
 const EXEMPT: [(&str, &str); 7] = [
@@ -35,7 +35,7 @@ static COMMANDS: LazyLock<Vec<Command>> = LazyLock::new(|| {
         Command { name: "ekctl lock ls".to_owned(), has_json: true, is_native: true },
         Command { name: "ekd cluster".to_owned(), has_json: false, is_native: true },
     ];
-    for program in etcdkit::cmd::definitions() {
+    for program in etcdkit::testing::cmd::definitions() {
         commands.extend(leaves(program.get_name(), &program, false));
     }
     commands

@@ -139,7 +139,8 @@ fn collect(name: &str, command: &Command, flags: &mut Vec<Flag>) {
 /// Returns the flags of the client and the offline tools. `cli::ekd` tests those of the server.
 fn selecting_flags() -> Vec<Flag> {
     let mut flags = Vec::new();
-    for tool in etcdkit::cmd::definitions().iter().filter(|tool| tool.get_name() != "ekd") {
+    for tool in etcdkit::testing::cmd::definitions().iter().filter(|tool| tool.get_name() != "ekd")
+    {
         collect(tool.get_name(), tool, &mut flags);
     }
     // A repeatable `--data-dir` is another way to write an argument.

@@ -5,7 +5,7 @@ use super::harness::Home;
 #[test]
 fn every_help_page_fits_the_screen() {
     let home = Home::new();
-    let tools = etcdkit::cmd::definitions();
+    let tools = etcdkit::testing::cmd::definitions();
     let mut pending: Vec<_> = tools.iter().map(|it| (it.get_name().to_owned(), it)).collect();
     let mut faults = Vec::new();
     while let Some((name, command)) = pending.pop() {
@@ -52,7 +52,7 @@ fn short_help_keeps_what_a_newcomer_needs() {
 #[test]
 fn short_help_of_a_tool_describes_every_command_in_one_line() {
     let home = Home::new();
-    for tool in etcdkit::cmd::definitions().iter().filter(|tool| tool.has_subcommands()) {
+    for tool in etcdkit::testing::cmd::definitions().iter().filter(|tool| tool.has_subcommands()) {
         let name = tool.get_name();
         let page = home.on_terminal(80, &format!("NO_COLOR=1 {name} -h"), "");
         let rows: Vec<_> = page.lines().filter_map(|line| line.trim().split_once("  ")).collect();

@@ -118,7 +118,8 @@ fn with_and_without_login(lines: impl IntoIterator<Item = String>) -> Vec<String
 fn no_command_gives_up_early() {
     let home = Home::new();
     home.ok(r"printf 'k: v\n' >keys.yaml; printf '\nget k\n\n\n' >txn");
-    let tool = etcdkit::cmd::definitions().into_iter().find(|tool| tool.get_name() == "ekctl");
+    let tool =
+        etcdkit::testing::cmd::definitions().into_iter().find(|tool| tool.get_name() == "ekctl");
     let mut all = lines("", &tool.unwrap());
     all.extend(["lock ls", "defrag --cluster", "get k --member m0"].map(String::from));
     let mut running = Running::start(&home, 1, with_and_without_login(all));

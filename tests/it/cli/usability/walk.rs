@@ -231,7 +231,8 @@ pub(super) fn walk(setup: &str, check: fn(&Home, &Case) -> Vec<String>) -> Vec<S
         cases(tool.get_name(), tool).iter().flat_map(|case| check(&home, case)).collect()
     };
     // The commands of `ekd` start servers, or need a cluster of real etcd.
-    let tools = etcdkit::cmd::definitions().into_iter().filter(|tool| tool.get_name() != "ekd");
+    let tools =
+        etcdkit::testing::cmd::definitions().into_iter().filter(|tool| tool.get_name() != "ekd");
     std::thread::scope(|scope| {
         let walks: Vec<_> = tools.map(|tool| scope.spawn(move || walk_tool(&tool))).collect();
         walks.into_iter().flat_map(|walk| walk.join().unwrap()).collect()

@@ -2,12 +2,12 @@
 
 use std::io::Read;
 
-use etcdkit::bolt::Bulk;
 use etcdkit::disk::{OnDisk, Open, Storage};
 use etcdkit::mvcc::Revision;
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::{InternalRaftRequest, PutRequest, RequestOp, TxnRequest};
 use etcdkit::pb::mvccpb::KeyValue;
+use etcdkit::testing::bolt::Bulk;
 use etcdkit::wal::{Entry, EntryKind};
 use prost::Message;
 

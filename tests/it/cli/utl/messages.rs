@@ -5,8 +5,8 @@ use std::fs::{self, File};
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::Path;
 
-use etcdkit::bolt::Bulk;
 use etcdkit::disk::{OnDisk, Open, Storage as _};
+use etcdkit::testing::bolt::Bulk;
 use rustix::fs::{FlockOperation, flock};
 
 use crate::support::files::copy_dir;
@@ -288,10 +288,10 @@ fn long_list_of_findings_is_truncated_in_native_mode() {
 
 /// Writes a WAL of about 3 MB.
 fn long_log(temp: &Path) {
-    use etcdkit::wal::{Entry, EntryKind, Metadata, Options, create};
+    use etcdkit::testing::wal::{Entry, EntryKind, Metadata, Options, create};
     let storage: std::sync::Arc<dyn etcdkit::disk::Storage> =
         std::sync::Arc::new(OnDisk::default());
-    let options = Options::new(etcdkit::pb::write::Release::V3_6);
+    let options = Options::new(etcdkit::testing::pb::write::Release::V3_6);
     let metadata = Metadata { node_id: 1, cluster_id: 2 };
     let mut writer = create(&storage, temp, metadata, &options).unwrap();
     let data = vec![7; 100_000];

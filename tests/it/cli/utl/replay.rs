@@ -8,7 +8,7 @@ use std::path::Path;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use etcdkit::pb::etcdserverpb::{InternalRaftRequest, PutRequest, RequestHeader};
-use etcdkit::pb::write::Release;
+use etcdkit::testing::pb::write::Release;
 use etcdkit::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
 use prost::Message;
 

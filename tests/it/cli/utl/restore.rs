@@ -5,8 +5,8 @@ use std::os::unix::fs::{MetadataExt, chown, symlink};
 use std::sync::Arc;
 
 use etcdkit::disk::{OnDisk, Storage};
-use etcdkit::pb::write::Release;
-use etcdkit::wal;
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::wal;
 
 use super::sandbox::{FIRST_SEGMENT, OfflineSandbox, SNAPSHOT};
 use crate::support::database::set;

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::raftpb::{ConfState, HardState};
-use etcdkit::pb::write::Release;
 use etcdkit::snap::SnapName;
-use etcdkit::wal::{self, Entry, EntryKind, Writer};
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::wal::{self, Entry, EntryKind, Writer};
 use serde_json::{Value, json};
 
 use super::sandbox::{OfflineSandbox, SNAPSHOT};

@@ -177,7 +177,7 @@ impl Column {
 
     /// Returns the flag with which the command reads a separate WAL.
     fn wal_flag(&self) -> Option<&'static str> {
-        let tools = etcdkit::cmd::definitions();
+        let tools = etcdkit::testing::cmd::definitions();
         let mut words = self.line.split(' ');
         let name = words.next()?;
         let mut command = tools.iter().find(|tool| tool.get_name() == name)?;
@@ -208,7 +208,7 @@ fn every_command_has_a_column() {
     let is_left_out =
         |name: &str| LEFT_OUT.iter().flat_map(|(_, all)| *all).any(|left| has(name, left));
     let mut missing = Vec::new();
-    for tool in etcdkit::cmd::definitions() {
+    for tool in etcdkit::testing::cmd::definitions() {
         let name = tool.get_name();
         if name == "ek-dump-logs" {
             let lines = COLUMNS.iter().filter(|column| has(column.line, name));

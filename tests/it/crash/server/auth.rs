@@ -7,13 +7,13 @@ use std::time::Instant;
 
 use bytes::Bytes;
 use etcdkit::disk::Storage;
-use etcdkit::disk::simulator::{Random, Simulator, each_seed};
 use etcdkit::pb::authpb::Permission;
 use etcdkit::pb::etcdserverpb::*;
-use etcdkit::pb::write::Release;
 use etcdkit::schema::{Bucket, Row};
-use etcdkit::server::{Error, Parts, Proposal, start};
-use etcdkit::store::each_row;
+use etcdkit::testing::disk::simulator::{Random, Simulator, each_seed};
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::server::{Error, Parts, Proposal, start};
+use etcdkit::testing::store::each_row;
 
 /// The users `root` and `app`, each with a role of its own name.
 #[derive(Debug, Clone, Default, PartialEq)]

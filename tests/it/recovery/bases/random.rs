@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use etcdkit::server::WriteRequest;
+use etcdkit::testing::server::WriteRequest;
 use fastrand::Rng;
 
 use super::recorded::record;

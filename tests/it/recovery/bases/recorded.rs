@@ -4,7 +4,7 @@ use std::fs;
 
 use etcdkit::pb::etcdserverpb::compare::CompareResult;
 use etcdkit::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest};
-use etcdkit::server::WriteRequest;
+use etcdkit::testing::server::WriteRequest;
 use fastrand::Rng;
 use serde_json::Value;
 

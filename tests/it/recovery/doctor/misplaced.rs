@@ -1,6 +1,6 @@
 //! `ekutl doctor` on a WAL or a data directory that is not where etcd looks.
 
-use etcdkit::server::WriteRequest;
+use etcdkit::testing::server::WriteRequest;
 use serde_json::json;
 
 use super::node::write;

@@ -1,6 +1,6 @@
 //! `--from-wal` of `history`, `get --deleted` and `export --deleted`.
 
-use etcdkit::server::WriteRequest;
+use etcdkit::testing::server::WriteRequest;
 use serde_json::json;
 
 use crate::recovery::bases::merge::with_backup;

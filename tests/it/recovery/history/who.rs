@@ -3,7 +3,7 @@
 use std::fs;
 
 use etcdkit::pb::etcdserverpb::request_op::Request;
-use etcdkit::server::WriteRequest;
+use etcdkit::testing::server::WriteRequest;
 use serde_json::{Value, json};
 
 use crate::recovery::workspace::{DB, Workspace, compact, guarded};

@@ -3,8 +3,8 @@
 use std::fs;
 
 use etcdkit::pb::etcdserverpb::{AlarmRequest, PutRequest};
-use etcdkit::pb::write::Release;
-use etcdkit::server::WriteRequest;
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::server::WriteRequest;
 
 use crate::recovery::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};
 use crate::support::data_dir::small_options;

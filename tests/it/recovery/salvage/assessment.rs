@@ -4,7 +4,7 @@ use std::fs;
 
 use etcdkit::mvcc::Revision;
 use etcdkit::pb::etcdserverpb::request_op::Request;
-use etcdkit::server::WriteRequest;
+use etcdkit::testing::server::WriteRequest;
 
 use super::aged::puts;
 use crate::recovery::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};

@@ -138,7 +138,7 @@ fn lease_expiry_is_permitted_and_survives_a_replay() {
 
 #[test]
 fn damaged_user_record_blocks_the_start_only_with_auth_enabled() {
-    let (directory, options) = new_directory(etcdkit::pb::write::Release::V3_7);
+    let (directory, options) = new_directory(etcdkit::testing::pb::write::Release::V3_7);
     set(&db_of(&options), "authUsers", b"root", Some(b"\xff"));
     serve_puts(&options, 1);
     set(&db_of(&options), "auth", b"authEnabled", Some(&[1]));

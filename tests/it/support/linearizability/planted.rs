@@ -1,7 +1,7 @@
 //! Tests of the checker. It must accept the histories of a correct model, and reject each history
 //! that has a planted fault.
 
-use etcdkit::disk::simulator::Random;
+use etcdkit::testing::disk::simulator::Random;
 
 use super::*;
 use crate::support::effort::seeds;

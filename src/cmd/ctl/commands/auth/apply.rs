@@ -29,7 +29,7 @@ use crate::store::auth::ROOT;
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(600);
 
 #[derive(Debug, clap::Args)]
-pub struct ApplyArgs {
+pub(crate) struct ApplyArgs {
     /// List the changes, and apply none
     #[arg(long)]
     dry_run: bool,

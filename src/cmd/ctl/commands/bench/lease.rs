@@ -13,7 +13,7 @@ use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest};
 const TTL: i64 = 100;
 
 #[derive(Debug, clap::Args)]
-pub struct LeaseArgs {
+pub(crate) struct LeaseArgs {
     #[command(flatten)]
     pub shared: Shared,
     /// Requests to send

@@ -12,7 +12,7 @@ use crate::go::flags::GoDuration;
 use crate::pb::etcdserverpb::{CompactionRequest, HashKvRequest, PutRequest, RangeRequest};
 
 #[derive(Debug, clap::Args)]
-pub struct PutArgs {
+pub(crate) struct PutArgs {
     #[command(flatten)]
     pub shared: Shared,
     /// Bytes per key

@@ -16,7 +16,7 @@ use crate::pb::etcdserverpb::RangeRequest;
 const PAGE_SIZE: i64 = 10_000;
 
 #[derive(Debug, clap::Args)]
-pub struct RangeArgs {
+pub(crate) struct RangeArgs {
     #[command(flatten)]
     pub shared: Shared,
     /// Limit in requests per second; 0 means none

@@ -22,7 +22,7 @@ const TTL: i64 = 60;
 const KEY_SIZE: usize = 16;
 
 #[derive(Debug, clap::Args)]
-pub struct StmArgs {
+pub(crate) struct StmArgs {
     #[command(flatten)]
     pub shared: Shared,
     /// Isolation level: c (read committed), r (repeatable read), s (serializable), ss (snapshot)

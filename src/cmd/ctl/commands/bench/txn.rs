@@ -18,7 +18,7 @@ use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{PutRequest, RangeRequest, RequestOp, TxnRequest};
 
 #[derive(Debug, clap::Args)]
-pub struct TxnPutArgs {
+pub(crate) struct TxnPutArgs {
     #[command(flatten)]
     pub shared: Shared,
     /// Bytes per key
@@ -42,7 +42,7 @@ pub struct TxnPutArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct TxnMixedArgs {
+pub(crate) struct TxnMixedArgs {
     #[command(flatten)]
     pub shared: Shared,
     /// Bytes per key

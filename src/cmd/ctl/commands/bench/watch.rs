@@ -24,7 +24,7 @@ use crate::pb::etcdserverpb::{PutRequest, RangeRequest, WatchCreateRequest};
 const EVENT_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Debug, clap::Args)]
-pub struct WatchArgs {
+pub(crate) struct WatchArgs {
     #[command(flatten)]
     pub shared: Shared,
     /// Watch streams to open
@@ -54,7 +54,7 @@ pub struct WatchArgs {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct LatencyArgs {
+pub(crate) struct LatencyArgs {
     #[command(flatten)]
     pub shared: Shared,
     /// Watch streams to open

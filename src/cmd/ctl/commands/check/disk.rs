@@ -18,7 +18,7 @@ const RECOMMENDED_LATENCY: Duration = Duration::from_millis(10);
 const MAX_LATENCY: Duration = Duration::from_millis(100);
 
 #[derive(Debug, clap::Args)]
-pub struct DiskArgs {
+pub(crate) struct DiskArgs {
     /// A directory on the disk to test
     #[arg(long, value_name = "string", required = true)]
     pub dir: PathBuf,

@@ -236,7 +236,7 @@ fn write_members(members: &[Member], roles: &Roles, out: &mut dyn Write) -> io::
     if members.iter().all(|member| member.state.is_ok()) {
         table::omit_to_fit(&mut headings, &mut rows, &["endpoint"]);
     }
-    table::list(out, &headings, &rows)
+    table::borderless(out, &headings, &rows)
 }
 
 fn role(member: &Member, roles: &Roles) -> &'static str {

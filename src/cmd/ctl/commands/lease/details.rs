@@ -69,7 +69,7 @@ fn write_table(leases: &[Lease], out: &mut dyn Write) -> io::Result<()> {
         let keys = key_count.map_or("?".into(), |count| count.to_string());
         vec![id.clone(), format!("{granted_ttl}s"), format!("{ttl}s"), keys]
     };
-    table::list(
+    table::borderless(
         out,
         &["lease", "ttl", "remaining", "keys"],
         &leases.iter().map(row).collect::<Vec<_>>(),

@@ -1,14 +1,14 @@
 //! Compares each output format with the output of etcdctl 3.7.1.
 
-use etcdkit::cmd::output::endpoint::{Hash, Hashes, Health, Healths, Status, Statuses};
-use etcdkit::cmd::output::lease::{Revoked, TimeToLive};
-use etcdkit::cmd::output::member::Changed;
-use etcdkit::cmd::output::permission::{RoleView, UserView};
-use etcdkit::cmd::output::{Format, Note, OutputOptions, Show};
-use etcdkit::pb::authpb::{Permission, permission};
-use etcdkit::pb::etcdserverpb::response_op::Response;
-use etcdkit::pb::etcdserverpb::*;
-use etcdkit::pb::mvccpb::{Event, KeyValue};
+use crate::cmd::output::endpoint::{Hash, Hashes, Health, Healths, Status, Statuses};
+use crate::cmd::output::lease::{Revoked, TimeToLive};
+use crate::cmd::output::member::Changed;
+use crate::cmd::output::permission::{RoleView, UserView};
+use crate::cmd::output::{Format, Note, OutputOptions, Show};
+use crate::pb::authpb::{Permission, permission};
+use crate::pb::etcdserverpb::response_op::Response;
+use crate::pb::etcdserverpb::*;
+use crate::pb::mvccpb::{Event, KeyValue};
 
 const PLAIN: bool = false;
 const HEX: bool = true;

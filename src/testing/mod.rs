@@ -1,0 +1,116 @@
+//! The internal items that the integration tests, benchmarks and fuzz targets use.
+//!
+//! Nothing here is stable. Each module has the public items of the module with its name, and the
+//! internal ones that a test needs.
+
+pub mod fuzzing;
+
+pub mod bolt {
+    pub use crate::bolt::bulk::Bulk;
+    pub use crate::bolt::db::{Db, Options, Snapshot, WriteError, WriteTx};
+    pub use crate::bolt::*;
+}
+
+pub mod cmd {
+    pub use crate::cmd::definitions::{NATIVE_ONLY, check_ekctl_line, command_groups, definitions};
+}
+
+pub mod disk {
+    pub use crate::disk::image::Memory;
+    pub use crate::disk::mapped::Mapped;
+    pub use crate::disk::memory::InMemory;
+    pub use crate::disk::positioned::Positioned;
+    pub use crate::disk::simulator::Simulator;
+    pub use crate::disk::unsynced::Unsynced;
+    pub use crate::disk::*;
+
+    pub mod simulator {
+        pub use crate::disk::simulator::{Fault, Random, Simulator, each_seed};
+    }
+}
+
+pub mod framing {
+    pub use crate::framing::Frames;
+}
+
+pub mod mvcc {
+    pub use crate::mvcc::hash::HashKv;
+    pub use crate::mvcc::index::KeyIndex;
+    pub use crate::mvcc::key_range::{End, KeyRange};
+    pub use crate::mvcc::*;
+}
+
+pub mod pb {
+    pub use crate::pb::*;
+
+    pub mod base64 {
+        pub use crate::pb::base64::decode;
+    }
+    pub mod fields {
+        pub use crate::pb::fields::ETCDSERVERPB_INTERNALRAFTREQUEST;
+    }
+    pub mod json {
+        pub use crate::pb::json::write;
+    }
+    pub mod text {
+        pub use crate::pb::text::write_without_password;
+    }
+    pub mod wire {
+        pub use crate::pb::wire::check;
+    }
+    pub mod write {
+        pub use crate::pb::write::{Release, varint};
+    }
+}
+
+pub mod server {
+    pub use crate::server::bootstrap::error::Error;
+    pub use crate::server::bootstrap::refused::Refused as DirectoryRefused;
+    pub use crate::server::bootstrap::start::{Parts, start};
+    pub use crate::server::cluster::downgrade::{Downgrade, Refused as DowngradeRefused};
+    pub use crate::server::cluster::members::MemberChange;
+    pub use crate::server::error::{Refused, texts};
+    pub use crate::server::net::listener::{Listen, Serving, serve};
+    pub use crate::server::net::listener_kind::ListenerKind;
+    pub use crate::server::net::socket::{Address, Socket};
+    pub use crate::server::node::Node;
+    pub use crate::server::options::Options;
+    pub use crate::server::state::RunState;
+    pub use crate::server::write::propose::{ClusterChange, Proposal, Unanswered, WriteRequest};
+    pub use crate::server::write::threads::Running;
+    pub use crate::server::*;
+
+    pub mod grpc {
+        pub use crate::server::grpc::{
+            Admit, Body, Call, Encoded, Incoming, Limits, Outgoing, PingAcks, Served, Stop, Table,
+            connection,
+        };
+    }
+    pub mod read {
+        pub use crate::server::read::range;
+    }
+}
+
+pub mod snap {
+    pub use crate::snap::v2::{Membership, generate, update_membership};
+    pub use crate::snap::write::{
+        choose, encode, purge, release_databases, remove_leftovers, save,
+    };
+    pub use crate::snap::*;
+}
+
+pub mod store {
+    pub use crate::mvcc::key_range::{End, KeyRange};
+    pub use crate::store::{
+        Applied, Background, Change, Defrag, Error, Job, Loaded, Pace, RangeItem, ReplayError,
+        ReplayOptions, View, WalkOutcome, Writer, each_row, load, replay,
+    };
+}
+
+pub mod wal {
+    pub use crate::wal::encode::EncodeError;
+    pub use crate::wal::open::{Opened, open};
+    pub use crate::wal::prepare::Preallocation;
+    pub use crate::wal::writer::{Options, WriteError, Writer, create};
+    pub use crate::wal::*;
+}
