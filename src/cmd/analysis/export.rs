@@ -7,7 +7,9 @@ use std::path::{Path, PathBuf};
 
 use super::compress::{Compressor, choose_compression};
 use super::tally::Tally;
-use super::{OutFile, SummaryFormat, check_revision, count, escape, load_decoder, note};
+use super::{
+    OutFile, SummaryFormat, check_revision, count, escape, load_decoder, note, reject_age_name,
+};
 use crate::analysis::{
     Choice, Deletions, Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError, undelete,
 };
@@ -76,6 +78,7 @@ impl ExportFlags {
                 .hints(is_extra.then_some("to write the export to a file, pass --out FILE"))
         })?;
         let path = self.path().unwrap_or(Path::new("-"));
+        reject_age_name(path).map_err(|error| error.hint("omit --out, and pipe to age"))?;
         let compression = choose_compression(self.compress.as_deref(), path, true)?;
         if self.format.is_none() && has_yaml_name(path) {
             let text = "this file is named like YAML, but the export is NDJSON";
@@ -267,8 +270,6 @@ impl Export<'_> {
         file.commit().map_err(SourceError::other)?;
         if path.extension() == Some("xz".as_ref()) {
             warn("this .xz file is not compressed with xz; omit --out and pipe to xz");
-        } else if path.extension() == Some("age".as_ref()) {
-            warn("this .age file is not encrypted; omit --out and pipe to age");
         }
         format.write(&summary, stdout, |summary, out| {
             let keys = count(summary.keys, "key");

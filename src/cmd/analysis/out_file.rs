@@ -48,6 +48,15 @@ impl OutFile {
     }
 }
 
+/// Fails if `path` ends in `.age`. A command calls it before it writes unencrypted data there.
+pub(crate) fn reject_age_name(path: &Path) -> Result<(), Diagnostic> {
+    if !path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("age")) {
+        return Ok(());
+    }
+    let name = path.display();
+    Err(Diagnostic::new(format_args!("{name} ends in .age, but would not be encrypted")))
+}
+
 fn describe(path: &Path, error: &io::Error) -> String {
     // tempfile appends the temporary name to its errors.
     let error = error.to_string();

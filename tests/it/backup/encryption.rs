@@ -122,7 +122,7 @@ fn mistakes_with_keys_get_their_own_errors() {
         (0, "ETCDKIT_IDENTITY_FILE=a.key ekctl backup run new --once", "is not encrypted"),
         (0, "ETCDKIT_IDENTITY_FILE=a.key ekctl snapshot save plain.db", "is not encrypted"),
         (0, "ekutl backup restore b --identity a.key --out r.age", "file is not encrypted"),
-        (0, "ekctl export --prefix a --out e.age", "file is not encrypted"),
+        (128, "ekctl export --prefix a --out e.age", "would not be encrypted"),
         (0, "ekctl snapshot save plain.age", "this .age file is not encrypted"),
     ] {
         let output = setup.expect(code, command, text);
