@@ -179,6 +179,7 @@ impl Tree for Ctl {
             .about(ABOUT)
             .long_about(None)
             .after_long_help(EXAMPLES)
+            .arg(formats::online())
             .subcommands(Command::outlines())
     }
 

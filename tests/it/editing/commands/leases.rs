@@ -10,7 +10,7 @@ use crate::editing::harness::EmbeddedServer;
 fn key_expires_after_its_ttl() {
     let cluster = EmbeddedServer::with("");
     assert_eq!(cluster.ok("ekctl put k v --ttl 1h30m"), "OK\n");
-    let table = cluster.ok("ekctl lease list --details | awk 'NF > 1 {print $4, $8}'");
+    let table = cluster.ok("ekctl lease list --details | awk 'NF > 1 {print $2, $4}'");
     assert_eq!(table, "TTL KEYS\n5400s 1\n");
     cluster.server.advance_leases(Duration::from_secs(5400)).unwrap();
     assert_eq!(cluster.state(), "");

@@ -62,7 +62,7 @@ fn removal_that_the_member_only_logged_is_reported() {
         cluster.settle();
         cluster.shell(&format!("ekctl member remove m0 --wait 1m --endpoints {}", cluster.url(1)));
         cluster.write();
-        assert_has(&cluster.expect(1, "ekutl doctor m0 m1 m2"), "m0 │ removed");
+        assert_has(&cluster.expect(1, "ekutl doctor m0 m1 m2"), "m0 removed");
         cluster.follow(&report);
         cluster.assert_recovered();
     });
@@ -81,7 +81,7 @@ fn corrupt_member_is_found_by_comparing_directories() {
         // Two members cannot outvote each other, but the value also differs from its WAL entry.
         assert_has(&cluster.expect(1, "ekutl doctor m2 m1"), "Keep m1");
         let report = cluster.expect(1, "ekutl doctor m2 m1 m0");
-        assert_has(&report, "m2 │ diverged");
+        assert_has(&report, "m2 diverged");
         assert_has(&report, "m2 and m1 differ at revision 3, in key /kept/1");
         cluster.follow(&report);
         cluster.assert_recovered();
@@ -147,7 +147,7 @@ fn outdated_copy_does_not_count_toward_a_quorum() {
         cluster.stop(&[0, 1]);
         cluster.shell("rm m0/member/snap/db m1/member/snap/db");
         let report = cluster.expect(1, "ekutl doctor m2 m1.copy m1 m0");
-        assert_has(&report, "m1.copy │ m1 │ outdated");
+        assert_has(&report, "m1.copy m1 outdated");
         cluster.follow(&report);
         cluster.assert_recovered();
     });
@@ -165,7 +165,7 @@ fn newest_copy_of_a_member_casts_its_vote() {
         for copies in ["m1.copy m1", "m1 m1.copy"] {
             assert_has(
                 &cluster.expect(1, &format!("ekutl doctor {copies} m0 m2")),
-                "m2 │ diverged",
+                "m2 diverged",
             );
         }
     });
