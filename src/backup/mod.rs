@@ -10,8 +10,8 @@
 //! # Invariants
 //!
 //! - **Chains are independent.** An unreadable chain affects only itself. `prune` counts only
-//!   restorable chains, keeps the last chain of a longer earlier history, and harms nothing if it
-//!   may not delete.
+//!   restorable chains, keeps the last chain of a replaced cluster or a longer earlier history, and
+//!   harms nothing if it may not delete.
 //! - **A gap is only what is lost.** A chain restores every revision that its snapshot has.
 //! - **Encryption lies beneath the recorder.** Only `keyring` encodes and decodes encrypted files.
 //!   A missing identity is never damage, and a location never returns to plaintext.

@@ -4,12 +4,15 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::chain::Chain;
-use super::format::{Header, is_snapshot};
+use super::format::{Header, is_snapshot, reason};
 use super::{Backup, BackupTime, Error, OnProgress};
 use crate::diagnostic::Diagnostic;
 
 /// A recorded time that is further ahead of the current time came from a wrong clock.
 const MAX_CLOCK_LEAD: Duration = Duration::from_secs(60);
+
+/// How long after its end the last chain of a replaced cluster stays, whatever its revision.
+const REPLACED_CLUSTER_AGE: Duration = Duration::from_secs(30 * 24 * 3600);
 
 /// A chain stays if any rule keeps it.
 #[derive(Debug, Clone, Copy)]
@@ -20,7 +23,8 @@ pub(crate) struct Retention {
     pub(crate) since: Option<BackupTime>,
     /// The current time.
     pub(crate) now: BackupTime,
-    /// Keep the last chain of each earlier history that reached a higher revision than the newest.
+    /// Keep the last chain of a recently replaced cluster, and that of each earlier history that
+    /// reached a higher revision than the newest.
     pub(crate) earlier_histories: bool,
 }
 
@@ -79,12 +83,15 @@ impl Backup {
         }
         let latest = plan.kept[furthest].head.as_ref();
         let protected = match latest.filter(|_| retention.earlier_histories && first > 0) {
-            Some(latest) => last_of_histories(&plan.kept, first, latest, progress)?,
+            Some(latest) => last_of_histories(&plan.kept, first, latest, retention, progress)?,
             None => Vec::new(),
         };
         for (index, chain) in plan.kept.drain(..first).enumerate() {
             let reason = if protected.contains(&index) {
-                Some("its history reached a higher revision than the current one".to_owned())
+                Some(
+                    "it is the last backup from before the cluster was restored or replaced"
+                        .to_owned(),
+                )
             } else if chain.is_unreadable {
                 chain.end_problem.clone()
             } else if retention.earlier_histories && self.may_end_history(chain)? {
@@ -180,7 +187,23 @@ fn first_needed(chains: &[&Chain], since: BackupTime, retention: Retention) -> u
     (0..chains.len()).find(is_needed).unwrap_or(0)
 }
 
-/// Returns the index of the last chain of each earlier history that went beyond `latest`.
+/// Returns whether `chain` is the recent end of a cluster that was then restored or replaced.
+///
+/// Another history is not enough, because a compaction between two nightly runs also starts one.
+fn was_recently_replaced(chain: &Chain, later: &[&Chain], retention: Retention) -> bool {
+    let next = later.iter().find_map(|next| Some((next.number, next.head.as_ref()?)));
+    let (Some(head), Some((number, next))) = (&chain.head, next) else { return false };
+    // If an earlier prune has kept `chain` and removed its successor, the reason is gone too.
+    let is_replaced = next.origin.reason == reason::HISTORY_CHANGED || number > chain.number + 1;
+    let end = head.state.time;
+    is_replaced
+        && next.origin.history != head.origin.history
+        && !retention.is_future(end)
+        && retention.now.since(BackupTime(end)) < REPLACED_CLUSTER_AGE
+}
+
+/// Returns the index of the last chain of each earlier history that went beyond `latest`, or whose
+/// cluster was recently replaced.
 ///
 /// If that chain is damaged, the result also has each earlier one that may restore more.
 /// A history without a chain before `first_kept` is skipped.
@@ -188,6 +211,7 @@ fn last_of_histories(
     chains: &[&Chain],
     first_kept: usize,
     latest: &Header,
+    retention: Retention,
     progress: OnProgress<'_>,
 ) -> Result<Vec<usize>, Error> {
     let is_expiring = |history: &str| {
@@ -199,7 +223,11 @@ fn last_of_histories(
     for (index, chain) in chains.iter().enumerate().rev() {
         let Some(head) = &chain.head else { continue };
         let history = head.origin.history.as_str();
-        let to_beat = *restorable.get(history).unwrap_or(&latest.state.revision);
+        let to_beat = match restorable.get(history) {
+            Some(revision) => *revision,
+            None if was_recently_replaced(chain, &chains[index + 1..], retention) => 0,
+            None => latest.state.revision,
+        };
         if head.state.revision > to_beat && is_expiring(history) {
             let intact = chain.scan(progress)?.intact.map(|head| head.state.revision);
             restorable.insert(history, intact.unwrap_or(0).max(to_beat));

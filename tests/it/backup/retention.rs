@@ -48,7 +48,7 @@ fn the_last_chain_of_a_longer_history_stays() {
     setup.run("once");
     let pruned_time = now();
     setup.run("ekctl put a new; once --full; once --full");
-    setup.expect(0, "ekutl backup prune b --keep 1", "reached a higher revision");
+    setup.expect(0, "ekutl backup prune b --keep 1", "restored or replaced");
     assert_eq!(snapshots(&setup), "3 6");
     setup.expect(0, "ekutl get a b@4", "a 4");
     setup.expect(0, "ekutl get a b", "has its earlier data");
@@ -62,8 +62,30 @@ fn the_last_chain_of_a_longer_history_stays() {
 
     let drop = "ekutl backup prune b --keep 2 --drop-earlier-histories --dry-run";
     setup.expect(0, drop, "Would remove 1 chain");
-    setup.run("for n in 3 4; do ekctl put a $n; done; once; ekutl backup prune b --keep 1");
-    assert_eq!(snapshots(&setup), "7");
+}
+
+#[test]
+fn the_last_chain_of_a_replaced_cluster_stays_for_30_days() {
+    let mut setup = with_three_chains();
+    setup.restart("rm -r data");
+    setup.run(
+        "for n in 1 2 3; do for _ in 1 2 3 4; do ekctl put b $n; done; once --full --keep 1; done",
+    );
+    assert_eq!(snapshots(&setup), "3 6");
+    setup.expect(0, "ekutl get a b/chain-00000003-*", "a 4");
+
+    // This appends a `state` with a `time` in 1970.
+    extend_header(&setup, "b/chain-00000003-*/head", b"\x2a\x02\x10\x01");
+    setup.run("ekutl backup prune b --keep 1");
+    assert_eq!(snapshots(&setup), "6");
+}
+
+#[test]
+fn a_compaction_between_runs_is_no_replacement() {
+    let setup = Setup::new();
+    let writes = "for _ in 1 2 3; do ekctl put a $n; done; ekctl compaction --keep 0 --physical";
+    setup.run(&format!("for n in 1 2 3 4; do {writes}; once --full --keep 2; done"));
+    assert_eq!(snapshots(&setup), "3 4");
 }
 
 #[test]
