@@ -15,7 +15,12 @@ pub(crate) const MAX_PASSWORD_BYTES: usize = 72;
 /// Bounds the read of an input that was named by mistake.
 pub(crate) const MAX_INPUT_BYTES: usize = 1 << 20;
 
-/// `${NAME}` anywhere, or only `$NAME`.
+/// Only `${NAME}`, or a form such as `${NAME:-default}`.
+static VARIABLE: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"^\$\{[A-Za-z_][A-Za-z0-9_]*(:?[-?][^}]*)?\}$").expect("the pattern is valid")
+});
+
+/// `${NAME}` anywhere, or only `$NAME`. A random password can have these forms.
 static PLACEHOLDER: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(r"\$\{[A-Za-z_{].*\}|^\$[A-Z_][A-Z0-9_]*$").expect("the pattern is valid")
 });
@@ -27,6 +32,8 @@ pub(crate) enum Flaw {
     Empty,
     #[error("a password of more than {MAX_PASSWORD_BYTES} bytes")]
     TooLong,
+    #[error("an unexpanded variable as its password")]
+    Variable,
     #[error("a password that looks like a variable, but is used literally")]
     Placeholder,
     #[error("a password with a line break")]
@@ -48,6 +55,7 @@ pub(crate) fn check(password: &[u8], origin: Origin) -> Result<(), Flaw> {
     match password {
         [] => Err(Flaw::Empty),
         _ if password.len() > MAX_PASSWORD_BYTES => Err(Flaw::TooLong),
+        _ if VARIABLE.is_match(password) => Err(Flaw::Variable),
         _ if origin == Origin::Inline && PLACEHOLDER.is_match(password) => Err(Flaw::Placeholder),
         _ if password.contains(&b'\n') || password.contains(&b'\r') => Err(Flaw::LineBreak),
         [.., b' ' | b'\t'] => Err(Flaw::TrailingSpace),

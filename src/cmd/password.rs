@@ -19,6 +19,18 @@ const QUIT: u8 = 0x1c;
 /// With `warns`, it reports trimmed spaces, because a password file keeps them.
 /// Ctrl-C fails with [`io::ErrorKind::Interrupted`].
 pub(crate) fn ask(prompt: &str, out: &mut dyn Write, warns: bool) -> io::Result<Vec<u8>> {
+    let answer = ask_untrimmed(prompt, out)?;
+    let password = answer.trim_ascii();
+    if warns && !password.is_empty() && password != answer {
+        super::output::warn(
+            "the spaces around the password are ignored; --password-file keeps them",
+        );
+    }
+    Ok(password.to_vec())
+}
+
+/// Like [`ask`], but keeps the spaces around the answer.
+pub(crate) fn ask_untrimmed(prompt: &str, out: &mut dyn Write) -> io::Result<Vec<u8>> {
     let terminal = HiddenInput::begin();
     write!(out, "{prompt}")?;
     out.flush()?;
@@ -28,13 +40,7 @@ pub(crate) fn ask(prompt: &str, out: &mut dyn Write, warns: bool) -> io::Result<
     };
     out.write_all(b"\n")?;
     out.flush()?;
-    let password = answer.trim_ascii();
-    if warns && !password.is_empty() && password != answer {
-        super::output::warn(
-            "the spaces around the password are ignored; --password-file keeps them",
-        );
-    }
-    Ok(password.to_vec())
+    Ok(answer)
 }
 
 /// Returns stdin without the buffer of [`io::stdin`], which would read past the password.

@@ -6,7 +6,7 @@ use std::error::Error;
 use std::path::Path;
 
 use super::Change;
-use crate::client::Client;
+use crate::client::{Client, Identity};
 use crate::disk::Positioned;
 use crate::inspect::Database;
 use crate::key_file::seed::{self, Password, PasswordReader, Seed, User};
@@ -15,10 +15,12 @@ use crate::store::auth::{AuthState, ROOT, verify_password};
 /// How an administrator can log in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum AdminLogin {
-    /// With a password from the file.
+    /// With a password from the file, or with the client's.
     KnownPassword,
     /// With a stored password, if anyone still knows it.
     StoredPassword,
+    /// The same, but the client is an administrator and has another password.
+    WrongPassword,
     /// With the client's certificate, if etcd accepts it. Only a call afterwards can show that.
     Certificate {
         has_stored_password: bool,
@@ -54,7 +56,7 @@ pub(crate) async fn find_admin_login(
         seed::Error::new(None, reason)
     })?;
     let Some((first, others)) = admins.split_first() else {
-        return Ok(find_stored_login(file, &stored, changes, client.certificate_name()));
+        return Ok(find_stored_login(file, &stored, changes, client));
     };
     let check = |user: &User| {
         let Some(hash) = stored.user(&user.name).ok().and_then(|it| it.password_hash()) else {
@@ -81,7 +83,7 @@ fn find_stored_login(
     file: &Seed,
     stored: &AuthState,
     changes: &[Change<'_>],
-    certificate: Option<String>,
+    client: &Client,
 ) -> AdminLogin {
     let will_be_admin = |user: &str| {
         let is_demoted = changes.contains(&Change::RevokeRole { user, role: ROOT })
@@ -101,10 +103,22 @@ fn find_stored_login(
     let can_log_in =
         |user: &String| will_be_admin(user) && !is_disabled(user) && has_password(user);
     let has_stored_password = stored.user_names().iter().any(can_log_in);
-    match certificate {
-        Some(user) if will_be_admin(&user) => AdminLogin::Certificate { has_stored_password },
-        _ if has_stored_password => AdminLogin::StoredPassword,
-        _ => AdminLogin::Impossible,
+    // etcd ignores the client's password while authentication is off.
+    let knows_password = match &client.config().identity {
+        Identity::Password { user, password } if !password.is_empty() && can_log_in(user) => {
+            let hash = stored.user(user).ok().and_then(|it| it.password_hash());
+            hash.map(|hash| verify_password(password.as_bytes(), hash))
+        }
+        _ => None,
+    };
+    match (knows_password, client.certificate_name()) {
+        (_, Some(user)) if will_be_admin(&user) && knows_password != Some(true) => {
+            AdminLogin::Certificate { has_stored_password }
+        }
+        (Some(true), _) => AdminLogin::KnownPassword,
+        (Some(false), _) => AdminLogin::WrongPassword,
+        (None, _) if has_stored_password => AdminLogin::StoredPassword,
+        (None, _) => AdminLogin::Impossible,
     }
 }
 

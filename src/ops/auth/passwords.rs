@@ -78,7 +78,7 @@ impl<'a> Passwords<'a> {
 fn read(user: &User, reader: &PasswordReader<'_>) -> Result<Option<String>, seed::Error> {
     let password = reader.read(user)?;
     match password.as_ref().map(|text| user.check_password(text)) {
-        Some(Err((Flaw::Empty | Flaw::TooLong, error))) => Err(error),
+        Some(Err((Flaw::Empty | Flaw::TooLong | Flaw::Variable, error))) => Err(error),
         _ => Ok(password),
     }
 }

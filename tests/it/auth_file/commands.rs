@@ -182,7 +182,7 @@ async fn auth_is_enabled_only_on_request_and_is_never_disabled() {
     cluster.apply(seed, "").warns("authentication stays off").warns("`ekctl import`").ok();
     assert!(!is_enabled().await);
     assert_eq!(cluster.run("ekctl get a").ok(), "");
-    cluster.apply("auth: true\nusers: {root: {}}", "--dry-run").warns("keeps its password").ok();
+    cluster.apply("auth: true\nusers: {root: {}}", "--dry-run").ok();
     assert_eq!(cluster.apply(FILE, ""), outcome("~ auth: enabled\nApplied 1 change\n", "", 0));
     cluster.apply(FILE.replace("true", "false"), "").warns("authentication stays on").ok();
     assert!(is_enabled().await);

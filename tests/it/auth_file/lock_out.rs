@@ -7,17 +7,30 @@ use crate::support::etcd;
 use crate::support::sandbox::EKD;
 
 #[tokio::test]
-async fn empty_password_is_refused_or_reported() {
+async fn guessable_password_is_refused() {
     let cluster = Cluster::ekd().await;
     cluster.run("ekctl user add root:pw; ekctl auth enable").ok();
     for input in ["", r"\n", r" \r\n", r"\nlater"] {
         let line = format!("ekctl user passwd root --interactive=false < <(printf '{input}')");
-        cluster.run(&line).exits(128).warns("is empty, so nothing was changed");
+        cluster.run(&line).exits(128).warns("an empty password, so nothing was changed");
     }
     for user in ["a:", "b --interactive=false"] {
-        cluster.run(&format!("ekctl user add {user}")).warns("--no-password").ok();
+        cluster.run(&format!("ekctl user add {user}")).exits(128).warns("--no-password");
     }
-    cluster.run("ekctl user add 'c:${PW}'").warns("looks like a variable").ok();
+    for line in [
+        "ekctl user add 'c:${PW}'",
+        "ekctl user add c --new-user-password '${PW:-x}'",
+        "echo '${PW}' | ekctl user passwd root --interactive=false",
+    ] {
+        cluster.run(line).exits(128).warns("an unexpanded variable");
+    }
+    cluster.write("unrendered", "${PW}\n");
+    for field in ["password: '${PW}'", "password-file: unrendered"] {
+        let file = format!("users: {{c: {{{field}}}}}");
+        cluster.apply(file, "").exits(3).warns("an unexpanded variable");
+    }
+    assert_eq!(cluster.run("ekctl user list").ok(), "root\n");
+    cluster.run("ekctl user add 'c:$PW'").warns("looks like a variable").ok();
     for line in [
         "ekctl user add d --no-password",
         "exec -a etcdctl ekctl user add e:",
@@ -31,11 +44,10 @@ async fn empty_password_is_refused_or_reported() {
 async fn doubtful_password_in_a_file_gets_a_warning() {
     let cluster = Cluster::ekd().await;
     cluster.write("spaced", "CANARY \r\n");
-    cluster.write("random", "${CANARY}\n");
+    cluster.write("random", "x${CANARY}\n");
     for (field, flaw) in [
         ("password: $CANARY!", None),
         ("password-file: random", None),
-        ("password: ${CANARY}", Some("that looks like a variable")),
         ("password: a${CANARY:-b}", Some("that looks like a variable")),
         ("password: $CANARY", Some("that looks like a variable")),
         ("password: |\n      CANARY", Some("with a line break")),
@@ -75,19 +87,21 @@ async fn check_admin_logins(binary: &Path) {
 
     let unused = Cluster::start(binary, Login::UnusedCertificate).await;
     unused.run(&format!("{ADD_ROOT}; ekctl user add a:pw; ekctl user grant-role a root")).ok();
-    unused.run("ekctl auth enable --user a:pw").warns("as a login; pass --user").ok();
+    unused.run("ETCDCTL_USER= ekctl auth enable").warns("as a login; pass --user").ok();
     unused.run("ekctl auth disable --user a:pw; ekctl user delete a").ok();
     unused.apply(EXPORTED, "").exits(1).warns("restart each member with --client-cert-auth");
     unused.run("ekctl user list").exits(1);
 
     let plain = Cluster::start(binary, Login::Simple).await;
     let certificate = tls.run("echo --cert $PWD/root.crt --key $PWD/root.key").ok();
-    plain.run("ekctl user add root:").ok();
+    plain.run("exec -a etcdctl ekctl user add root:").ok();
     let flags = format!("--endpoints http://$ETCDCTL_ENDPOINTS {certificate}");
     plain.apply(EXPORTED, &flags).exits(3).warns("connect over TLS");
     plain.run(&format!("ekctl user delete root; {ADD_ROOT}")).ok();
     plain.apply(EXPORTED, &flags).exits(3).warns("connect over TLS");
-    plain.run("ekctl auth enable").warns("warning: no user with the root role has a password").ok();
+    plain.run("ekctl auth enable").exits(1).warns("nobody could log in");
+    plain.run("ETCDCTL_USER= ekctl user list").ok();
+    plain.run("ekctl auth enable --force").warns("warning: nobody could log in").ok();
 }
 
 async fn check_unwanted_password(binary: &Path) {
@@ -96,13 +110,13 @@ async fn check_unwanted_password(binary: &Path) {
     let file = |user| format!("users: {{{user}: {{no-password: true}}}}");
     for step in ["true", "ekctl auth enable"] {
         assert_eq!(cluster.run(step).exits(0).stderr, "");
-        cluster.apply(file("a"), "").warns("warning: f:1: user \"a\" has a password").ok();
+        cluster.apply(file("a"), "").warns("warning: f:1: user \"a\" has a password").exits(7);
         let drift = cluster.apply(file("a"), "--dry-run --exit-code").exits(1);
         assert_eq!(drift.stdout, "Cannot remove 1 unwanted password\n");
-        assert_eq!(cluster.apply(file("a"), "-w json").json()["unwanted_passwords"], 1);
+        assert_eq!(cluster.apply(file("a"), "-w json --dry-run").json()["unwanted_passwords"], 1);
         cluster.apply(file("b"), "--dry-run --exit-code").ok();
     }
-    cluster.apply(file("root"), "").warns("disable authentication and delete the user").ok();
+    cluster.apply(file("root"), "").warns("disable authentication and delete the user").exits(7);
     cluster.run("ekctl auth disable; ekctl user delete root; ekctl auth apply f").ok();
     cluster.run("TMPDIR=absent ekctl auth apply f --dry-run --exit-code").warns("TMPDIR").ok();
 }
@@ -113,7 +127,10 @@ async fn forgotten_password_is_no_login() {
     cluster.run("ekctl user add root:forgotten").ok();
     let file = "auth: true\nusers: {root: {no-password: true}}";
     cluster.apply(file, "").exits(3).warns("connect over TLS");
-    cluster.run("ekctl auth enable").warns("etcd rejects your user name or password").ok();
+    cluster.apply(EXPORTED, "").exits(3).warns("would reject the password");
+    cluster.run("ekctl auth enable").exits(1).warns("would reject the password");
+    cluster.run("echo pw | ekctl user passwd root --interactive=false").ok();
+    assert_eq!(cluster.run("ekctl auth enable; ekctl user list").exits(0).stderr, "");
 }
 
 #[tokio::test]
@@ -121,7 +138,7 @@ async fn trimmed_spaces_are_reported() {
     let cluster = Cluster::ekd().await;
     cluster.write("spaced", " pw \r\n");
     for line in [
-        "ekctl user add root --interactive=false",
+        "cat spaced spaced | ekctl user add root; :",
         "ekctl auth enable; ekctl snapshot save s.db; ekutl auth reset-root s.db --out new.db",
     ] {
         cluster.run(&format!("{line} <spaced")).warns("the spaces around the password").ok();

@@ -35,7 +35,7 @@ pub(crate) enum AuthCommand {
     /// Require clients to log in; the root user must exist
     #[command(override_usage = "enable")]
     #[command(after_long_help = "  ekctl auth enable")]
-    Enable(AuthArgs),
+    Enable(EnableArgs),
     /// Give every client full access without logging in
     #[command(override_usage = "disable")]
     #[command(after_long_help = "  ekctl auth disable --user root")]
@@ -64,8 +64,8 @@ pub(crate) enum AuthCommand {
                       or - for stdin. A new user needs password-file, password-env, password or \
                       `no-password: true`. Authentication is turned on only for `auth: true`, and \
                       is never turned off. To finish an interrupted run, repeat it.\n\n\
-                      Exit codes: 3 if the file is invalid or unsafe to apply. With --exit-code, \
-                      1 if the cluster differs, and 2 if the comparison failed.",
+                      Exit codes: 3 if the file is invalid or unsafe to apply, and 7 if a user \
+                      keeps a password despite `no-password: true`. With --exit-code, 1 if the cluster differs, and 2 if the comparison failed.",
         after_long_help = "  ekctl auth apply access.yaml\n  \
                            ekctl auth apply access.yaml --prune --dry-run --exit-code",
         arg = formats::summary()
@@ -77,6 +77,15 @@ pub(crate) enum AuthCommand {
 pub(crate) struct AuthArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct EnableArgs {
+    /// Enable it even if no administrator could log in
+    #[arg(long, help_heading = NATIVE_ONLY)]
+    force: bool,
+    #[command(flatten)]
+    rest: AuthArgs,
 }
 
 pub(crate) fn run(command: &AuthCommand, context: &mut Context) -> Result<(), Error> {
@@ -107,11 +116,16 @@ fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
 
 /// Enables authentication. Like etcdctl, it creates and grants the `root` role if the user `root`
 /// lacks it, and then retries.
-fn enable(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
-    no_args(args, "enable")?;
+fn enable(args: &EnableArgs, context: &mut Context) -> Result<(), Error> {
+    no_args(&args.rest, "enable")?;
     let session = context.connect()?;
     let started = Instant::now();
     let login = session.block_on(admin_login::predict(&session))?;
+    match login.and_then(|login| admin_login::find_lock_out(login, &session)) {
+        Some(problem) if args.force => warn(problem.text),
+        Some(problem) => return Err(problem.hint("to go on anyway, pass --force").into()),
+        None => {}
+    }
     context.extend_deadline(started.elapsed());
     let client = session.client_with_deadline(context.deadline());
     session.block_on(async {
@@ -130,8 +144,8 @@ fn enable(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
             session.run_logged_async(Rpc::USER_GRANT_ROLE, client.user_grant_role(grant)).await?;
         }
     })?;
-    if let Some(Err(problem)) = login.map(|login| admin_login::confirm(login, &session)) {
-        warn(problem);
+    if let Some(login) = login {
+        admin_login::confirm(login, &session)?;
     }
     Ok(context.out.write_all(b"Authentication Enabled\n")?)
 }

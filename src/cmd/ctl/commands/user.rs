@@ -10,9 +10,8 @@ use crate::analysis::json::member;
 use crate::cmd::ctl::args::text;
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::permission::UserView;
-use crate::cmd::output::{Format, Note, write_stderr_line};
+use crate::cmd::output::{Format, Note, warn};
 use crate::cmd::{Error, Mode, formats, password};
-use crate::diagnostic::Diagnostic;
 use crate::password::{Flaw, Origin, check};
 use crate::pb::authpb::{Permission, UserAddOptions};
 use crate::pb::etcdserverpb::{
@@ -128,6 +127,9 @@ fn name(args: &[OsString], command: &str) -> Result<String, Error> {
 
 fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
     let given = name(&args.args, "add")?;
+    if context.behavior.warns && args.no_password && !args.new_user_password.is_empty() {
+        return Err(Error::usage("use either --no-password or --new-user-password, not both"));
+    }
     let mut origin = Origin::Inline;
     let (name, password) = if args.no_password {
         (given, String::new())
@@ -143,8 +145,9 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
         origin = Origin::Indirect;
         (given, password)
     };
-    if let Some(flaw) = find_flaw(&password, origin, context).filter(|_| !args.no_password) {
-        warn_about_password(&name, flaw);
+    if !args.no_password {
+        let if_empty = "for a user who logs in only with a certificate, pass --no-password";
+        check_password(&name, &password, origin, if_empty, context)?;
     }
     let session = context.connect()?;
     let client = session.client_with_timeout();
@@ -159,18 +162,32 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
     context.show(&session.output, &Note { line, message: &answer })
 }
 
-/// etcdctl checks nothing.
-fn find_flaw(password: &str, origin: Origin, context: &Context) -> Option<Flaw> {
-    check(password.as_bytes(), origin).err().filter(|_| context.behavior.warns)
+/// Refuses a password that anyone could guess, and warns about other flaws. etcdctl checks nothing.
+fn check_password(
+    user: &str,
+    password: &str,
+    origin: Origin,
+    if_empty: &str,
+    context: &Context,
+) -> Result<(), Error> {
+    let Some(flaw) = check(password.as_bytes(), origin).err().filter(|_| context.behavior.warns)
+    else {
+        return Ok(());
+    };
+    let hint = match flaw {
+        Flaw::Empty => if_empty,
+        Flaw::Variable => {
+            "pass the variable's value; a shell expands it only outside single quotes"
+        }
+        _ => {
+            warn(format_args!("user {user:?} gets {flaw}"));
+            return Ok(());
+        }
+    };
+    Err(Error::usage(format!("user {user:?} would get {flaw}, so nothing was changed")).hint(hint))
 }
 
-fn warn_about_password(user: &str, flaw: Flaw) {
-    let hint = "anyone can log in with it; for a certificate user, pass --no-password";
-    let warning = Diagnostic::warning(format_args!("user {user:?} gets {flaw}"));
-    write_stderr_line(warning.hints((flaw == Flaw::Empty).then_some(hint)));
-}
-
-const WHOLE_PASSWORD_HINT: &str = "to keep the spaces, run `user passwd` without --interactive=false; \
+const WHOLE_PASSWORD_HINT: &str = "to keep the spaces between words, leave out --interactive=false; \
     a script can pipe the password twice, with `printf '%s\\n' \"$PASSWORD\" \"$PASSWORD\"`";
 
 /// Prompts twice for a password, or reads the first word of stdin.
@@ -182,13 +199,11 @@ fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result
             return first_word(&mut password::unbuffered_stdin().map_err(unreadable)?)
                 .map_err(unreadable);
         }
-        let line = password::ask("", &mut io::sink(), true).map_err(unreadable)?;
+        let line = password::ask_untrimmed("", &mut io::sink()).map_err(unreadable)?;
         let word = first_word(&mut &line[..]).map_err(unreadable)?;
-        if word.len() < line.len() {
-            write_stderr_line(
-                Diagnostic::warning("only the first word of stdin is used as the password")
-                    .hint(WHOLE_PASSWORD_HINT),
-            );
+        if !word.is_empty() && word.len() < line.len() {
+            let text = "the password has a space, and --interactive=false reads only one word";
+            return Err(Error::usage(text).hint(WHOLE_PASSWORD_HINT));
         }
         return Ok(word);
     }
@@ -286,14 +301,13 @@ fn list(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
 fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Error> {
     let name = name(&args.args, "passwd")?;
     let password = read_password(&name, args.interactive, context)?;
-    match find_flaw(&password, Origin::Indirect, context) {
-        Some(Flaw::Empty) => {
-            let text = format!("the new password of {name:?} is empty, so nothing was changed");
-            return Err(Error::usage(text).hint("pass it in the first line of stdin"));
-        }
-        Some(flaw) => warn_about_password(&name, flaw),
-        None => {}
-    }
+    check_password(
+        &name,
+        &password,
+        Origin::Indirect,
+        "pass it in the first line of stdin",
+        context,
+    )?;
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserChangePasswordRequest { name, password, ..Default::default() };

@@ -1,8 +1,8 @@
-//! Reports whether an administrator can log in, for `auth enable` and `auth apply`.
+//! Checks whether an administrator can log in, for `auth enable` and `auth apply`.
 
 use std::path::Path;
 
-use crate::client::{self, Identity};
+use crate::client::{self, Endpoint};
 use crate::cmd::Error;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::{warn, write_note};
@@ -10,10 +10,13 @@ use crate::diagnostic::Diagnostic;
 use crate::key_file::seed::{PasswordReader, Seed};
 use crate::ops::auth::{AdminLogin, Change, find_admin_login, is_auth_enabled};
 use crate::pb::errors;
-use crate::pb::etcdserverpb::AuthUserGetRequest;
+use crate::pb::etcdserverpb::{AuthUserGetRequest, MemberListRequest};
 use crate::store::auth::ROOT;
 
 pub(super) const NO_PASSWORD: &str = "no user with the root role has a password";
+pub(super) const WRONG_PASSWORD: &str = "etcd would reject the password of your login";
+pub(super) const WRONG_PASSWORD_HINT: &str =
+    "log in with the right password, or set a new one first with `user passwd`";
 
 /// Returns the login after `auth enable`, or `None` if it is unknown or the command changes nothing.
 pub(super) async fn predict(session: &Session) -> Result<Option<AdminLogin>, Error> {
@@ -44,21 +47,39 @@ pub(super) async fn predict(session: &Session) -> Result<Option<AdminLogin>, Err
     Ok(None)
 }
 
-/// Tests `login` after authentication was enabled. Fails if nobody is known to have access.
+/// Returns why `auth enable` would lock the administrators out.
+pub(super) fn find_lock_out(login: AdminLogin, session: &Session) -> Option<Diagnostic> {
+    match login {
+        AdminLogin::WrongPassword => {
+            Some(Diagnostic::new(WRONG_PASSWORD).hint(WRONG_PASSWORD_HINT))
+        }
+        AdminLogin::Impossible if session.block_on(may_use_tls(session)) => {
+            warn(format_args!("{NO_PASSWORD}, so only a certificate can log in as one"));
+            None
+        }
+        AdminLogin::Impossible => Some(
+            Diagnostic::new(format!(
+                "nobody could log in: {NO_PASSWORD}, and no member advertises TLS"
+            ))
+            .hint("delete the user root, and add it again with a password"),
+        ),
+        _ => None,
+    }
+}
+
+/// Returns `false` only if neither this client nor any member's client URL is known to use TLS.
+async fn may_use_tls(session: &Session) -> bool {
+    let client = session.client_with_timeout();
+    let Ok(list) = client.member_list(MemberListRequest::default()).await else { return true };
+    let advertised = list.members.iter().flat_map(|member| &member.client_ur_ls);
+    let config = client.config();
+    let mut own = config.endpoints.iter().map(|url| Endpoint::parse(url, config.tls.is_set()));
+    own.any(|it| it.tls) || advertised.into_iter().any(|url| Endpoint::parse(url, false).tls)
+}
+
+/// Tests a certificate after authentication was enabled. Fails if nobody is known to have access.
 pub(super) fn confirm(login: AdminLogin, session: &Session) -> Result<(), Diagnostic> {
-    let has_stored_password = match login {
-        AdminLogin::KnownPassword => return Ok(()),
-        AdminLogin::StoredPassword => {
-            warn_about_wrong_password(session);
-            return Ok(());
-        }
-        AdminLogin::Certificate { has_stored_password } => has_stored_password,
-        AdminLogin::Impossible => {
-            return Err(Diagnostic::new(NO_PASSWORD)
-                .hint("log in with root's certificate, which needs TLS and --client-cert-auth")
-                .hint("without one, set a password with `ekutl auth reset-root`"));
-        }
-    };
+    let AdminLogin::Certificate { has_stored_password } = login else { return Ok(()) };
     let problem = match session.block_on(session.client_with_timeout().try_admin_certificate()) {
         Ok(()) => return Ok(()),
         Err(error) if error.is(errors::USER_EMPTY) => {
@@ -71,19 +92,5 @@ pub(super) fn confirm(login: AdminLogin, session: &Session) -> Result<(), Diagno
         return Err(problem.map_text(|text| format!("authentication is on, but {text}")));
     }
     write_note(format_args!("{}; pass --user", problem.text));
-    warn_about_wrong_password(session);
     Ok(())
-}
-
-/// Tests the caller's password, which etcd ignored while authentication was off.
-fn warn_about_wrong_password(session: &Session) {
-    let client = session.client_with_timeout();
-    if let Identity::Password { user, password } = &client.config().identity
-        && let Ok(false) = session.block_on(client.is_password_valid(user, password))
-    {
-        warn(
-            Diagnostic::new("authentication is on, but etcd rejects your user name or password")
-                .hint("if nobody knows root's password, set one with `ekutl auth reset-root`"),
-        );
-    }
 }

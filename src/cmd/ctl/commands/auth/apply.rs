@@ -6,7 +6,7 @@ use std::io::{self, IsTerminal};
 use std::path::Path;
 use std::time::Duration;
 
-use super::admin_login::{self, NO_PASSWORD};
+use super::admin_login::{self, NO_PASSWORD, WRONG_PASSWORD, WRONG_PASSWORD_HINT};
 use super::read_cluster;
 use super::report::{Report, describe};
 use crate::cmd::analysis::count;
@@ -106,7 +106,11 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
     }
     // The report follows the last call, so that a closed pipe cannot stop a plan halfway.
     let written = report.write(format, &mut context.out);
-    result.and(written).map(|()| changes.len() + unwanted_passwords)
+    result.and(written)?;
+    if unwanted_passwords > 0 && !args.dry_run {
+        return Err(Error::reported(Exit::Conflict));
+    }
+    Ok(changes.len() + unwanted_passwords)
 }
 
 fn read_file(path: Option<&OsStr>) -> Result<Seed, seed::Error> {
@@ -232,14 +236,17 @@ fn check_login(
     let login = login.map_err(|error| rejected(name, &error))?;
     drop(progress);
     match login {
-        AdminLogin::KnownPassword => {}
+        AdminLogin::KnownPassword
+        | AdminLogin::StoredPassword
+        | AdminLogin::Certificate { has_stored_password: true } => {}
         AdminLogin::Certificate { has_stored_password: false } => {
             warn(
                 "root has no password, so it can log in only if etcd runs with --client-cert-auth",
             );
         }
-        AdminLogin::StoredPassword | AdminLogin::Certificate { .. } => {
-            warn("an existing administrator keeps its password; make sure that you have it");
+        AdminLogin::WrongPassword => {
+            let error = rejected(name, &seed::Error::new(file.auth_line, WRONG_PASSWORD));
+            return Err(error.hint(WRONG_PASSWORD_HINT));
         }
         AdminLogin::Impossible => {
             let error = rejected(name, &seed::Error::new(file.auth_line, NO_PASSWORD));

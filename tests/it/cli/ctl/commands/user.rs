@@ -35,13 +35,12 @@ async fn password_is_confirmed() {
         outcome("Password of u: \n", "Error: empty password\n", 128)
     );
     let args = ["user", "add", "u2", "--interactive=false"];
-    let warning = "warning: the spaces around the password are ignored; --password-file keeps them\n\
-                   warning: only the first word of stdin is used as the password\n\
-                   hint: to keep the spaces, run `user passwd` without --interactive=false; a script \
-                   can pipe the password twice, with `printf '%s\\n' \"$PASSWORD\" \"$PASSWORD\"`\n";
+    for cut in ["a horse\n", "pw \n", " pw\n", "a\tb"] {
+        call("ekctl", &fake, &args, cut).await.exits(128).warns("pipe the password twice");
+    }
     assert_eq!(
-        call("ekctl", &fake, &args, "\u{feff} pw2 x\r\n").await,
-        outcome("User u2 created\n", warning, 0)
+        call("ekctl", &fake, &args, "\u{feff}pw2\r\n").await,
+        outcome("User u2 created\n", "", 0)
     );
     call("ekctl", &fake, &["user", "add", "u4"], "a b\na b\n").await.exits(0);
     assert_eq!(
