@@ -13,7 +13,10 @@ use self::destination::Destination;
 use crate::client::{Cause, Client, Code, Error, Syncer, WatchError, Watcher};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::request_op::Request;
-use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, WatchResponse};
+use crate::pb::etcdserverpb::{
+    DeleteRangeRequest, LeaseGrantRequest, LeaseRevokeRequest, LeaseTimeToLiveRequest, PutRequest,
+    WatchResponse,
+};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 /// The size limit of a batch during the initial copy. Servers accept 1.5 MiB by default.
@@ -23,6 +26,8 @@ const RECONNECT_DELAY: Duration = Duration::from_secs(1);
 const CHECKPOINT_INTERVAL: Duration = Duration::from_millis(500);
 /// The interval and the timeout of the destination's check while the prefix is quiet.
 const VERIFY_INTERVAL: Duration = Duration::from_secs(5);
+/// The seconds after which the lease of [`is_same_cluster`] ends, if it cannot be revoked.
+const PROBE_TTL: i64 = 60;
 
 #[derive(Debug)]
 pub(crate) struct MirrorOptions<'a> {
@@ -248,6 +253,18 @@ impl<'a> Mirror<'a> {
         }
         Ok(())
     }
+}
+
+/// Returns whether `source` has a lease that was just granted in `destination`.
+///
+/// Equal IDs prove nothing, because etcd derives them from the peer URLs, and a restore keeps them.
+/// A lease changes no key and no revision.
+pub(crate) async fn is_same_cluster(source: &Client, destination: &Client) -> Result<bool, Error> {
+    let id = fastrand::i64(1..);
+    destination.lease_grant(LeaseGrantRequest { ttl: PROBE_TTL, id }).await?;
+    let found = source.lease_time_to_live(LeaseTimeToLiveRequest { id, keys: false }).await;
+    let _ = destination.lease_revoke(LeaseRevokeRequest { id }).await;
+    Ok(found?.granted_ttl > 0)
 }
 
 /// Returns whether the error may be temporary. A bad certificate, for example, is permanent.

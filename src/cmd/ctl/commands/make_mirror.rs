@@ -12,12 +12,11 @@ use crate::client::members::same_address;
 use crate::client::{self, Client, Identity, Tls, WatchError};
 use crate::cmd::ctl::progress_output::ProgressOutput;
 use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, monitor_leader, runtime};
-use crate::cmd::output::{write_note, write_stderr_line};
+use crate::cmd::output::write_note;
 use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
-use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions};
+use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions, is_same_cluster};
 use crate::os::signals::TerminationHook;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{MemberListRequest, RangeRequest};
@@ -126,13 +125,14 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
         batch_existing: native,
         retry: native,
     };
+    if native {
+        source.block_on(check_start_revision(args, &source))?;
+        source.block_on(check_destination(&options, &source, &destination))?;
+    }
     let note = |text: &str| write_note(text);
     let mirror = Mirror::new(&source.client, &destination.client, options, &note, &RESUME_REVISION);
     let _hook = native.then(|| TerminationHook::install(note_resume_revision));
     source.block_on(async {
-        if native && args.rev > 1 {
-            warn_if_ahead_of_source(args, &source).await;
-        }
         let mut work = std::pin::pin!(mirror.run());
         let mut report = tokio::time::interval_at(
             tokio::time::Instant::now() + REPORT_INTERVAL,
@@ -179,19 +179,45 @@ fn note_resume_revision() {
 }
 
 /// etcd accepts a watch at a future revision, and sends none of the changes before it.
-async fn warn_if_ahead_of_source(args: &MirrorArgs, source: &Session) {
+async fn check_start_revision(args: &MirrorArgs, source: &Session) -> Result<(), Error> {
+    if args.rev <= 1 {
+        return Ok(());
+    }
     let read =
         RangeRequest { key: RangeRequest::prefix(args.prefix.as_bytes()).key, ..revision_read() };
     // The mirror itself reports an unreachable source.
     let reply = source.client_with_timeout().range(read).await;
-    let Some(current) = reply.ok().and_then(|reply| Some(reply.header?.revision)) else { return };
-    if current < args.rev - 1 {
-        let text = format!(
-            "the source is only at revision {current}, so the mirror skips every change before revision {}",
+    match reply.ok().and_then(|reply| Some(reply.header?.revision)) {
+        Some(current) if current < args.rev - 1 => Err(Error::usage(format!(
+            "the source is only at revision {current}, so the mirror would skip every change before revision {}",
             args.rev
-        );
-        let hint = format!("if the source was restored, {COPY_AGAIN}");
-        write_stderr_line(Diagnostic::warning(text).hint(hint));
+        ))
+        .hint(format!("if the source was restored, {COPY_AGAIN}"))),
+        _ => Ok(()),
+    }
+}
+
+/// Refuses a mirror whose copies would be new changes in its own source.
+async fn check_destination(
+    options: &MirrorOptions<'_>,
+    source: &Session,
+    destination: &Session,
+) -> Result<(), Error> {
+    if !options.destination_prefix.starts_with(options.prefix) {
+        return Ok(());
+    }
+    let (source, destination) = (source.client_with_timeout(), destination.client_with_timeout());
+    let (own, other) = tokio::join!(cluster_id(&source), cluster_id(&destination));
+    if own.is_none() || own != other {
+        return Ok(());
+    }
+    match is_same_cluster(&source, &destination).await {
+        Ok(true) => Err(Error::usage(
+            "the destination is the source's own cluster, so the mirror would copy its copies forever",
+        )
+        .hint("name another cluster, or pass a --dest-prefix that is outside --prefix")),
+        // The mirror itself reports a cluster that it cannot use.
+        Ok(false) | Err(_) => Ok(()),
     }
 }
 

@@ -40,12 +40,23 @@ ekctl get b/ --prefix --keys-only"#,
 }
 
 #[test]
-fn revision_ahead_of_the_source_causes_a_warning() {
-    let output =
-        with_server("put a/1; mirror --rev 4; until grep -qs hint log; do sleep 0.1; done; stop");
-    let warning = "warning: the source is only at revision 2, so the mirror skips every change \
-                   before revision 4\nhint: if the source was restored, run the mirror without --rev";
-    assert!(output.contains(warning), "{output}");
+fn revision_ahead_of_the_source_is_refused() {
+    let output = with_server(r#"put a/1; mirror --rev 4; wait $!; echo "exit $?"; cat log"#);
+    let error = "exit 128\nError: the source is only at revision 2, so the mirror would skip every \
+                 change before revision 4\nhint: if the source was restored, run the mirror without --rev";
+    assert!(output.starts_with(error), "{output}");
+}
+
+#[test]
+fn mirror_into_its_own_source_is_refused() {
+    let output = with_server(
+        r#"put a/1; other=${ETCD_ENDPOINT/127.0.0.1/localhost}
+for flags in "" "--prefix a/" "--prefix a/ --dest-prefix a/copy/" "--dest-prefix b/"; do
+    ekctl make-mirror $other $flags 2>log; echo $? $(grep -c "own cluster" log)
+done
+ekctl get a/1 -w fields | grep '"Revision"'; ekctl lease list"#,
+    );
+    assert_eq!(output, format!("{}\"Revision\" : 2\nfound 0 leases\n", "128 1\n".repeat(4)));
 }
 
 #[test]
