@@ -106,7 +106,7 @@ fn mistakes_with_keys_get_their_own_errors() {
         (1, "ekutl backup restore b --out x", "is encrypted, and no identity was given"),
         (2, "ekutl backup verify b --identity b.key", "no identity in b.key can decrypt it"),
         (1, "once", "the backup is encrypted, so the recorder needs --encrypt-to"),
-        (1, "once --full --keep 1 --identity a.key", "needs --encrypt-to"),
+        (1, "ETCDKIT_IDENTITY_FILE=a.key once --full --keep 1", "needs --encrypt-to"),
         (1, "once --encrypt-to a.pub", "no identity was given"),
         (1, "once --encrypt-to a.pub --identity b.key", "matches a recipient"),
         (1, "once --encrypt-to b.pub --identity b.key --keep 1", "the old and the new identity"),
@@ -120,10 +120,11 @@ fn mistakes_with_keys_get_their_own_errors() {
         (128, "ekctl snapshot save x --encrypt-to age1typo", "neither an age recipient nor"),
         (128, "ekctl snapshot save x --encrypt-to <(cat a.pub; echo age1typo)", "line 2 of"),
         (0, "ETCDKIT_IDENTITY_FILE=a.key ekctl backup run new --once", "is not encrypted"),
-        (0, "ETCDKIT_IDENTITY_FILE=a.key ekctl snapshot save plain.db", "is not encrypted"),
+        (128, "ekctl backup run other --once --identity a.key", "does not encrypt"),
+        (128, "ekctl backup run other.age/ --once", "would not be encrypted"),
         (0, "ekutl backup restore b --identity a.key --out r.age", "file is not encrypted"),
         (128, "ekctl export --prefix a --out e.age", "would not be encrypted"),
-        (0, "ekctl snapshot save plain.age", "this .age file is not encrypted"),
+        (128, "ekctl snapshot save plain.age", "would not be encrypted"),
     ] {
         let output = setup.expect(code, command, text);
         assert!(

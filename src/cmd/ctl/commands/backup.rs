@@ -12,14 +12,13 @@ use tokio::signal::unix::{SignalKind, signal};
 use crate::backup::record::{FILE_SIZE, Observer, OnHistoryChange, Recorded, Recorder, Settings};
 use crate::backup::{self, Keyring};
 use crate::client::Client;
-use crate::cmd::analysis::SummaryFormat;
+use crate::cmd::analysis::{SummaryFormat, reject_age_name};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::input::{IdentityArgs, environment, identities, parse_size};
-use crate::cmd::output::{escape_controls, write_stderr, write_stderr_line};
+use crate::cmd::output::{escape_controls, warn, write_stderr};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::period::parse_period;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
-use crate::diagnostic::Diagnostic;
 use crate::input::encryption::Recipients;
 
 mod metrics;
@@ -122,7 +121,7 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
     if args.full_size == 0 {
         return Err(Error::usage("--full-size must be greater than 0"));
     }
-    let keyring = keyring(args)?;
+    let keyring = keyring(args, location)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format);
     let settings = Settings {
@@ -160,13 +159,20 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
     }
 }
 
-fn keyring(RunArgs { encrypt_to, keys, .. }: &RunArgs) -> Result<Keyring, Error> {
+fn keyring(RunArgs { encrypt_to, keys, .. }: &RunArgs, location: &Path) -> Result<Keyring, Error> {
     let identities = identities(&keys.identity);
-    if encrypt_to.is_empty() && !identities.is_empty() {
-        let source = if keys.identity.is_empty() { "ETCDKIT_IDENTITY_FILE" } else { "--identity" };
-        write_stderr_line(Diagnostic::warning(format_args!(
-            "{source} has no effect without --encrypt-to, so new data is not encrypted"
-        )));
+    if encrypt_to.is_empty() {
+        let hint = "add --encrypt-to with the public key, which `age-keygen -y FILE` prints";
+        reject_age_name(location).map_err(|error| Error::usage(error.hint(hint)))?;
+        if !keys.identity.is_empty() {
+            return Err(Error::usage("--identity alone does not encrypt the backup").hint(hint));
+        }
+        // The variable can be meant for commands that read another backup.
+        if !identities.is_empty() {
+            warn(
+                "ETCDKIT_IDENTITY_FILE has no effect without --encrypt-to, so new data is not encrypted",
+            );
+        }
     }
     let recipients = Recipients::parse(encrypt_to).map_err(Error::usage)?;
     Ok(Keyring::for_writing(identities, recipients)?)

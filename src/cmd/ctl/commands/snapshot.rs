@@ -8,13 +8,13 @@ use std::time::Instant;
 use crate::backup::{RemoteFile, is_url};
 use crate::client::snapshot::Compression;
 use crate::client::{self, Client, SaveError, Saved, Saving, Status};
-use crate::cmd::analysis::choose_compression;
+use crate::cmd::analysis::{choose_compression, reject_age_name};
 use crate::cmd::compat::go_error;
 use crate::cmd::config::flag::Flag;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::ctl::session::{Context, Session, runtime};
-use crate::cmd::input::{environment, identities};
-use crate::cmd::output::{humanize, warn, write_note, write_stderr_line};
+use crate::cmd::input::environment;
+use crate::cmd::output::{humanize, warn, write_note};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
 use crate::diagnostic::Diagnostic;
@@ -115,16 +115,11 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
     };
     let recipients = &Recipients::parse(&args.encrypt_to).map_err(Error::usage)?;
     let mut inner_name = PathBuf::from(path);
-    if inner_name.extension().is_some_and(|extension| extension == "age") {
-        if !recipients.is_empty() {
-            inner_name.set_extension("");
-        } else if context.mode == Mode::Native {
-            let warning = Diagnostic::warning("this .age file is not encrypted");
-            write_stderr_line(warning.hint("add --encrypt-to"));
-        }
-    } else if recipients.is_empty() && context.mode == Mode::Native && !identities(&[]).is_empty() {
-        let text = "ETCDKIT_IDENTITY_FILE is set, but this snapshot is not encrypted";
-        write_stderr_line(Diagnostic::warning(text).hint("add --encrypt-to"));
+    if recipients.is_empty() && context.mode == Mode::Native {
+        reject_age_name(&inner_name)
+            .map_err(|error| Error::usage(error.hint("add --encrypt-to")))?;
+    } else if !recipients.is_empty() && inner_name.extension().is_some_and(|it| it == "age") {
+        inner_name.set_extension("");
     }
     let compression =
         choose_compression(args.compress.as_deref(), &inner_name, context.mode == Mode::Native)
