@@ -40,7 +40,7 @@ pub(super) fn import(
             return Err(Error::usage("pass a distribution or --config, not both"));
         }
         (_, Some(installer), ..) => read_installed(installer, &root, is_guessed)?,
-        (_, _, Some(file), _) => deployment::load(file, &root).map_err(explain)?,
+        (_, _, Some(file), _) => read_config(file, &root)?,
         (.., Some(selector)) => {
             let workload =
                 selector.find(&Origin::default(), false, runner()).map_err(Error::usage)?;
@@ -91,6 +91,16 @@ pub(super) fn import(
     let name =
         settings.installer.map(Installer::name).or(settings.workload.as_ref().map(|it| it.name()));
     Ok((name.unwrap_or("etcd").to_owned(), cluster))
+}
+
+/// Refuses a file without a server's settings, for which the default endpoint would be a guess.
+fn read_config(file: &Path, root: &Root) -> Result<Settings, Error> {
+    let settings = deployment::load(file, root).map_err(explain)?;
+    if settings.command_line.is_none() && settings.flags().next().is_none() {
+        return Err(Error::new(deployment::Error::NoSettings(file.to_owned()))
+            .hint("for a file of ETCDCTL_* variables, pass their values to `ekctl context add`"));
+    }
+    Ok(settings)
 }
 
 /// A config file can have changed since the process read it, and describe another etcd by now.

@@ -75,3 +75,13 @@ fn import_keeps_the_certificates_of_a_member_with_mixed_listeners() {
     }
     run(&format!("rm key.pem; {import}")).warns("cannot use the members' TLS URLs").ok();
 }
+
+#[test]
+fn file_without_a_server_setting_is_refused() {
+    let home = tempfile::tempdir().unwrap();
+    let run = |script: &str| Outcome::from(bash_command(home.path(), script).output().unwrap());
+    fs::write(home.path().join("etcd.env"), "export ETCDCTL_ENDPOINTS=127.0.0.1:1\n").unwrap();
+    let refusal = run("ekctl context import --config etcd.env --name shared").exits(1);
+    refusal.warns("etcd.env has no settings of etcd").warns("`ekctl context add`");
+    assert!(!run("ekctl context list").ok().contains("shared"));
+}
