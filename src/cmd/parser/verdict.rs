@@ -4,13 +4,12 @@ use std::ffi::OsString;
 
 use super::{Grammar, Message};
 use crate::cmd::Exit;
-use crate::diagnostic::Diagnostic;
 
 /// The flag that reserves exit code 1 for results.
 const STRICT_EXIT: &str = "strict-exit";
 
 impl Grammar<'_> {
-    /// Changes the exit code of a usage error, or explains it where scripts may rely on it.
+    /// Changes the exit code of a usage error where 1 would mean a finding.
     pub(super) fn distinguish_from_verdict(
         &self,
         words: &[OsString],
@@ -31,11 +30,7 @@ impl Grammar<'_> {
             _ if is_strict => message.exit = Exit::BadArgs,
             "diff" | "grep" => message.exit = Exit::CannotTell,
             "verify" | "doctor" | "salvage" | "members" | "snap" if has_flag => {
-                let note = Diagnostic::lone_note(
-                    "nothing was checked; with --strict-exit, a usage error exits with 128 \
-                     instead of 1",
-                );
-                message.stderr.push_str(&format!("{note}\n"));
+                message.exit = Exit::BadArgs;
             }
             _ => {}
         }

@@ -40,11 +40,13 @@ fn strict_exit_reserves_code_1_for_findings() {
     home.ok("head -c 12288 $REPO/tests/fixtures/db/auth-3.7.1.db > cut.db");
     for (line, default, strict) in [
         ("ekutl verify cut.db", 1, 1),
-        ("ekutl verify cut.db --nope", 1, 128),
-        ("ekutl verify cut.db --max-unpacked-size x", 1, 128),
+        ("ekutl verify cut.db --nope", 128, 128),
+        ("ekutl verify cut.db --max-unpacked-size x", 128, 128),
         ("ekutl verfy cut.db", 1, 128),
         ("ekutl diff --nope", 2, 128),
-        ("ekctl doctor --nope", 1, 128),
+        ("ekctl doctor --nope", 128, 128),
+        ("ekctl doctor --sample soon", 128, 128),
+        ("ekutl doctor --timeout soon", 128, 128),
         ("ekutl verify missing", 2, 2),
         ("ekutl members missing", 1, 2),
         ("ekutl get k missing", 1, 2),
@@ -52,7 +54,6 @@ fn strict_exit_reserves_code_1_for_findings() {
         let codes = ["", "--strict-exit"].map(|flag| home.run(&format!("{line} {flag}")).code);
         assert_eq!(codes, [default, strict], "{line}");
     }
-    assert!(home.run("ekutl verify --nope").stderr.contains("note: nothing was checked"));
 }
 
 #[test]
