@@ -83,7 +83,7 @@ async fn main() -> Result<()> {
         call_timeout: Some(Duration::from_secs(5)),
         ..Config::default()
     };
-    let client = Client::builder(config).check_members(true).detect_restores(true).build()?;
+    let client = Client::new(config)?;
     let name = format!("scheduler-{}", std::process::id());
     participate(&client, &name, tokio::signal::ctrl_c()).await
 }

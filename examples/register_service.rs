@@ -63,7 +63,7 @@ async fn main() -> Result<()> {
         call_timeout: Some(Duration::from_secs(5)),
         ..Config::default()
     };
-    let client = Client::builder(config).check_members(true).detect_restores(true).build()?;
+    let client = Client::new(config)?;
     let name = format!("web-{}", std::process::id());
     stay_registered(&client, &name, "10.0.0.1:8080", tokio::signal::ctrl_c()).await
 }

@@ -83,7 +83,7 @@ async fn main() -> Result<()> {
         call_timeout: Some(Duration::from_secs(5)),
         ..Config::default()
     };
-    let client = Client::builder(config).check_members(true).detect_restores(true).build()?;
+    let client = Client::new(config)?;
     let mut settings = subscribe(client);
     loop {
         print_next(&mut settings).await?;

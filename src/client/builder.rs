@@ -7,7 +7,6 @@ use super::choice::ClusterPin;
 use super::state::core::{Core, Options};
 use super::transport::tls::Files;
 use super::{Client, Config, Error, Proxy, Tls};
-use crate::client::ChangeHook;
 use crate::container::Routes;
 use crate::tls::PemFile;
 
@@ -15,15 +14,14 @@ use crate::tls::PemFile;
 ///
 /// # Examples
 ///
-/// Create a client with the same safeguards as `ekctl`:
+/// Create a client that uses every endpoint unchecked, as clientv3 does:
 ///
 /// ```
 /// use etcdkit::client::{Client, Config};
 ///
 /// let endpoints = ["etcd-1:2379", "etcd-2:2379", "etcd-3:2379"].map(String::from).into();
 /// let client = Client::builder(Config { endpoints, ..Config::default() })
-///     .check_members(true)
-///     .detect_restores(true)
+///     .check_members(false)
 ///     .build()?;
 /// # Ok::<(), etcdkit::client::Error>(())
 /// ```
@@ -38,7 +36,6 @@ pub struct ClientBuilder {
     pub(super) detects_restores: bool,
     pub(super) pin: Option<Arc<ClusterPin>>,
     pub(super) read_only: Option<Arc<str>>,
-    pub(super) on_change: Option<ChangeHook>,
     pub(super) routes: Routes,
     pub(super) expected_members: BTreeMap<String, u64>,
 }
@@ -50,11 +47,10 @@ impl Client {
             config,
             proxy: Proxy::default(),
             pem: Files::default(),
-            checks_members: false,
-            detects_restores: false,
+            checks_members: true,
+            detects_restores: true,
             pin: None,
             read_only: None,
-            on_change: None,
             routes: Routes::default(),
             expected_members: BTreeMap::new(),
         }
@@ -97,7 +93,7 @@ impl ClientBuilder {
         self
     }
 
-    /// Avoids members that have no leader or belong to another cluster. Defaults to `false`.
+    /// Avoids members that have no leader or belong to another cluster. Defaults to `true`.
     ///
     /// This needs several endpoints, so list every member. Before its first call, the client asks
     /// the endpoints for their cluster, and then uses only those of the majority. That takes up to
@@ -111,7 +107,7 @@ impl ClientBuilder {
         Self { checks_members: enable, ..self }
     }
 
-    /// Ends watches if the cluster is restored from a backup. Defaults to `false`.
+    /// Ends watches if the cluster is restored from a backup. Defaults to `true`.
     ///
     /// A restore can move the revision back, and etcd then sends no events until it reaches the old
     /// revision again. With this option, each watch stream reads the revision every 10 s. If that
@@ -134,10 +130,6 @@ impl ClientBuilder {
     /// Rejects every change. Errors name `source`, such as `context prod`.
     pub(crate) fn read_only(self, source: Option<&str>) -> Self {
         Self { read_only: source.map(Arc::from), ..self }
-    }
-
-    pub(crate) fn on_change(self, on_change: Option<ChangeHook>) -> Self {
-        Self { on_change, ..self }
     }
 
     /// Reaches the endpoints of containers and Pods through `routes`.

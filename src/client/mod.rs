@@ -90,7 +90,6 @@ pub use kv::pages::Pages;
 pub(crate) use kv::range_cursor::RangeCursor;
 pub(crate) use kv::range_reader::RangeReader;
 pub use kv::syncer::Syncer;
-pub(crate) use layers::read_only::ChangeHook;
 pub(crate) use monitoring::prometheus;
 pub use rpc::stream::Messages;
 pub use rpc::unary::Client;

@@ -39,7 +39,7 @@ pub(crate) use identity::Identity;
 pub(crate) use pods::forward::forwarding_processes;
 pub(crate) use pods::kubectl::{Pod, api_server};
 pub(crate) use pods::manifest;
-pub(crate) use route::{Guess, Route};
+pub(crate) use route::{Guess, Route, Unconfirmed};
 pub(crate) use routes::Routes;
 pub(crate) use runner::Runner;
 pub(crate) use selector::{Origin, Selector};

@@ -23,11 +23,19 @@ const MIN_TAKEOVER_TIME: Duration = Duration::from_millis(250);
 /// If its port is taken, etcd exits within this time, and the runtime reports that.
 const STARTUP_TIME: Duration = Duration::from_secs(3);
 
+/// What happens to a connection if nothing shows who answers at the address.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Unconfirmed {
+    /// The function gets one message per route.
+    Warn(fn(&str)),
+    Refuse,
+}
+
 #[derive(Debug)]
 pub(crate) struct Route {
     pub(crate) service: Service,
     link: Mutex<Link>,
-    warn: fn(&str),
+    unconfirmed: Unconfirmed,
     warned: Once,
     /// This is not in `link`, whose lock is held while a program runs.
     leads_to_other_etcd: AtomicBool,
@@ -51,14 +59,14 @@ pub(crate) struct Guess {
 }
 
 impl Route {
-    pub(super) fn new(service: Service, warn: fn(&str)) -> Self {
+    pub(super) fn new(service: Service, unconfirmed: Unconfirmed) -> Self {
         let updated = Instant::now();
         let link =
             Link { service: service.clone(), logged: None, updated, address: None, forward: None };
         Self {
             service,
             link: Mutex::new(link),
-            warn,
+            unconfirmed,
             warned: Once::new(),
             leads_to_other_etcd: false.into(),
         }
@@ -73,7 +81,7 @@ impl Route {
         self.link().recent_address(MAX_AGE).inspect_err(|_| self.set_other_etcd(false))
     }
 
-    /// Returns whether the latest check of the address found another member there.
+    /// Returns whether the latest check of the address found, or refused to risk, another member there.
     ///
     /// The client's public `Cause` cannot get a new variant, so the route keeps this fact.
     pub(crate) fn leads_to_other_etcd(&self) -> bool {
@@ -176,13 +184,17 @@ impl Guess {
         }
     }
 
-    /// Reports, once per route, that the connection is used without proof.
-    pub(crate) fn warn(&self) {
-        let Route { service: Service { workload, .. }, warn, warned, .. } = &*self.route;
-        let address = &self.address;
-        warned.call_once(|| {
-            warn(&format!("cannot confirm that the etcd at {address} is that of {workload}"))
-        });
+    /// Decides whether the connection is used without proof. The error is the reason.
+    pub(crate) fn accept_unconfirmed(&self) -> Result<(), String> {
+        let Route { service: Service { workload, .. }, unconfirmed, warned, .. } = &*self.route;
+        let doubt =
+            format!("cannot confirm that the etcd at {} is that of {workload}", self.address);
+        let Unconfirmed::Warn(warn) = unconfirmed else {
+            self.route.set_other_etcd(true);
+            return Err(format!("{doubt}, so no change was sent"));
+        };
+        warned.call_once(|| warn(&doubt));
+        Ok(())
     }
 }
 

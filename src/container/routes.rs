@@ -4,7 +4,7 @@ use std::sync::{Arc, mpsc};
 use std::thread;
 use std::time::Duration;
 
-use super::{Error, Route, Service};
+use super::{Error, Route, Service, Unconfirmed};
 use crate::pb::etcdserverpb::Member;
 
 /// How long [`Routes::open`] waits for the other routes once one works.
@@ -15,9 +15,8 @@ const GRACE: Duration = Duration::from_secs(3);
 pub(crate) struct Routes(Vec<Arc<Route>>);
 
 impl Routes {
-    /// `warn` gets a message if nothing shows who answers at the service's address.
-    pub(crate) fn add(&mut self, service: Service, warn: fn(&str)) {
-        self.0.push(Arc::new(Route::new(service, warn)));
+    pub(crate) fn add(&mut self, service: Service, unconfirmed: Unconfirmed) {
+        self.0.push(Arc::new(Route::new(service, unconfirmed)));
     }
 
     /// Removes the routes to other members that `keep` rejects.

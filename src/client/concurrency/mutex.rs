@@ -131,9 +131,8 @@ impl Mutex {
     /// The future does not borrow the lock, so you can spawn it. It keeps the session alive, and
     /// also completes after an unlock.
     ///
-    /// While the future is polled, the lease is renewed every tenth of its TTL. With
-    /// [`check_members`](crate::client::ClientBuilder::check_members), a TTL of 10 s outlasts a
-    /// leader election in the cluster.
+    /// While the future is polled, the lease is renewed every tenth of its TTL. A TTL of 10 s
+    /// outlasts a leader election in the cluster.
     ///
     /// # Cancel safety
     ///

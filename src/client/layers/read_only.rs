@@ -1,6 +1,5 @@
 //! The layer that rejects changes on a read-only client.
 
-use std::fmt;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
@@ -10,23 +9,12 @@ use tower::Service;
 use super::call::Request;
 use crate::client::error::Error;
 
-/// A function that runs before each call that can change the cluster.
-#[derive(Clone)]
-pub(crate) struct ChangeHook(pub(crate) Arc<dyn Fn() + Send + Sync>);
-
-impl fmt::Debug for ChangeHook {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("ChangeHook")
-    }
-}
-
 /// Fails every call that can change the cluster, before anything is sent.
 #[derive(Debug, Clone)]
 pub(crate) struct ReadOnly<S> {
     pub(crate) inner: S,
     /// What made the client read-only, such as `context prod`. `None` allows changes.
     pub(crate) source: Option<Arc<str>>,
-    pub(crate) on_change: Option<ChangeHook>,
 }
 
 impl<S: Service<Request, Error = Error>> Service<Request> for ReadOnly<S> {
@@ -45,14 +33,7 @@ impl<S: Service<Request, Error = Error>> Service<Request> for ReadOnly<S> {
                 let name = method.name();
                 Either::Right(ready(Err(Error::ReadOnly { by: source.to_string(), method: name })))
             }
-            _ => {
-                if let Some(ChangeHook(hook)) =
-                    self.on_change.as_ref().filter(|_| method.changes_cluster())
-                {
-                    hook();
-                }
-                Either::Left(self.inner.call(request))
-            }
+            _ => Either::Left(self.inner.call(request)),
         }
     }
 }

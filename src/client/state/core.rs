@@ -26,7 +26,7 @@ use crate::client::layers::call::{Call, Request, TokenChoice};
 use crate::client::layers::deadline::Deadline;
 use crate::client::layers::invoke::{AnyReply, Invoke};
 use crate::client::layers::member_check::{MemberCheck, Vote};
-use crate::client::layers::read_only::{ChangeHook, ReadOnly};
+use crate::client::layers::read_only::ReadOnly;
 use crate::client::layers::retry::Retry;
 use crate::client::layers::round_robin::RoundRobin;
 use crate::client::layers::version_check::VersionCheck;
@@ -48,7 +48,6 @@ pub(in crate::client) struct Core {
     pub(in crate::client) pin: Arc<ClusterPin>,
     pub(in crate::client) detects_restores: bool,
     pub(in crate::client) read_only: Option<Arc<str>>,
-    on_change: Option<ChangeHook>,
     /// The ID of the member that must answer at an endpoint.
     pub(in crate::client) expected_members: BTreeMap<String, u64>,
     /// The channels created after startup, by [`Client::at`] or a change of the endpoint list.
@@ -88,7 +87,6 @@ impl Core {
             detects_restores,
             pin,
             read_only,
-            on_change,
             routes,
             expected_members,
         } = builder;
@@ -138,7 +136,6 @@ impl Core {
             pin,
             detects_restores,
             read_only,
-            on_change,
             expected_members,
             named: Mutex::new(Vec::new()),
             hubs: Hubs::default(),
@@ -276,11 +273,7 @@ impl Core {
         self.start_member_sync();
         let can_log_in = self.login.can_log_in();
         let stack = ServiceBuilder::new()
-            .layer_fn(|inner| ReadOnly {
-                inner,
-                source: self.read_only.clone(),
-                on_change: self.on_change.clone(),
-            })
+            .layer_fn(|inner| ReadOnly { inner, source: self.read_only.clone() })
             .layer_fn(|inner| Deadline { inner })
             .layer_fn(|inner| Retry { inner, config: self.config.clone(), can_log_in })
             .layer_fn(|inner| Vote { inner, core: self.clone() })

@@ -57,7 +57,7 @@ pub(super) async fn check(
             .map_err(|it| Cause::Socket(it.to_string()))?
             .map_err(|it| Cause::Socket(it.to_string()))
     };
-    let needs_warning = async {
+    let is_unconfirmed = async {
         if let Some(found) = ask_entry(&stub).await? {
             return Ok(!compare(found).await?);
         }
@@ -79,8 +79,8 @@ pub(super) async fn check(
         }
     };
     let limit = dialing.times.connect;
-    if timeout(limit, needs_warning).await.map_err(|_| Cause::Silent(limit))?? {
-        guess.warn();
+    if timeout(limit, is_unconfirmed).await.map_err(|_| Cause::Silent(limit))?? {
+        guess.accept_unconfirmed().map_err(Cause::Socket)?;
     }
     Ok(Checked(conn))
 }

@@ -13,8 +13,8 @@ use crate::cmd::parser::{Given, Inherited};
 /// An environment variable that could not be applied.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum VariableIssue {
-    /// The same flag is also on the command line.
-    Shadowed { variable: String, flag: String },
+    /// The same flag is also on the command line. An empty variable never `differs`.
+    Shadowed { variable: String, flag: String, differs: bool },
     /// The value is invalid for the flag.
     Unreadable { variable: String, reason: String },
     /// The name matches no inherited flag, or the value is empty. Holds `NAME=VALUE`.
@@ -60,8 +60,9 @@ impl Variables {
             let flag = flags.iter().find(|(_, variable)| name == OsStr::new(variable));
             let is_known = flag.is_some() || known.iter().any(|known| name == OsStr::new(known));
             if let Some((flag, variable)) = flag.filter(|(flag, _)| line.is_given(flag)) {
+                let differs = !value.is_empty() && !line.has_value(flag, value.as_bytes());
                 let (variable, flag) = (variable.clone(), (*flag).to_owned());
-                issues.push(VariableIssue::Shadowed { variable, flag });
+                issues.push(VariableIssue::Shadowed { variable, flag, differs });
             } else if !is_known || value.is_empty() {
                 let text = format!("{}={}", name.to_string_lossy(), value.to_string_lossy());
                 issues.push(VariableIssue::Unrecognized(text));

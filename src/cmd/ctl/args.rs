@@ -31,7 +31,19 @@ pub(crate) fn warn_ignored(arguments: &[OsString], behavior: Behavior) {
     }
 }
 
+/// In native mode, fails for arguments that etcdctl would ignore silently.
+pub(crate) fn reject_ignored(arguments: &[OsString], behavior: Behavior) -> Result<(), Error> {
+    if !behavior.warns || arguments.is_empty() {
+        return Ok(());
+    }
+    Err(Error::usage(describe_extra("unexpected extra arguments", arguments)))
+}
+
 pub(crate) fn ignored_message(arguments: &[OsString]) -> Diagnostic {
+    describe_extra("ignoring extra arguments", arguments)
+}
+
+fn describe_extra(summary: &str, arguments: &[OsString]) -> Diagnostic {
     let list: Vec<_> = arguments.iter().map(|arg| quoted(arg.as_encoded_bytes())).collect();
     let is_flag = |arg: &OsString| matches!(arg.as_encoded_bytes(), [b'-', b'-' | b'a'..=b'z', ..]);
     let hint = match arguments.iter().any(is_flag) {
@@ -40,7 +52,7 @@ pub(crate) fn ignored_message(arguments: &[OsString]) -> Diagnostic {
         }
         false => "quote an argument that contains spaces",
     };
-    Diagnostic::new(format!("ignoring extra arguments: {}", list.join(" "))).hint(hint)
+    Diagnostic::new(format!("{summary}: {}", list.join(" "))).hint(hint)
 }
 
 /// clientv3's default session TTL, in seconds.

@@ -11,6 +11,7 @@ use super::commands::{
     make_mirror, member, move_leader, put, revert, role, snapshot, status, top, tree, txn, user,
     wait, watch,
 };
+use super::effect::Effect;
 use super::session::{Context, Reach};
 use super::{complete, log};
 use crate::cmd::exit::print_message;
@@ -43,16 +44,20 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
         Err(rejection) => return print_message(&rejection.message),
     };
     mode.choose_color(line.args.globals.color.or(default_color));
+    let effect = Effect::of(&line.args.command);
     if mode == Mode::Native {
+        if effect != Effect::Reads
+            && let Err(error) = parser::reject_repeated(&line.given)
+        {
+            return Error::usage(error).report(mode);
+        }
         write_stderr(&parser::lost_value_warnings(&line.given));
     }
     let mut context = Context::new(mode, words, line.args.globals, line.inherited, surplus);
-    context.reach = reach(&line.args.command);
-    let done = dispatch(&line.args.command, &mut context);
-    if done.is_ok() {
-        context.report_surplus();
-    }
-    let mut done = explain_format(done, &context);
+    (context.reach, context.effect, context.given) =
+        (reach(&line.args.command), effect, line.given);
+    let done = dispatch(&line.args.command, &mut context).and_then(|()| context.check_surplus());
+    let mut done = done.map_err(|error| explain_format(error, &context));
     // An error of `make-mirror` can be about the destination.
     if !matches!(line.args.command, Command::MakeMirror(_)) {
         done = done.map_err(|error| context.add_target_to_hints(error));
@@ -63,21 +68,10 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
     done.and(flushed).map_or_else(|error| error.report(mode), |()| Exit::Success)
 }
 
-/// In native mode, lists the formats after a rejected `-w`, and warns about an ignored one.
-fn explain_format(done: Result<(), Error>, context: &Context) -> Result<(), Error> {
-    let typed = &context.globals.write_out;
-    match done {
-        Err(failure) if *failure.kind() == ErrorKind::Format => {
-            Err(failure.hint(context.inherited.format_hint(typed)))
-        }
-        Ok(()) if context.behavior.warns => {
-            if let Some(warning) = context.inherited.ignored_format(typed) {
-                write_stderr(&format!("{warning}\n"));
-            }
-            Ok(())
-        }
-        done => done,
-    }
+/// Lists the formats after a rejected `-w`.
+fn explain_format(error: Error, context: &Context) -> Error {
+    let is_format = *error.kind() == ErrorKind::Format;
+    error.hints(is_format.then(|| context.inherited.format_hint(&context.globals.write_out)))
 }
 
 fn reach(command: &Command) -> Reach {

@@ -12,6 +12,7 @@ mod complete;
 mod conditional;
 mod confirm;
 mod dispatch;
+mod effect;
 mod exec;
 mod globals;
 mod load;

@@ -36,7 +36,7 @@ pub(in crate::cmd) fn timeout_help(text: &'static str) -> Arg {
 
 /// Declares that the arguments after the first are a program's command line, even without `--`.
 ///
-/// The parser then reports the flags that it takes from that line.
+/// The parser then refuses a line from which it would take a flag.
 pub(in crate::cmd) fn runs_program() -> Arg {
     annotation(RUNS_PROGRAM)
 }
@@ -58,7 +58,8 @@ pub(super) fn compat_usage_line(command: &Command) -> Option<String> {
 }
 
 fn annotation(name: &'static str) -> Arg {
-    Arg::new(name).long(name).hide(true)
+    // Otherwise the order would differ between the outline of a tool and its full tree.
+    Arg::new(name).long(name).hide(true).display_order(0)
 }
 
 /// Returns what `arg` describes, such as a global flag, if `arg` is an annotation.

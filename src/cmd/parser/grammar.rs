@@ -51,11 +51,10 @@ impl<'c> Grammar<'c> {
         })?;
         let mut warnings = String::new();
         if self.is_native() && takes_program(found.command()) {
-            let checked = lock_flags::check(&found.words, &flags, &parsed).map_err(|error| {
+            lock_flags::check(&found.words, &flags, &parsed).map_err(|error| {
                 let stderr = format!("Error: {error}\n");
                 Message { stdout: String::new(), stderr, exit: Exit::BadArgs }
             })?;
-            warnings.extend(checked.iter().map(|warning| format!("{warning}\n")));
         }
         if parsed.help {
             let long = words.iter().any(|word| word.as_bytes().starts_with(b"--help"));

@@ -127,6 +127,13 @@ impl Inherited {
         }
     }
 
+    /// Returns whether `value`, as the flag's type reads it, is the value that the flag has.
+    pub(crate) fn has_value(&self, name: &str, value: &[u8]) -> bool {
+        let mut other = Self { given: Vec::new(), ..self.clone() };
+        let own = self.given.iter().find(|given| given.name == name);
+        other.set(name, value).is_ok() && own.is_some_and(|own| own.values == other.given[0].values)
+    }
+
     pub(crate) fn is_given(&self, name: &str) -> bool {
         self.given.iter().any(|given| given.name == name)
     }

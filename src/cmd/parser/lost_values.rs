@@ -1,16 +1,17 @@
-//! Warns about the flag values that pflag's rules would drop in silence.
+//! Finds the flag values that pflag's rules would drop in silence.
 //!
 //! A repeated flag keeps only its last value. An empty value adds nothing to a list, and makes many
-//! other flags count as absent. Only native mode warns.
+//! other flags count as absent. Only native mode reports them.
 
 use super::Given;
 use super::pflag::{Flag, Kind};
 use crate::diagnostic::Diagnostic;
+use crate::text::and_list;
 
 pub(crate) const EMPTY_PREFIX: &str = "the prefix is empty, so every key has it";
 
 /// The flags that scripts override or leave empty on purpose. None selects keys, members or an input.
-const EXEMPT: [&str; 12] = [
+const EXEMPT: [&str; 11] = [
     "auth-jwt-token",
     "color",
     "dest-cacert",
@@ -18,7 +19,6 @@ const EXEMPT: [&str; 12] = [
     "dest-key",
     "dest-password",
     "dest-user",
-    "new-user-password",
     "password",
     super::PREFIX_BOOLEAN,
     "user",
@@ -35,7 +35,8 @@ pub(super) struct Losses {
 impl Losses {
     /// Records one use of `flag`. `differs` says whether an earlier use had another value.
     pub(super) fn record(&mut self, flag: &Flag<'_>, value: &[u8], differs: bool) {
-        if matches!(flag.kind, Kind::Bool | Kind::Duration) || EXEMPT.contains(&flag.name) {
+        let is_timeout = flag.kind == Kind::Duration && flag.inherited;
+        if flag.kind == Kind::Bool || is_timeout || EXEMPT.contains(&flag.name) {
             return;
         }
         self.is_replaced |= differs && !flag.is_repeatable();
@@ -46,6 +47,18 @@ impl Losses {
         self.is_empty &= flag.is_repeatable();
         self.is_empty |= value.is_empty() && can_be_lost;
     }
+}
+
+/// Fails if a flag of the command itself has lost a value. Wrappers override the inherited flags.
+pub(crate) fn reject_repeated(given: &[Given]) -> Result<(), Diagnostic> {
+    let repeated = given.iter().filter(|given| given.losses.is_replaced && !given.inherited);
+    let names = Vec::from_iter(repeated.map(|given| format!("--{}", given.name)));
+    if names.is_empty() {
+        return Ok(());
+    }
+    let verb = if names.len() == 1 { "is" } else { "are" };
+    Err(Diagnostic::new(format!("{} {verb} repeated with different values", and_list(&names)))
+        .hint("pass only the value that you mean"))
 }
 
 /// Returns the lines for stderr.

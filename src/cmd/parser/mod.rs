@@ -42,7 +42,7 @@ pub(in crate::cmd) use deferred::commands;
 pub(crate) use grammar::DASH_HINT;
 pub(crate) use grammar::Grammar;
 pub(crate) use inherited::Inherited;
-pub(crate) use lost_values::{EMPTY_PREFIX, lost_value_warnings};
+pub(crate) use lost_values::{EMPTY_PREFIX, lost_value_warnings, reject_repeated};
 pub(in crate::cmd) use native_help::{
     as_switch, with_example_sections, with_full_usage, with_switches,
 };

@@ -1,4 +1,4 @@
-//! Tests the builder's safeguards, and the events that the client logs.
+//! Tests the default safeguards, and the events that the client logs.
 
 use std::fmt::{Debug, Write as _};
 use std::sync::{Arc, Mutex};
@@ -20,8 +20,7 @@ async fn check_members_keeps_writes_away_from_another_cluster() {
     let stray = start_ekd(other.path(), &["--data-dir=data", "--initial-cluster-token=other"]);
     let second = Proxy::start(own.address()).await;
     let endpoints = vec![stray.endpoint.clone(), own.endpoint.clone(), second.endpoint()];
-    let builder = Client::builder(Config { endpoints, ..Config::default() });
-    let client = builder.check_members(true).build().unwrap();
+    let client = Client::new(Config { endpoints, ..Config::default() }).unwrap();
     for _ in 0..9 {
         client.set("k", "v").await.unwrap();
     }
@@ -32,7 +31,7 @@ async fn check_members_keeps_writes_away_from_another_cluster() {
 async fn detect_restores_ends_a_watch_whose_revision_went_back() {
     let first = Server::start().unwrap();
     let port = first.endpoint().rsplit(':').next().unwrap().parse().unwrap();
-    let client = Client::builder(first.client_config()).detect_restores(true).build().unwrap();
+    let client = Client::new(first.client_config()).unwrap();
     client.set("k", "v").await.unwrap();
     let mut watcher = client.watch(WatchCreateRequest::new("k")).await.unwrap();
     let replace = move || {

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use etcdkit::client::{Client, Config};
 
+/// The client holds no vote, so a test can choose and count the requests that each endpoint gets.
 pub(crate) fn client_of(endpoints: &[String], change: impl FnOnce(&mut Config)) -> Client {
     let mut config = Config {
         endpoints: endpoints.to_vec(),
@@ -11,5 +12,5 @@ pub(crate) fn client_of(endpoints: &[String], change: impl FnOnce(&mut Config)) 
         ..Config::default()
     };
     change(&mut config);
-    Client::new(config).unwrap()
+    Client::builder(config).check_members(false).build().unwrap()
 }

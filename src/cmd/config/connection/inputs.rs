@@ -64,7 +64,7 @@ impl Inputs {
         }
     }
 
-    /// Drops the variables that select another cluster than `context`, and returns their flags.
+    /// Drops the variables that select a cluster. Returns the flags of those that differ from `context`.
     pub(super) fn replace_target(
         &mut self,
         name: &str,
@@ -82,7 +82,11 @@ impl Inputs {
         if self.line.context_name().is_some() && context.discovery_srv_name.is_some() {
             replaced.push(Flag::DiscoverySrvName);
         }
-        replaced.retain(|flag| self.variables.remove(*flag));
+        replaced.retain(|flag| {
+            let is_same =
+                self.variables.texts(*flag).iter().all(|it| context.has_target(*flag, it));
+            self.variables.remove(*flag) && !is_same
+        });
         Ok(replaced)
     }
 

@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::client::choice::ClusterPin;
 use crate::cmd::config::flag::Flag;
 use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, Target, runtime};
-use crate::cmd::output::{escape_controls, humanize, single_line, write_stderr_line};
+use crate::cmd::output::{escape_controls, humanize, single_line};
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
@@ -99,13 +99,13 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
         )
         .hint("use a condition such as quota>80% or size>1GB"));
     }
+    if context.behavior.warns {
+        reject_directory(args)?;
+    }
     let mut setup = context.configure()?;
     // A stray endpoint is an error here, so no warning may say that it is left out.
     if setup.behavior.pins_cluster && !args.cluster {
         setup.pin = ClusterPin::lenient();
-    }
-    if setup.behavior.warns {
-        warn_about_directory(args, &setup);
     }
     if args.has_steps()
         || args.dry_run
@@ -141,21 +141,13 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
 }
 
 /// A directory argument suggests that the user meant `ekutl defrag`.
-fn warn_about_directory(args: &DefragArgs, setup: &Setup) {
+fn reject_directory(args: &DefragArgs) -> Result<(), Error> {
     let Some(path) = args.args.iter().map(Path::new).find(|path| path.is_dir()) else {
-        return;
+        return Ok(());
     };
-    let endpoints = setup.globals.endpoints.join(", ");
-    warn(format_args!(
-        "this command defragments the running member at {endpoints}, not a directory"
-    ));
-    let text =
-        "that member serves no reads or writes until it is done; stopping ekctl does not cancel it";
-    let hint = format!(
-        "for a stopped member, run `ekutl defrag {}`",
-        crate::text::shell::quote_path(path)
-    );
-    write_stderr_line(Diagnostic::warning(text).hint(hint));
+    let path = crate::text::shell::quote_path(path);
+    Err(Error::usage("this command defragments running members, not a directory")
+        .hint(format!("for a stopped member, run `ekutl defrag {path}`")))
 }
 
 fn parse_condition(text: &str) -> Result<Condition, Error> {

@@ -14,13 +14,13 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::client::{Mutex, RecipeError, Session as Lease};
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
+use crate::cmd::ctl::effect::Effect;
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::log::Field;
 use crate::cmd::ctl::session::{Context, Rpc, Session};
-use crate::cmd::output::{write_note, write_stderr, write_stderr_line};
+use crate::cmd::output::warn;
 use crate::cmd::parser::{NATIVE_ONLY, runs_program};
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::diagnostic::Diagnostic;
 use crate::go::flags::GoDuration;
 use crate::pb::etcdserverpb::RangeRequest;
 
@@ -39,7 +39,7 @@ const CLEANUP_GRACE: Duration = Duration::from_secs(1);
     after_help = "`lock ls [prefix]` lists holders and waiters. `lock -- ls` takes a lock named ls.",
     after_long_help = concat!(
         "  ekctl lock deploy --wait 30s -- ./deploy.sh\n",
-        "  ekctl lock scheduler --ttl 1m --on-loss stop -- ./scheduler\n",
+        "  ekctl lock scheduler --ttl 5m -- ./scheduler\n",
         "  ekctl lock ls",
     ),
     arg = formats::locks(),
@@ -48,27 +48,27 @@ const CLEANUP_GRACE: Duration = Duration::from_secs(1);
 pub(crate) struct LockArgs {
     /// Seconds until the lock is released if this process dies
     ///
-    /// ekctl also accepts a duration, such as 90s or 5m.
-    #[arg(long, value_name = "int", default_value = "10")]
+    /// The default is 60 with a command, and otherwise 10. A duration such as 5m works too.
+    #[arg(long, value_name = "int", default_value = "10", hide_default_value = true)]
     pub ttl: i64,
     /// Exit 7 if the lock is still taken after this long; 0s tries once
     #[arg(long, value_name = "duration", help_heading = NATIVE_ONLY)]
     pub wait: Option<GoDuration>,
-    /// Whether to warn if the lock is lost, or to stop the command and exit 7
+    /// Whether to stop the command and exit 7 if the lock is lost, or to warn
     ///
     /// With stop, the command and its children get SIGTERM when no renewal has been confirmed for two
     /// thirds of the TTL, and SIGKILL before the TTL ends. They get SIGTERM at once if the lock's key
     /// is deleted. If ekctl gets a signal, or one second after the command fails, they get SIGTERM,
     /// and SIGKILL one TTL later. The lock is then released after all of them have exited.
-    #[arg(long, value_name = "action", default_value = "warn", value_parser = ["warn", "stop"], help_heading = NATIVE_ONLY)]
+    #[arg(long, value_name = "action", default_value = "stop", value_parser = ["stop", "warn"], help_heading = NATIVE_ONLY)]
     on_loss: String,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
 impl LockArgs {
-    fn stops_on_loss(&self) -> bool {
-        self.on_loss == "stop"
+    fn stops_on_loss(&self, mode: Mode) -> bool {
+        mode == Mode::Native && self.on_loss == "stop"
     }
 }
 
@@ -81,11 +81,8 @@ pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Error> {
     // `lock -- ls` still takes a lock named `ls`.
     let after_dash = context.words.windows(2).any(|pair| pair[0] == "--" && pair[1] == "ls");
     if context.mode == Mode::Native && name == "ls" && !after_dash {
+        context.effect = Effect::Reads;
         return list::run(command, context);
-    }
-    write_stderr(&context.inherited.warnings);
-    if context.behavior.warns && name == "list" {
-        write_note("taking a lock named \"list\"; to list locks, run `ekctl lock ls`");
     }
     if args.wait.is_some_and(|wait| wait.0 < 0) {
         return Err(Error::usage("--wait cannot be negative"));
@@ -104,8 +101,11 @@ async fn hold(
     // With `--wait 0s`, the requests still get the command timeout.
     let time = |wait: GoDuration| if wait.0 == 0 { session.timeout() } else { wait.wait() };
     let by = args.wait.map(|wait| Instant::now() + time(wait));
-    // Like clientv3, use the default if the TTL is not positive.
-    let ttl = if args.ttl > 0 { args.ttl } else { TTL };
+    // With etcdctl's default of 10 s, a restart of etcd would stop the command.
+    let has_own_ttl = context.given.iter().any(|given| given.name == "ttl");
+    let needs_long_ttl = session.mode == Mode::Native && !command.is_empty() && !has_own_ttl;
+    // Like clientv3, use its default if the TTL is not positive.
+    let ttl = if needs_long_ttl || args.ttl <= 0 { TTL } else { args.ttl };
     if args.ttl <= 0 {
         session.warn(
             "concurrency/session.go:133",
@@ -131,7 +131,7 @@ async fn hold(
         }
         let close = stop.clean_up(lease.close());
         // After a loss, or after `--wait` has elapsed, limit the cleanup too. The lease expires anyway.
-        let is_lost = args.stops_on_loss()
+        let is_lost = args.stops_on_loss(session.mode)
             && result.as_ref().is_err_and(|error| error.exit(session.mode) == Exit::Conflict);
         let closed = match is_lost.then(Instant::now).or(by).filter(|by| *by <= Instant::now()) {
             Some(by) if result.is_err() => {
@@ -193,7 +193,7 @@ async fn with_lease(
             ("ETCD_LOCK_REV", header.revision.to_string().into()),
         ];
         context.out.flush()?;
-        let ended = match args.stops_on_loss() {
+        let ended = match args.stops_on_loss(session.mode) {
             true => guard::run(command, &variables, lease, &mutex, stop).await?,
             false => run_watching(command, &variables, lease, session).await,
         };
@@ -222,7 +222,7 @@ async fn with_lease(
     tokio::select! {
         biased;
         () = stop.wanted() => stop.clean_up(unlock(&mut mutex, session)).await?,
-        lost = mutex.lost(), if args.stops_on_loss() => {
+        lost = mutex.lost(), if args.stops_on_loss(session.mode) => {
             Err(Error::with(Exit::Conflict, lost.to_string()))
         }
         gone = lease.gone() => {
@@ -244,9 +244,7 @@ async fn run_watching(
         biased;
         ended = &mut running => return ended,
         gone = lease.gone(), if session.behavior.warns => {
-            let text = format!("lost the lock, but the command is still running: {gone}");
-            let hint = "use --on-loss stop to end the command before another holder can start";
-            write_stderr_line(Diagnostic::warning(text).hint(hint));
+            warn(format_args!("lost the lock, but the command is still running: {gone}"));
         }
     }
     running.await

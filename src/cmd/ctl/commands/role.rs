@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
-use crate::cmd::ctl::args::{text, warn_ignored};
+use crate::cmd::ctl::args::{reject_ignored, text};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::Note;
 pub(super) use crate::cmd::output::permission::RoleView;
@@ -152,7 +152,6 @@ fn list(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
 }
 
 fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
-    // Like etcdctl, ignore any arguments after the end key.
     let [role, kind, keys @ ..] = &args.args[..] else { return Err(grant_arity()) };
     if keys.is_empty() {
         return Err(grant_arity());
@@ -166,7 +165,7 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
     };
     let (key, range_end) = range(keys, args.prefix, args.from_key)?;
     if keys[0].is_empty() {
-        warn_ignored(keys.get(1..2).unwrap_or_default(), context.behavior);
+        reject_ignored(keys.get(1..).unwrap_or_default(), context.behavior)?;
     }
     let role = text(role)?;
     let session = context.connect()?;
@@ -195,7 +194,7 @@ fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Error> {
     let Some(typed) = keys.first() else { return Err(revoke_arity()) };
     let (key, range_end) = range(keys, args.prefix, args.from_key)?;
     if keys[0].is_empty() {
-        warn_ignored(keys.get(1..2).unwrap_or_default(), context.behavior);
+        reject_ignored(keys.get(1..).unwrap_or_default(), context.behavior)?;
     }
     let role = text(role)?;
     let session = context.connect()?;

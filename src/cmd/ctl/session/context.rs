@@ -18,13 +18,14 @@ use crate::cmd::config::connection::{self, Connection, Setting, Sources};
 use crate::cmd::config::contexts::{ClusterContext, SavedContexts};
 use crate::cmd::config::flag::Flag;
 use crate::cmd::config::variables::{VariableIssue, Variables};
-use crate::cmd::ctl::args::warn_ignored;
+use crate::cmd::ctl::args::{reject_ignored, warn_ignored};
+use crate::cmd::ctl::effect::Effect;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::output::{
     Format, Output, OutputOptions, Show, stderr, warn, write_note, write_stderr,
 };
-use crate::cmd::parser::Inherited;
+use crate::cmd::parser::{Given, Inherited};
 use crate::cmd::{Error, Exit, Mode, formats, password};
 use crate::container::{Routes, Workload};
 use crate::deployment::{Access, Target};
@@ -41,7 +42,10 @@ pub(crate) struct Context {
     /// The global flags from the command line.
     pub(crate) globals: Globals,
     pub(crate) inherited: Inherited,
+    /// Every flag on the command line.
+    pub(crate) given: Vec<Given>,
     pub(crate) reach: Reach,
+    pub(crate) effect: Effect,
     /// Where the connection settings came from, after `configure`.
     pub(crate) sources: Sources,
     /// The quoted flags that select this command's container or Pod, after `configure`.
@@ -80,7 +84,9 @@ impl Context {
             words,
             globals,
             inherited,
+            given: Vec::new(),
             reach: Reach::Any,
+            effect: Effect::Reads,
             sources: Sources::default(),
             target_flags: None,
             connection_flags: Vec::new(),
@@ -210,7 +216,7 @@ impl Context {
 
     /// Like `configure`, but does not warn about the variables in `known`.
     pub(crate) fn configure_knowing(&mut self, known: &[&str]) -> Result<Setup, Error> {
-        self.report_surplus();
+        self.check_surplus()?;
         let Connection { flags: inherited, context, guard, origin, .. } = self.resolve(known)?;
         let globals = if inherited.given == self.inherited.given {
             self.globals.clone().without_empty()
@@ -255,7 +261,7 @@ impl Context {
             pin,
             read_only: guard.read_only.map(|name| format!("context {name}")),
             read_only_hint: None,
-            on_change: None,
+            needs_proof: self.effect == Effect::ChangesCluster,
             routes: Routes::default(),
             expected_members: BTreeMap::new(),
         };
@@ -320,10 +326,16 @@ impl Context {
         }
     }
 
-    /// Warns once about surplus arguments. This runs after the command has had its chance to reject them.
-    pub(crate) fn report_surplus(&mut self) {
+    /// Refuses surplus arguments, or warns once if the command only reads.
+    ///
+    /// This runs after the command has had its chance to reject them with a better message.
+    pub(crate) fn check_surplus(&mut self) -> Result<(), Error> {
         let surplus = std::mem::take(&mut self.surplus);
+        if self.effect != Effect::Reads {
+            return reject_ignored(&surplus, self.behavior);
+        }
         warn_ignored(&surplus, self.behavior);
+        Ok(())
     }
 
     /// Reports a variable that could not be applied. Fails if the mode treats that as fatal.
@@ -341,7 +353,8 @@ impl Context {
                 .write();
                 return Err(Error::reported(Exit::Error));
             }
-            (VariableIssue::Shadowed { variable, flag }, Mode::Native) => {
+            (VariableIssue::Shadowed { differs: false, .. }, Mode::Native) => {}
+            (VariableIssue::Shadowed { variable, flag, .. }, Mode::Native) => {
                 write_note(format_args!("--{flag} overrides {variable}"));
             }
             (VariableIssue::Unrecognized(text), Mode::Compat) => LogLine {
@@ -452,7 +465,7 @@ impl Context {
             pin: ClusterPin::strict(|message| warn(message)),
             read_only: None,
             read_only_hint: None,
-            on_change: None,
+            needs_proof: true,
             routes: Routes::default(),
             expected_members: BTreeMap::new(),
         }
@@ -525,7 +538,7 @@ fn globals_of(inherited: &Inherited) -> Result<Globals, Error> {
         .given
         .iter()
         .filter(|given| command.get_arguments().any(|arg| arg.get_long() == Some(&given.name)))
-        .flat_map(crate::cmd::parser::Given::canonical)
+        .flat_map(Given::canonical)
         .collect();
     command
         .try_get_matches_from(known)

@@ -1,18 +1,13 @@
-//! Guards a context that applies only because a variable or a flag is empty.
+//! Guards the current context if it applies only because a variable or a flag is empty.
 //!
 //! An empty value usually comes from a failed step of a script, which meant another cluster.
 
-use std::sync::{Arc, Once};
-
 use super::Setup;
-use crate::client::ChangeHook;
 use crate::cmd::config::flag::Flag;
-use crate::cmd::config::local_server::ENDPOINTS;
 use crate::cmd::config::{self, connection};
-use crate::cmd::output::{single_line, warn, write_note};
+use crate::cmd::output::{single_line, warn};
 use crate::cmd::parser::Inherited;
 
-const CONTEXT: &str = Flag::Context.variable();
 /// The flags whose variables replace the current context if they have a value.
 const TARGETS: [Flag; 5] =
     [Flag::Endpoints, Flag::Context, Flag::DiscoverySrv, Flag::Container, Flag::Pod];
@@ -21,28 +16,23 @@ fn is_empty(variable: &str) -> bool {
     config::is_set(variable) && config::variable(variable).is_none()
 }
 
-/// Refuses or announces changes through the applied `context`. `line` has the typed flags.
+/// Refuses changes through the applied `context`, unless it was named. `line` has the typed flags.
 pub(super) fn guard(setup: &mut Setup, context: &str, line: &Inherited) {
     let context = single_line(context);
-    let (empty, is_named) = match connection::context_value(line).as_deref() {
-        Some("") => (Some("--context"), false),
+    let (empty, hint) = match connection::context_value(line).as_deref() {
+        // The parser has warned about this flag.
+        Some("") => ("--context", "give the flag a value, or leave it out"),
         Some(_) => return,
+        None if config::variable(Flag::Context.variable()).is_some() => return,
         None => {
-            let empty = TARGETS.map(Flag::variable).into_iter().find(|it| is_empty(it));
-            (empty, config::variable(CONTEXT).is_some())
+            let mut variables = TARGETS.into_iter().map(Flag::variable);
+            let Some(variable) = variables.find(|it| is_empty(it)) else { return };
+            warn(format_args!("{variable} is empty; reads go to the current context {context}"));
+            (variable, "give the variable a value, unset it, or name a context with --context")
         }
     };
-    if is_empty(ENDPOINTS) && !is_named {
-        warn(format_args!("{ENDPOINTS} is empty; reads go to the current context {context}"));
-        if setup.read_only.is_none() {
-            setup.read_only = Some(format!("with an empty {ENDPOINTS}, context {context}"));
-            setup.read_only_hint =
-                Some("give the variable a value, unset it, or name a context with --context");
-        }
-    } else if let Some(empty) = empty {
-        let note = format!("{empty} is empty, so this change goes to context {context}");
-        let once = Once::new();
-        let announce = move || once.call_once(|| write_note(&note));
-        setup.on_change = Some(ChangeHook(Arc::new(announce)));
+    if setup.read_only.is_none() {
+        setup.read_only = Some(format!("with an empty {empty}, context {context}"));
+        setup.read_only_hint = Some(hint);
     }
 }

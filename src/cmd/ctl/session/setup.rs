@@ -10,7 +10,7 @@ use std::sync::atomic::AtomicU32;
 use super::attempt_log::{DEFAULT_LOGGER, retry_logger, target};
 use super::{Behavior, CommandRuntime, Session, runtime};
 use crate::client::choice::ClusterPin;
-use crate::client::{self, ChangeHook, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
+use crate::client::{self, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
 use crate::cmd::compat::go_error;
 use crate::cmd::config::connection::{Setting, Sources};
 use crate::cmd::config::flag::Flag;
@@ -44,7 +44,8 @@ pub(crate) struct Setup {
     pub(crate) read_only: Option<String>,
     /// Replaces the usual advice after a refused change.
     pub(super) read_only_hint: Option<&'static str>,
-    pub(super) on_change: Option<ChangeHook>,
+    /// The etcd at a guessed address of a container or a Pod must be known to be the right one.
+    pub(super) needs_proof: bool,
     /// The containers or Pods behind the endpoints, with `--container` or `--pod`.
     pub(crate) routes: Routes,
     /// The member that `--member` chose at each endpoint.
@@ -164,7 +165,6 @@ impl Setup {
             .detect_restores(self.behavior.pins_cluster)
             .pin(self.pin.clone())
             .read_only(self.read_only.as_deref())
-            .on_change(self.on_change.clone())
             .build()
             .map_err(|error| creation_error(&error).name_sources(&self.sources))
     }

@@ -10,7 +10,7 @@ use crate::cmd::output::warn;
 use crate::cmd::rpc_error::needs_leader;
 use crate::cmd::workload::{report_choice, runner};
 use crate::cmd::{Error, Exit, Mode};
-use crate::container::{self, Origin, Selector, Service, Workload};
+use crate::container::{self, Origin, Selector, Service, Unconfirmed, Workload};
 use crate::deployment::{self, PATIENCE, Root, Settings};
 use crate::excerpt::Url;
 use crate::text::host::is_loopback;
@@ -115,7 +115,11 @@ impl Setup {
 
     /// Also makes the endpoints those of the routes.
     pub(super) fn add_services(&mut self, services: impl IntoIterator<Item = Service>) {
-        services.into_iter().for_each(|service| self.routes.add(service, |text| warn(text)));
+        let unconfirmed = match self.needs_proof {
+            true => Unconfirmed::Refuse,
+            false => Unconfirmed::Warn(|text| warn(text)),
+        };
+        services.into_iter().for_each(|service| self.routes.add(service, unconfirmed));
         self.globals.endpoints = self.routes.services().map(Service::endpoint).collect();
         self.configured_endpoints = self.globals.endpoints.clone();
     }
@@ -149,7 +153,7 @@ impl Session {
         Some(match &failure.cause {
             Cause::Socket(_) if self.client.leads_to_other_etcd(&failure.endpoint) => {
                 format!(
-                    "if this machine reaches {workload} at another address, pass that with --endpoints"
+                    "if you know an address that leads to {workload}, pass that with --endpoints"
                 )
             }
             Cause::UnknownAuthority | Cause::SpeaksTls if lacks_certificate => format!(

@@ -94,13 +94,17 @@ fn an_advertised_url_that_etcd_replaces_is_not_compared() {
 }
 
 #[test]
-fn without_evidence_a_command_warns_once_and_continues() {
+fn without_evidence_a_read_warns_once_and_a_change_is_refused() {
     let scene = Scene::new();
     scene.container(|it| run_from_script(it, scene.port()));
     let outcome = scene.run("ekctl --container store get color");
     let warning = format!("cannot confirm that the etcd at 127.0.0.1:{} ", scene.port());
     assert_eq!(outcome.stderr.matches(&warning).count(), 1, "{outcome:?}");
     assert_eq!(outcome.ok(), BLUE);
+    let refusal = scene.run("ekctl --container store del color").exits(1).warns(&warning);
+    refusal.warns("so no change was sent").warns("pass that with --endpoints");
+    assert_eq!(scene.run("ekctl --container store get color").ok(), BLUE);
+    scene.run("ekctl --container store snapshot save a.db").ok();
 }
 
 #[test]

@@ -52,18 +52,9 @@ async fn compatibility_mode_hides_extensions() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn surplus_arguments_get_one_warning() {
+async fn surplus_arguments_of_a_read_get_one_warning() {
     let fake = FakeServer::start(unexpected).await;
-    for line in [
-        "get a b",
-        "version",
-        "defrag",
-        "lease list",
-        "member list",
-        "endpoint status",
-        "downgrade cancel",
-        "role grant-permission r read a b",
-    ] {
+    for line in ["get a b", "version", "lease list", "member list", "endpoint status"] {
         let mut args: Vec<_> = line.split(' ').collect();
         assert!(!call("ekctl", &fake, &args, "").await.stderr.contains("ignoring"), "{line}");
         args.push("x");

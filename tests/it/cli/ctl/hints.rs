@@ -27,8 +27,8 @@ fn common_mistakes_get_advice() {
             "is read-only, so the Put request was not sent",
         ),
         (
-            "ekctl lock job --ttl 3 -- sh -c 'ekctl lease revoke ${ETCD_LOCK_KEY#*/}; until grep -q hint log; do sleep 0.1; done' 2>log; cat log >&2",
-            "hint: use --on-loss stop",
+            "ekctl lock job --ttl 3 --on-loss warn -- sh -c 'ekctl lease revoke ${ETCD_LOCK_KEY#*/}; until grep -q lost log; do sleep 0.1; done' 2>log; cat log >&2",
+            "lost the lock, but the command is still running",
         ),
         ("ekctl get --prefix --keys-only", "pass '' as the key"),
         ("ekutl get --prefix a.db", "pass '' as the key"),
@@ -37,7 +37,6 @@ fn common_mistakes_get_advice() {
         ("touch a.db; ekutl history a.db key", "`ekutl history KEY FILE`"),
         ("ekd --from a.db --auto-auth", "ekutl auth reset-root"),
         ("ekd run --port $EKD_PORT -- true", "also needs its own --name"),
-        ("ekctl lock list true", "run `ekctl lock ls`"),
         ("ekctl --endpoints unix:none --user a:b doctor", "a password login needs a quorum"),
     ] {
         let home = tempfile::tempdir().unwrap();

@@ -100,22 +100,9 @@ fn ekutl_help_lists_the_formats_of_all_its_commands() {
 #[test]
 fn an_ignored_format_is_reported() {
     let home = Home::new();
-    for tool in ["ekctl", "ekutl"] {
-        let got = home.run(&format!("{tool} version -w json"));
-        assert_eq!((got.code, got.stdout), (0, home.ok(&format!("{tool} version"))));
-        assert_eq!(got.stderr, format!("warning: -w has no effect on `{tool} version`\n"));
-    }
-}
-
-#[test]
-fn an_ignored_format_points_to_the_json_flag_once() {
-    let home = Home::with_server(&[]);
-    for (command, argument) in [("snapshot save", "s.db"), ("defrag", "")] {
-        assert_eq!(
-            home.run(&format!("ekctl {command} {argument} -w json")).stderr,
-            format!("warning: -w has no effect on `ekctl {command}`; for JSON, add --json\n")
-        );
-    }
+    let got = home.run("ekutl version -w json");
+    assert_eq!((got.code, got.stdout), (0, home.ok("ekutl version")));
+    assert_eq!(got.stderr, "warning: -w has no effect on `ekutl version`\n");
 }
 
 #[test]

@@ -43,6 +43,7 @@ const ARGUMENTS: &[(&str, &str)] = &[
     ("user add", "u:pw"),
     ("user passwd", "u --interactive=false <<<pw"),
     ("role grant-permission", "r read k"),
+    ("downgrade cancel", ""),
     ("downgrade", "3.6"),
     ("make-mirror", "$ETCDCTL_ENDPOINTS --dest-prefix copy/ --prefix k"),
     ("backup run", "backup-$$ --once"),

@@ -30,23 +30,78 @@ fn empty_endpoints_only_read_the_current_context() {
     let read = run("ekctl get /app/port");
     assert_eq!((&*read.stdout, &*read.stderr, read.code), ("/app/port\n8080\n", warning, 0));
     assert_eq!(run("ekctl --context prod put a b").exits(0).stderr, "");
-    run("ETCDCTL_CONTEXT=prod ekctl put a b").warns("goes to context prod").ok();
+    assert_eq!(run("ETCDCTL_CONTEXT=prod ekctl put a b").exits(0).stderr, "");
 }
 
 #[test]
-fn change_names_the_context_that_an_empty_value_selected() {
+fn empty_target_does_not_change_the_current_context() {
     let home = production();
-    for (ekctl, empty, warning) in [
-        ("ekctl --context ''", "--context", "warning: --context has an empty value\n"),
-        ("ETCDCTL_CONTEXT= ekctl", "ETCDCTL_CONTEXT", ""),
-        ("ETCDCTL_POD= ekctl", "ETCDCTL_POD", ""),
+    let run =
+        |line: &str| home.run(&format!("url=$ETCDCTL_ENDPOINTS; unset ETCDCTL_ENDPOINTS; {line}"));
+    for (ekctl, empty) in [
+        ("ekctl --context ''", "--context"),
+        ("ETCDCTL_CONTEXT=prod ekctl --context ''", "--context"),
+        ("ETCDCTL_CONTEXT= ekctl", "ETCDCTL_CONTEXT"),
+        ("ETCDCTL_POD= ekctl", "ETCDCTL_POD"),
+        ("ETCDCTL_CONTAINER= ekctl", "ETCDCTL_CONTAINER"),
+        ("ETCDCTL_DISCOVERY_SRV= ekctl", "ETCDCTL_DISCOVERY_SRV"),
     ] {
-        let stderr =
-            |line| home.run(&format!("unset ETCDCTL_ENDPOINTS; {ekctl} {line}")).exits(0).stderr;
-        let note =
-            format!("{warning}note: {empty} is empty, so this change goes to context prod\n");
-        assert_eq!(stderr("lock job -- true"), note);
-        assert_eq!(stderr("get /app/port"), warning);
+        let refusal = format!("with an empty {empty}, context prod is read-only");
+        run(&format!("{ekctl} del /app/port")).exits(1).warns(&refusal);
+        assert_eq!(run(&format!("{ekctl} get /app/port")).warns(empty).ok(), "/app/port\n8080\n");
+        // Templates set empty values beside the real target.
+        run(&format!("{ekctl} --endpoints $url put a b")).ok();
+    }
+    for flag in ["--pod", "--container"] {
+        run(&format!("ekctl {flag} '' del /app/port")).exits(128);
+    }
+    assert_eq!(run("ETCDCTL_POD= ETCDCTL_CONTEXT=prod ekctl put a b").exits(0).stderr, "");
+}
+
+#[test]
+fn only_an_override_by_another_value_gets_a_note() {
+    let home = production();
+    for line in [
+        "ekctl --endpoints $ETCDCTL_ENDPOINTS",
+        "ekctl --context prod",
+        "ETCDCTL_COMMAND_TIMEOUT=60s ekctl --command-timeout 1m",
+        "ETCDCTL_COMMAND_TIMEOUT= ekctl --command-timeout 1m",
+    ] {
+        assert_eq!(home.run(&format!("{line} get k")).exits(0).stderr, "", "{line}");
+    }
+    let other = home.run("ETCDCTL_COMMAND_TIMEOUT=61s ekctl --command-timeout 1m get k");
+    assert_eq!(other.stderr, "note: --command-timeout overrides ETCDCTL_COMMAND_TIMEOUT\n");
+}
+
+#[test]
+fn change_refuses_input_that_it_would_drop() {
+    let home = production();
+    let revision = || home.ok("ekctl get /app/port -w json");
+    let before = revision();
+    for (line, error) in [
+        ("put /app/port back at noon", "unexpected extra arguments: \"at\" \"noon\""),
+        ("put /app/port -- -1 --if-absent", "a flag after -- has no effect"),
+        ("put /app/port 1 --ttl 5m --ttl 1h", "--ttl is repeated"),
+        ("put /app/port 1 --if-rev 9 --if-rev 2", "--if-rev is repeated"),
+        ("lock job --wait 1s --wait 1h -- true", "--wait is repeated"),
+        ("compaction --keep 9 --keep 0", "--keep is repeated"),
+        ("defrag --cluster false", "unexpected extra arguments"),
+        ("defrag .", "run `ekutl defrag .`"),
+        ("role grant-permission r read a b c", "unexpected extra arguments: \"c\""),
+        ("role revoke-permission r '' b", "unexpected extra arguments: \"b\""),
+        ("user add a --no-password --new-user-password b", "not both"),
+        ("snapshot save a.db --compress gzip --compress zstd", "--compress is repeated"),
+    ] {
+        home.run(&format!("ekctl {line}")).exits(128).warns(error);
+    }
+    assert_eq!(revision(), before);
+    for line in [
+        "put k v --ttl 5m --ttl 5m",
+        "put k v --command-timeout 1s --command-timeout 1m",
+        "--context other --context prod put k v",
+        "endpoint health --cluster true",
+    ] {
+        home.ok(&format!("ekctl {line}"));
     }
 }
 
@@ -67,10 +122,9 @@ fn lock_refuses_the_cluster_flag_of_a_client() {
     assert_eq!(
         run(&for_command.replace(" -- ", " ")).exits(128).stderr,
         format!(
-            "Error: --context could select the cluster of the lock or of its command\n\
-             hint: to pass it to the command, run:\n  {for_command}\n\
-             hint: to use it only for the lock, run:\n  {for_lock}\n\
-             hint: to use one cluster for both, pass the flag on each side of --\n"
+            "Error: --context could be meant for lock or for its command\n\
+             hint: for the command, run:\n  {for_command}\n\
+             hint: for lock, run:\n  {for_lock}\n"
         )
     );
     run("ekctl lock job ekctl del /a/ --prefix").warns("and -- before the command");
@@ -84,24 +138,24 @@ fn lock_refuses_the_cluster_flag_of_a_client() {
         "./etcdctl --endpoints http://u:canary@127.0.0.1:1 --user=u:canary user add v:canary",
         "ekctl --password canary= --context staging -- get k",
     ] {
-        let got = run(&format!("ekctl lock job {command}")).exits(128).warns("could select");
+        let got = run(&format!("ekctl lock job {command}")).exits(128).warns("could be meant");
         assert!(!got.stderr.contains("canary"), "{got:?}");
     }
 }
 
 #[test]
-fn lock_warns_about_each_flag_that_it_takes() {
+fn lock_takes_no_flag_from_its_command() {
     let home = production();
-    let warning = |flag| {
-        format!(
-            "warning: lock takes {flag}, so echo does not get it\n\
-             hint: put the flags of lock first, and -- before the command\n"
-        )
-    };
-    let got = home.run("ekctl lock job echo a --wait 10m -wjson --password=canary -- b").exits(0);
-    assert_eq!(got.stdout, "a b\n");
-    assert_eq!(got.stderr, ["--wait", "-w", "--password", "--"].map(warning).concat());
-    assert_eq!(home.run("ekctl lock job echo -h db").stderr, warning("-h"));
+    for (words, flags) in [
+        ("a --wait 10m -wjson --password=canary", "--wait, -w and --password"),
+        ("a -- b", "--"),
+        ("-h db", "-h"),
+        ("--debug", "--debug"),
+    ] {
+        let got = home.run(&format!("ekctl lock job echo {words}")).exits(128);
+        assert!(got.stderr.starts_with(&format!("Error: {flags} could be meant")), "{got:?}");
+        assert!(got.stdout.is_empty() && !got.stderr.contains("canary"), "{got:?}");
+    }
     for line in [
         "ekctl lock job --ttl 60 echo a",
         "ekctl lock ls job -w json",

@@ -163,10 +163,7 @@ fn newest_copy_of_a_member_casts_its_vote() {
         cluster.stop(&[0, 1, 2]);
         cluster.shell("LC_ALL=C sed -i s/value-7-end/Value-7-end/g m2/member/snap/db");
         for copies in ["m1.copy m1", "m1 m1.copy"] {
-            assert_has(
-                &cluster.expect(1, &format!("ekutl doctor {copies} m0 m2")),
-                "m2 diverged",
-            );
+            assert_has(&cluster.expect(1, &format!("ekutl doctor {copies} m0 m2")), "m2 diverged");
         }
     });
 }

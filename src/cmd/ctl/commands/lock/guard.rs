@@ -1,4 +1,4 @@
-//! `lock --on-loss stop`: keeps the command and its descendants from outliving the lock.
+//! Keeps the command of `lock` and its descendants from outliving the lock.
 //!
 //! After a signal or a failure of the command, the lock is held until they have all exited. If
 //! renewals fail, they are stopped on this schedule, which starts when the last acknowledged

@@ -1,4 +1,4 @@
-//! The signals that make `lock --on-loss stop` end its command.
+//! The signals that make `lock` end its command.
 
 use std::fs::File;
 use std::future::poll_fn;

@@ -87,14 +87,16 @@ async fn command_runs_under_the_lock() {
     // After a signal, `lock` still exits with the command's status and revokes the lease.
     for status in [0, 7] {
         let script = format!("kill -TERM $PPID; sleep 0.2; exit {status}");
-        let got = call("ekctl", &fake, &["lock", "l", "--", "sh", "-c", &script], "").await;
+        let args = ["lock", "l", "--on-loss=warn", "--", "sh", "-c", &script];
+        let got = call("ekctl", &fake, &args, "").await;
         assert_eq!(got.code, status, "{got:?}");
     }
     assert_eq!(revoked(), 3);
     // Stopping ekctl makes the signal and the command's exit arrive together.
     let script = "kill -STOP $PPID; kill -TERM $PPID; (sleep 0.05; kill -CONT $PPID) & exit 7";
     for round in 1..=8 {
-        let got = call("ekctl", &fake, &["lock", "l", "--", "sh", "-c", script], "").await;
+        let args = ["lock", "l", "--on-loss=warn", "--", "sh", "-c", script];
+        let got = call("ekctl", &fake, &args, "").await;
         assert_eq!((got.code, revoked()), (7, 3 + round), "{got:?}");
     }
     assert_eq!(
@@ -123,16 +125,15 @@ fn with_server(script: &str) -> String {
 }
 
 #[test]
-fn on_loss_stop_passes_on_the_status_of_the_command() {
-    let output =
-        with_server("ekctl lock job --on-loss stop -- sh -c 'exit 3'; echo $?; ekctl lock ls");
+fn lock_passes_on_the_status_of_the_command() {
+    let output = with_server("ekctl lock job -- sh -c 'exit 3'; echo $?; ekctl lock ls");
     assert_eq!(output, "Error: exit status 3\n3\n");
 }
 
 /// The orphan ignores SIGTERM, and the `timeout` child has a process group of its own.
 #[test]
 #[cfg(target_os = "linux")]
-fn on_loss_stop_ends_all_descendants_when_the_key_is_deleted() {
+fn lock_ends_all_descendants_when_the_key_is_deleted() {
     let output = with_server(
         r#"cat >job <<'END'
 trap 'echo terminated; exit' TERM
@@ -142,11 +143,24 @@ until [ -s orphan ] && [ -s grouped ]; do sleep 0.1; done
 ekctl del $ETCD_LOCK_KEY >/dev/null &
 while :; do wait; done
 END
-ekctl lock job --on-loss stop -- sh job; echo "exit $?"
+ekctl lock job -- sh job; echo "exit $?"
 grep -hs '^State:.[^Z]' /proc/$(<orphan)/status /proc/$(<grouped)/status || true"#,
     );
     let error = "Error: lost the lock, so the command was stopped: its key was deleted";
     assert_eq!(output, format!("terminated\n{error}\nexit 7\n"));
+}
+
+#[test]
+fn default_ttl_is_longer_with_a_command() {
+    let output = with_server(
+        r#"export granted='ekctl lease timetolive ${ETCD_LOCK_KEY#*/} | grep -o "TTL([0-9]*s)"'
+ekctl lock job -- sh -c "$granted"
+ekctl lock job --ttl 10 -- sh -c "$granted"
+(exec -a etcdctl ekctl lock job -- sh -c "$granted")
+ekctl lock job >held & until [ -s held ]; do sleep 0.1; done
+ETCD_LOCK_KEY=$(head -1 held) sh -c "$granted"; kill $!"#,
+    );
+    assert_eq!(output, "TTL(60s)\nTTL(10s)\nTTL(10s)\nTTL(10s)\n");
 }
 
 #[test]
@@ -172,7 +186,7 @@ eval "$1"
 while :; do wait; done
 END
 run() {
-    setsid -w env --default-signal ekctl lock job --ttl 60 --on-loss stop -- \
+    setsid -w env --default-signal ekctl lock job --ttl 60 -- \
         sh -c "$2"'export ekctl=$PPID wrapper=$$; sh worker "$0" & wait' "$1" 2>/dev/null
     echo "exit $?"; ekctl lock ls
 }
@@ -195,7 +209,7 @@ fn on_loss_stop_lets_the_logger_of_a_failed_command_finish() {
 exec > >(while [ -e /proc/$$ ]; do sleep 0.05; done; cat >log)
 echo "disk full"; exit 3
 END
-ekctl lock job --on-loss stop -- bash job; cat log; ekctl lock ls"#,
+ekctl lock job -- bash job; cat log; ekctl lock ls"#,
     );
     assert_eq!(output, "Error: exit status 3\ndisk full\n");
 }
@@ -203,7 +217,7 @@ ekctl lock job --on-loss stop -- bash job; cat log; ekctl lock ls"#,
 #[test]
 fn on_loss_stop_kills_a_command_that_ignores_sigterm() {
     let output = with_server(
-        r#"ekctl lock job --ttl 5 --on-loss stop -- sh -c 'trap "" TERM; kill $PPID; exec sleep 600'
+        r#"ekctl lock job --ttl 5 -- sh -c 'trap "" TERM; kill $PPID; exec sleep 600'
 ekctl lock ls"#,
     );
     assert_eq!(output, "Error: signal: killed\n");
@@ -213,7 +227,7 @@ ekctl lock ls"#,
 fn on_loss_stop_respects_nohup_and_leaves_the_daemon_of_a_finished_command() {
     let output = with_server(
         r#"trap '' HUP; mkfifo pipe
-ekctl lock job --on-loss stop -- sh -c 'echo alive >pipe & kill -HUP $PPID; sleep 0.3'
+ekctl lock job -- sh -c 'echo alive >pipe & kill -HUP $PPID; sleep 0.3'
 echo "exit $?"; timeout 60 cat pipe"#,
     );
     assert_eq!(output, "exit 0\nalive\n");
@@ -226,7 +240,7 @@ fn on_loss_stop_does_not_interrupt_the_cleanup_after_ctrl_c() {
     let home = tempfile::tempdir().unwrap();
     let server = etcdkit::server::embedded::Server::start().unwrap();
     let (_screen, device) = crate::support::terminal::terminal();
-    let script = r#"setsid -wc ekctl lock job --ttl 60 --on-loss stop -- \
+    let script = r#"setsid -wc ekctl lock job --ttl 60 -- \
         sh -c 'trap "sleep 0.5 && echo cleaned" INT; kill -INT 0; exit 3'"#;
     let mut command = crate::support::shell::bash_command(home.path(), script);
     let output =

@@ -45,8 +45,8 @@ async fn extra_words_and_leading_dashes_are_reported() {
         FakeServer::start(|exchange| async move { exchange.answer(&PutResponse::default()).await })
             .await;
     let args = ["put", "motd", "back", "at", "noon"];
-    let warning = "warning: ignoring extra arguments: \"at\" \"noon\"\nhint: quote an argument that contains spaces\n";
-    assert_eq!(call("ekctl", &fake, &args, "").await, outcome("OK\n", warning, 0));
+    let error = "Error: unexpected extra arguments: \"at\" \"noon\"\nhint: quote an argument that contains spaces\n";
+    assert_eq!(call("ekctl", &fake, &args, "").await, outcome("", error, 128));
     assert_eq!(call("etcdctl", &fake, &args, "").await, outcome("OK\n", "", 0));
     for flag in ["--if-absent", "-wjson"] {
         let got = call("ekctl", &fake, &["put", "k", "--", "-1", flag], "").await;
