@@ -45,11 +45,40 @@ impl Backup {
             Target::Latest => {
                 self.end_of(self.chains.len() - 1)?;
                 let index = self.furthest();
-                Ok(Selection { index, point: Point::end(self.end_of(index)?), imprecision: None })
+                let head = self.end_of(index)?;
+                self.expect_highest(index, head)?;
+                Ok(Selection { index, point: Point::end(head), imprecision: None })
             }
             Target::Revision(revision) => self.select_revision(revision),
             Target::Time(time) => self.select_time(time),
         }
+    }
+
+    /// Fails if an earlier history has a higher revision than the chain at `index`.
+    ///
+    /// A cluster that lost its data and started empty is recorded like one that was rolled back on
+    /// purpose, so only the user knows which of the two histories is wanted.
+    fn expect_highest(&self, index: usize, latest: &Header) -> Result<(), Error> {
+        let is_higher = |head: &Header| {
+            head.origin.history != latest.origin.history
+                && head.state.revision > latest.state.revision
+        };
+        let Some((_, earlier)) = self.heads().find(|(at, head)| *at < index && is_higher(head))
+        else {
+            return Ok(());
+        };
+        let (old, new) = (&earlier.origin.name, &latest.origin.name);
+        Err(Error::ambiguous(
+            Diagnostic::new(format!(
+                "the latest state is ambiguous: the cluster was restored or replaced after {}, and \
+                 its revision fell from {} to {}",
+                BackupTime(earlier.state.time),
+                earlier.state.revision,
+                latest.state.revision
+            ))
+            .hint(format!("for the earlier data, append /{old} to the location"))
+            .hint(format!("for the current data, append /{new}")),
+        ))
     }
 
     /// Returns the head of a chain, unless something that followed it may be lost.
@@ -166,6 +195,10 @@ impl Backup {
                 }
                 None => return Ok(selection),
             },
+            None if is_after_end => {
+                let end = BackupTime(head.state.time.max(chain.head()?.state.time));
+                format!("{time} is after the backup ends at {end}")
+            }
             _ => return Ok(selection),
         };
         Err(Error::invalid(with_last_restorable(&problem, chain, revision)))

@@ -65,11 +65,11 @@ fn spill(
             meta.root = id;
         }
     }
-    if let Some(page) = bytes.tx().freelist()? {
+    if let Some(page) = super::db::valid_freelist(&bytes.tx())? {
         let run = Run { start: page.id().0, pages: u64::from(page.header().overflow) + 1 };
         free(bytes.tx(), &mut spill, run)?;
-        meta.freelist = Meta::NO_FREELIST;
     }
+    meta.freelist = Meta::NO_FREELIST;
     meta.hwm = Pgid(state.alloc.high_water);
     meta.seal();
     Ok((meta, dirty))

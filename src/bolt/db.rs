@@ -267,11 +267,19 @@ struct Subtree {
     until: Option<Vec<u8>>,
 }
 
+/// Returns the page that stores the freelist, unless that page is invalid.
+pub(super) fn valid_freelist<'i>(tx: &super::Tx<'i>) -> Result<Option<super::Page<'i>>, Error> {
+    match tx.freelist() {
+        Err(error) if error.disk().is_none() => Ok(None),
+        found => found,
+    }
+}
+
 /// Scans every tree to find the free pages. Returns the current meta and an allocator.
 ///
 /// The contents of a stored freelist are ignored, because a wrong entry would let a commit
 /// overwrite live data. The pages that store the freelist count as used. The first commit frees
-/// them and, like etcd, stores no new freelist.
+/// them and, like etcd, stores no new freelist. An invalid freelist page counts as absent.
 ///
 /// Keys that are out of order are an error, because lookups would miss some of them. bbolt also
 /// rejects them when it rebuilds its freelist.
@@ -293,7 +301,7 @@ fn scan_free_pages(image: &dyn disk::Image) -> Result<(Meta, Alloc), WriteError>
         }
         Err(reader.corrupt(reader.offset(id), id, &Fault::Repeated))
     };
-    if let Some(page) = tx.freelist()? {
+    if let Some(page) = valid_freelist(&tx)? {
         mark(&mut used, page.id(), page.header().overflow)?;
     }
     if let Some(reached) = reachable_if_sound(&tx)? {

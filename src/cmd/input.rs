@@ -105,6 +105,19 @@ pub(crate) fn environment() -> Environment {
 ///
 /// Call it outside the async runtime, because a download blocks.
 pub(crate) fn open(path: &Path, options: &Options, mode: Mode) -> Result<Opened, input::Error> {
+    let opened = open_for_checks(path, options, mode)?;
+    if let Some(omission) = opened.omission() {
+        warn(format_args!("{}: {omission}", escape_controls(opened.name())));
+    }
+    Ok(opened)
+}
+
+/// Like [`open`], but leaves an omission to the checks that follow.
+pub(crate) fn open_for_checks(
+    path: &Path,
+    options: &Options,
+    mode: Mode,
+) -> Result<Opened, input::Error> {
     super::period::check_input_age(path);
     let unpacking = OnceCell::new();
     let (input, choice) = backup::open_input(path, options, &environment(), &|done, total| {

@@ -85,7 +85,24 @@ pub(crate) struct Input {
     name: String,
     path: PathBuf,
     scratch: Option<Scratch>,
+    notes: Notes,
+}
+
+/// What the unpacking has not read.
+#[derive(Debug, Default)]
+struct Notes {
     warnings: Vec<String>,
+    omission: Option<String>,
+}
+
+impl Notes {
+    /// A user who names the full snapshot has chosen to leave out the deltas.
+    fn add_deltas(&mut self, deltas: Option<String>, is_chosen: bool) {
+        match is_chosen {
+            true => self.warnings.extend(deltas),
+            false => self.omission = deltas.or(self.omission.take()),
+        }
+    }
 }
 
 impl Input {
@@ -100,12 +117,17 @@ impl Input {
 
     /// Describes the parts of the backup that are not read.
     pub(crate) fn warnings(&self) -> &[String] {
-        &self.warnings
+        &self.notes.warnings
+    }
+
+    /// Describes newer keys in the backup that are not read. [`Input::warnings`] does not have it.
+    pub(crate) fn omission(&self) -> Option<&str> {
+        self.notes.omission.as_deref()
     }
 
     /// Writes the warnings to a server's log.
     pub(crate) fn log_warnings(&self) {
-        for warning in &self.warnings {
+        for warning in self.warnings() {
             tracing::warn!(backup = self.name, "{warning}");
         }
     }
@@ -146,16 +168,16 @@ pub(crate) fn open(
     let inner = if is_taken_as_is { Ok(None) } else { snapshot_in(path) };
     let inner = inner.map_err(|kind| Error { name: path.display().to_string(), kind })?;
     let path = inner.as_deref().unwrap_or(path);
-    let mut warnings = Vec::new();
+    let mut notes = Notes::default();
     if is_v2 && inner.is_some() {
-        warnings.push(format!("the `member` directory beside it {V2_BACKUP}"));
+        notes.warnings.push(format!("the `member` directory beside it {V2_BACKUP}"));
     }
     if inner.is_some() || gardener::is_full(path) {
-        warnings.extend(gardener::omitted_deltas(path, &siblings(path)));
+        notes.add_deltas(gardener::omitted_deltas(path, &siblings(path)), inner.is_none());
     }
     let name = if is_stdin(path) { "<stdin>".to_owned() } else { path.display().to_string() };
-    match unpack(path, options, progress, &mut warnings) {
-        Ok((path, scratch)) => Ok(Input { name, path, scratch, warnings }),
+    match unpack(path, options, progress, &mut notes) {
+        Ok((path, scratch)) => Ok(Input { name, path, scratch, notes }),
         Err(kind) => Err(Error { name, kind }),
     }
 }
@@ -173,9 +195,10 @@ pub(crate) fn open_fetched(
     let name = name.display().to_string();
     let mut open = || {
         let fetched = new_scratch(options, progress)?;
-        let (file, mut warnings) = fetch(fetched.path()).map_err(ErrorKind::Fetch)?;
-        let (path, unpacked) = unpack(&file, options, progress, &mut warnings)?;
-        Ok(Input { name: name.clone(), path, scratch: unpacked.or(Some(fetched)), warnings })
+        let (file, warnings) = fetch(fetched.path()).map_err(ErrorKind::Fetch)?;
+        let mut notes = Notes { warnings, omission: None };
+        let (path, unpacked) = unpack(&file, options, progress, &mut notes)?;
+        Ok(Input { name: name.clone(), path, scratch: unpacked.or(Some(fetched)), notes })
     };
     open().map_err(|kind| Error { name, kind })
 }
@@ -193,14 +216,14 @@ fn unpack(
     path: &Path,
     options: &Options,
     progress: OnProgress<'_>,
-    warnings: &mut Vec<String>,
+    notes: &mut Notes,
 ) -> Result<(PathBuf, Option<Scratch>), ErrorKind> {
-    let (path, scratch) = remove_layers(path, options, progress, warnings)?;
+    let (path, scratch) = remove_layers(path, options, progress, notes)?;
     if is_v2_backup(&path) {
         match options.subject {
             Subject::Keys => return Err(ErrorKind::V2Backup),
             Subject::Buckets | Subject::RaftFiles => {
-                warnings.push(format!("the input {V2_BACKUP}"))
+                notes.warnings.push(format!("the input {V2_BACKUP}"))
             }
         }
     }
@@ -211,7 +234,7 @@ fn remove_layers(
     path: &Path,
     options: &Options,
     progress: OnProgress<'_>,
-    warnings: &mut Vec<String>,
+    notes: &mut Notes,
 ) -> Result<(PathBuf, Option<Scratch>), ErrorKind> {
     let Some(mut source) = Source::open(path, options)? else { return Ok((path.to_owned(), None)) };
     let scratch = new_scratch(options, progress)?;
@@ -230,11 +253,12 @@ fn remove_layers(
                     && is_v2_backup(&extractor.root.join(entry.with_file_name(layout::MEMBER)))
                 {
                     let file = entry.display();
-                    warnings.push(format!(
+                    notes.warnings.push(format!(
                         "reading {file}; the `member` directory beside it {V2_BACKUP}"
                     ));
                 }
-                warnings.extend(gardener::omitted_deltas(&entry, &extractor.deltas));
+                let deltas = gardener::omitted_deltas(&entry, &extractor.deltas);
+                notes.add_deltas(deltas, wanted.starts_with(&entry));
                 let rest = wanted.strip_prefix(&entry).ok();
                 selection = rest.filter(|rest| !rest.as_os_str().is_empty()).map(PathBuf::from);
                 nested.push(&entry);

@@ -77,4 +77,5 @@ pub use open::{
 };
 pub(crate) use open::{consistent_copy, truncation};
 pub(crate) use precheck::{LostMeta, is_of_another_program, lacks_key_bucket};
+pub(crate) use unapplied::logged_ids;
 pub use unapplied::{Unapplied, UnappliedCount, UnappliedError, applied, unapplied};

@@ -70,6 +70,17 @@ pub fn unapplied(path: &Path, wal: Option<&Path>, index: u64) -> Option<Unapplie
     Some(Unapplied { ahead, metadata })
 }
 
+/// Returns the member and cluster IDs in a data directory's WAL, or zeros if it cannot be read.
+pub(crate) fn logged_ids(path: &Path, wal: Option<&Path>) -> Metadata {
+    let read = || {
+        let listing = Listing::read(DataDir::open(path).ok()?.with_wal_in(wal).wal()).ok()?;
+        let count = listing.segments.len();
+        let last = Wal::open(&listing, count.checked_sub(1)?..count, Access::Positioned).ok()?;
+        wal::first_metadata(&last)
+    };
+    read().unwrap_or_default()
+}
+
 /// Returns the index of the last entry that a database has applied, or 0 if it is unknown.
 pub fn applied(database: &Database<'_>) -> u64 {
     // Ignore errors here, because the caller finds any damage when it reads the rows.

@@ -2,7 +2,8 @@
 //!
 //! - [`assess()`] decides whether a database and its WAL are sound.
 //! - [`salvage()`] writes everything that is recoverable to a new snapshot.
-//! - [`preflight`] checks the source and the target of a restore.
+//! - [`source`] opens and checks the input of a command that reads or rewrites keys.
+//! - [`preflight`] checks the target of a restore.
 //! - [`with_wal_history`] finds the writes that compaction removed from the database, and the
 //!   request behind each change.
 //! - [`overview`] summarizes an input that may be damaged.
@@ -26,6 +27,7 @@ pub(crate) mod preflight;
 mod rows;
 mod salvage;
 mod scratch;
+pub(crate) mod source;
 mod sources;
 mod span;
 #[cfg(test)]
@@ -34,6 +36,7 @@ mod timeline;
 pub(crate) mod v2_keys;
 mod wal_history;
 
+pub use assess::verify;
 pub(crate) use assess::{Depth, assess};
 pub(crate) use attribution::{Attribution, Receiver, Unattributed};
 pub(crate) use buckets::Buckets;

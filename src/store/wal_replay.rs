@@ -7,7 +7,8 @@
 //!  db                           consistent index C
 //!                               replayed: from C+1 ---------------->
 //! ```
-//! `Roster::replay` decides whether the entries above the commit index are replayed.
+//! `Roster::replay` decides which entries above the commit index count as committed, and
+//! [`ReplayEnd`] whether the others are replayed.
 //!
 //! If the database is older than the newest snapshot record, the replay uses the snapshot's
 //! `.snap.db` file as the database. A copy of a running member's directory can have such an old
@@ -16,6 +17,7 @@
 
 pub(super) mod replayer;
 mod tail;
+pub(super) mod uncommitted;
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -26,6 +28,7 @@ use std::time::Duration;
 use prost::DecodeError;
 
 use self::tail::Tail;
+use self::uncommitted::{ReplayEnd, UncommittedWrites};
 use super::load::{self, Loaded};
 use super::view::View;
 use super::{Error, KeyRange, Overlay, Replayer};
@@ -105,8 +108,7 @@ pub struct Replayed {
     pub applied: u64,
     /// The number of requests that the server rejected when it applied them.
     pub refused: u64,
-    /// The number of entries above the WAL's commit index. They are replayed only if this member is
-    /// the only voter.
+    /// The number of entries above the WAL's commit index.
     pub uncommitted: u64,
     pub voters: BTreeSet<u64>,
     /// The member that wrote the WAL.
@@ -118,6 +120,8 @@ pub struct Replayed {
     pub warnings: Vec<String>,
     /// The index of the last readable entry. It is above `to` if some entries were not replayed.
     pub(crate) last: u64,
+    /// They were replayed if `to` is above the last committed entry.
+    pub(crate) uncommitted_writes: Option<UncommittedWrites>,
     /// The corruption that ended the replay early. It is also among the warnings.
     pub(crate) corruption: Option<String>,
     /// Keeps writers out of the database while the image is in use.
@@ -161,26 +165,16 @@ pub fn replay(
     wal: Option<&Path>,
     options: ReplayOptions,
 ) -> Result<Replayed, ReplayError> {
-    replay_onto(path, wal, None, options)
+    replay_onto(&DataDir::open(path)?.with_wal_in(wal), None, options, ReplayEnd::Committed)
 }
 
-/// Like [`replay`], for a running member. `database` is a copy of its `member/snap/db`.
-pub(crate) fn replay_live(
-    path: &Path,
-    wal: Option<&Path>,
-    database: Arc<dyn Image>,
-    options: ReplayOptions,
-) -> Result<Replayed, ReplayError> {
-    replay_onto(path, wal, Some(database), options)
-}
-
-fn replay_onto(
-    path: &Path,
-    wal: Option<&Path>,
+/// Like [`replay`]. For a running member, `database` is a copy of its `member/snap/db`.
+pub(crate) fn replay_onto(
+    directory: &DataDir,
     database: Option<Arc<dyn Image>>,
     options: ReplayOptions,
+    end: ReplayEnd,
 ) -> Result<Replayed, ReplayError> {
-    let directory = &DataDir::open(path)?.with_wal_in(wal);
     let access = if options.no_mmap { Access::Positioned } else { Access::Mapped };
     let wal = open_wal(directory, access)?;
     let snapshots = with_wal_position(&wal, wal::valid_snapshots(&wal), Start::default())?;
@@ -236,7 +230,11 @@ fn replay_onto(
     let metadata = summary.metadata.unwrap_or_default();
     let mut roster = roster(directory, &begin, &loaded)?;
     let changes = LoggedChange::read_after(start.index, &wal, &summary)?;
-    let to = roster.replay(&changes, Some(metadata.node_id), commit.max(from), last);
+    let committed = roster.replay(&changes, Some(metadata.node_id), commit.max(from), last);
+    let uncommitted_writes =
+        if committed < last { UncommittedWrites::find(&wal, &summary, committed)? } else { None };
+    let is_included = uncommitted_writes.is_some_and(|writes| writes.are_included(end));
+    let to = if is_included { last } else { committed };
 
     let mut replayer = Replayer::new(loaded, path)?;
     summary.try_each_entry_above(&wal, from, |entry| -> Result<(), ReplayError> {
@@ -267,6 +265,7 @@ fn replay_onto(
         term: summary.hard_state.term(),
         warnings: loaded.warnings,
         last,
+        uncommitted_writes,
         corruption: if let Tail::Corrupt(message) = tail { Some(message) } else { None },
         _locked: locked,
     })

@@ -10,12 +10,11 @@ use serde_json::json;
 use super::errors::expect_no_problems;
 use super::row::open_rows;
 use super::{DumpError, Form, Job, failure, format};
-use crate::cmd::offline::describe_unapplied;
-use crate::cmd::output::{Color, fit, table, write_note};
+use crate::cmd::output::{Color, fit, table};
 use crate::go::flags::quoted;
 use crate::inspect::db::{KeyRow, KeyRows};
 use crate::inspect::logs::find_put_after;
-use crate::inspect::{applied, unapplied, with_database};
+use crate::inspect::{applied, with_database};
 use crate::text::count;
 use crate::text::shell::quote_path;
 
@@ -27,12 +26,6 @@ pub(super) fn run(job: &Job, args: &[OsString], out: &mut dyn Write) -> Result<(
     let (found, index) = with_database(&job.path, &job.opening, |db| {
         open_rows(job, &db.tx(), b"key").map(|rows| (KeyRows::find(&rows, key), applied(db)))
     })?;
-    if let Some(input) = &job.input
-        && let Some(beyond) = unapplied(input.path(), None, index)
-        && let Some(message) = describe_unapplied(&beyond)
-    {
-        write_note(job.display(message));
-    }
     if found.rows.is_empty() {
         expect_no_problems(&found.problems)?;
         return Err(explain_absence(job, key, &found, index));
@@ -54,7 +47,7 @@ fn explain_absence(job: &Job, key: &[u8], found: &KeyRows, applied: u64) -> Dump
         let (key, name) = (quote_path(key), quote_path(name));
         return DumpError::WithHint {
             text: format!("{absent}; WAL entry {entry} puts it, and the database lacks that entry"),
-            hint: format!("read it with `ekutl get --replay {key} {name}`"),
+            hint: format!("read it with `ekutl get {key} {name}`"),
         };
     }
     match found.compact_revision {

@@ -4,7 +4,7 @@ use std::ffi::OsStr;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use super::{Purpose, Reader};
+use super::{CheckArgs, Reader};
 use crate::analysis::Source;
 use crate::cmd::analysis::{key_file_hint, may_be_error_message, misnamed_map};
 use crate::cmd::input::InputArgs;
@@ -41,18 +41,14 @@ impl<'a> StoredKeys<'a> {
 }
 
 impl KeyInput {
-    pub(crate) fn is_data_dir(&self) -> bool {
-        matches!(self, Self::Database(path) if path.is_dir())
-    }
-
-    /// Like [`Reader::database`], but also accepts a key file.
+    /// Like [`Reader::source`], but also accepts a key file.
     ///
     /// It warns if a key file seems to be incomplete.
     pub(crate) fn open(argument: &OsStr, verify: Verify, reader: &Reader) -> Result<Self, Error> {
         let options = Options { accepts_json: true, ..reader.options.clone() };
         let (path, name) = reader.open(Path::new(argument), &options)?;
         if !KeyFile::is_text(&path) {
-            return reader.expect_database(path).map(Self::Database);
+            return reader.check_kind(path).map(Self::Database);
         }
         let file = File::open(path).map_err(ReadError::Io);
         let file = file.and_then(|file| KeyFile::open(file, verify)).map_err(|error| {
@@ -74,16 +70,15 @@ impl KeyInput {
     /// Calls `read` on the keys at the value of a revision flag. 0 means the newest revision.
     pub(crate) fn read<C: AsRef<Reader>, T>(
         &self,
-        replay: Option<Purpose>,
+        flags: CheckArgs,
         wal_dir: Option<&Path>,
         revision: i64,
-
         context: &mut C,
         read: impl FnOnce(StoredKeys<'_>, &mut C) -> Result<T, Error>,
     ) -> Result<T, Error> {
         match self {
             Self::Database(path) => {
-                super::Source { path, wal_dir }.read(replay, context, |database, context| {
+                super::Source { path, wal_dir }.read(flags, context, |database, context| {
                     let rows = Rows::open(database)?;
                     read(StoredKeys::Database(&file_source(&rows, revision)?), context)
                 })
@@ -119,6 +114,7 @@ pub(crate) fn read_backup<T>(
     argument: &OsStr,
     revision: i64,
     verify: Verify,
+    force: bool,
     flags: &InputArgs,
     read: impl FnOnce(StoredKeys<'_>) -> Result<T, Error>,
 ) -> Result<T, Error> {
@@ -127,8 +123,9 @@ pub(crate) fn read_backup<T>(
     let mut reader = Reader::new(Mode::Native, opening, flags.options());
     reader.accepts_wal_dir = false;
     let opened = KeyInput::open(argument, verify, &reader).and_then(|input| {
-        let replay = input.is_data_dir().then_some(Purpose::Complete);
-        input.read(replay, None, revision, &mut reader, |keys, _| Ok(read(keys)))
+        // The keys are compared with a cluster, so even a running member's must be current.
+        let checks = CheckArgs { force, replay: Some(true), include_uncommitted: None };
+        input.read(checks, None, revision, &mut reader, |keys, _| Ok(read(keys)))
     });
     opened.map_err(|error| {
         let escape = |line: &str| escape_controls(line).into_owned();

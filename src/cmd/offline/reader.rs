@@ -20,6 +20,8 @@ pub(crate) struct Reader {
     pub(crate) options: Options,
     /// Whether the command has `--wal-dir`, so that a message can name it.
     pub(crate) accepts_wal_dir: bool,
+    /// The flags of `ekutl` that a hint repeats. `None` in `ekctl`, whose hints name no such flag.
+    pub(crate) input_flags: Option<String>,
     /// Keeps unpacked files alive until the command ends.
     inputs: RefCell<Vec<Opened>>,
 }
@@ -32,31 +34,40 @@ impl AsRef<Self> for Reader {
 
 impl Reader {
     pub(crate) fn new(mode: Mode, opening: Opening, options: Options) -> Self {
-        Self { mode, opening, options, accepts_wal_dir: true, inputs: RefCell::default() }
+        let inputs = RefCell::default();
+        Self { mode, opening, options, accepts_wal_dir: true, input_flags: None, inputs }
     }
 
     /// Unpacks an argument if it needs that. Returns a readable path, and the name to show.
+    ///
+    /// The caller must check the input with [`super::Source`].
     pub(super) fn open(
         &self,
         argument: &Path,
         options: &Options,
     ) -> Result<(PathBuf, String), Error> {
-        let opened = input::open(argument, options, self.mode)?;
+        Ok(self.keep(input::open_for_checks(argument, options, self.mode)?))
+    }
+
+    fn keep(&self, opened: Opened) -> (PathBuf, String) {
         let names = (opened.path().to_owned(), opened.name().to_owned());
         self.inputs.borrow_mut().push(opened);
-        Ok(names)
+        names
     }
 
     /// Returns a readable path for a file argument, unpacking archives and stdin.
     ///
     /// Compatibility mode unpacks nothing, because scripts use etcdutl to validate a file.
     pub(crate) fn input(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Error> {
-        self.input_with(Path::new(&argument), History::Keep)
+        self.unpack(Path::new(&argument), &self.options)
     }
 
-    /// Like [`Reader::input`], and chooses what a continuous backup gives of its history.
+    /// Like [`Reader::open`], and chooses what a continuous backup gives of its history.
     pub(crate) fn input_with(&self, argument: &Path, history: History) -> Result<PathBuf, Error> {
-        self.unpack(argument, &Options { history, ..self.options.clone() })
+        if self.mode == Mode::Compat {
+            return Ok(argument.to_owned());
+        }
+        Ok(self.open(argument, &Options { history, ..self.options.clone() })?.0)
     }
 
     /// Like [`Reader::input`], for a command that reads something other than the keys.
@@ -72,17 +83,23 @@ impl Reader {
         if self.mode == Mode::Compat {
             return Ok(argument.to_owned());
         }
-        Ok(self.open(argument, options)?.0)
+        Ok(self.keep(input::open(argument, options, self.mode)?).0)
     }
 
     /// Like [`Reader::input`], but requires a database, snapshot or data directory.
     pub(crate) fn database(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Error> {
-        self.expect_database(self.input(argument)?)
+        self.check_kind(self.input(argument)?).inspect(|path| self.warn_about_lost_meta(path))
     }
 
-    /// Like [`Reader::check_kind`], and warns if the database may be one transaction old.
-    pub(crate) fn expect_database(&self, path: PathBuf) -> Result<PathBuf, Error> {
-        self.check_kind(path).inspect(|path| self.warn_about_lost_meta(path))
+    /// Like [`Reader::database`], for a caller that checks the input with [`super::Source`].
+    pub(crate) fn source(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Error> {
+        self.check_kind(self.input_with(Path::new(&argument), History::Keep)?)
+    }
+
+    /// Describes the part of the opened input `path` that is not read.
+    pub(super) fn omission(&self, path: &Path) -> Option<String> {
+        let inputs = self.inputs.borrow();
+        inputs.iter().find(|input| input.path() == path)?.omission().map(str::to_owned)
     }
 
     /// Warns if the database of the opened input `path` has only one valid meta page.

@@ -4,7 +4,7 @@ use std::fmt::Display;
 use std::path::Path;
 use std::time::Duration;
 
-use crate::cmd::offline::{Reader, describe_unapplied};
+use crate::cmd::offline::Reader;
 use crate::cmd::output::ndjson::Fields;
 use crate::cmd::output::{Format, OutputOptions, Show};
 use crate::cmd::parser;
@@ -84,15 +84,5 @@ impl Context {
 
     pub(super) fn warn(&self, text: impl Display) {
         self.reader.warn(text);
-    }
-
-    /// In native mode, warns if a data directory's WAL continues after the entry `applied`.
-    pub(super) fn warn_unapplied(&self, path: &Path, applied: u64) {
-        if self.mode == Mode::Native
-            && let Some(beyond) = inspect::unapplied(path, None, applied)
-            && let Some(message) = describe_unapplied(&beyond)
-        {
-            self.note(format_args!("{}: {message}", path.display()));
-        }
     }
 }

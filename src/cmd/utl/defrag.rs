@@ -10,10 +10,12 @@ use serde_json::json;
 use super::super::output::humanize;
 use super::etcd_log::log;
 use super::{Context, Mode};
-use crate::cmd::offline::defrag_error;
+use crate::cmd::offline::{Source, defrag_error};
+use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
 use crate::go::flags::GoDuration;
 use crate::maintain::{self, OnDisk, Storage};
+use crate::recovery::source::{Accept, Checks, Usage};
 
 /// Shrink the database of a stopped member by removing free pages
 #[derive(Debug, clap::Args)]
@@ -26,6 +28,9 @@ pub(super) struct DefragArgs {
     /// Data directory of a stopped member
     #[arg(long, value_name = "string", required = true, value_hint = clap::ValueHint::DirPath)]
     data_dir: OsString,
+    /// Go on even if damage hides keys, which `salvage` then cannot recover
+    #[arg(long, help_heading = NATIVE_ONLY)]
+    force: bool,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
@@ -37,6 +42,10 @@ pub(super) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
     let data_dir = context.data_dir(&directory)?;
     let failed = |error| defrag_error(&directory, &error);
     if context.mode == Mode::Native {
+        let accept = if args.force { Accept::Everything } else { Accept::Nothing };
+        context.reader.opening.timeout = Some(context.wait);
+        let source = Source { path: &directory, wal_dir: None };
+        source.check(Checks { accept, ..Checks::new(Usage::Defragment) }, &context.reader)?;
         let done = maintain::defrag(&storage, &data_dir, context.wait).map_err(failed)?;
         let before = humanize(done.before);
         let after = humanize(done.after);

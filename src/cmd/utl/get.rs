@@ -7,26 +7,26 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use super::Context;
-use super::analysis::{SourceArgs, explain_order};
+use super::analysis::explain_order;
 use crate::analysis::Selector;
 use crate::cmd::analysis::{ChecksumArgs, KubernetesArgs, get_hints};
-use crate::cmd::offline::{KeyInput, Purpose, Source};
+use crate::cmd::offline::{CheckArgs, KeyInput, Source};
 use crate::cmd::parser;
 use crate::cmd::selection::{KeyArgs, RangeArgs};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 use crate::input::is_backup;
-use crate::inspect::{self, Database, GetRequest, Keys};
+use crate::inspect::restored::member_around;
+use crate::inspect::{self, GetRequest, Keys};
 use crate::key_file::seed::Verify;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::ResponseHeader;
-use crate::store;
+use crate::recovery::WalUse;
 use print::{Origin, Printer};
 
 /// Read keys from a snapshot, a data directory or an export
 ///
-/// The arguments are those of `ekctl get`, followed by the input. A data directory can have
-/// newer writes in its WAL than in its database. --replay includes them.
+/// The arguments are those of `ekctl get`, followed by the input.
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "get [options] <key> [range_end] <file|data-dir>",
@@ -42,9 +42,6 @@ pub(super) struct GetArgs {
     /// Show keys and values in hexadecimal
     #[arg(long)]
     hex: bool,
-    /// Apply the data directory's WAL in memory first
-    #[arg(long, help_heading = parser::NATIVE_ONLY)]
-    replay: bool,
     /// WAL directory, if it is outside the data directory
     #[arg(long, value_name = "string", help_heading = parser::NATIVE_ONLY)]
     wal_dir: Option<PathBuf>,
@@ -57,6 +54,8 @@ pub(super) struct GetArgs {
     /// Exit with 7 if no key matches, or if an --exact-key is missing
     #[arg(long, help_heading = parser::NATIVE_ONLY)]
     strict: bool,
+    #[command(flatten)]
+    checks: CheckArgs,
     #[command(flatten)]
     keys: KeyArgs,
     #[command(flatten)]
@@ -102,19 +101,18 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
     let printer = Printer::new(args, selector(args)?, context)?;
     let (request, file) = request(args)?;
     let verify = args.checksum.verify(Verify::IfHeader);
-    let input = match args.replay || args.from_wal {
-        true => context.reader.database(file).map(KeyInput::Database),
+    let input = match args.from_wal {
+        true => context.reader.source(file).map(KeyInput::Database),
         false => KeyInput::open(file, verify, &context.reader),
     };
     let input = input.map_err(|failure| explain_order(failure, &args.args, "get KEY"))?;
     let path = match input {
         KeyInput::Database(path) => path,
         file => {
-            let source = SourceArgs::new(false);
-            return source.read(
-                &file,
+            return file.read(
+                args.checks,
+                None,
                 args.range.rev.max(0),
-                Purpose::Inspect,
                 context,
                 |keys, context| {
                     let header =
@@ -124,42 +122,38 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
             );
         }
     };
-    let source = Source { path: &path, wal_dir: args.wal_dir.as_deref() };
+    let input = Source { path: &path, wal_dir: args.wal_dir.as_deref() };
     if args.from_wal {
         super::analysis::check_from_wal(args.deleted, args.range.rev)?;
-        return source.read_wal_history(context, |history, context| {
+        input.check(args.checks.checks(), &context.reader)?;
+        return input.read_wal_history(WalUse::Changes, context, |history, context| {
             printer.print_from_wal(history, &request, &mut context.out)
         });
     }
-    if args.replay {
-        let replayed = source.replay(Purpose::Inspect, &context.reader)?;
-        let store::Replayed { cluster_id, member_id, term, .. } = replayed;
-        let origin = Origin { cluster_id, member_id, term: Some(term) };
-        return printer.print(&Database::of(&*replayed.image)?, &request, origin, &mut context.out);
-    }
-    let print = |database: &Database<'_>, out: &mut dyn Write| {
-        let beyond = source.unapplied(database);
-        let ids = beyond.as_ref().and_then(|beyond| beyond.metadata).unwrap_or_default();
-        let origin = Origin { cluster_id: ids.cluster_id, member_id: ids.node_id, term: None };
-        printer.print(database, &request, origin, out).map(|found| (found, beyond))
+    let source = input.open(args.checks.checks(), &context.reader)?;
+    let origin = match source.replayed() {
+        Some(it) => {
+            Origin { cluster_id: it.cluster_id, member_id: it.member_id, term: Some(it.term) }
+        }
+        None => {
+            let ids =
+                inspect::logged_ids(&member_around(&path).unwrap_or(path.clone()), input.wal_dir);
+            Origin { cluster_id: ids.cluster_id, member_id: ids.node_id, term: None }
+        }
     };
+    let opening = &context.reader.opening;
     let is_small = request.count_only || matches!(request.keys, Keys::One(_));
-    let (found, beyond) = if is_small && !args.keys.is_set() {
-        // A small result is buffered, which avoids copying a database that is in use.
-        let mut buffer = Vec::new();
-        let result = inspect::with_database(&path, &context.reader.opening, |database| {
-            buffer.clear();
-            print(database, &mut buffer)
-        })?;
-        context.out.write_all(&buffer)?;
-        result
-    } else {
-        inspect::with_steady_database(&path, &context.reader.opening, |db| {
-            print(db, &mut context.out)
-        })?
-    };
-    context.out.flush()?;
-    source.suggest_replay(beyond, &context.reader);
+    if !is_small || args.keys.is_set() || source.replayed().is_some() {
+        let out = &mut context.out;
+        return source.with_database(opening, |db| printer.print(db, &request, origin, out));
+    }
+    // A small result is buffered, which avoids copying a database that is in use.
+    let mut buffer = Vec::new();
+    let found = inspect::with_database(&path, opening, |database| {
+        buffer.clear();
+        printer.print(database, &request, origin, &mut buffer)
+    })?;
+    context.out.write_all(&buffer)?;
     Ok(found)
 }
 

@@ -39,13 +39,10 @@ pub(super) fn run(args: &HashkvArgs, context: &mut Context) -> Result<(), Error>
     let file = args.args.first().expect("the line has exactly one argument");
     let path = context.reader.database(file)?;
     let progress = Progress::start(context.mode, "hashing");
-    let (report, applied) = inspect::with_database::<_, inspect::HistoryError>(
-        &path,
-        &context.reader.opening,
-        |database| Ok((inspect::hashkv(database.tx(), args.rev)?, inspect::applied(database))),
-    )?;
+    let report = inspect::with_database(&path, &context.reader.opening, |database| {
+        inspect::hashkv(database.tx(), args.rev)
+    })?;
     drop(progress);
-    context.warn_unapplied(&path, applied);
     context.show(&output, &report)
 }
 

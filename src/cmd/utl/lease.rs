@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::Context;
 use super::cli::reader_timeout;
 use crate::cmd::analysis::SummaryFormat;
-use crate::cmd::offline::{Purpose, Source};
+use crate::cmd::offline::{CheckArgs, Source};
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::{Format, printable_bytes, table};
 use crate::cmd::parser::NATIVE_ONLY;
@@ -43,9 +43,8 @@ struct ListArgs {
     /// Also list the keys that use each lease
     #[arg(long)]
     keys: bool,
-    /// Apply the data directory's WAL in memory first, to include the latest writes
-    #[arg(long)]
-    replay: bool,
+    #[command(flatten)]
+    checks: CheckArgs,
     /// WAL directory, if it is outside the data directory
     #[arg(long, value_name = "dir")]
     wal_dir: Option<std::path::PathBuf>,
@@ -59,15 +58,12 @@ pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> 
         return Err(Error::usage("lease list takes one snapshot, database or data directory"));
     };
     let format = context.output()?.format;
-    let path = context.reader.database(input)?;
+    let path = context.reader.source(input)?;
     let source = Source { path: &path, wal_dir: args.wal_dir.as_deref() };
-    let found =
-        source.read(args.replay.then_some(Purpose::Inspect), context, |database, context| {
-            let progress = Progress::start(context.mode, "scanning");
-            Ok(leases(&Rows::open(database)?, args.keys, &|done, total| {
-                progress.update(done, total)
-            })?)
-        })?;
+    let found = source.read(args.checks, context, |database, context| {
+        let progress = Progress::start(context.mode, "scanning");
+        Ok(leases(&Rows::open(database)?, args.keys, &|done, total| progress.update(done, total))?)
+    })?;
     let out = &mut context.out;
     let mut objects = found.iter().map(|(id, lease)| to_json(*id, lease, args.keys));
     if format == Format::Ndjson {

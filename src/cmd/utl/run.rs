@@ -10,7 +10,7 @@ use super::{
     Context, analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify,
 };
 use crate::cmd::exit::print_message;
-use crate::cmd::offline::Reader;
+use crate::cmd::offline::{Reader, input_flags};
 use crate::cmd::output::{color, escape_controls, stderr, write_stderr};
 use crate::cmd::parser;
 use crate::cmd::{Error, ErrorKind, Exit, Mode, Output, completion, dump_db};
@@ -56,11 +56,13 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
     };
     let write_out = globals.write_out.to_string_lossy().into_owned();
     let wait = globals.timeout.wait();
+    let mut reader = Reader::new(mode, opening, globals.input.options());
+    reader.input_flags = Some(input_flags(&line.given));
     let mut context = Context {
         mode,
         write_out,
         inherited: line.inherited,
-        reader: Reader::new(mode, opening, globals.input.options()),
+        reader,
         wait,
         given: line.given,
         out: Output::for_mode(mode),

@@ -76,12 +76,8 @@ fn status(args: &StatusArgs, context: &mut Context) -> Result<(), Error> {
         opening.timeout = Some(Duration::ZERO);
     }
     let progress = Progress::start(context.mode, "checking and hashing");
-    let (status, applied) =
-        inspect::with_database::<_, inspect::StatusError>(&path, &opening, |database| {
-            Ok((inspect::status(database)?, inspect::applied(database)))
-        })?;
+    let status = inspect::with_database(&path, &opening, inspect::status)?;
     drop(progress);
-    context.warn_unapplied(&path, applied);
     if status.unnamed && context.mode == Mode::Native {
         context.note(format_args!(
             "{}: one of its {} keys has no name; `snapshot restore --bump-revision` added it, and \

@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use super::Context;
 use super::cli::reader_timeout;
 use crate::cmd::analysis::SummaryFormat;
-use crate::cmd::offline::{Purpose, Source};
 use crate::cmd::output::{Color, humanize, single_line};
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::recovery::overview::{Content, FileSpan, InputKind, Overview};
-use crate::recovery::{self, Input};
+use crate::recovery::{self, Input, source};
+use crate::store::ReplayEnd;
 use crate::text::count;
 
 /// Summarize a data directory, snapshot or archive
@@ -61,12 +61,16 @@ pub(super) fn run(args: &StatusArgs, context: &mut Context) -> Result<Exit, Erro
 
 fn read(path: &Path, wal_dir: Option<&Path>, context: &Context) -> Result<Overview, Error> {
     let progress = Progress::start(context.mode, "reading");
-    let replay = || {
-        drop(progress);
-        let replayed = Source { path, wal_dir }.replay(Purpose::Inspect, &context.reader);
-        replayed.map_err(|error| error.without_hints().render(context.mode))
-    };
     let input = Input { path, wal_dir, opening: &context.reader.opening };
+    let replay = || {
+        let replayed = source::replay(input, ReplayEnd::Committed);
+        drop(progress);
+        let replayed = replayed.map_err(|error| error.to_string())?;
+        for warning in replayed.warnings.iter().cloned().chain(source::describe_end(&replayed)) {
+            context.warn(format_args!("{}: {warning}", path.display()));
+        }
+        Ok(replayed)
+    };
     Overview::read(input, replay).map_err(|error| match error {
         recovery::Error::Open(error) => error.into(),
         error => Error::new(error),

@@ -4,7 +4,6 @@ use std::num::NonZeroU64;
 
 use crate::analysis::OnProgress;
 use crate::bolt::Page;
-use crate::disk;
 use crate::inspect::keyspace::history::{History, Place, Row};
 use crate::inspect::{Database, HistoryError};
 use crate::mvcc::{self, Bounds};
@@ -128,11 +127,6 @@ impl<'i> Rows<'i> {
             progress(done, leaves.len() as u64);
         }
         Ok(())
-    }
-
-    /// Returns whether the file is a snapshot whose SHA-256 is wrong.
-    pub(crate) fn has_wrong_hash(&self) -> Result<bool, disk::Error> {
-        Ok(crate::bolt::trailer::matches(self.history.tx.reader().image())? == Some(false))
     }
 
     pub(crate) fn member_ids(&self) -> Result<Vec<u64>, HistoryError> {

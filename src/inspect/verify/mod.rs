@@ -4,13 +4,12 @@
 //!
 //! | input | checks |
 //! |---|---|
-//! | database or snapshot | SHA-256, page structure, rows, key history, leases, users and roles |
+//! | database or snapshot | SHA-256, page structure, an outdated root page, rows, key history, leases, users and roles |
 //! | WAL segment | frames, checksums, entry order and requests |
 //! | `.snap` file | checksum and v2 store |
-//! | data directory | all of the above, and that indexes and membership agree between files |
+//! | data directory | all of the above, that indexes and membership agree between files, and that rows equal their WAL entries |
 //!
-//! `ekutl verify` adds two checks that need the recovery code: it looks for an outdated root page,
-//! and compares the rows with their WAL entries.
+//! These are the checks of `ekutl verify`.
 //!
 //! The database of a running server is copied before the WAL is read. In the other order, the server
 //! could apply more entries between the two reads, and the WAL would appear to lack them.
@@ -42,9 +41,11 @@ mod single_file;
 mod voters;
 mod zeros;
 
+// Some checks need the recovery code, so the function is defined a layer higher.
+pub use crate::recovery::verify;
 pub(crate) use cross_check::StartFiles;
 pub(crate) use findings::Cause;
 pub use report::{As, DatabaseFacts, Finding, Kind, LogFacts, Place, Report, Severity};
+pub use run::VerifyError;
 pub(crate) use run::{Examination, examine};
-pub use run::{VerifyError, verify};
 pub(crate) use zeros::{ZeroScan, Zeros};

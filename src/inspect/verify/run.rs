@@ -86,24 +86,7 @@ impl Examination {
 /// argument is the index of the WAL's last entry.
 type OnDatabase<'a> = &'a mut dyn FnMut(&dyn Image, &DatabaseFacts, Option<u64>);
 
-/// Verifies a data directory, database, snapshot, WAL segment or `.snap` file.
-///
-/// `taken_for` overrides the detected kind of a file. `wal` is the WAL directory, if it is outside
-/// the data directory.
-///
-/// # Errors
-/// Fails if the path cannot be read, if it is not one of etcd's files, or if a writer prevents a
-/// consistent read. Damage is reported in [`Report::findings`].
-pub fn verify(
-    path: &Path,
-    taken_for: Option<As>,
-    wal: Option<&Path>,
-    opening: &Opening,
-) -> Result<Report, VerifyError> {
-    Ok(examine(path, taken_for, wal, opening, &mut |_, _, _| {})?.report)
-}
-
-/// Runs the same checks as [`verify`], and keeps the details.
+/// Runs the checks that need no recovery code. `recovery::assess` adds the others.
 pub(crate) fn examine(
     path: &Path,
     taken_for: Option<As>,

@@ -46,4 +46,5 @@
 mod run;
 
 pub(super) use run::compare_with_wal;
+pub use run::verify;
 pub(crate) use run::{Depth, assess};

@@ -4,8 +4,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use crate::disk::Image;
+use crate::inspect::Opening;
 use crate::inspect::verify::{
-    As, Cause, DatabaseFacts, Examination, Finding, Kind, Place, Severity, VerifyError, examine,
+    As, Cause, DatabaseFacts, Examination, Finding, Kind, Place, Report, Severity, VerifyError,
+    examine,
 };
 use crate::recovery::database::{Distrust, Reach, examine_last_commit};
 use crate::recovery::sources::Sources;
@@ -21,6 +23,23 @@ pub(crate) enum Depth {
     /// The caller replays it, or does not need the rows.
     WithoutReplay,
     Full,
+}
+
+/// Verifies a data directory, database, snapshot, WAL segment or `.snap` file.
+///
+/// `taken_for` overrides the detected kind of a file. `wal` is the WAL directory, if it is outside
+/// the data directory.
+///
+/// # Errors
+/// Fails if the path cannot be read, if it is not one of etcd's files, or if a writer prevents a
+/// consistent read. Damage is reported in [`Report::findings`].
+pub fn verify(
+    path: &Path,
+    taken_for: Option<As>,
+    wal: Option<&Path>,
+    opening: &Opening,
+) -> Result<Report, VerifyError> {
+    Ok(assess(Input { path, wal_dir: wal, opening }, taken_for, Depth::Full)?.report)
 }
 
 /// Assesses a data directory or a file. `taken_for` overrides the detected kind of a file.
@@ -107,7 +126,7 @@ fn replay(input: Input<'_>, result: &mut Examination) -> Result<(), Error> {
             result.retain(|cause| !matches!(cause, Cause::ZeroedValue(at) if logged.contains(at)));
         }
         let file = sources.table.files[0].path();
-        // The preflight of a restore also compares a database with harmless damage.
+        // `source` also compares a database with harmless damage.
         let is_explained = result.findings().any(|(finding, cause)| {
             finding.severity == Severity::Damaged
                 && matches!(

@@ -29,6 +29,9 @@ pub(crate) struct DiffArgs {
     /// Compare the keys below the first argument (A) with those below the second (B)
     #[arg(long)]
     prefixes: bool,
+    /// Read the file even if keys could be wrong or missing
+    #[arg(long)]
+    force: bool,
     #[command(flatten)]
     flags: DiffFlags,
     #[command(flatten)]
@@ -42,7 +45,7 @@ pub(in crate::cmd::ctl) fn run(args: &DiffArgs, context: &mut Context) -> Result
 }
 
 fn compare(
-    DiffArgs { flags, input, args, .. }: &DiffArgs,
+    DiffArgs { flags, force, input, args, .. }: &DiffArgs,
     context: &mut Context,
 ) -> Result<Exit, Error> {
     let (selector, files) =
@@ -61,8 +64,10 @@ fn compare(
         Ok(printer.compare([a, &b], &selector, &update, format, &mut context.out)?)
     };
     match files.first() {
-        Some(file) => read_backup(file, rev_a, flags.verify(), input, |keys| show(keys.source()))
-            .map_err(|error| suggest_prefixes(error, args)),
+        Some(file) => {
+            read_backup(file, rev_a, flags.verify(), *force, input, |keys| show(keys.source()))
+                .map_err(|error| suggest_prefixes(error, args))
+        }
         None => show(&session.source(&selector, rev_a)?),
     }
 }

@@ -211,7 +211,7 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
     };
     let verify = args.checksum.verify(Verify::Always);
     let (Revert { plan, newest, missing, .. }, checked) = match &args.from {
-        Some(path) => read_backup(path, revision, verify, &args.input, |keys| {
+        Some(path) => read_backup(path, revision, verify, args.force, &args.input, |keys| {
             let file = match keys {
                 StoredKeys::Database(file) => file,
                 StoredKeys::File(file) => {
@@ -225,7 +225,6 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
             if bulk.reads_stdin {
                 ask = Ask::IfRisky;
             }
-            check_hash(file, &escape(path.as_bytes()))?;
             let (revert, checked) = compare(file)?;
             if !args.force {
                 check_origin(&revert, file, current, &target, &session)?;
@@ -298,15 +297,6 @@ fn check_coverage(
         warn_about_unselected(file.key_count() - coverage.selected, selector);
     }
     Ok(())
-}
-
-/// Verifies the SHA-256 of a snapshot. A damaged value would otherwise be written to the cluster.
-fn check_hash(file: &FileSource<'_>, name: &str) -> Result<(), Error> {
-    if !file.rows.has_wrong_hash().map_err(Error::new)? {
-        return Ok(());
-    }
-    Err(Error::new(format!("{name} is damaged: its SHA-256 does not match"))
-        .hint("use another copy, or run `ekutl doctor` on it to see what can be recovered"))
 }
 
 /// Rejects a backup that may not be an earlier state of the cluster.

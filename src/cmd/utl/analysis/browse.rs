@@ -24,14 +24,12 @@ pub(super) fn run(args: &BrowseArgs, context: &mut Context) -> Result<Exit, Erro
     use crate::analysis::browse::MemoryStore;
     use crate::cmd::browse::Browser;
     use crate::cmd::offline::KeyInput;
-    use crate::cmd::offline::Purpose;
-    use crate::cmd::offline::describe_unapplied;
-    use crate::inspect::analysis::{FileStore, Rows};
+    use crate::inspect::analysis::FileStore;
 
     let flags = &args.flags;
     let (selector, inputs) = flags.selector.with_inputs(&flags.args, 1).map_err(Error::usage)?;
     let input = one_input("browse", &inputs)?;
-    let mut browser = Browser::new(flags, selector.root()).map_err(Error::usage)?;
+    let browser = Browser::new(flags, selector.root()).map_err(Error::usage)?;
     let path = match args.source.input(input, context)? {
         KeyInput::Database(path) => path,
         KeyInput::File(file) => {
@@ -40,13 +38,9 @@ pub(super) fn run(args: &BrowseArgs, context: &mut Context) -> Result<Exit, Erro
         }
     };
     let name = context.reader.name_of(&path);
-    let source = args.source.at(&path);
-    source.read(args.source.replay.then_some(Purpose::Inspect), context, |database, _| {
-        // The screen hides the same warning on stderr.
-        browser.notice = source.unapplied(database).as_ref().and_then(describe_unapplied);
-        let rows = Rows::open(database)?;
+    args.source.open(&path, context, |rows, _| {
         browser
-            .run(&input.to_string_lossy(), &FileStore::new(&rows, selector, &path, &name))
+            .run(&input.to_string_lossy(), &FileStore::new(rows, selector, &path, &name))
             .map_err(Error::new)
     })
 }

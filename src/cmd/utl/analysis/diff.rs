@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use super::source::SourceArgs;
 use crate::analysis::{Fetch, NO_PROGRESS, Source, Unmatched};
 use crate::cmd::analysis::{Comparison, DiffFlags, SummaryFormat, warn_if_unmatched};
-use crate::cmd::offline::{KeyInput, Purpose, file_source, resolve};
+use crate::cmd::offline::{CheckArgs, KeyInput, file_source, resolve};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{Rows, Side, diff};
@@ -14,9 +14,8 @@ use crate::inspect::analysis::{Rows, Side, diff};
 pub(in crate::cmd::utl) struct DiffArgs {
     #[command(flatten)]
     flags: DiffFlags,
-    /// Apply the WAL of each data directory in memory first
-    #[arg(long)]
-    replay: bool,
+    #[command(flatten)]
+    checks: CheckArgs,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
@@ -76,20 +75,17 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
     context.reader.accepts_wal_dir = false;
     let inputs = files.iter().map(|input| KeyInput::open(input, flags.verify(), &context.reader));
     let inputs = inputs.collect::<Result<Vec<_>, _>>()?;
-    let source = |side: usize| SourceArgs::new(args.replay && inputs[side].is_data_dir());
-    let purpose = Purpose::Complete;
+    let source = SourceArgs::new(args.checks);
     match &inputs[..] {
         [KeyInput::Database(path)] => {
-            source(0).open(path, purpose, context, |rows, context| show(rows, rows, context))
+            source.open(path, context, |rows, context| show(rows, rows, context))
         }
-        [KeyInput::Database(a), KeyInput::Database(b)] => {
-            source(0).open(a, purpose, context, |a, context| {
-                source(1).open(b, purpose, context, |b, context| show(a, b, context))
-            })
-        }
-        _ => source(0).read(&inputs[0], rev_a, purpose, context, |a, context| {
+        [KeyInput::Database(a), KeyInput::Database(b)] => source.open(a, context, |a, context| {
+            source.open(b, context, |b, context| show(a, b, context))
+        }),
+        _ => source.read(&inputs[0], rev_a, context, |a, context| {
             let last = inputs.len() - 1;
-            source(last).read(&inputs[last], rev_b, purpose, context, |b, context| {
+            source.read(&inputs[last], rev_b, context, |b, context| {
                 let progress = Progress::start_while_printing(context.mode, "comparing");
                 let update = |done, total| progress.update(done, total);
                 let sides = [a.source(), b.source()];

@@ -3,15 +3,16 @@
 use std::ffi::OsString;
 
 use super::deleted::{FROM_WAL_HINT, NO_WAL, check_from_wal, note_wal_limit};
-use super::source::{SourceArgs, one_input, warn_if_damaged};
+use super::source::{SourceArgs, one_input};
 use crate::analysis::{Selector, SourceError};
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
-use crate::cmd::offline::{KeyInput, Purpose, file_source};
+use crate::cmd::offline::{KeyInput, file_source};
 use crate::cmd::selection::Keys;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
 use crate::key_file::seed::KeyFile;
+use crate::recovery::WalUse;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct ExportArgs {
@@ -36,8 +37,7 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
             if let KeyInput::File(keys) = &file {
                 check_convertible(keys, &export.selector, args.flags.skip_leased)?;
             }
-            let purpose = Purpose::Complete;
-            args.source.read(&file, export.revision, purpose, context, |keys, context| {
+            args.source.read(&file, export.revision, context, |keys, context| {
                 Ok(export.run(keys.source(), format, &mut context.out)?)
             })?;
             return Ok(Exit::Success);
@@ -45,38 +45,42 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
     };
     if args.from_wal {
         check_from_wal(args.flags.deleted, export.revision)?;
-        return args.source.at(&path).read_wal_history(context, |history, context| {
-            let deletions = history.deletions(&export.selector, &|key| {
-                context.warn(format_args!(
-                    "left out {}, whose puts may all have been rejected; use --exact-key \
+        return args.source.open_wal_history(
+            &path,
+            WalUse::Changes,
+            context,
+            |history, context| {
+                let deletions = history.deletions(&export.selector, &|key| {
+                    context.warn(format_args!(
+                        "left out {}, whose puts may all have been rejected; use --exact-key \
                      to export it",
-                    key.escape_ascii()
-                ));
-            })?;
-            note_wal_limit(history);
-            let ttls = history.lease_ttls();
-            let ttl = |id| Ok(ttls.get(&id).copied());
-            let mut all = Vec::new();
-            if !export.selector.patterns().exclusions.is_empty() {
-                for deletion in
-                    history.deletions(&export.selector.without_exclusions(), &|_| {})?.keys
-                {
-                    all.push(deletion?.last.pair.key);
+                        key.escape_ascii()
+                    ));
+                })?;
+                note_wal_limit(history);
+                let ttls = history.lease_ttls();
+                let ttl = |id| Ok(ttls.get(&id).copied());
+                let mut all = Vec::new();
+                if !export.selector.patterns().exclusions.is_empty() {
+                    for deletion in
+                        history.deletions(&export.selector.without_exclusions(), &|_| {})?.keys
+                    {
+                        all.push(deletion?.last.pair.key);
+                    }
                 }
-            }
-            export.run_deleted(
-                deletions,
-                Keys::Listed(&all),
-                history.revision(),
-                &ttl,
-                format,
-                &mut context.out,
-            )?;
-            Ok(Exit::Success)
-        });
+                export.run_deleted(
+                    deletions,
+                    Keys::Listed(&all),
+                    history.revision(),
+                    &ttl,
+                    format,
+                    &mut context.out,
+                )?;
+                Ok(Exit::Success)
+            },
+        );
     }
-    args.source.open(&path, Purpose::Complete, context, |rows, context| {
-        warn_if_damaged(rows, &path, context)?;
+    args.source.open(&path, context, |rows, context| {
         let summary = export.run(&file_source(rows, export.revision)?, format, &mut context.out)?;
         let is_incomplete = summary.keys == 0 || summary.compacted_keys > 0;
         if args.flags.deleted && rows.compact_revision() > 0 && is_incomplete {

@@ -2,7 +2,6 @@
 
 use super::source::{SourceArgs, explain_order};
 use crate::cmd::analysis::{GrepFlags, SummaryFormat};
-use crate::cmd::offline::Purpose;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
 
@@ -26,7 +25,7 @@ fn search(args: &GrepArgs, context: &mut Context) -> Result<Exit, Error> {
     };
     let explain = |failure| explain_order(failure, args.flags.arguments(), "grep PATTERN");
     let input = args.source.input(input, context).map_err(explain)?;
-    args.source.read(&input, grep.revision, Purpose::Complete, context, |keys, context| {
+    args.source.read(&input, grep.revision, context, |keys, context| {
         Ok(grep.run(keys.source(), format, &mut context.out)?)
     })
 }

@@ -10,7 +10,7 @@ use crate::backup::WriteTimes;
 use crate::cmd::analysis::{
     FindWho, HistoryFlags, HistoryStyle, HistoryView, KubernetesFormat, Logged,
 };
-use crate::cmd::offline::{KeyInput, Purpose, file_source};
+use crate::cmd::offline::{KeyInput, file_source};
 use crate::cmd::output::{Format, OutputOptions};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
@@ -65,7 +65,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
     let printer = Printer { selector: &selector, output, style, decoder, times, is_snapshot };
     let usage = if args.who { WalUse::Attribution } else { WalUse::Changes };
     if args.from_wal {
-        return args.source.at(&path).read_wal_for(usage, context, |wal, context| {
+        return args.source.open_wal_history(&path, usage, context, |wal, context| {
             let changes = wal.changes(&selector)?;
             for (change, number) in changes.iter().zip(1..) {
                 if (as_events || is_table) && !change.is_proven {
@@ -84,7 +84,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
             printer.show(history, Some(wal), Some(&changes), context)
         });
     }
-    args.source.open(&path, Purpose::Inspect, context, |rows, context| {
+    args.source.open(&path, context, |rows, context| {
         let source = file_source(rows, 0)?;
         let progress = Progress::start(context.mode, "scanning");
         if let Some(recent) = args.flags.recent(&printer.style, source.revision()) {
@@ -103,7 +103,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
             return printer.show(history, None, None, context);
         }
         // The WAL is read second, so it has these revisions even if the member is running.
-        args.source.at(&path).read_wal_for(usage, context, |wal, context| {
+        args.source.at(&path).read_wal_history(usage, context, |wal, context| {
             printer.show(history, Some(wal), None, context)
         })
     })

@@ -1,11 +1,10 @@
 //! `k8s`: recovers, audits, decodes and encodes the Kubernetes objects of a database.
 
-use super::source::{SourceArgs, one_input, warn_if_damaged};
+use super::source::{SourceArgs, one_input};
 use crate::cmd::analysis::check_revision;
 use crate::cmd::analysis::k8s::{
     AuditFlags, DecodeArgs, EncodeArgs, ManifestFlags, Selected, Task,
 };
-use crate::cmd::offline::{KeyInput, Purpose, file_source};
 use crate::cmd::utl::Context;
 use crate::cmd::utl::cli::{reader_timeout, unused_timeout};
 use crate::cmd::{Error, Exit, formats};
@@ -88,16 +87,8 @@ fn read(
     let (selector, inputs) = selector.with_inputs(args, 1).map_err(Error::usage)?;
     let revision = check_revision(*rev).map_err(Error::usage)?;
     let format = context.format_name()?.to_owned();
-    let path = match source.input(one_input(name, &inputs)?, context)? {
-        KeyInput::Database(path) => path,
-        file => {
-            return source.read(&file, revision, Purpose::Complete, context, |keys, context| {
-                Ok(task.run(keys.source(), &selector, &format, &mut context.out)?)
-            });
-        }
-    };
-    source.open(&path, Purpose::Complete, context, |rows, context| {
-        warn_if_damaged(rows, &path, context)?;
-        Ok(task.run(&file_source(rows, revision)?, &selector, &format, &mut context.out)?)
+    let input = source.input(one_input(name, &inputs)?, context)?;
+    source.read(&input, revision, context, |keys, context| {
+        Ok(task.run(keys.source(), &selector, &format, &mut context.out)?)
     })
 }

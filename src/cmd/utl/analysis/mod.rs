@@ -17,4 +17,4 @@ mod who;
 
 pub(super) use command::{Command, run};
 pub(super) use deleted::{check_from_wal, show_deleted, show_deleted_in_wal};
-pub(super) use source::{SourceArgs, explain_order};
+pub(super) use source::explain_order;

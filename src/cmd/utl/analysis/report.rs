@@ -11,13 +11,13 @@ use serde_json::json;
 
 use super::source::one_input;
 use crate::cmd::analysis::{OutFile, SummaryFormat, parse_delimiter};
-use crate::cmd::offline::{Source, describe_unapplied};
 use crate::cmd::output::escape_controls;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{Overview, Rows, overview};
-use crate::inspect::verify::Severity;
-use crate::inspect::{HistoryError, database_path, with_steady_database};
+use crate::inspect::verify::{Kind, Severity};
+use crate::inspect::{Database, HistoryError, database_path, with_steady_database};
+use crate::recovery::source::{self, Accept, Checks, Usage};
 use crate::recovery::{Depth, Input, assess};
 
 #[derive(Debug, clap::Args)]
@@ -47,25 +47,25 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
     let files =
         Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.reader.opening };
     let verified = assess(files, None, Depth::Full)?.report;
-    let mut unapplied = None;
-    let overview =
-        with_steady_database::<_, HistoryError>(&path, &context.reader.opening, |database| {
-            unapplied = Source { path: &path, wal_dir: files.wal_dir }.unapplied(database);
-            Ok(overview(&Rows::open(database)?, delimiter, &|done, total| {
-                progress.update(done, total)
-            }))
-        });
+    let scan = |database: &Database<'_>| {
+        let rows = Rows::open(database)?;
+        Ok::<_, HistoryError>(overview(&rows, delimiter, &|done, total| {
+            progress.update(done, total)
+        }))
+    };
+    // The findings of the report cover what the checks would refuse.
+    let checks = Checks { accept: Accept::Everything, ..Checks::new(Usage::Read) };
+    let source = (verified.kind != Kind::Snapshot).then(|| source::open(files, checks));
+    let overview = match source {
+        Some(Ok(source)) => source.with_database(files.opening, scan),
+        Some(Err(_)) | None => with_steady_database(&path, files.opening, scan),
+    };
     drop(progress);
     // A damaged database still gets a report, with its findings.
     let overview =
         overview.unwrap_or_else(|error| Overview { errors: vec![error], ..Overview::default() });
     for error in &overview.errors {
         context.warn(format_args!("the report is incomplete: {error}"));
-    }
-    // The findings already cover a WAL that cannot be read.
-    let ahead = unapplied.filter(|it| it.ahead.is_ok()).as_ref().and_then(describe_unapplied);
-    if let Some(text) = ahead {
-        context.warn(format_args!("the report may omit the newest changes: {text}"));
     }
     let verdict = match verified.verdict() {
         Severity::Note => "sound",

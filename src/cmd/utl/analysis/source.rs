@@ -4,80 +4,75 @@ use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 
 use crate::cmd::analysis::ChecksumArgs;
-use crate::cmd::offline::{KeyInput, Purpose, Source, StoredKeys};
+use crate::cmd::offline::{CheckArgs, KeyInput, Source, StoredKeys};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, ErrorKind};
 use crate::inspect::analysis::Rows;
 use crate::key_file::seed::Verify;
+use crate::recovery::{WalHistory, WalUse};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct SourceArgs {
-    /// Apply the data directory's WAL in memory first, to include the latest writes
-    #[arg(long)]
-    pub(super) replay: bool,
     /// WAL directory, if it is outside the data directory
     #[arg(long, value_name = "dir")]
     wal_dir: Option<PathBuf>,
+    #[command(flatten)]
+    checks: CheckArgs,
     #[command(flatten)]
     checksum: ChecksumArgs,
 }
 
 impl SourceArgs {
-    pub(in crate::cmd::utl) fn new(replay: bool) -> Self {
-        Self { replay, wal_dir: None, checksum: ChecksumArgs::default() }
+    pub(super) fn new(checks: CheckArgs) -> Self {
+        Self { wal_dir: None, checks, checksum: ChecksumArgs::default() }
     }
 
-    /// Opens a database or a key file. `--replay` rules out a key file, which has no WAL.
+    pub(super) fn force(&self) -> bool {
+        self.checks.force
+    }
+
+    /// Opens a database or a key file.
     pub(super) fn input(&self, argument: &OsStr, context: &Context) -> Result<KeyInput, Error> {
-        if self.replay {
-            return context.reader.database(argument).map(KeyInput::Database);
-        }
         KeyInput::open(argument, self.checksum.verify(Verify::IfHeader), &context.reader)
     }
 
-    pub(in crate::cmd::utl) fn at<'a>(&'a self, path: &'a Path) -> Source<'a> {
+    pub(super) fn at<'a>(&'a self, path: &'a Path) -> Source<'a> {
         Source { path, wal_dir: self.wal_dir.as_deref() }
     }
 
     /// Calls `read` on the keys at the value of a revision flag. 0 means the newest revision.
-    pub(in crate::cmd::utl) fn read<T>(
+    pub(super) fn read<T>(
         &self,
         input: &KeyInput,
         revision: i64,
-        purpose: Purpose,
         context: &mut Context,
         read: impl FnOnce(StoredKeys<'_>, &mut Context) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        input.read(self.replay.then_some(purpose), self.wal_dir.as_deref(), revision, context, read)
+        input.read(self.checks, self.wal_dir.as_deref(), revision, context, read)
     }
 
     /// Calls `read` on a view of the database that does not change.
-    pub(in crate::cmd::utl) fn open<T>(
+    pub(super) fn open<T>(
         &self,
         path: &Path,
-        purpose: Purpose,
         context: &mut Context,
         read: impl FnOnce(&Rows<'_>, &mut Context) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        self.at(path).read(self.replay.then_some(purpose), context, |database, context| {
-            read(&Rows::open(database)?, context)
-        })
+        let source = self.at(path);
+        source.read(self.checks, context, |database, context| read(&Rows::open(database)?, context))
     }
-}
 
-/// Warns if a snapshot's SHA-256 is wrong. Use it if the output can be written to a cluster.
-pub(super) fn warn_if_damaged(
-    rows: &Rows<'_>,
-    path: &Path,
-    context: &Context,
-) -> Result<(), Error> {
-    if rows.has_wrong_hash().map_err(Error::new)? {
-        context.warn(format_args!(
-            "{} is damaged: its SHA-256 does not match, so a key or value may be wrong",
-            path.display()
-        ));
+    /// Calls `read` with the history that the database and the WAL hold together.
+    pub(super) fn open_wal_history<T>(
+        &self,
+        path: &Path,
+        usage: WalUse,
+        context: &mut Context,
+        read: impl FnOnce(&WalHistory<'_>, &mut Context) -> Result<T, Error>,
+    ) -> Result<T, Error> {
+        self.at(path).check(self.checks.checks(), &context.reader)?;
+        self.at(path).read_wal_history(usage, context, read)
     }
-    Ok(())
 }
 
 /// Returns the only positional argument.

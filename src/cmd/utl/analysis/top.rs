@@ -5,7 +5,7 @@ use std::io::{self, Write};
 
 use super::source::{SourceArgs, one_input};
 use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, count, tables};
-use crate::cmd::offline::{KeyInput, Purpose};
+use crate::cmd::offline::KeyInput;
 use crate::cmd::output::humanize;
 use crate::cmd::selection::warn_empty;
 use crate::cmd::utl::Context;
@@ -32,7 +32,7 @@ pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Error> 
             return Ok(Exit::Success);
         }
     };
-    let found = args.source.open(&path, Purpose::Inspect, context, |rows, context| {
+    let found = args.source.open(&path, context, |rows, context| {
         let progress = Progress::start(context.mode, "scanning");
         Ok(top(rows, &query, &|done, total| progress.update(done, total))?)
     })?;

@@ -2,7 +2,6 @@
 
 use super::source::{SourceArgs, explain_order, one_input};
 use crate::cmd::analysis::TreeFlags;
-use crate::cmd::offline::Purpose;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
 
@@ -20,7 +19,7 @@ pub(super) fn run(args: &TreeArgs, context: &mut Context) -> Result<Exit, Error>
     let explain = |failure| explain_order(failure, args.flags.arguments(), "tree PREFIX");
     let input = args.source.input(one_input("tree", &files)?, context).map_err(explain)?;
     let revision = args.flags.revision();
-    let tree = args.source.read(&input, revision, Purpose::Inspect, context, |keys, _| {
+    let tree = args.source.read(&input, revision, context, |keys, _| {
         Ok(args.flags.read(keys.source(), &selector)?)
     })?;
     output.show(&tree, &mut context.out)?;

@@ -1,0 +1,277 @@
+//! Decides which findings of `verify` can change the keys of an input.
+
+use std::fmt;
+use std::path::{Path, PathBuf};
+
+use super::{Usage, replay};
+use crate::bolt::check::Problem;
+use crate::inspect::verify::{As, Cause, Examination, Finding, Severity, VerifyError};
+use crate::recovery::Input;
+use crate::recovery::assess::{Depth, assess, compare_with_wal};
+use crate::schema::Bucket;
+use crate::store::ReplayError;
+use crate::text::count;
+use crate::wal::Fault;
+
+/// The number of findings that a refusal or the warnings spell out.
+const MAX_LISTED: usize = 3;
+
+/// Above this many rows or WAL entries, a reader compares the two only if it has found damage. The
+/// comparison takes several times as long as a read.
+const MAX_COMPARED: u64 = 50_000;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum LossKind {
+    /// A part of the backup cannot be read, although it is intact.
+    Omission,
+    /// The WAL may be in another directory.
+    NoWal,
+    NoDatabase,
+    WrongHash,
+    Database,
+    Wal,
+    /// The WAL seems to lack its end, but a crash can leave the same signs.
+    WalEnd,
+}
+
+/// A reason why keys could be wrong or missing.
+#[derive(Debug)]
+pub(super) struct Loss {
+    pub(super) kind: LossKind,
+    pub(super) text: String,
+}
+
+impl Loss {
+    pub(super) fn omission(text: &str) -> Self {
+        Self { kind: LossKind::Omission, text: text.to_owned() }
+    }
+
+    pub(super) fn of_replay(error: &replay::Error) -> Self {
+        let kind = match error {
+            replay::Error::Replay(ReplayError::NoLog { .. }) => LossKind::NoWal,
+            replay::Error::Replay(ReplayError::Disk(_)) | replay::Error::Copy(_) => {
+                LossKind::Omission
+            }
+            replay::Error::Replay(_) => LossKind::Wal,
+        };
+        Self { kind, text: format!("cannot replay the WAL: {error}") }
+    }
+
+    fn of_finding(finding: &Finding, cause: &Cause) -> Self {
+        let kind = match cause {
+            Cause::WalMissing => {
+                let text = format!("{}: no WAL found", finding.file.display());
+                return Self { kind: LossKind::NoWal, text };
+            }
+            Cause::SnapshotHash => LossKind::WrongHash,
+            Cause::WalEnd if finding.severity == Severity::Unread => LossKind::WalEnd,
+            _ if concerns_wal(cause) => LossKind::Wal,
+            _ => LossKind::Database,
+        };
+        Self { kind, text: locate(finding) }
+    }
+}
+
+/// The losses of an input. There is at least one.
+#[derive(Debug)]
+pub(crate) struct Refusal {
+    /// What was checked. For a `db` file beside a WAL, this is the `member` directory.
+    pub(crate) path: PathBuf,
+    losses: Vec<Loss>,
+}
+
+impl Refusal {
+    pub(super) fn new(path: &Path, mut losses: Vec<Loss>) -> Option<Self> {
+        losses.sort_by_key(|loss| loss.kind);
+        (!losses.is_empty()).then(|| Self { path: path.to_owned(), losses })
+    }
+
+    pub(super) fn without_database(path: &Path, file: &Path) -> Self {
+        let text = format!("{}: the database is missing", file.display());
+        Self { path: path.to_owned(), losses: vec![Loss { kind: LossKind::NoDatabase, text }] }
+    }
+
+    pub(crate) fn has(&self, kind: LossKind) -> bool {
+        self.losses.iter().any(|loss| loss.kind == kind)
+    }
+
+    /// Returns whether `salvage` may recover more than a forced read.
+    pub(crate) fn is_damage(&self) -> bool {
+        self.losses.iter().any(|loss| !matches!(loss.kind, LossKind::Omission | LossKind::NoWal))
+    }
+}
+
+impl fmt::Display for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let path = self.path.display();
+        match self.is_damage() {
+            true => write!(f, "{path} is damaged, so keys could be wrong or missing")?,
+            false => write!(f, "{path} cannot be read completely, so keys could be missing")?,
+        }
+        for loss in self.losses.iter().take(MAX_LISTED) {
+            write!(f, "\n{}", loss.text)?;
+        }
+        match describe_rest(self.losses.len()) {
+            Some(rest) => write!(f, "\n{rest}"),
+            None => Ok(()),
+        }
+    }
+}
+
+impl std::error::Error for Refusal {}
+
+/// The findings of `verify`, divided by their effect on the keys.
+pub(super) struct Findings {
+    pub(super) path: PathBuf,
+    pub(super) losses: Vec<Loss>,
+    pub(super) warnings: Vec<String>,
+    /// The WAL has entries that the database lacks, or it may have.
+    pub(super) is_behind_wal: bool,
+}
+
+impl Findings {
+    pub(super) fn of(input: Input<'_>, usage: Usage) -> Result<Self, VerifyError> {
+        let mut found = assess(input, Some(As::Database), Depth::WithoutReplay)?;
+        if needs_comparison(&found, usage) {
+            compare_with_wal(input, &mut found);
+        }
+        let (harmful, harmless): (Vec<_>, Vec<_>) = found
+            .findings()
+            .filter(|(finding, _)| finding.severity >= Severity::Unread)
+            .filter(|(_, cause)| usage != Usage::Defragment || !concerns_wal(cause))
+            .partition(|(finding, cause)| is_loss(&found, finding, cause, usage));
+        let applied = found.report.database.as_ref().and_then(|facts| facts.consistent_index);
+        let log = found.report.log.as_ref().filter(|log| log.exact);
+        let last = log.map(|log| log.last_index.unwrap_or(0).max(log.snapshot_index));
+        let losses = harmful.iter().map(|(finding, cause)| Loss::of_finding(finding, cause));
+        Ok(Self {
+            path: input.path.to_owned(),
+            losses: losses.collect(),
+            warnings: warnings(harmless.iter().map(|(finding, _)| *finding).collect()),
+            is_behind_wal: last.map_or(!lacks_wal(&found), |last| last > applied.unwrap_or(0)),
+        })
+    }
+}
+
+fn lacks_wal(found: &Examination) -> bool {
+    found.causes.contains(&Cause::WalMissing)
+}
+
+/// Returns whether to compare the rows with their WAL entries, which finds a changed value.
+fn needs_comparison(found: &Examination, usage: Usage) -> bool {
+    let (Some(database), Some(log)) = (&found.report.database, &found.report.log) else {
+        return false;
+    };
+    // The WAL can show that a client wrote the zeros. Any other loss has settled the question.
+    let is_settled = found.findings().any(|(finding, cause)| {
+        finding.severity == Severity::Damaged
+            && is_loss(found, finding, cause, Usage::Restore)
+            && !matches!(cause, Cause::ZeroedValue(_))
+    });
+    let is_cheap = database.revisions.max(log.records) <= MAX_COMPARED;
+    let is_suspect = found.report.verdict() == Severity::Damaged;
+    !is_settled && (usage != Usage::Read || is_cheap || is_suspect)
+}
+
+/// Returns whether a finding can affect the keys and leases, or the users that `usage` needs.
+fn is_loss(found: &Examination, finding: &Finding, cause: &Cause, usage: Usage) -> bool {
+    if finding.severity != Severity::Damaged {
+        return *cause == Cause::WalEnd;
+    }
+    let has_hash = found.report.database.as_ref().is_some_and(|facts| facts.trailer.is_some());
+    match cause {
+        Cause::Undecodable(bucket) | Cause::Inconsistent(bucket) => match bucket {
+            Bucket::Key | Bucket::Meta | Bucket::Lease => true,
+            // A restore writes new members, a new WAL and a new `.snap` file.
+            Bucket::Members | Bucket::MembersRemoved | Bucket::Cluster => false,
+            // With a hash, these are the users and roles that the cluster had.
+            _ => matches!(usage, Usage::Serve | Usage::Restore) && !has_hash,
+        },
+        Cause::Membership(_)
+        | Cause::SnapFile
+        | Cause::SnapStore(_)
+        | Cause::WalStartsLate
+        | Cause::Version => false,
+        // The replay supplies the entries that the database lacks, or it fails.
+        Cause::IndexBelowSnapshot => false,
+        // The WAL has the transaction that the invalid page may have held.
+        Cause::Structure(Problem::Meta { .. }) => match &found.report.log {
+            Some(log) => usage == Usage::Defragment && !log.exact,
+            None => true,
+        },
+        Cause::Structure(Problem::Short { in_use, .. }) => !in_use.is_empty(),
+        // Readers do not use the freelist, and writers build a new one.
+        Cause::Structure(
+            Problem::Freelist(_)
+            | Problem::FreelistInTree
+            | Problem::FreeOutside { .. }
+            | Problem::FreeTwice { .. }
+            | Problem::FreeInUse { .. }
+            | Problem::FreeOrder { .. }
+            | Problem::Unreachable { .. },
+        ) => false,
+        Cause::Wal(Fault::NoSnapshotRecord | Fault::Votes { .. } | Fault::SegmentName { .. }) => {
+            false
+        }
+        Cause::Wal(fault) => !is_applied(found, finding, fault),
+        _ => true,
+    }
+}
+
+/// Returns whether a finding is about the WAL or the `.snap` files, and not about the database.
+fn concerns_wal(cause: &Cause) -> bool {
+    matches!(
+        cause,
+        Cause::Wal(_)
+            | Cause::WalEnd
+            | Cause::WalMissing
+            | Cause::WalStartsLate
+            | Cause::NoWalMetadata
+            | Cause::NoHardState
+            | Cause::SnapFile
+            | Cause::SnapStore(_)
+            | Cause::ReceivedDatabase
+            | Cause::IndexBeyondWal(_)
+            | Cause::IndexBelowSnapshot
+            | Cause::IndexMissing
+            | Cause::OtherCluster
+    )
+}
+
+/// Returns whether a fault of the WAL concerns only entries that the database has applied.
+fn is_applied(found: &Examination, finding: &Finding, fault: &Fault) -> bool {
+    let database = found.report.database.as_ref();
+    let Some(applied) = database.and_then(|facts| facts.consistent_index) else { return false };
+    if let Fault::Request { entry, .. }
+    | Fault::Unserved { entry, .. }
+    | Fault::EntryType { entry, .. }
+    | Fault::Context { entry, .. } = fault
+    {
+        return *entry <= applied;
+    }
+    // The name of a segment has the index of its first entry.
+    let segments = found.start_files.as_ref().map_or(&[][..], |files| &files.segments);
+    let damaged = segments.iter().position(|name| finding.file.ends_with(name.to_string()));
+    damaged.and_then(|at| segments.get(at + 1)).is_some_and(|next| next.index <= applied)
+}
+
+fn warnings(mut findings: Vec<&Finding>) -> Vec<String> {
+    let describe = |finding: &&Finding| match finding.severity {
+        Severity::Unread => locate(finding),
+        _ => format!("the input has damage that does not affect the keys: {}", locate(finding)),
+    };
+    // A doubt matters more than harmless damage.
+    findings.sort_by_key(|finding| finding.severity);
+    findings.iter().take(MAX_LISTED).map(describe).chain(describe_rest(findings.len())).collect()
+}
+
+fn describe_rest(total: usize) -> Option<String> {
+    let rest = total.saturating_sub(MAX_LISTED) as u64;
+    (rest > 0).then(|| format!("`ekutl verify` lists {}", count(rest, "more finding")))
+}
+
+/// Describes a finding without its severity.
+fn locate(finding: &Finding) -> String {
+    let byte = finding.place.byte.map(|byte| format!("byte {byte}: ")).unwrap_or_default();
+    format!("{}: {byte}{}", finding.file.display(), finding.what)
+}

@@ -1,0 +1,316 @@
+//! Locks, checks and replays an input.
+
+use std::path::{Path, PathBuf};
+
+use super::losses::{Findings, Loss, LossKind, Refusal};
+use super::replay::{describe_end, replay};
+use crate::data_dir::{DataDir, Kind};
+use crate::disk::{self, Lockable};
+use crate::inspect::restored::member_around;
+use crate::inspect::verify::VerifyError;
+use crate::inspect::{self, Database, OpenError, Opening};
+use crate::recovery::{Input, v2_keys};
+use crate::store::{ReplayEnd, Replayed};
+use crate::wal;
+
+/// What the keys are for. This decides which findings are losses.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Usage {
+    /// The member may be running, and its users and roles do not matter.
+    Read,
+    /// A `db` file beside a broken WAL opens alone, because naming that file is the usual rescue.
+    Serve,
+    /// Like `Serve`, and v2 keys are a loss.
+    Restore,
+    /// Only damage to the stored keys counts, because the WAL stays as it is.
+    Defragment,
+}
+
+/// The losses that the user has accepted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Accept {
+    Nothing,
+    WrongHash,
+    Everything,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Checks<'a> {
+    pub(crate) usage: Usage,
+    pub(crate) accept: Accept,
+    /// `None` replays only a stopped member. `Some(false)` ignores the WAL.
+    pub(crate) replay: Option<bool>,
+    /// `None` includes the uncommitted end of the WAL, unless that deletes a range.
+    pub(crate) include_uncommitted: Option<bool>,
+    /// Describes a part of the backup that the unpacking has left out.
+    pub(crate) omitted: Option<&'a str>,
+}
+
+impl Checks<'_> {
+    pub(crate) fn new(usage: Usage) -> Self {
+        let accept = Accept::Nothing;
+        Self { usage, accept, replay: None, include_uncommitted: None, omitted: None }
+    }
+
+    fn accepts(&self, loss: &Loss) -> bool {
+        match self.accept {
+            Accept::Nothing => false,
+            Accept::WrongHash => loss.kind == LossKind::WrongHash,
+            Accept::Everything => true,
+        }
+    }
+
+    fn is_rescue(&self) -> bool {
+        matches!(self.usage, Usage::Serve | Usage::Restore)
+    }
+}
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum SourceError {
+    #[error(transparent)]
+    Refused(#[from] Refusal),
+    #[error(
+        "{}: WAL entry {index} deletes a range of keys, and this member does not know whether the \
+         cluster committed it", path.display()
+    )]
+    UncommittedDelete { path: PathBuf, index: u64 },
+    #[error("{} is in use by a running server", file.display())]
+    InUse { file: PathBuf },
+    #[error(transparent)]
+    Unreadable(#[from] VerifyError),
+}
+
+impl From<OpenError> for SourceError {
+    fn from(error: OpenError) -> Self {
+        Self::Unreadable(error.into())
+    }
+}
+
+/// An input that has no known loss, or whose losses the user has accepted.
+pub(crate) struct Source {
+    path: PathBuf,
+    file: PathBuf,
+    /// The directory whose WAL belongs to the database.
+    member: Option<PathBuf>,
+    is_behind_wal: bool,
+    replayed: Option<Replayed>,
+    /// Keeps a server from changing what was checked. `None` if a server has the database.
+    lock: Option<Lockable>,
+    /// The accepted losses, the harmless damage, and the doubts of the replay.
+    pub(crate) warnings: Vec<String>,
+}
+
+impl Source {
+    /// Returns the path as it was given.
+    pub(crate) fn path(&self) -> &Path {
+        &self.path
+    }
+
+    pub(crate) fn database_file(&self) -> &Path {
+        &self.file
+    }
+
+    /// Returns the database with its WAL applied. `None` means that the file is used as it is.
+    pub(crate) fn replayed(&self) -> Option<&Replayed> {
+        self.replayed.as_ref()
+    }
+
+    pub(crate) fn is_running(&self) -> bool {
+        self.lock.is_none()
+    }
+
+    /// Calls `read` on a view of the database that does not change.
+    pub(crate) fn with_database<T, E: From<OpenError>>(
+        &self,
+        opening: &Opening,
+        read: impl FnOnce(&Database<'_>) -> Result<T, E>,
+    ) -> Result<T, E> {
+        match &self.replayed {
+            Some(replayed) => read(&Database::of(&*replayed.image)?),
+            None => inspect::with_steady_database(&self.file, opening, read),
+        }
+    }
+
+    /// Fails unless the user has accepted every loss. Accepted losses become a warning.
+    fn accept(
+        &mut self,
+        path: &Path,
+        losses: Vec<Loss>,
+        checks: Checks<'_>,
+    ) -> Result<(), Refusal> {
+        let is_accepted = losses.iter().all(|loss| checks.accepts(loss));
+        match Refusal::new(path, losses) {
+            Some(refusal) if !is_accepted => return Err(refusal),
+            accepted => self.warnings.extend(accepted.map(|refusal| refusal.to_string())),
+        }
+        Ok(())
+    }
+
+    fn replay_wal(&mut self, input: Input<'_>, checks: Checks<'_>) -> Result<(), SourceError> {
+        let end = match checks.include_uncommitted {
+            Some(true) => ReplayEnd::Last,
+            // A running member commits or discards these entries within moments.
+            None if !self.is_running() => ReplayEnd::LastUnlessRangeDelete,
+            None | Some(false) => ReplayEnd::Committed,
+        };
+        let mut replayed = match replay(input, end) {
+            Ok(replayed) => replayed,
+            Err(error) if checks.is_rescue() && !self.path.is_dir() => {
+                self.warnings.push(describe_lone_file(&self.path, &error));
+                return Ok(());
+            }
+            Err(error) => {
+                return Ok(self.accept(input.path, vec![Loss::of_replay(&error)], checks)?);
+            }
+        };
+        // The checks have reported the corruption of a stopped member.
+        if let Some(corruption) = &replayed.corruption
+            && checks.accept != Accept::Everything
+        {
+            let loss = Loss { kind: LossKind::Wal, text: corruption.clone() };
+            self.accept(input.path, vec![loss], checks)?;
+        }
+        let is_forced_read = checks.usage == Usage::Read && checks.accept == Accept::Everything;
+        if let Some(index) = replayed.uncommitted_writes.and_then(|writes| writes.range_delete)
+            && end == ReplayEnd::LastUnlessRangeDelete
+            && !is_forced_read
+        {
+            return Err(SourceError::UncommittedDelete { path: self.path.clone(), index });
+        }
+        let end = describe_end(&replayed).filter(|_| !self.is_running());
+        for warning in std::mem::take(&mut replayed.warnings).into_iter().chain(end) {
+            self.warnings.push(format!("{}: {warning}", self.path.display()));
+        }
+        self.replayed = Some(replayed);
+        Ok(())
+    }
+}
+
+/// Opens a snapshot, a database or a data directory. The module's docs list the steps.
+pub(crate) fn open(input: Input<'_>, checks: Checks<'_>) -> Result<Source, SourceError> {
+    let mut source = check(input, checks)?;
+    // A replay builds the index of all keys, which a reader of an up-to-date file does not need.
+    let is_needed = checks.replay.unwrap_or(source.is_behind_wal || checks.is_rescue());
+    // A replay would create a missing bucket, and so turn the input into an empty store.
+    if let Some(member) = source.member.clone()
+        && is_needed
+        && !inspect::lacks_key_bucket(&source.file)
+    {
+        source.replay_wal(Input { path: &member, ..input }, checks)?;
+    }
+    Ok(source)
+}
+
+/// Like [`open`], without the replay, for a caller that reads the WAL itself or does not need it.
+pub(crate) fn check(input: Input<'_>, checks: Checks<'_>) -> Result<Source, SourceError> {
+    let kind = Kind::with_database(input.path).map_err(VerifyError::from)?;
+    let file = kind.file();
+    let is_directory = matches!(kind, Kind::DataDir(_));
+    if is_directory && matches!(file.try_exists(), Ok(false)) {
+        // No flag can accept this loss, so the refusal does not depend on `checks`.
+        return Err(Refusal::without_database(input.path, &file).into());
+    }
+    let mut source = Source {
+        path: input.path.to_owned(),
+        lock: lock(&file, input.opening, checks)?,
+        file,
+        member: None,
+        is_behind_wal: false,
+        replayed: None,
+        warnings: Vec::new(),
+    };
+    if checks.replay != Some(false) {
+        source.member = match kind {
+            Kind::DataDir(_) => Some(input.path.to_owned()),
+            Kind::Database(_) => member_with_wal(input, &mut source),
+            _ => None,
+        };
+    }
+    if source.is_running() {
+        return Ok(source);
+    }
+    if !is_directory {
+        // A file that is no database gets the reader's own error.
+        inspect::with_database::<_, OpenError>(&source.file, input.opening, |_| Ok(()))?;
+    }
+    let mut found = find_losses(input, &mut source, checks)?;
+    found.losses.extend(checks.omitted.map(Loss::omission));
+    if checks.usage == Usage::Restore && is_directory {
+        match input.open(|_, log| log.as_ref().map_or(Ok(0), v2_keys::count)) {
+            Ok(0) => {}
+            Ok(count) => {
+                found.losses.push(Loss::omission(&v2_keys::describe("the restore", count)))
+            }
+            Err(error) => found.warnings.push(format!("cannot look for v2 keys: {error}")),
+        }
+    }
+    source.accept(&found.path, found.losses, checks)?;
+    source.warnings.extend(found.warnings);
+    source.is_behind_wal = found.is_behind_wal;
+    Ok(source)
+}
+
+/// Takes the shared lock. Returns `None` for a running member that may be read.
+fn lock(
+    file: &Path,
+    opening: &Opening,
+    checks: Checks<'_>,
+) -> Result<Option<Lockable>, SourceError> {
+    let handle = disk::open_read_only(file).map_err(OpenError::from)?;
+    let is_locked = match opening.timeout.filter(|_| !checks.is_rescue()) {
+        Some(timeout) => handle.lock_shared_within(file, timeout).map(|()| true),
+        None => handle.try_lock_shared(file),
+    };
+    match is_locked {
+        Ok(is_locked) if is_locked || checks.usage == Usage::Read => {
+            Ok(is_locked.then_some(handle))
+        }
+        Ok(_) => Err(SourceError::InUse { file: file.to_owned() }),
+        Err(disk::Error::Locked { file }) if checks.usage != Usage::Read => {
+            Err(SourceError::InUse { file })
+        }
+        Err(error) => Err(OpenError::from(error).into()),
+    }
+}
+
+/// Returns the `member` directory around a database file, unless its WAL is missing.
+fn member_with_wal(input: Input<'_>, source: &mut Source) -> Option<PathBuf> {
+    let member = member_around(input.path)?;
+    let directory = DataDir::open(&member).ok()?.with_wal_in(input.wal_dir);
+    if input.wal_dir.is_some() || !matches!(wal::has_segments(directory.wal()), Ok(false)) {
+        return Some(member);
+    }
+    if !source.is_running() {
+        let reason = format!("{}: no WAL found", directory.wal().display());
+        source.warnings.push(describe_lone_file(input.path, &reason));
+    }
+    None
+}
+
+fn find_losses(
+    input: Input<'_>,
+    source: &mut Source,
+    checks: Checks<'_>,
+) -> Result<Findings, VerifyError> {
+    let alone = || Findings::of(Input { path: &source.file, ..input }, checks.usage);
+    let Some(member) = &source.member else { return alone() };
+    let mut found = Findings::of(Input { path: member, ..input }, checks.usage)?;
+    if !checks.is_rescue() || input.path.is_dir() {
+        return Ok(found);
+    }
+    // A WAL that may lack its end still adds to the file.
+    let doubts = found.losses.extract_if(.., |loss| loss.kind == LossKind::WalEnd);
+    found.warnings.extend(doubts.map(|loss| loss.text));
+    let Some(first) = found.losses.first() else { return Ok(found) };
+    let mut of_file = alone()?;
+    if of_file.losses.is_empty() {
+        of_file.warnings.insert(0, describe_lone_file(input.path, &first.text));
+    }
+    source.member = None;
+    Ok(of_file)
+}
+
+fn describe_lone_file(file: &Path, reason: &dyn std::fmt::Display) -> String {
+    let file = file.display();
+    format!("{file} is read without its WAL, so the last writes may be missing: {reason}")
+}
