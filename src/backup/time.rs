@@ -4,6 +4,7 @@ use std::fmt;
 use std::time::Duration;
 
 use crate::calendar::Timestamp;
+use crate::text::duration;
 
 /// Microseconds since the Unix epoch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -19,7 +20,7 @@ impl BackupTime {
         let time = match text.trim() {
             "now" => Some(now),
             text => match text.strip_suffix("ago") {
-                Some(age) => parse_age(age).map(|age| now.minus(age)),
+                Some(age) => parse_age(age)?.map(|age| now.minus(age)),
                 None => Timestamp::parse_rfc3339(text).map(|time| Self(time.unix_micros())),
             },
         };
@@ -47,7 +48,8 @@ impl BackupTime {
     }
 }
 
-fn parse_age(text: &str) -> Option<Duration> {
+/// Returns `None` if `text` is no age, and an error if its unit is ambiguous.
+fn parse_age(text: &str) -> Result<Option<Duration>, String> {
     const NUMBERS: [&str; 10] =
         ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
     let digits = |word: &str| match NUMBERS.iter().position(|number| *number == word) {
@@ -55,7 +57,8 @@ fn parse_age(text: &str) -> Option<Duration> {
         None if matches!(word, "a" | "an") => "1".to_owned(),
         None => word.to_owned(),
     };
-    crate::text::duration::parse(&text.split_whitespace().map(digits).collect::<String>()).ok()
+    let text: String = text.split_whitespace().map(digits).collect();
+    duration::parse(&text).ok().map(|_| duration::parse_age(&text)).transpose()
 }
 
 impl fmt::Display for BackupTime {
@@ -90,5 +93,7 @@ mod tests {
         for text in ["", "ago", "2m", "-2m ago", "1970-01-01T00:58:00", "1971-01-01T00:00:00Z"] {
             assert!(BackupTime::parse(text, now).is_err(), "{text}");
         }
+        let error = BackupTime::parse("5 M ago", now).unwrap_err();
+        assert!(error.ends_with("write 5m for minutes, or 5months"), "{error}");
     }
 }

@@ -118,7 +118,6 @@ pub(crate) fn open_for_checks(
     options: &Options,
     mode: Mode,
 ) -> Result<Opened, input::Error> {
-    super::period::check_input_age(path);
     let unpacking = OnceCell::new();
     let (input, choice) = backup::open_input(path, options, &environment(), &|done, total| {
         let (_, progress) = unpacking.get_or_init(|| {

@@ -1,10 +1,9 @@
 //! Parses periods and ages. Timeouts and waits use Go's syntax, as etcdctl's do.
 
-use std::path::Path;
 use std::time::Duration;
 
 use super::output::warn;
-use crate::backup::{BackupTime, split_location};
+use crate::backup::BackupTime;
 use crate::text::duration;
 
 pub(crate) const TTL_HINT: &str = "give the TTL in whole seconds, such as 10, 90s, 5m, 12h or 7d";
@@ -21,22 +20,14 @@ pub(crate) fn parse_period(text: &str) -> Result<Duration, humantime::DurationEr
     duration::parse(text).inspect(|_| warn_about_months(text))
 }
 
-/// Parses a time or an age, and warns about the unit `M`.
+/// Parses a time or an age.
 pub(crate) fn parse_time(text: &str) -> Result<BackupTime, String> {
-    BackupTime::parse(text, BackupTime::now()).inspect(|_| warn_about_months(text))
-}
-
-/// Warns about the unit `M` in an input such as `LOCATION@5M ago`.
-pub(crate) fn check_input_age(path: &Path) {
-    if let (_, Some(suffix)) = split_location(path) {
-        // Opening the input reports an invalid suffix.
-        let _ = parse_time(suffix);
-    }
+    BackupTime::parse(text, BackupTime::now())
 }
 
 fn warn_about_months(text: &str) {
     // Released versions read `M` as months, so scripts may depend on that.
-    if duration::has_capital_m(text.trim().trim_end_matches("ago")) {
+    if duration::has_capital_m(text) {
         warn(format_args!(
             "M in \"{text}\" means months; write m for minutes, or \"months\" to hide this warning"
         ));

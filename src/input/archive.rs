@@ -34,6 +34,9 @@ pub(super) fn extract_zip(file: File, extractor: &mut Extractor<'_>) -> Result<(
             extractor.links.insert(path);
         } else if name.ends_with('/') {
             extractor.create_directory(&path)?;
+        } else if !zip::SUPPORTED_COMPRESSION_METHODS.contains(&entry.compression()) {
+            // The first read would fail as if the entry were corrupt.
+            return Err(ErrorKind::Unsupported(format!("the compression method of {name:?}")));
         } else {
             extractor.write_file(&path, &mut entry)?;
         }

@@ -22,6 +22,7 @@ pub(crate) mod errors;
 pub(crate) mod fields;
 pub(crate) mod json;
 pub(crate) mod json_escape;
+pub(crate) mod mask;
 pub(crate) mod nested;
 pub(crate) mod quote;
 pub(crate) mod redact;

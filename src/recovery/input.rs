@@ -6,7 +6,7 @@ use super::Error;
 use super::database::read_buckets;
 use super::log::Log;
 use crate::data_dir::{DataDir, Kind};
-use crate::disk::{Image, Memory};
+use crate::disk::{self, Image, Memory};
 use crate::inspect::{Opening, with_steady_image};
 use crate::snap::{self, FileKind};
 
@@ -26,6 +26,15 @@ impl Input<'_> {
             Kind::DataDir(directory) => Some(directory.with_wal_in(self.wal_dir)),
             _ => None,
         })
+    }
+
+    /// Returns whether a server has the database open, and the readers will not wait for it.
+    pub(crate) fn is_running(&self) -> Result<bool, Error> {
+        let file = Kind::with_database(self.path)?.file();
+        if self.opening.timeout.is_some() || !file.is_file() {
+            return Ok(false);
+        }
+        Ok(!disk::open_read_only(&file)?.try_lock_shared(&file)?)
     }
 
     /// Calls `read` with the database and, for a data directory, its WAL.

@@ -25,6 +25,22 @@ impl DecodeArgs {
         if !self.k8s && self.options.is_set() {
             return Err("--encryption-config and --show-secrets need --k8s".to_owned());
         }
+        self.load()
+    }
+
+    /// Like [`Self::printer`], for `ek-dump-logs`, where `--show-secrets` also shows passwords.
+    pub(crate) fn printer_for_log(&self) -> Result<Option<KubernetesPrinter>, String> {
+        if !self.k8s && self.options.encryption_config.is_some() {
+            return Err("--encryption-config needs --k8s".to_owned());
+        }
+        self.load()
+    }
+
+    pub(crate) fn shows_secrets(&self) -> bool {
+        self.options.show_secrets
+    }
+
+    fn load(&self) -> Result<Option<KubernetesPrinter>, String> {
         let printer = self.k8s.then(|| self.options.printer(KubernetesFormat::Json));
         printer.transpose().map_err(|error| error.to_string())
     }

@@ -68,7 +68,7 @@ pub(super) fn ndjson_fields(bucket: &[u8]) -> Fields {
         b"authUsers" | b"authRoles" => &["key", "value", "bucket", "name", "range_end"],
         _ => &["key", "value", "bucket"],
     };
-    Fields { bytes, ids: &["id", "lease"], verbatim: &["object"], secrets: &[] }
+    Fields { bytes, ids: &["id", "lease"], verbatim: &["object"] }
 }
 
 /// Lists the rows of a bucket, last key first.

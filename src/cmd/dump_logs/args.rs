@@ -19,10 +19,13 @@ use crate::cmd::{Exit, Mode};
 use crate::go;
 use crate::go::args::GoArgs;
 use crate::go::flags::NumError;
-use crate::inspect::logs::{KeyFilter, Wanted};
+use crate::inspect::logs::{Entry, KeyFilter, Wanted};
+use crate::pb::mask::mask_request;
 
 /// The default of `--entry-type`.
 pub(super) const DEFAULT_TYPES: &str = "Normal,ConfigChange";
+
+const SHOW_SECRETS: &str = "Show passwords, their hashes and tokens, and with --k8s Secret data";
 
 /// Print the entries of an etcd write-ahead log
 ///
@@ -31,6 +34,7 @@ pub(super) const DEFAULT_TYPES: &str = "Normal,ConfigChange";
 #[derive(Debug, Parser)]
 #[command(name = "ek-dump-logs", version, disable_version_flag = true)]
 #[command(override_usage = NATIVE_USAGE, after_help = EXAMPLES)]
+#[command(mut_arg("show_secrets", |arg| arg.help(SHOW_SECRETS)))]
 // Shared flags carry a heading that only the cobra-style tools interpret.
 #[command(mut_args = |arg| arg.help_heading(None::<&str>))]
 pub(crate) struct Cli {
@@ -176,6 +180,8 @@ pub(super) struct Options {
     pub(super) no_mmap: bool,
     pub(super) input: InputArgs,
     pub(super) kubernetes: Option<KubernetesPrinter>,
+    /// Whether passwords, password hashes and tokens are replaced. etcd-dump-logs prints them.
+    pub(super) masks_secrets: bool,
     /// Whether stdout is a terminal.
     pub(super) terminal: bool,
 }
@@ -183,6 +189,14 @@ pub(super) struct Options {
 impl Options {
     pub(super) fn types(&self) -> &[u8] {
         self.entry_type.as_deref().map_or(DEFAULT_TYPES.as_bytes(), OsStr::as_bytes)
+    }
+
+    /// Calls `write` with the entry, in which any secrets are masked.
+    pub(super) fn with_masked(&self, entry: &Entry<'_>, write: impl FnOnce(&Entry<'_>)) {
+        match self.masks_secrets.then(|| mask_request(entry.data())).flatten() {
+            Some(masked) => write(&Entry { data: Some(&masked), ..*entry }),
+            None => write(entry),
+        }
     }
 
     /// Returns whether to search the whole log, because a filter is set and no start is given.
@@ -259,7 +273,7 @@ fn parse_native(args: &[OsString]) -> Parsed {
         }
     };
     Mode::Native.choose_color(cli.color);
-    let kubernetes = match cli.kubernetes.printer() {
+    let kubernetes = match cli.kubernetes.printer_for_log() {
         Ok(Some(_)) if cli.raw || cli.stream_decoder.is_some() => {
             return usage_error("--k8s cannot be used with --raw or --stream-decoder");
         }
@@ -268,6 +282,7 @@ fn parse_native(args: &[OsString]) -> Parsed {
     };
     let options = Options {
         kubernetes,
+        masks_secrets: !cli.kubernetes.shows_secrets(),
         input: cli.input,
         data_dir: cli.data_dir,
         wal_dir: cli.wal_dir,

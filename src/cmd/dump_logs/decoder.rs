@@ -16,6 +16,7 @@ use crate::go;
 
 use crate::inspect::logs::{Entry, Log, Summary, try_each_entry};
 
+use super::args::Options;
 use super::errors::DumpError;
 use super::row::{self, Shape};
 use crate::cmd::compat::go_error;
@@ -84,7 +85,7 @@ impl Decoder {
         log: &Log,
         summary: &Summary,
         shape: impl Fn(&Entry<'_>) -> Option<Shape> + Sync,
-        escape: bool,
+        options: &Options,
         out: &mut dyn Write,
     ) -> Result<Option<u64>, DumpError> {
         // For each entry, the block holds the row's length, the row, and the line for the decoder.
@@ -92,10 +93,10 @@ impl Decoder {
             let Some(shape) = shape(entry) else { return false };
             let start = block.len();
             block.extend_from_slice(&[0; 8]);
-            row::write(block, shape, entry, escape);
+            options.with_masked(entry, |entry| row::write(block, shape, entry, options.terminal));
             let length = (block.len() - start - 8) as u64;
             block[start..start + 8].copy_from_slice(&length.to_le_bytes());
-            hex(block, entry.data());
+            options.with_masked(entry, |entry| hex(block, entry.data()));
             block.push(b'\n');
             true
         };

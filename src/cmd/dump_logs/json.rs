@@ -34,7 +34,6 @@ pub(super) const NDJSON: Fields = Fields {
     bytes: &["key", "value", "range_end", "data"],
     ids: &["id", "lease"],
     verbatim: &["objects", "v2"],
-    secrets: &["password", "hashed_password", "simple_token"],
 };
 
 pub(super) fn dump(

@@ -10,7 +10,7 @@ use crate::inspect::logs::Entry;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{PutRequest, TxnRequest};
 
-/// Appends an entry's line with `write_line`, moving decoded values to a list at its end.
+/// Appends an entry's line with `write_line`, masking its secrets and moving decoded values to a list at its end.
 pub(super) fn write_entry(
     options: &Options,
     entry: &Entry<'_>,
@@ -18,7 +18,9 @@ pub(super) fn write_entry(
     write_line: impl FnOnce(&Entry<'_>, &mut Vec<u8>),
 ) {
     let split = options.kubernetes.as_ref().and_then(|printer| split_entry(printer, entry));
-    let Some((request, objects)) = split else { return write_line(entry, out) };
+    let Some((request, objects)) = split else {
+        return options.with_masked(entry, |entry| write_line(entry, out));
+    };
     write_line(&Entry { data: Some(&request), ..*entry }, out);
     append(out, options.format.is_json(), "objects", &objects);
 }

@@ -54,7 +54,7 @@ pub(super) fn dump(
     let count = if let Some(command) = &options.stream_decoder {
         out.flush()?;
         let mut decoder = Decoder::start(command)?;
-        let count = decoder.run(log, summary, shape, escape, out)?;
+        let count = decoder.run(log, summary, shape, options, out)?;
         let Some(count) = count else { return finish(&opened, mode, paths, out, errors) };
         decoder.finish(errors)?;
         count

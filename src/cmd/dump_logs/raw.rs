@@ -11,6 +11,7 @@ use crate::inspect::logs::{
 use crate::pb::fields::{
     ETCDSERVERPB_METADATA, Message, RAFTPB_ENTRY, RAFTPB_HARDSTATE, WALPB_SNAPSHOT,
 };
+use crate::pb::mask::mask_entry;
 use crate::pb::text;
 
 use super::args::Options;
@@ -66,7 +67,8 @@ pub(super) fn dump(
         Mode::Native => text::write,
         Mode::Compat => text::write_as_original,
     };
-    let mut raw = Raw { log: &log, from, below, text, desync: false };
+    let masks_secrets = options.masks_secrets;
+    let mut raw = Raw { log: &log, from, below, text, masks_secrets, desync: false };
     let mut line = Vec::new();
     let mut end = "EOF: All entries were processed.".to_owned();
     let walked = log.each_seen(|event| {
@@ -129,6 +131,7 @@ struct Raw<'a> {
     /// The first index to omit.
     below: u64,
     text: fn(&mut Vec<u8>, &'static Message, &[u8]),
+    masks_secrets: bool,
     /// Whether a checksum mismatch was reported since the last CRC record.
     desync: bool,
 }
@@ -165,7 +168,9 @@ impl Raw<'_> {
         if !left_out && (index >= self.from || record.kind == RecordKind::Metadata) {
             out.extend_from_slice(head.as_bytes());
             out.extend_from_slice(b": ");
-            (self.text)(out, message, record.data());
+            let is_masked = self.masks_secrets && record.kind == RecordKind::Entry;
+            let masked = is_masked.then(|| mask_entry(record.data())).flatten();
+            (self.text)(out, message, masked.as_deref().unwrap_or(record.data()));
             out.push(b'\n');
         }
         None

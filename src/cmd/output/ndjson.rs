@@ -21,8 +21,6 @@ pub(crate) struct Fields {
     pub(crate) ids: &'static [&'static str],
     /// Objects whose names or strings are data, and must not change.
     pub(crate) verbatim: &'static [&'static str],
-    /// Strings that are replaced.
-    pub(crate) secrets: &'static [&'static str],
 }
 
 const MEMBER_IDS: [&str; 8] = [
@@ -37,7 +35,7 @@ const MEMBER_IDS: [&str; 8] = [
 ];
 
 impl Fields {
-    pub(crate) const NONE: Self = Self { bytes: &[], ids: &[], verbatim: &[], secrets: &[] };
+    pub(crate) const NONE: Self = Self { bytes: &[], ids: &[], verbatim: &[] };
     /// The reports of `ekutl`.
     pub(crate) const REPORT: Self =
         Self { bytes: &["key", "range_end"], ids: &["id"], ..Self::NONE };
@@ -87,9 +85,7 @@ impl Fields {
         }
         serde_json::to_writer(&mut *out, name)?;
         out.push(b':');
-        if self.secrets.contains(&name) {
-            out.write_all(b"\"<value removed>\"")
-        } else if self.verbatim.contains(&name) {
+        if self.verbatim.contains(&name) {
             out.write_all(value.get().as_bytes())
         } else {
             self.value(value, self.ids.contains(&name) || MEMBER_IDS.contains(&name), out)

@@ -56,7 +56,6 @@ impl Backup {
 
     /// Downloads, rebuilds or unpacks the backup below `temporary`, if it needs that, and checks it.
     pub(super) fn unpack(&self, temporary: &Path, mode: Mode) -> Result<Input, Error> {
-        crate::cmd::period::check_input_age(&self.path);
         let options = input::Options { temporary: temporary.to_owned(), ..self.unpacking.clone() };
         let progress = Progress::start(mode, "unpacking the backup");
         let report = |done, total: Option<u64>| {

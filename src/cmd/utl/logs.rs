@@ -19,6 +19,7 @@ use crate::cmd::workload::{CONTAINER_HINT, WorkloadArgs, read_cluster_logs};
 use crate::cmd::{Error, Progress, formats, period};
 use crate::os::signals::TerminationHook;
 use crate::server_log::{self, LogReader, Options, Time};
+use crate::text::duration;
 
 /// Explain the logs of etcd servers
 ///
@@ -58,11 +59,14 @@ pub(super) struct LogsArgs {
     args: Vec<PathBuf>,
 }
 
-fn parse_time(text: &str) -> Result<Time, &'static str> {
+fn parse_time(text: &str) -> Result<Time, String> {
+    let age = text.trim_end().trim_end_matches("ago");
+    if duration::has_capital_m(age) {
+        duration::parse_age(age)?;
+    }
     let age = || period::parse_time(text).or_else(|_| period::parse_time(&format!("{text} ago")));
-    Time::parse(text)
-        .or_else(|| Time::from_seconds(age().ok()?.seconds()))
-        .ok_or("expected a time such as \"2026-01-02 15:04:05\", or an age such as \"2h ago\"")
+    let expected = "expected a time such as \"2026-01-02 15:04:05\", or an age such as \"2h ago\"";
+    Time::parse(text).or_else(|| Time::from_seconds(age().ok()?.seconds())).ok_or(expected.into())
 }
 
 pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error> {

@@ -14,7 +14,6 @@ use super::etcd_log::log;
 use super::{Context, Mode};
 use crate::cmd::parser;
 use crate::cmd::{Error, formats};
-use crate::diagnostic::Diagnostic;
 use crate::go::flags::{int, quoted};
 use crate::maintain::{self, MigrateError, OLDEST_TARGET_VERSION, OnDisk, Plan, Storage, Version};
 
@@ -37,7 +36,7 @@ pub(super) struct MigrateArgs {
     /// Storage version to convert to, such as 3.6; the oldest is 3.5
     #[arg(long, value_name = "string", required = true)]
     target_version: OsString,
-    /// Set the version even if the data is not compatible with it
+    /// Set the version even if etcd of that version cannot start on the data
     #[arg(long)]
     force: bool,
     /// Show the steps and what blocks them, without changing anything
@@ -56,22 +55,23 @@ pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Error
         Arc::new(OnDisk { no_mmap: context.reader.opening.no_mmap, ..OnDisk::default() });
     let directory = &PathBuf::from(&args.data_dir);
     let place = context.data_dir(directory)?.with_wal_in(args.wal_dir.as_deref());
-    if args.dry_run {
+    // etcdutl ignores what would stop the server.
+    let needs_check = context.mode == Mode::Native && !args.force;
+    if args.dry_run || needs_check {
         let plan = maintain::plan(&storage, &place, &target, context.wait)?;
-        show(&plan, args, context)?;
-        return match plan.obstacles.first() {
-            Some(obstacle) if !args.force => {
-                Err(MigrateError::Obstacle(Box::new(obstacle.clone())).into())
-            }
-            _ => Ok(()),
-        };
+        if args.dry_run {
+            show(&plan, args, context)?;
+        }
+        if !args.force {
+            expect_possible(&plan)?;
+        }
+    }
+    if args.dry_run {
+        return Ok(());
     }
     let done = maintain::migrate(&storage, &place, &target, args.force, context.wait)?;
     if context.mode == Mode::Native {
-        for warning in &done.plan.warnings {
-            context.warn(format_args!("{}: {warning}", directory.display()));
-        }
-        for obstacle in &done.plan.obstacles {
+        for obstacle in blockers(&done.plan) {
             context.warn(format_args!("ignored because of --force: {obstacle}"));
         }
         let Plan { current, target, .. } = &done.plan;
@@ -85,6 +85,20 @@ pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Error
         log_as_etcdutl(&done.plan);
     }
     Ok(())
+}
+
+/// Describes what blocks the migration, and what would stop a server after it.
+fn blockers(plan: &Plan) -> impl Iterator<Item = String> {
+    plan.obstacles.iter().map(ToString::to_string).chain(plan.warnings.iter().cloned())
+}
+
+fn expect_possible(plan: &Plan) -> Result<(), Error> {
+    match (plan.obstacles.first(), &plan.warnings[..]) {
+        (Some(obstacle), _) => Err(MigrateError::Obstacle(Box::new(obstacle.clone())).into()),
+        (None, []) => Ok(()),
+        // No hint names --force, which also skips the check of the WAL.
+        (None, warnings) => Err(Error::new(warnings.join("\n"))),
+    }
 }
 
 fn log_as_etcdutl(Plan { target, steps, obstacles, .. }: &Plan) {
@@ -116,12 +130,9 @@ fn show(plan: &Plan, args: &MigrateArgs, context: &mut Context) -> Result<(), Er
     for step in &plan.steps {
         writeln!(out, "would become {step}")?;
     }
-    for obstacle in &plan.obstacles {
+    for obstacle in blockers(plan) {
         let forced = if args.force { " (ignored because of --force)" } else { "" };
         writeln!(out, "blocked: {obstacle}{forced}")?;
-    }
-    for warning in &plan.warnings {
-        writeln!(out, "{}", Diagnostic::warning(warning))?;
     }
     Ok(())
 }

@@ -9,6 +9,7 @@ use super::cli::reader_timeout;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::output::{Color, humanize, single_line};
 use crate::cmd::{Error, Exit, Progress, formats};
+use crate::inspect::logs;
 use crate::recovery::overview::{Content, FileSpan, InputKind, Overview};
 use crate::recovery::{self, Input, source};
 use crate::store::ReplayEnd;
@@ -69,12 +70,23 @@ fn read(path: &Path, wal_dir: Option<&Path>, context: &Context) -> Result<Overvi
         for warning in replayed.warnings.iter().cloned().chain(source::describe_end(&replayed)) {
             context.warn(format_args!("{}: {warning}", path.display()));
         }
+        warn_about_end(input, context);
         Ok(replayed)
     };
     Overview::read(input, replay).map_err(|error| match error {
         recovery::Error::Open(error) => error.into(),
         error => Error::new(error),
     })
+}
+
+/// Warns if the WAL may have lost its end, which a replay takes for a torn write or for nothing.
+fn warn_about_end(input: Input<'_>, context: &Context) {
+    let Ok(Some(directory)) = input.directory() else { return };
+    let (wal, snap, no_mmap) = (directory.wal(), directory.snap(), input.opening.no_mmap);
+    let source = logs::Source { wal, is_segment: false, snap: Some(&snap), no_mmap };
+    if let Some(end) = source.end_problem() {
+        context.warn(format_args!("{}: the last writes may be missing: {end}", wal.display()));
+    }
 }
 
 fn write_text(Report { path, overview }: &Report, out: &mut dyn Write) -> io::Result<()> {

@@ -58,6 +58,9 @@ pub(crate) struct SalvageReport {
     /// The input is a database file, and the WAL beside it may have later writes.
     #[serde(skip)]
     pub(crate) has_unread_wal: bool,
+    /// A server was using the input.
+    #[serde(skip)]
+    pub(crate) is_running: bool,
     /// Rows are lost or were replaced without proof, and no lost page suggests how many.
     #[serde(skip)]
     pub(super) lacks_rows: bool,
@@ -115,6 +118,16 @@ impl SalvageReport {
     /// Returns whether a key may differ from what clients have seen.
     pub(super) fn may_differ(&self) -> bool {
         self.has_loss() || self.weights.first().is_some_and(|worst| *worst <= Weight::Keys)
+    }
+
+    /// Records that a server is using the input. Its later writes cannot change a chosen revision.
+    pub(super) fn mark_running(&mut self, to_revision: Option<i64>) {
+        self.is_running = true;
+        if to_revision.is_none() {
+            self.may_end_early = true;
+            let text = "the member is running, so the snapshot lacks its later writes";
+            self.add_problem(Weight::Loss, text);
+        }
     }
 
     pub(super) fn add_problem(&mut self, weight: Weight, text: impl Into<String>) {

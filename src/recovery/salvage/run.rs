@@ -81,9 +81,14 @@ pub(in crate::recovery) fn salvage_with(
     for source in [input].into_iter().chain(bases) {
         output::check_destination(out, source.directory()?.as_ref())?;
     }
+    let is_running = input.is_running()?;
     let attempt = |distrust, accept: Accept<'_>| {
         Sources::open(input, &options.bases, distrust, options.to_revision, |sources| {
-            salvage_sources(input, sources, out, options, accept, &edit)
+            let mut report = salvage_sources(input, sources, out, options, accept, &edit)?;
+            if let Some(report) = report.as_mut().filter(|_| is_running) {
+                report.mark_running(options.to_revision);
+            }
+            Ok(report)
         })
     };
     if let Some(report) = attempt(Distrust::None, Accept::If(&|it| is_whole(it, options)))? {

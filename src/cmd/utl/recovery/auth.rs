@@ -8,6 +8,7 @@ use base64::prelude::BASE64_STANDARD;
 use serde_json::json;
 
 use super::common::{self, SourceArgs};
+use super::next_restore::Task;
 use super::salvage::Written;
 use super::{Context, Error, Exit};
 use crate::cmd::output::permission::describe_keys;
@@ -56,8 +57,8 @@ enum Command {
     Export(SourceArgs),
     /// Write a snapshot in which root has a new password
     ///
-    /// Asks for the password, or reads it from the first line of stdin. The input is not changed:
-    /// the password takes effect when you restore the snapshot.
+    /// Asks for the password, or reads it from the first line of stdin. The member must be stopped.
+    /// The input is not changed: the password takes effect when you restore the snapshot.
     #[command(
         override_usage = "reset-root [options] <data-dir|file> --out <file>",
         next_help_heading = parser::NATIVE_ONLY,
@@ -75,6 +76,9 @@ struct ResetRootArgs {
     /// Snapshot file to create (required)
     #[arg(long, value_name = "string")]
     out: Option<PathBuf>,
+    /// Copy a running member, although the snapshot lacks its later writes
+    #[arg(long)]
+    force: bool,
     #[command(flatten)]
     source: SourceArgs,
 }
@@ -128,6 +132,12 @@ fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Error
         ));
     }
     let path = args.source.unpack(context)?;
+    if !args.force && args.source.input(&path, context).is_running().map_err(common::failure)? {
+        let text = "is in use by a running server, whose later writes a restore would lose";
+        return Err(Error::with(Exit::CannotTell, format!("{} {text}", path.display()))
+            .hint("stop every member first")
+            .hint("if a stop would erase the data, as in a Pod without a volume, add --force"));
+    }
     let password = new_password().map_err(|error| {
         Error::new(format!("cannot read the new password: {error}")).with_exit(Exit::CannotTell)
     })?;
@@ -139,7 +149,7 @@ fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Error
         "root has the new password in this snapshot; apply it with `ekutl snapshot restore`".into(),
     );
     let mut written = Written::new(out, report, context);
-    written.add_restore(args.source.input(&path, context), context);
+    written.add_restore(Task::NewPassword, args.source.input(&path, context), context);
     context.show(&output, &written)?;
     Ok(Exit::Success)
 }

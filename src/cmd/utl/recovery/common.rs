@@ -5,7 +5,8 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use super::{Context, Error, Exit};
-use crate::cmd::output::{Color, escape_controls, fit, warn};
+use crate::cmd::analysis::reject_age_name;
+use crate::cmd::output::{Color, escape_controls, fit};
 use crate::recovery::{self, Input};
 
 const LINE_WIDTH: usize = 100;
@@ -80,11 +81,12 @@ impl SourceArgs {
 }
 
 pub(super) fn required_out(out: Option<&Path>) -> Result<&Path, Error> {
-    if out.and_then(Path::extension) == Some("age".as_ref()) {
-        warn("this .age file is not encrypted; encrypt it with `age`");
-    }
-    out.filter(|path| path.file_name().is_some() && *path != Path::new("-"))
-        .ok_or_else(|| Error::usage("--out must name the snapshot file to create"))
+    let out = out
+        .filter(|path| path.file_name().is_some() && *path != Path::new("-"))
+        .ok_or_else(|| Error::usage("--out must name the snapshot file to create"))?;
+    let hint = "choose another name, and then encrypt that file with `age`";
+    reject_age_name(out).map_err(|error| Error::usage(error.hint(hint)))?;
+    Ok(out)
 }
 
 pub(super) fn failure(error: recovery::Error) -> Error {

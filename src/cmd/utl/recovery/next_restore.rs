@@ -7,13 +7,46 @@ use crate::doctor::repair::{Identity, Procedure, REVISION_BUMP, Rancher, Restore
 use crate::inspect::restored::{only_member, stored_members};
 use crate::inspect::{self, MembersReport};
 use crate::maintain::unused_path;
-use crate::recovery::Input;
 use crate::recovery::preflight::Content;
+use crate::recovery::{Input, SalvageReport};
 
-/// Returns the steps that restore `snapshot`, which was made from `input`.
+/// Why the user has made the snapshot.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Task {
+    Repair,
+    EarlierRevision,
+    NewPassword,
+}
+
+/// Returns what to do with `snapshot`, which was made from `input`.
 ///
 /// `is_copy` says that the input was unpacked, so its files are not those of the member.
 pub(super) fn steps(
+    task: Task,
+    input: Input<'_>,
+    is_copy: bool,
+    snapshot: &Path,
+    report: &SalvageReport,
+) -> Procedure {
+    let restore = || restore_steps(task, input, is_copy, snapshot, report.needs_bump);
+    let revert = "To bring back some keys, pass the snapshot to `ekctl revert --from`, as in \
+        docs/guides/recover-deleted.md. A restore instead discards every later write.";
+    // A running member gets no commands, because a stop can erase the data of a Pod.
+    match (task, report.is_running) {
+        (Task::Repair | Task::NewPassword, false) => restore(),
+        (Task::EarlierRevision, false) => Procedure::note(revert).then(restore()),
+        (Task::EarlierRevision, true) => Procedure::note(revert),
+        (Task::Repair, true) => Procedure::note(
+            "Keep this snapshot. For a complete one, salvage again after etcd has stopped.",
+        ),
+        (Task::NewPassword, true) => {
+            Procedure::note("Restore the snapshot as docs/guides/backup-restore.md describes.")
+        }
+    }
+}
+
+fn restore_steps(
+    task: Task,
     input: Input<'_>,
     is_copy: bool,
     snapshot: &Path,
@@ -22,11 +55,20 @@ pub(super) fn steps(
     let report = read_members(input, snapshot);
     let members = report.as_ref().map(stored_members).unwrap_or_default();
     if members.len() > 1 {
-        let first = "If the other members still have a quorum, restore nothing, and follow \
-            docs/guides/replace-member.md. If they have data but no quorum, follow \
-            docs/guides/lost-quorum.md. The rest applies only if this snapshot is the best data left.";
-        let first = Procedure::note(if input.path.is_dir() { first } else { "" });
-        return first.then(RestoreCommand::for_every_member(snapshot));
+        let first = match task {
+            Task::Repair if input.path.is_dir() => {
+                "If the other members still have a quorum, restore nothing, and follow \
+                 docs/guides/replace-member.md. If they have data but no quorum, follow \
+                 docs/guides/lost-quorum.md. The rest applies only if this snapshot is the best \
+                 data left."
+            }
+            Task::NewPassword if input.path.is_dir() => {
+                "If other members ran after this one stopped, the snapshot lacks their later \
+                 writes. In that case, stop them, and repeat the command on the last one to stop."
+            }
+            _ => "",
+        };
+        return Procedure::note(first).then(RestoreCommand::for_every_member(snapshot));
     }
     let own = members.values().next().map(Identity::stored).filter(Identity::is_known);
     let command = RestoreCommand {

@@ -4,7 +4,8 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use super::common::{self, SourceArgs, abridge, paragraph, section};
-use super::{Context, Error, Exit, next_restore};
+use super::next_restore::{self, Task};
+use super::{Context, Error, Exit};
 use crate::cmd::Progress;
 use crate::cmd::offline::input_flags;
 use crate::cmd::output::{Format, OutputOptions, Show, escape_controls};
@@ -85,7 +86,8 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Err
     let mut written = Written { base_command, ..Written::new(out, report, context) };
     // A script or a plan has its own restore command.
     if args.on_loss.is_none() {
-        written.add_restore(input, context);
+        let task = if to_revision.is_some() { Task::EarlierRevision } else { Task::Repair };
+        written.add_restore(task, input, context);
     }
     let stops = args.on_loss.as_deref() == Some("stop") && written.report.has_loss();
     if stops {
@@ -160,9 +162,9 @@ impl Written {
     }
 
     /// Adds the steps that restore the snapshot, which was made from `input`.
-    pub(super) fn add_restore(&mut self, input: Input<'_>, context: &Context) {
+    pub(super) fn add_restore(&mut self, task: Task, input: Input<'_>, context: &Context) {
         let (is_copy, snapshot) = (context.reader.is_unpacked(input.path), Path::new(&self.out));
-        self.restore = Some(next_restore::steps(input, is_copy, snapshot, self.report.needs_bump));
+        self.restore = Some(next_restore::steps(task, input, is_copy, snapshot, &self.report));
     }
 
     /// Says how much was recovered, and how much was not.
@@ -202,6 +204,7 @@ impl Written {
             _ if report.has_unread_wal => {
                 "Salvage the data directory instead of its database file, with another --out."
             }
+            _ if report.is_running => "",
             (true, _) => "",
             (false, false) => "Review the problems before you restore the snapshot.",
             (false, true) => {
