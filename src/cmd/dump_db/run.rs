@@ -96,7 +96,6 @@ fn ndjson_fields(command: &Command) -> Option<Fields> {
             bytes: &["key", "value", "first_key"],
             ids: &["checksum"],
             verbatim: &["rows"],
-            secrets: &[],
         },
     })
 }
