@@ -33,6 +33,16 @@ pub mod framing {
     pub use crate::framing::Frames;
 }
 
+pub mod inspect {
+    use crate::inspect::verify::{Report, examine};
+
+    /// Runs `verify` without the checks of `recovery`, which a hand-edited file does not pass.
+    pub fn verify_files(path: &std::path::Path) -> Report {
+        let opening = Default::default();
+        examine(path, None, None, &opening, &mut |_, _, _| {}).expect("a readable input").report
+    }
+}
+
 pub mod mvcc {
     pub use crate::mvcc::hash::HashKv;
     pub use crate::mvcc::index::KeyIndex;

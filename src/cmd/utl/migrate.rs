@@ -36,7 +36,7 @@ pub(super) struct MigrateArgs {
     /// Storage version to convert to, such as 3.6; the oldest is 3.5
     #[arg(long, value_name = "string", required = true)]
     target_version: OsString,
-    /// Set the version even if etcd of that version cannot start on the data
+    /// Set the version even if the data is not compatible with it
     #[arg(long)]
     force: bool,
     /// Show the steps and what blocks them, without changing anything

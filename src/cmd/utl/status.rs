@@ -67,10 +67,14 @@ fn read(path: &Path, wal_dir: Option<&Path>, context: &Context) -> Result<Overvi
         let replayed = source::replay(input, ReplayEnd::Committed);
         drop(progress);
         let replayed = replayed.map_err(|error| error.to_string())?;
-        for warning in replayed.warnings.iter().cloned().chain(source::describe_end(&replayed)) {
+        let is_running = input.is_running().map_err(|error| error.to_string())?;
+        let end = source::describe_end(&replayed).filter(|_| !is_running);
+        for warning in replayed.warnings.iter().cloned().chain(end) {
             context.warn(format_args!("{}: {warning}", path.display()));
         }
-        warn_about_end(input, context);
+        if !is_running {
+            warn_about_end(input, context);
+        }
         Ok(replayed)
     };
     Overview::read(input, replay).map_err(|error| match error {

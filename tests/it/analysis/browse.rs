@@ -166,7 +166,7 @@ fn errors_name_the_input_instead_of_its_temporary_copy() {
         bytes[at - 2..at].fill(0xff);
     }
     fs::write(sandbox.path("bad.zst"), zstd::encode_all(&bytes[..], 1).unwrap()).unwrap();
-    Browser::start(&sandbox, EKUTL, "bad.zst").expect("", &["Error: bad.zst: page"]);
+    Browser::start(&sandbox, EKUTL, "bad.zst --force").expect("", &["Error: bad.zst: page"]);
 }
 
 #[test]

@@ -142,6 +142,7 @@ fn replay_includes_writes_that_only_the_wal_has() {
     let sandbox = KubernetesSandbox::new();
     let server = &json_lines(&sandbox.read("fixtures/killed-3.7/get-all.json"))[0];
     let export = "export fixtures/killed-3.7 --out e -w json";
-    assert_ne!(sandbox.utl(export).warns("WAL").json()["revision"], server["header"]["revision"]);
-    assert_eq!(sandbox.utl(&format!("{export} --replay")).json()["keys"], server["count"]);
+    let stored = sandbox.utl(&format!("{export} --replay=false")).json();
+    assert_ne!(stored["revision"], server["header"]["revision"]);
+    assert_eq!(sandbox.utl(export).json()["keys"], server["count"]);
 }

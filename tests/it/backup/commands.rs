@@ -51,7 +51,7 @@ fn every_reader_accepts_a_backup() {
     setup.exports += "mkdir -p tmp; export TMPDIR=$PWD/tmp";
     setup.run("once; ekctl put a old; ekctl put a new; once; ekutl backup restore b --out b@9");
     setup.expect(1, "ekutl diff b@2 b", "reading revision 2");
-    setup.expect(0, "ekutl get a 'b@0 seconds ago'", "a new");
+    setup.expect(1, "ekutl get a 'b@0 seconds ago'", "is after the backup ends");
     setup.expect(0, "ekutl get a b@9", "a new");
     setup.expect(0, "ek-dump-db list-bucket b@2", "lease");
     setup.expect(0, "ekd run --from b@2 -- ekctl get a", "a old");
@@ -94,19 +94,23 @@ fn snapshot_save_prints_json_and_follows_the_extension() {
 }
 
 #[test]
-fn a_capital_m_means_months_and_gets_one_warning() {
+fn a_capital_m_is_an_error_in_an_age_and_a_warning_in_a_period() {
     let setup = Setup::new();
     for (code, command) in [
         (0, "once --full-interval 5M"),
         (0, "ekutl backup list b --max-age 5M"),
         (0, "ekutl backup prune b --keep-for 1M2d"),
         (0, "ekutl backup restore b --out x --min-lease-ttl 5M"),
-        (1, "ekutl backup restore b --out y --to-time '5M ago'"),
-        (1, "ekutl get a 'b@5M ago'"),
-        (1, "ekd run --from 'b@5M ago' -- true"),
     ] {
         let output = setup.expect(code, command, "means months");
         assert_eq!(output.matches("means months").count(), 1, "{output}");
+    }
+    for (code, command) in [
+        (128, "ekutl backup restore b --out y --to-time '5M ago'"),
+        (1, "ekutl get a 'b@5M ago'"),
+        (1, "ekd run --from 'b@5M ago' -- true"),
+    ] {
+        setup.expect(code, command, "write 5m for minutes, or 5months");
     }
     for period in ["5m", "5months"] {
         let output = setup.expect(0, &format!("ekutl backup list b --max-age {period}"), "");

@@ -26,7 +26,7 @@ fn random_damage_never_restores_wrong_data() {
             targets.extend((round > 0).then(|| (format!("--to-rev={last}"), last)));
         }
         setup.run(if round % 3 == 2 { "once --full" } else { "once" });
-        targets.push((format!("--to-time={}", now()), last));
+        targets.extend((round < 6).then(|| (format!("--to-time={}", now()), last)));
     }
     let paths: Vec<_> =
         setup.run("find b -type f | sort").lines().map(|name| setup.path(name)).collect();

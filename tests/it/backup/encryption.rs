@@ -125,6 +125,8 @@ fn mistakes_with_keys_get_their_own_errors() {
         (0, "ekutl backup restore b --identity a.key --out r.age", "file is not encrypted"),
         (128, "ekctl export --prefix a --out e.age", "would not be encrypted"),
         (128, "ekctl snapshot save plain.age", "would not be encrypted"),
+        (128, "ekutl salvage s.age --identity a.key --out e.age", "would not be encrypted"),
+        (128, "ekutl auth reset-root s.age --out e.age", "would not be encrypted"),
     ] {
         let output = setup.expect(code, command, text);
         assert!(

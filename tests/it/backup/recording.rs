@@ -139,8 +139,13 @@ fn replaced_history(setup: &mut Setup) {
 
     setup.restart("rm -r data; cp -a earlier data");
     setup.run("once; ekctl put b third; once");
-    setup.assert_equals_server("b", 3);
-    setup.expect(0, "ekutl get b b", "has its earlier data, up to revision 5");
+    for command in ["ekutl backup restore b --out x", "ekd run --from b -- true"] {
+        setup.expect(1, command, "its revision fell from 5 to 3");
+    }
+    let error = setup.expect(1, "ekutl get b b", "the latest state is ambiguous");
+    let chains = Vec::from_iter(error.split_whitespace().filter(|word| word.starts_with("/chain")));
+    assert_eq!(setup.run(&format!("ekutl get b b{}", chains[0])), "b\nnew\n");
+    setup.assert_equals_server(&format!("b{}", chains[1]), 3);
     setup.expect(1, "ekutl backup restore b --to-rev 3 --out x", "revision 3 is ambiguous");
     setup.restore("--to-rev 3 --chain 1");
     assert_eq!(
@@ -311,5 +316,5 @@ fn a_clock_step_starts_a_chain_and_makes_times_ambiguous() {
     setup.run("once; ekctl put a 3; once");
     assert_eq!(setup.reasons(), ["first", "clock-stepped"]);
     setup.expect(1, "ekutl get a b@now", "is ambiguous");
-    assert_eq!(setup.restore("--to-time now --chain 2")["revision"], 3);
+    setup.expect(1, "ekutl backup restore b --to-time now --chain 2 --out x", "revision is 3");
 }

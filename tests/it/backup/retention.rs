@@ -51,7 +51,7 @@ fn the_last_chain_of_a_longer_history_stays() {
     setup.expect(0, "ekutl backup prune b --keep 1", "restored or replaced");
     assert_eq!(snapshots(&setup), "3 6");
     setup.expect(0, "ekutl get a b@4", "a 4");
-    setup.expect(0, "ekutl get a b", "has its earlier data");
+    setup.expect(1, "ekutl get a b", "for the earlier data, append /chain-00000003");
     setup.expect(1, &format!("ekutl get a b@{pruned_time}"), "were pruned");
     setup.expect(0, "ekutl backup verify b --newest", "No problems found");
     assert!(setup.json("ekutl backup verify b")["chains"][1]["gap_before"].is_null());
@@ -111,7 +111,7 @@ fn one_run_with_a_clock_far_ahead_does_not_stop_pruning() {
     assert_eq!(snapshots(&setup), "1 2 3");
     setup.run("ekutl backup prune b --keep-for 0s");
     assert_eq!(snapshots(&setup), "3");
-    setup.assert_equals_server("b@now", 3);
+    setup.expect(1, "ekutl get a b@now", "the last restorable revision is 3");
 }
 
 /// Adds a chain `number` that never caught up: it has a snapshot, and a head of kind 4.

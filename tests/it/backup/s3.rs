@@ -81,7 +81,7 @@ fn snapshots_and_backups_work_with_urls() {
     setup.run("ekctl put a plain-text; ekctl backup run 's3://bucket/a b/' --once; ekctl put a 3");
     setup.expect(0, "ekctl backup run 's3://bucket/a b' --once", "revision 3 in chain-00000001");
     setup.assert_equals_server("'s3://bucket/a b@2'", 2);
-    setup.expect(0, "ekd run --from 's3://bucket/a b@now' -- ekctl get a", "a 3");
+    setup.expect(0, "ekd run --from 's3://bucket/a b@latest' -- ekctl get a", "a 3");
     setup.run("ekctl backup run 's3://bucket/a b' --once --full");
     setup.expect(0, "ekutl backup prune 's3://bucket/a b' --keep 1", "Removed 1 chain");
     setup.expect(0, "ekutl backup prune 's3://bucket/a b' --keep 1", "Removed 0 chains");

@@ -519,9 +519,9 @@ fn unordered_keys_are_reported() {
             &get("50"),
             "ekutl hashkv FILE",
             "ekutl hashkv FILE --rev 650",
-            "ekutl get c --prefix --count-only FILE",
-            "ekutl get c/20 --print-value-only FILE",
-            "ekutl get c/13 --print-value-only FILE",
+            "ekutl get c --prefix --count-only --force FILE",
+            "ekutl get c/20 --print-value-only --force FILE",
+            "ekutl get c/13 --print-value-only --force FILE",
         ] {
             let line = line.replace("FILE", file);
             let words: Vec<_> = line.split(' ').collect();
@@ -531,6 +531,11 @@ fn unordered_keys_are_reported() {
                 assert_eq!(work.outcome(words[0], &by_position), outcome);
             }
             let (code, stdout, stderr) = outcome;
+            // Only the error counts, and not the warning of --force.
+            let stderr = match words.contains(&"--force") {
+                true => stderr.split_once("Error: ").map_or("", |(_, error)| error),
+                false => &stderr,
+            };
             let message = stderr.split_once(&format!("{file}: "));
             let message = message.map_or("", |(_, message)| message.trim_end());
             let short = message.split_once(": expected").map_or("", |(byte, _)| byte);
@@ -558,9 +563,9 @@ fn unordered_keys_are_reported() {
     0 ek-dump-db get swapped key 00000000000002505f0000000000000000 --parse-format hex: 0a04632f3135101118d00420182a3335393020656731366c74326f6275372062346b37776a30366d7562746a766d332068616e706c65716c74346d6c627332307075
     1 ekutl hashkv swapped: 0 lines byte 22137
     1 ekutl hashkv swapped --rev 650: 0 lines byte 22137
-    1 ekutl get c --prefix --count-only swapped: 0 lines byte 22137
-    0 ekutl get c/20 --print-value-only swapped: after 95
-    1 ekutl get c/13 --print-value-only swapped: 0 lines byte 22137
+    1 ekutl get c --prefix --count-only --force swapped: 0 lines byte 22137
+    0 ekutl get c/20 --print-value-only --force swapped: after 95
+    1 ekutl get c/13 --print-value-only --force swapped: 0 lines byte 22137
     1 ek-dump-db iterate-bucket twice key --decode: 110 lines byte 19976
     0 ek-dump-db iterate-bucket twice key --limit 1: key="\x00\x00\x00\x00\x00\x00\x02\xbf_\x00\x00\x00\x00\x00\x00\x00\x00", value="\n\x06c/last\x10\xbf\x05\x18\xbf\x05 \x01*\fafter defrag"
     1 ek-dump-db keys twice key: 110 lines byte 17184
@@ -572,9 +577,9 @@ fn unordered_keys_are_reported() {
     0 ek-dump-db get twice key 00000000000002505f0000000000000000 --parse-format hex: 0a04632f3135101118d00420182a3335393020656731366c74326f6275372062346b37776a30366d7562746a766d332068616e706c65716c74346d6c627332307075
     1 ekutl hashkv twice: 0 lines byte 17184
     1 ekutl hashkv twice --rev 650: 0 lines byte 17184
-    1 ekutl get c --prefix --count-only twice: 0 lines byte 17184
-    0 ekutl get c/20 --print-value-only twice: after 95
-    1 ekutl get c/13 --print-value-only twice: 0 lines byte 17184
+    1 ekutl get c --prefix --count-only --force twice: 0 lines byte 17184
+    0 ekutl get c/20 --print-value-only --force twice: after 95
+    1 ekutl get c/13 --print-value-only --force twice: 0 lines byte 17184
     1 ek-dump-db iterate-bucket bit key --decode: 126 lines byte 8640
     0 ek-dump-db iterate-bucket bit key --limit 1: key="\x00\x00\x00\x00\x00\x00\x02\xbf_\x00\x00\x00\x00\x00\x00\x00\x00", value="\n\x06c/last\x10\xbf\x05\x18\xbf\x05 \x01*\fafter defrag"
     1 ek-dump-db keys bit key: 126 lines byte 8680
@@ -586,9 +591,9 @@ fn unordered_keys_are_reported() {
     0 ek-dump-db get bit key 00000000000002505f0000000000000000 --parse-format hex: 0a04632f3135101118d00420182a3335393020656731366c74326f6275372062346b37776a30366d7562746a766d332068616e706c65716c74346d6c627332307075
     1 ekutl hashkv bit: 0 lines byte 8680
     1 ekutl hashkv bit --rev 650: 0 lines byte 8680
-    1 ekutl get c --prefix --count-only bit: 0 lines byte 8680
-    1 ekutl get c/20 --print-value-only bit: 0 lines byte 8680
-    1 ekutl get c/13 --print-value-only bit: 0 lines byte 8680
+    1 ekutl get c --prefix --count-only --force bit: 0 lines byte 8680
+    1 ekutl get c/20 --print-value-only --force bit: 0 lines byte 8680
+    1 ekutl get c/13 --print-value-only --force bit: 0 lines byte 8680
     0 ek-dump-db iterate-bucket branch key --decode: 126 lines
     0 ek-dump-db iterate-bucket branch key --limit 1: key="\x00\x00\x00\x00\x00\x00\x02\xbf_\x00\x00\x00\x00\x00\x00\x00\x00", value="\n\x06c/last\x10\xbf\x05\x18\xbf\x05 \x01*\fafter defrag"
     0 ek-dump-db keys branch key: 126 lines
@@ -600,9 +605,9 @@ fn unordered_keys_are_reported() {
     1 ek-dump-db get branch key 00000000000002505f0000000000000000 --parse-format hex: 0 lines byte 16624
     0 ekutl hashkv branch: 2584696892, 703, 602
     0 ekutl hashkv branch --rev 650: 2557148610, 650, 602
-    0 ekutl get c --prefix --count-only branch: 26
-    0 ekutl get c/20 --print-value-only branch: after 95
-    0 ekutl get c/13 --print-value-only branch: after 88
+    0 ekutl get c --prefix --count-only --force branch: 26
+    0 ekutl get c/20 --print-value-only --force branch: after 95
+    0 ekutl get c/13 --print-value-only --force branch: after 88
     1 ek-dump-db iterate-bucket root key --decode: 0 lines byte 37305
     1 ek-dump-db iterate-bucket root key --limit 1: 0 lines byte 37305
     1 ek-dump-db keys root key: 0 lines byte 37305
@@ -614,9 +619,9 @@ fn unordered_keys_are_reported() {
     1 ek-dump-db get root key 00000000000002505f0000000000000000 --parse-format hex: 0 lines byte 37305
     1 ekutl hashkv root: 0 lines byte 37305
     1 ekutl hashkv root --rev 650: 0 lines byte 37305
-    1 ekutl get c --prefix --count-only root: 0 lines byte 37305
-    1 ekutl get c/20 --print-value-only root: 0 lines byte 37305
-    1 ekutl get c/13 --print-value-only root: 0 lines byte 37305
+    1 ekutl get c --prefix --count-only --force root: 0 lines byte 37305
+    1 ekutl get c/20 --print-value-only --force root: 0 lines byte 37305
+    1 ekutl get c/13 --print-value-only --force root: 0 lines byte 37305
     byte 22097: expected a key below "\x00\x00\x00\x00\x00\x00\x02\x81_\x00\x00\x00\x00\x00\x00\x00\x00", found "\x00\x00\x00\x00\x00\x00\x02\x82_\x00\x00\x00\x00\x00\x00\x00\x00" (page 5, element 14)
     hint: run `ekutl doctor swapped` to see what can be recovered
     byte 22137: expected a key above "\x00\x00\x00\x00\x00\x00\x02\x82_\x00\x00\x00\x00\x00\x00\x00\x00", found "\x00\x00\x00\x00\x00\x00\x02\x81_\x00\x00\x00\x00\x00\x00\x00\x00" (page 5, element 15)

@@ -111,10 +111,10 @@ fn logs_of_every_version_print_as_in_etcd_3_6() {
     for name in ["3.4.23-auth", "3.5.1-auth", "3.6.14-auth", "3.7.1-auth", "3.5.1-members"] {
         let case = Case::of(&read_fixture(&format!("wal/{name}.wal")));
         let want = String::from_utf8(read_fixture(&format!("logs/{name}.txt"))).unwrap();
-        for result in [case.compat(&["data"]), case.native(&["data"])] {
+        for result in [case.compat(&["data"]), case.native(&["data", "--show-secrets"])] {
             assert_eq!(result, (0, want.clone(), String::new()), "{name}");
         }
-        assert_eq!(case.native(&["--no-mmap", "data/member"]).1, want);
+        assert_eq!(case.native(&["--no-mmap", "--show-secrets", "data/member"]).1, want);
     }
     let case = Case::of(&read_fixture("wal/3.5.1-members.wal"));
     let want = String::from_utf8(read_fixture("logs/3.5.1-members-raw.txt")).unwrap();
@@ -231,6 +231,24 @@ fn filters_select_entries() {
     assert!(rows(&["--prefix", "m/"]).len() > one.len());
     assert!(rows(&["--prefix", "none/"]).is_empty());
     assert!(rows(&[]).iter().all(|row| row.split('\t').count() >= 6));
+}
+
+#[test]
+fn passwords_and_tokens_are_masked_in_every_format() {
+    let secret = regex::Regex::new(r#"(?i)(?:password|simple_token)"?:"([^"<]+)""#).unwrap();
+    for name in ["3.4.23-auth", "3.7.1-auth"] {
+        let case = Case::of(&read_fixture(&format!("wal/{name}.wal")));
+        let shown = case.native(&["data", "--show-secrets", "-w", "json"]).1;
+        let secrets = Vec::from_iter(secret.captures_iter(&shown).map(|it| it[1].to_owned()));
+        assert!(secrets.len() > 2, "{name}: {secrets:?}");
+        for flags in ["-w simple", "-w json", "-w ndjson", "--all", "--all -w json", "--raw"] {
+            let args = Vec::from_iter(flags.split(' ').chain(["data"]));
+            let (code, stdout, _) = case.native(&args);
+            assert!(code == 0 && stdout.contains("value removed"), "{name}: {flags}");
+            let leaked = secrets.iter().find(|secret| secret.len() > 4 && stdout.contains(*secret));
+            assert_eq!(leaked, None, "{name}: {flags}");
+        }
+    }
 }
 
 #[test]

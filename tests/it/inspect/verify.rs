@@ -353,7 +353,7 @@ fn live_member_may_have_a_lagging_database_and_a_partial_record() {
             .unwrap();
         wal[start..start + 8].fill(0);
     });
-    let report = copy.verify();
+    let report = etcdkit::testing::inspect::verify_files(copy.dir.path());
     assert!(report.live);
     assert!(report.verdict() < Severity::Damaged, "{:#?}", report.findings);
     drop(held);

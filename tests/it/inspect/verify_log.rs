@@ -4,7 +4,7 @@
 use std::fs;
 
 use etcdkit::inspect::members;
-use etcdkit::inspect::verify::{Report, Severity, verify};
+use etcdkit::inspect::verify::{Report, Severity};
 use etcdkit::pb::raftpb::HardState;
 use etcdkit::snap::Snap;
 use etcdkit::wal::{Entry, EntryKind};
@@ -45,7 +45,7 @@ impl RewrittenWal {
     }
 
     fn verify(&self) -> Report {
-        verify(self.folder.path(), None, None, &Default::default()).unwrap()
+        etcdkit::testing::inspect::verify_files(self.folder.path())
     }
 
     #[track_caller]

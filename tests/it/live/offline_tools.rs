@@ -293,6 +293,12 @@ fn migrate_keeps_the_user_data_of_every_directory() {
             if let Some(etcdutl) = etcd::optional("3.7", "etcdutl") {
                 let theirs = migrate(&etcdutl, &their_dir);
                 let both = || format!("{context}: ours {ours:?} theirs {theirs:?}");
+                // etcdutl also migrates a directory on which the target version cannot start.
+                let stderr = String::from_utf8_lossy(&ours.stderr);
+                if ["will not start", "cannot apply"].iter().any(|text| stderr.contains(text)) {
+                    assert_same_rows(&db(&our_dir), &db("data"), |_| true, &context);
+                    continue;
+                }
                 assert_eq!(ours.status.success(), theirs.status.success(), "{}", both());
                 assert_same_rows(&db(&our_dir), &db(&their_dir), |_| true, &context);
             }

@@ -87,9 +87,11 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
         matches.insert(&chain.name, matching_revisions(run, chain, &production)?);
     }
 
-    let latest = backup.select(Target::Latest).unwrap();
-    let is_current = latest.point.revision == production.revision()
-        && matches[&backup.chains[latest.index].name].contains(&production.revision());
+    let latest = &backup.chains[backup.furthest()];
+    let is_current = latest.end().unwrap().state.revision == production.revision()
+        && matches[&latest.name].contains(&production.revision());
+    let is_selected = backup.select(Target::Latest).is_ok();
+    ensure!(is_selected || run.faults.can_change_history(), "the latest state is refused");
     let max_age = list_with_max_age(run);
     ensure!(is_current || run.faults.can_change_history(), "the backup does not catch up");
     ensure!(is_current || !strict.problems.is_empty(), "list --strict passes another cluster");
@@ -98,7 +100,7 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
         "list --max-age passes although production is not recorded"
     );
     if is_current {
-        let auth = &backup.chains[latest.index].head().unwrap().origin.auth;
+        let auth = &latest.head().unwrap().origin.auth;
         ensure!(*auth == [production.auth], "an auth change is lost");
     }
 

@@ -170,7 +170,7 @@ fn only_the_published_outputs_show_a_secret() {
         "ekctl get|json|Secrets",
         "ekctl export|simple|Secrets",
         "ekctl member list|simple|URL logins",
-        "ek-dump-logs|json|tokens",
+        "ek-dump-logs|json|Secrets",
     ] {
         assert!(found.contains(control), "the search missed {control}");
     }

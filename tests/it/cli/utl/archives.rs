@@ -305,3 +305,15 @@ fn compatibility_mode_does_not_unpack() {
     sandbox.write("input", tar(&snapshot_at("a.db")));
     sandbox.fails("etcdutl snapshot restore input", 1, "snapshot missing hash");
 }
+
+#[test]
+fn zip_with_an_unknown_method_is_not_called_damaged() {
+    const BZIP2: u8 = 12;
+    let mut bytes = zip(&vec![("a.db".to_owned(), vec![0; 4096])]);
+    let index = memchr::memmem::rfind(&bytes, b"PK\x01\x02").unwrap();
+    (bytes[8], bytes[index + 10]) = (BZIP2, BZIP2);
+    let sandbox = OfflineSandbox::new();
+    sandbox.write("a.zip", bytes);
+    let outcome = sandbox.run("ekutl verify a.zip");
+    assert!(outcome.code == 2 && format!("{outcome:?}").contains("unsupported"), "{outcome:?}");
+}

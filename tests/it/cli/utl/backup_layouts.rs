@@ -108,11 +108,15 @@ fn newer_gardener_deltas_are_reported() {
     );
     let full = "v2/Full-00000000-00000703-20";
     let selected = format!("behind.tar --archive-path {full}");
-    for (n, input) in ["behind.tar", &selected, "v2", full].into_iter().enumerate() {
-        let stderr =
-            sandbox.succeeds(&format!("ekutl snapshot restore {input} --data-dir {n}")).stderr;
-        assert!(stderr.contains("deltas are left out (2, up to revision 720)"), "{stderr}");
+    let omission = "deltas are left out (2, up to revision 720)";
+    for (input, code) in
+        [("behind.tar", 1), ("v2", 1), ("v2 --force", 0), (&selected, 0), (full, 0)]
+    {
+        let outcome = sandbox.fails(&format!("ekutl get c/20 {input}"), code, omission);
+        assert_eq!(outcome.stderr.matches(omission).count(), 1, "{outcome:?}");
+        assert_eq!(outcome.stdout.is_empty(), code == 1, "{outcome:?}");
     }
+    sandbox.fails("ekutl hashkv v2", 0, omission);
     assert_eq!(sandbox.succeeds("ekutl hashkv current.tar").stderr, "");
     sandbox.fails(
         "ekutl snapshot status v2/Incr-00000704-00000710-30.gz",

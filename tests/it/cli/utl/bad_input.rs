@@ -52,42 +52,21 @@ fn members_reads_the_ids_from_a_damaged_wal() {
 }
 
 #[test]
-fn directory_readers_warn_about_entries_beyond_the_database() {
+fn only_the_readers_of_keys_depend_on_the_wal() {
     let work = OfflineSandbox::with_data("killed-3.7");
-    let beyond = |outcome: &Outcome| outcome.stderr.contains("entries beyond the database");
-    for command in ["hashkv", "snapshot status", "get k"] {
-        let outcome = work.run(&format!("ekutl {command} data"));
-        assert!(outcome.code == 0 && beyond(&outcome), "{command}: {outcome:?}");
-        // A single database file has no WAL to warn about. Compatibility mode never warns.
-        let outcome = work.run(&format!("ekutl {command} data/member/snap/db"));
-        assert_eq!((outcome.code, outcome.stderr.as_str()), (0, ""), "{command}");
-        if command != "get k" {
-            let ours = work.run(&format!("ekutl {command} data"));
-            let original = work.run(&format!("etcdutl {command} data"));
-            assert_eq!((original.stdout, original.stderr), (ours.stdout, String::new()));
+    for command in ["hashkv", "snapshot status"] {
+        let original = work.run(&format!("etcdutl {command} data"));
+        for input in ["data", "data/member/snap/db"] {
+            let ours = work.succeeds(&format!("ekutl {command} {input}"));
+            assert_eq!((&ours.stdout, ours.stderr.as_str()), (&original.stdout, ""), "{command}");
         }
     }
     let work = OfflineSandbox::with_data("data-3.7");
-    for command in ["hashkv", "snapshot status", "get k"] {
-        assert_eq!(work.run(&format!("ekutl {command} data")).stderr, "", "{command}");
-    }
-    // If the WAL seems to end before the database does, the warning says that it was not checked.
-    work.edit(&format!("data/member/wal/{SEGMENT}"), |bytes| {
-        let at = bytes.len() / 2 / 8 * 8;
-        bytes[at..].fill(0xff);
-    });
-    for command in ["hashkv", "snapshot status", "get k"] {
-        let outcome = work.run(&format!("ekutl {command} data"));
-        assert!(
-            outcome.stderr.contains("could not check the WAL for newer entries: "),
-            "{outcome:?}"
-        );
-    }
     work.edit(&format!("data/member/wal/{SEGMENT}"), |bytes| bytes.fill(0));
-    for command in ["hashkv", "snapshot status", "get k"] {
-        let outcome = work.run(&format!("ekutl {command} data"));
-        assert!(outcome.stderr.contains("ends at entry 0, but the database is at"), "{outcome:?}");
+    for command in ["hashkv", "snapshot status", "get k --replay=false"] {
+        assert_eq!(work.succeeds(&format!("ekutl {command} data")).stderr, "", "{command}");
     }
+    work.fails("ekutl get k data", 1, "keys could be wrong or missing");
     let outcome = work.run("ekutl members data");
     assert!(outcome.code == 1 && outcome.stdout.contains("log not read: "), "{outcome:?}");
     for command in ["ek-dump-logs --all data", "ekutl verify data"] {
@@ -218,12 +197,7 @@ fn directory_commands_describe_what_they_found() {
     fs::write(work.path("file"), "hello\n").unwrap();
     fs::create_dir(work.path("empty")).unwrap();
     symlink("loop", work.path("loop")).unwrap();
-    for command in [
-        "ekutl members PATH",
-        "ekutl get --replay k PATH",
-        "ek-dump-logs PATH",
-        "ekutl defrag --data-dir PATH",
-    ] {
+    for command in ["ekutl members PATH", "ek-dump-logs PATH", "ekutl defrag --data-dir PATH"] {
         for (path, message) in [
             ("nothing", "o such file or directory"),
             ("file", "file: expected a data directory, found a file"),

@@ -324,9 +324,11 @@ fn bucket_among_the_rows_is_reported() {
         bytes[leaf.unwrap() + 16] = 1;
     });
     let file = path.display().to_string();
-    for args in
-        [&["get", "", "--prefix"][..], &["hashkv"], &["get", "", "--prefix", "--count-only"]]
-    {
+    for args in [
+        &["get", "", "--prefix", "--force"][..],
+        &["hashkv"],
+        &["get", "", "--prefix", "--count-only", "--force"],
+    ] {
         let (stdout, stderr, code) = run_as("ekutl", &[args, &[&file]].concat());
         assert_eq!((stdout.as_str(), code), ("", 1), "{args:?}: {stderr}");
         assert!(stderr.contains("element 0: row ") && stderr.contains("a bucket"), "{stderr}");

@@ -36,6 +36,7 @@ fn sandbox() -> OfflineSandbox {
         };
         bulk.put(&Revision::new(revision, 0).encode(), &pair.encode_to_vec()).unwrap();
     }
+    bulk.bucket(b"meta", 0).unwrap();
     bulk.finish(2).unwrap();
     sandbox
 }

@@ -203,7 +203,7 @@ fn member_subdirectory_is_accepted_as_the_data_directory() {
     for line in [
         "ekutl defrag --data-dir d/member",
         "ekutl migrate --data-dir d/member/ --target-version 3.7",
-        "ekutl migrate --dry-run --data-dir ./d/member --target-version 3.6",
+        "ekutl migrate --dry-run --data-dir ./d/member --target-version 3.7",
     ] {
         let (_, stderr, code) = run_line(temp.path(), line);
         assert_eq!(code, 0, "{line}: {}", stderr.escape_ascii());

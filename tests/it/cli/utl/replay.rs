@@ -7,7 +7,9 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use etcdkit::pb::etcdserverpb::{InternalRaftRequest, PutRequest, RequestHeader};
+use etcdkit::pb::etcdserverpb::{
+    DeleteRangeRequest, InternalRaftRequest, PutRequest, RequestHeader,
+};
 use etcdkit::testing::pb::write::Release;
 use etcdkit::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
 use prost::Message;
@@ -189,17 +191,18 @@ async fn corrupt_tail(program: &Path) {
     let sandbox = killed(program).await;
     zero_sector(&sandbox, "key10");
     let [get, export, restore, salvage, ekd] = read_with_each(&sandbox, "--data-dir input");
-    get.check(0, Some(10), "stopped at corruption");
-    assert!(!get.messages.contains("ignored a torn write"), "{}", get.messages);
-    for reading in [export, restore, ekd] {
-        reading.check(1, None, "acknowledged writes");
+    for reading in [get, export, restore, ekd] {
+        reading.check(1, None, "corruption");
+        assert!(!reading.messages.contains("ignored a torn write"), "{}", reading.messages);
     }
+    let forced = sandbox.fails("ekutl export input --force", 0, "stopped at corruption");
+    assert!(parse(&forced.stdout) == Some(written(10)));
     // Only salvage reads past the damage.
     let mut surviving = written(20);
     surviving.remove("key10");
     assert!(salvage.code != 0 && salvage.keys == Some(surviving), "{}", salvage.messages);
-    for (command, code) in [("top", 0), ("history key01", 0), ("diff input", 2)] {
-        sandbox.fails(&format!("ekutl {command} input --replay"), code, "stopped at corruption");
+    for (command, code) in [("top", 1), ("history key01", 1), ("diff input", 2)] {
+        sandbox.fails(&format!("ekutl {command} input"), code, "corruption");
     }
 }
 
@@ -210,7 +213,12 @@ async fn running_server(program: &Path) {
     export.check_clean();
     restore.check(1, None, "ekctl snapshot save");
     ekd.check(1, None, "ekctl snapshot save");
-    salvage.check_clean();
+    salvage.check(1, Some(20), "the member is running");
+    assert!(!salvage.messages.contains("snapshot restore"), "{}", salvage.messages);
+    let reset = "ekutl auth reset-root input --out unlocked.db";
+    sandbox.fails(reset, 2, "is in use by a running server");
+    assert!(!sandbox.path("unlocked.db").exists());
+    bash(&sandbox.path(""), &format!("echo new | {reset} --force && test -s unlocked.db"));
     assert!(sandbox.succeeds("ekutl top input --replay").stdout.contains("key01"));
     let history = sandbox.succeeds("ekutl history key19 input --replay -w json").json_lines();
     assert_eq!(
@@ -265,23 +273,46 @@ async fn corruption_is_reported_while_the_database_is_locked() {
     assert!(!sandbox.path("keys").exists());
 }
 
-#[tokio::test]
-async fn replay_ends_where_a_second_voter_is_added() {
+/// Returns a killed member that has a peer, and whose WAL ends with an uncommitted `request`.
+async fn with_uncommitted(request: (EntryKind, Vec<u8>)) -> OfflineSandbox {
     let sandbox = killed(EKD.as_ref()).await;
     let context = br#"{"id":7,"peerURLs":["http://127.0.0.1:1"]}"#;
     let add = ConfChange { id: 1, kind: ConfChangeType::AddNode, node_id: 7, context };
-    append(&sandbox, &[(EntryKind::ConfChange, add.encode(Release::V3_7)), unacknowledged_put()]);
-    let hint = sandbox.succeeds("ekutl export --replay input").stderr;
-    assert!(hint.contains("ekutl salvage --include-uncommitted"), "{hint}");
+    append(&sandbox, &[(EntryKind::ConfChange, add.encode(Release::V3_7)), request]);
+    sandbox
+}
+
+#[tokio::test]
+async fn uncommitted_put_is_included_with_a_warning() {
+    let sandbox = with_uncommitted(unacknowledged_put()).await;
+    for (flags, keys, action) in
+        [("", 21, "included"), ("--include-uncommitted=false", 20, "left out")]
+    {
+        let outcome = sandbox.fails(&format!("ekutl export input {flags}"), 0, action);
+        assert_eq!(parse(&outcome.stdout).unwrap().len(), keys);
+    }
     sandbox.run("ekutl salvage --include-uncommitted input --out all.db");
     assert!(sandbox.succeeds("ekutl get pending all.db").stdout.starts_with("pending\n"));
-    for reading in read_with_each(&sandbox, "--data-dir input --force-new-cluster") {
-        reading.check((reading.name == "salvage").into(), Some(20), "committed");
+}
+
+#[tokio::test]
+async fn uncommitted_range_delete_needs_a_choice() {
+    let delete =
+        DeleteRangeRequest { key: "key05".into(), range_end: "z".into(), ..Default::default() };
+    let header = Some(RequestHeader { id: 1, ..Default::default() });
+    let request = InternalRaftRequest { header, delete_range: Some(delete), ..Default::default() };
+    let sandbox = with_uncommitted((EntryKind::Normal, request.encode_to_vec())).await;
+    assert_eq!(sandbox.fails("ekutl export input", 1, "deletes a range of keys").stdout, "");
+    for (flag, keys) in
+        [("--include-uncommitted=true", 5), ("--include-uncommitted=false", 20), ("--force", 20)]
+    {
+        let outcome = sandbox.succeeds(&format!("ekutl export input {flag}"));
+        assert!(parse(&outcome.stdout) == Some(written(keys)), "{flag}");
     }
 }
 
 #[tokio::test]
-async fn learner_does_not_end_a_replay_until_it_is_promoted() {
+async fn learner_leaves_no_doubt_until_it_is_promoted() {
     let change = |kind, context: &str| {
         let change = ConfChange { id: 1, kind, node_id: 7, context: context.as_bytes() };
         (EntryKind::ConfChange, change.encode(Release::V3_7))
@@ -295,13 +326,30 @@ async fn learner_does_not_end_a_replay_until_it_is_promoted() {
         }
         append(&sandbox, &[unacknowledged_put()]);
         for reading in read_with_each(&sandbox, "--data-dir input --force-new-cluster") {
-            assert_eq!(
-                reading.keys.unwrap().contains_key("pending"),
-                !promoted,
-                "{}",
-                reading.name
-            );
+            let Reading { name, messages, keys, .. } = reading;
+            assert_eq!(messages.contains("committed"), promoted, "{name}: {messages}");
+            assert!(promoted || keys.unwrap().contains_key("pending"), "{name}");
         }
+    }
+}
+
+#[tokio::test]
+async fn stopped_member_is_replayed_by_default() {
+    let sandbox = killed(EKD.as_ref()).await;
+    for input in ["input", "input/member", DATABASE] {
+        for (flags, keys) in [("", 20), ("--replay=false", 1)] {
+            let outcome = sandbox.succeeds(&format!("ekutl export {input} {flags}"));
+            assert!(parse(&outcome.stdout) == Some(written(keys)), "{input} {flags}");
+        }
+        let last = sandbox.succeeds(&format!("ekutl get key19 -w raw {input}"));
+        assert_eq!((last.stdout, last.stderr), (written(20)["key19"].clone(), String::new()));
+    }
+    fs::rename(sandbox.path("input/member/wal"), sandbox.path("log")).unwrap();
+    assert_eq!(sandbox.fails("ekutl export input", 1, "use --wal-dir").stdout, "");
+    sandbox.fails(&format!("ekutl export {DATABASE}"), 0, "is read without its WAL");
+    for input in ["input", DATABASE] {
+        let outcome = sandbox.succeeds(&format!("ekutl export {input} --wal-dir log"));
+        assert!(parse(&outcome.stdout) == Some(written(20)), "{input}");
     }
 }
 

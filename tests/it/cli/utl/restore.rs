@@ -54,7 +54,7 @@ fn running_member_can_be_replayed_but_not_restored() {
 fn separate_wal_directory_has_a_flag() {
     let sandbox = OfflineSandbox::with_input("data-3.7");
     fs::rename(sandbox.path("input/member/wal"), sandbox.path("log")).unwrap();
-    let migrate = "ekutl migrate --data-dir input --target-version 3.6";
+    let migrate = "ekutl migrate --data-dir input --force --target-version 3.6";
     for (line, flag) in [(RESTORE, "--source-wal-dir"), (migrate, "--wal-dir")] {
         sandbox.fails(line, 1, flag);
         sandbox.succeeds(&format!("{line} {flag} log"));

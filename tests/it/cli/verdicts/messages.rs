@@ -55,10 +55,51 @@ fn replay_admits_that_the_last_writes_may_be_missing() {
     let dir = tempfile::tempdir().unwrap();
     let rows = rows::segments(dir.path());
     for row in rows.iter().filter(|row| row.etcd == rows::Etcd::Loses) {
-        for line in ["ekutl get after --replay .", "ekutl snapshot restore . --data-dir new"] {
-            run(&row.input, line).exits(0).warns("the last writes may be missing");
-        }
+        let refusal = run(&row.input, "ekutl get after .").exits(1).warns("add --force");
+        assert_eq!(refusal.stdout, "", "{}", row.name);
+        run(&row.input, "ekutl get after --force .").exits(0).warns("could be wrong or missing");
     }
+}
+
+#[test]
+fn readers_and_defrag_refuse_only_damage_to_the_keys() {
+    let dir = tempfile::tempdir().unwrap();
+    let rows = rows::damaged(dir.path());
+    let export = |input: &Path| run(dir.path(), &format!("ekutl export {}", input.display()));
+    for (name, is_read, is_defragmented) in [
+        ("db-freelist-used-page", true, true),
+        ("db-freelist-flip", true, true),
+        ("db-freelist-is-leaf", true, true),
+        ("db-truncated-free-pages", true, true),
+        ("db-meta0-zeroed", true, true),
+        ("db-member-json", true, true),
+        ("wal-crc-flip-middle", false, true),
+        ("db-leaf-value-bit", false, false),
+        ("db-leaf-count", false, false),
+    ] {
+        let row = rows.iter().find(|row| row.name == name).unwrap();
+        let expected = if is_read { export(&row.source).stdout } else { String::new() };
+        let outcome = export(&row.input).exits((!is_read).into());
+        assert_eq!(outcome.stdout, expected, "{name}");
+        let database = row.input.join("member/snap/db");
+        let before = fs::read(&database).unwrap();
+        run(&row.input, "ekutl defrag .").exits((!is_defragmented).into());
+        assert!(is_defragmented || fs::read(&database).unwrap() == before, "{name}");
+    }
+    for (name, code) in
+        [("snapshot-sha-wrong", 1), ("snapshot-bit", 1), ("snapshot-sha-missing", 0)]
+    {
+        assert_eq!(export(input(&rows, name)).exits(code).stdout.is_empty(), code == 1, "{name}");
+    }
+}
+
+#[test]
+fn library_finds_a_value_that_differs_from_the_wal() {
+    use etcdkit::inspect::verify::{Severity, verify};
+    let dir = tempfile::tempdir().unwrap();
+    let rows = rows::damaged(dir.path());
+    let report = verify(input(&rows, "db-leaf-value-bit"), None, None, &Default::default());
+    assert_eq!(report.unwrap().verdict(), Severity::Damaged);
 }
 
 #[test]
@@ -66,7 +107,7 @@ fn history_does_not_deny_a_lost_write() {
     let dir = tempfile::tempdir().unwrap();
     let rows = rows::segments(dir.path());
     for name in ["killed-3.5-missing-last", "killed-3.5-truncated-last"] {
-        for line in ["ekutl history after .", "ekutl history after --replay ."] {
+        for line in ["ekutl history after --force .", "ekutl history after --force --replay ."] {
             let outcome = run(input(&rows, name), line).exits(0);
             assert_eq!(
                 outcome.stdout.lines().last(),
@@ -75,7 +116,8 @@ fn history_does_not_deny_a_lost_write() {
             );
             outcome.warns("WAL");
         }
-        let outcome = run(input(&rows, name), "ekutl history after member/snap/db").exits(0);
+        let outcome =
+            run(input(&rows, name), "ekutl history after --replay=false member/snap/db").exits(0);
         assert_eq!(outcome.stdout.lines().last(), Some("no revision was found"), "{name}");
     }
 }

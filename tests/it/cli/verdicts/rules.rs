@@ -29,9 +29,8 @@ const NEGATIVE_ANSWERS: [(&str, &str); 5] = [
     ("ekutl ", "is not a data directory, so it has no WAL"),
 ];
 
-/// The rows whose damage only the checks of `verify` reveal. A reader does not run them.
-const UNNOTICED: [&str; 4] =
-    ["db-compact-revs", "db-leaf-value-bit", "db-other-cluster", "snapshot-bit"];
+/// Only the WAL reveals the damage of these rows.
+const UNNOTICED_WITHOUT_WAL: [&str; 1] = ["db-leaf-value-bit"];
 
 /// Returns the rule that `outcome` breaks. `sound` is the outcome for the row's undamaged source.
 pub(super) fn check(
@@ -145,7 +144,9 @@ impl Cell<'_> {
         let is_short = ours.lines().count() < sound.lines().count()
             && !SHORTER.contains(&(self.row.name.as_str(), self.column.line));
         let is_explained = self.outcome.stderr != self.sound.stderr;
-        if self.column.prints_values() && !UNNOTICED.contains(&self.row.name.as_str()) {
+        let is_unnoticed =
+            !self.column.reads_wal() && UNNOTICED_WITHOUT_WAL.contains(&self.row.name.as_str());
+        if self.column.prints_values() && !is_unnoticed {
             return require(ours == sound || is_explained, "prints other keys silently");
         }
         match self.column.role {

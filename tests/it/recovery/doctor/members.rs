@@ -261,7 +261,7 @@ fn healthy_running_members_get_no_advice() {
 }
 
 #[test]
-fn only_a_stopped_member_is_told_to_salvage_its_uncommitted_entries() {
+fn status_names_the_uncommitted_writes_only_of_a_stopped_member() {
     let work = Workspace::fixture("data-3.5").rewritten(|records| {
         let last = records.iter().rfind(|record| record.kind == 2).unwrap();
         let Entry { term, index, .. } = Entry::decode(&last.data).unwrap();
@@ -273,14 +273,14 @@ fn only_a_stopped_member_is_told_to_salvage_its_uncommitted_entries() {
         };
         records.push(entry(0, term, index + 1, &request.encode_to_vec()));
     });
-    assert!(work.expect(0, "ekutl status data").stderr.contains("ekutl salvage"));
+    assert!(work.expect(0, "ekutl status data").stderr.contains("are left out"));
     let _running = work.lock_as_etcd();
     let messages = work.expect(0, "ekutl status data").stderr;
-    assert!(!messages.contains("salvage") && !messages.contains("warning"), "{messages}");
+    assert!(messages.is_empty(), "{messages}");
 }
 
 #[test]
-fn report_warns_if_the_wal_is_ahead() {
-    let work = three_voters([7, 0, 0], "");
-    work.expect(0, "ekutl report a").warns("the report may omit the newest changes");
+fn report_includes_the_writes_of_the_wal() {
+    let work = Workspace::fixture("killed-3.7");
+    assert!(work.expect(0, "ekutl report data --out -").stdout.contains(">after<"));
 }

@@ -112,10 +112,12 @@ fn exact_release_is_compared_with_the_production_minimum() {
 }
 
 #[test]
-fn migrate_warns_that_the_older_etcd_will_not_start() {
+fn migrate_refuses_if_the_older_etcd_will_not_start() {
     let work = Workspace::fixture("data-3.7");
     let migrate = "ekutl migrate --data-dir data --force --target-version";
     let warning = "etcd 3.6 will not start, because the cluster version is still 3.7";
+    work.expect(1, "ekutl migrate --data-dir data --target-version 3.6").warns(warning);
+    assert!(work.expect(0, "ekutl snapshot status data").stdout.ends_with("3.7.0\n"));
     assert!(work.expect(0, &format!("{migrate} 3.6 --dry-run")).stdout.contains(warning));
     work.expect(0, &format!("{migrate} 3.6")).warns(warning);
     assert!(!work.expect(0, &format!("{migrate} 3.7")).stderr.contains("will not start"));

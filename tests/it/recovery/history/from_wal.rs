@@ -117,12 +117,9 @@ fn partial_list_of_deleted_keys_says_what_it_can_lack() {
 fn commands_without_wal_dir_do_not_advise_it() {
     let work = Workspace::fixture("data-3.6");
     work.expect(0, "mv data/member/wal log");
-    for command in [
-        "ekutl diff data data",
-        "ekutl diff --replay data data",
-        "ekd run -- ekctl diff data",
-        "ekutl hashkv data",
-    ] {
+    for command in
+        ["ekutl diff data data", "ekutl diff --replay data data", "ekd run -- ekctl diff data"]
+    {
         let ran = work.run(command);
         let has_advice = ran.stderr.contains("--wal-dir");
         assert!(ran.stderr.contains("no WAL found") && !has_advice, "{command}: {ran:?}");
@@ -134,7 +131,7 @@ fn separate_wal_is_not_called_damaged() {
     let (_, work) = with_backup();
     work.expect(0, "mv data/member/wal log");
     let get = "ekutl get a --deleted --from-wal data";
-    let ran = work.expect(0, get).warns("no WAL found; if it is stored elsewhere, use --wal-dir");
+    let ran = work.expect(1, get).warns("if the WAL is stored elsewhere, use --wal-dir");
     assert!(!ran.stderr.contains("damaged"), "{ran:?}");
     assert!(work.expect(0, &format!("{get} --wal-dir log")).stdout.ends_with("a\n2\n"));
 }

@@ -133,9 +133,9 @@ fn database_that_disagrees_with_its_wal_names_nobody() {
     let work = Workspace::serving((0..9).map(|n| put("k", &format!("mine-{n}"))));
     let other = Workspace::serving((0..9).map(|n| put(&format!("other-{n}"), "x")));
     fs::copy(other.path(DB), work.path(DB)).unwrap();
-    let reasons = facts(&work, "other-8 data", "/unknown/request");
+    let reasons = facts(&work, "other-8 data --force", "/unknown/request");
     assert_eq!(reasons, json!(["the database disagrees with the WAL"]));
-    assert_eq!(unproven(&work, "k data", "/who/request/type"), json!(vec!["put"; 9]));
+    assert_eq!(unproven(&work, "k data --force", "/who/request/type"), json!(vec!["put"; 9]));
 }
 
 #[test]

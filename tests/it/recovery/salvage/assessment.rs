@@ -411,11 +411,12 @@ fn running_member_is_sound() {
         (while [ ! -e done ]; do ekctl put k \"$(printf %050000d 0)\" >/dev/null; done) &
         trap 'touch done; wait' EXIT
         for n in 1 2 3; do
-            ekutl verify data; ekutl salvage data --out $n.db; ekutl history k --from-wal data >/dev/null
+            ekutl verify data; ekutl salvage data --out $n.db && exit 9; ekutl history k --from-wal data >/dev/null
         done";
     fs::write(work.path("script"), script).unwrap();
     let ran = work.expect(0, "ekd run --data-dir data -- sh -e script");
-    assert!(!ran.stderr.contains("damaged"), "{ran:?}");
+    assert!(!ran.stderr.contains("damaged") && !ran.stdout.contains("damaged"), "{ran:?}");
+    assert_eq!(ran.stdout.matches("the member is running").count(), 3, "{ran:?}");
 }
 
 #[test]

@@ -160,7 +160,7 @@ fn lost_revisions_are_listed_and_compacted_away() {
     for main in [3, 4] {
         set(&work.path(DB), "key", &etcdkit::mvcc::Revision::new(main, 0).encode(), None);
     }
-    work.expect(0, "ekutl defrag --data-dir data");
+    work.expect(0, "ekutl defrag --force --data-dir data");
     let report = work.salvage(1, DB);
     assert_eq!(report["missingRevisions"], json!([{"from": 3, "to": 4}]));
     assert_eq!([&report["keys"], &report["compacted"], &report["revision"]], [2, 4, 5]);

@@ -45,7 +45,7 @@ fn purged_with_backups(full: &Workspace, index: u64) -> Workspace {
 fn lost_puts_are_damage_and_salvage_finds_the_old_leaves() {
     let (full, start) = restarted();
     let work = purged_with_backups(&full, start);
-    assert!(work.keys("data").as_array().unwrap().len() < 60);
+    assert!(work.keys("data --force").as_array().unwrap().len() < 60);
     assert!(work.expect(1, "ekutl verify data").stdout.contains("WAL"));
     let report = work.salvage(1, "data");
     assert!(report["keys"].as_u64() > Some(700), "{report}");
@@ -79,7 +79,7 @@ fn write_that_relied_on_the_damage_is_named() {
 fn loss_is_unknown_once_the_old_leaves_are_gone() {
     let (full, start) = restarted();
     let work = purged_with_backups(&full, start + 10);
-    work.expect(0, "ekutl defrag --data-dir data");
+    work.expect(0, "ekutl defrag --force --data-dir data");
     let text = work.expect(1, "ekutl salvage data --out alone.db").stdout;
     assert!(text.lines().next().unwrap().contains("an unknown number lost"), "{text}");
     // The WAL does not reach back to this backup.
