@@ -211,13 +211,13 @@ fn member_subdirectory_is_accepted_as_the_data_directory() {
     // A directory in place of the database is not reported as missing.
     fs::create_dir_all(temp.path().join("e/member/snap/db")).unwrap();
     for (line, message) in [
-        ("ekutl defrag --data-dir e", "e/member/snap/db: is a directory, not a file"),
-        ("etcdutl defrag --data-dir e", "open e/member/snap/db: is a directory"),
+        ("ekutl defrag --data-dir e", "Error: e/member/snap/db: is a directory, not a file"),
+        ("etcdutl defrag --data-dir e", "(open e/member/snap/db: is a directory)"),
     ] {
         let (_, stderr, code) = run_line(temp.path(), line);
         assert_eq!(code, 1);
         let stderr = String::from_utf8(stderr).unwrap();
-        assert!(stderr.ends_with(&format!("({message})\n")), "{stderr}");
+        assert!(stderr.ends_with(&format!("{message}\n")), "{stderr}");
     }
 }
 

@@ -288,7 +288,7 @@ async fn uncommitted_put_is_included_with_a_warning() {
     for (flags, keys, action) in
         [("", 21, "included"), ("--include-uncommitted=false", 20, "left out")]
     {
-        let outcome = sandbox.fails(&format!("ekutl export input {flags}"), 0, action);
+        let outcome = sandbox.fails(format!("ekutl export input {flags}").trim_end(), 0, action);
         assert_eq!(parse(&outcome.stdout).unwrap().len(), keys);
     }
     sandbox.run("ekutl salvage --include-uncommitted input --out all.db");
@@ -338,7 +338,7 @@ async fn stopped_member_is_replayed_by_default() {
     let sandbox = killed(EKD.as_ref()).await;
     for input in ["input", "input/member", DATABASE] {
         for (flags, keys) in [("", 20), ("--replay=false", 1)] {
-            let outcome = sandbox.succeeds(&format!("ekutl export {input} {flags}"));
+            let outcome = sandbox.succeeds(format!("ekutl export {input} {flags}").trim_end());
             assert!(parse(&outcome.stdout) == Some(written(keys)), "{input} {flags}");
         }
         let last = sandbox.succeeds(&format!("ekutl get key19 -w raw {input}"));
