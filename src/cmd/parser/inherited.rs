@@ -2,7 +2,6 @@
 
 use super::pflag::{self, Flags, Given, Parsed, given};
 use super::suggest::closest;
-use crate::diagnostic::Diagnostic;
 
 /// The flags that a command inherits, and the values set so far.
 #[derive(Debug, Clone, Default)]
@@ -82,19 +81,6 @@ impl Inherited {
     /// A command without JSON prints text in any other format, as etcdctl does. The rest reject it.
     pub(crate) fn rejects_format(&self, name: &str) -> bool {
         self.declares_format("json") && !self.declares_format(name)
-    }
-
-    /// Returns a warning if the command accepts the format `typed` but prints text regardless.
-    pub(crate) fn ignored_format(&self, typed: &str) -> Option<String> {
-        if self.formats.names.is_empty()
-            || self.declares_format(typed)
-            || self.rejects_format(typed)
-        {
-            return None;
-        }
-        let advice = if self.declares_format("ndjson") { "; for JSON, add --json" } else { "" };
-        let text = format_args!("-w has no effect on `{}`{advice}", self.command);
-        Some(Diagnostic::warning(text).to_string())
     }
 
     /// Returns the flag names in sorted order.

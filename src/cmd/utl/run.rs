@@ -73,11 +73,6 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
             context.warn(format_args!("ignoring the extra argument {argument:?}"));
         }
     }
-    if mode == Mode::Native
-        && let Some(warning) = context.inherited.ignored_format(&context.write_out)
-    {
-        context.note(warning);
-    }
     let verifying = matches!(command, Command::Verify(_));
     let done = match command {
         Command::Snapshot(command) => snapshot::run(&command, &mut context).map(|()| Exit::Success),

@@ -98,14 +98,6 @@ fn ekutl_help_lists_the_formats_of_all_its_commands() {
 }
 
 #[test]
-fn an_ignored_format_is_reported() {
-    let home = Home::new();
-    let got = home.run("ekutl version -w json");
-    assert_eq!((got.code, got.stdout), (0, home.ok("ekutl version")));
-    assert_eq!(got.stderr, "warning: -w has no effect on `ekutl version`\n");
-}
-
-#[test]
 fn doctor_yaml_has_the_values_of_its_json() {
     let home = Home::new();
     home.ok("gzip < $REPO/tests/fixtures/db/auth-3.7.1.db > 'a: #b.gz'");
