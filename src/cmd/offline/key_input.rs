@@ -122,6 +122,8 @@ pub(crate) fn read_backup<T>(
     let opening = Opening { temporary: std::env::temp_dir(), ..Opening::default() };
     let mut reader = Reader::new(Mode::Native, opening, flags.options());
     reader.accepts_wal_dir = false;
+    // Scripts pass --force to `revert` for other reasons, and must not write a damaged value.
+    reader.requires_hash = true;
     let opened = KeyInput::open(argument, verify, &reader).and_then(|input| {
         // The keys are compared with a cluster, so even a running member's must be current.
         let checks = CheckArgs { force, replay: Some(true), include_uncommitted: None };

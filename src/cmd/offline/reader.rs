@@ -20,6 +20,8 @@ pub(crate) struct Reader {
     pub(crate) options: Options,
     /// Whether the command has `--wal-dir`, so that a message can name it.
     pub(crate) accepts_wal_dir: bool,
+    /// Whether a wrong SHA-256 is an error even with `--force`.
+    pub(super) requires_hash: bool,
     /// The flags of `ekutl` that a hint repeats. `None` in `ekctl`, whose hints name no such flag.
     pub(crate) input_flags: Option<String>,
     /// Keeps unpacked files alive until the command ends.
@@ -35,7 +37,15 @@ impl AsRef<Self> for Reader {
 impl Reader {
     pub(crate) fn new(mode: Mode, opening: Opening, options: Options) -> Self {
         let inputs = RefCell::default();
-        Self { mode, opening, options, accepts_wal_dir: true, input_flags: None, inputs }
+        Self {
+            mode,
+            opening,
+            options,
+            accepts_wal_dir: true,
+            requires_hash: false,
+            input_flags: None,
+            inputs,
+        }
     }
 
     /// Unpacks an argument if it needs that. Returns a readable path, and the name to show.

@@ -98,7 +98,8 @@ impl Source<'_> {
             return Err(Error::usage(format!("{flag} needs a data directory as input")));
         }
         let omitted = reader.omission(path);
-        let checks = Checks { omitted: omitted.as_deref(), ..checks };
+        let checks =
+            Checks { omitted: omitted.as_deref(), requires_hash: reader.requires_hash, ..checks };
         let progress = Progress::start(reader.mode, "verifying");
         let opened = open(Input { path, wal_dir, opening: &reader.opening }, checks);
         drop(progress);
@@ -152,7 +153,9 @@ impl Source<'_> {
             Usage::Serve | Usage::Restore => "to restore it as it is, add --force",
             Usage::Defragment => "to erase what `salvage` could recover, add --force",
         };
-        error.hints((!refusal.has(LossKind::NoDatabase)).then_some(force))
+        let is_final = refusal.has(LossKind::NoDatabase)
+            || reader.requires_hash && refusal.has(LossKind::WrongHash);
+        error.hints((!is_final).then_some(force))
     }
 }
 

@@ -38,6 +38,8 @@ pub(crate) enum Accept {
 pub(crate) struct Checks<'a> {
     pub(crate) usage: Usage,
     pub(crate) accept: Accept,
+    /// Refuse a wrong SHA-256 whatever `accept` says.
+    pub(crate) requires_hash: bool,
     /// `None` replays only a stopped member. `Some(false)` ignores the WAL.
     pub(crate) replay: Option<bool>,
     /// `None` includes the uncommitted end of the WAL, unless that deletes a range.
@@ -48,12 +50,20 @@ pub(crate) struct Checks<'a> {
 
 impl Checks<'_> {
     pub(crate) fn new(usage: Usage) -> Self {
-        let accept = Accept::Nothing;
-        Self { usage, accept, replay: None, include_uncommitted: None, omitted: None }
+        let (accept, requires_hash) = (Accept::Nothing, false);
+        Self {
+            usage,
+            accept,
+            requires_hash,
+            replay: None,
+            include_uncommitted: None,
+            omitted: None,
+        }
     }
 
     fn accepts(&self, loss: &Loss) -> bool {
         match self.accept {
+            _ if self.requires_hash && loss.kind == LossKind::WrongHash => false,
             Accept::Nothing => false,
             Accept::WrongHash => loss.kind == LossKind::WrongHash,
             Accept::Everything => true,

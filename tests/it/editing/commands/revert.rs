@@ -65,12 +65,12 @@ fn damaged_snapshot_writes_nothing() {
         gzip -k bad.db; ekctl del a");
     for arguments in ["bad.db", "bad.db.gz", "bad.db --force"] {
         let revert = format!("ekctl revert --prefix '' --from {arguments}");
-        cluster.exits(&revert, 1, "its SHA-256 does not match");
+        cluster.exits(&revert, 1, "the SHA-256 at the end does not match");
     }
     assert_eq!(cluster.state(), "b=x");
     for command in ["export", "k8s audit"] {
         let script = format!("ekutl {command} bad.db.gz || true");
-        cluster.exits(&script, 0, "warning: bad.db.gz is damaged: its SHA-256 does not match");
+        cluster.exits(&script, 0, "Error: bad.db.gz is damaged");
     }
 }
 
