@@ -7,6 +7,8 @@ use regex::bytes::{Regex, RegexBuilder};
 
 use super::Scope;
 
+const MAX_ALTERNATIVES: usize = 256;
+
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum GlobError {
     #[error("the pattern is empty")]
@@ -73,41 +75,51 @@ impl Glob {
         self.text.strip_prefix(b"!")
     }
 
-    /// Returns whether the pattern has a comma, but no braces that would make it a list.
-    pub(crate) fn has_bare_comma(&self) -> bool {
-        self.text.contains(&b',') && !self.text.contains(&b'{')
-    }
-
     /// Returns whether a set such as `[aé]` has a character of several bytes.
     pub(crate) fn has_non_ascii_set(&self) -> bool {
         tokens(&self.text).any(|token| token.starts_with(b"[") && !token.is_ascii())
     }
 
-    /// Returns one pattern for each alternative in the outermost braces. It keeps the other braces.
+    /// Returns one pattern for each combination of the alternatives in braces. Beyond
+    /// [`MAX_ALTERNATIVES`], the patterns keep their remaining braces.
     pub(crate) fn alternatives(&self) -> Vec<Self> {
-        let text = &self.text[..];
-        let mut patterns = Vec::new();
-        // The offsets of the current opening brace, and of the commas after it.
-        let mut marks = Vec::new();
-        let (mut depth, mut at) = (0, 0);
-        for token in tokens(text) {
-            match (token, depth) {
-                (b"{", 0) | (b",", 1) => marks.push(at),
-                (b"}", 1) => {
-                    marks.push(at);
-                    for pair in marks.windows(2) {
-                        let alternative = &text[pair[0] + 1..pair[1]];
-                        patterns.push([&text[..marks[0]], alternative, &text[at + 1..]].concat());
-                    }
-                    marks.clear();
+        let (mut pending, mut done) = (vec![self.text.clone()], Vec::new());
+        while let Some(text) = pending.pop() {
+            match expand_braces(&text) {
+                Some(texts) if done.len() + pending.len() + texts.len() <= MAX_ALTERNATIVES => {
+                    pending.extend(texts.into_iter().rev());
                 }
-                _ => {}
+                _ => done.push(text),
             }
-            depth = (depth + i32::from(token == b"{") - i32::from(token == b"}")).max(0);
-            at += token.len();
         }
-        let globs = patterns.iter().filter_map(|text| Self::new(text).ok());
+        if done.len() == 1 {
+            return vec![self.clone()];
+        }
+        let globs = done.iter().filter_map(|text| Self::new(text).ok());
         globs.map(|glob| Self { has_implied_star: self.has_implied_star, ..glob }).collect()
+    }
+
+    /// Returns whether every key matches.
+    pub(crate) fn is_all(&self) -> bool {
+        self.text.iter().all(|byte| *byte == b'*')
+    }
+
+    /// Returns the pattern with braces in place of each set that has a non-ASCII character.
+    pub(crate) fn with_sets_as_braces(&self) -> Vec<u8> {
+        let convert = |token: &[u8]| match token {
+            [b'[', members @ .., b']'] if !members.is_ascii() => {
+                let members = String::from_utf8_lossy(members);
+                let members = Vec::from_iter(members.chars().map(String::from));
+                format!("{{{}}}", members.join(",")).into_bytes()
+            }
+            _ => token.to_vec(),
+        };
+        tokens(self.typed()).flat_map(convert).collect()
+    }
+
+    /// Returns the bytes that every matching key starts with.
+    pub(crate) fn literal_start(&self) -> &[u8] {
+        self.scope.start()
     }
 
     pub(crate) fn matches(&self, key: &[u8]) -> bool {
@@ -119,6 +131,28 @@ impl fmt::Display for Glob {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "\"{}\"", self.typed().escape_ascii())
     }
+}
+
+/// Returns one text for each alternative of the first braces, if there are any.
+fn expand_braces(text: &[u8]) -> Option<Vec<Vec<u8>>> {
+    // The offsets of the opening brace, and of the commas after it.
+    let mut marks = Vec::new();
+    let (mut depth, mut at) = (0, 0);
+    for token in tokens(text) {
+        match (token, depth) {
+            (b"{", 0) | (b",", 1) => marks.push(at),
+            (b"}", 1) => {
+                marks.push(at);
+                let (before, after) = (&text[..marks[0]], &text[at + 1..]);
+                let expand = |pair: &[usize]| [before, &text[pair[0] + 1..pair[1]], after].concat();
+                return Some(marks.windows(2).map(expand).collect());
+            }
+            _ => {}
+        }
+        depth = (depth + i32::from(token == b"{") - i32::from(token == b"}")).max(0);
+        at += token.len();
+    }
+    None
 }
 
 /// Returns the unescaped bytes before the first wildcard, and the rest of the pattern.

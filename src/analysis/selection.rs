@@ -92,6 +92,16 @@ impl Selector {
         Self { prefixes: Vec::new(), scopes, ..Self::all() }
     }
 
+    /// Selects the keys of a request. `range_end` has etcd's meaning.
+    pub(crate) fn of_request(key: &[u8], range_end: &[u8]) -> Self {
+        match (key, range_end) {
+            (_, b"") => Self::key(key),
+            (b"\0", b"\0") => Self::all(),
+            (_, b"\0") => Self::range(key, None),
+            _ => Self::range(key, Some(range_end.to_vec())),
+        }
+    }
+
     /// Sets the Kubernetes root of a selector that has no object filter.
     pub(crate) fn under(mut self, root: Root) -> Self {
         self.objects.root = root;
@@ -121,9 +131,10 @@ impl Selector {
         self.without_patterns().clone().matching(globs)
     }
 
-    /// Limits the selector to the keys that begin with the literal start of `pattern`.
-    pub(crate) fn near(&self, pattern: &Glob) -> Self {
-        let scopes = Scope::intersect_all(&self.scopes, std::slice::from_ref(&pattern.scope));
+    /// Limits the selector to the keys that begin with the literal start of one of `patterns`.
+    pub(crate) fn near<'a>(&self, patterns: impl IntoIterator<Item = &'a Glob>) -> Self {
+        let starts = Scope::disjoint(patterns.into_iter().map(|it| it.scope.clone()).collect());
+        let scopes = Scope::intersect_all(&self.scopes, &starts);
         Self { scopes, ..self.clone() }
     }
 
@@ -138,6 +149,10 @@ impl Selector {
 
     pub(crate) fn prefix(prefix: &[u8]) -> Self {
         Self::new(vec![prefix.to_vec()], Vec::new(), ObjectFilter::default())
+    }
+
+    pub(crate) fn glob(glob: Glob) -> Self {
+        Self::all().matching(Patterns { globs: vec![glob], exclusions: Vec::new() })
     }
 
     pub(crate) fn key(key: &[u8]) -> Self {
@@ -178,9 +193,7 @@ impl Selector {
         let mut terms: Vec<_> = self.prefixes.iter().map(|prefix| Self::prefix(prefix)).collect();
         terms.extend(namespaces.iter().map(|name| objects(vec![name.clone()], Vec::new())));
         terms.extend(resources.iter().map(|name| objects(Vec::new(), vec![name.clone()])));
-        terms.extend(self.patterns.globs.iter().map(|glob| {
-            Self::all().matching(Patterns { globs: vec![glob.clone()], exclusions: Vec::new() })
-        }));
+        terms.extend(self.patterns.globs.iter().cloned().map(Self::glob));
         terms
     }
 

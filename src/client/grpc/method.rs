@@ -268,6 +268,13 @@ impl DuplexRpc for LeaseKeepAliveRequest {
     }
 }
 
+impl Method {
+    /// Returns whether the call only reads keys, so that its reply can be very large.
+    pub(crate) fn reads_keys(&self) -> bool {
+        !self.writes && self.path.starts_with("/etcdserverpb.KV/")
+    }
+}
+
 pub(crate) const RANGE: &str = "/etcdserverpb.KV/Range";
 pub(crate) const RANGE_STREAM: &str = "/etcdserverpb.KV/RangeStream";
 

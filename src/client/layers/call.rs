@@ -1,8 +1,13 @@
 //! The request and error types of the layers, and the record of a call's attempts.
 
+use std::future::poll_fn;
+use std::pin::pin;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::task::Poll;
+use std::time::Duration;
 
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep_until};
 
 use crate::client::error::{Cause, Error, Failure, Outcome};
 use crate::client::grpc::error::AttemptError;
@@ -26,6 +31,10 @@ pub(crate) struct Call {
     pub(crate) is_part_of_vote: bool,
     pub(crate) started: Instant,
     pub(crate) deadline: Option<Instant>,
+    /// Data that arrives postpones the deadline until this much later.
+    pub(crate) max_silence: Option<Duration>,
+    /// The bytes of replies that [`Call::limit`] has not seen yet.
+    pub(super) received: Arc<AtomicUsize>,
     history: Mutex<History>,
 }
 
@@ -37,6 +46,8 @@ struct History {
     in_flight: Option<(Arc<Channel>, Arc<OnceLock<Instant>>)>,
     /// An earlier attempt may have been applied.
     maybe_applied: bool,
+    /// The deadline that the latest data has earned.
+    extended: Option<Instant>,
 }
 
 /// The input of the deadline, retry and auth layers.
@@ -100,8 +111,42 @@ impl Call {
         started: Instant,
         deadline: Option<Instant>,
     ) -> Self {
-        let history = Mutex::default();
-        Self { method, route, require_leader, is_part_of_vote: false, started, deadline, history }
+        Self {
+            method,
+            route,
+            require_leader,
+            is_part_of_vote: false,
+            started,
+            deadline,
+            max_silence: None,
+            received: Arc::default(),
+            history: Mutex::default(),
+        }
+    }
+
+    /// Returns the time at which the call fails unless more data arrives.
+    pub(crate) fn current_deadline(&self) -> Option<Instant> {
+        let mut history = self.history();
+        if self.received.swap(0, Ordering::Relaxed) > 0 {
+            history.extended = self.max_silence.map(|time| Instant::now() + time);
+        }
+        self.deadline.map(|deadline| history.extended.map_or(deadline, |it| it.max(deadline)))
+    }
+
+    /// Runs `work`, which receives the call's reply. Returns `None` if the call times out first.
+    pub(crate) async fn limit<T>(&self, work: impl Future<Output = T>) -> Option<T> {
+        let Some(deadline) = self.deadline else { return Some(work.await) };
+        let (mut work, mut timer) = (pin!(work), pin!(sleep_until(deadline)));
+        poll_fn(|cx| {
+            if let Poll::Ready(done) = work.as_mut().poll(cx) {
+                return Poll::Ready(Some(done));
+            }
+            if let Some(later) = self.current_deadline().filter(|it| *it > timer.deadline()) {
+                timer.as_mut().reset(later);
+            }
+            timer.as_mut().poll(cx).map(|()| None)
+        })
+        .await
     }
 
     fn history(&self) -> MutexGuard<'_, History> {

@@ -3,7 +3,6 @@
 use std::task::{Context, Poll};
 
 use futures_util::future::BoxFuture;
-use tokio::time::timeout_at;
 use tower::Service;
 
 use super::call::Request;
@@ -32,9 +31,7 @@ where
         let call = request.call.clone();
         let response = self.inner.call(request);
         Box::pin(async move {
-            let Some(deadline) = call.deadline else { return response.await };
-            let result = timeout_at(deadline, response).await;
-            result.unwrap_or_else(|_| {
+            call.limit(response).await.unwrap_or_else(|| {
                 not_retrying(call.method, DEADLINE_PASSED);
                 Err(call.timed_out())
             })

@@ -64,9 +64,10 @@ impl Invoke {
             conn: conn.clone(),
             token,
             require_leader: call.require_leader,
-            deadline: call.deadline,
+            // The server would cut off a reply at the deadline that it is told.
+            deadline: call.deadline.filter(|_| call.max_silence.is_none()),
             max_reply: self.max_reply,
-            received: None,
+            received: call.max_silence.map(|_| call.received.clone()),
             unary: method.shape == Shape::Unary,
         });
         // If the connection stops responding, abandon the attempt only if the call is safe to

@@ -62,6 +62,25 @@ async fn time_out(request: Request) -> Error {
 }
 
 #[tokio::test(start_paused = true)]
+async fn only_a_read_outlasts_its_deadline_while_data_arrives() {
+    let client = client().while_receiving(TIMEOUT);
+    let receive = async |request: Request| {
+        let began = Instant::now();
+        let work = async {
+            for _ in 0..5 {
+                sleep(TIMEOUT / 2).await;
+                request.call.received.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
+            }
+            pending::<()>().await;
+        };
+        assert_eq!(request.call.limit(work).await, None);
+        began.elapsed()
+    };
+    assert_eq!(receive(request::<RangeRequest>(&client)).await, TIMEOUT * 5 / 2 + TIMEOUT);
+    assert_eq!(receive(request::<PutRequest>(&client)).await, TIMEOUT);
+}
+
+#[tokio::test(start_paused = true)]
 async fn deadline_outcome_depends_on_whether_the_write_was_sent() {
     let client = client();
     for (sent, outcome) in [(false, Outcome::NotApplied), (true, Outcome::Unknown)] {

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use prost::Message;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, timeout};
 use tonic::Streaming;
 
 use crate::client::Client;
@@ -111,12 +111,13 @@ impl<M: Message + Default> Messages<M> {
     /// Fails if the server returns an error, the connection is lost or the deadline passes. Later
     /// calls return `None`.
     pub async fn next(&mut self) -> Result<Option<M>, Error> {
-        let stall = self.stall.map(|time| Instant::now() + time);
-        let result = match [stall, self.call.deadline].into_iter().flatten().min() {
-            Some(limit) => timeout_at(limit, self.receive()).await,
-            None => Ok(self.receive().await),
+        let (call, stall) = (self.call.clone(), self.stall);
+        let received = call.limit(self.receive());
+        let result = match stall {
+            Some(time) => timeout(time, received).await.ok().flatten(),
+            None => received.await,
         };
-        let result = result.unwrap_or_else(|_| Err(self.timed_out()));
+        let result = result.unwrap_or_else(|| Err(self.timed_out()));
         if !matches!(result, Ok(Some(_))) {
             self.state = State::Finished;
         }
@@ -143,7 +144,7 @@ impl<M: Message + Default> Messages<M> {
     }
 
     fn timed_out(&self) -> Error {
-        let in_time = self.call.deadline.is_none_or(|deadline| deadline > Instant::now());
+        let in_time = self.call.current_deadline().is_none_or(|deadline| deadline > Instant::now());
         match (self.stall, self.endpoint()) {
             (Some(stall), Some(endpoint)) if in_time => {
                 let failure =

@@ -84,6 +84,12 @@ impl Client {
         self.with(|options| options.timeout = Some(time))
     }
 
+    /// Returns a handle whose reads of keys outlast their deadline while data arrives. They time
+    /// out after a silence of `time`.
+    pub(crate) fn while_receiving(&self, time: Duration) -> Self {
+        self.with(|options| options.max_silence = Some(time))
+    }
+
     /// Returns a handle that calls only `endpoint`, which need not be in the endpoint list.
     #[must_use]
     pub fn at(&self, endpoint: &str) -> Self {

@@ -68,6 +68,8 @@ pub(in crate::client) struct Options {
     pub(in crate::client) deadline: Option<Instant>,
     /// The timeout of each call.
     pub(in crate::client) timeout: Option<Duration>,
+    /// A read of keys may pass its deadline until its reply has been silent for this long.
+    pub(in crate::client) max_silence: Option<Duration>,
     /// The only endpoint to call. `None` balances calls over all endpoints.
     pub(in crate::client) endpoint: Option<Arc<Channel>>,
     /// Selects the stream that this handle's watches use.
@@ -241,6 +243,7 @@ impl Core {
         let route = self.balancer.route(options.endpoint.as_ref(), method.learner, wait);
         let mut call = Call::new(method, route, require_leader, started, deadline);
         call.is_part_of_vote = options.is_part_of_vote;
+        call.max_silence = options.max_silence.filter(|_| method.reads_keys());
         Arc::new(call)
     }
 

@@ -52,7 +52,8 @@ impl Track {
         }
     }
 
-    /// Delivers a large response in parts. The events of one revision still arrive together.
+    /// Delivers a large response in parts. The events of one revision still arrive together. Each
+    /// part but the last has `fragment` set.
     pub(super) fn splitting_responses(self, splits_responses: bool) -> Self {
         Self { splits_responses, ..self }
     }
@@ -138,7 +139,6 @@ impl Track {
                 return None;
             }
             self.fragments = reply.events.split_off(complete);
-            reply.fragment = false;
         }
         let floor = self.floor;
         reply.events.retain(|event| revision(event) >= floor);

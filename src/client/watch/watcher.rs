@@ -57,7 +57,7 @@ impl WatchError {
 /// revision arrive together. If 32 MiB of events are unread, the watch pauses until the reader
 /// catches up.
 ///
-/// If the cluster is restored from a backup, a watch can miss events without an error. See
+/// If the cluster is restored from a backup, the watch fails. For the limits, see
 /// [`ClientBuilder::detect_restores`](crate::client::ClientBuilder::detect_restores).
 ///
 /// A `Watcher` is also a [`Stream`], which ends after its first error. [`Watcher::next`] behaves
@@ -287,6 +287,48 @@ impl Watcher {
     /// The server sends the notification only if all of those watches are up to date.
     pub fn request_progress(&self) {
         let _ = self.hub.send(Command::Progress);
+    }
+
+    /// Returns a future that completes once the server has begun to serve its unsynced watches
+    /// anew. Its result is a revision that the store had reached before that pass.
+    ///
+    /// It adds a watch of `key` that starts below every compact revision. Releases without ordered
+    /// progress notifications cancel such a watch in that pass, through the queue of the events.
+    pub(crate) fn next_sync_pass(
+        &self,
+        key: Bytes,
+    ) -> impl Future<Output = Result<i64, WatchError>> + use<> {
+        // A store that was never compacted has the compact revision -1.
+        let request = WatchCreateRequest { key, start_revision: -2, ..Default::default() };
+        let (queue_sender, queue) = mpsc::unbounded_channel();
+        let (done, created) = oneshot::channel();
+        let mut marker = Self {
+            id: self._core.hubs.last_id.fetch_add(1, Ordering::Relaxed),
+            created: WatchResponse::default(),
+            queue,
+            gauge: Arc::default(),
+            hub: self.hub.clone(),
+            _core: self._core.clone(),
+        };
+        let _ = self.hub.send(Command::Add {
+            id: marker.id,
+            track: Track::new(request, None),
+            queue: queue_sender,
+            gauge: marker.gauge.clone(),
+            done,
+            wait: false,
+        });
+        async move {
+            let created = created.await.map_err(|_| Error::Closed)??;
+            loop {
+                match marker.next().await {
+                    Ok(Some(_)) => {}
+                    Ok(None) => return Err(Error::Closed.into()),
+                    Err(WatchError::Failed(error)) => return Err(error.into()),
+                    Err(_) => return Ok(created.header.unwrap_or_default().revision),
+                }
+            }
+        }
     }
 
     /// Returns whether the watch runs through `etcd grpc-proxy`, which ignores progress requests.

@@ -6,6 +6,7 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
 use super::compress::{Compressor, choose_compression};
+use super::k8s::TaskError;
 use super::tally::Tally;
 use super::{
     OutFile, SummaryFormat, check_revision, count, escape, load_decoder, note, reject_age_name,
@@ -15,10 +16,10 @@ use crate::analysis::{
 };
 use crate::client::snapshot::Compression;
 use crate::cmd::output::{warn, write_hint};
-use crate::cmd::selection::{Keys, SelectionError, SelectorArgs, check_exclusions};
-use crate::cmd::{Mode, Progress};
+use crate::cmd::selection::{Keys, Positional, SelectionError, SelectorArgs};
+use crate::cmd::{Error, Mode, Progress};
 use crate::diagnostic::Diagnostic;
-use crate::key_file::export::{ExportSummary, LeaseTtl, SIGNATURE, Writer};
+use crate::key_file::export::{ExportSummary, Extent, LeaseTtl, SIGNATURE, Writer};
 use crate::key_file::seed::MapWriter;
 use crate::kubernetes::Decoder;
 use crate::pb::mvccpb::KeyValue;
@@ -39,13 +40,17 @@ pub(crate) struct ExportFlags {
     /// With --deleted, check encrypted Kubernetes objects with this EncryptionConfiguration
     #[arg(long, value_name = "file")]
     encryption_config: Option<PathBuf>,
-    /// Fail if the export is empty, or if a selecting flag matches no key
-    #[arg(long)]
-    strict: bool,
+    /// Also fail if one prefix, glob, namespace or resource matches no key
+    ///
+    /// By default, the export fails only if it is empty, or lacks an --exact-key.
+    #[arg(long, value_name = "bool", num_args = 0..=1, default_missing_value = "true")]
+    strict: Option<bool>,
     /// Leave out the keys that have a lease, such as locks and registrations
-    #[arg(long)]
-    pub(crate) skip_leased: bool,
-    /// File format; yaml is a map of keys to values, without leases
+    ///
+    /// This is the default for --format yaml, because the keys of a map never expire.
+    #[arg(long, value_name = "bool", num_args = 0..=1, default_missing_value = "true")]
+    skip_leased: Option<bool>,
+    /// File format; yaml is a map of keys to values, without leased keys
     #[arg(long, value_name = "ndjson|yaml", hide_possible_values = true)]
     format: Option<FileFormat>,
     /// Write to this file instead of stdout
@@ -66,17 +71,21 @@ enum FileFormat {
 type WriteKey<'a> = &'a mut dyn FnMut(&KeyValue, Option<i64>, bool) -> Result<(), SourceError>;
 
 impl ExportFlags {
-    /// Checks the flags. Also returns up to `inputs` files from the arguments.
+    /// Checks the flags. Also returns up to `inputs` files from the arguments. `force` accepts an
+    /// incomplete export.
     pub(crate) fn prepare(
         &self,
         args: &[OsString],
         inputs: usize,
+        force: bool,
     ) -> Result<(Export<'_>, Vec<OsString>), Diagnostic> {
-        let (selector, files) = self.keys.with_inputs(args, inputs).map_err(|error| {
+        let parsed = self.keys.build(args, inputs, Positional::PlainPrefix);
+        let (selector, files) = parsed.map_err(|error| {
             let is_extra = matches!(error, SelectionError::Unexpected(_)) && self.out.is_none();
             Diagnostic::from(error)
                 .hints(is_extra.then_some("to write the export to a file, pass --out FILE"))
         })?;
+        self.keys.warn_about_empty_prefix();
         let path = self.path().unwrap_or(Path::new("-"));
         reject_age_name(path).map_err(|error| error.hint("omit --out, and pipe to age"))?;
         let compression = choose_compression(self.compress.as_deref(), path, true)?;
@@ -92,7 +101,14 @@ impl ExportFlags {
         }
         let decoder = load_decoder(self.encryption_config.as_deref())?;
         let revision = check_revision(self.rev)?;
-        Ok((Export { flags: self, selector, revision, decoder, compression }, files))
+        let of_source = Extent::default();
+        let export =
+            Export { flags: self, selector, revision, of_source, force, decoder, compression };
+        Ok((export, files))
+    }
+
+    pub(crate) fn skips_leased(&self) -> bool {
+        self.skip_leased.unwrap_or(self.format == Some(FileFormat::Yaml))
     }
 
     fn path(&self) -> Option<&Path> {
@@ -111,6 +127,9 @@ pub(crate) struct Export<'a> {
     flags: &'a ExportFlags,
     pub(crate) selector: Selector,
     pub(crate) revision: i64,
+    /// The keys for which the source is complete.
+    pub(crate) of_source: Extent,
+    force: bool,
     decoder: Decoder,
     compression: Option<Compression>,
 }
@@ -124,19 +143,13 @@ struct Findings {
     /// The prefixes, namespaces and resources in which no key was found.
     unmatched: Vec<Selector>,
     compacted: u64,
+    /// The leased keys that a map leaves out by default.
+    leased: Tally,
     rewound: Tally,
     terminating: Tally,
     unchecked: Tally,
     unproven: Vec<Diagnostic>,
-    hints: Vec<Diagnostic>,
-}
-
-impl Findings {
-    /// Records a selected key, whether or not `--skip-leased` leaves it out.
-    fn observe(&mut self, key: &[u8]) {
-        self.missing.remove(key);
-        self.unmatched.retain(|term| !term.contains(key));
-    }
+    hints: Vec<String>,
 }
 
 impl Export<'_> {
@@ -145,11 +158,11 @@ impl Export<'_> {
         source: &dyn Source,
         format: SummaryFormat,
         stdout: &mut dyn Write,
-    ) -> Result<ExportSummary, SourceError> {
+    ) -> Result<ExportSummary, TaskError> {
         // A live key also shows that an exclusion is spelled right, and needs no history.
         let mut keys = vec![Keys::Live(source)];
         keys.extend(self.flags.deleted.then_some(Keys::Deleted(source)));
-        check_exclusions(&self.selector, &keys);
+        self.flags.keys.patterns.check(&self.selector, &keys)?.reject()?;
         let fill = |write_key: WriteKey<'_>, findings: &mut Findings| {
             let progress = match self.flags.path() {
                 Some(_) => Progress::start(Mode::Native, "exporting"),
@@ -161,8 +174,7 @@ impl Export<'_> {
             } else {
                 for pair in source.scan(&self.selector, Fetch::Values, &update)? {
                     let pair = pair?;
-                    findings.observe(&pair.key);
-                    if !self.skips(&pair) {
+                    if self.admit(&pair, findings) {
                         write_key(&pair, None, false)?;
                         findings.keys += 1;
                     }
@@ -175,8 +187,16 @@ impl Export<'_> {
         self.write(source.revision(), &|id| source.lease_ttl(id), fill, format, stdout)
     }
 
-    fn skips(&self, pair: &KeyValue) -> bool {
-        self.flags.skip_leased && pair.lease != 0
+    /// Records a selected key, and returns whether to export it.
+    fn admit(&self, pair: &KeyValue, findings: &mut Findings) -> bool {
+        findings.unmatched.retain(|term| !term.contains(&pair.key));
+        let is_skipped = pair.lease != 0 && self.flags.skips_leased();
+        if is_skipped && self.flags.skip_leased.is_none() {
+            findings.leased.add("a map has no leases, so they would never expire", &pair.key);
+        } else {
+            findings.missing.remove(&pair.key[..]);
+        }
+        !is_skipped
     }
 
     /// Exports deleted keys that do not come from a [`Source`]. `all` has the excluded ones too.
@@ -188,8 +208,8 @@ impl Export<'_> {
         lease_ttl: LeaseTtl<'_>,
         format: SummaryFormat,
         stdout: &mut dyn Write,
-    ) -> Result<ExportSummary, SourceError> {
-        check_exclusions(&self.selector, &[all]);
+    ) -> Result<ExportSummary, TaskError> {
+        self.flags.keys.patterns.check(&self.selector, &[all])?.reject()?;
         let fill = |write_key: WriteKey<'_>, findings: &mut Findings| {
             self.write_deleted(deletions, write_key, findings)
         };
@@ -204,36 +224,29 @@ impl Export<'_> {
         fill: impl FnOnce(WriteKey<'_>, &mut Findings) -> Result<(), SourceError>,
         format: SummaryFormat,
         stdout: &mut dyn Write,
-    ) -> Result<ExportSummary, SourceError> {
+    ) -> Result<ExportSummary, TaskError> {
         let is_map = self.flags.format == Some(FileFormat::Yaml);
-        let write_plain = |out: &mut dyn Write| {
+        let write_plain = |out: &mut dyn Write| -> Result<ExportSummary, TaskError> {
             let missing = self.selector.exact_keys().iter().cloned().collect();
             let mut findings =
                 Findings { missing, unmatched: self.selector.terms(), ..Findings::default() };
             if is_map {
                 let mut map = MapWriter::default();
-                let mut leased = Tally::default();
                 let mut add = |pair: &KeyValue, _, _| {
-                    if pair.lease != 0 {
-                        leased.add("", &pair.key);
-                    }
                     map.add(pair);
                     Ok(())
                 };
                 fill(&mut add, &mut findings)?;
                 self.report(&findings)?;
-                if let leases @ 1.. = map.finish(out)? {
-                    let leases = count(leases, "lease");
-                    warn(format_args!(
-                        "left out {leases}; after an import, these keys would never expire:"
-                    ));
-                    leased.print_keys();
-                    write_hint("--skip-leased leaves out such keys");
-                }
+                map.finish(out)?;
                 let Findings { keys, compacted: compacted_keys, .. } = findings;
                 return Ok(ExportSummary { revision, keys, leases: 0, compacted_keys });
             }
-            let mut writer = Writer::begin(out, revision, lease_ttl)?;
+            let extent = match self.flags.deleted {
+                true => Extent::none(),
+                false => self.of_source.clone().narrowed_to(&self.selector),
+            };
+            let mut writer = Writer::begin(out, revision, extent, lease_ttl)?;
             fill(
                 &mut |pair, deleted, unproven| writer.key(pair, deleted, unproven),
                 &mut findings,
@@ -242,7 +255,7 @@ impl Export<'_> {
             self.report(&findings)?;
             Ok(ExportSummary { compacted_keys: findings.compacted, ..writer.finish()? })
         };
-        let write_to = |out: &mut dyn Write| -> Result<ExportSummary, SourceError> {
+        let write_to = |out: &mut dyn Write| -> Result<ExportSummary, TaskError> {
             let Some(compression) = self.compression else { return write_plain(out) };
             let mut buffer = BufWriter::with_capacity(1 << 16, Compressor::new(compression, out)?);
             let summary = write_plain(&mut buffer)?;
@@ -264,7 +277,9 @@ impl Export<'_> {
         };
         let mut file = file.map_err(|error| SourceError::Read(error.into()))?;
         let summary = write_to(file.writer()).map_err(|error| match error {
-            SourceError::Output(error) => SourceError::other(file.describe(&error)),
+            TaskError::Source(SourceError::Output(error)) => {
+                Error::new(file.describe(&error)).into()
+            }
             other => other,
         })?;
         file.commit().map_err(SourceError::other)?;
@@ -291,8 +306,7 @@ impl Export<'_> {
             let deleted_revision = deletion.deleted_revision;
             let (value, choice) = undelete(deletion, &self.decoder)?;
             let key = &value.pair.key;
-            findings.observe(key);
-            if self.skips(&value.pair) {
+            if !self.admit(&value.pair, findings) {
                 continue;
             }
             match choice {
@@ -319,15 +333,13 @@ impl Export<'_> {
         &self,
         source: &dyn Source,
         missing: &BTreeSet<Vec<u8>>,
-    ) -> Result<Vec<Diagnostic>, SourceError> {
+    ) -> Result<Vec<String>, SourceError> {
         if missing.is_empty() {
             return Ok(Vec::new());
         }
         let keys = missing.iter().take(MAX_HINTED_KEYS).cloned().collect();
         let selector = Selector::new(Vec::new(), keys, ObjectFilter::default());
-        let hint = |key: &[u8], advice| {
-            Diagnostic::lone_hint(format_args!("{} {advice} --deleted to export it", escape(key)))
-        };
+        let hint = |key: &[u8], advice| format!("{} {advice} --deleted to export it", escape(key));
         if self.flags.deleted {
             let live = source.scan(&selector, Fetch::Keys, NO_PROGRESS)?;
             return live.map(|pair| Ok(hint(&pair?.key, "exists; omit"))).collect();
@@ -336,7 +348,7 @@ impl Export<'_> {
         deleted.map(|key| Ok(hint(&key?.last.pair.key, "was deleted; pass"))).collect()
     }
 
-    fn report(&self, findings: &Findings) -> Result<(), SourceError> {
+    fn report(&self, findings: &Findings) -> Result<(), Error> {
         findings.rewound.print(Diagnostic::lone_note("exported an earlier revision of"));
         findings
             .terminating
@@ -345,33 +357,44 @@ impl Export<'_> {
             "cannot check for a deletionTimestamp, so Kubernetes may again delete",
         ));
         findings.unproven.iter().for_each(note);
-        match (findings.compacted, findings.keys, self.flags.deleted) {
-            (0, 0, true) => {
-                warn("no deleted keys match; if they were compacted, use an older snapshot")
+        findings.leased.print(Diagnostic::lone_note("left out"));
+        if findings.compacted > 0 {
+            let keys = count(findings.compacted, "deleted key");
+            warn(format_args!("left out {keys} whose last value was compacted"));
+        }
+        let (gaps, unmatched) = self.gaps(findings);
+        let mut errors = Vec::new();
+        let is_strict = self.flags.strict == Some(true);
+        let accepts_gaps = !is_strict && (self.force || self.flags.strict == Some(false));
+        for (texts, is_accepted) in [(gaps, accepts_gaps), (unmatched, !is_strict)] {
+            match is_accepted {
+                true => texts.iter().for_each(warn),
+                false => errors.extend(texts),
             }
-            (0, 0, false) => warn("no keys match"),
-            (0, ..) => {}
-            (keys, ..) => warn(format_args!(
-                "left out {} whose last value was compacted",
-                count(keys, "deleted key")
-            )),
         }
+        if errors.is_empty() {
+            findings.hints.iter().for_each(write_hint);
+            return Ok(());
+        }
+        Err(Error::new(format_args!("the export is incomplete: {}", errors.join("; ")))
+            .hints(&findings.hints)
+            .hints((!is_strict).then_some("--force accepts such an export")))
+    }
+
+    /// Describes an empty export and its missing keys, and then the other parts without a key.
+    fn gaps(&self, findings: &Findings) -> (Vec<String>, Vec<String>) {
         let kind = if self.flags.deleted { "deleted key" } else { "key" };
-        for key in &findings.missing {
-            warn(format_args!("{kind} not found: {}", escape(key)));
+        let missing =
+            findings.missing.iter().map(|key| format!("{kind} not found: {}", escape(key)));
+        if findings.keys > 0 {
+            let unmatched = |term| format!("no exported key matches the {term}");
+            return (missing.collect(), findings.unmatched.iter().map(unmatched).collect());
         }
-        for term in findings.unmatched.iter().filter(|_| findings.keys > 0) {
-            warn(format_args!("no exported key matches the {term}"));
-        }
-        findings.hints.iter().for_each(note);
-        let is_complete = findings.missing.is_empty() && findings.unmatched.is_empty();
-        if self.flags.strict && (findings.keys == 0 || !is_complete) {
-            return Err(SourceError::other("the export is incomplete: selected keys are missing"));
-        }
-        if !findings.missing.is_empty() {
-            write_hint("--strict makes a missing key an error");
-        }
-        Ok(())
+        let empty = match self.flags.deleted {
+            true => "no deleted keys match; if they were compacted, use an older snapshot",
+            false => "no keys match",
+        };
+        ([empty.to_owned()].into_iter().chain(missing).collect(), Vec::new())
     }
 }
 

@@ -6,35 +6,10 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
 use super::escape;
-use crate::cmd::output::{write_hint, write_note, write_stderr_line};
+use crate::cmd::output::{write_hint, write_note};
 use crate::cmd::selection::RangeArgs;
 use crate::cmd::{Error, Output};
-use crate::diagnostic::Diagnostic;
-use crate::input::is_backup;
-use crate::inspect::{GetRequest, Keys, SortBy};
 use crate::text::shell::quote_path;
-
-/// Warns if a range end names a file or a data directory. Other directories, such as `/etc`, are
-/// plausible keys.
-pub(crate) fn file_as_range_end(end: &OsStr, hint: &str) {
-    let path = Path::new(end);
-    if path.is_file() || is_backup(path) {
-        let end = escape(end.as_encoded_bytes());
-        let text = format_args!("{end} is used as the end of a key range, not as a file");
-        write_stderr_line(Diagnostic::warning(text).hint(hint));
-    }
-}
-
-/// Warns if etcd applies the limit before the sort.
-pub(crate) fn partial_sort(request: &GetRequest) {
-    let keys = request.sorted_keys();
-    let lists_range = !request.count_only && !matches!(request.keys, Keys::One(_));
-    if lists_range && request.sort_by != SortBy::Key && keys != u64::MAX {
-        let text =
-            format_args!("without --order, etcd sorts only the first {keys} keys of the range");
-        write_stderr_line(Diagnostic::warning(text).hint("add --order ASCEND to sort all keys"));
-    }
-}
 
 /// Adds a hint to the error for a missing key, if the flags ask for a range.
 pub(crate) fn missing_key(error: Error, range: &RangeArgs) -> Error {

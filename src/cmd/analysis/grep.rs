@@ -21,7 +21,8 @@ use crate::pb::mvccpb::KeyValue;
 
 pub(crate) const GREP_HELP: &str = "Prints KEY:LINE for each matching line of a value, or KEY if only the key matches. A Kubernetes \
      object has one line per field. The data of Secrets is searched only with --show-secrets.\n\n\
-     Exit codes: 0 if a key is found, 1 if none is, 2 on an error.";
+     Exit codes: 0 if a key is found, 1 if none is, 2 on an error, or if none is found and a value \
+     could not be searched.";
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct GrepFlags {
@@ -78,9 +79,10 @@ pub(crate) struct GrepFlags {
     /// Decode every value, and exit with 2 if one cannot be fully searched
     ///
     /// That includes a value that cannot be decrypted or decoded. Masked data does not count: to
-    /// search the data of Secrets, also pass --show-secrets.
-    #[arg(long)]
-    strict: bool,
+    /// search the data of Secrets, also pass --show-secrets. Without this flag, such a value causes
+    /// exit code 2 only if nothing matches.
+    #[arg(long, value_name = "bool", num_args = 0..=1, default_missing_value = "true")]
+    strict: Option<bool>,
     /// On a terminal, also print the matches in metadata.managedFields
     #[arg(long)]
     show_managed_fields: bool,
@@ -124,7 +126,7 @@ impl GrepFlags {
             lines_after: self.after_context.or(self.context_lines).unwrap_or(0),
             locates_matches: color::is_enabled(),
             show_secrets: self.kubernetes.show_secrets,
-            decode_all: self.strict,
+            decode_all: self.strict == Some(true),
             root: selector.root().clone(),
         };
         let matcher = Matcher::new(&patterns, options)
@@ -206,8 +208,11 @@ impl Grep<'_> {
         let pairs = pairs.filter(|pair| {
             needs_values || pair.as_ref().map_or(true, |pair| accepts(&pair.key, b"", 0))
         });
-        let limit =
-            flags.max_count.unwrap_or(if flags.quiet && !flags.strict { 1 } else { usize::MAX });
+        let limit = flags.max_count.unwrap_or(if flags.quiet && flags.strict != Some(true) {
+            1
+        } else {
+            usize::MAX
+        });
         let hides_managed_fields = format == SummaryFormat::Text
             && !flags.show_managed_fields
             && io::stdout().is_terminal();
@@ -249,8 +254,11 @@ impl Grep<'_> {
                 count(secrets, "Secret")
             ));
         }
+        let needs_all_values = flags.strict.unwrap_or(keys == 0);
         Ok(match keys {
-            _ if flags.strict && unsearched.total() + unfinished.total() > 0 => Exit::CannotTell,
+            _ if needs_all_values && unsearched.total() + unfinished.total() > 0 => {
+                Exit::CannotTell
+            }
             0 => Exit::Error,
             _ => Exit::Success,
         })

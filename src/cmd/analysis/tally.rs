@@ -42,11 +42,6 @@ impl Tally {
             list(keys, *total);
         }
     }
-
-    /// Prints only the keys, for a caller that has printed its own message.
-    pub(super) fn print_keys(&self) {
-        self.0.values().for_each(|(total, keys)| list(keys, *total));
-    }
 }
 
 fn list(keys: &[Vec<u8>], total: u64) {

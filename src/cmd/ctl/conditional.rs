@@ -89,6 +89,17 @@ pub(super) fn delete(
     })
 }
 
+/// Fails as a write of `key` would if the condition does not hold.
+pub(super) fn check(
+    key: &Bytes,
+    condition: &Condition,
+    client: &Client,
+    session: &Session,
+) -> Result<(), Error> {
+    let read = RangeRequest { count_only: true, ..RangeRequest::new(key) };
+    apply(key, condition, Request::RequestRange(read), client, session).map(drop)
+}
+
 /// Runs `request` if the condition holds, and returns its response with the transaction's header.
 /// Otherwise fails with `Exit::Conflict` and describes the key's current state.
 fn apply(

@@ -14,6 +14,7 @@ mod confirm;
 mod dispatch;
 mod effect;
 mod exec;
+mod findings;
 mod globals;
 mod load;
 mod log;

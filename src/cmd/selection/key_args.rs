@@ -1,10 +1,9 @@
 //! The selection flags of `get`, `del` and `watch`, which also take etcdctl's key arguments.
 
 use std::ffi::OsString;
-use std::os::unix::ffi::OsStrExt;
 
-use super::selector::bytes;
-use super::{ObjectArgs, PatternArgs, exclude};
+use super::selector::{EMPTY_KEY, bytes};
+use super::{ObjectArgs, PatternArgs, exclude, range_of};
 use crate::analysis::Selector;
 use crate::cmd::analysis::NO_KEY;
 use crate::cmd::output::warn;
@@ -71,10 +70,12 @@ impl KeyArgs {
         if self.objects.has_root() && !self.objects.is_set() {
             return Err(Error::usage("--k8s-root needs --namespace or --resource"));
         }
-        self.is_set().then(|| self.combine(args, prefix, from_key)).transpose()
+        let selector = self.is_set().then(|| self.combine(args, prefix, from_key)).transpose()?;
+        Ok(selector.inspect(|selector| self.patterns.warn(selector)))
     }
 
-    /// Like [`Self::selector`], but accepts `--k8s-root` without a filter.
+    /// Like [`Self::selector`], but accepts `--k8s-root` without a filter, and leaves the check of
+    /// the patterns to the caller.
     pub(crate) fn combine(
         &self,
         args: &[OsString],
@@ -88,15 +89,7 @@ impl KeyArgs {
         }
         exclude(prefix, from_key)?;
         self.check_boolean(args)?;
-        // A range that follows an exclusion as a whole is one selection.
-        let arguments = match args {
-            [start, _] if self.patterns.follows_exclusion(start) => &args[..1],
-            _ => args,
-        };
-        let patterns = self
-            .patterns
-            .parse(arguments, self.adds_keys() || self.objects.is_set())
-            .map_err(Error::usage)?;
+        let patterns = self.patterns.parse().map_err(Error::usage)?;
         let mut prefixes = bytes(&self.prefixes);
         let mut keys = bytes(&self.exact_key);
         match (args, prefix, from_key) {
@@ -105,9 +98,12 @@ impl KeyArgs {
             ([_], true, _) => prefixes.extend(bytes(args)),
             // In `KEY --prefix=yes`, the value is a mistyped boolean.
             ([_], _, false) if prefixes.is_empty() => keys.extend(bytes(args)),
-            ([start], _, true) | ([start, _], false, false) if !self.adds_keys() => {
-                let end = args.get(1).map(|end| end.as_bytes().to_vec());
-                return Ok(Selector::range(start.as_bytes(), end).matching(patterns));
+            ([_], _, true) | ([_, _], false, false) if !self.adds_keys() => {
+                let (key, range_end) = range_of(args, false, from_key)?;
+                if key.is_empty() {
+                    return Err(Error::usage(EMPTY_KEY));
+                }
+                return Ok(Selector::of_request(&key, &range_end).matching(patterns));
             }
             _ => {
                 return Err(Error::usage(
@@ -117,7 +113,7 @@ impl KeyArgs {
             }
         }
         if keys.iter().any(Vec::is_empty) {
-            return Err(Error::usage("the key must not be empty"));
+            return Err(Error::usage(EMPTY_KEY));
         }
         if prefixes.iter().any(Vec::is_empty) {
             warn(EMPTY_PREFIX);

@@ -5,14 +5,17 @@
 mod check;
 mod coverage;
 mod key_args;
+mod meaning;
 mod patterns;
 mod range_args;
 mod selector;
 
-pub(crate) use check::{Checked, Keys, check_exclusions, check_write, name_in_prompt};
+pub(crate) use check::{Keys, Mistakes, describe_empty_prefix, find_mistakes, name_in_prompt};
 pub(crate) use coverage::{Coverage, warn_empty};
 pub(crate) use key_args::KeyArgs;
 pub(crate) use patterns::PatternArgs;
-pub(crate) use range_args::{RangeArgs, exclude, prefixes_hint, range_of};
+pub(crate) use range_args::{
+    RangeArgs, exclude, prefixes_hint, range_of, reject_file_as_range_end, sort_before_limit,
+};
 pub(crate) use selector::{ObjectArgs, Positional, SelectorArgs, is_clearly_prefix};
 pub(crate) use selector::{SelectionError, is_input};

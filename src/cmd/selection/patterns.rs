@@ -3,8 +3,8 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
-use super::check::{check_followers, check_spelling};
-use crate::analysis::{Glob, GlobError, Patterns};
+use super::check::{Keys, Mistakes, find_mistakes, warn_about_spelling};
+use crate::analysis::{Glob, GlobError, Patterns, Selector, SourceError};
 use crate::cmd::parser::{AFTER_EXCLUDE, NATIVE_ONLY};
 use crate::go::flags::quoted;
 
@@ -35,20 +35,34 @@ impl PatternArgs {
         self.after_exclude.contains(argument)
     }
 
-    /// Compiles the patterns, and warns about likely mistakes. `arguments` are the plain arguments
-    /// that select keys. `flags_select` says whether a flag such as `--prefix` does too.
-    pub(crate) fn parse(
-        &self,
-        arguments: &[OsString],
-        flags_select: bool,
-    ) -> Result<Patterns, String> {
+    /// Returns the flags of a command whose arguments are required, and so cannot be exclusions.
+    pub(crate) fn without_followers(&self) -> Self {
+        Self { after_exclude: Vec::new(), ..self.clone() }
+    }
+
+    pub(crate) fn parse(&self) -> Result<Patterns, String> {
         let globs = parse_all("--glob", &self.glob, Glob::new)?;
         let exclusions = parse_all("--exclude", &self.exclude, Glob::exclusion)?;
-        let patterns = Patterns { globs, exclusions };
-        check_spelling(&patterns);
-        let flags_select = flags_select || !self.glob.is_empty();
-        check_followers(&self.after_exclude, arguments, flags_select);
-        Ok(patterns)
+        Ok(Patterns { globs, exclusions })
+    }
+
+    /// Warns about the likely mistakes of a command that only shows keys.
+    pub(super) fn warn(&self, selector: &Selector) {
+        warn_about_spelling(selector, &self.after_exclude);
+    }
+
+    /// Checks the selection of a command that writes or exports `keys`.
+    pub(crate) fn check(
+        &self,
+        selector: &Selector,
+        keys: &[Keys<'_>],
+    ) -> Result<Mistakes, SourceError> {
+        let known = selector.without_exclusions();
+        let mistakes = find_mistakes(selector, &known, &self.after_exclude, keys)?;
+        if mistakes.0.is_empty() {
+            self.warn(selector);
+        }
+        Ok(mistakes)
     }
 }
 

@@ -1,10 +1,13 @@
 //! The flags that both `get` commands take from etcdctl, and the request that they describe.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStringExt;
+use std::path::Path;
 
+use crate::cmd::analysis::escape;
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::{Error, Exit};
+use crate::input::is_backup;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 
@@ -120,6 +123,34 @@ impl RangeArgs {
             max_create_revision,
         })
     }
+}
+
+/// Gives a sort a direction. Without one, etcd applies the limit first, and sorts only those keys.
+pub(crate) fn sort_before_limit(mut request: RangeRequest) -> RangeRequest {
+    let is_sorted = request.sort_target() != SortTarget::Key;
+    if is_sorted && request.limit > 0 && request.sort_order() == SortOrder::None {
+        request.set_sort_order(SortOrder::Ascend);
+    }
+    request
+}
+
+/// Fails if the end of a range names a backup, or another path that `is_suspect` accepts.
+pub(crate) fn reject_file_as_range_end(
+    start: &OsStr,
+    end: &OsStr,
+    is_suspect: fn(&Path) -> bool,
+) -> Result<(), Error> {
+    let path = Path::new(end);
+    // Two keys of one directory, such as /etc/a and /etc/hosts, can be paths by coincidence.
+    let are_siblings = path.is_absolute() && path.parent() == Path::new(start).parent();
+    if is_backup(path) || is_suspect(path) && !are_siblings {
+        let kind = if path.is_dir() { "directory" } else { "file" };
+        let end = escape(end.as_encoded_bytes());
+        return Err(Error::usage(format!(
+            "{end} is a {kind}, but would be the end of a key range"
+        )));
+    }
+    Ok(())
 }
 
 /// Returns the hint for `--prefix A --prefix B`, where the flag is a switch and has no value.

@@ -5,16 +5,17 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
 use super::PatternArgs;
-use super::check::{check_empty_prefix, covers_cluster};
 use crate::analysis::{ObjectFilter, Selector};
 use crate::backup;
 use crate::client::prefix_end;
 use crate::cmd::analysis::escape;
 use crate::cmd::output::{warn, write_note};
-use crate::cmd::parser::{BARE_PREFIX, NATIVE_ONLY};
+use crate::cmd::parser::{BARE_PREFIX, EMPTY_PREFIX, NATIVE_ONLY};
 use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::{ResourceName, Root};
+
+pub(super) const EMPTY_KEY: &str = "the key must not be empty";
 
 /// Arguments that do not form a selection.
 #[derive(Debug, thiserror::Error)]
@@ -43,7 +44,7 @@ pub(crate) struct SelectorArgs {
     #[arg(long, value_name = "string")]
     exact_key: Vec<OsString>,
     #[command(flatten)]
-    patterns: PatternArgs,
+    pub(crate) patterns: PatternArgs,
     #[command(flatten)]
     pub(crate) objects: ObjectArgs,
     /// The command parses keys as Kubernetes objects even without a filter.
@@ -115,30 +116,21 @@ impl SelectorArgs {
         positional: Positional,
     ) -> Result<(Selector, Vec<OsString>), SelectionError> {
         let parsed = self.build(rest, inputs, positional)?;
-        // `'' --prefix` gets no warning, because it is etcdctl's way to read all keys.
+        self.patterns.warn(&parsed.0);
+        self.warn_about_empty_prefix();
+        Ok(parsed)
+    }
+
+    /// Warns about the result of an unset variable. `'' --prefix` gets no warning, because it is
+    /// etcdctl's way to read all keys.
+    pub(crate) fn warn_about_empty_prefix(&self) {
         if self.prefix.iter().any(|prefix| prefix.is_empty()) {
-            check_empty_prefix(&parsed.0);
+            warn(EMPTY_PREFIX);
         }
-        Ok(parsed)
     }
 
-    /// Like `parse`, for a `command` that can delete the selected keys.
-    pub(crate) fn parse_for_deletion(
-        &self,
-        command: &str,
-        rest: &[OsString],
-        inputs: usize,
-        positional: Positional,
-    ) -> Result<(Selector, Vec<OsString>), SelectionError> {
-        let parsed = self.build(rest, inputs, positional)?;
-        match covers_cluster(&parsed.0) {
-            Some(scope) => warn(format_args!("the prefix is empty, so {command} covers {scope}")),
-            None => check_empty_prefix(&parsed.0),
-        }
-        Ok(parsed)
-    }
-
-    fn build(
+    /// Like `parse`, without the warnings. The caller must call [`PatternArgs::check`].
+    pub(crate) fn build(
         &self,
         rest: &[OsString],
         inputs: usize,
@@ -185,18 +177,17 @@ impl SelectorArgs {
         if let Some(word) = rest.iter().find(is_unexpected).or_else(surplus_file) {
             return Err(SelectionError::Unexpected(word.clone()));
         }
-        let flags_select = !prefixes.is_empty() || !keys.is_empty() || self.objects.is_set();
         match positional {
             Positional::Key => keys.extend_from_slice(&rest),
             _ => prefixes.extend_from_slice(&rest),
         }
         if keys.iter().any(|key| key.is_empty()) {
-            return Err(SelectionError::Invalid("the key must not be empty".into()));
+            return Err(SelectionError::Invalid(EMPTY_KEY.into()));
         }
         let prefixes = bytes(&prefixes);
         let objects =
             self.objects.filter(&prefixes, self.needs_root).map_err(SelectionError::Invalid)?;
-        let patterns = self.patterns.parse(&rest, flags_select).map_err(SelectionError::Invalid)?;
+        let patterns = self.patterns.parse().map_err(SelectionError::Invalid)?;
         Ok((Selector::new(prefixes, bytes(&keys), objects).matching(patterns), files))
     }
 }

@@ -12,7 +12,7 @@ use crate::analysis::Selector;
 use crate::cmd::analysis::{ChecksumArgs, KubernetesArgs, get_hints};
 use crate::cmd::offline::{CheckArgs, KeyInput, Source};
 use crate::cmd::parser;
-use crate::cmd::selection::{KeyArgs, RangeArgs};
+use crate::cmd::selection::{KeyArgs, RangeArgs, reject_file_as_range_end, sort_before_limit};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 use crate::input::is_backup;
@@ -68,8 +68,9 @@ pub(super) struct GetArgs {
 
 pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
     expect_one_input(args)?;
-    if let [_, end, _] = &args.args[..] {
-        get_hints::file_as_range_end(end, "get reads only one file; `ekutl diff` compares two");
+    if let [start, end, _] = &args.args[..] {
+        reject_file_as_range_end(start, end, std::path::Path::is_file)
+            .map_err(|error| error.hint("get reads only one file; `ekutl diff` compares two"))?;
     }
     if !read(args, context)? && args.strict {
         return Err(args.keys.strict_error());
@@ -175,5 +176,5 @@ fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Error> {
         // Use the error and exit code that a server would cause.
         return Err(get_hints::empty_key(Error::new(errors::EMPTY_KEY)));
     }
-    Ok((GetRequest::of(&request), file))
+    Ok((GetRequest::of(&sort_before_limit(request)), file))
 }

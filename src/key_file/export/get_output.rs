@@ -83,7 +83,12 @@ impl GetOutput {
             doubts: Vec::new(),
             record_bytes: Rc::default(),
         };
-        sink.write(&Line::Header { format: FORMAT.into(), version: VERSION, revision: None });
+        sink.write(&Line::Header {
+            format: FORMAT.into(),
+            version: VERSION,
+            revision: None,
+            selections: Default::default(),
+        });
         read(&mut sink)?;
         let file = sink.out.and_then(|out| Ok(out.into_inner()?)).map_err(ReadError::Spool)?;
         let keys = ValidatedExport::new(file, false).map_err(|error| match error {

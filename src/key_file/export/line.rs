@@ -4,6 +4,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
+use super::Extent;
 use crate::pb::mvccpb::KeyValue;
 
 pub(super) const FORMAT: &str = "etcdkit-export";
@@ -14,10 +15,22 @@ pub(crate) const SIGNATURE: &str = r#"{"type":"header","format":"etcdkit-export"
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "lowercase", expecting = "a JSON object with a type")]
 pub(super) enum Line {
-    Header { format: String, version: u64, revision: Option<i64> },
-    Lease { id: String, ttl: i64 },
+    Header {
+        format: String,
+        version: u64,
+        revision: Option<i64>,
+        #[serde(default, skip_serializing_if = "Extent::is_all")]
+        selections: Extent,
+    },
+    Lease {
+        id: String,
+        ttl: i64,
+    },
     Key(KeyLine),
-    End { records: u64, crc32: String },
+    End {
+        records: u64,
+        crc32: String,
+    },
 }
 
 /// Unknown fields are errors, so a misspelled `lease` in an edited file is not ignored.

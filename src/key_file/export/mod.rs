@@ -7,12 +7,14 @@
 //! {"type":"end","records":2,"crc32":"..."}
 //! ```
 
+mod extent;
 mod get_output;
 mod line;
 mod reader;
 mod validated;
 mod writer;
 
+pub(crate) use extent::Extent;
 pub(crate) use get_output::GetOutput;
 pub(crate) use line::SIGNATURE;
 pub(crate) use reader::{MAX_RECORD_BYTES, ReadError, fuzz};

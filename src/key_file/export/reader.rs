@@ -2,6 +2,7 @@
 
 use std::io::{self, BufRead, Read};
 
+use super::Extent;
 use super::line::{FORMAT, Line, VERSION, parse_lease};
 use crate::pb::mvccpb::KeyValue;
 
@@ -59,6 +60,7 @@ pub(super) struct Reader<R> {
     pub(super) offset: u64,
     /// The revision in the header.
     pub(super) revision: Option<i64>,
+    pub(super) extent: Extent,
     records: u64,
     started: bool,
     ended: bool,
@@ -74,6 +76,7 @@ impl<R: BufRead> Reader<R> {
             line: 0,
             offset: 0,
             revision: None,
+            extent: Extent::default(),
             records: 0,
             started: false,
             ended: false,
@@ -85,7 +88,11 @@ impl<R: BufRead> Reader<R> {
         while let Some(line) = self.next_line()? {
             let record = match line {
                 Line::Header { format, .. } if format != FORMAT => return Err(ReadError::NoHeader),
-                Line::Header { version: VERSION, revision, .. } => {
+                Line::Header { version: VERSION, revision, selections, .. } => {
+                    // The header of an edited file may no longer describe its keys.
+                    if self.verify {
+                        self.extent = selections;
+                    }
                     self.revision = revision;
                     continue;
                 }
@@ -195,7 +202,7 @@ mod tests {
 
     fn export(pair: &KeyValue) -> String {
         let mut out = Vec::new();
-        let mut writer = Writer::begin(&mut out, 5, &|_| Ok(None)).unwrap();
+        let mut writer = Writer::begin(&mut out, 5, Extent::default(), &|_| Ok(None)).unwrap();
         writer.key(pair, None, false).unwrap();
         writer.finish().unwrap();
         String::from_utf8(out).unwrap()

@@ -7,6 +7,7 @@ use std::os::unix::fs::FileExt;
 
 use bytes::Bytes;
 
+use super::Extent;
 use super::reader::{ReadError, Reader, Record};
 use crate::analysis::{KeyList, KeyMap};
 use crate::pb::mvccpb::KeyValue;
@@ -26,6 +27,7 @@ pub(crate) struct ValidatedExport {
     is_sorted: bool,
     /// The revision in the header.
     pub(crate) revision: Option<i64>,
+    pub(super) extent: Extent,
     ttls: HashMap<i64, i64>,
 }
 
@@ -73,7 +75,15 @@ impl ValidatedExport {
         if !ascending {
             reject_duplicates(rewind(&file, verify))?;
         }
-        Ok(Self { file, verify, key_count, is_sorted: ascending, revision: reader.revision, ttls })
+        Ok(Self {
+            file,
+            verify,
+            key_count,
+            is_sorted: ascending,
+            revision: reader.revision,
+            extent: reader.extent,
+            ttls,
+        })
     }
 
     pub(crate) fn key_count(&self) -> u64 {

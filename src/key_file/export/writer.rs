@@ -5,6 +5,7 @@ use std::io::{self, Write};
 
 use serde::Serialize;
 
+use super::Extent;
 use super::line::{FORMAT, KeyLine, Line, VERSION};
 use crate::analysis::SourceError;
 use crate::pb::mvccpb::KeyValue;
@@ -35,6 +36,7 @@ impl<'w> Writer<'w> {
     pub(crate) fn begin(
         out: &'w mut dyn Write,
         revision: i64,
+        selections: Extent,
         lease_ttl: LeaseTtl<'w>,
     ) -> io::Result<Self> {
         let mut writer = Self {
@@ -46,7 +48,12 @@ impl<'w> Writer<'w> {
             summary: ExportSummary { revision, ..ExportSummary::default() },
         };
         let revision = Some(revision);
-        writer.line(&Line::Header { format: FORMAT.into(), version: VERSION, revision })?;
+        writer.line(&Line::Header {
+            format: FORMAT.into(),
+            version: VERSION,
+            revision,
+            selections,
+        })?;
         Ok(writer)
     }
 

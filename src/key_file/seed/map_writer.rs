@@ -1,6 +1,5 @@
 //! Writes keys as a YAML map that a person can edit, and that reads back byte for byte.
 
-use std::collections::HashSet;
 use std::io::{self, Write};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
@@ -20,7 +19,6 @@ pub(crate) struct MapWriter {
     text: String,
     /// A plain map with these keys could be taken for an error message.
     needs_section: bool,
-    leases: HashSet<i64>,
 }
 
 impl MapWriter {
@@ -29,7 +27,6 @@ impl MapWriter {
 
     pub(crate) fn add(&mut self, pair: &KeyValue) {
         self.needs_section |= SUSPECT_KEYS.iter().any(|name| pair.key == *name);
-        self.leases.extend((pair.lease != 0).then_some(pair.lease));
         let mut name = inline(&pair.key);
         if name.len() > MAX_IMPLICIT_NAME {
             name = format!("? {name}\n");
@@ -38,8 +35,7 @@ impl MapWriter {
         self.text.extend([name.as_str(), ": ", value.as_str(), "\n"]);
     }
 
-    /// Writes the map. Returns the number of leases that it leaves out.
-    pub(crate) fn finish(self, out: &mut dyn Write) -> io::Result<u64> {
+    pub(crate) fn finish(self, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "{}", Self::SIGNATURE)?;
         if self.text.is_empty() {
             writeln!(out, "{{}}")?;
@@ -48,8 +44,7 @@ impl MapWriter {
         } else {
             out.write_all(self.text.as_bytes())?;
         }
-        out.flush()?;
-        Ok(self.leases.len() as u64)
+        out.flush()
     }
 }
 

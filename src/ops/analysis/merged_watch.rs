@@ -12,10 +12,14 @@ use std::time::Duration;
 use futures_util::future::select_all;
 use tokio::time::{Instant, sleep_until};
 
-use super::replay::{PROGRESS_INTERVAL, QUIET_PERIOD, notifies_early, revision_of};
+use super::replay::{PROGRESS_INTERVAL, notifies_early, revision_of};
 use crate::client::{Client, WatchError, Watcher};
 use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader, WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::Event;
+
+/// A watch that is silent for this long is assumed to have caught up, because etcd sends a batch of
+/// past events every 100 ms to a watch that is behind.
+const QUIET_PERIOD: Duration = Duration::from_secs(1);
 
 struct Part {
     watcher: Watcher,

@@ -7,12 +7,18 @@
 //! The notifications of old releases are unreliable, and a gRPC proxy sends none on request. There,
 //! one watch of all keys replaces the others if the user may read them. Every revision above 1 has
 //! an event on some key, so that watch needs no notification.
+//!
+//! For any other user of an old release, silence proves nothing. A batch that is not full has all
+//! events up to the revision in its header. Without such a batch, the watch waits out two of the
+//! passes in which etcd serves its unsynced watches. The events of the first precede the second.
+//! A pass covers 512 watches, so this second proof assumes that no more are behind at once.
 
 use std::cell::RefCell;
+use std::mem;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures_util::future::try_join_all;
+use futures_util::future::{OptionFuture, try_join_all};
 use tokio::time::Instant;
 
 use super::AnalysisError;
@@ -22,16 +28,15 @@ use crate::analysis::{Scope, Selector};
 use crate::client::{Client, WatchError, Watcher};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::watch_create_request::FilterType;
-use crate::pb::etcdserverpb::{RangeRequest, StatusResponse, WatchCreateRequest};
+use crate::pb::etcdserverpb::{RangeRequest, StatusResponse, WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 use crate::release::patches::ORDERED_PROGRESS;
 use crate::schema::Version;
 
 /// How often the server is asked whether the watch has caught up.
 pub(super) const PROGRESS_INTERVAL: Duration = Duration::from_millis(40);
-/// A watch that is silent for this long is assumed to have caught up, because etcd sends a batch of
-/// past events every 100 ms to a watch that is behind.
-pub(super) const QUIET_PERIOD: Duration = Duration::from_secs(1);
+/// The number of passes without events that end a watch of an old release.
+const PROVING_PASSES: u8 = 2;
 /// How long a watch through a proxy waits for an event that would end it, whatever the timeout.
 const PROXY_TIMEOUT: Duration = Duration::from_secs(5);
 /// More bytes than this in one [`PROGRESS_INTERVAL`] belong to events, and not to a notification.
@@ -86,7 +91,10 @@ impl<'a> Replay<'a> {
             parts.push(part);
         }
         // Some releases show the status only to root.
-        let status = client.status().await.ok();
+        let status = match client.status().await {
+            Err(error) if error.is_transient() => return Err(error.into()),
+            status => status.ok(),
+        };
         if let Some(status) = &status {
             load.set_database_size(status.db_size_in_use);
         }
@@ -220,16 +228,19 @@ impl Watch<'_> {
         let mut watcher = client.replay(self.request()).await?;
         // The first revision of the current batch, and the number of its revisions.
         let (mut first, mut revisions) = (0, 0);
+        // The number of revisions in the parts of the current response.
+        let mut in_response = 0;
         loop {
-            let Some(events) = self.receive(&mut watcher).await? else {
+            let Some(response) = self.receive(&mut watcher).await? else {
                 self.reached = self.end;
                 return Ok(());
             };
             let mut has_full_batch = false;
-            for event in events {
+            for event in response.events {
                 let kind = event.r#type();
                 let pair = event.kv.unwrap_or_default();
                 let revision = pair.mod_revision;
+                in_response += i64::from(revision > self.reached);
                 if revision > self.reached && revision <= self.end {
                     if revisions == 0 {
                         first = revision;
@@ -244,6 +255,10 @@ impl Watch<'_> {
                 if revision <= self.end && selector.contains(&pair.key) {
                     (self.visit)(kind, pair);
                 }
+            }
+            let is_short = !response.fragment && mem::take(&mut in_response) < BATCH_REVISIONS;
+            if is_short && self.replay.notifies_early && !watcher.is_proxied() {
+                self.reached = self.reached.max(response.header.unwrap_or_default().revision);
             }
             // After the first batch, a proxy can merge the watch with that of another client, which
             // silently skips the remaining batches.
@@ -266,9 +281,12 @@ impl Watch<'_> {
     }
 
     /// Waits for events. Returns `None` if a progress notification shows that `end` is reached.
-    async fn receive(&self, watcher: &mut Watcher) -> Result<Option<Vec<Event>>, AnalysisError> {
+    async fn receive(&self, watcher: &mut Watcher) -> Result<Option<WatchResponse>, AnalysisError> {
         let needs_progress = self.part.newest.is_none();
-        let silence = if self.replay.notifies_early { QUIET_PERIOD } else { Duration::ZERO };
+        let key = probe(&self.part.scope).key;
+        let needs_passes = needs_progress && self.replay.notifies_early && !watcher.is_proxied();
+        let mut passes = if needs_passes { PROVING_PASSES } else { 0 };
+        let mut pass = (passes > 0).then(|| Box::pin(watcher.next_sync_pass(key.clone())));
         let mut began = Instant::now();
         let mut deadline = self.replay.client.limit();
         let mut ticks = tokio::time::interval(PROGRESS_INTERVAL);
@@ -278,12 +296,17 @@ impl Watch<'_> {
                 response = watcher.next() => {
                     let response = response?.ok_or(AnalysisError::WatchClosed)?;
                     if !response.events.is_empty() {
-                        return Ok(Some(response.events));
+                        return Ok(Some(response));
                     }
                     let revision = response.header.unwrap_or_default().revision;
-                    if needs_progress && !response.created && revision >= self.end {
+                    if needs_progress && passes == 0 && !response.created && revision >= self.end {
                         return Ok(None);
                     }
+                }
+                Some(revision) = OptionFuture::from(pass.as_mut()) => {
+                    // A member that lags has not stored the last events yet.
+                    passes -= u8::from(revision? >= self.end);
+                    pass = (passes > 0).then(|| Box::pin(watcher.next_sync_pass(key.clone())));
                 }
                 _ = ticks.tick() => {
                     // A large response can take longer than the timeout on a slow link.
@@ -299,7 +322,7 @@ impl Watch<'_> {
                     if is_late {
                         return Err(AnalysisError::WatchTimeout);
                     }
-                    if needs_progress && !watcher.is_proxied() && began.elapsed() >= silence {
+                    if needs_progress && passes == 0 && !watcher.is_proxied() {
                         watcher.request_progress();
                     }
                 }

@@ -25,10 +25,12 @@ pub(crate) enum Action {
     TooLarge = 7,
     /// Skipped: the change has a blocking risk.
     Protected = 8,
-    /// Skipped on request: the old or the new value has a lease.
+    /// Skipped: the key to delete has a lease, or the user has asked to skip every leased key.
     Leased = 9,
     /// Skipped: the key is absent, and the history that would show a later deletion was compacted.
     MaybeDeleted = 10,
+    /// Skipped: the key may hold the value of a deleted key that an undo does not restore.
+    LastCopy = 11,
 }
 
 /// A conditional change of one key. It is a protobuf message so that plans can be stored in a file.
@@ -60,6 +62,7 @@ pub(crate) struct Change {
     pub(crate) previous: Bytes,
     /// The key of an object that the same plan restores, and that must be written first. Kubernetes
     /// releases a volume whose claim is missing, and deletes an object whose owner is missing.
+    /// For a deletion, it is the key that gets the deleted value back.
     #[prost(bytes = "bytes", tag = "10")]
     pub(crate) prerequisite: Bytes,
     /// The change ends the deletion of a claim. It precedes all others, which can stop the Pods that
@@ -99,8 +102,14 @@ impl Change {
             | Action::TooLarge
             | Action::Protected
             | Action::Leased
+            | Action::LastCopy
             | Action::MaybeDeleted => false,
         }
+    }
+
+    /// Returns the reason for skipping the change if its prerequisite was not written.
+    pub(super) fn without_prerequisite(&self) -> Action {
+        if self.action() == Action::Delete { Action::LastCopy } else { Action::Modified }
     }
 
     /// Returns the keys that the change depends on, with their expected mod revisions.

@@ -76,7 +76,7 @@ impl Plan {
             edit(&mut change);
             plan.push(&change)?;
         }
-        Ok(plan)
+        Ok(Self { volumes: self.volumes, traces: self.traces, root: self.root, ..plan })
     }
 
     /// Returns the number of stored changes.

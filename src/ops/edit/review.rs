@@ -39,6 +39,8 @@ pub(crate) struct ReviewOptions<'a> {
     pub(crate) allow_unsafe: bool,
     /// Skips each change whose old or new value has a lease.
     pub(crate) skip_leased: bool,
+    /// Also deletes the keys that are on a live lease.
+    pub(crate) deletes_leased: bool,
     /// Stores the replaced values in the plan.
     pub(crate) keep_previous: bool,
     pub(crate) cutoff: Option<&'a Cutoff>,
@@ -93,7 +95,8 @@ impl<'a> Review<'a> {
         }
         let has_lease = [current, wanted].into_iter().flatten().any(|pair| pair.lease != 0);
         let is_unchanged = change.action() == Action::Keep && !change.writes();
-        if self.options.skip_leased && has_lease && !is_unchanged {
+        let is_spared = wanted.is_none() && current.is_some_and(|pair| self.spares(pair));
+        if is_spared || self.options.skip_leased && has_lease && !is_unchanged {
             change.set_action(Action::Leased);
         }
         if self.options.keep_previous {
@@ -109,6 +112,17 @@ impl<'a> Review<'a> {
         }
         expose(&mut self.exposure, self.options.root, &change);
         Ok(self.plan.push(&change)?)
+    }
+
+    /// Returns whether a key stays because of its lease, although the wanted state lacks it.
+    pub(super) fn spares(&self, pair: &KeyValue) -> bool {
+        let ReviewOptions { skip_leased, deletes_leased, .. } = self.options;
+        pair.lease != 0 && (skip_leased || !deletes_leased && !self.is_event(&pair.key))
+    }
+
+    /// Every Kubernetes Event has a lease, and no client depends on it.
+    fn is_event(&self, key: &[u8]) -> bool {
+        Location::of(self.options.root, key).is_some_and(|it| it.is_event())
     }
 
     /// Notes a key among the destinations of `cp`, which an earlier run may have written.
@@ -177,12 +191,9 @@ impl<'a> Review<'a> {
         if has_lock && !is_idle_lock {
             risks.push(Risk::Lock);
         }
-        // Every Kubernetes Event has a lease, and no client depends on it.
-        let is_event =
-            || Location::of(self.options.root, &change.key).is_some_and(|it| it.is_event());
         let is_new_copy =
             risks.contains(&Risk::SharedLease) && replaced.is_none_or(|it| it.lease == 0);
-        if is_leased && !is_new_copy && !has_lock && !is_event() {
+        if is_leased && !is_new_copy && !has_lock && !self.is_event(&change.key) {
             risks.push(Risk::LiveLease);
         }
         if let Some(source) = &source {

@@ -22,7 +22,7 @@ pub(crate) struct Summary {
     pub(crate) too_large: u64,
     /// Keys that were skipped because the change is unsafe.
     pub(crate) protected: u64,
-    /// Keys with leases that were skipped on request.
+    /// Keys that were skipped because they have a lease.
     pub(crate) leased: u64,
     /// The first `LISTED_KEYS` changes of each count of skipped keys, without their values.
     #[serde(skip)]
@@ -36,7 +36,9 @@ impl Summary {
             Action::Create => &mut self.created,
             Action::Overwrite => &mut self.overwritten,
             Action::Delete => &mut self.deleted,
-            Action::Exists | Action::Modified | Action::MaybeDeleted => &mut self.conflicts,
+            Action::Exists | Action::Modified | Action::MaybeDeleted | Action::LastCopy => {
+                &mut self.conflicts
+            }
             Action::Expired => &mut self.expired,
             Action::TooLarge => &mut self.too_large,
             Action::Protected => &mut self.protected,

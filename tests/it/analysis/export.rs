@@ -19,7 +19,7 @@ fn check_round_trip(sandbox: &KubernetesSandbox) {
     // An interrupted import leaves the first keys behind.
     let first: Vec<_> = export.lines().take(150).collect();
     let partial = sandbox.pipe(&first.join("\n"), "import --skip-checksum -w json").json();
-    let rest = sandbox.pipe(&export, "import --skip-checksum -w json").json();
+    let rest = sandbox.pipe(&export, "import --skip-checksum --yes -w json").json();
     assert_eq!(rest["unchanged"], partial["created"]);
     sandbox.script("snapshot save copy.db; export --out copy.ndjson");
     sandbox.utl("diff k8s.db copy.db").exits(0);
@@ -106,7 +106,8 @@ fn key_of_an_ended_lease_needs_ignore_leases() {
     let id = sandbox.ctl("lease grant 600 -w json").json()["ID"].as_i64().unwrap();
     sandbox
         .script(&format!("put k v --lease {id:x}; lease revoke {id:x}; export --deleted --out e"));
-    sandbox.ctl("import e").exits(0).warns("skipped 1 key whose lease ended");
+    sandbox.ctl("import e --skip-leased").exits(0);
+    sandbox.ctl("import e").exits(7).warns("skipped 1 key whose lease ended");
     assert_eq!(sandbox.ctl("get k").ok(), "");
     sandbox.script("import e --ignore-leases");
     assert_eq!(sandbox.ctl("get k").ok(), "k\nv\n");

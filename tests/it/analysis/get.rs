@@ -3,10 +3,10 @@
 use super::harness::KubernetesSandbox;
 
 #[test]
-fn a_file_as_range_end_is_reported() {
+fn a_file_as_range_end_is_refused() {
     let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put /a live");
-    assert_eq!(sandbox.ctl("get /a k8s.db").warns("`ekutl get KEY FILE`").ok(), "/a\nlive\n");
+    assert_eq!(sandbox.ctl("get /a k8s.db").exits(128).warns("`ekutl get KEY FILE`").stdout, "");
     sandbox.ctl("get --prefix /a data").exits(128).warns("`ekutl get KEY FILE`");
     sandbox.utl("get k k8s.db k8s.db").exits(128).warns("get reads only one input, and k8s.db is");
     assert_eq!(sandbox.ctl("get /a /etc").stderr, "");
@@ -33,13 +33,13 @@ fn a_terminal_gets_escaped_values_and_hints() {
 }
 
 #[test]
-fn limit_without_order_sorts_like_etcd_and_warns_on_a_terminal() {
+fn limit_without_order_returns_the_first_keys_of_the_sort() {
     let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put ka 4; put kb 3; put kc 2; put kd 1; snapshot save now.db");
     for (tool, file) in [("ekctl", ""), ("ekutl", "now.db")] {
         let get =
             format!("{tool} get k --prefix {file} --print-value-only --sort-by VALUE --limit 1");
-        assert_eq!(sandbox.on_terminal(&get).warns("sorts only the first 2 keys").ok(), "3\r\n");
+        assert_eq!(sandbox.on_terminal(&get).ok(), "1\r\n");
         let ordered = sandbox.on_terminal(&format!("{get} --order ASCEND"));
         assert_eq!((ordered.stderr.as_str(), ordered.stdout.as_str()), ("", "1\r\n"));
         let one_key = sandbox.on_terminal(&get.replace("k --prefix", "kb"));

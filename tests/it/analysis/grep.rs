@@ -85,7 +85,13 @@ fn masked_data_neither_matches_nor_prints() {
 fn encrypted_values_are_reported() {
     const KEY: &str = "/registry/secrets/shop-gudido/aesgcm-2";
     let sandbox = KubernetesSandbox::new();
-    for (flags, code) in [("k8s:enc", 1), ("-v nothing", 1), ("shop", 0), ("shop --strict", 2)] {
+    for (flags, code) in [
+        ("k8s:enc", 2),
+        ("k8s:enc --strict=false", 1),
+        ("-v nothing", 2),
+        ("shop", 0),
+        ("shop --strict", 2),
+    ] {
         let run = sandbox.utl(&format!("grep {flags} --exact-key {KEY} k8s.db")).exits(code);
         run.warns("could not search the value of 1 key: the value is encrypted").warns(KEY);
     }
@@ -183,9 +189,9 @@ fn an_object_that_expands_too_far_is_reported() {
     sandbox.pipe(&widget("", &spec), "put /w").ok();
     let matches = sandbox.ctl("grep -o ^1$").warns(WARNING).ok();
     assert_eq!(matches, "/w:1\n".repeat((32 << 20) / 500_010));
-    sandbox.ctl("grep ^2$").exits(1).warns(WARNING);
+    sandbox.ctl("grep ^2$").exits(2).warns(WARNING);
     sandbox.ctl("grep ^2$ --strict").exits(2);
-    assert_eq!(sandbox.ctl("grep -v ^2$").exits(1).warns(WARNING).stdout, "");
+    assert_eq!(sandbox.ctl("grep -v ^2$").exits(2).warns(WARNING).stdout, "");
 }
 
 #[test]
@@ -199,7 +205,7 @@ fn a_pattern_that_is_too_slow_is_reported() {
     sandbox.pipe(&noise, "put /noise").ok();
     // Without a limit, each of these takes many minutes.
     sandbox.ctl("grep -o .*[^a]|a /same --in values").exits(0).warns(WARNING);
-    sandbox.ctl("grep a[ab]{3000}[^ab] /noise").exits(1).warns(WARNING);
+    sandbox.ctl("grep a[ab]{3000}[^ab] /noise").exits(2).warns(WARNING);
     // A large pattern that is fast enough still covers the whole line, and only its real end.
     sandbox.pipe(&format!("{}zq", "a".repeat(100_000)), "put /end").ok();
     assert_eq!(sandbox.ctl("grep -l a{20}z /end").ok(), "/end\n");

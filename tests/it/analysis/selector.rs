@@ -70,8 +70,8 @@ fn check_selections(sandbox: &KubernetesSandbox) {
         let events =
             all.clone().flat_map(|key| vec![key; 2 + usize::from(gone.contains(&key))]).collect();
         for (command, expected) in [
-            ("export", &live),
-            ("export --deleted", &deleted),
+            ("export --strict=false", &live),
+            ("export --deleted --strict=false", &deleted),
             ("grep -w json ^new$", &live),
             ("history -w k8s-json", &events),
         ] {

@@ -65,9 +65,10 @@ fn a_missing_exact_key_is_named() {
     let sandbox = KubernetesSandbox::with_ekd("");
     sandbox.script("put here 1; put gone 1; del gone; snapshot save s.db");
     for (flags, code, message) in [
-        ("--exact-key typo", 0, "key not found: typo"),
+        ("--exact-key typo", 1, "key not found: typo"),
+        ("--exact-key typo --strict=false", 0, "key not found: typo"),
         ("--exact-key gone --strict", 1, "gone was deleted; pass --deleted"),
-        ("--deleted", 0, "here exists; omit --deleted"),
+        ("--deleted", 1, "here exists; omit --deleted"),
     ] {
         let line = format!("export --exact-key here {flags}");
         for run in [sandbox.ctl(&line), sandbox.utl(&format!("{line} s.db"))] {

@@ -6,10 +6,10 @@ use std::io::Write;
 use super::task::{no_objects, object_format};
 use super::{Selected, Task, TaskError};
 use crate::analysis::manifests::{Collector, Manifest, Manifests};
-use crate::analysis::{Patterns, Selector, Source};
+use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{KubernetesArgs, count, escape, note};
 use crate::cmd::output::{warn, write_hint};
-use crate::cmd::selection::{Keys, check_exclusions};
+use crate::cmd::selection::{Keys, find_mistakes};
 use crate::cmd::{Error, Exit, Mode, Progress};
 use crate::kubernetes::manifest::Omission;
 
@@ -78,8 +78,7 @@ impl Task for ManifestFlags {
             found.unreadable.retain(|(key, _)| selector.contains(key));
         }
         // An exclusion can also name a dependency, which is outside the selection.
-        let exclusions = Patterns { globs: Vec::new(), ..selector.patterns().clone() };
-        check_exclusions(&Selector::all().matching(exclusions), &[Keys::Live(source)]);
+        find_mistakes(selector, &Selector::all(), &[], &[Keys::Live(source)])?.reject()?;
         // A pipe to kubectl must get all manifests or none.
         self.check(&found, selector)?;
         for manifest in &found.manifests {

@@ -16,6 +16,9 @@ pub(super) fn action_labels(action: Action) -> (char, &'static str, &'static str
         Action::Expired => ('!', "expired", "its lease has ended"),
         Action::TooLarge => ('!', "too_large", "exceeds the request size limit"),
         Action::Protected => ('!', "protected", ""),
+        Action::LastCopy => {
+            ('!', "last_copy", "its revision deleted a key that would not be restored")
+        }
         Action::Leased => ('!', "leased", "has a lease"),
     }
 }
@@ -98,6 +101,9 @@ pub(super) fn explain_unreadable(unreadable: &Unreadable) -> (String, &'static s
     };
     let cause = match unreadable.by_configuration {
         true => format!("--encryption-config cannot decrypt it with key {key}"),
+        false if unreadable.is_unchecked => {
+            format!("the user may not check which objects use key {key}")
+        }
         false => format!("no live object of its resource uses key {key}"),
     };
     (
@@ -118,9 +124,9 @@ pub(super) fn risk_hint(risk: Risk) -> Option<&'static str> {
         ),
         Risk::LiveLease => Some("--skip-leased leaves such keys as they are"),
         Risk::SharedLease => Some("--ignore-leases makes copies without a lease"),
-        Risk::PermanentLock => Some(
-            "such a key blocks its lock until you delete it; `export --skip-leased` leaves it out",
-        ),
+        Risk::PermanentLock => {
+            Some("such a key blocks its lock until you delete it; remove it from the file")
+        }
         _ => None,
     }
 }

@@ -4,6 +4,7 @@
 mod args;
 mod describe;
 mod ending;
+mod input;
 mod interrupt;
 mod overview;
 mod report;
@@ -15,11 +16,12 @@ mod volumes;
 
 pub(super) use args::{BulkArgs, check_keep_after, is_compacted};
 pub(super) use ending::{Ending, Kind, Tally};
+pub(super) use input::{check_deletions, needs_force, warn_about_unselected};
 pub(super) use interrupt::Interrupt;
 pub(super) use overview::Group;
 pub(super) use report::{Report, explain, name_permission};
 pub(super) use resumed::EarlierRuns;
-pub(super) use run::{Ask, Bulk};
+pub(super) use run::{Ask, Bulk, IMPORT_EXPIRED};
 pub(super) use skipped::{list_protected, list_skipped};
 pub(super) use undo::UndoCommand;
-pub(super) use volumes::warn_about_volumes;
+pub(super) use volumes::add_volumes;

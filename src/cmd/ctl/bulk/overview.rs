@@ -7,9 +7,11 @@ use std::io;
 use super::describe::{describe, explain_unreadable, risk_hint, risk_labels};
 use crate::cmd::analysis::{count, escape};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, preview};
+use crate::cmd::ctl::findings::Findings;
+use crate::cmd::output::write_note;
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Root;
-use crate::ops::edit::{Action, Change, Plan, Risk, Unreadable};
+use crate::ops::edit::{Action, Change, Plan, Risk};
 
 /// The number of keys that a warning names, except in a dry run.
 const WARNED_KEYS: usize = 10;
@@ -97,30 +99,49 @@ impl Group {
     }
 }
 
-/// Returns a warning for each risk of the changes that will be written.
-pub(super) fn warnings(plan: &Plan, root: &Root, names_all_keys: bool) -> io::Result<String> {
+/// Adds a finding for each risk of the changes that will be written.
+pub(super) fn add_risks(
+    plan: &Plan,
+    root: &Root,
+    names_all_keys: bool,
+    findings: &mut Findings,
+) -> io::Result<()> {
     if plan.risks.is_empty() {
-        return Ok(String::new());
+        return Ok(());
     }
     let limit = if names_all_keys { usize::MAX } else { WARNED_KEYS };
     let mut groups = BTreeMap::<_, Group>::new();
+    // A terminating value harms only an object that it replaces.
+    let mut terminates_object = false;
     for change in plan.changes()? {
         let change = change?;
         for risk in change.risks().filter(|_| change.writes()) {
+            terminates_object |= risk == Risk::Terminating && change.action() == Action::Overwrite;
             let unreadable = change.unreadable.clone().filter(|_| risk == Risk::EncryptionKey);
             groups.entry((risk, unreadable)).or_default().add(&change, root, limit);
         }
     }
-    let warning = |((risk, unreadable), group): ((Risk, Option<Unreadable>), Group)| {
+    for ((risk, unreadable), group) in groups {
         let (reason, hint) = match unreadable.as_ref().map(explain_unreadable) {
             Some((reason, hint)) => (reason, Some(hint)),
             None => (risk_labels(risk).1.to_owned(), risk_hint(risk)),
         };
-        let level = if risk == Risk::SharedLease { "note" } else { "warning" };
-        let heading = format!("{level}: {}: {reason}", group.size());
-        format!("{}\n", Diagnostic::new(heading + &group.list()).hints(hint))
-    };
-    Ok(groups.into_iter().map(warning).collect())
+        let heading = format!("{}: {reason}", group.size());
+        let finding = Diagnostic::new(heading + &group.list()).hints(hint);
+        match risk {
+            Risk::SharedLease => write_note(finding),
+            Risk::Terminating if terminates_object => findings.risk(finding),
+            Risk::EncryptionKey if unreadable.is_some_and(|it| !it.is_unchecked) => {
+                findings.risk(finding);
+            }
+            Risk::EncryptionKey | Risk::UncheckedVolume | Risk::UncheckedOwner => {
+                findings.ask_if(true);
+                findings.warn(finding);
+            }
+            _ => findings.warn(finding),
+        }
+    }
+    Ok(())
 }
 
 /// Lists a few keys of each kind of change, with deletions first. Each line follows a newline.

@@ -4,32 +4,34 @@ use std::cell::Cell;
 use std::io::{self, IsTerminal, Write};
 
 use super::describe::totals;
-use super::overview::{sections, warnings};
+use super::overview::{add_risks, sections};
 use super::report::{Report, explain};
-use super::skipped::{Hints, report_skipped};
-use super::{
-    BulkArgs, EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, warn_about_volumes,
-};
+use super::skipped::{Hints, list_skipped, report_skipped};
+use super::{BulkArgs, EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, add_volumes};
 use crate::analysis::Selector;
 use crate::client::Client;
-use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, SummaryFormat};
-use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
+use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, SummaryFormat, count, escape};
+use crate::cmd::ctl::confirm::{can_ask, cluster_name};
+use crate::cmd::ctl::findings::{Approved, Consent, Findings};
 use crate::cmd::ctl::session::Session;
-use crate::cmd::output::{write_note, write_stderr};
-use crate::cmd::selection::Checked;
+use crate::cmd::output::write_note;
 use crate::cmd::{Error, Exit, Progress};
+use crate::diagnostic::Diagnostic;
 use crate::key_file::seed::KeyFile;
 use crate::kubernetes::Root;
 use crate::ops::edit::{
-    Applier, Cutoff, EditError, Goal, Plan, Review, ReviewOptions, Risk, Summary, Writer,
+    Action, Applier, Change, Cutoff, EditError, Goal, Plan, Review, ReviewOptions, Summary, Writer,
 };
 use crate::pb::errors;
+
+pub(crate) const IMPORT_EXPIRED: &str =
+    "pass --ignore-leases to import keys without leases, or --skip-leased to leave them out";
 
 /// When to ask for confirmation on a terminal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Ask {
     Always,
-    /// Only if the API server may be unable to read a value, or a volume is at risk.
+    /// Only if a check has found a Kubernetes risk, or could not rule one out.
     IfRisky,
 }
 
@@ -46,6 +48,7 @@ pub(crate) struct Bulk<'a> {
     pub(crate) reads_stdin: bool,
     /// The plan undoes certain revisions, so a second run would skip the same keys.
     pub(crate) undoes_revisions: bool,
+    pub(crate) force: bool,
     pub(crate) kind: Kind,
     undo: UndoCommand,
     /// The file whose leases an import grants.
@@ -75,6 +78,7 @@ impl<'a> Bulk<'a> {
             cutoff: args.cutoff(session, selector, current)?,
             reads_stdin: false,
             undoes_revisions: false,
+            force: false,
             kind: Kind::Write,
             undo: undo.with_safety_flags(args),
             leases: None,
@@ -86,6 +90,7 @@ impl<'a> Bulk<'a> {
         let options = ReviewOptions {
             allow_unsafe: self.args.allow_unsafe,
             skip_leased: self.args.skip_leased,
+            deletes_leased: self.force || self.args.allow_unsafe || self.undoes_revisions,
             keep_previous: self.args.values,
             cutoff: self.cutoff.as_ref(),
             root: self.root,
@@ -94,38 +99,36 @@ impl<'a> Bulk<'a> {
         Review::new(&self.client, &self.session.runtime, options)
     }
 
-    /// Prints the warnings of a plan, and asks whether to apply it. `action` describes the plan, such
-    /// as `Copy A to B`.
-    pub(crate) fn confirm(
+    /// Adds the risks of a plan to `findings`, and decides whether to apply it. `action` describes
+    /// the plan, such as `Copy A to B`.
+    pub(crate) fn decide(
         &self,
         action: &str,
         plan: &Plan,
         ask: Ask,
-        _: Checked,
-    ) -> Result<(), Error> {
-        self.warn(plan)?;
-        let is_risky = plan.risks.contains(&Risk::EncryptionKey)
-            || plan.risks.contains(&Risk::UncheckedVolume)
-            || plan.risks.contains(&Risk::UncheckedOwner)
-            || !plan.volumes.is_empty();
-        let must_ask = ask == Ask::Always || is_risky;
-        let writes = !self.args.dry_run && plan.summary.written() > 0;
-        if !must_ask || !writes || self.args.yes || !can_ask(self.reads_stdin) {
-            return Ok(());
-        }
-        let sections = sections(plan, self.root).map_err(|error| self.explain(error.into()))?;
-        let cluster = cluster_name(self.session);
-        let totals = totals(&plan.summary);
-        if confirm(&format!("{action} on {cluster}:{sections}\n{totals}. Continue?"))? {
-            return Ok(());
-        }
-        Err(Error::with(Exit::Interrupted, "nothing was changed"))
+        mut findings: Findings,
+    ) -> Result<Approved, Error> {
+        self.add_findings(plan, &mut findings)?;
+        findings.ask_if(ask == Ask::Always);
+        let consent = Consent {
+            force: self.force,
+            yes: self.args.yes,
+            writes: !self.args.dry_run && plan.summary.written() > 0,
+            can_ask: can_ask(self.reads_stdin),
+            refusal: if self.kind == Kind::Import { Exit::InvalidInput } else { Exit::Error },
+            declined: "nothing was changed",
+        };
+        findings.decide(consent, || {
+            let sections = sections(plan, self.root).map_err(|error| self.explain(error.into()))?;
+            let (cluster, totals) = (cluster_name(self.session), totals(&plan.summary));
+            Ok(format!("{action} on {cluster}:{sections}\n{totals}. Continue?"))
+        })
     }
 
-    pub(crate) fn warn(&self, plan: &Plan) -> Result<(), Error> {
-        let warnings = warnings(plan, self.root, self.args.dry_run);
-        write_stderr(&warnings.map_err(|error| self.explain(error.into()))?);
-        warn_about_volumes(&plan.volumes);
+    pub(crate) fn add_findings(&self, plan: &Plan, findings: &mut Findings) -> Result<(), Error> {
+        let added = add_risks(plan, self.root, self.args.dry_run, findings);
+        added.map_err(|error| self.explain(error.into()))?;
+        add_volumes(&plan.volumes, findings);
         Ok(())
     }
 
@@ -141,6 +144,7 @@ impl<'a> Bulk<'a> {
         plan: &Plan,
         goal: Goal<'_>,
         revision: i64,
+        _: Approved,
         out: &mut dyn Write,
     ) -> Result<(), Error> {
         if self.args.dry_run {
@@ -218,7 +222,23 @@ impl<'a> Bulk<'a> {
 
     /// Lists the skipped keys. Fails if one of them needs the user's attention.
     pub(crate) fn report_skipped(&self, summary: &Summary) -> Result<(), Error> {
+        self.report_leased(summary);
         report_skipped(summary, &self.hints())
+    }
+
+    /// Lists the leased keys that stay although the user has not asked for that.
+    fn report_leased(&self, summary: &Summary) {
+        if summary.leased > 0 && !self.args.skip_leased {
+            let name = |change: &Change| escape(&change.key);
+            let keys = list_skipped(summary, &[Action::Leased], summary.leased, name);
+            let total = count(summary.leased, "key");
+            let text =
+                format!("kept {total} with a live lease, which a client may depend on:{keys}");
+            write_note(
+                Diagnostic::new(text)
+                    .hint("--force deletes such keys, except those of a held lock"),
+            );
+        }
     }
 
     pub(crate) fn explain(&self, error: EditError) -> Error {
@@ -240,9 +260,10 @@ impl<'a> Bulk<'a> {
                 None => "to include the changed keys, run the command again",
             },
             expired: match self.leases {
-                Some(_) => "pass --ignore-leases to import keys without leases",
+                Some(_) => IMPORT_EXPIRED,
                 None => "`revert --restore-expired` restores such keys without a lease",
             },
+            fails_if_expired: self.leases.is_some(),
         }
     }
 }

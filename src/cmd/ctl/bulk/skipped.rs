@@ -10,10 +10,14 @@ use crate::ops::edit::{Action, Change, Risk, Summary};
 
 const CREATE_ABSENT: &str = "to create the absent keys, run the command again without --keep-after";
 
+const LAST_COPY: &str =
+    "such a key may hold the only copy of a moved value; select its old name too, or pass --force";
+
 /// The hints that depend on the command and its flags.
 pub(super) struct Hints {
     pub(super) modified: &'static str,
     pub(super) expired: &'static str,
+    pub(super) fails_if_expired: bool,
 }
 
 /// Lists the first skipped keys with one of `actions`. `total` is the number of all such keys.
@@ -55,6 +59,7 @@ pub(super) fn report_skipped(summary: &Summary, hints: &Hints) -> Result<(), Err
         (Action::Exists, "pass --overwrite to replace existing keys"),
         (Action::Modified, hints.modified),
         (Action::MaybeDeleted, CREATE_ABSENT),
+        (Action::LastCopy, LAST_COPY),
         (Action::Expired, hints.expired),
         (Action::TooLarge, "raise --max-request-bytes on the server and on ekctl"),
     ];
@@ -71,7 +76,7 @@ pub(super) fn report_skipped(summary: &Summary, hints: &Hints) -> Result<(), Err
     if summary.too_large > 0 {
         return Err(text.into());
     }
-    if summary.conflicts + summary.protected > 0 {
+    if summary.conflicts + summary.protected > 0 || hints.fails_if_expired && summary.expired > 0 {
         return Err(Error::with(Exit::Conflict, text));
     }
     warn(text);

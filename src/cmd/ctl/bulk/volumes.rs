@@ -1,7 +1,7 @@
-//! The warning about the volumes that a write puts at risk.
+//! The findings about the volumes that a write puts at risk.
 
 use crate::cmd::analysis::{count, escape};
-use crate::cmd::output::write_stderr_line;
+use crate::cmd::ctl::findings::Findings;
 use crate::diagnostic::Diagnostic;
 use crate::kubernetes::Binding;
 use crate::ops::edit::VolumesAtRisk;
@@ -10,7 +10,8 @@ use crate::text::shell::quote;
 const RETAIN: &str = r#"-p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'"#;
 
 /// Names every volume, because the suggested command must cover them all.
-pub(crate) fn warn_about_volumes(VolumesAtRisk { live, planned, has_unread }: &VolumesAtRisk) {
+pub(crate) fn add_volumes(volumes: &VolumesAtRisk, findings: &mut Findings) {
+    let VolumesAtRisk { live, planned, has_unread } = volumes;
     let line = |(name, Binding { namespace, claim }): (&String, &Binding)| {
         let [name, namespace, claim] = [name, namespace, claim].map(|it| escape(it.as_bytes()));
         let cause = if live.contains_key(&name) { "" } else { ", gets that policy from this plan" };
@@ -22,8 +23,8 @@ pub(crate) fn warn_about_volumes(VolumesAtRisk { live, planned, has_unread }: &V
         let names: Vec<_> = live.keys().map(|name| quote(&escape(name.as_bytes()))).collect();
         let patch =
             format!("to keep the data, first run: kubectl patch pv {} {RETAIN}", names.join(" "));
-        write_stderr_line(
-            Diagnostic::warning(format_args!(
+        findings.risk(
+            Diagnostic::new(format_args!(
                 "controllers can react to this change by deleting claims, and the reclaim policy \
                  would then erase {volumes}:{lines}"
             ))
@@ -34,8 +35,9 @@ pub(crate) fn warn_about_volumes(VolumesAtRisk { live, planned, has_unread }: &V
         );
     }
     if *has_unread {
-        write_stderr_line(
-            Diagnostic::warning(
+        findings.ask_if(true);
+        findings.warn(
+            Diagnostic::new(
                 "controllers can react to this change by deleting claims, and the reclaim policy \
                  of some volumes cannot be read",
             )

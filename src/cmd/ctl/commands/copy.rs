@@ -6,10 +6,11 @@ use std::os::unix::ffi::OsStrExt;
 use crate::analysis::{Fetch, NO_PROGRESS, Patterns, Selector, Source};
 use crate::cmd::analysis::{escape, get_hints};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, UndoCommand, name_permission};
+use crate::cmd::ctl::findings::Findings;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{warn, write_hint};
 use crate::cmd::parser::{NATIVE_ONLY, PREFIX_SOURCE};
-use crate::cmd::selection::{Keys, ObjectArgs, PatternArgs, check_write};
+use crate::cmd::selection::{Keys, ObjectArgs, PatternArgs};
 use crate::cmd::{Error, Progress, formats};
 use crate::ops::edit::{CopyOptions, Goal, plan_copy};
 use crate::text::shell::quote;
@@ -90,8 +91,7 @@ pub(crate) fn run(
     operation: Operation,
     context: &mut Context,
 ) -> Result<(), Error> {
-    // Both arguments are required, so neither can be meant as an exclusion.
-    let patterns = args.patterns.parse(&[], false).map_err(Error::usage)?;
+    let patterns = args.patterns.parse().map_err(Error::usage)?;
     let options = args.options(operation, &patterns)?;
     args.bulk.check()?;
     let [from, to] = options.selectors();
@@ -158,8 +158,8 @@ fn copy(
     let plan = plan.map_err(|error| bulk.explain(error))?;
     // An exclusion also applies to the destinations.
     let rename = |key: &[u8]| options.destination_of(key);
-    let checked =
-        check_write(&from, &[Keys::Live(&cluster), Keys::Renamed(&cluster, &from, &rename)])?;
+    let keys = [Keys::Live(&cluster), Keys::Renamed(&cluster, &from, &rename)];
+    let findings = Findings::of_selection(args.patterns.without_followers().check(&from, &keys)?);
     if plan.summary.is_empty() {
         let is_moved = operation == Operation::Move
             && cluster.scan(&to, Fetch::Keys, NO_PROGRESS)?.next().transpose()?.is_some();
@@ -183,8 +183,8 @@ fn copy(
     let ask = if options.prefix { Ask::Always } else { Ask::IfRisky };
     let destination =
         if options.to.is_empty() { "the empty prefix".into() } else { to.to_string() };
-    bulk.confirm(&format!("{verb} {from} to {destination}"), &plan, ask, checked)?;
-    bulk.run(title, &plan, Goal::Copies(options), cluster.revision(), &mut context.out)?;
+    let approved = bulk.decide(&format!("{verb} {from} to {destination}"), &plan, ask, findings)?;
+    bulk.run(title, &plan, Goal::Copies(options), cluster.revision(), approved, &mut context.out)?;
     // The source of a skipped key also remains.
     if operation == Operation::Move && !args.bulk.dry_run && plan.summary.skipped() == 0 {
         warn_if_not_empty(options, &from, &session);

@@ -1,8 +1,8 @@
 //! `del`: deletes a key, range or prefix.
 //!
-//! There are three paths. Under etcdctl's name, the command sends one request and never asks.
-//! [`single`] deletes one key or range, and [`selected`] deletes what a scan of the keys finds.
-//! Both of those delete only what their `ask` has confirmed.
+//! Under etcdctl's name, the command sends one request and never asks. Otherwise it parses its
+//! arguments once, into a [`Deletion`]. [`single`] deletes its key or range, and [`selected`] deletes
+//! what a scan finds if a filter narrows it.
 
 mod dry_run;
 mod matching;
@@ -14,16 +14,21 @@ mod single;
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
+use std::path::Path;
 use std::time::Duration;
 
 use crate::analysis::Selector;
+use crate::cmd::ctl::conditional::Condition;
+use crate::cmd::ctl::confirm::is_interactive;
+use crate::cmd::ctl::findings::{Approved, Consent, Findings};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
-use crate::cmd::output::{warn, write_stderr};
-use crate::cmd::parser::{EMPTY_PREFIX, NATIVE_ONLY};
-use crate::cmd::selection::{KeyArgs, exclude, range_of};
+use crate::cmd::output::write_stderr;
+use crate::cmd::parser::NATIVE_ONLY;
+use crate::cmd::selection::{KeyArgs, exclude, range_of, reject_file_as_range_end};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::go::flags::quoted;
 use crate::ops::analysis;
+use crate::pb::errors;
 use crate::pb::etcdserverpb::DeleteRangeRequest;
 use pattern::Pattern;
 
@@ -83,6 +88,16 @@ const NOT_A_KEY: &str = "--if-rev applies to a single key, not a range";
 const SEVERAL_KEYS: &str =
     "to delete several keys, write --exact-key before each, or select them with --glob";
 
+/// What the arguments delete.
+struct Deletion {
+    /// The key or range, narrowed by the filters.
+    selector: Selector,
+    pattern: Option<Pattern>,
+    condition: Option<Condition>,
+    /// The request that deletes exactly those keys, if there is no filter.
+    request: Option<DeleteRangeRequest>,
+}
+
 impl DelArgs {
     /// Builds the request. Like etcdctl, it warns and waits if it gets two keys without `--range`.
     pub(crate) fn request(&self) -> Result<DeleteRangeRequest, Error> {
@@ -128,15 +143,24 @@ impl DelArgs {
         })
     }
 
-    /// Returns the keys to scan, or `None` if the arguments name a plain key or range.
-    fn selector(&self) -> Result<Option<Selector>, Error> {
-        if !self.keys.is_set() && self.pattern.is_empty() && self.keep_after.is_none() {
-            return Ok(None);
-        }
+    fn parse(&self) -> Result<Deletion, Error> {
+        let pattern = Pattern::parse(&self.pattern)?;
         self.check_selection()?;
-        // With only `--keep-after`, the arguments must be those of a plain deletion.
-        if !self.keys.is_set() {
-            self.request_without_delay()?;
+        // Without a selection flag, the arguments must be those of etcdctl.
+        let request = (!self.keys.is_set()).then(|| self.request_without_delay()).transpose()?;
+        let request = request.filter(|_| pattern.is_none() && self.keep_after.is_none());
+        if let ([start, end], false) = (&self.args[..], self.range) {
+            reject_file_as_range_end(start, end, Path::exists).map_err(|error| {
+                error.hint("ekctl deletes keys in the cluster; if you mean that range, add --range")
+            })?;
+        }
+        let condition = Condition::of(self.if_rev, false, None)?;
+        if condition.is_some() && request.as_ref().is_none_or(|it| !it.range_end.is_empty()) {
+            let hint = "write `del KEY --if-rev N`, with no selection flag or --keep-after";
+            return Err(Error::usage(NOT_A_KEY).hints(request.is_none().then_some(hint)));
+        }
+        if request.as_ref().is_some_and(|request| request.key.is_empty()) {
+            return Err(Error::new(errors::EMPTY_KEY));
         }
         let mut selector = self.keys.combine(&self.args, self.prefix, self.from_key)?;
         if !self.keys.objects.is_set() {
@@ -146,7 +170,33 @@ impl DelArgs {
                 selector = selector.under(root.map_err(Error::usage)?);
             }
         }
-        Ok(Some(selector))
+        Ok(Deletion { selector, pattern, condition, request })
+    }
+
+    /// Decides about the findings. Without a question, an unconfirmed range gets its delay.
+    fn decide(
+        &self,
+        findings: Findings,
+        consent: Consent,
+        question: impl FnOnce() -> Result<String, Error>,
+    ) -> Result<Approved, Error> {
+        let asks = findings.will_ask(consent);
+        let approved = findings.decide(consent, question)?;
+        if !asks {
+            self.warn_and_wait();
+        }
+        Ok(approved)
+    }
+
+    fn consent(&self) -> Consent {
+        Consent {
+            force: false,
+            yes: self.yes,
+            writes: true,
+            can_ask: is_interactive(),
+            refusal: Exit::Error,
+            declined: "nothing was deleted",
+        }
     }
 
     /// Rejects the selections that an unset variable or a forgotten argument would widen.
@@ -178,19 +228,12 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     if context.mode == Mode::Compat {
         return run_as_etcdctl(args, context);
     }
-    let pattern = Pattern::parse(&args.pattern)?;
-    let Some(selector) = args.selector()? else {
-        if args.prefix && args.args == [""] {
-            warn(EMPTY_PREFIX);
-        }
-        return single::run(args, context);
-    };
-    if args.if_rev.is_some() {
-        let hint = "write `del KEY --if-rev N`, with no selection flag or --keep-after";
-        return Err(Error::usage(NOT_A_KEY).hint(hint));
-    }
+    let deletion = args.parse()?;
     let session = connect(args, context)?;
-    selected::run(args, &selector, pattern.as_ref(), &session, context)
+    match &deletion.request {
+        Some(request) => single::run(args, &deletion, request.clone(), &session, context),
+        None => selected::run(args, &deletion, &session, context),
+    }
 }
 
 fn run_as_etcdctl(args: &DelArgs, context: &mut Context) -> Result<(), Error> {

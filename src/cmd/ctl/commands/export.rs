@@ -2,6 +2,7 @@
 
 use std::ffi::OsString;
 
+use crate::cmd::analysis::k8s::TaskError;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::ctl::long_replay::FOR_DELETED;
 use crate::cmd::ctl::session::{Context, Session};
@@ -22,21 +23,24 @@ use crate::ops::analysis::{AnalysisError, LongReplay};
 pub(crate) struct ExportArgs {
     #[command(flatten)]
     flags: ExportFlags,
+    /// Accept an export that is empty, or lacks an --exact-key
+    #[arg(long)]
+    force: bool,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
 
 pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut Context) -> Result<(), Error> {
-    let (export, _) = args.flags.prepare(&args.args, 0).map_err(Error::usage)?;
+    let (export, _) = args.flags.prepare(&args.args, 0, args.force).map_err(Error::usage)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format);
     // An export of live keys reads the history only for a hint about a missing key.
     let long_replay = if args.flags.deleted { FOR_DELETED } else { LongReplay::Refuse };
     let source = session.source(&export.selector, export.revision)?.on_long_replay(long_replay);
-    export
-        .run(&source, format, &mut context.out)
-        .map(drop)
-        .map_err(|error| session.explain_read(error, &export.selector))
+    match export.run(&source, format, &mut context.out) {
+        Err(TaskError::Source(error)) => Err(session.explain_read(error, &export.selector)),
+        result => Ok(result.map(drop)?),
+    }
 }
 
 /// Converts the error of an online analysis to a message with a hint.

@@ -5,6 +5,7 @@ mod selected;
 
 use std::ffi::OsString;
 use std::io::Write;
+use std::path::Path;
 
 use crate::analysis::Selector;
 use crate::client::{self, Client, Code, RangeReader};
@@ -12,9 +13,8 @@ use crate::cmd::analysis::{KubernetesArgs, get_hints};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::{Format, OutputOptions, write_count, write_note};
 use crate::cmd::parser::NATIVE_ONLY;
-use crate::cmd::selection::{KeyArgs, RangeArgs};
+use crate::cmd::selection::{KeyArgs, RangeArgs, reject_file_as_range_end, sort_before_limit};
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::inspect::GetRequest;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
@@ -153,13 +153,11 @@ impl GetArgs {
 }
 
 pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
-    if let [_, end, ..] = &args.args[..]
+    if let [start, end, ..] = &args.args[..]
         && context.behavior.warns
     {
-        get_hints::file_as_range_end(
-            end,
-            "ekctl reads the cluster; `ekutl get KEY FILE` reads a file",
-        );
+        let hint = "ekctl reads the cluster; `ekutl get KEY FILE` reads a file";
+        reject_file_as_range_end(start, end, Path::is_file).map_err(|error| error.hint(hint))?;
     }
     let found = read(args, context).map_err(|error| {
         if error.is(errors::EMPTY_KEY) { get_hints::empty_key(error) } else { error }
@@ -186,7 +184,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
     }
     let session = setup.connect(&setup.globals.endpoints)?;
     match session.mode {
-        Mode::Native => read_native(args, request, selector, &session, context),
+        Mode::Native => read_native(args, sort_before_limit(request), selector, &session, context),
         Mode::Compat => read_compat(args, request, &session, context),
     }
 }
@@ -223,10 +221,8 @@ fn read_native(
     if args.deleted || selector.is_some() {
         return selected::show(&request, selector, args.deleted, output, session, context);
     }
-    if context.out.is_terminal() {
-        get_hints::partial_sort(&GetRequest::of(&request));
-    }
-    let client = session.client_with_deadline(context.deadline());
+    let client =
+        session.client_with_deadline(context.deadline()).while_receiving(session.timeout());
     // Use one stream, as etcdctl does. Fall back to `Range` if the server lacks it.
     if args.stream {
         match session.block_on(stream(&client, &request)) {

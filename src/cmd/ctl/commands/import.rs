@@ -4,17 +4,21 @@ use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, BufWriter, IsTerminal, Read};
 
-use crate::analysis::{Selector, Source};
+use crate::analysis::Source;
 use crate::cmd::analysis::{
     ChecksumArgs, SummaryFormat, count, escape, key_file_hint, misnamed_map,
 };
 use crate::cmd::ctl::bulk::{
-    Ask, Bulk, BulkArgs, Interrupt, Kind, Report, Tally, UndoCommand, explain, list_protected,
-    list_skipped, name_permission,
+    Ask, Bulk, BulkArgs, IMPORT_EXPIRED, Interrupt, Kind, Report, Tally, UndoCommand,
+    check_deletions, explain, list_protected, list_skipped, name_permission, needs_force,
+    warn_about_unselected,
 };
+use crate::cmd::ctl::findings::Findings;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{stderr, warn, write_stderr_line};
-use crate::cmd::selection::{Keys, Positional, SelectorArgs, check_write, name_in_prompt};
+use crate::cmd::selection::{
+    Keys, Positional, SelectorArgs, describe_empty_prefix, name_in_prompt,
+};
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::diagnostic::Diagnostic;
 use crate::input::{decompress, to_utf8};
@@ -33,7 +37,7 @@ const MAX_ATTEMPTS: u32 = 32;
                   compressed with gzip, zstd or xz. It is checked completely before the first \
                   write. To finish an interrupted import, run it again.\n\n\
                   Exit codes: 3 if the input is invalid, 7 if keys were skipped because they \
-                  exist with another value or lease, or because the change is unsafe.",
+                  exist with another value or lease, their lease has ended, or the change is unsafe.",
     after_long_help = "  ekctl import --dry-run app.ndjson\n  \
                        ekctl import --prune --prefix /app/ app.yaml\n  \
                        ekutl export --deleted --exact-key /app/config backup.db | ekctl import",
@@ -55,7 +59,7 @@ pub(crate) struct ImportArgs {
     ignore_leases: bool,
     #[command(flatten)]
     checksum: ChecksumArgs,
-    /// Accept output of `get` that seems partial or encoded, or a --prune that only deletes
+    /// Go on despite a doubtful input or an empty prefix, and also prune leased keys
     #[arg(long)]
     force: bool,
     #[arg(hide = true)]
@@ -67,10 +71,7 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
     if args.args.len() > 1 && !args.selector.is_set() {
         return Err(Error::usage(USAGE));
     }
-    let parsed = match args.prune && args.selector.selects() {
-        true => args.selector.parse_for_deletion("--prune", &args.args, 1, Positional::Rejected),
-        false => args.selector.parse(&args.args, 1, Positional::Rejected),
-    };
+    let parsed = args.selector.build(&args.args, 1, Positional::Rejected);
     let (selector, files) = parsed.map_err(Error::usage)?;
     let path = match &files[..] {
         [] if !io::stdin().is_terminal() => None,
@@ -80,8 +81,11 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
     args.bulk.check()?;
     if args.prune && !args.selector.selects() {
         return Err(Error::usage(
-            "--prune needs --prefix or --namespace; --prefix '' selects every key",
+            "--prune needs --prefix or --namespace; --prefix '' --force selects every key",
         ));
+    }
+    if !args.prune {
+        args.selector.warn_about_empty_prefix();
     }
     let session = context.connect()?;
     let file = read(args, path, &session)?;
@@ -133,6 +137,7 @@ fn prune(
     let undo = UndoCommand::new(selector, &args.selector.objects, context);
     let mut bulk = Bulk::new(&args.bulk, session, selector, cluster.revision(), undo)?;
     bulk.kind = Kind::Import;
+    bulk.force = args.force;
     bulk.reads_stdin = path.is_none();
     bulk.leases = Some(import.file);
     let progress = Progress::start(session.mode, "comparing");
@@ -140,18 +145,24 @@ fn prune(
         import.plan_prune(&cluster, bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
     let Prune { plan, coverage } = plan.map_err(|error| bulk.explain(error))?;
-    let checked = check_write(selector, &[Keys::Live(import.file), Keys::Live(&cluster)])?;
-    let unmatched = if coverage.selected == 0 { Some(selector) } else { coverage.emptied() };
-    if let Some(part) = unmatched.filter(|_| !args.force) {
-        let reason =
-            format!("no key in the file matches {part}, so --prune would only delete there");
-        let hint = "if that is intended, review it with --force --dry-run, then pass --force";
-        return Err(rejected(path, &reason, hint));
+    let keys = [Keys::Live(import.file), Keys::Live(&cluster)];
+    let mut findings = Findings::of_selection(args.selector.patterns.check(selector, &keys)?);
+    if let Some(reason) = describe_empty_prefix(selector, "--prune") {
+        findings.refuse(needs_force(reason));
     }
-    warn_about_unselected(import.file.key_count() - coverage.selected, selector);
-    let action = format!("Make {} match {}", name_in_prompt(selector), name(path));
-    bulk.confirm(&action, &plan, Ask::Always, checked)?;
-    bulk.run("Imported", &plan, Goal::Deletes(&|_| true), cluster.revision(), &mut context.out)
+    let name = name(path);
+    let unmatched = if coverage.selected == 0 { Some(selector) } else { coverage.emptied() };
+    if let Some(part) = unmatched {
+        findings.refuse(needs_force(format_args!(
+            "{name}: no key in the file matches {part}, so --prune would only delete there"
+        )));
+    }
+    check_deletions(import.file, &name, &plan, &mut findings)?;
+    warn_about_unselected(import.file.key_count() - coverage.selected, selector, &mut findings);
+    let action = format!("Make {} match {name}", name_in_prompt(selector));
+    let approved = bulk.decide(&action, &plan, Ask::Always, findings)?;
+    let goal = Goal::Deletes(&|_| true);
+    bulk.run("Imported", &plan, goal, cluster.revision(), approved, &mut context.out)
 }
 
 /// Writes the keys of the file, and leaves all others as they are.
@@ -179,10 +190,12 @@ fn merge(
     let plan = import.plan(bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
     let plan = plan.map_err(|error| bulk.explain(error))?;
-    let checked = check_write(import.selector, &[Keys::Live(import.file)])?;
+    let mistakes = args.selector.patterns.check(import.selector, &[Keys::Live(import.file)])?;
+    let mut findings = Findings::of_selection(mistakes);
     let selected = plan.summary.written() + plan.summary.skipped() + plan.summary.unchanged;
-    warn_about_unselected(import.file.key_count().saturating_sub(selected), import.selector);
-    bulk.confirm(&format!("Import {}", name(path)), &plan, Ask::IfRisky, checked)?;
+    let unselected = import.file.key_count().saturating_sub(selected);
+    warn_about_unselected(unselected, import.selector, &mut findings);
+    bulk.decide(&format!("Import {}", name(path)), &plan, Ask::IfRisky, findings)?;
     let mut summary = Summary::default();
     if !args.bulk.dry_run {
         let total = Some(plan.summary.written());
@@ -231,18 +244,13 @@ fn write(
         }
         interrupt.run(import.put_oversized(writer, &rejected, summary))?.map_err(explain)?;
         plan = import.plan_retry(&rejected, bulk.review()).map_err(explain)?;
-        bulk.warn(&plan)?;
+        let mut findings = Findings::default();
+        bulk.add_findings(&plan, &mut findings)?;
+        findings.print();
     }
     let first = plan.changes().and_then(|mut changes| changes.next().transpose());
     let key = first.map_err(|error| explain(error.into()))?.unwrap_or_default().key;
     Err(explain(EditError::Contended { key }))
-}
-
-pub(super) fn warn_about_unselected(keys: u64, selector: &Selector) {
-    if keys > 0 {
-        let keys = count(keys, "key");
-        warn(format_args!("ignored {keys} of the file outside {selector}"));
-    }
 }
 
 fn name(path: Option<&OsStr>) -> String {
@@ -269,18 +277,16 @@ fn report_skipped(summary: &Summary, file: &KeyFile) -> Result<(), Error> {
         let names = list_skipped(summary, &[action], total, |change: &Change| escape(&change.key));
         (count(total, "key"), names)
     };
+    let mut errors = Vec::from_iter(list_protected(summary));
     if summary.expired > 0 {
         let (keys, names) = list(Action::Expired, summary.expired);
         let reason = match file {
             KeyFile::Get(_) => "is not in the cluster",
             _ => "ended before the export",
         };
-        write_stderr_line(
-            Diagnostic::warning(format_args!("skipped {keys} whose lease {reason}:{names}"))
-                .hint("pass --ignore-leases to import keys without leases"),
-        );
+        let text = format!("skipped {keys} whose lease {reason}:{names}");
+        errors.push(Diagnostic::new(text).hint(IMPORT_EXPIRED));
     }
-    let mut errors = Vec::from_iter(list_protected(summary));
     if summary.conflicts > 0 {
         let (keys, names) = list(Action::Exists, summary.conflicts);
         errors.push(

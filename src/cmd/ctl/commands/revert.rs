@@ -3,30 +3,34 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
-use super::import::warn_about_unselected;
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{ChecksumArgs, count, escape};
 use crate::cmd::ctl::bulk::{
-    Ask, Bulk, BulkArgs, Kind, UndoCommand, explain, is_compacted, name_permission,
+    Ask, Bulk, BulkArgs, Kind, UndoCommand, check_deletions, explain, is_compacted,
+    name_permission, needs_force, warn_about_unselected,
 };
+use crate::cmd::ctl::findings::Findings;
 use crate::cmd::ctl::long_replay::{FOR_DELETED, FOR_HISTORY};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::input::InputArgs;
 use crate::cmd::offline::{StoredKeys, read_backup};
 use crate::cmd::output::warn;
-use crate::cmd::selection::{Keys, Positional, SelectorArgs, check_write, name_in_prompt};
+use crate::cmd::selection::{
+    Keys, Positional, SelectorArgs, describe_empty_prefix, name_in_prompt,
+};
 use crate::cmd::{Error, Progress, formats};
 use crate::inspect::analysis::FileSource;
 use crate::key_file::seed::{KeyFile, Verify};
 use crate::ops::analysis::AnalysisError;
 use crate::ops::edit::{
-    Coverage, Goal, Mismatch, Revert, Revisions, Undo, Undone, find_mismatch, plan_revert,
+    Goal, Mismatch, Revert, Revisions, Undo, Undone, find_mismatch, plan_revert,
 };
 
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "revert [options] [key...]",
-    after_help = "With --rev or --from, selected keys that were created since then are deleted. \
+    after_help = "With --rev or --from, selected keys that were created since then are deleted, \
+                  unless they are on a live lease. \
                   A key is skipped if it changes while the command runs, or if the change is \
                   unsafe: it affects a held lock, or removes a Kubernetes object with finalizers \
                   or a bound volume. The exit code is then 7.",
@@ -58,7 +62,7 @@ pub(crate) struct RevertArgs {
     checksum: ChecksumArgs,
     #[command(flatten)]
     input: InputArgs,
-    /// Accept another cluster's backup, a doubtful key file, or a state without any selected key
+    /// Go on despite an empty prefix or a doubtful backup, and also delete leased keys
     #[arg(long)]
     force: bool,
     #[arg(hide = true)]
@@ -72,7 +76,7 @@ impl RevertArgs {
                 "name the keys to revert, or select them with --prefix or --namespace",
             ));
         }
-        let parsed = self.selector.parse_for_deletion("the revert", &self.args, 0, Positional::Key);
+        let parsed = self.selector.build(&self.args, 0, Positional::Key);
         Ok(parsed.map_err(Error::usage)?.0)
     }
 
@@ -138,6 +142,7 @@ fn undo(
     let undo = UndoCommand::new(selector, &args.selector.objects, context);
     let mut bulk = Bulk::new(&args.bulk, &session, selector, current, undo)?;
     bulk.undoes_revisions = true;
+    bulk.force = args.force;
     bulk.kind = Kind::Restore(before);
     let progress = Progress::start(session.mode, "reading the history");
     let writes = Undo::find(&bulk.client, selector, undone, &revisions, current, long_replay);
@@ -171,19 +176,25 @@ fn undo(
         warn(format_args!("revision {revisions} {verb} no key named {}", escape(key)));
     }
     let plan = writes.plan(&bulk.client, &session.runtime, args.restore_expired, bulk.review());
-    let plan = plan.map_err(|error| bulk.explain(error))?;
+    let mut plan = plan.map_err(|error| bulk.explain(error))?;
+    if !args.force {
+        let kept = writes.keep_moved_values(plan, &bulk.client, selector, &revisions, long_replay);
+        plan = session.block_on(kept).map_err(|error| bulk.explain(error))?;
+    }
     drop(progress);
     // Only the state after the last revision has the keys that it created.
     let newest = if undone == Undone::AllWrites { last } else { (last - 1).max(1) };
     let [oldest, newest] = [before, newest].map(|revision| session.source(selector, revision));
-    let checked = check_write(selector, &[Keys::Live(&oldest?), Keys::Live(&newest?)])?;
+    let keys = [Keys::Live(&oldest?), Keys::Live(&newest?)];
+    let findings = Findings::of_selection(args.selector.patterns.check(selector, &keys)?);
     let action = format!("{action} {}", name_in_prompt(selector));
-    bulk.confirm(&action, &plan, Ask::Always, checked)?;
+    let approved = bulk.decide(&action, &plan, Ask::Always, findings)?;
     bulk.run(
         "Reverted",
         &plan,
         Goal::Deletes(&|key| writes.contains(key)),
         current,
+        approved,
         &mut context.out,
     )
 }
@@ -199,37 +210,42 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
     if args.from.is_none() {
         bulk.kind = Kind::Restore(revision);
     }
+    bulk.force = args.force;
     bulk.reads_stdin = args.from.as_ref().is_some_and(|path| path == "-");
     let mut ask = Ask::Always;
     let compare = |past: &dyn Source| {
-        let checked = check_write(selector, &[Keys::Live(&cluster), Keys::Live(past)])?;
+        let keys = [Keys::Live(&cluster), Keys::Live(past)];
+        let mut findings = Findings::of_selection(args.selector.patterns.check(selector, &keys)?);
+        if let Some(reason) = describe_empty_prefix(selector, "the revert") {
+            findings.refuse(needs_force(reason));
+        }
         let progress = Progress::start(session.mode, "comparing");
         let update = |done, total| progress.update(done, total);
         plan_revert(&cluster, past, selector, args.restore_expired, bulk.review(), &update)
-            .map(|revert| (revert, checked))
+            .map(|revert| (revert, findings))
             .map_err(|error| bulk.explain(error))
     };
     let verify = args.checksum.verify(Verify::Always);
-    let (Revert { plan, newest, missing, .. }, checked) = match &args.from {
+    let (Revert { plan, newest, missing, .. }, mut findings) = match &args.from {
         Some(path) => read_backup(path, revision, verify, args.force, &args.input, |keys| {
             let file = match keys {
                 StoredKeys::Database(file) => file,
                 StoredKeys::File(file) => {
-                    check_key_file(file, &target, args.force)?;
-                    let (revert, checked) = compare(file)?;
-                    check_coverage(file, &revert.coverage, selector, &target, args.force)?;
-                    return Ok((revert, checked));
+                    reject_accounts(file, &target)?;
+                    let (revert, mut findings) = compare(file)?;
+                    check_key_file(file, &revert, selector, &target, &mut findings)?;
+                    return Ok((revert, findings));
                 }
             };
             // Scripts pipe a backup to `revert` without `--yes`.
             if bulk.reads_stdin {
                 ask = Ask::IfRisky;
             }
-            let (revert, checked) = compare(file)?;
+            let (revert, mut findings) = compare(file)?;
             if !args.force {
-                check_origin(&revert, file, current, &target, &session)?;
+                check_origin(&revert, file, current, &target, &session, &mut findings)?;
             }
-            Ok((revert, checked))
+            Ok((revert, findings))
         })?,
         None if revision > current => {
             return Err(Error::new(format!(
@@ -245,67 +261,67 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
         }
         None => compare(&session.source(selector, revision)?)?,
     };
-    if newest.is_none() && !args.force {
-        return Err(match plan.len() {
-            0 if missing.is_empty() => {
-                Error::new(format!("nothing matches {selector}, now or in {target}"))
-            }
-            0 => Error::new(format!("nothing matches {selector}, now or in {target}"))
-                .hint("pass --prefix to select every key that starts with it"),
-            keys => refusal(&format!(
-                "nothing in {target} matches {selector}, so the revert would only delete {}",
-                count(keys, "key")
-            )),
-        });
+    if newest.is_none() && plan.len() == 0 && !args.force {
+        let hint = "pass --prefix to select every key that starts with it";
+        return Err(Error::new(format!("nothing matches {selector}, now or in {target}"))
+            .hints((!missing.is_empty()).then_some(hint)));
+    }
+    let spared = plan.summary.leased;
+    if newest.is_none() && plan.len() > spared {
+        findings.refuse(needs_force(format_args!(
+            "nothing in {target} matches {selector}, so the revert would only delete {}",
+            count(plan.len() - spared, "key")
+        )));
     }
     for key in missing {
         warn(format_args!("key {} does not exist, now or in {target}", escape(&key)));
     }
     let action = format!("Revert {} to {target}", name_in_prompt(selector));
-    bulk.confirm(&action, &plan, ask, checked)?;
-    bulk.run("Reverted", &plan, Goal::Deletes(&|_| true), current, &mut context.out)
+    let approved = bulk.decide(&action, &plan, ask, findings)?;
+    bulk.run("Reverted", &plan, Goal::Deletes(&|_| true), current, approved, &mut context.out)
 }
 
-/// Rejects the key files that `import` rejects.
-fn check_key_file(file: &KeyFile, name: &str, force: bool) -> Result<(), Error> {
+fn reject_accounts(file: &KeyFile, name: &str) -> Result<(), Error> {
     if file.has_accounts() {
         return Err(Error::new(format!("{name}: revert does not set up users, roles or auth"))
             .hint("remove those sections"));
-    }
-    if file.doubts().is_some() && !force {
-        return Err(refusal(&format!("{name} may not be an exact copy of the keys")));
     }
     Ok(())
 }
 
 /// Applies the checks of `import --prune`, because nothing ties a key file to this cluster.
-fn check_coverage(
+fn check_key_file(
     file: &KeyFile,
-    coverage: &Coverage,
+    Revert { coverage, plan, .. }: &Revert,
     selector: &Selector,
     name: &str,
-    force: bool,
+    findings: &mut Findings,
 ) -> Result<(), Error> {
-    if let Some(part) = coverage.emptied().filter(|_| coverage.selected > 0 && !force) {
-        let reason =
-            format!("nothing in {name} matches {part}, so the revert would only delete there");
-        return Err(refusal(&reason));
+    if file.doubts().is_some() {
+        findings.refuse(needs_force(format_args!("{name} may not be an exact copy of the keys")));
     }
+    if let Some(part) = coverage.emptied().filter(|_| coverage.selected > 0) {
+        findings.refuse(needs_force(format_args!(
+            "nothing in {name} matches {part}, so the revert would only delete there"
+        )));
+    }
+    check_deletions(file, name, plan, findings)?;
     // A selection is the usual way to take a part of an export. A map is typed, so a key outside
     // the selection may be a mistake.
     if matches!(file, KeyFile::Document(_)) {
-        warn_about_unselected(file.key_count() - coverage.selected, selector);
+        warn_about_unselected(file.key_count() - coverage.selected, selector, findings);
     }
     Ok(())
 }
 
-/// Rejects a backup that may not be an earlier state of the cluster.
+/// Refuses a backup that may not be an earlier state of the cluster.
 fn check_origin(
     revert: &Revert,
     file: &FileSource<'_>,
     current: i64,
     name: &str,
     session: &Session,
+    findings: &mut Findings,
 ) -> Result<(), Error> {
     let revision = file.revision();
     let mismatch =
@@ -320,10 +336,6 @@ fn check_origin(
         }
         Some(Mismatch::Unrelated) => "they have no member and no unchanged key in common".into(),
     };
-    Err(refusal(&format!("{name} may be from another cluster: {reason}")))
-}
-
-fn refusal(reason: &str) -> Error {
-    let hint = "if that is intended, review it with --force --dry-run, then pass --force";
-    Error::new(reason).hint(hint)
+    findings.refuse(needs_force(format_args!("{name} may be from another cluster: {reason}")));
+    Ok(())
 }

@@ -5,6 +5,7 @@ use std::io::{self, IsTerminal, Read, Write};
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
+use crate::cmd::ctl::findings::{Consent, Findings};
 use crate::cmd::ctl::parse::txn_file;
 use crate::cmd::ctl::parse::txn_lines::TxnReader;
 use crate::cmd::ctl::session::{Context, Rpc};
@@ -38,6 +39,9 @@ pub(crate) struct TxnArgs {
     /// Read the transaction from a YAML or JSON file (- for stdin)
     #[arg(long, value_name = "string", help_heading = NATIVE_ONLY)]
     pub file: Option<OsString>,
+    /// With --file, accept a del of all keys
+    #[arg(long, help_heading = NATIVE_ONLY)]
+    force: bool,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -63,8 +67,8 @@ impl Read for Stdin {
 }
 
 /// Runs the transaction in a file. The file is validated before connecting.
-fn from_file(file: &OsStr, interactive: bool, context: &mut Context) -> Result<(), Error> {
-    if interactive {
+fn from_file(file: &OsStr, args: &TxnArgs, context: &mut Context) -> Result<(), Error> {
+    if args.interactive {
         return Err(Error::usage("--file and --interactive cannot be used together"));
     }
     if file == "-" && io::stdin().is_terminal() {
@@ -78,9 +82,22 @@ fn from_file(file: &OsStr, interactive: bool, context: &mut Context) -> Result<(
     let (request, warnings) = txn_file::parse(&text).map_err(|error| {
         Error::with(Exit::InvalidInput, format!("{}: {error}", file.to_string_lossy()))
     })?;
-    for warning in warnings {
-        warn(format_args!("{}: {warning}", file.to_string_lossy()));
+    let name = file.to_string_lossy();
+    let mut findings = Findings::default();
+    warnings.iter().for_each(|warning| findings.warn(format!("{name}: {warning}").into()));
+    if txn_file::deletes_all_keys(&request) {
+        let text = format!("{name}: a del has an empty key, so it covers the whole cluster");
+        findings.refuse(Diagnostic::new(text).hint("if that is intended, pass --force"));
     }
+    let consent = Consent {
+        force: args.force,
+        yes: true,
+        writes: true,
+        can_ask: false,
+        refusal: Exit::InvalidInput,
+        declined: "nothing was run",
+    };
+    findings.decide(consent, || Ok(String::new()))?;
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let response = session.run(client.txn(request))?;
@@ -92,7 +109,10 @@ pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Error> {
         return Err(Error::usage("txn command does not accept argument"));
     }
     if let Some(file) = &args.file {
-        return from_file(file, args.interactive, context);
+        return from_file(file, args, context);
+    }
+    if args.force {
+        return Err(Error::usage("--force needs --file"));
     }
     let session = context.connect()?;
     let terminal = io::stdin().is_terminal();

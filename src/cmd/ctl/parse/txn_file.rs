@@ -136,15 +136,11 @@ pub(crate) fn parse(text: &str) -> Result<(TxnRequest, Vec<String>), String> {
         return Err("no transaction found; expected compare, success or failure".to_owned());
     }
     let request = txn.request(0)?;
-    let mut warnings = Vec::from_iter(empty_fields.iter().map(warning));
-    // An unset variable in a template leaves an empty key.
-    if deletes_all_keys(&request) {
-        warnings.push("a del has an empty key, so it covers the whole cluster".to_owned());
-    }
-    Ok((request, warnings))
+    Ok((request, empty_fields.iter().map(warning).collect()))
 }
 
-fn deletes_all_keys(txn: &TxnRequest) -> bool {
+/// Returns whether a deletion has an empty prefix, as an unset variable in a template leaves.
+pub(crate) fn deletes_all_keys(txn: &TxnRequest) -> bool {
     txn.success.iter().chain(&txn.failure).any(|op| match &op.request {
         Some(Request::RequestDeleteRange(range)) => range.key == "\0" && range.range_end == "\0",
         Some(Request::RequestTxn(nested)) => deletes_all_keys(nested),

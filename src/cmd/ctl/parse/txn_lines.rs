@@ -7,10 +7,10 @@ use std::io::{self, BufRead, BufReader, Read};
 
 use super::{compare, split, txn_file};
 use crate::cmd::config::strip_bom;
-use crate::cmd::ctl::args::ignored_message;
 use crate::cmd::ctl::commands::{del, get, put};
 use crate::cmd::output::write_stderr;
 use crate::cmd::parser::{self, FlagError, Style, UsageError};
+use crate::cmd::selection::sort_before_limit;
 use crate::cmd::{Error, Exit, Mode};
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
@@ -220,8 +220,9 @@ impl<R: Read> TxnReader<R> {
                 Some(error) => reject(&error.to_string()),
             })?;
         let number = self.line_number;
-        if !surplus.is_empty() {
-            self.warnings.push(format!("line {number}: {}", ignored_message(&surplus)));
+        if let Some(word) = surplus.first() {
+            let reason = format!("unexpected argument {}", quoted(word.as_encoded_bytes()));
+            return Err(reject(&reason).hint("quote an argument that contains spaces"));
         }
         Ok(match parsed.args.request {
             LineRequest::Put(args) if args.args.len() < 2 && !args.ignore_value => {
@@ -229,9 +230,9 @@ impl<R: Read> TxnReader<R> {
             }
             LineRequest::Put(args) => Request::RequestPut(args.request(&mut io::empty())?),
             // The hints of `get` and `del` name flags that a transaction does not have.
-            LineRequest::Get(args) => {
-                Request::RequestRange(args.request().map_err(Error::without_hints)?)
-            }
+            LineRequest::Get(args) => Request::RequestRange(sort_before_limit(
+                args.request().map_err(Error::without_hints)?,
+            )),
             LineRequest::Del(args) => {
                 if args.args.len() == 2 && !args.range {
                     self.has_unconfirmed_range = true;

@@ -60,7 +60,7 @@ impl Session {
     /// `--command-timeout` to them.
     pub(crate) fn client_with_timeout(&self) -> Client {
         match self.behavior.limits_every_call {
-            true => self.client.within(self.timeout()),
+            true => self.client.within(self.timeout()).while_receiving(self.timeout()),
             false => self.client.clone(),
         }
     }

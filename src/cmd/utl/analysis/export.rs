@@ -11,6 +11,7 @@ use crate::cmd::selection::Keys;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
+use crate::key_file::export::Extent;
 use crate::key_file::seed::KeyFile;
 use crate::recovery::WalUse;
 
@@ -28,14 +29,16 @@ pub(in crate::cmd::utl) struct ExportArgs {
 }
 
 pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Error> {
-    let (export, files) = args.flags.prepare(&args.args, 1).map_err(Error::usage)?;
+    let prepared = args.flags.prepare(&args.args, 1, args.source.force());
+    let (mut export, files) = prepared.map_err(Error::usage)?;
     let format = SummaryFormat::of(context.output()?.format);
     let path = match args.source.input(one_input("export", &files)?, context)? {
         KeyInput::Database(path) => path,
         KeyInput::File(_) if args.from_wal => return Err(Error::new(NO_WAL)),
         file => {
             if let KeyInput::File(keys) = &file {
-                check_convertible(keys, &export.selector, args.flags.skip_leased)?;
+                check_convertible(keys, &export.selector, args.flags.skips_leased())?;
+                export.of_source = Extent::of_file(keys);
             }
             args.source.read(&file, export.revision, context, |keys, context| {
                 Ok(export.run(keys.source(), format, &mut context.out)?)
@@ -81,9 +84,11 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
         );
     }
     args.source.open(&path, context, |rows, context| {
-        let summary = export.run(&file_source(rows, export.revision)?, format, &mut context.out)?;
-        let is_incomplete = summary.keys == 0 || summary.compacted_keys > 0;
-        if args.flags.deleted && rows.compact_revision() > 0 && is_incomplete {
+        let wal_may_help = args.flags.deleted && rows.compact_revision() > 0;
+        let summary = export
+            .run(&file_source(rows, export.revision)?, format, &mut context.out)
+            .map_err(|error| Error::from(error).hints(wal_may_help.then_some(FROM_WAL_HINT)))?;
+        if wal_may_help && (summary.keys == 0 || summary.compacted_keys > 0) {
             context.note(Diagnostic::lone_hint(FROM_WAL_HINT));
         }
         Ok(Exit::Success)

@@ -142,9 +142,6 @@ impl Printer {
         if self.deleted {
             return show_deleted(database, request, &self.output, self.kubernetes.as_ref(), out);
         }
-        if self.terminal {
-            get_hints::partial_sort(request);
-        }
         let found = inspect::get(database, request).map_err(|error| match error {
             HistoryError::OutOfRange(error) => {
                 let failure = Error::new(format!("etcdserver: {error}"));

@@ -1,20 +1,23 @@
 //! Finds the parts of a selection in which a plan would only delete. A mistyped prefix or the wrong
 //! file has that effect.
 
-use crate::analysis::Selector;
+use crate::analysis::{Glob, Selector};
 
 #[derive(Default)]
 pub(crate) struct Coverage {
     /// The number of selected keys in the wanted state.
     pub(crate) selected: u64,
-    /// The prefixes, namespaces and resources without a wanted key, each with whether the cluster
+    /// The prefixes, namespaces, resources and alternatives of globs without a wanted key, each with whether the cluster
     /// has a key in it.
     unmatched: Vec<(Selector, bool)>,
 }
 
 impl Coverage {
     pub(super) fn new(selector: &Selector) -> Self {
-        let unmatched = selector.terms().into_iter().map(|term| (term, false)).collect();
+        let mut terms = selector.without_patterns().terms();
+        let globs = selector.patterns().globs.iter().flat_map(Glob::alternatives);
+        terms.extend(globs.map(Selector::glob));
+        let unmatched = terms.into_iter().map(|term| (term, false)).collect();
         Self { selected: 0, unmatched }
     }
 
@@ -29,7 +32,7 @@ impl Coverage {
         }
     }
 
-    /// Returns a prefix, namespace or resource that has keys to delete, but no wanted key.
+    /// Returns a part of the selection that has keys to delete, but no wanted key.
     pub(crate) fn emptied(&self) -> Option<&Selector> {
         self.unmatched.iter().find_map(|(term, has_keys)| has_keys.then_some(term))
     }

@@ -75,7 +75,9 @@ impl Import<'_> {
                     self.add(&wanted, current.as_ref(), &mut review)?;
                 }
                 [None, Some(current)] => {
-                    coverage.record_deletion(&current.key);
+                    if !review.spares(&current) {
+                        coverage.record_deletion(&current.key);
+                    }
                     review.add(Change::delete(&current), Some(&current), None)?;
                 }
                 [None, None] => {}

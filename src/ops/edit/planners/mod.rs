@@ -5,6 +5,7 @@ mod cover;
 mod coverage;
 mod import;
 mod lineage;
+mod moves;
 mod origin;
 mod revert;
 mod undo;

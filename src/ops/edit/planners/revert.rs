@@ -43,7 +43,9 @@ pub(crate) fn plan_revert(
                 restore(past, current, restore_expired, &mut review)?
             }
             (None, Some(current)) => {
-                revert.coverage.record_deletion(&current.key);
+                if !review.spares(current) {
+                    revert.coverage.record_deletion(&current.key);
+                }
                 Change::delete(current)
             }
             (None, None) => continue,

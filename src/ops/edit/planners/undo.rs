@@ -1,6 +1,10 @@
 //! Plans the changes that undo the writes of certain revisions.
 //!
-//! A revision is one transaction, so its writes belong to one client.
+//! A revision is one transaction, so its writes belong to one client. There are two rules:
+//!
+//! - A key is undone if it has the value and the lease that the revisions left. Several undos
+//!   therefore work in reverse order.
+//! - A key is deleted only if the keys that its revision deleted come back. See [`super::moves`].
 
 use std::collections::BTreeMap;
 
@@ -9,14 +13,14 @@ use tokio::runtime::Runtime;
 
 use super::revert::restore;
 use crate::analysis::Selector;
-use crate::client::Client;
+use crate::client::{Client, Error};
 use crate::ops::analysis::{AnalysisError, LongReplay, visit_changes, visit_deletions};
 use crate::ops::edit::{Action, Change, EditError, Plan, Review, Revisions, Writer};
 use crate::pb::etcdserverpb::RangeRequest;
-use crate::pb::mvccpb::event::EventType;
+use crate::pb::mvccpb::{KeyValue, event::EventType};
 
 /// The number of values that are in memory at once.
-const BATCH_KEYS: usize = 128;
+pub(super) const BATCH_KEYS: usize = 128;
 
 /// Which writes of the revisions are undone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,12 +30,12 @@ pub(crate) enum Undone {
 }
 
 /// What the revisions did to one key.
-struct Write {
+pub(super) struct Write {
     /// The key returns to its state at this revision.
-    before: i64,
+    pub(super) before: i64,
     /// The mod revision that the key got, or 0 if it was deleted.
-    left: i64,
-    /// Another revision has changed the key since.
+    pub(super) left: i64,
+    /// Another revision has changed the key since, so a further write starts from that state.
     is_superseded: bool,
 }
 
@@ -81,10 +85,15 @@ impl Undo {
     }
 
     pub(crate) fn contains(&self, key: &[u8]) -> bool {
-        self.0.binary_search_by(|(each, _)| each[..].cmp(key)).is_ok()
+        self.get(key).is_some()
     }
 
-    /// Returns the plan. It skips a key that was changed after the write to undo.
+    pub(super) fn get(&self, key: &[u8]) -> Option<&Write> {
+        let index = self.0.binary_search_by(|(each, _)| each[..].cmp(key)).ok()?;
+        Some(&self.0[index].1)
+    }
+
+    /// Returns the plan. It skips a key that differs from what the revisions left.
     pub(crate) fn plan(
         &self,
         client: &Client,
@@ -101,14 +110,14 @@ impl Undo {
             let past = runtime.block_on(reader.ranges(before.collect()))?;
             let keys = batch.iter().map(|(key, _)| key.clone()).collect();
             let current = runtime.block_on(reader.read(keys))?;
-            for (((_, write), past), current) in batch.iter().zip(past).zip(current) {
+            let unchanged = runtime.block_on(find_unchanged(&mut reader, batch, &current))?;
+            for ((is_unchanged, past), current) in unchanged.into_iter().zip(past).zip(current) {
                 let mut change = match (&past, current.as_ref()) {
                     (Some(past), current) => restore(past, current, restore_expired, &mut review)?,
                     (None, Some(current)) => Change::delete(current),
                     (None, None) => continue,
                 };
-                let is_modified = write.is_superseded || change.revision != write.left;
-                if change.action() != Action::Keep && is_modified {
+                if change.action() != Action::Keep && !is_unchanged {
                     change.set_action(Action::Modified);
                 }
                 review.add(change, current.as_ref(), past.as_ref())?;
@@ -116,4 +125,25 @@ impl Undo {
         }
         review.finish()
     }
+}
+
+/// Returns for each key whether its `current` state is the one that its write left.
+async fn find_unchanged(
+    reader: &mut Writer<'_>,
+    batch: &[(Bytes, Write)],
+    current: &[Option<KeyValue>],
+) -> Result<Vec<bool>, Error> {
+    let mut unchanged = Vec::new();
+    let (mut rewritten, mut reads) = (Vec::new(), Vec::new());
+    for (index, ((key, write), pair)) in batch.iter().zip(current).enumerate() {
+        unchanged.push(pair.as_ref().map_or(0, |pair| pair.mod_revision) == write.left);
+        if let Some(pair) = pair.as_ref().filter(|_| write.left != 0 && !unchanged[index]) {
+            rewritten.push((index, pair));
+            reads.push(RangeRequest { revision: write.left, ..RangeRequest::new(key) });
+        }
+    }
+    for ((index, pair), left) in rewritten.into_iter().zip(reader.ranges(reads).await?) {
+        unchanged[index] = left.is_some_and(|it| it.value == pair.value && it.lease == pair.lease);
+    }
+    Ok(unchanged)
 }

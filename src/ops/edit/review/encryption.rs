@@ -18,6 +18,9 @@ pub(crate) struct Unreadable {
     /// The given configuration cannot read the value. Otherwise no live object is stored like it.
     #[prost(bool, tag = "2")]
     pub(crate) by_configuration: bool,
+    /// The user may not read the live objects, so there is no evidence either way.
+    #[prost(bool, tag = "3")]
+    pub(crate) is_unchecked: bool,
 }
 
 /// Checks the value `new`, which has the contents `object` and replaces `old`.
@@ -42,6 +45,14 @@ pub(super) fn find_unreadable(
             _ => key.as_ref().is_some_and(|key| !key.is_kms()),
         };
     let is_like_old = old.is_some_and(|old| decoder.encryption_key(&old.value) == key);
-    let is_unreadable = by_configuration || !is_like_old && survey.is_unused(location, &key)?;
-    Ok(is_unreadable.then(|| Unreadable { key: key.map(|it| it.to_string()), by_configuration }))
+    let is_unused = match by_configuration || is_like_old {
+        true => Some(false),
+        false => survey.is_unused(location, &key)?,
+    };
+    let unreadable = Unreadable {
+        key: key.map(|it| it.to_string()),
+        by_configuration,
+        is_unchecked: is_unused.is_none(),
+    };
+    Ok((by_configuration || is_unused != Some(false)).then_some(unreadable))
 }

@@ -83,7 +83,7 @@ pub(in crate::ops::edit) struct Survey<'a> {
     leases: HashMap<i64, bool>,
     objects: HashMap<Area, Objects>,
     /// The answers of [`Survey::is_unused`], by the prefix of a resource.
-    encryption_keys: BTreeMap<(Vec<u8>, Option<KeyName>), bool>,
+    encryption_keys: BTreeMap<(Vec<u8>, Option<KeyName>), Option<bool>>,
 }
 
 impl<'a> Survey<'a> {
@@ -109,7 +109,7 @@ impl<'a> Survey<'a> {
     }
 
     /// Returns whether no live object of the same resource is encrypted with `name`. `None` stands
-    /// for no encryption.
+    /// for no encryption. The result is `None` if the user may not read those objects.
     ///
     /// Key names are unique only within a resource. The other resources count only if this one has
     /// no objects. An empty root has no API server, so none of its keys is unused. Most resources are
@@ -118,7 +118,7 @@ impl<'a> Survey<'a> {
         &mut self,
         location: Location<'_>,
         name: &Option<KeyName>,
-    ) -> Result<bool, SourceError> {
+    ) -> Result<Option<bool>, SourceError> {
         let entry = (location.key.collection.to_vec(), name.clone());
         if let Some(is_unused) = self.encryption_keys.get(&entry) {
             return Ok(*is_unused);
@@ -138,7 +138,8 @@ impl<'a> Survey<'a> {
                     })?;
             }
         }
-        let is_unused = !is_used && (has_objects || !is_readable && name.is_some());
+        let is_known = has_objects || is_readable || name.is_none();
+        let is_unused = is_known.then_some(has_objects && !is_used);
         Ok(*self.encryption_keys.entry(entry).or_insert(is_unused))
     }
 

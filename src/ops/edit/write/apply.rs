@@ -47,7 +47,7 @@ impl Applier<'_> {
             }
             let mut batch = take_independent(&mut pending);
             for dependent in batch.iter_mut().filter(|it| unwritten.contains(&it.prerequisite)) {
-                dependent.set_action(Action::Modified);
+                dependent.set_action(dependent.without_prerequisite());
             }
             done += batch.len() as u64;
             if done < plan.writes {
@@ -94,8 +94,11 @@ impl Applier<'_> {
 /// the prerequisite's result.
 fn take_independent(changes: &mut Vec<Change>) -> Vec<Change> {
     let waits = |index: &usize| {
-        let key = &changes[*index].prerequisite;
-        !key.is_empty() && changes[..*index].iter().any(|earlier| earlier.key == key)
+        let Change { prerequisite: key, .. } = &changes[*index];
+        // The writer drops a deletion whose prerequisite fails, so a move stays one transaction.
+        changes[*index].action() != Action::Delete
+            && !key.is_empty()
+            && changes[..*index].iter().any(|earlier| earlier.key == key)
     };
     let length = (0..changes.len()).find(waits).unwrap_or(changes.len());
     changes.drain(..length).collect()

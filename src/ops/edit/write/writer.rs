@@ -4,8 +4,8 @@
 //! resends only the changes whose keys are unmodified. It never updates a change's expected
 //! revisions, because that would overwrite another client's write.
 
-use std::cell::Cell;
-use std::collections::VecDeque;
+use std::cell::{Cell, RefCell};
+use std::collections::{HashSet, VecDeque};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -152,6 +152,13 @@ impl<'a> Writer<'a> {
                 RangeRequest { key: first.key.clone(), count_only: true, ..Default::default() };
             self.revision = self.client.range(range).await?.header.unwrap_or_default().revision;
         }
+        let unwritten = RefCell::new(HashSet::new());
+        let done = &mut |change: Change| {
+            if !change.writes() && change.action() != Action::Keep {
+                unwritten.borrow_mut().insert(change.key.clone());
+            }
+            done(change);
+        };
         let mut max_changes = usize::MAX;
         let mut before_attempts = self.revision;
         while !queue.is_empty() && !self.is_stopped() {
@@ -221,6 +228,13 @@ impl<'a> Writer<'a> {
                 self.retries = 0;
             }
             part.into_iter().rev().for_each(|change| queue.push_front(change));
+            let is_orphan = |change: &Change| unwritten.borrow().contains(&change.prerequisite);
+            while let Some(orphan) =
+                queue.iter().position(is_orphan).and_then(|at| queue.remove(at))
+            {
+                let reason = orphan.without_prerequisite();
+                done(skip(orphan, reason));
+            }
         }
         Ok(())
     }

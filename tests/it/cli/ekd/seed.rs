@@ -148,7 +148,7 @@ fn generated_credentials_reach_the_command_and_survive_a_restart() {
 #[test]
 fn conflicting_flags_and_misplaced_files_are_rejected() {
     let dir = with_seed("a: 1");
-    run(dir.path(), "--data-dir=d", "ekctl snapshot save b.db; ekctl export > a.ndjson");
+    run(dir.path(), "--data-dir=d", "ekctl snapshot save b.db; ekctl export --force > a.ndjson");
     // The invalid size keeps the server from binding, even if the check under test is missing.
     let listen = |url| {
         format!("--listen-client-urls={url} --advertise-client-urls={url} --max-request-bytes=0")

@@ -48,7 +48,7 @@ fn output_of_get_keeps_bytes_and_existing_leases() {
         let seeded = cluster.exits(&format!("ekd run --seed dump -- {get} --hex"), 0, "skipped");
         assert_eq!(seeded + "\\x64\n\\x78\n", before);
     }
-    cluster.exits("ekd run -- ekctl import dump", 0, "whose lease is not in the cluster:\n  d\n");
+    cluster.exits("ekd run -- ekctl import dump", 7, "whose lease is not in the cluster:\n  d\n");
 }
 
 #[test]

@@ -20,7 +20,12 @@ fn diff_and_revert_read_every_file_that_import_reads() {
             let expected = "- /a/1\n~ /a/2\n+ /a/3\n1 added, 1 removed, 1 changed (";
             assert!(listed.starts_with(expected), "{diff}: {listed}");
         }
-        cluster.ok(&format!("ekctl revert --prefix /a/ --from {file}"));
+        let mut revert = format!("ekctl revert --prefix /a/ --from {file}");
+        if ["range", "pairs"].contains(&file) {
+            cluster.exits(&revert, 1, "is the output of `get`");
+            revert += " --force";
+        }
+        cluster.ok(&revert);
         assert_eq!(cluster.state(), "/a/1=x /a/2=x /b=x", "{file}");
     }
     assert_eq!(cluster.ok("ekutl diff yaml pairs"), "0 added, 0 removed, 0 changed\n");

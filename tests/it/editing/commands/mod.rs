@@ -9,5 +9,6 @@ mod leases;
 mod prune;
 mod revert;
 mod undelete;
+mod undo;
 mod wait;
 mod yaml_map;

@@ -30,7 +30,7 @@ fn prune_makes_the_selection_match_the_file() {
 #[test]
 fn prune_grants_the_leases_of_an_export() {
     let cluster = EmbeddedServer::with("b=x");
-    cluster.ok("ekd run -- sh -c 'ekctl put a x --ttl 1h >&2; ekctl export' | ekctl import --prune --prefix ''");
+    cluster.ok("ekd run -- sh -c 'ekctl put a x --ttl 1h >&2; ekctl export' | ekctl import --prune --prefix '' --force");
     assert_eq!(cluster.state(), "a=x*");
 }
 

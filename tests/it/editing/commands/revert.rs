@@ -98,7 +98,7 @@ fn second_run_keeps_what_was_written_after_the_first() {
     let cluster = EmbeddedServer::with("a=x b=x c=x d=x");
     cluster.ok("ekctl snapshot save old.db; ekctl del '' --prefix");
     cluster.lose_reply("no-space");
-    let revert = "ekctl revert --prefix '' --from old.db";
+    let revert = "ekctl revert --prefix '' --from old.db --force";
     // The limit leaves room for one key per transaction.
     cluster.exits(
         &format!("{revert} --max-request-bytes 30"),

@@ -6,12 +6,19 @@ use crate::support::assertions::assert_has;
 const LOCK: &str = "/app/job/694d77aa9e38260f";
 
 #[test]
-fn export_names_or_skips_the_leased_keys() {
+fn map_leaves_out_the_leased_keys() {
     let etcd = EmbeddedServer::with("/app/port=1");
     etcd.ok("ekctl put /app/node v --ttl 600; ekctl snapshot save a.db");
     for command in ["ekctl export", "ekutl export a.db"] {
-        let warning = "never expire:\n  /app/node\nhint: --skip-leased";
-        assert_has(&etcd.exits(&format!("{command} --format yaml"), 0, warning), "/app/node");
+        let note = "left out 1 key: a map has no leases, so they would never expire\n  /app/node\n";
+        let map = etcd.exits(&format!("{command} --format yaml"), 0, note);
+        assert_eq!(map, "# etcdkit key map\n/app/port: '1'\n");
+        assert_has(&etcd.ok(&format!("{command} --format yaml --skip-leased=false")), "/app/node");
+        etcd.exits(
+            &format!("{command} --format yaml --prefix /app/p --exact-key /app/node"),
+            1,
+            note,
+        );
         let map = etcd.ok(&format!("{command} --format yaml --skip-leased --strict 2>&1"));
         assert_eq!(map, "# etcdkit key map\n/app/port: '1'\n");
         let summary = etcd.ok(&format!("{command} --skip-leased --out keys.ndjson"));

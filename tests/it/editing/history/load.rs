@@ -37,7 +37,7 @@ fn other_keys_are_replayed_only_after_a_warning() {
     assert_eq!(revisions("--last 5 --prefix /app/ --prefix /web/"), (vec![2, 3, 12_004], 0));
     assert_eq!(revisions("--prefix /app/ --prefix /web/"), (vec![2, 12_004, 3], 0));
     assert_eq!(revisions("--last 1 --glob '*/host'"), (vec![12_004], 0));
-    let hinted = etcd.ok("ekctl export --exact-key /none 2>&1");
+    let hinted = etcd.ok("ekctl export --exact-key /none --force 2>&1");
     assert!(sent_events(&etcd) < 1000 && !hinted.contains(WARNING));
 
     assert_eq!(revisions("--last 5 --glob '*/host'"), (vec![2, 3, 12_004], 1));

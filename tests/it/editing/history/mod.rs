@@ -1,5 +1,6 @@
 //! Tests of the commands that read past events.
 
 mod grpc_proxy;
+mod limited_user;
 mod load;
 mod recent_changes;

@@ -67,7 +67,7 @@ bind owned owned "{apiVersion: v1, kind: ConfigMap, name: owner, uid: $owner}"
 kubectl label pvc same mistake=yes
 kubectl patch configmap settings -p '{"data": {"mode": "bad"}}'
 
-ekctl revert --namespace db --from night.db || code=$?
+ekctl revert --namespace db --from night.db --yes || code=$?
 [ "$code" = 7 ]
 [ "$(kubectl get configmap settings -o 'jsonpath={.data.mode}')" = good ]
 [ -z "$(kubectl get pvc -l mistake -o name)" ]
@@ -91,7 +91,7 @@ eval "$(sed -n 's/^hint: .*first run: //p' warnings | grep 'pv later same')"
 ekctl del --namespace db --resource pvc --dry-run 2>&1 | grep 'reclaim policy' && exit 1
 
 # Without the review, the same revert releases the volumes.
-ekctl revert --namespace db --from night.db --allow-unsafe
+ekctl revert --namespace db --from night.db --allow-unsafe --yes
 for volume in again newer owned; do wait_for has_phase "pv/$volume" Released; done
 
 start_api key2 key1
@@ -104,7 +104,7 @@ grep aescbc:key1 warnings
 [ "$(grep -c '^  ~ /registry/secrets/db/\(first\|second\)$' warnings)" = 2 ]
 
 # The warning is true.
-ekctl revert --resource secrets --from night.db
+ekctl revert --resource secrets --from night.db --yes
 is_unreadable() { ! kubectl get secret "$1"; }
 wait_for is_unreadable first
 wait_for is_unreadable second

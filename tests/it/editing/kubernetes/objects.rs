@@ -276,7 +276,7 @@ fn value_under_a_retired_key_is_named() {
     cluster.ok(&format!("{} > old; ekctl import old
         ekctl put /registry/configmaps/shop/a k8s:enc:aescbc:v1:key1:x; ekctl del /registry/secrets/shop/1", secrets("key1")));
     assert_eq!(plan(&cluster, "ekctl import old"), ["added 1"]);
-    cluster.ok(&format!("{} | ekctl import --overwrite", secrets("key2")));
+    cluster.ok(&format!("{} | ekctl import --overwrite --yes", secrets("key2")));
     let warning = "warning: 12 keys (secrets: 12): the API server may be unable to decrypt the value, \
                    because no live object of its resource uses key aescbc:key1\n";
     for command in ["ekctl import old --overwrite", "ekctl revert --resource secrets --rev 2"] {
@@ -284,7 +284,10 @@ fn value_under_a_retired_key_is_named() {
         assert!(warnings.starts_with(warning), "{warnings}");
         assert_eq!(warnings.matches("  ~ /registry/secrets/shop/").count(), 12);
     }
-    cluster.exits("ekctl import old --overwrite", 0, warning);
+    let before = cluster.revision();
+    cluster.exits("ekctl import old --overwrite --force", 5, "to accept the risk, pass --yes");
+    assert_eq!(cluster.revision(), before);
+    cluster.exits("ekctl import old --overwrite --yes", 0, warning);
 }
 
 #[test]
@@ -319,7 +322,7 @@ fn value_that_the_given_configuration_cannot_read_is_named() {
     cluster.exits(&format!("{import} wrong"), 0, "cannot decrypt it with key aescbc:key2");
     cluster.put_object("configmaps/shop/a", "ConfigMap", json!({}));
     let import =
-        "ekctl export --namespace shop | ekd run -- ekctl import --encryption-config strict";
+        "ekctl export --namespace shop | ekd run -- ekctl import --encryption-config strict --yes";
     cluster.exits(import, 0, "has no identity provider for its resource");
 }
 
@@ -337,6 +340,8 @@ fn restored_terminating_object_is_named() {
             "Kubernetes will delete it again\n  + /registry/namespaces/shop\n",
         );
     }
+    cluster.put_object("namespaces/shop", "Namespace", json!({"metadata": {"uid": "a"}}));
+    cluster.exits("ekctl import old --overwrite", 5, "Kubernetes will delete it again");
 }
 
 #[test]

@@ -60,7 +60,13 @@ fn every_command_names_the_volumes_of_the_namespace() {
         let (screen, code) = converse(&cluster, &format!("ekctl {command}"), "[y/N] ", &|| "n\n");
         assert!(screen.contains(WARNING), "{command}: {screen}");
         assert_eq!((code, cluster.revision()), (5, before), "{command}");
-        assert_eq!(stderr(&cluster, &format!("ekctl {command}")), WARNING, "{command}");
+        let mut script = format!("ekctl {command}");
+        if command != format!("del {key}") {
+            cluster.exits(&script, 5, "to accept the risk, pass --yes");
+            assert_eq!(cluster.revision(), before, "{command}");
+            script += " --yes";
+        }
+        assert_eq!(stderr(&cluster, &script), WARNING, "{command}");
         assert!(cluster.revision() > before, "{command}");
     }
     cluster.exits("ekctl del --namespace shop --resource pvc --dry-run", 0, WARNING);
@@ -127,7 +133,7 @@ fn volumes_are_found_under_a_custom_root() {
     let cluster = shop();
     put_version(&cluster, "pods/shop/a", 1);
     cluster.ok("ekctl cp /registry/ /tenant/ --prefix --force
-        ekctl del /registry/ --prefix");
+        ekctl del /registry/ --prefix --yes");
     for command in [
         "del /tenant/pods/shop/a",
         "del /tenant/pods/ --prefix",
@@ -140,7 +146,7 @@ fn volumes_are_found_under_a_custom_root() {
         cluster.exits(&format!("ekctl {command} --dry-run"), 0, WARNING);
     }
     // The first of these two roots has no volume.
-    cluster.ok("ekctl mv /tenant/ /all/b/registry/ --prefix --force --allow-unsafe
+    cluster.ok("ekctl mv /tenant/ /all/b/registry/ --prefix --force --allow-unsafe --yes
         ekctl cp /all/b/registry/pods/ /all/a/registry/pods/ --prefix --force
         ekctl put /all/a/registry/namespaces/default ''");
     cluster.exits("ekctl del /all/ --prefix --dry-run", 0, WARNING);
@@ -209,8 +215,8 @@ fn volumes_and_restore_order_apply_under_any_root() {
         let cluster = shop();
         put_version(&cluster, "pods/shop/a", 1);
         cluster.ok(&format!(
-            "ekctl mv /registry/ /old/ --prefix --force --allow-unsafe
-            ekctl mv /old/ {root}/ --prefix --force --allow-unsafe"
+            "ekctl mv /registry/ /old/ --prefix --force --allow-unsafe --yes
+            ekctl mv /old/ {root}/ --prefix --force --allow-unsafe --yes"
         ));
         let own_flag = flag.replace("/other", root);
         for command in [
@@ -226,7 +232,7 @@ fn volumes_and_restore_order_apply_under_any_root() {
         // A claim precedes its Pod in key order, but is written after it.
         cluster.ok(&format!(
             "printf '%s: k8s:enc:kms:v1:vault:x\\n' {root}/{CLAIM}2 {root}/pods/shop/b |
-                ekctl import {flag}"
+                ekctl import {flag} --yes"
         ));
         let last = cluster.revision();
         let written = cluster.ok(&format!("ekctl get / --prefix --keys-only --min-mod-rev {last}"));
@@ -282,7 +288,8 @@ fn writing_an_encrypted_claim_is_unchecked() {
     cluster.ok(&put("new"));
     let revert = format!("ekctl revert /registry/{CLAIM} --rev {revision} --force");
     assert_eq!(plan(&cluster, &revert), ["changed data unchecked"]);
-    cluster.ok(&format!("ekctl mv /registry/{CLAIM} /registry/{CLAIM}2 --force --allow-unsafe"));
+    cluster
+        .ok(&format!("ekctl mv /registry/{CLAIM} /registry/{CLAIM}2 --force --allow-unsafe --yes"));
     assert_eq!(plan(&cluster, "ekctl import claim"), ["added data unchecked"]);
 }
 
@@ -365,7 +372,7 @@ fn terminating_claim_is_rescued_first_and_keeps_its_last_pod() {
         ]
     );
     let start = cluster.revision();
-    cluster.exits(&revert(before), 7, "run the command again");
+    cluster.exits(&format!("{} --yes", revert(before)), 7, "run the command again");
     let claim = cluster.json(&format!("ekctl get /registry/{CLAIM} -w json"));
     assert_eq!(claim["kvs"][0]["mod_revision"], start + 1);
     assert_eq!(plan(&cluster, &revert(before)), ["removed b", "removed set"]);

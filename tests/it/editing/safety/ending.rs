@@ -374,8 +374,11 @@ async fn rename_on_a_full_database_deletes_nothing() {
     // The keys to delete sort first, and each transaction has room for one change.
     for (setup, command) in [
         ("ekctl mv z a --prefix", "revert --prefix '' --undo 4"),
-        ("ekctl mv z a --prefix", "revert --prefix '' --rev 3"),
-        ("ekctl mv z a --prefix; echo '{z1: x, z2: x}' > f", "import --prune --prefix '' f"),
+        ("ekctl mv z a --prefix", "revert --prefix '' --force --rev 3"),
+        (
+            "ekctl mv z a --prefix; echo '{z1: x, z2: x}' > f",
+            "import --prune --prefix '' --force f",
+        ),
         ("ekctl mv z a --prefix; echo '{z1: x, z2: x}' > f", "import < f"),
     ] {
         let etcd = EmbeddedServer::with("z1=x z2=x");

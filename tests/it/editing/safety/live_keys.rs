@@ -6,8 +6,8 @@ use crate::editing::harness::EmbeddedServer;
 fn held_lock_is_skipped_by_every_command() {
     let cluster = EmbeddedServer::with("/job/config=good");
     for command in [
-        "ekctl revert --prefix /job/ --rev 2",
-        "ekctl import --prune --prefix /job/ seed",
+        "ekctl revert --prefix /job/ --rev 2 --force",
+        "ekctl import --prune --prefix /job/ seed --force",
         "ekctl cp /job/ /copy/ --prefix --ignore-leases",
         "ekctl mv /job/ /moved/ --prefix",
     ] {
@@ -29,7 +29,8 @@ fn election_is_neither_ended_nor_restored() {
     cluster.ok("id=$(ekctl lease grant 3600 | cut -d' ' -f2); ekctl put /e/vote/$id me --lease $id
         ekctl export > elected");
     let end = "ekctl revert --prefix /e/ --rev 2";
-    cluster.exits(end, 7, "an election");
+    cluster.exits(end, 0, "kept 1 key with a live lease");
+    cluster.exits(&format!("{end} --force"), 7, "an election");
     assert_eq!(cluster.json(&format!("{end} --skip-leased -w json"))["leased"], 1);
     cluster.exits(&format!("{end} --allow-unsafe"), 0, "warning: 1 key: the key belongs to a lock");
     for command in

@@ -5,3 +5,4 @@ mod full_database;
 mod live_keys;
 mod model;
 pub(super) mod prompts;
+mod refusals;

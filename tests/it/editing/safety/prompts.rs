@@ -124,7 +124,7 @@ fn prompt_starts_with_risks_and_deletions() {
     cluster.put_object("jobs/n/a", "Job", json!({"metadata": {"finalizers": ["f"]}}));
     for command in ["ekctl revert --rev 2", "cat old | ekctl import --prune"] {
         let (screen, code) =
-            converse(&cluster, &format!("{command} --prefix /"), "[y/N] ", &|| "\n");
+            converse(&cluster, &format!("{command} --prefix / --force"), "[y/N] ", &|| "\n");
         let positions = [
             "on a live lease",
             "\nDelete 4 keys (pods: 2, secrets: 1, other: 1):\n  - /registry/pods/n/a\n",
@@ -246,14 +246,18 @@ fn empty_prefix_names_the_whole_cluster() {
             "Revert the whole cluster to",
         ),
         (
-            "revert --prefix '' --exclude /app/ --rev 1 --force",
+            "revert --prefix '' --exclude /app/ --rev 1",
             "the revert covers the whole cluster except \"/app/\"",
             "Revert the whole cluster except \"/app/\" to",
         ),
-        ("revert --prefix '' --glob '/*' --from app.yaml", "every key has it", "Revert glob"),
+        (
+            "revert --prefix '' --glob '/*' --from app.yaml",
+            r#"the revert covers all of the glob "/*""#,
+            "Revert glob",
+        ),
     ] {
         let (screen, code) =
-            converse(&cluster, &format!("NO_COLOR=1 ekctl {command}"), "[y/N] ", &|| "\n");
+            converse(&cluster, &format!("NO_COLOR=1 ekctl {command} --force"), "[y/N] ", &|| "\n");
         let start = format!("warning: the prefix is empty, so {warning}\n");
         assert!(screen.starts_with(&start) && screen.contains(prompt) && code == 5, "{screen}");
     }

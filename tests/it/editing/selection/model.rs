@@ -136,7 +136,7 @@ fn check_reads(run: Run<'_>, flags: &str, selected: &[Key]) {
 fn check_write(run: Run<'_>, script: &str, expected: &[Key]) {
     let all = format!(
         "{{ {script}; }} >&2; ekctl get '' --prefix -w ndjson
-         ekctl import --prune --prefix '' all.yaml >&2"
+         ekctl import --prune --prefix '' --force all.yaml >&2"
     );
     assert_eq!(listed(run, &all), expected, "{script}");
 }
@@ -210,7 +210,9 @@ struct Slip {
 }
 
 fn random_slip(random: &mut Rng, kind: u64) -> Slip {
-    let [name, other] = [(); 2].map(|()| ["a", "b", "c"][random.usize(..3)]);
+    let mut names = ["a", "b", "c"];
+    random.shuffle(&mut names);
+    let [name, other, _] = names;
     let exclude = |pattern: String, tail: &str| Slip {
         flags: format!("--exclude '{pattern}'"),
         excluded: Some(pattern + tail),
@@ -230,7 +232,7 @@ fn random_slip(random: &mut Rng, kind: u64) -> Slip {
     }
 }
 
-/// Each slip selects what the model says, and is named on stderr unless it has excluded a key.
+/// A slip is refused unless it has excluded a key.
 fn compare_slips_with_model(run: Run<'_>, seed: u64) {
     let mut random = Rng::with_seed(seed);
     let mut keys = BTreeSet::from(["/s/a/x", "/s/b/x", "/s/c/x"].map(Key::from));
@@ -241,7 +243,8 @@ fn compare_slips_with_model(run: Run<'_>, seed: u64) {
     }));
     let keys = Vec::from_iter(keys);
     let map = String::from_iter(keys.iter().map(|key| format!("{}: v\n", key.escape_ascii())));
-    run(&format!("echo '{map}' > all.yaml; ekctl import --prune --prefix '' all.yaml")).ok();
+    run(&format!("echo '{map}' > all.yaml; ekctl import --prune --prefix '' --force all.yaml"))
+        .ok();
     for kind in 0..5 {
         let Slip { flags, excluded, argument } = random_slip(&mut random, kind);
         let token = |byte| if byte == b'*' { Token::Star } else { Token::Byte(byte) };
@@ -249,22 +252,23 @@ fn compare_slips_with_model(run: Run<'_>, seed: u64) {
         let is_excluded = |key: &Key| excluded.as_ref().is_some_and(|glob| matches(glob, key));
         let mut selected = keys.clone();
         selected.retain(|key| argument.as_ref().is_none_or(|it| it.as_bytes() == key));
-        let is_silent = argument.is_none() && selected.iter().any(is_excluded);
+        let is_refused = argument.is_some() || !selected.iter().any(is_excluded);
         selected.retain(|key| !is_excluded(key));
         let flags = format!("--glob '/s/*' {flags}");
         for command in ["ekctl export", "ekutl export"] {
             let input = if command.starts_with("ekutl") { "all.yaml" } else { "" };
             let script = format!("{command} {flags} {input}");
-            assert_eq!(listed(run, &script), selected, "{script}");
-            assert_eq!(run(&script).stderr.contains("--exclude"), !is_silent, "{script}");
+            match is_refused {
+                true => assert_eq!(run(&script).exits(128).stdout, "", "{script}"),
+                false => assert_eq!(listed(run, &script), selected, "{script}"),
+            }
         }
-        let is_refused = excluded.is_none();
         let mut left = keys.clone();
         left.retain(|key| is_refused || !selected.contains(key));
         for command in ["ekctl del", "ekctl revert --rev 1 --force"] {
             let script = format!("{command} {flags}");
             let outcome = run(&script).exits(if is_refused { 128 } else { 0 });
-            assert_eq!(outcome.stderr.contains("--exclude"), !is_silent, "{script}");
+            assert_eq!(outcome.stderr.contains("does not leave out"), is_refused, "{script}");
             check_write(run, "true", &left);
         }
     }

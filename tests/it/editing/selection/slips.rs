@@ -5,8 +5,8 @@ use crate::support::assertions::assert_has;
 
 const KEYS: &str = "/app/a=1 /app/b=2 /app/keep/1=3";
 
-/// Each of these writes the keys under `/app/` that pass the patterns after it.
-const WRITES: [&str; 7] = [
+/// Each of these writes or exports the keys under `/app/` that pass the patterns after it.
+const WRITES: [&str; 9] = [
     "ekctl del --prefix=/app/",
     "ekctl revert --prefix=/app/ --rev 2",
     "ekctl revert --prefix=/app/ --undelete 5",
@@ -14,9 +14,11 @@ const WRITES: [&str; 7] = [
     "ekctl import --prune --prefix=/app/ seed",
     "ekctl cp --prefix /app/ /new/",
     "ekctl mv --prefix /app/ /new/",
+    "ekctl export --prefix=/app/",
+    "ekutl export --prefix=/app/ a.db",
 ];
 
-const READS: [&str; 9] = [
+const READS: [&str; 8] = [
     "ekctl get",
     "ekctl tree",
     "ekctl top",
@@ -25,7 +27,6 @@ const READS: [&str; 9] = [
     "ekctl diff a.db",
     "ekctl watch --initial --count 1",
     "ekutl get a.db",
-    "ekutl export a.db",
 ];
 
 /// Revision 5 deletes the keys, and revision 6 recreates them.
@@ -40,10 +41,14 @@ fn write_refuses_a_negated_glob_that_was_meant_to_protect_a_key() {
     let etcd = with_history();
     for command in WRITES {
         let line = format!("{command} --glob '/app/*' --glob '!/app/keep/*'");
-        etcd.exits(&line, 128, "does not protect /app/keep/1, so nothing was changed");
+        etcd.exits(&line, 128, "does not leave out /app/keep/1");
     }
     etcd.exits("ekctl del --glob '/app/*' --glob '!*/1' --dry-run", 128, "--exclude '*/1'");
-    etcd.exits("ekctl mv --prefix /app/ /new/ --glob '*' --glob '!/new/a'", 128, "protect /new/a");
+    etcd.exits(
+        "ekctl mv --prefix /app/ /new/ --glob '*' --glob '!/new/a'",
+        128,
+        "leave out /new/a",
+    );
     assert_eq!(etcd.revision(), 6);
 }
 
@@ -66,22 +71,21 @@ fn every_export_warns_about_an_unused_exclusion() {
     etcd.ok("ekctl put /app/gone v; ekctl del /app/gone; ekctl snapshot save b.db");
     for command in [
         "ekctl export --format yaml",
-        "ekctl export --deleted",
+        "ekctl export --deleted --force",
         "ekutl export b.db",
-        "ekutl export --deleted b.db",
+        "ekutl export --deleted --strict=false b.db",
         "ekutl export seed",
     ] {
         let used = if command.contains("--deleted") { "/app/g" } else { "/app/keep/" };
-        let text = etcd.ok(&format!("{command} --exclude keep/ --exclude {used} 2>&1"));
-        assert_has(&text, "--exclude \"keep/\" matches no selected key");
+        let text = etcd.ok(&format!("{command} --exclude none/ --exclude {used} 2>&1"));
+        assert_has(&text, "--exclude \"none/\" matches no selected key");
         assert_eq!(text.matches("matches no").count(), 1, "{text}");
     }
-    etcd.exits("ekctl export --strict --exclude /app/a,/app/b", 0, "a comma does not separate");
     let manifests = "ekctl k8s manifests --namespace shop-gudido --resource configmaps";
     EmbeddedServer::with_kubernetes().exits(
-        &format!("{manifests} --exclude secrets"),
+        &format!("{manifests} --exclude nothing"),
         0,
-        "--exclude \"secrets\" matches no",
+        "--exclude \"nothing\" matches no",
     );
 }
 
@@ -89,9 +93,8 @@ fn every_export_warns_about_an_unused_exclusion() {
 fn unused_alternative_of_an_exclusion_is_named() {
     let etcd = EmbeddedServer::with(KEYS);
     for (exclusion, unused) in [
-        ("/app/{a, b}", r#""/app/{a, b}", "/app/ b""#),
         ("/app/{kep/,b}", r#""/app/kep/""#),
-        ("/{app,web}/{a,keep/*}", r#""/web/{a,keep/*}""#),
+        ("/{app,web}/{keep/*}", r#""/web/keep/*""#),
         ("/app/{[a,],b}", ""),
         (r"/app/{a,b}\{*", r#""/app/{a,b}\\{*""#),
     ] {
@@ -122,10 +125,10 @@ fn argument_after_an_exclusion_is_named_if_it_selects_too() {
         "ekutl export /app/ --exclude /app/{a,b} a.db",
         "ekctl revert --prefix /app/ --rev 4 --dry-run --exclude /app/{a,b}",
         "ekctl del --glob '/app/*' --dry-run --exclude=/app/a /app/b",
-        "ekctl get /app/ --exclude /app/{a,b}",
     ] {
-        assert_eq!(warnings(line), r#""/app/b""#, "{line}");
+        etcd.exits(line, 128, r#""/app/b" after --exclude does not leave out /app/b"#);
     }
+    assert_eq!(warnings("ekctl get /app/ --exclude /app/{a,b}"), r#""/app/b""#);
     assert_eq!(warnings("ekctl tree /app/ --exclude /app/{a,b,c}"), r#""/app/b" "/app/c""#);
     for line in [
         "ekctl export --exclude /app/a /app/",
@@ -188,4 +191,28 @@ fn prefix_slips_work_or_get_the_right_hint() {
     assert_has(&etcd.ok(&format!("{watch} /b/1 --only DELETE")), "DELETE");
     let line = format!("{watch} --prefix /a/ --prefix /b/ --prefix /c/");
     etcd.exits(&line, 0, "hint: to select several prefixes, write --prefix=P for each");
+}
+
+#[test]
+fn exclusion_that_misses_its_keys_is_refused_with_a_correction() {
+    let etcd = with_history();
+    for command in WRITES {
+        etcd.exits(&format!("{command} --exclude keep/"), 128, "does not leave out /app/keep/1");
+    }
+    for slip in ["keep", "/keep/", "'*/keep'", "/app/keep/,/x/", "'/app/{x, keep/}'", "'^/app/k.*'"]
+    {
+        let error = etcd.ok(&format!("! ekctl del /app/ --prefix --exclude {slip} 2>&1"));
+        let (_, correction) = error.trim().split_once("as in ").expect(&error);
+        let listed = etcd.ok(&format!("ekctl del /app/ --prefix --dry-run {correction}"));
+        assert_eq!(listed, "/app/a\n/app/b\n", "{slip}");
+    }
+    assert_eq!(etcd.revision(), 6);
+}
+
+#[test]
+fn shared_exclusions_and_names_with_commas_are_accepted() {
+    let etcd = EmbeddedServer::with("/app/db/1=x /db/1=x");
+    etcd.ok("ekctl put /dn/cn=a,dc=y x");
+    assert_eq!(etcd.ok("ekctl del /app/ --prefix --exclude /db/ --exclude /app/locks/"), "1\n");
+    assert_eq!(etcd.ok("ekctl del /dn/ --prefix --exclude /dn/cn=a,dc=z"), "1\n");
 }

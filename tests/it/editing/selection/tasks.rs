@@ -181,12 +181,12 @@ fn exported_map_imports_byte_for_byte() {
         .map(|text| format!("!!binary {0}: !!binary {0}", BASE64_STANDARD.encode(text)));
     let etcd = EmbeddedServer::with("");
     std::fs::write(etcd.path("in.yaml"), Vec::from_iter(lines).join("\n")).unwrap();
-    let round_trip = "ekctl export --format yaml --out out.yaml; ekctl diff out.yaml";
+    let round_trip = "ekctl export --format yaml --force --out out.yaml; ekctl diff out.yaml";
     for change in ["true", "ekctl import in.yaml", "ekctl put type key; ekctl put key ''"] {
         etcd.ok(&format!("{change}; {round_trip}"));
     }
     etcd.ok("ekctl del '' --prefix; ekctl import out.yaml; ekctl del --glob '{type,key}'; ekctl diff in.yaml");
-    etcd.exits("ekctl put /l v --ttl 600; ekctl export /l --format yaml", 0, "left out 1 lease;");
+    etcd.exits("ekctl put /l v --ttl 600; ekctl export /l --format yaml", 1, "left out 1 key");
     let failed =
         etcd.exits("ekctl export /l --exact-key /none --strict --format yaml", 1, "incomplete");
     assert_eq!(failed, "");

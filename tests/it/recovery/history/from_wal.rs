@@ -10,8 +10,8 @@ use crate::support::node::put;
 #[test]
 fn compacted_value_is_found_in_the_wal() {
     let (_, work) = with_backup();
-    for command in ["get a --deleted", "history a", "export --deleted"] {
-        let ran = work.expect(0, &format!("ekutl {command} data"));
+    for (command, code) in [("get a --deleted", 0), ("history a", 0), ("export --deleted", 1)] {
+        let ran = work.expect(code, &format!("ekutl {command} data"));
         assert!(ran.stderr.contains("--from-wal"), "{ran:?}");
         let ran = work.expect(1, &format!("ekutl {command} --from-wal backup.db"));
         assert!(ran.stderr.contains("has no WAL"), "{ran:?}");
@@ -75,7 +75,7 @@ fn key_that_may_never_have_existed_is_exported_only_by_name() {
     let start = full.serve([]);
     full.serve([guarded(1, put("a", "rejected")), delete("a", ""), put("b", "1"), compact(5)]);
     let work = full.purged(start);
-    let ran = work.expect(0, "ekutl export --deleted --from-wal data");
+    let ran = work.expect(1, "ekutl export --deleted --from-wal data");
     assert!(!ran.stdout.contains("rejected") && ran.stderr.contains("left out a,"), "{ran:?}");
     assert!(
         work.expect(0, "ekutl export --deleted --exact-key a --from-wal data")

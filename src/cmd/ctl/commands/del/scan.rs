@@ -8,11 +8,12 @@ use super::{DelArgs, Pattern, matching};
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Scope, Selector, Source, SourceError};
 use crate::cmd::Error;
 use crate::cmd::analysis::escape;
-use crate::cmd::ctl::bulk::{Group, warn_about_volumes};
+use crate::cmd::ctl::bulk::{Group, add_volumes};
 use crate::cmd::ctl::confirm::PREVIEW_KEYS;
+use crate::cmd::ctl::findings::Findings;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::warn;
-use crate::cmd::selection::{Checked, Coverage};
+use crate::cmd::selection::Coverage;
 use crate::ops::analysis::ClusterSource;
 use crate::ops::edit::Exposure;
 use crate::pb::mvccpb::KeyValue;
@@ -33,7 +34,6 @@ pub(super) struct Found {
     pub(super) kept: u64,
     /// The first keys, each after a newline.
     pub(super) preview: String,
-    pub(super) endangers_volumes: bool,
 }
 
 pub(super) struct Scan<'a> {
@@ -42,12 +42,11 @@ pub(super) struct Scan<'a> {
     pub(super) pattern: Option<&'a Pattern>,
     pub(super) source: &'a ClusterSource<'a>,
     pub(super) session: &'a Session,
-    pub(super) _checked: Checked,
 }
 
 impl Scan<'_> {
-    /// Returns the targets, after the warnings about them.
-    pub(super) fn find(&self) -> Result<Found, Error> {
+    /// Returns the targets, and adds their risks to `findings`.
+    pub(super) fn find(&self, findings: &mut Findings) -> Result<Found, Error> {
         let mut pairs = Vec::new();
         let mut preview = Group::default();
         let mut keys = 0;
@@ -62,10 +61,10 @@ impl Scan<'_> {
             Ok(())
         };
         let survey = self.read(fetch, &mut collect)?;
-        let endangers_volumes = self.review(&survey)?;
+        self.review(&survey, findings)?;
         let targets =
             if self.is_filtered() { Targets::Keys(pairs) } else { Targets::Ranges(survey.ranges) };
-        Ok(Found { targets, keys, kept: survey.kept, preview: preview.list(), endangers_volumes })
+        Ok(Found { targets, keys, kept: survey.kept, preview: preview.list() })
     }
 
     /// Prints the keys for `--dry-run`, with the same warnings as [`Self::find`].
@@ -73,7 +72,9 @@ impl Scan<'_> {
         let mut list = KeyList::new(self.session.output.format);
         let survey = self.read(Fetch::Keys, &mut |pair| Ok(list.write_key(&pair.key, out)?))?;
         out.flush()?;
-        self.review(&survey)?;
+        let mut findings = Findings::default();
+        self.review(&survey, &mut findings)?;
+        findings.print();
         Ok(list.finish(out)?)
     }
 
@@ -128,17 +129,16 @@ impl Scan<'_> {
         Ok(survey)
     }
 
-    /// Prints the warnings, and rejects ranges that would delete too much. Returns whether a
-    /// Kubernetes volume is at risk.
-    fn review(&self, survey: &Survey<'_>) -> Result<bool, Error> {
+    /// Prints the warnings, and rejects ranges that would delete too much.
+    fn review(&self, survey: &Survey<'_>, findings: &mut Findings) -> Result<(), Error> {
         survey.coverage.warn();
         warn_shared_names(self.selector, &survey.first_keys);
         self.check_root(&survey.ranges)?;
         let session = self.session;
         let volumes = survey.exposure.read(&session.client_with_timeout(), &session.runtime);
         let volumes = volumes.map_err(|error| session.explain(error))?;
-        warn_about_volumes(&volumes);
-        Ok(!volumes.is_empty())
+        add_volumes(&volumes, findings);
+        Ok(())
     }
 
     /// Fails if a guessed Kubernetes root has made a range wider than the selection.

@@ -3,26 +3,22 @@
 use std::io::Write;
 
 use super::scan::{Found, Scan, Targets};
-use super::{DelArgs, Pattern, matching, ranges};
-use crate::analysis::Selector;
+use super::{DelArgs, Deletion, matching, ranges};
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::bulk::{
     EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, check_keep_after,
 };
-use crate::cmd::ctl::confirm::{cluster_name, confirm, is_interactive};
+use crate::cmd::ctl::confirm::cluster_name;
+use crate::cmd::ctl::findings::{Approved, Findings};
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::selection::{Keys, check_write};
+use crate::cmd::selection::Keys;
 use crate::cmd::{Error, Exit};
 use crate::ops::edit::Writer;
 use crate::pb::etcdserverpb::DeleteRangeResponse;
 
-/// Keys that the user has agreed to delete, or that need no question. Only [`ask`] constructs it.
-struct Confirmed(Found);
-
 pub(super) fn run(
     args: &DelArgs,
-    selector: &Selector,
-    pattern: Option<&Pattern>,
+    Deletion { selector, pattern, .. }: &Deletion,
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Error> {
@@ -30,28 +26,20 @@ pub(super) fn run(
     if let Some(revision) = args.keep_after {
         check_keep_after(revision, source.header().revision)?;
     }
-    let checked = check_write(selector, &[Keys::Live(source)])?;
-    let scan = Scan { args, selector, pattern, source, session, _checked: checked };
+    let mistakes = args.keys.patterns.check(selector, &[Keys::Live(source)]);
+    let mistakes = mistakes.map_err(|error| session.explain_read(error, selector))?;
+    let scan = Scan { args, selector, pattern: pattern.as_ref(), source, session };
     if args.dry_run {
+        mistakes.reject()?;
         return scan.list(&mut context.out);
     }
-    let found = scan.find()?;
-    let confirmed = ask(&scan, found)?;
-    delete(&scan, confirmed, context)
-}
-
-/// On a terminal, asks before more than one key is deleted, if a volume is at risk, or if the key
-/// may be meant as an exclusion.
-fn ask(scan: &Scan<'_>, found: Found) -> Result<Confirmed, Error> {
-    let DelArgs { args: words, keys, .. } = scan.args;
-    let is_doubtful = words.iter().any(|word| keys.patterns.follows_exclusion(word));
-    let is_risky = found.keys > 1 || found.endangers_volumes || found.keys == 1 && is_doubtful;
-    if !is_risky || scan.args.yes || !is_interactive() {
-        scan.args.warn_and_wait();
-    } else if !confirm(&question(scan, &found))? {
-        return Err(Error::with(Exit::Interrupted, "nothing was deleted"));
-    }
-    Ok(Confirmed(found))
+    let mut findings = Findings::of_selection(mistakes);
+    let found = scan.find(&mut findings)?;
+    // A single key that follows an exclusion may be meant as another one.
+    let is_doubtful = args.args.iter().any(|word| args.keys.patterns.follows_exclusion(word));
+    findings.ask_if(found.keys > 1 || found.keys == 1 && is_doubtful);
+    let approved = args.decide(findings, args.consent(), || Ok(question(&scan, &found)))?;
+    delete(&scan, &found, approved, context)
 }
 
 /// Names the selection, the cluster and the first keys.
@@ -73,11 +61,7 @@ fn question(scan: &Scan<'_>, found: &Found) -> String {
 }
 
 /// Deletes the targets, and reports how that ended.
-fn delete(
-    scan: &Scan<'_>,
-    Confirmed(found): Confirmed,
-    context: &mut Context,
-) -> Result<(), Error> {
+fn delete(scan: &Scan<'_>, found: &Found, _: Approved, context: &mut Context) -> Result<(), Error> {
     let Scan { args, selector, source, session, .. } = scan;
     let undo = UndoCommand::new(selector, &args.keys.objects, context);
     let read_at = source.header().revision;

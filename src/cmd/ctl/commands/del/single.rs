@@ -4,17 +4,18 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use super::dry_run::KeyList;
-use super::{DelArgs, NOT_A_KEY, connect};
+use super::{DelArgs, Deletion};
 use crate::analysis::Selector;
 use crate::client::Client;
+use crate::cmd::Error;
 use crate::cmd::analysis::{escape, get_hints};
 use crate::cmd::ctl::bulk::{
-    EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, warn_about_volumes,
+    EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, add_volumes,
 };
-use crate::cmd::ctl::conditional::{self, Condition};
-use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
+use crate::cmd::ctl::conditional;
+use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, preview};
+use crate::cmd::ctl::findings::{Approved, Consent, Findings};
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::{Error, Exit};
 use crate::go::flags::quoted;
 use crate::ops::edit::{VolumesAtRisk, Written};
 use crate::pb::errors;
@@ -23,87 +24,70 @@ use crate::pb::etcdserverpb::{
 };
 use crate::text;
 
-/// A request that the user has agreed to, or that needs no question. Only [`ask`] constructs it.
-struct Confirmed(DeleteRangeRequest);
-
-pub(super) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
-    let request = args.request_without_delay()?;
+pub(super) fn run(
+    args: &DelArgs,
+    Deletion { selector, condition, .. }: &Deletion,
+    request: DeleteRangeRequest,
+    session: &Session,
+    context: &mut Context,
+) -> Result<(), Error> {
+    let client = session.client_with_timeout();
     let range = [&request.key[..], &request.range_end];
-    let root = args.keys.objects.root_of(range).map_err(Error::usage)?;
-    let condition = Condition::of(args.if_rev, false, None)?;
-    if condition.is_some() && !request.range_end.is_empty() {
-        return Err(Error::usage(NOT_A_KEY));
-    }
-
-    let session = connect(args, context)?;
-    let client = session.client.within(session.timeout());
-    let volumes = VolumesAtRisk::of_range(&client, &session.runtime, &root, range);
-    let volumes = volumes.map_err(|error| session.explain(error))?;
+    let volumes = VolumesAtRisk::of_range(&client, &session.runtime, selector.root(), range);
+    let mut findings = Findings::default();
+    add_volumes(&volumes.map_err(|error| session.explain(error))?, &mut findings);
     if args.dry_run {
-        session.block_on(list_keys(&request, &client, &session, context))?;
-        warn_about_volumes(&volumes);
+        if let Some(condition) = condition {
+            conditional::check(&request.key, condition, &client, session)?;
+        }
+        session.block_on(list_keys(&request, &client, session, context))?;
+        findings.print();
         return Ok(());
     }
-    warn_about_volumes(&volumes);
-
-    let confirmed = ask(args, request, !volumes.is_empty(), &client, &session)?;
-    if !confirmed.0.range_end.is_empty() {
-        return delete_range(args, confirmed, &client, &session, context);
+    let approved = decide(args, &request, findings, &client, session)?;
+    if !request.range_end.is_empty() {
+        return delete_range(args, selector, request, approved, session, context);
     }
-    let response = delete_key(confirmed, condition, &client, &session)?;
-    show(args, &response, &session, context)
+    let response = match condition {
+        None => session.run(client.delete_range(request))?,
+        Some(condition) => conditional::delete(request, condition, &client, session)?,
+    };
+    show(args, &response, session, context)
 }
 
 /// On a terminal, asks before more than one key is deleted, or if a volume is at risk.
-fn ask(
+fn decide(
     args: &DelArgs,
-    request: DeleteRangeRequest,
-    endangers_volumes: bool,
+    request: &DeleteRangeRequest,
+    mut findings: Findings,
     client: &Client,
     session: &Session,
-) -> Result<Confirmed, Error> {
+) -> Result<Approved, Error> {
+    let Consent { yes, can_ask, .. } = args.consent();
     let is_range = !request.range_end.is_empty();
-    if (is_range || endangers_volumes) && !args.yes && is_interactive() {
+    let mut first = RangeResponse::default();
+    if is_range && can_ask && !yes {
         let limit = PREVIEW_KEYS as i64;
-        let first = RangeRequest { keys_only: true, limit, ..range_to_delete(&request) };
-        let first = session.run(client.range(first))?;
-        if first.count > 1 || endangers_volumes {
-            if !confirm(&question(args, &first, session))? {
-                return Err(Error::with(Exit::Interrupted, "nothing was deleted"));
-            }
-            return Ok(Confirmed(request));
-        }
+        let read = RangeRequest { keys_only: true, limit, ..range_to_delete(request) };
+        first = session.run(client.range(read))?;
+        findings.ask_if(first.count > 1);
     }
-    args.warn_and_wait();
-    Ok(Confirmed(request))
-}
-
-fn delete_key(
-    Confirmed(request): Confirmed,
-    condition: Option<Condition>,
-    client: &Client,
-    session: &Session,
-) -> Result<DeleteRangeResponse, Error> {
-    match condition {
-        None => session.run(client.delete_range(request)),
-        Some(condition) => conditional::delete(request, &condition, client, session),
-    }
+    // A script that names one key has plainly asked to delete it.
+    let consent = Consent { yes: yes || !is_range && !can_ask, ..args.consent() };
+    args.decide(findings, consent, || Ok(question(args, &first, session)))
 }
 
 /// Deletes a range, and prints the undo even if the outcome is unknown.
 fn delete_range(
     args: &DelArgs,
-    Confirmed(request): Confirmed,
-    client: &Client,
+    selector: &Selector,
+    request: DeleteRangeRequest,
+    _: Approved,
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Error> {
-    let selector = match (args.prefix, &request.range_end[..]) {
-        (true, _) => Selector::prefix(args.args[0].as_bytes()),
-        (_, b"\0") => Selector::range(&request.key, None),
-        (_, end) => Selector::range(&request.key, Some(end.to_vec())),
-    };
-    let undo = UndoCommand::new(&selector, &args.keys.objects, context);
+    let client = &session.client_with_timeout();
+    let undo = UndoCommand::new(selector, &args.keys.objects, context);
     let read_at = current_revision(&request, client, session)?;
     let interrupt = Interrupt::listen(session)?;
     let mut written = Written::default();

@@ -68,13 +68,15 @@ async fn input_that_would_be_dropped_is_rejected() {
 #[tokio::test(flavor = "multi_thread")]
 async fn suspicious_input_gets_a_warning() {
     let (fake, _) = recording_server().await;
-    for (input, warning) in [
-        ("\nput k two words\n", "line 2: ignoring extra arguments: \"words\""),
-        ("ver(\"k\") > \"0\"\n\n\nput k v\n", "the success section is empty"),
-    ] {
-        let got = call("ekctl", &fake, &["txn"], input).await;
-        assert!(got.code == 0 && got.stderr.contains(warning), "{got:?}");
-    }
+    let got = call("ekctl", &fake, &["txn"], "ver(\"k\") > \"0\"\n\n\nput k v\n").await;
+    assert!(got.code == 0 && got.stderr.contains("the success section is empty"), "{got:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn surplus_word_is_refused() {
+    let (fake, _) = recording_server().await;
+    let got = call("ekctl", &fake, &["txn"], "\nput k two words\n").await;
+    assert!(got.code == 3 && got.stderr.contains("unexpected argument \"words\""), "{got:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -92,12 +94,12 @@ async fn runs_while_the_pipe_stays_open() {
 }
 
 #[test]
-fn deletion_of_an_empty_prefix_causes_a_warning() {
+fn forced_deletion_of_an_empty_prefix_causes_a_warning() {
     let home = tempfile::tempdir().unwrap();
     for (key, warns) in [("", true), ("/app/", false)] {
         let file = format!("success:\n- txn: {{success: [del: {{key: '{key}', prefix: true}}]}}\n");
         std::fs::write(home.path().join("t.yaml"), file).unwrap();
-        let output = bash(home.path(), "ekd run -- ekctl txn --file t.yaml 2>&1");
+        let output = bash(home.path(), "ekd run -- ekctl txn --file t.yaml --force 2>&1");
         assert_eq!(output.contains("covers the whole cluster"), warns, "{output}");
     }
 }

@@ -1,0 +1,119 @@
+//! Guesses what an exclusion that matches no key was meant to match.
+
+use crate::analysis::Glob;
+
+const SEPARATORS: &[u8] = b", \n|";
+
+/// Returns the exclusions that `exclusion` stands for in the syntax of gitignore, a list or a
+/// regular expression. A relative pattern may start below any of `bases`.
+pub(super) fn likely_meanings(exclusion: &Glob, bases: &[&[u8]]) -> Vec<Glob> {
+    let typed = exclusion.typed();
+    let mut spellings = vec![typed.to_vec(), exclusion.with_sets_as_braces(), from_regex(typed)];
+    spellings.push(typed.iter().copied().filter(|byte| *byte != b' ').collect());
+    if !typed.contains(&b'{') {
+        spellings.extend(from_list(typed));
+    }
+    spellings.retain(|text| !text.is_empty());
+    let relative = spellings.iter().flat_map(|text| from_relative(text, bases));
+    let mut texts = Vec::from_iter(spellings.iter().cloned().chain(relative));
+    texts.extend(texts.clone().iter().filter_map(|text| subtree_of(text)));
+    let mut meanings: Vec<Glob> = Vec::new();
+    for text in texts {
+        let is_new = text != typed && meanings.iter().all(|known| known.typed() != text);
+        meanings.extend(Glob::exclusion(&text).ok().filter(|it| is_new && !it.is_all()));
+    }
+    meanings
+}
+
+/// Splits a list. In `/app/a,b`, the later items are siblings of the first.
+fn from_list(text: &[u8]) -> Vec<Vec<u8>> {
+    let mut items = text.split(|byte| SEPARATORS.contains(byte)).filter(|item| !item.is_empty());
+    let Some(first) = items.next() else { return Vec::new() };
+    let name = first.strip_suffix(b"/").unwrap_or(first);
+    let parent = &first[..name.iter().rposition(|byte| *byte == b'/').map_or(0, |at| at + 1)];
+    let complete = |item: &[u8]| match first.starts_with(b"/") && !item.starts_with(b"/") {
+        true => [parent, item].concat(),
+        false => item.to_vec(),
+    };
+    // In `/app/My Files/`, the space is a part of one name.
+    let has_only_spaces = !text.iter().any(|byte| b",\n|".contains(byte));
+    if has_only_spaces && items.clone().any(|item| complete(item) != item) {
+        return Vec::new();
+    }
+    [first].into_iter().chain(items).map(complete).collect()
+}
+
+/// Returns whether `key` shows that the separators in an absolute `exclusion` are parts of names.
+pub(super) fn shares_separator(exclusion: &[u8], key: &[u8]) -> bool {
+    exclusion.starts_with(b"/")
+        && SEPARATORS.iter().any(|it| exclusion.contains(it) && key.contains(it))
+}
+
+fn from_regex(text: &[u8]) -> Vec<u8> {
+    let text = String::from_utf8_lossy(text);
+    text.trim_start_matches('^').trim_end_matches('$').replace(".*", "*").into_bytes()
+}
+
+fn from_relative(text: &[u8], bases: &[&[u8]]) -> Vec<Vec<u8>> {
+    let text = text.strip_prefix(b"./").unwrap_or(text);
+    if text.is_empty() || text == b"/" || text.starts_with(b"*") {
+        return Vec::new();
+    }
+    let name = text.strip_prefix(b"/").unwrap_or(text);
+    let mut texts = Vec::new();
+    for base in bases.iter().filter(|base| !base.is_empty() && !text.starts_with(base)) {
+        let has_separator = base.last().is_some_and(u8::is_ascii_punctuation);
+        texts.push([*base, if has_separator { &b""[..] } else { b"/" }, name].concat());
+    }
+    // As in gitignore, a leading slash anchors the pattern. Any other can match at any depth.
+    if name == text {
+        texts.push([&b"*/"[..], name, if name.ends_with(b"/") { &b"*"[..] } else { b"" }].concat());
+    }
+    if name.starts_with(b".") {
+        texts.push([b"*", name].concat());
+    }
+    texts
+}
+
+/// A glob must match the whole key, so one that names a directory misses the keys below it.
+fn subtree_of(text: &[u8]) -> Option<Vec<u8>> {
+    let has_wildcard = text.iter().any(|byte| b"*?[".contains(byte));
+    let directory = text.strip_suffix(b"/").unwrap_or(text);
+    (has_wildcard && !text.ends_with(b"*")).then(|| [directory, b"/*"].concat())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn meanings_match_the_intended_key() {
+        for (base, typed, key, is_meant) in [
+            ("/app/", "secrets/", "/app/secrets/db", true),
+            ("/app/", "secrets", "/app/eu/secrets/db", true),
+            ("/app/", "./secrets/*", "/app/secrets/db", true),
+            ("/app", "/secrets/", "/app/secrets/db", true),
+            ("/app/", "app/secrets/", "/app/secrets/db", true),
+            ("session:", "admin:", "session:admin:1", true),
+            ("/app/", "/app/a/,/app/b/", "/app/b/1", true),
+            ("/app/", "a/, b/", "/app/b/1", true),
+            ("/app/", "/app/*/secrets/", "/app/eu/secrets/db", true),
+            ("/app/", "*/secrets", "/app/secrets/db", true),
+            ("/app/", "^/app/secrets/.*", "/app/secrets/db", true),
+            ("/app/", ".tmp", "/app/a.tmp", true),
+            ("/app/", "/app/[éè]*", "/app/été", true),
+            ("/app/", "/app/a,b", "/app/b/1", true),
+            ("/app/", "/app/a/ /app/b/", "/app/a/1", true),
+            ("/app/", "/app/My Files/", "/app/MySQL", false),
+            ("/app/", "/app/locks/", "/app/port", false),
+            ("/app/", "/locks/", "/app/eu/locks/1", false),
+            ("/app/", "tmp", "/app/eu/tmpl", false),
+            ("/app/", "*.tmp", "/app/port", false),
+            ("", "/locks/", "/app/locks/1", false),
+        ] {
+            let exclusion = Glob::exclusion(typed.as_bytes()).unwrap();
+            let meanings = likely_meanings(&exclusion, &[base.as_bytes()]);
+            assert_eq!(meanings.iter().any(|it| it.matches(key.as_bytes())), is_meant, "{typed}");
+        }
+    }
+}
