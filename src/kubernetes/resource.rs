@@ -97,6 +97,10 @@ impl ResourceName {
         Self { name: known.map_or(name, |(plural, _)| plural).to_owned(), group }
     }
 
+    pub(crate) fn has_group(&self) -> bool {
+        self.group.is_some()
+    }
+
     /// Returns the plural names of the common built-in resources.
     pub(crate) fn built_in() -> impl Iterator<Item = &'static str> {
         BUILT_IN.iter().map(|(plural, _)| *plural)

@@ -235,6 +235,7 @@ fn del_tells_resources_of_the_same_name_apart() {
         .ctl("del --resource svc --dry-run")
         .exits(0)
         .warns("several API groups: services, services.b.test");
+    sandbox.ctl("del --resource svc").exits(5).warns("several API groups");
     let built_in = sandbox.ctl("del /registry/services/ --prefix --resource svc");
     assert_eq!(built_in.stderr, "");
     assert_eq!(built_in.ok(), "1\n");

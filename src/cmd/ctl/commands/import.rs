@@ -112,7 +112,7 @@ fn read(args: &ImportArgs, path: Option<&OsStr>, session: &Session) -> Result<Ke
         return Err(rejected(path, &doubts, "pass --force to import it as it is"));
     }
     if let Some((reason, hint)) = misnamed_map(&file, &name(path)) {
-        if args.prune {
+        if args.prune || !args.force {
             return Err(rejected(path, reason, hint));
         }
         write_stderr_line(Diagnostic::warning(format_args!("{} {reason}", name(path))).hint(hint));

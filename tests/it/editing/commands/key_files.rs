@@ -92,7 +92,12 @@ fn saved_error_message_is_not_read_as_a_backup() {
         cluster.exits(&format!("{command} backup.db"), 1, "not a snapshot");
     }
     cluster.exits("ekctl import --prune --prefix '' backup.db", 3, "not a snapshot");
-    cluster.exits("ekctl import --dry-run backup.db", 0, "warning: backup.db is a JSON or YAML");
+    cluster.exits("ekctl import backup.db", 3, "not a snapshot");
+    cluster.exits(
+        "ekctl import --force --dry-run backup.db",
+        0,
+        "warning: backup.db is a JSON or YAML",
+    );
     assert_eq!(cluster.ok("echo '/a: 1' > db.conf; ekutl get /a db.conf 2>&1"), "/a\n1\n");
     cluster.exits("ekutl get /a download", 0, "reading it as a map of keys");
     assert_eq!(cluster.ok("ekutl get error db.json 2>&1"), "error\nAccessDenied\n");

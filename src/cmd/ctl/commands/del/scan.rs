@@ -14,6 +14,7 @@ use crate::cmd::ctl::findings::Findings;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::warn;
 use crate::cmd::selection::Coverage;
+use crate::kubernetes::ResourceName;
 use crate::ops::analysis::ClusterSource;
 use crate::ops::edit::Exposure;
 use crate::pb::mvccpb::KeyValue;
@@ -132,7 +133,7 @@ impl Scan<'_> {
     /// Prints the warnings, and rejects ranges that would delete too much.
     fn review(&self, survey: &Survey<'_>, findings: &mut Findings) -> Result<(), Error> {
         survey.coverage.warn();
-        warn_shared_names(self.selector, &survey.first_keys);
+        add_shared_names(self.selector, &survey.first_keys, findings);
         self.check_root(&survey.ranges)?;
         let session = self.session;
         let volumes = survey.exposure.read(&session.client_with_timeout(), &session.runtime);
@@ -166,13 +167,17 @@ struct Survey<'a> {
     kept: u64,
 }
 
-/// Warns if `--resource` matches resources of one name in several API groups.
-fn warn_shared_names(selector: &Selector, keys: &[Vec<u8>]) {
+/// Adds a risk if `--resource` matches resources of one name in several API groups.
+fn add_shared_names(selector: &Selector, keys: &[Vec<u8>], findings: &mut Findings) {
     if selector.objects().resources.is_empty() {
         return;
     }
     let mut names: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for object in keys.iter().filter_map(|key| selector.root().parse(key)) {
+        let is_vague = |name: &ResourceName| !name.has_group() && name.matches(&object);
+        if !selector.objects().resources.iter().any(is_vague) {
+            continue;
+        }
         let resource = escape(object.resource);
         let name = match object.group {
             Some(group) => format!("{resource}.{}", escape(group)),
@@ -182,7 +187,7 @@ fn warn_shared_names(selector: &Selector, keys: &[Vec<u8>]) {
     }
     for shared in names.into_values().filter(|shared| shared.len() > 1) {
         let shared = Vec::from_iter(shared).join(", ");
-        warn(format_args!("--resource matches in several API groups: {shared}"));
+        findings.risk(format!("--resource matches in several API groups: {shared}").into());
     }
 }
 
