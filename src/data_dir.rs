@@ -26,6 +26,8 @@ use crate::{snap, wal};
 pub(crate) const LOCK_FILE: &str = "ekd.lock";
 /// The log of `ekd start`, beside `member`.
 pub(crate) const LOG_FILE: &str = "ekd.log";
+/// The settings that `ekd start` remembers, beside `member`.
+pub(crate) const INSTANCE_FILE: &str = "ekd.instance";
 /// Hides a directory that `ekd start` created from git.
 pub(crate) const GITIGNORE: &str = ".gitignore";
 
@@ -227,6 +229,11 @@ impl DataDir {
             return Err(Error::File { path: path.to_owned(), found });
         }
         let mut member = path.join(layout::MEMBER);
+        if member.is_file() {
+            let text = "it is a file, as after an interrupted restore; run that restore again";
+            let source = io::Error::new(io::ErrorKind::NotADirectory, text);
+            return Err(Error::Io { path: member, source });
+        }
         if !is_directory(&member)? {
             if !(is_directory(&path.join(layout::SNAP_NAME))?
                 || is_directory(&path.join(layout::WAL_NAME))?)

@@ -306,6 +306,16 @@ impl Exchange for Simulator {
         let change = Change::Exchange([(one_name, nodes.1), (other_name, nodes.0)]);
         state.change_entries("exchange", one, vec![(parent, change)])
     }
+
+    fn link(&self, from: &Path, to: &Path) -> Result<(), Error> {
+        let mut state = self.state();
+        let node = state.find(from).ok_or_else(|| fault("link", from, io::ErrorKind::NotFound))?;
+        if state.find(to).is_some() {
+            return Err(fault("link", to, io::ErrorKind::AlreadyExists));
+        }
+        let (parent, name) = state.locate("link", to)?;
+        state.change_entries("link", to, vec![(parent, Change::Link(name, node))])
+    }
 }
 
 impl Storage for Simulator {

@@ -58,8 +58,8 @@ pub(crate) enum Subject {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum History {
     Keep,
-    /// Keep them, and warn if they make the snapshot much larger.
-    KeepAndWarn,
+    /// For a cluster that must take writes. This and `Drop` also clear a NOSPACE alarm.
+    DropIfLarge,
     Drop,
 }
 

@@ -8,7 +8,9 @@ use super::error::Error;
 use crate::data_dir::layout;
 use crate::disk::{self, OnDisk, Storage};
 use crate::inspect::{self, Database, OpenError, Opening};
-use crate::maintain::{InitialCluster, Restore, RestoreError, RestoreOptions, SEGMENT_BYTES};
+use crate::maintain::{
+    InitialCluster, Restore, RestoreError, RestoreOptions, RestoreSource, SEGMENT_BYTES,
+};
 use crate::schema::{Bucket, Version, keys};
 use crate::store::{self, ReplayError, ReplayOptions, Replayed};
 
@@ -118,7 +120,7 @@ impl Source {
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
         let mut options = RestoreOptions::default();
         if let Some(replayed) = &self.replayed {
-            options.image = Some(replayed.image.clone());
+            options.source = RestoreSource::Image(replayed.image.clone());
         }
         let plan = Restore {
             snapshot: &self.path,
@@ -129,7 +131,6 @@ impl Source {
             wal_dir: None,
             // A member's own database has no hash.
             skip_hash_check: !self.facts.has_hash,
-            placed: false,
             bump_revision: 0,
             release: etcd.release,
             segment_bytes: SEGMENT_BYTES,

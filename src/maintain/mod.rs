@@ -31,7 +31,6 @@
 //!     token: "etcd-cluster",
 //!     data_dir: &directory.path().join("data"),
 //!     wal_dir: None,
-//!     placed: false,
 //!     bump_revision: 0,
 //!     release: Release::V3_6,
 //!     segment_bytes: maintain::SEGMENT_BYTES,
@@ -62,7 +61,10 @@ pub use disk_speed::{DiskTimings, Probe, SpeedError, measure};
 pub use lock::LockError;
 pub use migrate::{MigrateError, Migrated, OLDEST_TARGET_VERSION, Obstacle, Plan, migrate, plan};
 pub use peer_url::PeerUrl;
-pub(crate) use restore::{InPlaceError, RestoreOptions, expect_stopped};
+pub(crate) use restore::{
+    InPlaceError, Marker, RestoreOptions, RestoreSource, expect_hash, expect_stopped,
+    undo_interrupted, wal_segments,
+};
 pub use restore::{
     Occupant, Restore, RestoreError, Restored, SEGMENT_BYTES, check_target, restore,
 };

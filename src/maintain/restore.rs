@@ -15,6 +15,7 @@
 
 mod copy;
 mod in_place;
+mod separate_wal;
 mod target;
 
 use std::path::{Path, PathBuf};
@@ -34,7 +35,8 @@ use crate::wal::{
 use super::cluster::{ClusterError, InitialCluster, cluster_id};
 
 use copy::{SnapshotFile, Source};
-pub(crate) use in_place::{InPlaceError, expect_stopped};
+pub(crate) use in_place::{InPlaceError, expect_stopped, undo_interrupted};
+pub(crate) use separate_wal::{Marker, wal_segments};
 pub use target::Occupant;
 use target::Target;
 
@@ -55,9 +57,6 @@ pub struct Restore<'a> {
     pub wal_dir: Option<&'a Path>,
     /// Whether to skip verifying the SHA-256, and to accept a file without one.
     pub skip_hash_check: bool,
-    /// Whether to skip copying the snapshot. Set this if the [`Storage`] is an overlay in which
-    /// opening `<data-dir>/member.unfinished/snap/db` already yields the database.
-    pub placed: bool,
     /// If not 0, raises the revision by this amount and marks all earlier revisions as compacted.
     pub bump_revision: u64,
     /// The etcd release whose WAL and `.snap` encodings are written.
@@ -66,11 +65,23 @@ pub struct Restore<'a> {
     pub segment_bytes: u64,
 }
 
+/// Where a restore gets its database.
+#[derive(Default)]
+pub(crate) enum RestoreSource {
+    /// The file [`Restore::snapshot`].
+    #[default]
+    File,
+    /// A database image, which has no SHA-256.
+    Image(Arc<dyn Image>),
+    /// The [`Storage`] is an overlay in which `<data-dir>/member.unfinished/snap/db` is already the
+    /// database, so nothing is copied.
+    Placed,
+}
+
 /// Restore options that etcdutl does not have.
 #[derive(Default)]
 pub(crate) struct RestoreOptions {
-    /// A database image to restore in place of the file [`Restore::snapshot`]. It has no SHA-256.
-    pub(crate) image: Option<Arc<dyn Image>>,
+    pub(crate) source: RestoreSource,
     /// Whether to treat an existing data directory as a mounted volume. The directory then counts
     /// as empty if it holds only `lost+found` and the files of `ekd start`. A restore that runs as
     /// root also chowns the new files to the directory's owner.
@@ -84,7 +95,7 @@ impl RestoreOptions {
         storage: &dyn Storage,
         plan: &Restore<'_>,
     ) -> Result<(), RestoreError> {
-        Target::check(storage, plan, self.adopt_directory).map(drop)
+        Target::check(storage, plan, self).map(drop)
     }
 
     /// Like [`restore`], with these options.
@@ -93,20 +104,24 @@ impl RestoreOptions {
         storage: &Arc<dyn Storage>,
         plan: &Restore<'_>,
     ) -> Result<Restored, RestoreError> {
-        let mut target = Target::check(&**storage, plan, self.adopt_directory)?;
-        let source = self.source(&**storage, plan)?;
+        let mut target = Target::check(&**storage, plan, self)?;
+        let source = self.open_source(&**storage, plan)?;
         build_member(storage, plan, source.as_ref(), &mut target).inspect_err(|_| target.undo())
     }
 
-    fn source(
+    fn open_source(
         &self,
         storage: &dyn Storage,
         plan: &Restore<'_>,
     ) -> Result<Option<Source>, RestoreError> {
-        Ok(match &self.image {
-            _ if plan.placed => None,
-            Some(image) => Some(Source::Image(image.clone())),
-            None => Some(Source::File(SnapshotFile::open(storage, plan)?)),
+        Ok(match &self.source {
+            RestoreSource::File => Some(Source::File(SnapshotFile::open(
+                storage,
+                plan.snapshot,
+                plan.skip_hash_check,
+            )?)),
+            RestoreSource::Image(image) => Some(Source::Image(image.clone())),
+            RestoreSource::Placed => None,
         })
     }
 }
@@ -190,6 +205,11 @@ pub fn check_target(storage: &dyn Storage, plan: &Restore<'_>) -> Result<(), Res
     RestoreOptions::default().check_target(storage, plan)
 }
 
+/// Checks that a file ends with a SHA-256, as [`restore`] requires. This does not verify the hash.
+pub(crate) fn expect_hash(storage: &dyn Storage, snapshot: &Path) -> Result<(), RestoreError> {
+    SnapshotFile::open(storage, snapshot, false).map(drop)
+}
+
 /// Creates a data directory from a snapshot.
 ///
 /// On success, all files are durable. On failure, the unfinished files are removed.
@@ -219,7 +239,7 @@ fn build_member(
     let cluster_id = cluster_id(ids.iter().map(|(id, _)| *id));
 
     // This handle holds the database's lock until the restore ends.
-    let copy = target.create(plan.placed)?;
+    let copy = target.create(source.is_none())?;
     if let Some((copy, source)) = copy.as_ref().zip(source) {
         source.copy_to(&**copy)?;
     }

@@ -40,6 +40,8 @@ pub struct Options {
     pub now: u64,
     /// `--force-new-cluster`.
     pub force_new_cluster: bool,
+    /// Whether `force_new_cluster` applies the uncommitted end of the WAL, which etcd discards.
+    pub keeps_uncommitted: bool,
     /// Evaluates the ranges inside transactions.
     pub ranges: RangeFn,
     /// An additional observer of lease changes.
@@ -125,6 +127,7 @@ impl Options {
             least_ttl: 2,
             now: unix_millis(),
             force_new_cluster: false,
+            keeps_uncommitted: false,
             ranges,
             leases: None,
             lease_checkpoint: false,

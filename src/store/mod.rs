@@ -89,7 +89,7 @@ pub use view::{RangeItem, View, WalkOutcome};
 pub(crate) use wal_replay::Replayed;
 pub(crate) use wal_replay::replay_onto;
 pub(crate) use wal_replay::replayer::Replayer;
-pub(crate) use wal_replay::uncommitted::ReplayEnd;
+pub(crate) use wal_replay::uncommitted::{ReplayEnd, UncommittedWrites};
 pub use wal_replay::{ReplayError, ReplayOptions, replay};
 pub(crate) use writer::BATCH_BYTES;
 pub use writer::Writer;

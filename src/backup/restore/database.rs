@@ -17,7 +17,7 @@ use crate::backup::select::Point;
 use crate::backup::{Error, OnProgress};
 use crate::bolt::{self, Bulk, Reader, Tx};
 use crate::disk::{self, Handle, OnDisk, Open, Storage, Unsynced, parent_of};
-use crate::input::Scratch;
+use crate::input::{History, Scratch};
 use crate::inspect::oldest_revision;
 use crate::mvcc::{KeyValue, Revision};
 use crate::pb::etcdserverpb::{AlarmMember, AlarmType};
@@ -33,7 +33,7 @@ pub(super) struct Replayed {
     pub(super) leases: usize,
     /// The leases whose TTL is unknown.
     pub(super) estimated_leases: Vec<i64>,
-    /// The alarms in the chain's snapshot.
+    /// The alarms that the result has.
     pub(super) alarms: BTreeSet<&'static str>,
     pub(super) estimate: Option<Estimate>,
     hashes: Vec<Hash>,
@@ -45,8 +45,8 @@ pub(super) struct Request<'a> {
     pub(super) chain: &'a Chain,
     pub(super) point: Point,
     pub(super) min_lease_ttl: i64,
-    /// Whether to fill [`Replayed::estimate`].
-    pub(super) estimates_size: bool,
+    /// `DropIfLarge` fills [`Replayed::estimate`]. The result always has the history.
+    pub(super) history: History,
 }
 
 /// Replays a whole chain into a temporary database, and passes it on with the recorded hashes.
@@ -57,28 +57,16 @@ pub(in crate::backup) fn with_replay<T>(
     read: impl FnOnce(Tx<'_>, &[Hash]) -> Result<T, Error>,
 ) -> Result<T, Error> {
     let point = Point::end(chain.head()?);
-    let request = Request { chain, point, min_lease_ttl: 0, estimates_size: false };
-    with_database(&request, temporary, progress, |reader, replayed| {
-        read(reader.tx(), &replayed.hashes)
-    })
-}
-
-/// Like [`write`], for a temporary database in the directory `temporary`.
-pub(super) fn with_database<T>(
-    request: &Request<'_>,
-    temporary: &Path,
-    progress: OnProgress<'_>,
-    read: impl FnOnce(&Reader<'_>, Replayed) -> Result<T, Error>,
-) -> Result<T, Error> {
+    let request = Request { chain, point, min_lease_ttl: 0, history: History::Keep };
     let scratch = Scratch::new(temporary).map_err(Error::io(temporary.display()))?;
     let path = scratch.path().join("db");
     let file = File::create_new(&path).map_err(Error::io(path.display()))?;
     let out = Unsynced(OnDisk::default()).open(&path, Open::Write)?;
     // The open file outlives its name, so a killed process leaves nothing behind.
     drop(scratch);
-    let replayed = write(request, &out, progress)?;
+    let replayed = write(&request, &out, progress)?;
     let image = disk::image(&path, &file, true)?;
-    read(&Reader::open(&*image)?, replayed)
+    read(Reader::open(&*image)?.tx(), &replayed.hashes)
 }
 
 /// Writes the database to `out`, an empty file that was created in a [`Scratch`].
@@ -89,7 +77,7 @@ pub(super) fn write(
     out: &Arc<dyn Handle>,
     progress: OnProgress<'_>,
 ) -> Result<Replayed, Error> {
-    let Request { chain, point, min_lease_ttl, estimates_size } = *request;
+    let Request { chain, point, min_lease_ttl, history } = *request;
     let directory = parent_of(parent_of(out.path()));
     let mut snapshot = tempfile::tempfile_in(directory).map_err(Error::io(directory.display()))?;
     chain.copy_snapshot(&mut snapshot, progress)?;
@@ -112,7 +100,7 @@ pub(super) fn write(
         revision,
         leases: Leases::default(),
         replayed: Replayed {
-            estimate: estimates_size.then(Estimate::default),
+            estimate: (history == History::DropIfLarge).then(Estimate::default),
             ..Replayed::default()
         },
     };
@@ -126,7 +114,7 @@ pub(super) fn write(
             Some(Bucket::Key) => writer.write_keys(bucket, chain, progress)?,
             // This bucket sorts after `key`, so all changes are applied by now.
             Some(Bucket::Lease) => writer.write_leases(min_lease_ttl)?,
-            Some(Bucket::Alarm) => writer.write_alarms(bucket)?,
+            Some(Bucket::Alarm) => writer.write_alarms(bucket, history != History::Keep)?,
             _ => each_entry(bucket, &mut |key, value| Ok(writer.bulk.put(key, value)?))?,
         }
     }
@@ -238,9 +226,14 @@ impl Writer {
         }
     }
 
-    fn write_alarms(&mut self, base: &bolt::Bucket<'_>) -> Result<(), Error> {
+    /// Changes do not record that an alarm was disarmed. A cluster that is still full raises NOSPACE
+    /// again, but nothing would bring back CORRUPT.
+    fn write_alarms(&mut self, base: &bolt::Bucket<'_>, clears_nospace: bool) -> Result<(), Error> {
         each_entry(base, &mut |key, value| {
             let alarm = AlarmMember::decode(key).map_or(AlarmType::None, |member| member.alarm());
+            if alarm == AlarmType::Nospace && clears_nospace {
+                return Ok(());
+            }
             if alarm != AlarmType::None {
                 self.replayed.alarms.insert(alarm.as_str_name());
             }

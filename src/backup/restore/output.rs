@@ -3,19 +3,19 @@
 use std::path::Path;
 use std::time::Duration;
 
-use super::compact;
+use super::compact::{self, Estimate};
 use super::database::{self, Request};
 use super::leases::FALLBACK_TTL;
 use crate::backup::format::reason;
 use crate::backup::{Backup, BackupTime, Error, Keyring, OnProgress, Target};
-use crate::bolt::trailer;
+use crate::bolt::{Reader, trailer};
 use crate::diagnostic::Diagnostic;
-use crate::disk::{self, AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
+use crate::disk::{AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
 use crate::input::{History, Scratch};
 
 /// The longest lease that etcd grants, in seconds.
 const MAX_TTL: u64 = 9_000_000_000;
-/// History gets a warning if it adds half of the size and at least the first of these, or the second.
+/// History is large if it adds half of the size and at least the first of these, or the second.
 const MIN_NOTABLE_HISTORY: u64 = 1 << 20;
 const LARGE_HISTORY: u64 = 256 << 20;
 
@@ -64,28 +64,30 @@ impl Backup {
         };
         let chain = &self.chains[selection.index].unlock(&options.keyring).map_err(explain)?;
         let scratch = Scratch::new(parent_of(out)).map_err(failed())?;
-        let temporary = scratch.path().join("db");
-        let output = AtomicFile::create_at(out, &temporary).map_err(failed())?;
-        let file = Unsynced(OnDisk::default()).open(&temporary, Open::Write)?;
-        let min_ttl = options.min_lease_ttl.as_secs().min(MAX_TTL).cast_signed();
-        let point = selection.point;
-        let estimates_size = options.history == History::KeepAndWarn;
-        let request = Request { chain, point, min_lease_ttl: min_ttl, estimates_size };
-        let replayed = if options.history == History::Drop {
-            database::with_database(&request, parent_of(out), progress, |source, replayed| {
-                compact::write(source, point.revision, &file).map(|()| replayed)
-            })
-        } else {
-            database::write(&request, &file, progress)
+        let create = |name: &str| {
+            let temporary = scratch.path().join(name);
+            let output = AtomicFile::create_at(out, &temporary).map_err(failed())?;
+            let disk = Unsynced(OnDisk { no_mmap: true, locks: false });
+            Ok::<_, Error>((output, disk.open(&temporary, Open::Write)?))
         };
-        let replayed = match replayed {
+        let (mut output, mut file) = create("db")?;
+        let min_ttl = options.min_lease_ttl.as_secs().min(MAX_TTL).cast_signed();
+        let (point, history) = (selection.point, options.history);
+        let request = Request { chain, point, min_lease_ttl: min_ttl, history };
+        let replayed = match database::write(&request, &file, progress) {
             Err(Error::Compacted(revision)) => return self.reject_revision(revision),
             replayed => replayed.map_err(explain)?,
         };
-        let written = std::fs::File::open(&temporary).map_err(failed())?;
+        let whole = file.length()?;
+        let is_large = |estimate: &Estimate| has_large_history(whole, estimate.compacted(whole));
+        let drops_unasked = replayed.estimate.as_ref().is_some_and(is_large);
+        if history == History::Drop || drops_unasked {
+            let source = file.window(whole)?;
+            (output, file) = create("compacted")?;
+            compact::write(&Reader::open(&*source)?, point.revision, &file)?;
+        }
         let length = file.length()?;
-        let image = disk::image(out, &written, true)?;
-        file.write_at(&trailer::digest(&*image, length)?, length)?;
+        file.write_at(&trailer::digest(&*file.window(length)?, length)?, length)?;
         output.keep_existing().commit().map_err(failed())?;
 
         let imprecise = selection.imprecision.is_some();
@@ -100,8 +102,13 @@ impl Backup {
                 BackupTime(origin.time)
             ));
         }
-        let compacted = replayed.estimate.as_ref().map(|estimate| estimate.compacted(length));
-        warnings.extend(compacted.and_then(|compacted| size_warning(length, compacted)));
+        if drops_unasked {
+            warnings.push(format!(
+                "the old revisions are left out, because {:.1} MB could exceed the quota; `ekutl \
+                 backup restore --compact=false` keeps them",
+                whole as f64 / 1e6
+            ));
+        }
         if !replayed.estimated_leases.is_empty() {
             warnings.push(format!(
                 "the backup could not look up the TTL of {} of the leases, which get {} seconds",
@@ -133,7 +140,7 @@ impl Backup {
                 BackupTime(chain.head()?.origin.time)
             ));
         }
-        warnings.extend(self.history_warning(target, selection.index, selection.point.revision));
+        warnings.extend(self.history_warning(target, selection.index));
         Ok(Restored {
             revision: selection.point.revision,
             chain: chain.name.clone(),
@@ -176,60 +183,29 @@ impl Backup {
         &self,
         target: Target,
         index: usize,
-        revision: i64,
     ) -> Option<String> {
-        let earlier = &self.chains[..index];
-        let later = &self.chains[index + 1..];
-        match target {
-            Target::Revision(_) => {
-                let history = &self.chains[index].head.as_ref()?.origin.history;
-                let origins = later.iter().flat_map(|chain| &chain.head).map(|it| &it.origin);
-                let mut others = origins.filter(|origin| origin.history != *history);
-                if let Some(change) = others.clone().find(|it| it.reason == reason::HISTORY_CHANGED)
-                {
-                    return Some(format!(
-                        "this revision is from before the cluster was restored or replaced, which \
-                         the backup noticed at {}",
-                        BackupTime(change.time)
-                    ));
-                }
-                // A restore with --mark-compacted looks like a compaction.
-                Some(format!(
-                    "the cluster may have been restored or replaced after this revision: the \
-                     backup could not confirm that {} continues it",
-                    others.next()?.name
-                ))
-            }
-            // A cluster that lost its data and started empty is recorded like any other.
-            Target::Latest => {
-                let history = &self.chains[index].head.as_ref()?.origin.history;
-                let mut heads = earlier.iter().rev().flat_map(|chain| &chain.head);
-                let other = heads.find(|head| {
-                    head.origin.history != *history && head.state.revision > revision
-                })?;
-                Some(format!(
-                    "the cluster was restored or replaced after {}; {} has its earlier data, up to \
-                     revision {}",
-                    BackupTime(other.state.time),
-                    other.origin.name,
-                    other.state.revision
-                ))
-            }
-            Target::Time(_) => None,
+        let Target::Revision(_) = target else { return None };
+        let history = &self.chains[index].head.as_ref()?.origin.history;
+        let origins =
+            self.chains[index + 1..].iter().flat_map(|chain| &chain.head).map(|it| &it.origin);
+        let mut others = origins.filter(|origin| origin.history != *history);
+        if let Some(change) = others.clone().find(|it| it.reason == reason::HISTORY_CHANGED) {
+            return Some(format!(
+                "this revision is from before the cluster was restored or replaced, which the \
+                 backup noticed at {}",
+                BackupTime(change.time)
+            ));
         }
+        // A restore with --mark-compacted looks like a compaction.
+        Some(format!(
+            "the cluster may have been restored or replaced after this revision: the backup could \
+             not confirm that {} continues it",
+            others.next()?.name
+        ))
     }
 }
 
-/// Warns if a cluster that was within its quota may exceed it after the restore.
-fn size_warning(bytes: u64, compacted: u64) -> Option<String> {
-    let history = bytes.saturating_sub(compacted);
-    let megabytes = |bytes: u64| bytes as f64 / 1e6;
-    (history >= (compacted / 2).clamp(MIN_NOTABLE_HISTORY, LARGE_HISTORY)).then(|| {
-        format!(
-            "history makes the snapshot larger: {:.1} MB instead of about {:.1} MB. It counts \
-             toward the quota, and `ekutl backup restore --compact` leaves it out",
-            megabytes(bytes),
-            megabytes(compacted)
-        )
-    })
+/// Returns whether a cluster that was within its quota may exceed it with the history.
+fn has_large_history(bytes: u64, compacted: u64) -> bool {
+    bytes.saturating_sub(compacted) >= (compacted / 2).clamp(MIN_NOTABLE_HISTORY, LARGE_HISTORY)
 }

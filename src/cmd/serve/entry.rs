@@ -170,13 +170,15 @@ impl Startup<'_> {
             return Err("a config file cannot set detach; pass --detach".to_owned());
         }
         values.advertises_listeners |= self.form == Form::Start;
-        Settings::new(values).map_err(|error| {
+        let mut settings = Settings::new(values).map_err(|error| {
             // Programs match on the message in a JSON log.
             let allows_hint = !self.as_etcd() && Log::early().is_plain_text();
             let hint = (allows_hint && error == NO_ADVERTISED_URL)
                 .then_some("set it to the URL that clients use, or replace both flags with --port");
             Diagnostic::new(error).hints(hint).to_string()
-        })
+        })?;
+        settings.options.keeps_uncommitted = !self.as_etcd();
+        Ok(settings)
     }
 
     fn open_log(&self, values: &Values, detached: Option<&mut Detached>) -> Result<Arc<Log>, Exit> {

@@ -120,6 +120,7 @@ impl Error {
                 reason,
                 Refused::Voters { .. }
                     | Refused::Removed { .. }
+                    | Refused::UncommittedDelete { .. }
                     | Refused::V2 { .. }
                     | Refused::Newer { .. }
                     | Refused::NewerCluster { .. }

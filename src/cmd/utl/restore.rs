@@ -3,18 +3,21 @@
 //! Arguments are checked in etcdutl's order: their number, the revision flags, the URLs, the
 //! cluster, the target directories, and then the input.
 
-mod advice;
+mod alarms;
 mod in_place;
+mod member;
 mod owner;
+mod remedy;
 mod source;
 mod target;
+mod way_back;
 
 use std::ffi::OsString;
 use std::net::ToSocketAddrs;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
-use clap::ValueHint::DirPath;
+use clap::ValueHint::{DirPath, FilePath};
 use serde_json::json;
 
 use super::etcd_log::log;
@@ -26,7 +29,7 @@ use crate::maintain::{
     ClusterError, InitialCluster, PeerUrl, Release, Resolver, Restore, RestoreError, Restored,
     SEGMENT_BYTES,
 };
-use crate::recovery::preflight::{NewTarget, TargetError};
+use crate::recovery::preflight::{Decision, NewTarget, Request, TargetError};
 use crate::text::shell::quote_path;
 use owner::NewFiles;
 
@@ -56,19 +59,39 @@ pub(super) struct RestoreArgs {
     /// Name of this member in --initial-cluster
     #[arg(long, value_name = "string", default_value = "default")]
     name: String,
-    /// Accept a file whose SHA-256 is missing or wrong, or a damaged data directory
+    /// Accept a file whose SHA-256 is missing or wrong
     #[arg(long)]
     skip_hash_check: bool,
     /// Create the WAL here instead of in the data directory
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true, value_hint = DirPath)]
     wal_dir: OsString,
-    /// Replace the data of the stopped member in --data-dir, and keep the old data
+    /// Replace the data in --data-dir; keep the old
     #[arg(long, help_heading = NATIVE_ONLY)]
     in_place: bool,
-    /// Restore all of these members at once, as name=URL pairs
+    /// Restore in place, with the settings in this file
+    ///
+    /// The file is a systemd unit, a Pod manifest, an environment file or etcd's YAML file. It
+    /// supplies the directories, the name and the peer URLs, but not --initial-cluster.
+    #[arg(long, value_name = "file", value_hint = FilePath, help_heading = NATIVE_ONLY)]
+    config: Option<PathBuf>,
+    /// Restore the keys of this earlier revision
+    #[arg(long, value_name = "int", help_heading = NATIVE_ONLY)]
+    to_rev: Option<i64>,
+    /// Restore a continuous backup as of this time: RFC 3339, or an age such as "2m ago"
+    #[arg(long, value_name = "time", help_heading = NATIVE_ONLY, hide_short_help = true)]
+    to_time: Option<String>,
+    /// Apply the WAL entries that the input did not record as committed (default: unless one deletes a range)
+    #[arg(long, value_name = "bool", num_args = 0..=1, default_missing_value = "true", help_heading = NATIVE_ONLY, hide_short_help = true)]
+    include_uncommitted: Option<bool>,
+    /// Restore despite a refusal
+    ///
+    /// This never changes an ID or a revision.
+    #[arg(long, help_heading = NATIVE_ONLY)]
+    force: bool,
+    /// Restore all these members, as name=URL pairs
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true, help_heading = NATIVE_ONLY)]
     member: String,
-    /// Directory that receives one data directory per --member
+    /// Parent of the data directories of --member
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true, help_heading = NATIVE_ONLY)]
     out: OsString,
     /// WAL directory of the input, if it is outside the input's data directory
@@ -85,21 +108,33 @@ impl RestoreArgs {
 }
 
 /// The flags that `--member` and `--out` replace.
-const SINGLE_MEMBER_FLAGS: &[&str] =
-    &["data-dir", "wal-dir", "name", "initial-cluster", "initial-advertise-peer-urls"];
+const SINGLE_MEMBER_FLAGS: &[&str] = &[
+    "data-dir",
+    "wal-dir",
+    "name",
+    "initial-cluster",
+    "initial-advertise-peer-urls",
+    "in-place",
+    "config",
+];
+
+fn is_given(flag: &str, context: &Context) -> bool {
+    context.given.iter().any(|given| given.name == flag)
+}
 
 pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Error> {
     let [file] = &args.args[..] else {
         return Err(Error::usage("snapshot restore requires exactly one argument"));
     };
     check_flags(args, context)?;
-    if args.in_place {
+    if args.in_place || args.config.is_some() {
         return in_place::run(args, Path::new(file), context);
     }
     if !args.member.is_empty() {
         return restore_cluster(args, Path::new(file), context);
     }
-    let cluster = parse_cluster(args, context)?;
+    let urls = &args.initial_advertise_peer_urls;
+    let cluster = parse_cluster(&args.name, urls, &args.initial_cluster, context)?;
     let data_dir = match args.data_dir.is_empty() {
         true => PathBuf::from(format!("{}.etcd", args.name)),
         false => PathBuf::from(&args.data_dir),
@@ -108,18 +143,22 @@ pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Error
     restore_members(args, Path::new(file), vec![plan], context)
 }
 
-fn parse_cluster(args: &RestoreArgs, context: &Context) -> Result<InitialCluster, Error> {
-    let urls = &args.initial_advertise_peer_urls;
+/// Parses `list`, and checks that it has the member `name` with the peer URLs `urls`.
+fn parse_cluster(
+    name: &str,
+    urls: &str,
+    list: &str,
+    context: &Context,
+) -> Result<InitialCluster, Error> {
     let advertised = PeerUrl::parse_all(urls.split(','))
         .map_err(flag_error("--initial-advertise-peer-urls", urls))?;
-    let cluster = InitialCluster::parse(&args.initial_cluster)
-        .map_err(flag_error("--initial-cluster", &args.initial_cluster))?;
+    let cluster = InitialCluster::parse(list).map_err(flag_error("--initial-cluster", list))?;
     let patience = match context.mode {
         Mode::Compat => Duration::from_secs(30),
         // Report an unknown host at once.
         Mode::Native => Duration::ZERO,
     };
-    cluster.verify(&args.name, &advertised, &Resolver { lookup: &lookup, patience })?;
+    cluster.verify(name, &advertised, &Resolver { lookup: &lookup, patience })?;
     Ok(cluster)
 }
 
@@ -199,7 +238,6 @@ fn plan<'a>(
         data_dir,
         wal_dir,
         skip_hash_check: args.skip_hash_check,
-        placed: false,
         bump_revision: args.bump_revision,
         release: Release::V3_7,
         segment_bytes: SEGMENT_BYTES,
@@ -224,19 +262,20 @@ fn restore_members(
         }
         error => target::explain(error),
     })?;
-    let source = source::open(input, args, context)?;
+    let source = source::open(input, args.source_wal_dir.as_deref(), args, context)?;
+    let Some(first) = targets.first().map(NewTarget::plan) else { return Ok(()) };
+    let request = request(args, &source, first.cluster, first.name, context)?;
+    let decision = request.decide(None);
     for target in &targets {
-        let new_files = NewFiles::of(target.plan(), context.mode);
+        let new_files = NewFiles::of(target.plan().data_dir, target.plan().wal_dir, context.mode);
         let progress = Progress::start(context.mode, "restoring");
-        let restored =
-            source.restore(target).map_err(|error| source::explain(&source, error, context))?;
+        let restored = source.checked.restore(target, &decision)?;
         drop(progress);
         report(target.plan(), &restored, context);
-        new_files.warn_about_owner(context);
+        new_files.warn_about_owner(None, context);
     }
-    source::warn(&source, context);
-    if let (Some(target), Mode::Native) = (targets.first(), context.mode) {
-        let data_dir = target.plan().data_dir;
+    if context.mode == Mode::Native {
+        let data_dir = first.data_dir;
         if args.member.is_empty() && data_dir.ends_with(layout::MEMBER) {
             context.warn(format_args!(
                 "the data is in {}; etcd finds it only with --data-dir {}",
@@ -244,9 +283,42 @@ fn restore_members(
                 quote_path(data_dir)
             ));
         }
-        advice::advise(data_dir, args.bump_revision > 0, context);
+        if args.member.is_empty() {
+            explain_token(&request, &decision, context);
+        }
+        alarms::warn(data_dir, context);
     }
     Ok(())
+}
+
+/// Returns what decides the revision and the token.
+fn request<'a>(
+    args: &'a RestoreArgs,
+    source: &source::Opened,
+    cluster: &'a InitialCluster,
+    name: &'a str,
+    context: &Context,
+) -> Result<Request<'a>, Error> {
+    let is_explicit = context.mode == Mode::Compat || is_given("bump-revision", context);
+    let bump = is_explicit.then_some(args.bump_revision);
+    let content = source.checked.content(&context.reader.opening)?;
+    let token = &args.initial_cluster_token;
+    let request = Request { cluster, name, token, bump, content, now: SystemTime::now() };
+    if source.is_chosen_by_age && request.has_peers() && args.member.is_empty() {
+        return Err(Error::usage("an age would give each member another revision")
+            .hint(format!("on every host, use --to-rev {} instead", content.revision)));
+    }
+    Ok(request)
+}
+
+/// Says how a host with etcdutl can join a cluster whose token was derived.
+fn explain_token(request: &Request<'_>, decision: &Decision, context: &Context) {
+    if decision.token != request.token {
+        context.note(format_args!(
+            "the revision of Kubernetes data was raised; a host that restores with etcdutl needs {}",
+            remedy::flags(decision)
+        ));
+    }
 }
 
 fn report(plan: &Restore<'_>, restored: &Restored, context: &Context) {

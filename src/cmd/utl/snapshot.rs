@@ -30,13 +30,13 @@ enum Command {
     /// Create the data directory of a new cluster from a backup
     ///
     /// The input is a snapshot, or the data directory of a stopped member, whose WAL is then
-    /// replayed. The target directory must be missing or empty, unless ekutl gets --in-place.
+    /// replayed. The target directory must be missing or empty, unless ekutl gets --in-place or
+    /// --config.
     #[command(
         override_usage = "restore <filename> --data-dir {output dir} [options]",
         after_long_help = "  ekutl snapshot restore backup.db.gz --data-dir /var/lib/etcd\n  \
-            ekutl snapshot restore backup.db --in-place --data-dir /var/lib/etcd\n  \
-            ekutl snapshot restore old.etcd --data-dir new.etcd\n  \
-            ekutl snapshot restore backup.db --member a=http://a:2380,b=http://b:2380 --out new",
+            ekutl snapshot restore backup.db --config /etc/default/etcd\n  \
+            ekutl snapshot restore backups --to-rev 4711 --in-place --data-dir data",
         arg = timeout_help("Wait this long for a member to stop"),
         arg = formats::no_effect()
     )]

@@ -9,15 +9,15 @@ use crate::analysis::{Grouping, NO_PROGRESS, Query, Selector};
 use crate::data_dir::layout;
 use crate::deployment::{Settings, connection_settings, service};
 use crate::doctor::repair::{
-    ClusterFacts, Identity, Member, MemberState, Plan, Presence, Procedure, REVISION_BUMP, Repair,
-    Restore, Salvage, find_site, new_token, unique_name,
+    ClusterFacts, Identity, Member, MemberState, Plan, Presence, Procedure, Repair, Restore,
+    Salvage, find_site, unique_name,
 };
 use crate::excerpt::Url;
 use crate::inspect::Database;
 use crate::inspect::MemberFacts;
 use crate::inspect::analysis::{Rows, top};
 use crate::pb::etcdserverpb as pb;
-use crate::recovery::preflight::Content;
+use crate::recovery::preflight::{Content, REVISION_BUMP, new_token};
 use crate::recovery::{Depth, Error, Input};
 use crate::wal;
 

@@ -9,10 +9,9 @@ use crate::client::Endpoint;
 use crate::data_dir::layout;
 use crate::doctor::Start;
 use crate::doctor::data::advice::{compare_first, rejoin};
-use crate::doctor::repair::{
-    Effect, Fix, Plan, Presence, Procedure, Repair, Restore, revision_bump,
-};
+use crate::doctor::repair::{Effect, Fix, Plan, Presence, Procedure, Repair, Restore};
 use crate::excerpt::Url;
+use crate::recovery::preflight::revision_bump;
 use crate::text::host;
 
 pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings) {

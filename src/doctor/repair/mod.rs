@@ -55,9 +55,7 @@ pub(super) use quorum::{ClusterFacts, rescue, without_quorum};
 pub(crate) use rancher::Rancher;
 pub(super) use replace::{Replace, finish_join};
 pub(super) use restore::{Restore, Salvage, ZOMBIE_REPAIR};
-pub(crate) use restore_command::{
-    REVISION_BUMP, RestoreCommand, bump_flags, new_token, revision_bump,
-};
+pub(crate) use restore_command::{RestoreCommand, bump_flags};
 pub(super) use safeguards::Effect;
 pub(super) use shell::{as_one, rename, set_aside, unused};
 pub(crate) use site::find_site;

@@ -203,7 +203,8 @@ impl Restore<'_> {
         // The names in that directory are unknown, and the file of an earlier repair must not be used.
         let out = data.join(format!("salvaged-{}.db", container.repair_tag()));
         let (salvage, snapshot) = self.snapshot(&out, &ekutl, Some(&data));
-        let restore = self.command(&ekutl, &snapshot).in_place(&data, self.lacks_wal);
+        let wal = self.lacks_wal.then(|| data.join(layout::WAL));
+        let restore = self.command(&ekutl, &snapshot).in_place(&data, wal.as_deref());
         let placeholders = self.member.identity.placeholder_note();
         preparation.then(salvage).then(placeholders).then(into_plan(restore))
     }
@@ -287,10 +288,12 @@ impl Restore<'_> {
         // A lone file that names no member gets etcd's default one.
         let has_identity =
             identity.is_known() || self.token.is_some() || !matches!(site.files, Files::Elsewhere);
+        let is_kubernetes = matches!(site.deployment, Deployment::Kubeadm(_));
+        let of_backup = Content { is_kubernetes, ..Content::default() };
         RestoreCommand {
             program,
             snapshot,
-            content: self.salvage.as_ref().map(|salvage| salvage.content).unwrap_or_default(),
+            content: self.salvage.as_ref().map_or(of_backup, |salvage| salvage.content),
             member: has_identity.then_some(identity),
             token: self.token.as_deref(),
             bump: self.bump,

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::{Deployment, Files, Kubeadm, Rancher, Site};
 use crate::container::Workload;
+use crate::data_dir::layout;
 use crate::deployment::Settings;
 
 /// `data` and `wal` are the examined directories, if a command can change them.
@@ -31,7 +32,7 @@ pub(crate) fn find_site(settings: &Settings, data: Option<&Path>, wal: Option<&P
     site.files = match (data, &settings.workload) {
         (Some(data), _) => Files::Local {
             data: data.to_owned(),
-            wal: wal.map(Path::to_owned),
+            wal: wal.map(Path::to_owned).or_else(|| linked_wal(data)),
             may_be_copy: !is_configured,
         },
         (None, Some(Workload::Container(_))) => container_files(settings),
@@ -55,4 +56,11 @@ fn deployment(settings: &Settings, data: Option<&Path>) -> Deployment {
 fn container_files(settings: &Settings) -> Files {
     let wal = settings.text("wal-dir").map(PathBuf::from);
     settings.own_data_dir().map_or(Files::Elsewhere, |data| Files::Container { data, wal })
+}
+
+/// Returns the target of `member/wal`, if that is a link. A plan that moved only the link would leave
+/// the old WAL where etcd's `--wal-dir` finds it.
+fn linked_wal(data: &Path) -> Option<PathBuf> {
+    let link = Some(data.join(layout::WAL)).filter(|wal| wal.is_symlink())?;
+    link.canonicalize().ok()
 }

@@ -1,9 +1,10 @@
 //! Copies the source database of a restore, and verifies its SHA-256 during the copy.
 
+use std::path::Path;
 use std::sync::{Arc, mpsc};
 use std::thread;
 
-use super::{Restore, RestoreError};
+use super::RestoreError;
 use crate::bolt::{Reader, trailer};
 use crate::disk::{self, Handle, Image, Lock, Open, Storage};
 
@@ -54,21 +55,25 @@ pub(super) struct SnapshotFile {
 
 impl SnapshotFile {
     /// Opens and locks the snapshot, and checks that its length is plausible.
-    pub(super) fn open(storage: &dyn Storage, plan: &Restore<'_>) -> Result<Self, RestoreError> {
-        let file = storage.open(plan.snapshot, Open::Read).map_err(RestoreError::Source)?;
+    pub(super) fn open(
+        storage: &dyn Storage,
+        path: &Path,
+        skip_hash_check: bool,
+    ) -> Result<Self, RestoreError> {
+        let file = storage.open(path, Open::Read).map_err(RestoreError::Source)?;
         if !file.try_lock(Lock::DatabaseShared).map_err(RestoreError::Source)? {
-            return Err(RestoreError::InUse { file: plan.snapshot.to_owned() });
+            return Err(RestoreError::InUse { file: path.to_owned() });
         }
         let length = file.length().map_err(RestoreError::Source)?;
         if length <= trailer::LENGTH {
-            return Err(RestoreError::Short { file: plan.snapshot.to_owned(), length });
+            return Err(RestoreError::Short { file: path.to_owned(), length });
         }
         let hash_offset = trailer::offset(length);
-        if hash_offset.is_none() && !plan.skip_hash_check {
+        if hash_offset.is_none() && !skip_hash_check {
             return Err(RestoreError::NoHash);
         }
         let mut end = hash_offset.unwrap_or(length);
-        let verify_hash = !plan.skip_hash_check;
+        let verify_hash = !skip_hash_check;
         if !verify_hash {
             end = end.min(useful_length(&file.window(length)?)?);
         }

@@ -8,19 +8,20 @@
 //! ```
 //!
 //! `member` is whole at every step, so etcd never starts empty. Step 2 ensures that the old data
-//! never has the name `member.unfinished`, which users are told to remove.
+//! never has the name `member.unfinished`, which is removed after an interruption.
+//! [`super::separate_wal`] has the steps for a WAL outside `member`.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::separate_wal::{self, SeparateWal, wal_segments};
 use super::target::Target;
 use super::{Restore, RestoreError, RestoreOptions, Restored, build_member};
 use crate::data_dir::{DataDir, layout};
 use crate::disk::{self, Exchange, Handle, Lock, Open, Storage, parent_of, unused_path};
 use crate::maintain::lock::{Access, LockError, lock_database};
-use crate::wal::has_segment_extension;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum InPlaceError {
@@ -28,11 +29,12 @@ pub(crate) enum InPlaceError {
     Running { file: PathBuf },
     #[error("the file system cannot swap two directories atomically: {0}")]
     NoExchange(#[source] disk::Error),
-    #[error(
-        "the restored data is in place and the old data is in {}, but a crash can undo that: {source}",
-        old.display()
-    )]
-    NotDurable { old: PathBuf, source: disk::Error },
+    #[error("the restored data is in place, but a crash can undo that: {0}")]
+    NotDurable(#[source] disk::Error),
+    #[error("a restore with the WAL directory {wal} was interrupted")]
+    OtherWal { wal: String },
+    #[error("{} is not a directory", member.display())]
+    NoDirectory { member: PathBuf },
     #[error(transparent)]
     Restore(#[from] RestoreError),
 }
@@ -50,18 +52,24 @@ impl From<disk::Error> for InPlaceError {
 pub(crate) fn expect_stopped(
     storage: &dyn Storage,
     data_dir: &Path,
+    wal_dir: Option<&Path>,
     wait: Option<Duration>,
 ) -> Result<(), InPlaceError> {
-    lock_member(storage, data_dir, wait).map(drop)
+    lock_member(storage, data_dir, wal_dir, wait).map(drop)
 }
 
-fn lock_member(
+/// Locks the files that a running server locks.
+///
+/// Hold the locks only for an exchange. An etcd that waited for them during the restore would
+/// continue with the old database, which it has opened, and the new WAL.
+pub(super) fn lock_member(
     storage: &dyn Storage,
     data_dir: &Path,
+    wal_dir: Option<&Path>,
     wait: Option<Duration>,
 ) -> Result<Vec<Arc<dyn Handle>>, InPlaceError> {
     const ONE_ATTEMPT: Duration = Duration::from_nanos(1);
-    let files = DataDir::at(data_dir);
+    let files = DataDir::at(data_dir).with_wal_in(wal_dir);
     let wait = wait.unwrap_or(ONE_ATTEMPT);
     let mut locks = match lock_database(storage, &files.database(), Access::Read, wait) {
         Ok(database) => vec![database],
@@ -69,65 +77,102 @@ fn lock_member(
         Err(LockError::Disk(error)) => return Err(error.into()),
     };
     // etcd keeps running if its database is deleted or replaced.
-    if storage.exists(files.wal())? {
-        let names = storage.list(files.wal())?.into_iter().map(|it| files.wal().join(it.name));
-        if let Some(file) = names.rev().find(|file| has_segment_extension(file)) {
-            let segment = storage.open(&file, Open::Write)?;
-            if !segment.try_lock(Lock::Segment)? {
-                return Err(InPlaceError::Running { file });
-            }
-            locks.push(segment);
+    if let Some(name) = wal_segments(storage, files.wal())?.last() {
+        let file = files.wal().join(name);
+        let segment = storage.open(&file, Open::Write)?;
+        if !segment.try_lock(Lock::Segment)? {
+            return Err(InPlaceError::Running { file });
         }
+        locks.push(segment);
     }
     Ok(locks)
 }
 
+/// Puts back the data that an interrupted restore had begun to replace, and removes its files.
+///
+/// The caller must keep other restores in place out of `data_dir`.
+pub(crate) fn undo_interrupted(
+    disk: &impl Exchange,
+    data_dir: &Path,
+    wal_dir: Option<&Path>,
+) -> Result<(), InPlaceError> {
+    if !disk.exists(data_dir)? {
+        return Ok(());
+    }
+    Target::expect_idle(disk, data_dir)?;
+    separate_wal::undo(disk, data_dir, wal_dir)
+}
+
 impl RestoreOptions {
-    /// Restores into an existing data directory. Also returns the new path of its old `member`.
+    /// Restores into a data directory that may hold a member. Also returns the name under which the
+    /// old files are kept, in the data directory and in a separate WAL directory.
     ///
-    /// The member's WAL must be in `member/wal`. [`Restore::wal_dir`] is ignored.
+    /// [`Restore::wal_dir`] must be `None` if the WAL is in `member/wal`.
     pub(crate) fn restore_in_place(
         &self,
         disk: &(impl Exchange + Clone + 'static),
         plan: &Restore<'_>,
-    ) -> Result<(Restored, Option<PathBuf>), InPlaceError> {
+    ) -> Result<(Restored, PathBuf), InPlaceError> {
         let storage: Arc<dyn Storage> = Arc::new(disk.clone());
-        let member = plan.data_dir.join(layout::MEMBER);
-        let is_taken = |path: &Path| disk.exists(path).unwrap_or(false);
-        let old = disk.exists(&member)?.then(|| unused_path(&member, layout::OLD_SUFFIX, is_taken));
-        let mut target = Target::inside(disk, plan.data_dir, old.as_ref().unwrap_or(&member));
-        let source = self.source(disk, plan)?;
-        let built = build_member(&storage, plan, source.as_ref(), &mut target);
-        let restored = built.inspect_err(|_| target.undo())?;
-        if let Some(old) = &old {
-            swap(disk, &member, old)?;
-        }
-        Ok((restored, old))
+        let (data_dir, member) = (plan.data_dir, plan.data_dir.join(layout::MEMBER));
+        let is_taken = |name: &Path| {
+            let mut directories = [data_dir].into_iter().chain(plan.wal_dir);
+            directories.any(|directory| disk.exists(&directory.join(name)).unwrap_or(false))
+        };
+        let old_name = unused_path(Path::new(layout::MEMBER), layout::OLD_SUFFIX, is_taken);
+        let source = self.open_source(disk, plan)?;
+        let build = |mut target: Target<'_>| {
+            let built = build_member(&storage, plan, source.as_ref(), &mut target);
+            built.inspect_err(|_| target.undo())
+        };
+        let restored = match plan.wal_dir {
+            Some(wal_dir) => {
+                let target = separate_wal::target(disk, data_dir, wal_dir);
+                let owner = target.owner();
+                let restored = build(target)?;
+                SeparateWal { disk, data_dir, wal_dir, old_name: &old_name }.swap(owner)?;
+                restored
+            }
+            None if disk.exists(&member)? => {
+                let old = data_dir.join(&old_name);
+                let restored = build(Target::inside(disk, data_dir, &old))?;
+                swap(disk, &member, &old)?;
+                restored
+            }
+            None => build(Target::inside(disk, data_dir, &member))?,
+        };
+        Ok((restored, old_name))
     }
 }
 
 /// Exchanges `member` with the restored directory `other`.
 fn swap(disk: &impl Exchange, member: &Path, other: &Path) -> Result<(), InPlaceError> {
-    use ErrorKind::{CrossesDevices, InvalidInput, ResourceBusy, Unsupported};
     let data_dir = parent_of(member);
-    // The locks are held only for the exchange. An etcd that waited for them during the restore
-    // would continue with the old database, which it has opened, and the new WAL.
-    let locks = lock_member(disk, data_dir, None).inspect_err(|_| _ = disk.remove_all(other))?;
-    disk.exchange(member, other).map_err(|error| match &error {
+    let locks = lock_member(disk, data_dir, None, None);
+    let locks = locks.inspect_err(|_| _ = disk.remove_all(other))?;
+    exchange(disk, member, other).inspect_err(|error| {
+        // After an I/O error, `other` can hold either side.
+        if matches!(error, InPlaceError::NoExchange(_)) {
+            _ = disk.remove_all(other);
+        }
+    })?;
+    drop(locks);
+    disk.sync_dir(data_dir).map_err(InPlaceError::NotDurable)
+}
+
+pub(super) fn exchange(disk: &impl Exchange, one: &Path, other: &Path) -> Result<(), InPlaceError> {
+    use ErrorKind::{CrossesDevices, InvalidInput, ResourceBusy, Unsupported};
+    disk.exchange(one, other).map_err(|error| match &error {
         disk::Error::Failed { source, .. }
             if matches!(
                 source.kind(),
                 InvalidInput | Unsupported | CrossesDevices | ResourceBusy
             ) =>
         {
-            _ = disk.remove_all(other);
             InPlaceError::NoExchange(error)
         }
-        // After an I/O error, `other` can hold either side.
         _ => error.into(),
-    })?;
-    drop(locks);
-    disk.sync_dir(data_dir).map_err(|source| InPlaceError::NotDurable { old: other.into(), source })
+    })
 }
 
 #[cfg(test)]

@@ -17,11 +17,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{Restore, RestoreError};
-use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
+use super::{Restore, RestoreError, RestoreOptions, RestoreSource};
+use crate::data_dir::{GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
 use crate::disk::{self, Handle, Lock, Open, Owner, Storage, clean, parent_of, with_suffix};
 
-const DIR_MODE: u32 = 0o700;
+pub(super) const DIR_MODE: u32 = 0o700;
 const DB_MODE: u32 = 0o600;
 
 /// The reason why a data directory is not available for a restore.
@@ -38,7 +38,7 @@ pub enum Occupant {
 }
 
 /// Returns the temporary name under which the directory `path` is built.
-fn unfinished(path: &Path) -> PathBuf {
+pub(super) fn unfinished(path: &Path) -> PathBuf {
     with_suffix(path, ".unfinished")
 }
 
@@ -84,6 +84,28 @@ impl<'s> Target<'s> {
         Self { member: name.to_owned(), owner, ..target }
     }
 
+    /// Builds the WAL as the directory `path`. Its parent supplies an owner that is still unknown.
+    pub(super) fn with_wal_in(self, path: PathBuf) -> Self {
+        let is_new = !self.data_dir.exists();
+        let owner = if is_new { Owner::of_target(parent_of(&path)) } else { self.owner };
+        Self { wal_dir: Some(path), owner, ..self }
+    }
+
+    pub(super) fn owner(&self) -> Option<Owner> {
+        self.owner
+    }
+
+    /// Fails if another restore is building its files in `data_dir`.
+    pub(super) fn expect_idle(
+        storage: &'s dyn Storage,
+        data_dir: &Path,
+    ) -> Result<(), RestoreError> {
+        match Self::new(storage, data_dir).occupied() {
+            error @ RestoreError::Occupied { occupant: Occupant::Running, .. } => Err(error),
+            _ => Ok(()),
+        }
+    }
+
     fn new(storage: &'s dyn Storage, data_dir: &Path) -> Self {
         let member = data_dir.join(layout::MEMBER);
         Self {
@@ -103,23 +125,28 @@ impl<'s> Target<'s> {
     pub(super) fn check(
         storage: &'s dyn Storage,
         plan: &Restore<'_>,
-        adopt: bool,
+        options: &RestoreOptions,
     ) -> Result<Self, RestoreError> {
+        let (adopt, placed) =
+            (options.adopt_directory, matches!(options.source, RestoreSource::Placed));
         // With `placed`, the storage is an overlay that already provides the database. The overlay
         // matches the caller's exact path, so the path must not be normalized.
-        let data_dir = if plan.placed { plan.data_dir.to_owned() } else { clean(plan.data_dir) };
+        let data_dir = if placed { plan.data_dir.to_owned() } else { clean(plan.data_dir) };
         let mut target = Self {
             requested: plan.data_dir.to_owned(),
             owner: if adopt { Owner::of_target(plan.data_dir) } else { None },
             ..Self::new(storage, &data_dir)
         };
         let is_ignored = |entry: &disk::Name| {
-            let names: &[&str] =
-                if entry.is_dir { &["lost+found"] } else { &[GITIGNORE, LOCK_FILE, LOG_FILE] };
+            let names: &[&str] = if entry.is_dir {
+                &["lost+found"]
+            } else {
+                &[GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE]
+            };
             adopt && names.iter().any(|name| entry.name == *name)
         };
         let empty = match storage.kind(&target.data_dir)? {
-            Some(true) => plan.placed || storage.list(&target.data_dir)?.iter().all(is_ignored),
+            Some(true) => placed || storage.list(&target.data_dir)?.iter().all(is_ignored),
             Some(false) => false,
             None => true,
         };

@@ -1,21 +1,27 @@
-//! The checks that run before a restore writes anything.
+//! The checks and decisions that come before a restore writes anything.
 //!
 //! | Type | Proves |
 //! |---|---|
 //! | [`CheckedSource`] | No known damage changes the keys, or the user has accepted it. |
 //! | [`NewTarget`] | The directories are free. |
-//! | [`InPlaceTarget`] | The member is stopped, and one exchange replaces all of its data. |
+//! | [`InPlaceTarget`] | The member is stopped, and the restore replaces all of its data. |
 //!
 //! A restore is a method of the source that takes a target, so no route can skip a check.
-//! `ekd --from` calls [`check_source`]. The code that prints a restore command calls
-//! [`check_replaceable`] and [`OldRevision`], which do not depend on who runs that command, or when.
+//! [`Request`] chooses the revision and the cluster token. The code that prints a restore command
+//! calls [`check_replaceable`] and [`OldMember`], which do not depend on who runs that command.
 
 mod old_data;
+mod plan;
+mod served;
 mod source;
 mod target;
 
-pub(crate) use old_data::{Content, OldRevision, former_member, last_used_member};
-pub(crate) use source::{CheckedSource, OnDamage, SourceError, check_source};
+pub(crate) use old_data::{Content, OldMember};
+pub(crate) use plan::{
+    Decision, Harm, OldCluster, REVISION_BUMP, Request, new_token, revision_bump,
+};
+pub(crate) use served::{OnDamage, SourceError, check_source};
+pub(crate) use source::CheckedSource;
 pub(crate) use target::{
-    InPlaceTarget, NewTarget, TargetError, check_replaceable, is_link_or_mount, other_owner,
+    Directories, InPlaceTarget, NewTarget, TargetError, check_replaceable, other_owner,
 };

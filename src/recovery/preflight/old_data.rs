@@ -1,12 +1,13 @@
-//! Compares a restore with the data that it replaces.
+//! Reads the backup and the data that a restore replaces, as far as its plan depends on them.
 
 use std::path::{Path, PathBuf};
 
+use super::{OldCluster, Request};
 use crate::data_dir::layout;
 use crate::excerpt::Url;
 use crate::inspect::restored::{
-    has_kubernetes_keys, has_only_founding_entries, newest_revision, plausible_revision,
-    stored_members,
+    current_members, has_kubernetes_keys, has_only_founding_entries, newest_revision,
+    plausible_revision, stored_members,
 };
 use crate::inspect::{self, Database, MembersReport, OpenError, Opening};
 use crate::maintain::InitialCluster;
@@ -28,85 +29,114 @@ impl Content {
     }
 }
 
-/// Returns the data in `data_dir` that a server has used last.
-///
-/// No client has seen a restore that never ran, so the data that it has set aside counts instead.
-pub(crate) fn last_used_member(data_dir: &Path, opening: &Opening) -> Option<PathBuf> {
-    let member = data_dir.join(layout::MEMBER);
-    if !member.exists() {
-        return None;
+/// A `member` directory, or one that a restore has set aside.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct OldMember {
+    pub(crate) path: PathBuf,
+    /// The directory of its segments, if the member has a separate WAL.
+    pub(crate) wal: Option<PathBuf>,
+}
+
+impl OldMember {
+    /// Returns what etcd would start with. An empty `member` is no data.
+    pub(crate) fn current(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Self> {
+        let path = data_dir.join(layout::MEMBER);
+        let is_empty = path.read_dir().is_ok_and(|mut entries| entries.next().is_none());
+        (path.is_dir() && !is_empty).then(|| Self { path, wal: wal_dir.map(Path::to_owned) })
     }
-    if !is_unused_restore(&member, opening) {
-        return Some(member);
+
+    /// Returns the data that a restore has kept under `name`.
+    pub(crate) fn set_aside(data_dir: &Path, wal_dir: Option<&Path>, name: &Path) -> Self {
+        Self { path: data_dir.join(name), wal: wal_dir.map(|wal| wal.join(name)) }
     }
-    let entries = data_dir.read_dir().into_iter().flatten().flatten();
-    let set_aside = entries.filter(|it| it.file_name().to_str().is_some_and(layout::is_old_member));
-    let used = set_aside.map(|entry| entry.path()).filter(|old| !is_unused_restore(old, opening));
-    used.max_by_key(|old| {
-        old.join(layout::DATABASE_IN_MEMBER).metadata().and_then(|it| it.modified()).ok()
-    })
-}
 
-/// A restore logs one entry per member in term 1. The first election adds another.
-fn is_unused_restore(member: &Path, opening: &Opening) -> bool {
-    let read = |database: &Database<'_>| {
-        Ok::<_, OpenError>((inspect::applied(database), has_only_founding_entries(database)?))
-    };
-    let Ok((applied, true)) = inspect::with_database(member, opening, read) else { return false };
-    let beyond = inspect::unapplied(member, None, applied).and_then(|it| it.ahead.ok());
-    beyond.is_some_and(|count| count.entries == 0)
-}
-
-/// How the revision of the old data compares with a restore.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum OldRevision {
-    /// The bumped revision is high enough, or there is no old data.
-    Passed,
-    /// The old data has reached this revision, and the bump does not cover it.
-    Ahead(u64),
-    /// The old database is missing or damaged.
-    Unknown,
-}
-
-impl OldRevision {
-    pub(crate) fn compare(
+    /// Returns the data that a server has used last.
+    ///
+    /// No client has seen a restore that never ran, so the data that it has set aside counts instead.
+    pub(crate) fn last_used(
         data_dir: &Path,
         wal_dir: Option<&Path>,
-        content: Content,
-        bump: u64,
         opening: &Opening,
-    ) -> Self {
-        let Some(member) = &last_used_member(data_dir, opening) else { return Self::Passed };
+    ) -> Option<Self> {
+        let current = Self::current(data_dir, wal_dir)?;
+        if !current.is_unused_restore(opening) {
+            return Some(current);
+        }
+        let names = data_dir.read_dir().into_iter().flatten().flatten().map(|it| it.file_name());
+        let names = names.filter(|name| name.to_str().is_some_and(layout::is_old_member));
+        let set_aside = names.map(|name| Self::set_aside(data_dir, wal_dir, name.as_ref()));
+        let has_files = |old: &Self| old.path.read_dir().is_ok_and(|mut it| it.next().is_some());
+        let used = set_aside.filter(|old| has_files(old) && !old.is_unused_restore(opening));
+        used.max_by_key(|old| {
+            old.path.join(layout::DATABASE_IN_MEMBER).metadata().and_then(|it| it.modified()).ok()
+        })
+    }
+
+    /// An earlier restore may have kept the WAL inside the member, before it became separate.
+    fn existing_wal(&self) -> Option<&Path> {
+        self.wal.as_deref().filter(|wal| wal.exists())
+    }
+
+    /// Returns the number of entries that only the WAL has, if it is readable.
+    fn unapplied(&self, applied: u64) -> Option<u64> {
+        Some(inspect::unapplied(&self.path, self.existing_wal(), applied)?.ahead.ok()?.entries)
+    }
+
+    /// A restore logs one entry per member in term 1. The first election adds another.
+    fn is_unused_restore(&self, opening: &Opening) -> bool {
+        let read = |database: &Database<'_>| {
+            Ok::<_, OpenError>((inspect::applied(database), has_only_founding_entries(database)?))
+        };
+        let found = inspect::with_database(&self.path, opening, read);
+        matches!(found, Ok((applied, true)) if self.unapplied(applied) == Some(0))
+    }
+
+    pub(crate) fn members(&self, opening: &Opening) -> Option<MembersReport> {
+        match self.existing_wal() {
+            Some(wal) => inspect::members(&self.path, Some(wal), opening).ok(),
+            None => current_members(&self.path, opening),
+        }
+    }
+
+    /// Returns the highest revision that this member can have served, or `None` if its database is
+    /// missing or damaged. A result below `exact_from` can be too high, which saves a replay.
+    pub(crate) fn revision(&self, exact_from: u64, opening: &Opening) -> Option<u64> {
         let read = |database: &Database<'_>| {
             Ok::<_, OpenError>((plausible_revision(database)?, inspect::applied(database)))
         };
-        let Ok((Some(stored), applied)) = inspect::with_database(member, opening, read) else {
-            return Self::Unknown;
-        };
-        let bumped = content.revision.saturating_add(bump);
-        let highest_passed = bumped.saturating_sub(content.is_kubernetes.into());
-        // Each entry that is only in the WAL can add one revision. That bound usually decides.
-        let unapplied = inspect::unapplied(member, wal_dir, applied).and_then(|it| it.ahead.ok());
-        let bound = stored.saturating_add(unapplied.map_or(0, |count| count.entries));
-        let old = match bound > highest_passed && bound > stored {
-            true => replayed_revision(member, wal_dir, opening).unwrap_or(bound),
-            false => bound,
-        };
-        if old > highest_passed { Self::Ahead(old) } else { Self::Passed }
+        let (stored, applied) = inspect::with_database(&self.path, opening, read).ok()?;
+        let stored = stored?;
+        // Each entry that is only in the WAL can add one revision.
+        let bound = stored.saturating_add(self.unapplied(applied).unwrap_or(0));
+        if bound < exact_from || bound == stored {
+            return Some(bound);
+        }
+        let options = ReplayOptions { no_mmap: opening.no_mmap, wait: None };
+        Some(match store::replay(&self.path, self.existing_wal(), options) {
+            // Other members may have committed the entries that this one omits.
+            Ok(replayed) => replayed.view.revision().unsigned_abs() + (replayed.last - replayed.to),
+            Err(_) => bound,
+        })
     }
-}
 
-fn replayed_revision(member: &Path, wal_dir: Option<&Path>, opening: &Opening) -> Option<u64> {
-    let options = ReplayOptions { no_mmap: opening.no_mmap, wait: None };
-    let replayed = store::replay(member, wal_dir, options).ok()?;
-    // Other members may have committed the entries that this one omits.
-    Some(replayed.view.revision().unsigned_abs() + (replayed.last - replayed.to))
+    /// Reads what `request` must be compared with.
+    pub(crate) fn cluster(&self, request: &Request<'_>, opening: &Opening) -> OldCluster {
+        let members = self.members(opening);
+        let members = members.as_ref();
+        let former = members.and_then(|it| former_member(it, request.cluster, request.name));
+        OldCluster {
+            revision: self.revision(request.lowest_revision(), opening),
+            id: members.and_then(|it| Some(it.writer?.cluster_id)),
+            has_peers: members.is_some_and(|it| stored_members(it).len() > 1),
+            other_member: former.map(str::to_owned),
+        }
+    }
 }
 
 /// Returns the member of `cluster` that owned the old data, if that is not `name`.
 ///
 /// A peer URL identifies a host better than a name does, so it decides first.
-pub(crate) fn former_member<'c>(
+fn former_member<'c>(
     old: &MembersReport,
     cluster: &'c InitialCluster,
     name: &str,

@@ -1,207 +1,77 @@
-//! Decides whether the damage that `verify` finds in a source can change the restored keys.
+//! Restores a checked source to a checked target.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::{Content, InPlaceTarget, NewTarget};
-use crate::bolt::check::Problem;
-use crate::bolt::trailer;
-use crate::inspect::verify::{As, Cause, Examination, Finding, Severity, VerifyError};
-use crate::inspect::{self, Database, OpenError, Opening};
+use super::{Content, Decision, InPlaceTarget, NewTarget};
+use crate::inspect::{OpenError, Opening};
 use crate::maintain::{
-    InPlaceError, OnDisk, Restore, RestoreError, RestoreOptions, Restored, Storage,
+    InPlaceError, OnDisk, Restore, RestoreError, RestoreOptions, RestoreSource, Restored, Storage,
 };
-use crate::recovery::Input;
-use crate::recovery::assess::{Depth, assess, compare_with_wal};
-use crate::schema::Bucket;
-use crate::store::Replayed;
-use crate::text::count;
-use crate::wal::Fault;
-
-/// The number of harmless findings that get a warning of their own.
-const MAX_WARNINGS: usize = 3;
-
-/// What to do about damage that can change the restored keys.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum OnDamage {
-    Refuse,
-    Warn,
-    /// Do not look for it, as etcdutl does not.
-    Ignore,
-}
-
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum SourceError {
-    /// `first` describes the first finding that can change the keys, and counts the others.
-    #[error("{} is damaged, so keys could be wrong or missing\n{first}", path.display())]
-    Damaged { path: PathBuf, first: String },
-    #[error(transparent)]
-    Verify(#[from] VerifyError),
-}
+use crate::recovery::source::Source;
 
 /// A source that may be restored.
-pub(crate) struct CheckedSource {
-    path: PathBuf,
-    /// The database with its WAL applied, if the input is a data directory.
-    replayed: Option<Replayed>,
-    pub(crate) warnings: Vec<String>,
+pub(crate) enum CheckedSource {
+    Opened(Box<Source>),
+    /// As in etcdutl, the only check is that of the SHA-256, during the copy.
+    AsEtcdutl(PathBuf),
 }
 
 impl CheckedSource {
-    pub(crate) fn check(
-        input: Input<'_>,
-        replayed: Option<Replayed>,
-        on_damage: OnDamage,
-    ) -> Result<Self, SourceError> {
-        let warnings = check_source(input, on_damage)?;
-        Ok(Self { path: input.path.to_owned(), replayed, warnings })
-    }
-
     pub(crate) fn path(&self) -> &Path {
-        &self.path
-    }
-
-    /// Reads what decides whether the revision must be bumped.
-    pub(crate) fn content(&self) -> Result<Content, OpenError> {
-        match &self.replayed {
-            Some(replayed) => Content::of(&Database::of(&replayed.image)?),
-            None => inspect::with_database(&self.path, &Opening::default(), Content::of),
+        match self {
+            Self::Opened(source) => source.path(),
+            Self::AsEtcdutl(path) => path,
         }
     }
 
-    pub(crate) fn restore(&self, target: &NewTarget<'_>) -> Result<Restored, RestoreError> {
+    /// Reads what decides the bump. etcdutl's restore does not depend on it.
+    pub(crate) fn content(&self, opening: &Opening) -> Result<Content, OpenError> {
+        match self {
+            Self::Opened(source) => source.with_database(opening, Content::of),
+            Self::AsEtcdutl(_) => Ok(Content::default()),
+        }
+    }
+
+    pub(crate) fn restore(
+        &self,
+        target: &NewTarget<'_>,
+        decision: &Decision,
+    ) -> Result<Restored, RestoreError> {
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-        let plan = Restore { snapshot: &self.path, ..*target.plan() };
+        let plan = self.complete(target.plan(), decision);
         self.options(target.adopts_directory()).restore(&storage, &plan)
     }
 
-    /// Also returns the new path of the old `member`. The paths in `plan` are ignored.
+    /// Also returns the name under which the old files are kept. The paths in `plan` are ignored.
     pub(crate) fn restore_in_place(
         &self,
         target: &InPlaceTarget<'_>,
         plan: &Restore<'_>,
-    ) -> Result<(Restored, Option<PathBuf>), InPlaceError> {
-        let plan = Restore { snapshot: &self.path, data_dir: target.data_dir(), ..*plan };
+        decision: &Decision,
+    ) -> Result<(Restored, PathBuf), InPlaceError> {
+        let (data_dir, wal_dir) = (target.data_dir(), target.separate_wal());
+        let plan = Restore { data_dir, wal_dir, ..self.complete(plan, decision) };
         self.options(true).restore_in_place(&OnDisk::default(), &plan)
     }
 
+    fn complete<'a>(&'a self, plan: &Restore<'a>, decision: &'a Decision) -> Restore<'a> {
+        let (snapshot, skip_hash_check) = match self {
+            // Opening the source has verified the hash.
+            Self::Opened(source) => (source.database_file(), true),
+            Self::AsEtcdutl(path) => (&**path, plan.skip_hash_check),
+        };
+        let Decision { bump, token } = decision;
+        Restore { snapshot, skip_hash_check, token, bump_revision: *bump, ..*plan }
+    }
+
     fn options(&self, adopt_directory: bool) -> RestoreOptions {
-        let image = self.replayed.as_ref().map(|replayed| replayed.image.clone() as _);
-        RestoreOptions { image, adopt_directory }
+        let replayed = match self {
+            Self::Opened(source) => source.replayed(),
+            Self::AsEtcdutl(_) => None,
+        };
+        let source =
+            replayed.map_or(RestoreSource::File, |it| RestoreSource::Image(it.image.clone()));
+        RestoreOptions { source, adopt_directory }
     }
-}
-
-/// Runs the checks of `verify` on a data directory or a plain database, and returns the warnings.
-///
-/// A snapshot passes, because its reader compares its SHA-256. So do a running server and a
-/// missing WAL, which the reader rejects with a better hint.
-pub(crate) fn check_source(
-    input: Input<'_>,
-    on_damage: OnDamage,
-) -> Result<Vec<String>, SourceError> {
-    let is_snapshot =
-        input.path.metadata().is_ok_and(|it| it.is_file() && trailer::offset(it.len()).is_some());
-    if on_damage == OnDamage::Ignore || is_snapshot {
-        return Ok(Vec::new());
-    }
-    let mut found = assess(input, Some(As::Database), Depth::WithoutReplay)?;
-    if found.report.live || lacks_wal(&found) {
-        return Ok(Vec::new());
-    }
-    // `verify` stops at any damage. Here, harmless damage must not hide a difference from the WAL.
-    let is_settled = found.findings().any(|(finding, cause)| {
-        changes_keys(&found, finding, cause) && !matches!(cause, Cause::ZeroedValue(_))
-    });
-    if !is_settled {
-        compare_with_wal(input, &mut found);
-    }
-    let (harmful, harmless): (Vec<_>, Vec<_>) = found
-        .findings()
-        .filter(|(finding, _)| finding.severity >= Severity::Unread)
-        .partition(|(finding, cause)| changes_keys(&found, finding, cause));
-    let Some((first, _)) = harmful.first() else { return Ok(warnings(&harmless)) };
-    let mut first = locate(first);
-    if let more @ 1.. = harmful.len() - 1 {
-        first += &format!(" (and {})", count(more as u64, "more finding"));
-    }
-    let damage = SourceError::Damaged { path: input.path.to_owned(), first };
-    match on_damage {
-        OnDamage::Refuse => Err(damage),
-        OnDamage::Warn | OnDamage::Ignore => Ok(vec![damage.to_string()]),
-    }
-}
-
-/// Returns whether the database has applied entries, and there is no WAL.
-fn lacks_wal(found: &Examination) -> bool {
-    let applied = found.report.database.as_ref().and_then(|facts| facts.consistent_index);
-    found.causes.contains(&Cause::WalMissing) && applied.is_some_and(|index| index > 0)
-}
-
-/// Returns whether a finding can affect the keys, leases or users that a restore produces.
-fn changes_keys(found: &Examination, finding: &Finding, cause: &Cause) -> bool {
-    if finding.severity != Severity::Damaged {
-        return false;
-    }
-    let has_wal = found.report.log.is_some();
-    match cause {
-        // A restore writes new members, a new WAL and a new `.snap` file.
-        Cause::Membership(_)
-        | Cause::Undecodable(Bucket::Members | Bucket::MembersRemoved)
-        | Cause::Inconsistent(Bucket::Members | Bucket::MembersRemoved)
-        | Cause::SnapFile
-        | Cause::SnapStore(_)
-        | Cause::WalStartsLate => false,
-        Cause::Version | Cause::Undecodable(Bucket::Cluster) => false,
-        // The replay supplies the entries that the database lacks, or it fails.
-        Cause::IndexBelowSnapshot => false,
-        Cause::Structure(Problem::Meta { .. }) => !has_wal,
-        Cause::Structure(Problem::Short { in_use, .. }) => !in_use.is_empty(),
-        Cause::Wal(Fault::NoSnapshotRecord | Fault::Votes { .. } | Fault::SegmentName { .. }) => {
-            false
-        }
-        Cause::Wal(fault) => !is_applied(found, finding, fault),
-        _ => true,
-    }
-}
-
-/// Returns whether a fault of the WAL concerns only entries that the database has applied.
-fn is_applied(found: &Examination, finding: &Finding, fault: &Fault) -> bool {
-    let database = found.report.database.as_ref();
-    let Some(applied) = database.and_then(|facts| facts.consistent_index) else { return false };
-    if let Fault::Request { entry, .. }
-    | Fault::Unserved { entry, .. }
-    | Fault::EntryType { entry, .. }
-    | Fault::Context { entry, .. } = fault
-    {
-        return *entry <= applied;
-    }
-    // The name of a segment has the index of its first entry.
-    let segments = found.start_files.as_ref().map_or(&[][..], |files| &files.segments);
-    let damaged = segments.iter().position(|name| finding.file.ends_with(name.to_string()));
-    damaged.and_then(|at| segments.get(at + 1)).is_some_and(|next| next.index <= applied)
-}
-
-fn warnings(findings: &[(&Finding, &Cause)]) -> Vec<String> {
-    let describe = |(finding, cause): &(&Finding, &Cause)| match cause {
-        Cause::WalEnd => {
-            format!("{}: the last writes may be missing: {}", finding.file.display(), finding.what)
-        }
-        _ if finding.severity == Severity::Unread => locate(finding),
-        _ => format!("the source has damage that does not affect the keys: {}", locate(finding)),
-    };
-    // A doubt matters more than harmless damage.
-    let mut findings = findings.to_vec();
-    findings.sort_by_key(|(finding, _)| finding.severity);
-    let mut warnings = Vec::from_iter(findings.iter().take(MAX_WARNINGS).map(describe));
-    if let more @ 1.. = findings.len().saturating_sub(MAX_WARNINGS) {
-        let more = count(more as u64, "more finding");
-        warnings.push(format!("`ekutl verify` lists {more}"));
-    }
-    warnings
-}
-
-/// Describes a finding without its severity.
-fn locate(finding: &Finding) -> String {
-    let byte = finding.place.byte.map(|byte| format!("byte {byte}: ")).unwrap_or_default();
-    format!("{}: {byte}{}", finding.file.display(), finding.what)
 }

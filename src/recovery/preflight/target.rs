@@ -1,6 +1,6 @@
 //! Checks that etcd would use the restored files, and that they replace nothing that is in use.
 
-use std::fs::File;
+use std::fs::{File, TryLockError};
 use std::io;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
@@ -10,7 +10,10 @@ use rustix::process::{FlockType, fcntl_getlk, geteuid};
 
 use crate::data_dir::{LOCK_FILE, layout};
 use crate::disk::{OnDisk, Storage as _, parent_of};
-use crate::maintain::{InPlaceError, Restore, RestoreError, RestoreOptions, expect_stopped};
+use crate::maintain::{
+    InPlaceError, Marker, Occupant, Restore, RestoreError, RestoreOptions, expect_stopped,
+    undo_interrupted,
+};
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum TargetError {
@@ -29,8 +32,10 @@ pub(crate) enum TargetError {
     AboveDataDirectory { path: PathBuf, inner: Vec<PathBuf> },
     #[error("the data in {} belongs to user {owner}", data_dir.display())]
     OtherOwner { data_dir: PathBuf, owner: u32 },
-    #[error("--in-place cannot replace a data directory and a separate WAL directory atomically")]
-    SeparateWal,
+    #[error("{} has no `member`, so it may not be etcd's data directory", data_dir.display())]
+    NoMember { data_dir: PathBuf },
+    #[error("the WAL directory {} is missing", wal.display())]
+    MissingWal { wal: PathBuf },
     #[error("--in-place cannot replace the link or mount point {} atomically", path.display())]
     Link { path: PathBuf },
     #[error("{} is missing, so etcd may keep its WAL elsewhere", wal.display())]
@@ -60,7 +65,8 @@ impl<'a> NewTarget<'a> {
     }
 
     fn check_free(plan: Restore<'a>, adopts_directory: bool) -> Result<Self, TargetError> {
-        let options = RestoreOptions { image: None, adopt_directory: adopts_directory };
+        let options =
+            RestoreOptions { adopt_directory: adopts_directory, ..RestoreOptions::default() };
         options.check_target(&OnDisk::default(), &plan)?;
         Ok(Self { plan, adopts_directory })
     }
@@ -74,28 +80,67 @@ impl<'a> NewTarget<'a> {
     }
 }
 
-/// The data directory of a stopped member, which this user may replace.
-pub(crate) struct InPlaceTarget<'a>(&'a Path);
+/// Where a member keeps its data.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Directories<'a> {
+    pub(crate) data_dir: &'a Path,
+    /// etcd's `--wal-dir`. The path of `member/wal` confirms that etcd has none.
+    pub(crate) wal_dir: Option<&'a Path>,
+    /// The paths are from etcd's configuration, so a missing data directory is no typing error.
+    pub(crate) is_configured: bool,
+}
+
+/// The directories of a stopped member, which this user may replace.
+pub(crate) struct InPlaceTarget<'a> {
+    data_dir: &'a Path,
+    separate_wal: Option<PathBuf>,
+    /// Keeps other restores out of the data directory.
+    _lock: Option<File>,
+}
 
 impl<'a> InPlaceTarget<'a> {
+    /// Also undoes a restore that was interrupted, so that every later check sees the old data.
+    ///
     /// Waits up to `wait` for the member to exit. A `wait` of zero waits forever.
     pub(crate) fn check(
-        data_dir: &'a Path,
-        wal_dir: Option<&Path>,
+        directories: Directories<'a>,
         wait: Option<Duration>,
     ) -> Result<Self, TargetError> {
+        let (data_dir, disk) = (directories.data_dir, OnDisk::default());
         // Another user may not even see what is in the directory.
         if let Some(owner) = other_owner(data_dir) {
             return Err(TargetError::OtherOwner { data_dir: data_dir.to_owned(), owner });
         }
-        check_replaceable(data_dir, wal_dir)?;
-        expect_stopped(&OnDisk::default(), data_dir, wait)?;
+        // A running ekd explains why `member` is gone.
+        let separate_wal = check_replaceable(directories)
+            .map_err(|error| expect_no_ekd(data_dir, None).err().unwrap_or(error))?;
+        let lock = lock_directory(data_dir)?;
+        undo_interrupted(&disk, data_dir, separate_wal.as_deref())?;
+        expect_stopped(&disk, data_dir, separate_wal.as_deref(), wait)?;
         expect_no_ekd(data_dir, wait)?;
-        Ok(Self(data_dir))
+        Ok(Self { data_dir, separate_wal, _lock: lock })
     }
 
-    pub(super) fn data_dir(&self) -> &'a Path {
-        self.0
+    pub(crate) fn data_dir(&self) -> &'a Path {
+        self.data_dir
+    }
+
+    /// Returns the WAL directory, if it is outside `member`.
+    pub(crate) fn separate_wal(&self) -> Option<&Path> {
+        self.separate_wal.as_deref()
+    }
+}
+
+/// Returns `None` if the directory is missing, or its file system has no locks.
+fn lock_directory(data_dir: &Path) -> Result<Option<File>, RestoreError> {
+    let Ok(directory) = File::open(data_dir) else { return Ok(None) };
+    match directory.try_lock() {
+        Ok(()) => Ok(Some(directory)),
+        Err(TryLockError::WouldBlock) => Err(RestoreError::Occupied {
+            data_dir: data_dir.to_owned(),
+            occupant: Occupant::Running,
+        }),
+        Err(TryLockError::Error(_)) => Ok(None),
     }
 }
 
@@ -106,34 +151,74 @@ pub(crate) fn other_owner(data_dir: &Path) -> Option<u32> {
     (!user.is_root() && user.as_raw() != owner).then_some(owner)
 }
 
-/// Checks that an exchange of `member` replaces all the data that etcd reads from `data_dir`.
+/// Checks that a restore in place replaces all the data that etcd reads. Returns the WAL directory,
+/// if it is outside `member`.
 pub(crate) fn check_replaceable(
-    data_dir: &Path,
-    wal_dir: Option<&Path>,
-) -> Result<(), TargetError> {
-    let missing = |source| TargetError::Missing { path: data_dir.to_owned(), source };
-    data_dir.metadata().map_err(missing)?;
-    check_level(data_dir)?;
+    directories: Directories<'_>,
+) -> Result<Option<PathBuf>, TargetError> {
+    let Directories { data_dir, wal_dir, is_configured } = directories;
+    match data_dir.metadata() {
+        Err(error) if error.kind() == io::ErrorKind::NotFound && is_configured => {}
+        Err(source) => return Err(TargetError::Missing { path: data_dir.to_owned(), source }),
+        Ok(_) => check_level(data_dir)?,
+    }
     let [member, snap, wal] =
         [layout::MEMBER, layout::SNAP, layout::WAL].map(|it| data_dir.join(it));
-    let disk = OnDisk::default();
-    if wal_dir.is_some_and(|wal_dir| disk.resolve(wal_dir) != disk.resolve(&wal)) {
-        return Err(TargetError::SeparateWal);
-    }
-    for path in [&member, &snap, &wal] {
+    for path in [&member, &snap].into_iter().chain(Some(&wal).filter(|wal| !wal.is_symlink())) {
         if is_link_or_mount(path) {
             return Err(TargetError::Link { path: path.clone() });
         }
     }
-    // A user who cannot search `member` does not know that the WAL is missing.
-    if wal_dir.is_none() && member.exists() && matches!(wal.try_exists(), Ok(false)) {
-        return Err(TargetError::NoWal { wal });
+    if let Some(separate) = find_separate_wal(data_dir, wal_dir)? {
+        // Its disk may be unmounted, and would bring the old WAL back.
+        if matches!(separate.try_exists(), Ok(false)) && (member.exists() || !is_configured) {
+            return Err(TargetError::MissingWal { wal: separate });
+        }
+        return Ok(Some(separate));
     }
-    Ok(())
+    // A user who cannot search a directory does not know that something is missing from it.
+    let is_missing = |path: &Path| matches!(path.try_exists(), Ok(false));
+    match wal_dir {
+        None if is_missing(&member) && !is_configured => {
+            Err(TargetError::NoMember { data_dir: data_dir.to_owned() })
+        }
+        None if member.is_dir() && is_missing(&wal) => Err(TargetError::NoWal { wal }),
+        _ => Ok(None),
+    }
+}
+
+/// Returns `wal_dir` unless it is `member/wal`, and otherwise the target of that link.
+fn find_separate_wal(
+    data_dir: &Path,
+    wal_dir: Option<&Path>,
+) -> Result<Option<PathBuf>, RestoreError> {
+    let (disk, member) = (OnDisk::default(), data_dir.join(layout::MEMBER));
+    // The link is in the old member while an interrupted restore blocks the directory.
+    let old = Marker::read(&disk, &member)?.map(|marker| data_dir.join(marker.old));
+    let inside = old.as_ref().unwrap_or(&member).join(layout::WAL_NAME);
+    // Only the parent is resolved, because the last part can be the link.
+    let is_default = |path: &Path| {
+        path.ends_with(layout::WAL_NAME) && disk.resolve(parent_of(path)) == disk.resolve(&member)
+    };
+    let separate = match (wal_dir.filter(|path| !is_default(path)), inside.read_link()) {
+        (Some(wal_dir), _) => disk.resolve(wal_dir),
+        (None, Ok(target)) => disk.resolve(&parent_of(&inside).join(target)),
+        (None, Err(_)) => return Ok(None),
+    };
+    let member_path = disk.resolve(&member);
+    if separate == member_path.join(layout::WAL_NAME) {
+        Ok(None)
+    } else if separate.starts_with(&member_path) {
+        Err(RestoreError::WalInside { wal_dir: separate, member })
+    } else if member_path.starts_with(&separate) {
+        Err(RestoreError::WalAbove { wal_dir: separate, data_dir: data_dir.to_owned() })
+    } else {
+        Ok(Some(separate))
+    }
 }
 
 /// Returns whether a rename of the directory `path` would fail, or would leave its files behind.
-pub(crate) fn is_link_or_mount(path: &Path) -> bool {
+fn is_link_or_mount(path: &Path) -> bool {
     // A final slash would make the lookup follow a link.
     let Ok(found) = path.components().as_path().symlink_metadata() else { return false };
     found.is_symlink() || path.join("..").metadata().is_ok_and(|above| above.dev() != found.dev())
@@ -141,7 +226,7 @@ pub(crate) fn is_link_or_mount(path: &Path) -> bool {
 
 /// Rejects a path that is one level below or above a data directory. etcd would not read the result.
 fn check_level(path: &Path) -> Result<(), TargetError> {
-    let has_member = path.join(layout::MEMBER).is_dir();
+    let has_member = path.join(layout::MEMBER).exists();
     let resolved = OnDisk::default().resolve(path);
     let is_member = match resolved.ends_with(layout::MEMBER) {
         true => has_member_files(path),

@@ -13,7 +13,7 @@ use crate::bolt::trailer;
 use crate::data_dir;
 use crate::data_dir::layout;
 use crate::disk::{self, OnDisk, Storage, Unsynced};
-use crate::maintain::{self, InitialCluster, Restore};
+use crate::maintain::{self, InitialCluster, Restore, RestoreOptions, RestoreSource};
 use crate::pb::write::Release;
 use crate::server::options::{NewMember, Options};
 use crate::store::OverlayFs;
@@ -97,12 +97,12 @@ pub(crate) fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Stor
         data_dir: &options.data_dir,
         wal_dir: None,
         skip_hash_check: true,
-        placed: true,
         bump_revision: 0,
         release: Release::V3_7,
         segment_bytes: options.segment_bytes,
     };
-    maintain::restore(&storage, &plan)?;
+    RestoreOptions { source: RestoreSource::Placed, adopt_directory: false }
+        .restore(&storage, &plan)?;
     Ok(storage)
 }
 

@@ -12,6 +12,7 @@
 mod downgrade;
 mod release;
 mod replay;
+mod uncommitted;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,6 +29,7 @@ use crate::store::{self, Alarms, Loaded};
 use crate::wal::{self, ConfChangeType, Entry, Opened, SnapshotRecord, Start, Summary, Wal};
 
 use self::release::{detect_release, minor};
+use self::uncommitted::UncommittedEnd;
 use super::create;
 use super::refused::Refused;
 use crate::server::bootstrap::directory::OpenedDir;
@@ -302,10 +304,12 @@ impl Recovery<'_> {
         // Both the database and `cluster` reflect the entries up to this index.
         let below = self.from.min(self.base.cluster_at);
         let mut found = below;
+        let mut end = UncommittedEnd::new(self.options, own_id);
         let unreadable = summary.visit_above(&self.opened.wal, below, |entry| {
             found = entry.index;
             let voters = cluster.voters().map(|voter| voter.id).chain(assumed_voter);
-            if !schema::is_replayed(entry.index, committed, Some(own_id), voters) {
+            let is_committed = schema::is_replayed(entry.index, committed, Some(own_id), voters);
+            if !end.admits(entry, is_committed) {
                 return Ok(());
             }
             to = to.max(entry.index);
@@ -344,6 +348,7 @@ impl Recovery<'_> {
         if unreadable.is_some() {
             return Err(Refused::Changed { wal: wal(), last, found });
         }
+        end.check(&self.opened, &self.paths.wal)?;
         let dir = || self.options.data_dir.clone();
         // An interrupted creation can leave an empty WAL. `run` then writes the first entry.
         let empty = last == 0;

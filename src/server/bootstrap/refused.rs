@@ -33,6 +33,11 @@ pub enum Refused {
     #[error("{}: cannot force a new cluster for member {member:x}: {reason}. Check --initial-advertise-peer-urls", dir.display())]
     Forced { dir: PathBuf, member: u64, reason: members::Refused },
     #[error(
+        "{}: entry {index} deletes a range of keys, and this member does not know whether the cluster committed it. To choose, restore the directory with `ekutl snapshot restore` and --include-uncommitted=true or =false",
+        wal.display()
+    )]
+    UncommittedDelete { wal: PathBuf, index: u64 },
+    #[error(
         "{}: entry {index} is newer than every .snap file in {} and cannot be applied: {reason}. Start the etcd that wrote this directory with --snapshot-count=1, put a v3 key, and stop it. To read only the v3 keys in its database, pass its member/snap/db to --from",
         wal.display(), snap.display()
     )]

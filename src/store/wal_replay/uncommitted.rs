@@ -25,7 +25,7 @@ pub(crate) struct UncommittedWrites {
 
 impl UncommittedWrites {
     /// Returns `None` if no entry after `committed` writes keys, leases, users or roles.
-    pub(super) fn find(
+    pub(crate) fn find(
         wal: &Wal,
         summary: &Summary,
         committed: u64,

@@ -38,8 +38,6 @@ check_result "$versions"
 
 if [ "$new" = 3.5 ]; then
   check_writes
-  # The script of the restore guide covers a separate WAL.
-  [ "$LAYOUT" = simple ] || exit 0
   restore_cluster s/backup.db.gz/before-upgrade.db/
 else
   follow upgrade#after-the-cluster-version-rises 1 "$versions"

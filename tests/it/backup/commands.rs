@@ -98,7 +98,6 @@ fn a_capital_m_is_an_error_in_an_age_and_a_warning_in_a_period() {
     let setup = Setup::new();
     for (code, command) in [
         (0, "once --full-interval 5M"),
-        (0, "ekutl backup list b --max-age 5M"),
         (0, "ekutl backup prune b --keep-for 1M2d"),
         (0, "ekutl backup restore b --out x --min-lease-ttl 5M"),
     ] {
@@ -107,6 +106,7 @@ fn a_capital_m_is_an_error_in_an_age_and_a_warning_in_a_period() {
     }
     for (code, command) in [
         (128, "ekutl backup restore b --out y --to-time '5M ago'"),
+        (1, "ekutl backup list b --max-age 5M"),
         (1, "ekutl get a 'b@5M ago'"),
         (1, "ekd run --from 'b@5M ago' -- true"),
     ] {

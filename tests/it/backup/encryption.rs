@@ -122,7 +122,7 @@ fn mistakes_with_keys_get_their_own_errors() {
         (0, "ETCDKIT_IDENTITY_FILE=a.key ekctl backup run new --once", "is not encrypted"),
         (128, "ekctl backup run other --once --identity a.key", "does not encrypt"),
         (128, "ekctl backup run other.age/ --once", "would not be encrypted"),
-        (0, "ekutl backup restore b --identity a.key --out r.age", "file is not encrypted"),
+        (128, "ekutl backup restore b --identity a.key --out r.age", "would not be encrypted"),
         (128, "ekctl export --prefix a --out e.age", "would not be encrypted"),
         (128, "ekctl snapshot save plain.age", "would not be encrypted"),
         (128, "ekutl salvage s.age --identity a.key --out e.age", "would not be encrypted"),

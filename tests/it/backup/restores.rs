@@ -34,17 +34,47 @@ fn the_last_restorable_revision_can_be_in_the_previous_chain() {
 }
 
 #[test]
-fn a_restore_warns_about_an_alarm_in_the_snapshot() {
+fn a_restore_clears_nospace_and_warns_about_corrupt() {
     let setup = Setup::new();
-    let alarm = AlarmRequest {
-        action: AlarmAction::Activate.into(),
-        member_id: 1,
-        alarm: AlarmType::Nospace.into(),
-    };
-    setup.runtime.block_on(setup.server.client().alarm(alarm)).unwrap();
-    setup.run("once; ekctl alarm disarm; ekctl put a 2; once; once --full");
-    setup.expect(0, "ekutl backup restore b --out x --chain 1", "has a NOSPACE alarm");
-    assert_eq!(setup.restore("--chain 2")["warnings"], serde_json::json!([]));
+    for kind in [AlarmType::Nospace, AlarmType::Corrupt] {
+        let action = AlarmAction::Activate.into();
+        let alarm = AlarmRequest { action, member_id: 1, alarm: kind.into() };
+        setup.runtime.block_on(setup.server.client().alarm(alarm)).unwrap();
+        setup.run("once --full; ekctl alarm disarm; ekctl put a 2; once");
+    }
+    assert_eq!(setup.restore("--chain 1")["warnings"], serde_json::json!([]));
+    setup.run(
+        "ekutl snapshot restore b/chain-00000001-* --data-dir a; ekd run --data-dir a -- ekctl put b 1",
+    );
+    setup.expect(
+        0,
+        "ekutl backup restore b --out x --chain 1 --compact=false",
+        "has a NOSPACE alarm",
+    );
+    setup.expect(0, "ekutl backup restore b --out y --chain 2", "has a CORRUPT alarm");
+}
+
+#[test]
+fn snapshot_restore_goes_back_to_a_revision_or_a_time() {
+    let setup = Setup::new();
+    setup.run("ekctl put a old; once; date -u +%FT%T.%NZ >then; ekctl put a new; once");
+    setup.run("ekctl snapshot save s.db");
+    for (at, source) in
+        ["b --to-rev 2", "b --to-time $(cat then)", "s.db --to-rev 2"].iter().enumerate()
+    {
+        setup.expect(0, &format!("ekutl snapshot restore {source} --data-dir {at}"), "revision 2 ");
+        assert_eq!(setup.run(&format!("ekutl get a {at}")), "a\nold\n");
+    }
+    let restore = "ekutl snapshot restore --data-dir x";
+    setup.expect(
+        128,
+        &format!("{restore} s.db --to-time $(cat then)"),
+        "needs a continuous backup",
+    );
+    setup.expect(128, &format!("{restore} b@2 --to-rev 3"), "use either");
+    setup.expect(1, &format!("{restore} b --to-rev 4"), "revision 4");
+    setup.expect(1, &format!("{restore} s.db --to-rev 4"), "revision");
+    assert!(!setup.path("x").exists());
 }
 
 #[test]
@@ -94,9 +124,15 @@ fn a_compact_restore_has_only_the_current_keys() {
         setup.write(vec![put("large", &"x".repeat(200_000), 0), put("small", "y", 0)]);
     }
     setup.run("ekctl del gone; once");
-    let warning = "history makes the snapshot larger";
-    setup.expect(0, "ekutl backup restore b --out whole.db", warning);
-    setup.expect(0, "ekutl snapshot restore b --data-dir whole", warning);
+    let warning = "the old revisions are left out";
+    setup.expect(0, "ekutl backup restore b --out small.db", warning);
+    setup.expect(0, "ekutl snapshot restore b --data-dir small", warning);
+    setup.run(
+        "ekutl backup restore b --out whole.db --compact=false; ekutl get small whole.db --rev 11",
+    );
+    let size = |path| std::fs::metadata(setup.path(path)).unwrap().len();
+    assert!(size("small.db") < 300_000 && size("whole.db") > 1_600_000);
+    setup.assert_equals_server("small.db", 12);
     assert!(!setup.run("ekutl get small b 2>&1").contains(warning));
 
     let restored = setup.restore("--compact");

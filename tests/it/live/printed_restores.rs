@@ -83,9 +83,7 @@ impl Members {
             let (inside, separate) = (format!("m{at}/member/wal"), format!("m{at}.log"));
             let script = match wal {
                 Wal::Inside => restore,
-                Wal::Separate => {
-                    format!("mv {separate} {inside}; {restore}; mv {inside} {separate}")
-                }
+                Wal::Separate => format!("{restore} --wal-dir {separate}"),
                 Wal::Missing => format!("{restore} --wal-dir {inside}"),
             };
             bash(dir, &script);

@@ -290,7 +290,6 @@ fn restored(dir: &Path, peer: &str) -> Restored {
         data_dir: dir,
         wal_dir: None,
         skip_hash_check: false,
-        placed: false,
         bump_revision: 1000,
         release: Release::V3_7,
         segment_bytes: SEGMENT_BYTES,

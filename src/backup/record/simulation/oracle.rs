@@ -113,7 +113,7 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
         let target = Target::Revision(revision);
         let found = backup.select(target);
         let is_ambiguous = match &found {
-            Ok(found) => backup.history_warning(target, found.index, revision).is_some(),
+            Ok(found) => backup.history_warning(target, found.index).is_some(),
             Err(error) => matches!(error, Error::Ambiguous(_)),
         };
         let is_restored =

@@ -316,7 +316,7 @@ fn a_later_snapshot_has_other_data_at_a_recorded_revision() {
         let (backup, target) = (load(run), Target::Revision(10));
         let found = backup.select(target).unwrap();
         assert_eq!((found.index, backup.chains.len()), (0, 2));
-        assert!(backup.history_warning(target, 0, 10).unwrap().contains("restored or replaced"));
+        assert!(backup.history_warning(target, 0).unwrap().contains("restored or replaced"));
     });
 }
 

@@ -60,8 +60,9 @@ enum Command {
     /// Remove old snapshots and their changes
     ///
     /// A chain is a snapshot and the changes after it. A chain stays if either --keep or --keep-for
-    /// needs it. The newest chain always stays. So does the last chain of an earlier history that
-    /// reached a higher revision. An unfinished chain is removed once no recorder can finish it.
+    /// needs it. The newest chain always stays. So does the last chain from before the cluster was
+    /// restored or replaced, for at least 30 days. An unfinished chain is removed once no recorder
+    /// can finish it.
     #[command(
         override_usage = "prune [options] <location>",
         next_help_heading = NATIVE_ONLY,

@@ -7,20 +7,20 @@ use super::command::{SourceArgs, VerifyArgs, keyring, with_progress};
 use crate::backup::{BackupTime, Listing};
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::{escape_controls, humanize};
-use crate::cmd::period::parse_period;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
+use crate::text::duration::parse_age;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct ListArgs {
     /// Check only the newest chain, and exit with code 1 unless it was up to date this recently
-    #[arg(long, value_name = "period", value_parser = parse_period)]
+    #[arg(long, value_name = "period", value_parser = parse_age)]
     max_age: Option<Duration>,
     /// Exit with code 1 after a gap, a change of history, a damaged chain or an overdue snapshot
     #[arg(long)]
     strict: bool,
     /// Apply --strict only to this last period, such as 24h
-    #[arg(long, value_name = "period", value_parser = parse_period)]
+    #[arg(long, value_name = "period", value_parser = parse_age)]
     since: Option<Duration>,
     #[command(flatten)]
     source: SourceArgs,

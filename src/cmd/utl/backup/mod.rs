@@ -6,3 +6,4 @@ mod prune;
 mod restore;
 
 pub(super) use command::{BackupArgs, run};
+pub(super) use restore::parse_target;

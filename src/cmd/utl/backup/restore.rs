@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::command::{SourceArgs, keyring, with_progress};
 use crate::backup::{RestoreOptions, Target, is_url};
-use crate::cmd::analysis::{SummaryFormat, count};
+use crate::cmd::analysis::{SummaryFormat, count, reject_age_name};
 use crate::cmd::output::{escape_controls, humanize};
 use crate::cmd::period::{parse_period, parse_time};
 use crate::cmd::utl::Context;
@@ -29,24 +29,26 @@ pub(super) struct RestoreArgs {
     /// Raise shorter lease TTLs to this, so that their keys do not expire soon after the start
     #[arg(long, value_name = "period", value_parser = parse_period)]
     min_lease_ttl: Option<Duration>,
-    /// Write only the keys that exist at the revision, without their history
-    #[arg(long)]
-    compact: bool,
+    /// Leave out the earlier revisions (default: only if they take much space)
+    #[arg(long, value_name = "bool", num_args = 0..=1, default_missing_value = "true")]
+    compact: Option<bool>,
     #[command(flatten)]
     source: SourceArgs,
 }
 
-impl RestoreArgs {
-    fn target(&self) -> Result<Target, String> {
-        match (self.to_rev, &self.to_time) {
-            (None, None) => Ok(Target::Latest),
-            (Some(revision @ 1..), None) => Ok(Target::Revision(revision)),
-            (Some(_), None) => Err("--to-rev must be at least 1".into()),
-            (None, Some(time)) => {
-                parse_time(time).map(Target::Time).map_err(|error| format!("--to-time: {error}"))
-            }
-            (Some(_), Some(_)) => Err("use either --to-rev or --to-time".into()),
-        }
+/// Returns what `--to-rev` and `--to-time` choose.
+pub(in crate::cmd::utl) fn parse_target(
+    revision: Option<i64>,
+    time: Option<&str>,
+) -> Result<Target, Error> {
+    match (revision, time) {
+        (None, None) => Ok(Target::Latest),
+        (Some(revision @ 1..), None) => Ok(Target::Revision(revision)),
+        (Some(_), None) => Err(Error::usage("--to-rev must be at least 1")),
+        (None, Some(time)) => parse_time(time)
+            .map(Target::Time)
+            .map_err(|error| Error::usage(format!("--to-time: {error}"))),
+        (Some(_), Some(_)) => Err(Error::usage("use either --to-rev or --to-time")),
     }
 }
 
@@ -55,24 +57,28 @@ pub(super) fn run(
     format: SummaryFormat,
     context: &mut Context,
 ) -> Result<Exit, Error> {
-    let target = args.target().map_err(Error::usage)?;
+    let target = parse_target(args.to_rev, args.to_time.as_deref())?;
     let path = (args.out.as_deref())
         .filter(|path| path.file_name().is_some() && path.as_os_str() != "-" && !is_url(path))
         .ok_or_else(|| Error::usage("--out must name the local snapshot file to create"))?;
+    reject_age_name(path).map_err(|error| {
+        Error::usage(error.hint("choose another name, and encrypt it with `age`"))
+    })?;
     let backup = args.source.open()?;
     let options = RestoreOptions {
         keyring: keyring(context),
         min_lease_ttl: args.min_lease_ttl.unwrap_or_default(),
-        history: if args.compact { History::Drop } else { History::KeepAndWarn },
+        history: match args.compact {
+            None => History::DropIfLarge,
+            Some(true) => History::Drop,
+            Some(false) => History::Keep,
+        },
     };
     let mut restored = with_progress(context, "restoring", |progress| {
         backup.restore(target, path, &options, progress)
     })?;
     if restored.size_bytes >= DEFAULT_QUOTA {
         restored.warnings.push("the snapshot exceeds etcd's default --quota-backend-bytes".into());
-    }
-    if path.extension().is_some_and(|extension| extension == "age") {
-        restored.warnings.push("this .age file is not encrypted; encrypt it with `age`".into());
     }
     for warning in &restored.warnings {
         context.warn(warning);

@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use crate::data_dir::{DataDir, layout};
-use crate::doctor::repair::{Identity, Procedure, REVISION_BUMP, Rancher, RestoreCommand};
+use crate::doctor::repair::{Identity, Procedure, Rancher, RestoreCommand};
 use crate::inspect::restored::{only_member, stored_members};
 use crate::inspect::{self, MembersReport};
 use crate::maintain::unused_path;
-use crate::recovery::preflight::Content;
+use crate::recovery::preflight::{Content, REVISION_BUMP};
 use crate::recovery::{Input, SalvageReport};
 
 /// Why the user has made the snapshot.

@@ -1,220 +1,214 @@
-//! `ekutl snapshot restore --in-place`: replaces the data of a stopped member.
+//! `ekutl snapshot restore --in-place` and `--config`: replaces the data of a stopped member.
 
 use std::path::Path;
 
-use super::{Context, RestoreArgs, advice, parse_cluster, plan, report, source, target};
+use super::member::Member;
+use super::owner::NewFiles;
+use super::{
+    Context, RestoreArgs, alarms, is_given, parse_cluster, remedy, source, target, way_back,
+};
 use crate::cmd::{Error, Progress};
 use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
-use crate::doctor::repair::{Identity, bump_flags, new_token, revision_bump};
-use crate::excerpt::Url;
-use crate::inspect::MembersReport;
-use crate::inspect::restored::{current_members, only_member, stored_members};
-use crate::maintain::{InPlaceError, InitialCluster, RestoreError, unused_path};
-use crate::recovery::preflight::{
-    CheckedSource, InPlaceTarget, OldRevision, former_member, last_used_member,
-};
-use crate::text::count;
-use crate::text::shell::{quote, quote_path};
+use crate::doctor::repair::Identity;
+use crate::inspect::restored::{only_member, stored_members};
+use crate::inspect::{MemberFacts, MembersReport};
+use crate::maintain::{InitialCluster, OnDisk, Storage as _};
+use crate::recovery::preflight::{InPlaceTarget, OldCluster, OldMember, Request, new_token};
 
-const MEMBER_FLAGS: [&str; 3] = ["name", "initial-cluster", "initial-advertise-peer-urls"];
-const SAME_RESTORE: &str = "every member needs the same restore, with the same backup, \
-    --initial-cluster, token and --bump-revision; if a member prints another token, use the first \
-    one; stop all members before you start any";
+const SAME_RESTORE: &str = "every member needs the same backup, --initial-cluster, token and \
+    bump, so check that all hosts print this revision and cluster ID before you start any";
+
+/// One restore in place, before its source is open.
+struct InPlace<'a> {
+    args: &'a RestoreArgs,
+    input: &'a Path,
+    member: &'a Member,
+    target: InPlaceTarget<'a>,
+    /// The members of the data that etcd would start with.
+    stored: Option<MembersReport>,
+    used: Option<OldMember>,
+    context: &'a Context,
+}
 
 pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result<(), Error> {
-    if args.data_dir.is_empty() || !args.member.is_empty() {
-        return Err(Error::usage("--in-place needs the --data-dir of one member"));
-    }
-    let (data_dir, opening) = (Path::new(&args.data_dir), &context.reader.opening);
+    let (member, opening) = (&Member::of(args, context)?, &context.reader.opening);
     let target =
-        InPlaceTarget::check(data_dir, args.wal_dir(), opening.timeout).map_err(target::explain)?;
-    let stored = current_members(data_dir, opening);
-    let (name, cluster) = choose_cluster(args, stored.as_ref(), context)?;
-    let source = source::open(input, args, context)?;
-    let revision_warning = check_revision(args, &source, context)?;
-    let member = data_dir.join(layout::MEMBER);
-    let last_used = last_used_member(data_dir, opening);
-    let used = last_used.as_ref().and_then(|it| current_members(it, opening));
-    let member_warning = used.as_ref().and_then(|used| check_member(used, &cluster, &name));
+        InPlaceTarget::check(member.directories(), opening.timeout).map_err(target::explain)?;
+    let (data_dir, wal_dir) = (target.data_dir(), target.separate_wal());
+    let stored = OldMember::current(data_dir, wal_dir).and_then(|it| it.members(opening));
+    let used = OldMember::last_used(data_dir, wal_dir, opening);
+    InPlace { args, input, member, target, stored, used, context }.run()
+}
 
-    let plan = plan(args, source.path(), &cluster, &name, data_dir, None);
-    let progress = Progress::start(context.mode, "restoring");
-    let outcome = source.restore_in_place(&target, &plan);
-    drop(progress);
-    let (restored, old) = outcome.map_err(|error| match error {
-        InPlaceError::Restore(error @ RestoreError::Occupied { .. }) => Error::from(error)
-            .map_text(|_| format!("{} holds an unfinished restore", data_dir.display())),
-        InPlaceError::Restore(error) => source::explain(&source, error, context),
-        error => target::explain_in_place(error),
-    })?;
-    report(&plan, &restored, context);
-    // After a restore that never ran, the old data is what that restore has set aside.
-    match last_used.filter(|used| *used != member).or(old) {
-        Some(old) => show_way_back(&member, &old, context),
-        None => context.warn(format_args!(
-            "{} had no member directory; check that it is etcd's --data-dir",
-            data_dir.display()
-        )),
+impl InPlace<'_> {
+    fn run(&self) -> Result<(), Error> {
+        let Self { args, target, context, .. } = self;
+        let (data_dir, wal_dir) = (target.data_dir(), target.separate_wal());
+        let (name, cluster) = self.choose_cluster()?;
+        let source = self.open_source()?;
+        let request = super::request(args, &source, &cluster, &name, context)?;
+        let old = self.used.as_ref().map(|used| used.cluster(&request, &context.reader.opening));
+        if let Some(old) = &old {
+            self.check(&request, old)?;
+        }
+        let decision = request.decide(old.as_ref());
+        let plan = super::plan(args, self.input, &cluster, &name, data_dir, None);
+
+        let new_files = (!data_dir.exists()).then(|| NewFiles::of(data_dir, wal_dir, context.mode));
+        let progress = Progress::start(context.mode, "restoring");
+        let outcome = source.checked.restore_in_place(target, &plan, &decision);
+        drop(progress);
+        let (restored, old_name) = outcome.map_err(target::explain_in_place)?;
+        super::report(&plan, &restored, context);
+        // After a restore that never ran, the old data is what that restore has set aside.
+        let replaced = OldMember::set_aside(data_dir, wal_dir, &old_name);
+        let earlier = self.used.as_ref().filter(|it| !it.path.ends_with(layout::MEMBER));
+        way_back::show(target, earlier.unwrap_or(&replaced), context);
+        if let Some(new_files) = new_files {
+            new_files.warn_about_owner(self.member.user, context);
+        }
+        self.advise_on_other_hosts(&request, old.as_ref(), restored.cluster_id);
+        super::explain_token(&request, &decision, context);
+        alarms::warn(data_dir, context);
+        Ok(())
     }
-    check_cluster_id(used.as_ref(), stored.as_ref(), restored.cluster_id, context);
-    if restored.members.len() > 1 {
-        context.note(SAME_RESTORE);
-    } else if used.or(stored).is_some_and(|old| stored_members(&old).len() > 1) {
-        context.note(
-            Diagnostic::warning("the old data has other members, but the new cluster has only one")
+
+    fn open_source(&self) -> Result<source::Opened, Error> {
+        let disk = OnDisk::default();
+        let (input, data_dir) = (disk.resolve(self.input), disk.resolve(self.target.data_dir()));
+        let is_own = input == data_dir || input.starts_with(data_dir.join(layout::MEMBER));
+        let own_wal = self.target.separate_wal().filter(|_| is_own);
+        source::open(
+            self.input,
+            self.args.source_wal_dir.as_deref().or(own_wal),
+            self.args,
+            self.context,
+        )
+    }
+
+    /// Refuses a restore that would do harm, unless the user has passed `--force`.
+    fn check(&self, request: &Request<'_>, old: &OldCluster) -> Result<(), Error> {
+        let Self { args, context, .. } = self;
+        let harms = request.harms(old)?;
+        if !harms.is_empty() && !args.force {
+            return Err(remedy::refusal(&harms, request, old, args, context)?);
+        }
+        harms.iter().for_each(|harm| context.warn(harm));
+        if old.revision.is_none() && request.bump.is_some_and(|bump| bump > 0) {
+            context.warn(format_args!(
+                "cannot read the revision of the old data; if clients have seen one above {}, as \
+                 after an earlier bump, restore again with a larger --bump-revision",
+                request.lowest_revision()
+            ));
+        }
+        Ok(())
+    }
+
+    /// Returns the record of the member that wrote the old data.
+    fn stored_self(&self) -> Option<MemberFacts> {
+        let stored = self.stored.as_ref()?;
+        let id = only_member(stored).or(stored.writer.map(|writer| writer.node_id))?;
+        stored_members(stored).remove(&id)
+    }
+
+    /// Returns the member's name and its new cluster.
+    fn choose_cluster(&self) -> Result<(String, InitialCluster), Error> {
+        let Self { args, member, context, .. } = self;
+        let own = self.stored_self().unwrap_or_default();
+        let list = is_given("initial-cluster", context).then_some(&args.initial_cluster);
+        let is_partial = list.is_some() || member.name.is_some() || member.peer_urls.is_some();
+        let (mut name, mut urls) = (member.name.clone(), member.peer_urls.clone());
+        // An environment file can leave these to the unit, or to etcd's defaults.
+        if member.is_configured || !is_partial {
+            name = name.or(own.name.filter(|name| !name.is_empty()));
+            urls =
+                urls.or(own.peer_urls.filter(|urls| !urls.is_empty()).map(|urls| urls.join(",")));
+        }
+        let is_alone = self.stored.as_ref().and_then(only_member).is_some();
+        let (name, urls, list) = match (name, urls, list) {
+            (Some(name), Some(urls), Some(list)) => (name, urls, list.clone()),
+            (Some(name), Some(urls), None) if is_alone && (member.is_configured || !is_partial) => {
+                let list = Vec::from_iter(urls.split(',').map(|url| format!("{name}={url}")));
+                (name, urls, list.join(","))
+            }
+            (name, urls, _) => return Err(self.ask_for_flags(name.is_some() && urls.is_some())?),
+        };
+        let cluster = parse_cluster(&name, &urls, &list, context)?;
+        Ok((name, cluster))
+    }
+
+    /// Returns the error for a cluster that the flags do not describe. It suggests the old one.
+    fn ask_for_flags(&self, knows_member: bool) -> Result<Error, Error> {
+        let Self { args, member, context, .. } = self;
+        let members = self.stored.as_ref().map(stored_members).unwrap_or_default();
+        let own = Identity::stored(&self.stored_self().unwrap_or_default());
+        let is_alone = self.stored.as_ref().and_then(only_member).is_some();
+        let lacks_only_list = member.is_configured && knows_member;
+        let reason = match members.len() {
+            2.. => "the old data has several members",
+            _ if lacks_only_list => "no old data shows that this is the only member",
+            _ if is_alone && own.is_known() => "these flags must be given together or not at all",
+            _ => "the old data does not show which member this is",
+        };
+        let error = Error::usage(match lacks_only_list {
+            true => format!("--config needs --initial-cluster, because {reason}"),
+            false => format!(
+                "--in-place needs --name, --initial-cluster and --initial-advertise-peer-urls, \
+                 because {reason}"
+            ),
+        });
+        // A restore would make a learner a voter.
+        let voters = members.values().map(Identity::stored).filter(|it| !it.is_learner);
+        let list = Vec::from_iter(voters.map(|it| it.cluster_entries())).join(",");
+        if members.len() < 2 {
+            return Ok(error.hint(match list.is_empty() {
+                true => "list every member of the new cluster as NAME=PEER_URL".to_owned(),
+                false => format!("the old data has {}", own.restore_flags(&list)),
+            }));
+        }
+        let Ok(cluster) = InitialCluster::parse(&list) else { return Ok(error) };
+        let source = self.open_source()?;
+        let request = super::request(args, &source, &cluster, &own.name, context)?;
+        // The current data stands in for a restore that only other hosts have run.
+        let current = OldMember::current(self.target.data_dir(), self.target.separate_wal());
+        let old = self.used.as_ref().or(current.as_ref());
+        let old = old.map(|old| old.cluster(&request, &context.reader.opening)).unwrap_or_default();
+        let remedy = request.remedy(&old)?;
+        Ok(match lacks_only_list {
+            true => error.hint(remedy::for_every_host(&cluster, &remedy, args, context)),
+            false => error
+                .hint(format!(
+                    "the old data has {} {}",
+                    own.restore_flags(&list),
+                    remedy::flags(&remedy)
+                ))
+                .hint("every member needs the same restore, with its own name and peer URLs"),
+        })
+    }
+
+    fn advise_on_other_hosts(&self, request: &Request<'_>, old: Option<&OldCluster>, id: u64) {
+        let context = self.context;
+        let stored_peers = self.stored.as_ref().filter(|it| stored_members(it).len() > 1);
+        let stored_id = stored_peers.and_then(|stored| Some(stored.writer?.cluster_id));
+        // An earlier restore had this ID and never ran here. Other hosts may have run it.
+        if stored_id == Some(id) && old.and_then(|old| old.id) != Some(id) {
+            context.note(format!(
+                "if any member has started since the earlier restore with this token, it can rejoin \
+                 and undo the restore; in that case, restore every member with \
+                 --initial-cluster-token {}",
+                new_token(id)
+            ));
+        }
+        if request.has_peers() {
+            context.note(SAME_RESTORE);
+        } else if old.map_or(stored_peers.is_some(), |old| old.has_peers) {
+            context.note(
+                Diagnostic::warning(
+                    "the old data has other members, but the new cluster has only one",
+                )
                 .hint("keep the others stopped until you add them again, without their old data"),
-        );
-    }
-    source::warn(&source, context);
-    for warning in [member_warning, revision_warning].into_iter().flatten() {
-        context.note(warning);
-    }
-    advice::advise(data_dir, args.bump_revision > 0, context);
-    Ok(())
-}
-
-/// Returns the member's name and its new cluster, from the flags or else from the old data.
-fn choose_cluster(
-    args: &RestoreArgs,
-    stored: Option<&MembersReport>,
-    context: &Context,
-) -> Result<(String, InitialCluster), Error> {
-    let given = MEMBER_FLAGS.map(|flag| context.given.iter().any(|given| given.name == flag));
-    if !given.contains(&false) {
-        return Ok((args.name.clone(), parse_cluster(args, context)?));
-    }
-    let members = stored.map(stored_members).unwrap_or_default();
-    let only = stored.and_then(only_member);
-    let own = only.or(stored.and_then(|stored| Some(stored.writer?.node_id)));
-    let facts = own.and_then(|id| members.get(&id).cloned()).unwrap_or_default();
-    let own = Identity::stored(&facts);
-    let reason = match members.len() {
-        2.. => "the old data has several members",
-        _ if !Path::new(&args.data_dir).join(layout::MEMBER).exists() => {
-            "the directory has no member; check that it is etcd's --data-dir"
+            );
         }
-        _ if only.is_none() || !own.is_known() => "the old data does not show which member this is",
-        _ if given.contains(&true) => "these flags must be given together or not at all",
-        _ => {
-            // The member ID depends on the exact URLs, and those of `own` are redacted.
-            let entries = facts.peer_urls.iter().flatten().map(|url| format!("{}={url}", own.name));
-            let cluster = InitialCluster::parse(&Vec::from_iter(entries).join(","))?;
-            return Ok((own.name, cluster));
-        }
-    };
-    // A restore would make a learner a voter.
-    let voters = members.values().map(Identity::stored).filter(|it| !it.is_learner);
-    let all: Vec<_> = voters.map(|it| it.cluster_entries()).collect();
-    let token = stored
-        .and_then(|it| it.writer)
-        .map_or("NEW_TOKEN".to_owned(), |it| new_token(it.cluster_id));
-    let known = (!all.is_empty())
-        .then(|| format!("{} --initial-cluster-token {token}", own.restore_flags(&all.join(","))));
-    Err(Error::usage(format!(
-        "--in-place needs --name, --initial-cluster and --initial-advertise-peer-urls, because \
-         {reason}"
-    ))
-    .hints(known.map(|flags| format!("the old data has {flags}")))
-    .hints(only.is_none().then_some(SAME_RESTORE)))
-}
-
-/// Says so if a member with old data would be accepted by the restored cluster.
-///
-/// `stored` differs from `used` after a restore that never ran here. Other hosts may have run it.
-fn check_cluster_id(
-    used: Option<&MembersReport>,
-    stored: Option<&MembersReport>,
-    cluster_id: u64,
-    context: &Context,
-) {
-    let has_same_id = |old: &MembersReport| {
-        stored_members(old).len() > 1 && old.writer.is_some_and(|it| it.cluster_id == cluster_id)
-    };
-    let remedy =
-        format!("restore every member with --initial-cluster-token {}", new_token(cluster_id));
-    if used.is_some_and(has_same_id) {
-        let text = "the cluster keeps its ID, so a member with the old data can rejoin and undo the restore";
-        context.note(Diagnostic::warning(text).hint(remedy));
-    } else if stored.is_some_and(has_same_id) {
-        context.note(format!(
-            "if any member has started since the earlier restore with this token, it can rejoin \
-             and undo the restore; in that case, {remedy}"
-        ));
     }
-}
-
-/// Warns if a command that was copied from another host turns this member into a second one.
-fn check_member(
-    stored: &MembersReport,
-    cluster: &InitialCluster,
-    name: &str,
-) -> Option<Diagnostic> {
-    let former = former_member(stored, cluster, name)?;
-    let urls = Vec::from_iter(cluster.urls(former)?.iter().map(|url| Url::new(url.to_string())));
-    let text = format!(
-        "the old data belongs to {former}, but this directory is now {name}; etcd panics if two \
-         hosts run as one member"
-    );
-    Some(Diagnostic::warning(text).hint(format!(
-        "if this is the host of {former}, restore again with --name {} \
-         --initial-advertise-peer-urls {}",
-        quote(former),
-        quote(&Url::join(&urls, ","))
-    )))
-}
-
-/// Returns a warning if the requested bump falls short.
-///
-/// Rejects Kubernetes data whose revision would not rise. The API server would serve stale lists.
-fn check_revision(
-    args: &RestoreArgs,
-    source: &CheckedSource,
-    context: &Context,
-) -> Result<Option<Diagnostic>, Error> {
-    // The restore itself reports a source that cannot be read.
-    let Ok(content) = source.content() else { return Ok(None) };
-    let (data_dir, bump) = (Path::new(&args.data_dir), args.bump_revision);
-    if bump == 0 && !content.is_kubernetes {
-        return Ok(None);
-    }
-    let found = OldRevision::compare(data_dir, None, content, bump, &context.reader.opening);
-    let behind = match found {
-        OldRevision::Ahead(old) => old.saturating_sub(content.revision),
-        OldRevision::Passed | OldRevision::Unknown => 0,
-    };
-    let enough = bump_flags(revision_bump(behind));
-    let bumped = content.revision.saturating_add(bump);
-    if content.is_kubernetes && bump <= behind {
-        let mut text = "this is Kubernetes data, and the API server and its clients keep stale \
-            caches unless the revision rises"
-            .to_owned();
-        if behind > 0 {
-            text += &format!("; the backup is {} behind", count(behind, "revision"));
-        }
-        return Err(Error::new(text).hint(format!("restore with {enough}")));
-    }
-    Ok(match found {
-        OldRevision::Passed => None,
-        OldRevision::Ahead(old) => Some(
-            Diagnostic::warning(format_args!(
-                "the revision falls from {old} to {bumped}, so a client that resumes a watch \
-                 misses writes"
-            ))
-            .hint(format!("before you start etcd, restore every member again with {enough}")),
-        ),
-        OldRevision::Unknown => Some(Diagnostic::warning(format_args!(
-            "cannot read the revision of the old data; if clients have seen one above {bumped}, \
-             as after an earlier bump, restore again with a larger --bump-revision"
-        ))),
-    })
-}
-
-fn show_way_back(member: &Path, old: &Path, context: &Context) {
-    let undone = unused_path(member, ".undone", Path::exists);
-    let [member, old, undone] = [member, old, &undone].map(quote_path);
-    context.note(format_args!("the old data is in {old}; to go back, stop etcd and run:"));
-    context.note(format_args!(
-        "  test -d {old} && test ! -e {undone} && mv {member} {undone} && mv {old} {member}"
-    ));
 }

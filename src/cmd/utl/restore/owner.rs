@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use super::{Context, Mode};
 use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
-use crate::maintain::Restore;
 use crate::text::shell::quote_path;
 
 /// The directories of a restore that must belong to etcd's user.
@@ -20,14 +19,14 @@ pub(super) struct NewFiles {
 
 impl NewFiles {
     /// Call this before the restore, while the new directories are missing.
-    pub(super) fn of(plan: &Restore<'_>, mode: Mode) -> Self {
-        let (data_dir, member) = (plan.data_dir, plan.data_dir.join(layout::MEMBER));
+    pub(super) fn of(data_dir: &Path, wal_dir: Option<&Path>, mode: Mode) -> Self {
+        let member = data_dir.join(layout::MEMBER);
         let mut neighbors = vec![data_dir.to_owned(), data_dir.join("..")];
         if mode == Mode::Compat {
             return Self { member, roots: vec![data_dir.to_owned()], neighbors };
         }
         let mut roots = vec![outermost_missing(data_dir)];
-        let wal = plan.wal_dir.map(outermost_missing);
+        let wal = wal_dir.map(outermost_missing);
         roots.extend(wal.filter(|wal| !wal.starts_with(&roots[0])));
         let parents = Vec::from_iter(roots.iter().map(|root| parent(root)));
         // The old data directory is often beside the new one, as in /var/lib.
@@ -38,15 +37,19 @@ impl NewFiles {
         Self { member, roots, neighbors }
     }
 
-    pub(super) fn warn_about_owner(&self, context: &Context) {
+    /// `configured` is etcd's user, if its configuration names one.
+    pub(super) fn warn_about_owner(&self, configured: Option<u32>, context: &Context) {
         let owner = |path: &PathBuf| path.metadata().ok().map(|found| (found.uid(), found.gid()));
         if let Some((0, _)) = owner(&self.member)
-            && let Some((user, group)) =
-                self.neighbors.iter().filter_map(owner).find(|it| it.0 != 0)
+            && let Some((user @ 1.., group)) = match configured {
+                Some(user) => Some((user, String::new())),
+                None => (self.neighbors.iter().filter_map(owner).find(|it| it.0 != 0))
+                    .map(|(user, group)| (user, format!(":{group}"))),
+            }
         {
             let roots = Vec::from_iter(self.roots.iter().map(|root| quote_path(root))).join(" ");
             context.note(Diagnostic::warning("only root can read the restored files").hint(
-                format!("if the server runs as user {user}, run `chown -R {user}:{group} {roots}`"),
+                format!("if the server runs as user {user}, run `chown -R {user}{group} {roots}`"),
             ));
         }
     }

@@ -1,123 +1,163 @@
 //! The input of a restore: opens it, and explains what is wrong with it or missing from it.
 
-use std::path::Path;
+use std::fmt::Display;
+use std::path::{Path, PathBuf};
 
 use super::{Context, Mode, RestoreArgs};
-use crate::cmd::input::describe_truncation;
-use crate::cmd::offline::{self, Purpose, describe_unread_wal, input_flags, salvage_hint};
-use crate::cmd::{Error, ErrorKind, Progress};
-use crate::diagnostic::Diagnostic;
-use crate::input::History;
+use crate::backup::{Backup, Target, is_backup, is_url, split_location};
+use crate::cmd::input::{describe_truncation, environment};
+use crate::cmd::utl::backup::parse_target;
+use crate::cmd::{Error, Progress, offline};
+use crate::input::{History, Scratch, remove_all_before_exit};
 use crate::inspect::{self, OpenError, Opening};
-use crate::maintain::RestoreError;
-use crate::recovery::preflight::{CheckedSource, OnDamage, SourceError};
-use crate::recovery::{Input, v2_keys};
-use crate::store::Replayed;
+use crate::maintain::{OnDisk, RestoreError, expect_hash};
+use crate::os::signals::TerminationHook;
+use crate::recovery::preflight::CheckedSource;
+use crate::recovery::source::{Accept, Checks, Usage};
+use crate::recovery::{Input, SalvageOptions, salvage};
 use crate::text::shell::quote_path;
 
-/// Unpacks the input, replays its WAL, and checks it.
+pub(super) struct Opened {
+    pub(super) checked: CheckedSource,
+    /// Another host, which runs the command later, would get another revision.
+    pub(super) is_chosen_by_age: bool,
+    /// Holds the snapshot that `--to-rev` has cut from the input.
+    _scratch: Option<(Scratch, TerminationHook)>,
+}
+
+/// Opens the input at the revision that the flags choose.
 pub(super) fn open(
     argument: &Path,
+    wal_dir: Option<&Path>,
+    args: &RestoreArgs,
+    context: &Context,
+) -> Result<Opened, Error> {
+    let target = parse_target(args.to_rev, args.to_time.as_deref())?;
+    let (location, suffix) = split_location(argument);
+    let is_continuous = || {
+        is_backup(location)
+            || is_url(location) && Backup::open(location, None, &environment()).is_ok()
+    };
+    let with_suffix = |point: &dyn Display| {
+        let mut path = argument.as_os_str().to_owned();
+        path.push(format!("@{point}"));
+        PathBuf::from(path)
+    };
+    let (argument, cut) = match target {
+        Target::Latest => (argument.to_owned(), None),
+        _ if suffix.is_some() => {
+            return Err(Error::usage("use either LOCATION@..., or --to-rev or --to-time"));
+        }
+        Target::Revision(revision) if is_continuous() => (with_suffix(&revision), None),
+        Target::Revision(revision) => (argument.to_owned(), Some(revision)),
+        Target::Time(time) if is_backup(location) || is_url(location) => (with_suffix(&time), None),
+        Target::Time(_) => {
+            return Err(Error::usage(
+                "--to-time needs a continuous backup, because etcd stores no times",
+            )
+            .hint("use --to-rev"));
+        }
+    };
+    let is_chosen_by_age = args.to_time.as_deref().or(suffix).is_some_and(is_age);
+    let checked = check(&argument, wal_dir, args, context)?;
+    let Some(revision) = cut else {
+        return Ok(Opened { checked, is_chosen_by_age, _scratch: None });
+    };
+    let cleanup = TerminationHook::install(remove_all_before_exit);
+    let scratch = Scratch::new(&context.reader.opening.temporary)?;
+    let snapshot = scratch.path().join("snapshot.db");
+    cut_at(checked.path(), wal_dir, revision, &snapshot, args, context)?;
+    let checked = check(&snapshot, None, args, context)?;
+    Ok(Opened { checked, is_chosen_by_age, _scratch: Some((scratch, cleanup)) })
+}
+
+fn is_age(time: &str) -> bool {
+    time.trim_end().ends_with("ago")
+}
+
+/// Writes a snapshot of `revision`, which can be in the database's history or in the WAL.
+fn cut_at(
+    path: &Path,
+    wal_dir: Option<&Path>,
+    revision: i64,
+    out: &Path,
+    args: &RestoreArgs,
+    context: &Context,
+) -> Result<(), Error> {
+    let member = inspect::restored::member_around(path);
+    let input = Input {
+        path: member.as_deref().unwrap_or(path),
+        wal_dir,
+        opening: &context.reader.opening,
+    };
+    let options = SalvageOptions {
+        to_revision: Some(revision),
+        include_uncommitted: args.include_uncommitted.unwrap_or(true),
+        ..SalvageOptions::default()
+    };
+    let _progress = Progress::start(context.mode, "going back");
+    let report = salvage(input, out, &options)?;
+    if !report.has_loss() && report.revision == revision {
+        return Ok(());
+    }
+    let problems = report.problems.iter().map(|problem| format!("\n{problem}"));
+    let text =
+        format!("cannot rebuild all keys of revision {revision}{}", String::from_iter(problems));
+    if !args.force || report.revision != revision {
+        return Err(Error::new(text).hint("choose another revision, or an older backup"));
+    }
+    context.warn(text);
+    Ok(())
+}
+
+/// Unpacks the input, replays its WAL, and checks it.
+fn check(
+    argument: &Path,
+    wal_dir: Option<&Path>,
     args: &RestoreArgs,
     context: &Context,
 ) -> Result<CheckedSource, Error> {
-    let wal_dir = args.source_wal_dir.as_deref();
     // No client can read the history after --mark-compacted, but it counts toward the quota.
-    let history = if args.mark_compacted { History::Drop } else { History::KeepAndWarn };
+    let history = if args.mark_compacted { History::Drop } else { History::DropIfLarge };
     let path = context.reader.input_with(argument, history)?;
-    let input = Input { path: &path, wal_dir, opening: &context.reader.opening };
-    let salvage = || salvage_hint(argument, wal_dir, &input_flags(&context.given));
-    let check = |replayed, on_damage| {
-        let _progress = Progress::start(context.mode, "verifying");
-        CheckedSource::check(input, replayed, on_damage).map_err(|error| match error {
-            SourceError::Damaged { .. } => Error::new(error)
-                .hint(salvage())
-                .hint("to restore the damaged data as it is, add --skip-hash-check"),
-            SourceError::Verify(error) => Error::new(error),
-        })
+    // The restore itself reports every error with etcdutl's message.
+    if context.mode == Mode::Compat {
+        return Ok(CheckedSource::AsEtcdutl(path));
+    }
+    if path.exists() {
+        inspect::expect_database(&path)?;
+    }
+    if !path.is_dir() && !args.skip_hash_check && !args.force || !path.exists() {
+        expect_hash(&OnDisk::default(), &path).map_err(|error| explain(&path, error, context))?;
+    }
+    let accept = match (args.force, args.skip_hash_check) {
+        (true, _) => Accept::Everything,
+        (false, true) => Accept::WrongHash,
+        (false, false) => Accept::Nothing,
     };
-    // The restore itself reports these cases with etcdutl's messages.
-    if context.mode == Mode::Compat || !path.exists() {
-        return check(None, OnDamage::Ignore);
-    }
-    inspect::expect_database(&path)?;
-    if !path.is_dir() {
-        if wal_dir.is_some() {
-            return Err(Error::usage("--source-wal-dir needs a data directory as input"));
-        }
-        context.reader.warn_about_lost_meta(&path);
-        // Without the flag, the restore accepts only a file whose SHA-256 matches.
-        return check(None, if args.skip_hash_check { OnDamage::Warn } else { OnDamage::Ignore });
-    }
-    let replayed = replay(input, context).map_err(|error| match error.kind() {
-        ErrorKind::Damage => error.hint(salvage()),
-        _ => error,
-    })?;
-    let note = (replayed.to > replayed.from)
-        .then(|| format!("replayed WAL entries {} to {}", replayed.from + 1, replayed.to));
-    let on_damage = if args.skip_hash_check { OnDamage::Warn } else { OnDamage::Refuse };
-    let source = check(Some(replayed), on_damage)?;
-    note.into_iter().for_each(|note| context.note(note));
-    warn_about_v2_keys(input, context);
-    Ok(source)
-}
-
-fn replay(input: Input<'_>, context: &Context) -> Result<Replayed, Error> {
-    let Input { path, wal_dir, .. } = input;
-    let file = inspect::database_path(path);
-    if matches!(file.try_exists(), Ok(false)) {
-        let text = format!("{}: the database is missing", file.display());
-        return Err(Error::new(text).with_kind(ErrorKind::Damage));
-    }
-    // A replay would create the bucket, and so turn the input into an empty store.
-    if inspect::lacks_key_bucket(path) {
-        return Err(RestoreError::NoBucket { file, bucket: "key" }.into());
-    }
-    offline::Source { path, wal_dir }.replay(Purpose::Restore, &context.reader)
-}
-
-fn warn_about_v2_keys(input: Input<'_>, context: &Context) {
-    match input.open(|_, log| log.as_ref().map_or(Ok(0), v2_keys::count)) {
-        Ok(0) => {}
-        Ok(count) => context.reader.warn(v2_keys::describe("the restore", count)),
-        Err(error) => context.reader.warn(format_args!("cannot look for v2 keys: {error}")),
-    }
+    // A revision says by itself whether an uncommitted entry is wanted.
+    let include_uncommitted = args.include_uncommitted.or(args.to_rev.map(|_| true));
+    let checks = Checks { accept, include_uncommitted, ..Checks::new(Usage::Restore) };
+    let source = offline::Source { path: &path, wal_dir }.open(checks, &context.reader)?;
+    Ok(CheckedSource::Opened(Box::new(source)))
 }
 
 /// Replaces an error with its cause. A truncated file or a wrong file also has no hash.
-pub(super) fn explain(source: &CheckedSource, error: RestoreError, context: &Context) -> Error {
-    use RestoreError::{Db, Hash, NoHash};
-    if context.mode == Mode::Compat || !matches!(error, NoHash | Hash { .. } | Db(_)) {
+fn explain(path: &Path, error: RestoreError, context: &Context) -> Error {
+    if !matches!(error, RestoreError::NoHash) {
         return error.into();
     }
-    let path = source.path();
     if let Some(message) = describe_truncation(path) {
         let name = context.reader.display(&path.to_string_lossy());
         let name = quote_path(Path::new(&name));
         return Error::new(message)
             .hint(format!("download it again, or run `ekutl doctor {name}`"));
     }
-    if !matches!(error, NoHash) {
-        return error.into();
-    }
     match inspect::with_database::<_, OpenError>(path, &Opening::default(), |_| Ok(())) {
         Err(cause) => cause.into(),
-        Ok(()) => Error::from(NoHash).hint(
-            "a member's own database has no hash; restore its data directory, which includes the \
-             WAL, or add --skip-hash-check",
+        Ok(()) => Error::from(error).hint(
+            "a member's own database has no hash; restore its data directory, or add \
+             --skip-hash-check",
         ),
-    }
-}
-
-/// Prints what the restored data may lack.
-pub(super) fn warn(source: &CheckedSource, context: &Context) {
-    for warning in &source.warnings {
-        context.warn(warning);
-    }
-    if let Some(text) = describe_unread_wal(source.path()) {
-        context.note(Diagnostic::warning(text).hint(
-            "to include them, give `ekutl snapshot restore` the data directory instead of its db \
-             file",
-        ));
     }
 }

@@ -6,15 +6,15 @@ use crate::maintain::{InPlaceError, Occupant, RestoreError};
 use crate::recovery::preflight::TargetError;
 use crate::text::shell::quote_path;
 
+const EMPTY_DISK: &str = "--in-place needs the member's existing data directory; on an empty disk, \
+    use --config, or leave out --in-place";
 const SWAP_BY_HAND: &str = "make sure that nothing can start etcd, restore to new directories \
     without --in-place, and then swap the old and the new files with `mv`";
-const SEPARATE_WAL: &str =
-    "follow \"With a separate WAL directory\" in docs/guides/backup-restore.md";
 
 pub(super) fn explain(error: TargetError) -> Error {
     let hints = match &error {
-        TargetError::Missing { .. } => {
-            vec!["--in-place needs the member's existing data directory".to_owned()]
+        TargetError::Missing { .. } | TargetError::NoMember { .. } => {
+            vec![EMPTY_DISK.to_owned()]
         }
         TargetError::Held { data_dir } => {
             vec![format!("stop it with `ekd stop --data-dir {}`", quote_path(data_dir))]
@@ -32,11 +32,16 @@ pub(super) fn explain(error: TargetError) -> Error {
         TargetError::OtherOwner { .. } => {
             vec!["run the command as that user, or with sudo".to_owned()]
         }
-        TargetError::SeparateWal => vec![SEPARATE_WAL.to_owned()],
+        TargetError::MissingWal { .. } => {
+            vec![
+                "mount its disk; if the WAL is lost, create the directory for etcd's user"
+                    .to_owned(),
+            ]
+        }
         TargetError::Link { .. } => vec![SWAP_BY_HAND.to_owned()],
         TargetError::NoWal { wal } => vec![
             format!("if etcd has no --wal-dir, add --wal-dir {}", quote_path(wal)),
-            format!("otherwise, {SEPARATE_WAL}"),
+            "otherwise, pass the same --wal-dir as etcd has".to_owned(),
         ],
         TargetError::Restore(_) | TargetError::InPlace(_) => Vec::new(),
     };
@@ -50,6 +55,10 @@ pub(super) fn explain(error: TargetError) -> Error {
 pub(super) fn explain_in_place(error: InPlaceError) -> Error {
     let hint = match error {
         InPlaceError::Restore(error) => return error.into(),
+        InPlaceError::OtherWal { .. } => "run that command again, with the same --wal-dir",
+        InPlaceError::NoDirectory { .. } => {
+            "if the way back of a restore was interrupted, run the rest of its commands"
+        }
         InPlaceError::Running { .. } => {
             "stop etcd and whatever restarts it; --timeout waits for it to exit"
         }
@@ -65,6 +74,10 @@ fn name_contents(error: RestoreError) -> Error {
     let RestoreError::Occupied { data_dir, occupant: Occupant::Other } = &error else {
         return error.into();
     };
+    if data_dir.join(layout::MEMBER).is_file() {
+        let hint = "a restore in place was interrupted; run that command again";
+        return Error::from(error).without_hints().hint(hint);
+    }
     let entries = data_dir.read_dir().into_iter().flatten().flatten();
     let mut names: Vec<_> = entries.map(|entry| format!("{:?}", entry.file_name())).collect();
     names.sort();

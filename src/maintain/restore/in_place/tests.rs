@@ -12,16 +12,20 @@ const SNAPSHOT: &[u8] =
 
 type Files = BTreeMap<PathBuf, Vec<u8>>;
 
-fn with_plan<T>(data_dir: &str, bump_revision: u64, run: impl Fn(&Restore<'_>) -> T) -> T {
+fn with_plan<T>(
+    data_dir: &str,
+    wal_dir: Option<&str>,
+    bump_revision: u64,
+    run: impl Fn(&Restore<'_>) -> T,
+) -> T {
     run(&Restore {
         snapshot: Path::new("/backup"),
         name: "m",
         cluster: &InitialCluster::parse("m=http://m:2380").unwrap(),
         token: &bump_revision.to_string(),
         data_dir: Path::new(data_dir),
-        wal_dir: None,
+        wal_dir: wal_dir.map(Path::new),
         skip_hash_check: false,
-        placed: false,
         bump_revision,
         release: Release::V3_7,
         segment_bytes: 4096,
@@ -36,27 +40,108 @@ fn prepared(seed: u64) -> Simulator {
     file.sync_all().unwrap();
     let storage: Arc<dyn Storage> = Arc::new(disk.clone());
     for (path, bump) in [("/data", 0), ("/plain", 7)] {
-        with_plan(path, bump, |plan| restore(&storage, plan)).unwrap();
+        with_plan(path, None, bump, |plan| restore(&storage, plan)).unwrap();
     }
     disk
 }
 
 fn replace(disk: &Simulator) -> Result<(), InPlaceError> {
-    with_plan("/data", 7, |plan| RestoreOptions::default().restore_in_place(disk, plan).map(drop))
+    with_plan("/data", None, 7, |plan| {
+        RestoreOptions::default().restore_in_place(disk, plan).map(drop)
+    })
 }
 
 fn files(disk: &Simulator, member: &str) -> Files {
+    files_in(disk, member, &format!("{member}/wal"))
+}
+
+/// Returns what etcd reads: the files in `member/snap`, and those directly in `wal`.
+fn files_in(disk: &Simulator, member: &str, wal: &str) -> Files {
     let mut files = Files::new();
-    for part in ["snap", "wal"].map(Path::new) {
-        for entry in disk.list(&Path::new(member).join(part)).unwrap() {
-            let name = part.join(entry.name);
-            let file = disk.open(&Path::new(member).join(&name), Open::Read).unwrap();
+    for (part, directory) in [("snap", Path::new(member).join("snap")), ("wal", wal.into())] {
+        for entry in disk.list(&directory).unwrap().into_iter().filter(|it| !it.is_dir) {
+            let file = disk.open(&directory.join(&entry.name), Open::Read).unwrap();
             let mut bytes = vec![0; file.length().unwrap() as usize];
             file.read_at(&mut bytes, 0).unwrap();
-            files.insert(name, bytes);
+            files.insert(Path::new(part).join(entry.name), bytes);
         }
     }
     files
+}
+
+/// Like [`prepared`], with the old WAL in `/log`, and a second segment.
+fn prepared_with_separate_wal(seed: u64) -> Simulator {
+    let disk = prepared(seed);
+    disk.rename(Path::new("/data/member/wal"), Path::new("/log")).unwrap();
+    let second = Path::new("/log/0000000000000001-0000000000000009.wal");
+    let file = disk.open(second, Open::New(0o600)).unwrap();
+    file.write_at(b"second", 0).unwrap();
+    file.sync_all().unwrap();
+    for directory in ["/log", "/data/member", "/"] {
+        disk.sync_dir(Path::new(directory)).unwrap();
+    }
+    disk
+}
+
+fn replace_both(disk: &Simulator) -> Result<(), InPlaceError> {
+    undo_interrupted(disk, Path::new("/data"), Some(Path::new("/log")))?;
+    let restore = |plan: &Restore<'_>| RestoreOptions::default().restore_in_place(disk, plan);
+    with_plan("/data", Some("/log"), 7, restore).map(drop)
+}
+
+/// Returns what etcd would start with, or `None` if it cannot start.
+fn served(disk: &Simulator) -> Option<Files> {
+    let is_directory = disk.kind(Path::new("/data/member")).unwrap().unwrap();
+    is_directory.then(|| files_in(disk, "/data/member", "/log"))
+}
+
+#[test]
+fn separate_wal_is_never_mixed_and_the_same_command_finishes_the_restore() {
+    each_seed(0..2, |seed| {
+        let start = prepared_with_separate_wal(seed);
+        let (old, new) = (served(&start).unwrap(), files(&start, "/plain/member"));
+        let undisturbed = start.after_power_loss();
+        replace_both(&undisturbed).unwrap();
+        let mut blocked = 0;
+        for at in 0..=undisturbed.operations() {
+            for fault in [None, Some(Fault::NoSpace), Some(Fault::Io)] {
+                let disk = start.after_power_loss();
+                fault.map_or_else(|| disk.stop_at(at), |fault| disk.fail_at(at, fault));
+                let outcome = replace_both(&disk);
+                for after in [disk.after_kill(), disk.after_power_loss()] {
+                    let story = || format!("{fault:?} at {at}: {}", disk.story());
+                    let found = served(&after);
+                    let is_unfinished = found.is_none() || found.as_ref() == Some(&old);
+                    let is_new = found.as_ref() == Some(&new);
+                    assert!(is_new || is_unfinished && outcome.is_err(), "{}", story());
+                    if found.is_none() && fault.is_none() {
+                        blocked += 1;
+                        interrupt_each_step_of_the_undo(&after, &old);
+                    }
+                    replace_both(&after).unwrap_or_else(|error| panic!("{error}: {}", story()));
+                    assert!(served(&after).as_ref() == Some(&new), "{}", story());
+                    let kept = files_in(&after, "/data/member.old", "/log/member.old");
+                    assert!(kept == old, "{}", story());
+                }
+            }
+        }
+        assert!(blocked > 0);
+    });
+}
+
+fn interrupt_each_step_of_the_undo(blocked: &Simulator, old: &Files) {
+    let undo = |disk: &Simulator| undo_interrupted(disk, "/data".as_ref(), Some("/log".as_ref()));
+    let undisturbed = blocked.after_kill();
+    undo(&undisturbed).unwrap();
+    for at in 0..=undisturbed.operations() {
+        let disk = blocked.after_kill();
+        disk.stop_at(at);
+        _ = undo(&disk);
+        let after = disk.after_power_loss();
+        assert!(served(&after).is_none_or(|found| found == *old), "{}", disk.story());
+        undo(&after).unwrap();
+        assert!(served(&after).as_ref() == Some(old), "{}", disk.story());
+    }
 }
 
 #[test]

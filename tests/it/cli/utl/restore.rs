@@ -26,19 +26,18 @@ fn assert_has_acknowledged_writes(sandbox: &OfflineSandbox, source: &str) {
 fn data_directory_is_restored_with_its_wal() {
     for name in ["killed-3.5", "killed-3.7"] {
         let sandbox = OfflineSandbox::with_input(name);
-        assert!(sandbox.succeeds(RESTORE).stderr.starts_with("replayed WAL entries"));
+        sandbox.succeeds(RESTORE);
         assert_has_acknowledged_writes(&sandbox, "new");
         sandbox.succeeds("ekutl verify new");
     }
 }
 
 #[test]
-fn database_behind_its_wal_gets_a_warning() {
-    for (name, warns) in [("killed-3.7", true), ("data-3.7", false)] {
-        let line = "ekutl snapshot restore input/member/snap/db --skip-hash-check";
-        let stderr = OfflineSandbox::with_input(name).succeeds(line).stderr;
-        assert_eq!(stderr.contains("acknowledged writes may be missing"), warns, "{stderr}");
-    }
+fn database_file_is_restored_with_the_wal_beside_it() {
+    let sandbox = OfflineSandbox::with_input("killed-3.7");
+    sandbox
+        .succeeds("ekutl snapshot restore input/member/snap/db --skip-hash-check --data-dir new");
+    assert_has_acknowledged_writes(&sandbox, "new");
 }
 
 #[test]
@@ -80,19 +79,21 @@ fn prepared_volume_keeps_its_owner_and_lost_and_found_also_as_root() {
 }
 
 #[test]
-fn damaged_snapshot_points_to_doctor() {
+fn damaged_snapshot_points_to_a_recovery() {
     let check = |damage: &dyn Fn(&mut Vec<u8>), message: &str| {
         let sandbox = OfflineSandbox::with_input(SNAPSHOT);
         sandbox.edit("input", damage);
         let stderr = sandbox.fails(RESTORE, 1, message).stderr;
-        assert!(stderr.contains("`ekutl doctor input`") && !stderr.contains("skip"), "{stderr}");
+        let has_hint =
+            stderr.contains("`ekutl doctor input`") || stderr.contains("`ekutl salvage input");
+        assert!(has_hint && !stderr.contains("skip"), "{stderr}");
         assert!(!sandbox.path("new").exists());
     };
     for length in [10_000, 8192, 8192 + 32, 40_980] {
         let message = format!("input is truncated: expected 40992 bytes, found {length}");
         check(&|bytes| bytes.truncate(length), &message);
     }
-    check(&|bytes| bytes[20_000] ^= 1, "expected SHA-256");
+    check(&|bytes| bytes[20_000] ^= 1, "the SHA-256 at the end does not match");
     check(&|bytes| *bytes = vec![7; 9000], "no valid meta page");
 }
 
@@ -163,18 +164,5 @@ fn restored_alarm_is_reported_with_a_command_that_clears_it() {
         let stdout =
             bash(&sandbox.path(""), &format!("ekd run --data-dir new -- sh -c '{script}'"));
         assert!(stdout.ends_with("OK\n"), "{stdout}");
-    }
-}
-
-#[test]
-fn bump_revision_is_suggested_only_for_kubernetes_data() {
-    let (kubernetes, bump) =
-        ("kubernetes/snapshot.db.gz", " --bump-revision 1000000000 --mark-compacted");
-    for (input, flags, warns) in
-        [(kubernetes, "", true), (kubernetes, bump, false), (SNAPSHOT, "", false)]
-    {
-        let stderr =
-            OfflineSandbox::with_input(input).succeeds(&format!("{RESTORE}{flags}")).stderr;
-        assert_eq!((stderr.contains("warning"), stderr.contains(bump)), (warns, warns), "{stderr}");
     }
 }

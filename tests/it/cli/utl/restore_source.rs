@@ -2,10 +2,17 @@
 
 use std::fs;
 
+use etcdkit::pb::etcdserverpb::{
+    DeleteRangeRequest, InternalRaftRequest, PutRequest, RequestHeader,
+};
+use etcdkit::testing::pb::write::Release;
+use etcdkit::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
+use prost::Message as _;
+
 use super::sandbox::{OfflineSandbox, SNAPSHOT};
 use crate::support::assertions::assert_has;
 use crate::support::database::set;
-use crate::support::files::files;
+use crate::support::files::{files, open_wal};
 use crate::support::shell::bash;
 
 const RESTORE: &str = "ekutl snapshot restore data --data-dir new";
@@ -50,10 +57,10 @@ fn damaged_directory_is_refused_on_every_route_and_salvage_recovers_it() {
 }
 
 #[test]
-fn skip_hash_check_accepts_damage_with_a_warning() {
+fn only_force_accepts_damage_with_a_warning() {
     let sandbox = with_changed_value();
-    sandbox.fails(RESTORE, 1, "add --skip-hash-check");
-    let stderr = sandbox.succeeds(&format!("{RESTORE} --skip-hash-check")).stderr;
+    sandbox.fails(&format!("{RESTORE} --skip-hash-check"), 1, "add --force");
+    let stderr = sandbox.succeeds(&format!("{RESTORE} --force")).stderr;
     assert_has(&stderr, "warning: data is damaged");
     assert_eq!(sandbox.succeeds("ekutl get color new").stdout, "color\nGreen-value\n");
 }
@@ -79,7 +86,7 @@ fn plain_database_is_checked_except_under_the_name_of_etcdutl() {
     set(&sandbox.path(DB), "key", &row_key, None);
     fs::rename(sandbox.path(DB), sandbox.path("copy.db")).unwrap();
     let restore = "snapshot restore copy.db --skip-hash-check --data-dir";
-    assert_has(&sandbox.succeeds(&format!("ekutl {restore} a")).stderr, "copy.db is damaged");
+    sandbox.fails(&format!("ekutl {restore} a"), 1, "copy.db is damaged");
     assert!(!sandbox.succeeds(&format!("etcdutl {restore} b")).stderr.contains("damaged"));
     assert_has(&sandbox.run("ekd run --from copy.db -- true").stderr, "copy.db is damaged");
 }
@@ -115,4 +122,65 @@ fn doctor_sends_an_unrecognized_backup_to_salvage() {
     sandbox.run(hinted_command(&stderr));
     assert_eq!(sandbox.succeeds("ekutl get '' --prefix recovered.db").stdout, keys);
     sandbox.fails("ekutl verify input", 2, "--as db");
+}
+
+/// Returns a member of three whose WAL ends with an uncommitted put, followed by `last`.
+fn with_uncommitted_end(last: impl FnOnce(u64) -> (EntryKind, Vec<u8>)) -> OfflineSandbox {
+    let sandbox = OfflineSandbox::with_data("data-3.5");
+    let put = PutRequest { key: "pending".into(), value: "1".into(), ..Default::default() };
+    let mut wal = open_wal(&sandbox.path("data"), Release::V3_5);
+    let (index, term) = (wal.summary.last_index.unwrap(), wal.summary.hard_state.term());
+    let entries = [
+        normal(InternalRaftRequest { put: Some(put), ..Default::default() }),
+        last(wal.summary.metadata.unwrap().node_id),
+    ];
+    let entries = (index + 1..).zip(&entries);
+    let entries =
+        entries.map(|(index, (kind, data))| Entry { kind: *kind, term, index, data: Some(data) });
+    wal.writer.append(entries, None).unwrap();
+    wal.writer.flush().unwrap();
+    sandbox
+}
+
+fn normal(request: InternalRaftRequest) -> (EntryKind, Vec<u8>) {
+    let header = Some(RequestHeader { id: 1, ..Default::default() });
+    (EntryKind::Normal, InternalRaftRequest { header, ..request }.encode_to_vec())
+}
+
+const FORCED: &str = "ekd run --data-dir data --force-new-cluster -- ekctl get pending";
+
+#[test]
+fn uncommitted_write_is_kept_unlike_the_removal_of_the_member() {
+    let sandbox = with_uncommitted_end(|node_id| {
+        let removal = ConfChange { id: 1, kind: ConfChangeType::RemoveNode, node_id, context: b"" };
+        (EntryKind::ConfChange, removal.encode(Release::V3_5))
+    });
+    sandbox.succeeds(RESTORE);
+    for line in ["ekutl get pending new", FORCED, "ekd run --data-dir data -- ekctl get pending"] {
+        assert_eq!(sandbox.succeeds(line).stdout, "pending\n1\n", "{line}");
+    }
+}
+
+#[test]
+fn uncommitted_range_delete_needs_a_choice() {
+    let sandbox = with_uncommitted_end(|_| {
+        let all =
+            DeleteRangeRequest { key: "\0".into(), range_end: "\0".into(), ..Default::default() };
+        normal(InternalRaftRequest { delete_range: Some(all), ..Default::default() })
+    });
+    let before = files(&sandbox.path("data/member/wal"));
+    for line in [RESTORE, &format!("{RESTORE} --force"), FORCED] {
+        let outcome = sandbox.run(line);
+        assert!(
+            outcome.code != 0 && outcome.stderr.contains("--include-uncommitted"),
+            "{outcome:?}"
+        );
+    }
+    assert!(!sandbox.path("new").exists() && files(&sandbox.path("data/member/wal")) == before);
+    for (choice, has_keys) in [(true, false), (false, true)] {
+        sandbox.succeeds(&format!("{RESTORE}-{choice} --include-uncommitted={choice}"));
+        let keys =
+            sandbox.succeeds(&format!("ekutl get '' --prefix --keys-only new-{choice}")).stdout;
+        assert_eq!((!keys.is_empty(), keys.contains("pending")), (has_keys, false));
+    }
 }

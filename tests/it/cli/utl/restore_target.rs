@@ -91,17 +91,19 @@ fn follow_salvage(sandbox: &OfflineSandbox, flags: &str) -> String {
 fn restore_that_salvage_prints_passes_each_obstacle() {
     for (change, flags, expected) in [
         ("true", "", "--in-place --data-dir data --name"),
-        ("mkdir data/member.unfinished", "", "an interrupted restore"),
+        ("mkdir data/member.unfinished", "", "--in-place --data-dir data --name"),
         ("rm -r data/member/wal", "", "Check that etcd has no --wal-dir"),
-        ("mv data/member/wal log", " --wal-dir log", "Swap the directories"),
-        ("mv data/member/wal log; ln -s ../../log data/member/wal", "", "the link or mount point"),
+        ("mv data/member/wal log", " --wal-dir log", "--in-place --data-dir data --wal-dir log"),
+        ("mv data/member/wal log; ln -s ../../log data/member/wal", "", "--in-place"),
+        ("mv data/member/snap s; ln -s ../../s data/member/snap", "", "the link or mount point"),
     ] {
         let sandbox = OfflineSandbox::new();
         let fill = "ekd run --data-dir data -- ekctl put /registry/pods/default/web x";
         bash(&sandbox.path(""), &format!("{fill}; {change}"));
         let next = follow_salvage(&sandbox, flags);
         assert_has(&next, expected);
-        assert_has(&next, "--bump-revision 1000000000 --mark-compacted");
+        // The restore raises the revision of Kubernetes data by itself.
+        assert!(!next.contains("--bump-revision"), "{next}");
     }
 }
 
@@ -118,7 +120,7 @@ fn linked_wal_directory_stays_on_its_disk() {
         assert_has(&sandbox.succeeds("ekutl verify data --wal-dir disk").stdout, "entries 1 to 1,");
         let served = sandbox.succeeds("ekd run --data-dir data --wal-dir log -- ekctl get a");
         assert_eq!(served.stdout, "a\n1\n");
-        sandbox.succeeds("ekutl verify data/member.old");
+        sandbox.succeeds("ekutl verify data/member.old --wal-dir disk/member.old");
     }
 }
 

@@ -219,7 +219,7 @@ fn restore_refuses_a_directory_without_the_key_bucket() {
     fs::write(dir.path().join("data/member/snap/db"), bolt_builder::file(&content, 4)).unwrap();
     run(dir.path(), "ekutl snapshot restore data --data-dir new")
         .exits(1)
-        .warns("the required bucket key is missing");
+        .warns("bucket key is missing");
     assert!(!dir.path().join("new").exists());
 }
 

@@ -120,7 +120,7 @@ fn unit_with_a_separate_wal_keeps_both_paths() {
     work.expect(0, &repair.join(" && "));
     work.expect(
         0,
-        "ekutl verify node/data --wal-dir node/wal && ls node/wal.old node/data/member.old",
+        "ekutl verify node/data --wal-dir node/wal && ls node/wal/member.old node/data/member.old",
     );
     assert_eq!(work.keys("node/data/member/snap/db"), keys);
 }
@@ -165,7 +165,7 @@ fn plan_stops_before_it_installs_a_loss_and_offers_the_backup_first() {
     // After a restore, the WAL has none of the writes.
     work.expect(
         0,
-        "ekutl salvage data --out BACKUP; ekutl snapshot restore BACKUP --in-place --data-dir data",
+        "ekutl salvage data --out BACKUP; ekutl snapshot restore BACKUP --in-place --data-dir data --bump-revision 0",
     );
     work.edit(DB, |db| db.truncate(db.len() / 2));
     let report = work.json(1, "ekutl doctor data");
@@ -279,7 +279,10 @@ fn wal_dir_is_found_but_never_guessed() {
     let work = Workspace::fixture("data-3.6");
     work.expect(0, "mv data/member/wal data; ekutl doctor data");
     let plan = first_plan(&work, 0, "ekutl doctor --quorum-lost data");
-    assert_order(&plan, &["salvage data --wal-dir data/wal ", "mv data/wal.restored data/wal"]);
+    assert_order(
+        &plan,
+        &["salvage data --wal-dir data/wal ", "--in-place --data-dir data --wal-dir data/wal"],
+    );
     let plan = first_plan(&work, 1, "mv data/wal elsewhere; ekutl doctor data");
     // The salvage stops a plan that runs unread. Only the user can confirm that no WAL exists.
     assert!(!plan[0].contains("--wal-dir"), "{plan:#?}");
@@ -303,7 +306,7 @@ fn way_back_does_nothing_the_second_time() {
 }
 
 #[test]
-fn restored_cluster_gets_a_new_id_or_a_warning() {
+fn printed_flags_give_a_restore_that_never_ran_a_new_id() {
     let work = Workspace::fixture("data-3.6");
     let flags = "--name a --initial-advertise-peer-urls http://127.0.0.1:1 \
                  --initial-cluster a=http://127.0.0.1:1,b=http://127.0.0.1:2";
@@ -325,7 +328,7 @@ fn restored_cluster_gets_a_new_id_or_a_warning() {
 fn repeated_restore_states_the_condition_for_a_new_token() {
     let flags = "--name a --initial-advertise-peer-urls http://127.0.0.1:1 \
                  --initial-cluster a=http://127.0.0.1:1,b=http://127.0.0.1:2";
-    for directory in ["data", "empty"] {
+    for directory in ["data", "empty --wal-dir empty/member/wal"] {
         let work = Workspace::fixture("data-3.6");
         work.expect(0, "ekutl salvage data --out a.db; mkdir empty");
         let restore =
@@ -338,16 +341,30 @@ fn repeated_restore_states_the_condition_for_a_new_token() {
 }
 
 #[test]
-fn restore_with_the_founding_flags_warns_until_the_token_changes() {
+fn restore_with_the_founding_flags_is_refused_until_the_token_changes() {
     let work = Workspace::fixture("data-3.5");
     work.expect(0, "ekutl salvage data --out a.db");
     let restore = "ekutl snapshot restore a.db --in-place --data-dir data --name m0 \
         --initial-advertise-peer-urls http://127.0.0.1:21101 --initial-cluster \
         m0=http://127.0.0.1:21101,m1=http://127.0.0.1:21111,m2=http://127.0.0.1:21121";
-    // The second restore finds the used data in `member.old`.
-    for _ in 0..2 {
-        assert_has(&work.expect(0, restore).stderr, "warning: the cluster keeps its ID");
+    let refusal = work.expect(1, restore).warns("the cluster would keep its ID").stderr;
+    // The next restore finds the used data in `member.old`.
+    work.expect(0, &format!("{restore} --force")).warns("the cluster would keep its ID");
+    assert_eq!(work.expect(1, restore).stderr, refusal);
+    let flags = refusal.lines().find_map(|line| line.split_once("restore with ")).unwrap().1;
+    let fresh = work.expect(0, &format!("{restore} {flags}"));
+    assert!(!fresh.stderr.contains("rejoin"), "{}", fresh.stderr);
+}
+
+#[test]
+fn replacement_sets_a_linked_wal_aside() {
+    let work = Workspace::fixture("data-3.5");
+    work.edit(DB, Vec::clear);
+    work.expect(0, "mv data/member/wal disk; ln -s ../../disk data/member/wal");
+    for command in
+        first_plan(&work, 1, "ekutl doctor data").iter().filter(|it| it.starts_with("mv "))
+    {
+        work.expect(0, command);
     }
-    let fresh = work.expect(0, &format!("{restore} --initial-cluster-token after-3aa32042e932fce"));
-    assert!(!fresh.stderr.contains("can rejoin"), "{}", fresh.stderr);
+    work.expect(0, "test ! -e data/member && test ! -e disk && ls disk.old/*.wal");
 }

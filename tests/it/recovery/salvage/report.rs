@@ -161,7 +161,7 @@ fn v2_keys_are_counted_as_not_carried_over() {
         }
         records.push(state(term, 0, index));
     });
-    let restore = work.expect(0, "ekutl snapshot restore data --data-dir new").stderr;
+    let restore = work.expect(1, "ekutl snapshot restore data --data-dir new").stderr;
     assert!(restore.contains("the restore leaves out up to 2 v2 keys"), "{restore}");
     let refusal = work.run("ekd run --from data -- true").stderr;
     assert!(refusal.contains("pass its member/snap/db to --from"), "{refusal}");

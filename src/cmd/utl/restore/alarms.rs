@@ -1,22 +1,18 @@
-//! Warns about restored state that would surprise the operator of the new cluster.
+//! Warns about an alarm that the restored cluster has inherited from its backup.
 
 use std::path::Path;
 
 use super::Context;
 use crate::diagnostic::Diagnostic;
-use crate::doctor::repair::{REVISION_BUMP, bump_flags};
-use crate::inspect::restored::{active_alarms, has_kubernetes_keys};
-use crate::inspect::{self, OpenError};
+use crate::inspect;
+use crate::inspect::restored::active_alarms;
 use crate::pb::etcdserverpb::AlarmType;
 
-/// `bumped` means that `--bump-revision` was given.
-pub(super) fn advise(data_dir: &Path, bumped: bool, context: &Context) {
-    let found =
-        inspect::with_database::<_, OpenError>(data_dir, &context.reader.opening, |database| {
-            Ok((active_alarms(database)?, !bumped && has_kubernetes_keys(database)?))
-        });
-    let (alarms, needs_bump) = match found {
-        Ok(found) => found,
+/// The alarms stay, because a host that restores the same file with etcdutl keeps them too. It
+/// would skip writes that the other members apply.
+pub(super) fn warn(data_dir: &Path, context: &Context) {
+    let alarms = match inspect::with_database(data_dir, &context.reader.opening, active_alarms) {
+        Ok(alarms) => alarms,
         Err(error) => {
             return context.warn(format_args!("cannot check the restored database: {error}"));
         }
@@ -34,16 +30,6 @@ pub(super) fn advise(data_dir: &Path, bumped: bool, context: &Context) {
             "the backup has an active CORRUPT alarm, so the new cluster rejects writes",
             "make sure that the backup is from a healthy member, then start the cluster and run \
              `ekctl alarm disarm --endpoints CLIENT_URLS`",
-        );
-    }
-    if needs_bump {
-        warn(
-            "this is Kubernetes data, and controllers keep stale caches if the revision moves \
-             backwards",
-            &format!(
-                "for an existing Kubernetes cluster, restore with {}",
-                bump_flags(REVISION_BUMP)
-            ),
         );
     }
 }

@@ -1,0 +1,185 @@
+//! Chooses the revision and the cluster token of a restore, and finds the harm that it would do.
+//!
+//! | Members | Old data | Without `--bump-revision` |
+//! |---|---|---|
+//! | One | Yes | Bumps past the old data |
+//! | One | No | Raises Kubernetes data to the clock |
+//! | Several | No | Adds a fixed bump to Kubernetes data, and derives another token |
+//! | Several | Yes | Never bumps, and reports a revision that may fall |
+//!
+//! Each rule answers a failure of real etcd:
+//!
+//! - Members with one cluster ID and different revisions form a healthy cluster, in which a
+//!   transaction succeeds on some members and fails on others. A bump for several members therefore
+//!   never depends on a host's old data or clock, and always comes with a token of its own. That
+//!   token keeps out a host that has restored with etcdutl, or with an earlier command.
+//! - A fixed bump gives two restores of one backup the same revision, and kube-apiserver keeps its
+//!   cache from between them. One member therefore uses the clock.
+//! - An explicit bump keeps the user's token, because other hosts may pass both to etcdutl.
+//! - A restore without old data is never refused, because installers delete that data first.
+
+use std::time::{Duration, SystemTime};
+
+use super::Content;
+use crate::maintain::{ClusterError, InitialCluster, cluster_id};
+
+/// More revisions than a cluster that takes 1,000 writes per second uses in a week.
+pub(crate) const REVISION_BUMP: u64 = 1_000_000_000;
+
+/// 2025-01-01T00:00:00Z. The clock's revision is the number of milliseconds since then.
+const CLOCK_START: Duration = Duration::from_secs(1_735_689_600);
+
+/// Returns a bump that takes a backup beyond the old data, which is `ahead` revisions further.
+///
+/// It is rounded, so that members whose old revisions differ usually find the same value.
+pub(crate) fn revision_bump(ahead: u64) -> u64 {
+    (ahead + REVISION_BUMP / 2).next_multiple_of(REVISION_BUMP)
+}
+
+/// Returns a token that gives a restored cluster another ID. It is the same on every member.
+pub(crate) fn new_token(old_cluster: u64) -> String {
+    format!("after-{old_cluster:x}")
+}
+
+/// A restore as the user has asked for it.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Request<'a> {
+    pub(crate) cluster: &'a InitialCluster,
+    pub(crate) name: &'a str,
+    pub(crate) token: &'a str,
+    /// The value of `--bump-revision`.
+    pub(crate) bump: Option<u64>,
+    pub(crate) content: Content,
+    pub(crate) now: SystemTime,
+}
+
+/// What the old data shows. `None` means that it is unreadable.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct OldCluster {
+    pub(crate) revision: Option<u64>,
+    pub(crate) id: Option<u64>,
+    pub(crate) has_peers: bool,
+    /// The member of the new cluster that owned the data, if that is not the restored one.
+    pub(crate) other_member: Option<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Decision {
+    pub(crate) bump: u64,
+    pub(crate) token: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum Harm {
+    #[error(
+        "the revision would go from {old} to {new}, so a client that resumes a watch would miss writes"
+    )]
+    RevisionFalls { old: u64, new: u64 },
+    #[error("the revision of the old data is unreadable, and the restored one may be lower")]
+    RevisionUnknown,
+    #[error(
+        "this is Kubernetes data, and the API server keeps stale caches unless the revision rises"
+    )]
+    KubernetesWithoutBump,
+    #[error(
+        "the cluster would keep its ID, so a member with the old data could rejoin and undo the restore"
+    )]
+    SameClusterId,
+    #[error(
+        "the old data belongs to {former}, not to {name}; etcd panics if two hosts run as one member"
+    )]
+    OtherMember { former: String, name: String },
+}
+
+impl Request<'_> {
+    pub(crate) fn has_peers(&self) -> bool {
+        self.cluster.names().nth(1).is_some()
+    }
+
+    /// Returns the revision of the result without an automatic bump. An empty store has revision 1.
+    pub(crate) fn lowest_revision(&self) -> u64 {
+        self.content.revision.saturating_add(self.bump.unwrap_or(0)).max(1)
+    }
+
+    pub(crate) fn cluster_id(&self) -> Result<u64, ClusterError> {
+        Ok(cluster_id(self.cluster.ids(self.token)?.into_iter().map(|(id, _)| id)))
+    }
+
+    /// `old` is the data that a server has used in the target.
+    pub(crate) fn decide(&self, old: Option<&OldCluster>) -> Decision {
+        let with_bump = |bump| Decision { bump, token: self.token.to_owned() };
+        if let Some(bump) = self.bump {
+            return with_bump(bump);
+        }
+        match (self.has_peers(), old) {
+            (false, Some(old)) => with_bump(self.bump_past(old.revision)),
+            (false, None) if self.content.is_kubernetes => with_bump(self.bump_past(None)),
+            (true, None) if self.content.is_kubernetes => {
+                // The sum also keeps out a host that has restored another backup.
+                let revision = self.content.revision.saturating_add(REVISION_BUMP);
+                let token = format!("{}-revision-{revision}", self.token);
+                Decision { bump: REVISION_BUMP, token }
+            }
+            _ => with_bump(0),
+        }
+    }
+
+    /// Returns the bump of a cluster of one, whose clients have seen the revision `old`.
+    fn bump_past(&self, old: Option<u64>) -> u64 {
+        let restored = self.content.revision;
+        let elapsed = self.now.duration_since(SystemTime::UNIX_EPOCH + CLOCK_START);
+        let clock = u64::try_from(elapsed.unwrap_or_default().as_millis()).unwrap_or(u64::MAX);
+        match old {
+            // Kubernetes data stays on the clock, so that a later restore passes it without old data.
+            Some(old) if !self.content.is_kubernetes || clock <= old.max(restored) => {
+                revision_bump(old.saturating_sub(restored))
+            }
+            _ if clock > restored => clock - restored,
+            // The backup is ahead of the clock. This bump still grows from one restore to the next.
+            _ => clock.max(REVISION_BUMP),
+        }
+    }
+
+    /// Returns every reason against replacing `old`.
+    pub(crate) fn harms(&self, old: &OldCluster) -> Result<Vec<Harm>, ClusterError> {
+        let mut harms = Vec::from_iter(self.revision_harm(old.revision));
+        if (self.has_peers() || old.has_peers) && old.id == Some(self.cluster_id()?) {
+            harms.push(Harm::SameClusterId);
+        }
+        if let Some(former) = old.other_member.clone() {
+            harms.push(Harm::OtherMember { former, name: self.name.to_owned() });
+        }
+        Ok(harms)
+    }
+
+    fn revision_harm(&self, old: Option<u64>) -> Option<Harm> {
+        if self.bump.is_none() && !self.has_peers() {
+            return None;
+        }
+        let new = self.lowest_revision();
+        match old {
+            // After a bump, even the old revision itself stands for other data.
+            Some(old) if old >= new && old > self.content.revision.max(1) => {
+                Some(Harm::RevisionFalls { old, new })
+            }
+            _ if self.bump.is_some() => None,
+            None => Some(Harm::RevisionUnknown),
+            // This member may lag behind the one that the API server has watched.
+            Some(_) => self.content.is_kubernetes.then_some(Harm::KubernetesWithoutBump),
+        }
+    }
+
+    /// Returns a bump and a token that pass `old`, for the user to give to every host.
+    ///
+    /// The token contains the bump. Otherwise a host without old data, which has accepted the first
+    /// command, would join with another revision.
+    pub(crate) fn remedy(&self, old: &OldCluster) -> Result<Decision, ClusterError> {
+        let behind = old.revision.unwrap_or(0).saturating_sub(self.content.revision);
+        let bump = revision_bump(behind).max(self.bump.unwrap_or(0));
+        let old_id = old.id.map_or_else(|| self.cluster_id(), Ok)?;
+        Ok(Decision { bump, token: format!("{}-bump-{bump}", new_token(old_id)) })
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,79 @@
+//! Tries the rules on every combination of a few backups, old revisions and clocks.
+
+use std::collections::BTreeMap;
+
+use super::*;
+
+const DAY: u64 = 86_400;
+const REVISIONS: [u64; 6] = [2, 50, 1_000_000_002, 1_000_000_050, 63_000_000_000, 200_000_000_000];
+
+fn request(cluster: &InitialCluster, content: Content, day: u64) -> Request<'_> {
+    let now = SystemTime::UNIX_EPOCH + CLOCK_START + Duration::from_secs(day * DAY);
+    Request { cluster, name: "a", token: "mine", bump: None, content, now }
+}
+
+fn contents() -> impl Iterator<Item = Content> {
+    let both = |revision| [false, true].map(|is_kubernetes| Content { revision, is_kubernetes });
+    REVISIONS.into_iter().flat_map(both)
+}
+
+fn old(revision: Option<u64>) -> OldCluster {
+    OldCluster { revision, id: Some(7), ..OldCluster::default() }
+}
+
+#[test]
+fn one_member_passes_its_old_data_whatever_the_clock_says() {
+    let cluster = InitialCluster::parse("a=http://a:1").unwrap();
+    for content in contents() {
+        for revision in REVISIONS {
+            for day in [0, 1, 730, 5000] {
+                let (request, old) = (request(&cluster, content, day), old(Some(revision)));
+                let Decision { bump, token } = request.decide(Some(&old));
+                assert!(bump > 0 && content.revision + bump > revision, "{request:?} {old:?}");
+                assert_eq!((&*token, request.harms(&old).unwrap()), ("mine", Vec::new()));
+            }
+        }
+    }
+}
+
+#[test]
+fn later_restore_of_kubernetes_data_passes_an_earlier_one_without_seeing_it() {
+    let cluster = InitialCluster::parse("a=http://a:1").unwrap();
+    for content in contents().filter(|content| content.is_kubernetes) {
+        let restored =
+            |day, old| content.revision + request(&cluster, content, day).decide(old).bump;
+        let previous = old(Some(content.revision + 100));
+        for first in [restored(800, None), restored(800, Some(&previous))] {
+            // The cluster takes 999 writes per second for a day.
+            assert!(restored(801, None) > first + 999 * DAY, "{content:?}");
+        }
+    }
+}
+
+#[test]
+fn hosts_that_get_one_token_have_one_revision() {
+    let cluster = InitialCluster::parse("a=http://a:1,b=http://b:1").unwrap();
+    let olds =
+        || [None, Some(old(None))].into_iter().chain(REVISIONS.map(|it| Some(old(Some(it)))));
+    for content in contents() {
+        // A host with etcdutl takes the first command as it is.
+        let mut revisions = BTreeMap::from([("mine".to_owned(), content.revision)]);
+        let mut restore = |Decision { bump, token }| {
+            let revision = content.revision + bump;
+            assert_eq!(*revisions.entry(token).or_insert(revision), revision, "{content:?}");
+        };
+        for (day, old) in (700..).zip(olds()) {
+            let request = request(&cluster, content, day);
+            let Some(old) = old.as_ref().filter(|old| !request.harms(old).unwrap().is_empty())
+            else {
+                restore(request.decide(old.as_ref()));
+                continue;
+            };
+            let remedy = request.remedy(old).unwrap();
+            let second = Request { bump: Some(remedy.bump), token: &remedy.token, ..request };
+            assert_eq!(second.harms(old).unwrap(), []);
+            assert!(content.revision + remedy.bump > old.revision.unwrap_or(0));
+            olds().for_each(|other| restore(second.decide(other.as_ref())));
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! Decides whether `--force-new-cluster` applies the entries that are not known to be committed.
+//!
+//! They can be acknowledged writes, so the rule is that of a restore. `recovery::source` has it.
+
+use std::path::Path;
+
+use crate::server::bootstrap::refused::Refused;
+use crate::server::options::Options;
+use crate::server::write::entry;
+use crate::store::UncommittedWrites;
+use crate::wal::{ConfChangeType, Entry, Opened};
+
+pub(super) struct UncommittedEnd {
+    own_id: u64,
+    is_kept: bool,
+    /// The index of the first entry that was admitted although it is uncommitted.
+    first: Option<u64>,
+}
+
+impl UncommittedEnd {
+    pub(super) fn new(options: &Options, own_id: u64) -> Self {
+        let is_kept = options.force_new_cluster && options.keeps_uncommitted;
+        Self { own_id, is_kept, first: None }
+    }
+
+    /// Returns whether `entry` is applied. The entries must come in order.
+    pub(super) fn admits(&mut self, entry: &Entry<'_>, is_committed: bool) -> bool {
+        if is_committed && self.first.is_none() {
+            return true;
+        }
+        // A removed member could never start again.
+        if let Ok(Some(conf)) = entry::conf(entry)
+            && conf.kind == ConfChangeType::RemoveNode
+            && conf.node == self.own_id
+        {
+            self.is_kept = false;
+        }
+        if self.is_kept {
+            self.first.get_or_insert(entry.index);
+        }
+        self.is_kept
+    }
+
+    /// Refuses a range delete, which would erase live keys if the cluster has discarded it.
+    pub(super) fn check(&self, opened: &Opened, directory: &Path) -> Result<(), Refused> {
+        let Some(first) = self.first else { return Ok(()) };
+        let wal = directory.to_owned();
+        let last = opened.summary.last_index.unwrap_or(first);
+        match UncommittedWrites::find(&opened.wal, &opened.summary, first - 1) {
+            Ok(None) => Ok(()),
+            Ok(Some(UncommittedWrites { range_delete: Some(index), .. })) => {
+                Err(Refused::UncommittedDelete { wal, index })
+            }
+            Ok(Some(_)) => {
+                tracing::warn!(
+                    first,
+                    "applying WAL entries that this member did not record as committed"
+                );
+                Ok(())
+            }
+            Err(_) => Err(Refused::Changed { wal, last, found: first - 1 }),
+        }
+    }
+}
