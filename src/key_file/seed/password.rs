@@ -36,7 +36,9 @@ impl User {
         let origin = if self.password.text().is_some() { Origin::Inline } else { Origin::Indirect };
         password::check(text.as_bytes(), origin).map_err(|flaw| {
             let advice = match (flaw, origin) {
-                (Flaw::Placeholder, _) => "; to read a variable, use `password-env: NAME`",
+                (Flaw::Placeholder | Flaw::Variable, Origin::Inline) => {
+                    "; to read a variable, use `password-env: NAME`"
+                }
                 (Flaw::LineBreak, Origin::Inline) => "; write it in quotes instead of after | or >",
                 _ => "",
             };

@@ -27,7 +27,8 @@ async fn guessable_password_is_refused() {
     cluster.write("unrendered", "${PW}\n");
     for field in ["password: '${PW}'", "password-file: unrendered"] {
         let file = format!("users: {{c: {{{field}}}}}");
-        cluster.apply(file, "").exits(3).warns("an unexpanded variable");
+        let got = cluster.apply(file, "").exits(3).warns("an unexpanded variable");
+        assert_eq!(got.stderr.contains("password-env"), field.contains('$'), "{got:?}");
     }
     assert_eq!(cluster.run("ekctl user list").ok(), "root\n");
     cluster.run("ekctl user add 'c:$PW'").warns("looks like a variable").ok();

@@ -90,7 +90,7 @@ fn snapshot_save_prints_json_and_follows_the_extension() {
     let setup = Setup::new();
     let saved = setup.json("ekctl snapshot save s.gz --compress auto --json");
     assert_eq!(saved["size_bytes"].to_string(), setup.run("gzip -dc s.gz | wc -c").trim());
-    setup.expect(0, "ekctl snapshot save s.db -w json", "add --json Snapshot saved at s.db");
+    setup.expect(0, "ekctl snapshot save s.db -w json", "Snapshot saved at s.db");
 }
 
 #[test]

@@ -131,7 +131,7 @@ fn check_faulty_member_alone(scene: &Scene, fault: Fault) {
         "backup run alone --once",
     ];
     each(&commands, |command| {
-        let script = format!("ekctl {command} --command-timeout 3s --dial-timeout 3s");
+        let script = format!("ekctl --command-timeout 3s --dial-timeout 3s {command}");
         let got = scene.run_at(&scene.faulty, &script);
         assert!(fault.causes().iter().any(|it| got.stderr.contains(it)), "{command}: {got:#?}");
         assert!(got.code != 0 || got.stderr.contains("outdated"), "{command}: {got:#?}");
