@@ -5,7 +5,7 @@ import tempfile
 from pathlib import Path
 from statistics import median
 
-from processes import output, seconds, serve
+from processes import ENVIRONMENT, output, seconds, serve
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 
@@ -19,6 +19,7 @@ def main() -> None:
     ekd, ours, restarts, theirs = args.etcdkit.resolve() / "ekd", [], [], []
     for _ in range(args.runs):
         with tempfile.TemporaryDirectory() as scratch:
+            ENVIRONMENT["XDG_STATE_HOME"] = scratch
             try:
                 ours.append(seconds(ekd, "start", "--port=0", f"--data-dir={scratch}/ekd"))
                 restarts.append(seconds(ekd, "restart", f"--data-dir={scratch}/ekd"))

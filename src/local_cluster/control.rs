@@ -18,7 +18,7 @@ use super::supervisor::Supervisor;
 
 /// The link to the socket in the cluster's directory. The socket itself is elsewhere, because its
 /// path may have only about 100 bytes.
-const LINK: &str = "cluster.sock";
+pub(super) const LINK: &str = "cluster.sock";
 const MAX_REQUEST_BYTES: u64 = 1 << 20;
 
 #[derive(Debug, Serialize, Deserialize)]

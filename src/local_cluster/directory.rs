@@ -3,6 +3,7 @@
 //! ```text
 //!  cluster.json    the members and their ports, for the next run
 //!  cluster.lock    locked while a cluster runs here
+//!  cluster.pid     the process of the running `ekd cluster`
 //!  cluster.sock    a link to the control socket
 //!  cluster.loading the members' initial data, until all of it is written
 //!  m0/, m0.log     the data directory and the log of each member
@@ -26,7 +27,11 @@ use crate::maintain::{InitialCluster, RestoreError};
 
 const DEFAULT_SIZE: usize = 3;
 const LAYOUT_FILE: &str = "cluster.json";
-const STAGING_DIRECTORY: &str = "cluster.loading";
+pub(crate) const STAGING_DIRECTORY: &str = "cluster.loading";
+pub(crate) const LOCK_FILE: &str = "cluster.lock";
+pub(crate) const PID_FILE: &str = "cluster.pid";
+/// The files that belong to no member.
+pub(crate) const OWN_FILES: [&str; 4] = [LAYOUT_FILE, super::control::LINK, PID_FILE, LOCK_FILE];
 
 /// How far the creation of the cluster has come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -209,8 +214,9 @@ pub(super) fn listen(name: &str, url: &str) -> Result<TcpListener, Error> {
     TcpListener::bind(address).map_err(|source| Error::PeerUrlTaken { name, url, source })
 }
 
-fn lock(root: &Path) -> Result<File, Error> {
-    let path = root.join("cluster.lock");
+/// Keeps any other cluster out of `root`, for as long as the file is open.
+pub(crate) fn lock(root: &Path) -> Result<File, Error> {
+    let path = root.join(LOCK_FILE);
     let file = File::create(&path).map_err(Error::at(&path))?;
     match file.try_lock() {
         Ok(()) => Ok(file),

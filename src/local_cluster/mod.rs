@@ -47,7 +47,7 @@ mod watchdog;
 pub(crate) use actions::{Action, StartOptions};
 pub(crate) use binary::Etcd;
 pub(crate) use control::{Connection, ControlSocket, Reply, Request};
-pub(crate) use directory::Directory;
+pub(crate) use directory::{Directory, LOCK_FILE, OWN_FILES, PID_FILE, STAGING_DIRECTORY, lock};
 pub(crate) use error::Error;
 pub(crate) use launch::Cluster;
 pub(crate) use process::reset_inherited_state;

@@ -172,13 +172,10 @@ fn start_cleanup_thread(cleanup: fn()) -> io::Result<()> {
 }
 
 /// Records signals instead of acting on them. Dropping it restores their previous actions.
-#[cfg(feature = "browse")]
 pub(crate) struct SignalTrap(Vec<(Signal, SigAction)>);
 
-#[cfg(feature = "browse")]
 static TRAPPED: AtomicI32 = AtomicI32::new(0);
 
-#[cfg(feature = "browse")]
 impl SignalTrap {
     pub(crate) fn install(signals: &[Signal]) -> Self {
         extern "C" fn record(signal: libc::c_int) {
@@ -194,7 +191,6 @@ impl SignalTrap {
     }
 }
 
-#[cfg(feature = "browse")]
 impl Drop for SignalTrap {
     fn drop(&mut self) {
         for (signal, action) in &self.0 {

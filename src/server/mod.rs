@@ -46,9 +46,9 @@ pub(crate) mod write;
 
 pub(crate) use bootstrap::data::Data;
 pub(crate) use bootstrap::owned_directory::{OwnedDirectory, guarded};
-pub(crate) use bootstrap::root_password::{require_root_password, saved_root_password};
+pub(crate) use bootstrap::root_password::{is_root_password, require_root_password};
 pub(crate) use bootstrap::seed::{
-    PASSWORD_FILE, STAGING_DIR, create_seeded, existing_root_password,
+    PASSWORD_FILE, STAGING_DIR, create_seeded, existing_root_password, generated_password,
 };
 pub(crate) use bootstrap::seed_file::read_seed;
 pub(crate) use metrics::MetricsText;
@@ -56,6 +56,7 @@ pub(crate) use net::listener::ServerBuilder;
 pub(crate) use net::supervisor::{Launch, Supervisor};
 pub(crate) use net::tls::TlsListener;
 pub(crate) use options::GRPC_OVERHEAD_BYTES;
+pub(crate) use paths::{is_snap_file, is_wal_file};
 pub(crate) use request_log::{Entry as RequestEntry, RequestLine, RequestSink};
 
 pub(crate) use self::{

@@ -15,3 +15,15 @@ impl Paths {
         self.snap.join(format!("{index:016x}.snap.db"))
     }
 }
+
+/// Returns whether a server writes a file of this name to its `snap` directory.
+pub(crate) fn is_snap_file(name: &str) -> bool {
+    use crate::snap::FileKind::{self, Broken, Db, DefragScratch, Snap, SnapDb};
+    matches!(FileKind::of(name), Db | Snap(Some(_)) | SnapDb(Some(_)) | Broken | DefragScratch)
+}
+
+/// Returns whether a server writes a file of this name to its WAL directory.
+pub(crate) fn is_wal_file(name: &str) -> bool {
+    let is_segment = crate::wal::SegmentName::parse(name.trim_end_matches(".broken")).is_some();
+    is_segment || name.strip_suffix(".tmp").is_some_and(|it| it.parse::<u32>().is_ok())
+}

@@ -1,8 +1,8 @@
 //! Reads flags from the YAML or JSON file named by `--config-file`.
 //!
 //! Keys are flag names in any case, except those in [`NESTED_KEYS`]. An unknown key causes a warning,
-//! or an error if ignoring it would drop an access list. A value that only `ekd` can decode causes
-//! a warning too.
+//! or an error if ignoring it would drop an access list. One that names data or other protection
+//! is reported as [ignored](super::ignored). A value that only `ekd` can decode causes a warning.
 
 use std::collections::BTreeMap;
 
@@ -10,6 +10,7 @@ use serde_json::{Map, Number, Value};
 use serde_saphyr::{DuplicateKeyPolicy, Spanned};
 
 use super::access_lists::{ACCESS_LISTS, ALLOWED_CN, ALLOWED_HOSTNAME, holds_lost_list, is_lost};
+use super::ignored::flag_in_key;
 use super::legacy::{self, Legacy};
 use super::{FLAGS, Flag, Kind, Support, Values, closest, file_keys, flag};
 use crate::go;
@@ -75,6 +76,37 @@ pub(crate) fn etcd_key(flag: &Flag) -> &'static str {
     nested_key(flag.name).unwrap_or(flag.name)
 }
 
+/// Returns a setting as one line of a config file.
+pub(super) fn line_for(flag: &Flag, value: &str) -> String {
+    let value = match (flag.kind, go::flags::boolean(value.as_bytes())) {
+        (Kind::Bool, Ok(is_on)) => Value::from(is_on),
+        (Kind::List, _) => value.split(',').collect(),
+        _ => value.into(),
+    };
+    match etcd_key(flag).split_once('.') {
+        Some((section, key)) => format!("{section}: {{{key}: {value}}}"),
+        None => format!("{}: {value}", flag.name),
+    }
+}
+
+/// Returns each flag that an unknown key, or a key below it, is probably meant to set.
+fn meant_settings(key: &str, value: &Value) -> Vec<(&'static Flag, String)> {
+    let key = key.to_lowercase();
+    if key.contains("peer") || key.contains("discovery") {
+        return Vec::new();
+    }
+    let text = match value {
+        Value::Object(section) => {
+            return section.iter().flat_map(|(key, value)| meant_settings(key, value)).collect();
+        }
+        Value::Bool(is_on) => Some(is_on.to_string()),
+        _ => flag_text(Kind::List, value),
+    };
+    let name = key.rsplit('.').next().unwrap_or(&key);
+    let meant = closest(name, FLAGS.iter().map(|flag| flag.name)).or_else(|| flag_in_key(name));
+    Vec::from_iter(meant.and_then(flag).zip(text))
+}
+
 fn yaml<T: serde::de::DeserializeOwned>(
     text: &str,
     duplicates: DuplicateKeyPolicy,
@@ -122,18 +154,37 @@ pub(crate) fn parse(name: &str, text: &str) -> Result<Values, String> {
             "{source} is not a known setting, and ignoring it could admit unwanted clients{hint}"
         ));
     }
+    for UnknownKey { key, value, source, hint } in unknown {
+        let mut is_harmful = false;
+        for (flag, value) in meant_settings(&key, &value) {
+            let line = line_for(flag, &value);
+            let text = format!("{source} is not a known setting; did you mean `{line}`?");
+            is_harmful |= values.ignore(flag.name, &value, &text);
+        }
+        if !is_harmful {
+            values.warn(format!("{source} is not a known setting and is ignored{hint}"));
+        }
+    }
     if let Err(error) = serde_saphyr::from_str::<Value>(text)
         && let serde_saphyr::Error::DuplicateMappingKey { key, .. } = error.without_snippet()
     {
         let key = key.as_deref().unwrap_or("a key");
         let mut first = Reader { name, ..Reader::default() };
-        // Only the lists matter here. An invalid value that was replaced is not an error.
+        // An invalid value that was replaced is not an error.
         let _ = first.section("", &yaml(text, DuplicateKeyPolicy::FirstWins).unwrap_or_default());
         let is_discarded = |list: &&'static str| is_lost(&values, list, &first.values.list(list));
         if let Some(list) = ACCESS_LISTS.into_iter().find(is_discarded) {
             return Err(format!("{name}: a repeated key discards {list}; merge the repeated keys"));
         }
-        values.warn(format!("{name}: {key} is repeated; only its last value applies"));
+        let mut is_harmful = false;
+        for (flag, value) in first.values.iter() {
+            let line = line_for(flag, value);
+            let text = format!("{name}: a repeated key discards `{line}`; merge the repeated keys");
+            is_harmful |= values.ignore(flag.name, value, &text);
+        }
+        if !is_harmful {
+            values.warn(format!("{name}: {key} is repeated; only its last value applies"));
+        }
     }
     // etcd requires this flag on the command line, but not in a file.
     if values.is_set("listen-client-urls") && !values.is_set("advertise-client-urls") {
@@ -210,7 +261,6 @@ impl Reader<'_> {
             (None, None) => {
                 let hint = suggest(&key).map(|similar| format!("; did you mean {similar}?"));
                 let hint = hint.unwrap_or_default();
-                self.values.warn(format!("{source} is not a known setting and is ignored{hint}"));
                 self.unknown.push(UnknownKey { key, value: value.clone(), source, hint });
             }
         }

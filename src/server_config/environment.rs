@@ -4,6 +4,7 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
 use super::access_lists::ALLOWED_CN;
+use super::ignored::{Ignored, flag_in_variable, harm};
 use super::{Flag, Support, Values, flag, legacy};
 use crate::go::flags::quoted;
 
@@ -64,7 +65,19 @@ pub(crate) fn read(
             values.unknown_variables.push(describe_unknown(name, raw));
         }
     }
+    for (name, raw) in variables.iter().filter(|(name, _)| !is_setting(name)) {
+        note_misspelling(values, name, &raw.to_string_lossy());
+    }
     Ok(())
+}
+
+/// Call this for an unknown variable, after all settings have been read.
+pub(super) fn note_misspelling(values: &mut Values, name: &str, value: &str) {
+    let Some(flag) = flag_in_variable(name) else { return };
+    let correct = etcd_flag(flag).map_or_else(|| format!("--{flag}"), |_| variable(flag));
+    let text = format!("{name} is not a known variable; did you mean {correct}?");
+    let found = harm(values, flag, value).map(|harm| Ignored { text, harm });
+    values.misspelled_variables.extend(found);
 }
 
 fn set(values: &mut Values, name: &str, flag: &'static Flag, raw: &[u8]) -> Result<(), String> {

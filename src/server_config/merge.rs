@@ -7,9 +7,10 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use super::access_lists::{ACCESS_LISTS, is_text_lost};
+use super::ignored::is_same_path;
 use super::image::cfg_variables::CfgVariables;
 use super::image::{OwnImage, default_host, drop_in};
-use super::{Support, Values, config_file, environment, own_variables};
+use super::{Flag, Support, Values, config_file, environment, own_variables};
 
 /// The file system that the server sees. A relative path starts in its working directory.
 pub(crate) trait Files {
@@ -57,7 +58,7 @@ pub(crate) fn merge(
         default_host::apply(&mut values, host, config_file.is_some())?;
     }
     if image.is_drop_in {
-        drop_in::limit_default_host(&mut values, image, &cfg_variables, files);
+        drop_in::limit_default_host(&mut values, image, &cfg_variables);
         drop_in::apply(&mut values, has_fixed_data_dir, &plain_data_dir, &cfg_variables, files);
     }
     Ok(values)
@@ -72,18 +73,43 @@ fn from_file(
 ) -> Result<Values, String> {
     let mut values = config_file::parse(&path.display().to_string(), text)?;
     values.warnings.extend_from_slice(&command_line.warnings);
-    let mut ignored = Vec::new();
-    for (flag, value) in command_line.iter().filter(|(flag, _)| flag.name != "config-file") {
-        if flag.support == Support::Own {
-            values.set(flag, value)?;
-        } else if values.text(flag.name) != value {
-            ignored.push(format!("--{}", flag.name));
-        }
+    let (own, mut replaced): (Vec<_>, Vec<_>) =
+        command_line.iter().partition(|(flag, _)| flag.support == Support::Own);
+    for (flag, value) in own {
+        values.set(flag, value)?;
     }
     check_access_lists(&values, command_line, variables)?;
-    let set = variables.iter().filter(|(_, value)| !value.is_empty());
-    let names = set.filter_map(|(name, _)| name.to_str());
-    ignored.extend(names.filter(|name| environment::is_setting(name)).map(str::to_owned));
+    replaced.retain(|(flag, value)| match flag.name {
+        "config-file" => false,
+        "data-dir" => !is_same_path(value.as_ref(), &values.data_dir()),
+        name => values.text(name) != *value,
+    });
+    let mut ignored = Vec::new();
+    let mut ignore =
+        |values: &mut Values, source: String, flag: Option<&'static Flag>, value: &str| {
+            let is_harmful = flag.is_some_and(|flag| {
+                let (file, line) = (path.display(), config_file::line_for(flag, value));
+                let text = format!(
+                    "{source} is ignored, because the config file replaces flags and variables; \
+                 remove it, or put `{line}` into {file}"
+                );
+                values.ignore(flag.name, value, &text)
+            });
+            ignored.extend((!is_harmful).then_some(source));
+        };
+    for (flag, value) in replaced {
+        ignore(&mut values, format!("--{}", flag.name), Some(flag), value);
+    }
+    for (name, value) in variables.iter().filter(|(_, value)| !value.is_empty()) {
+        let (name, value) = (name.to_string_lossy(), value.to_string_lossy());
+        let value = value.trim().trim_matches(['"', '\'']);
+        if environment::is_setting(&name) {
+            let flag = environment::etcd_flag(&environment::flag_name(&name));
+            ignore(&mut values, name.into_owned(), flag, value);
+        } else {
+            environment::note_misspelling(&mut values, &name, value);
+        }
+    }
     if !ignored.is_empty() {
         values.warn(format!(
             "ignoring {}: the config file replaces flags and variables; move them into {}",

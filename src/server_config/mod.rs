@@ -8,6 +8,7 @@ pub(crate) mod access_lists;
 pub(crate) mod config_file;
 pub(crate) mod environment;
 pub(crate) mod file_keys;
+pub(crate) mod ignored;
 pub(crate) mod image;
 pub(crate) mod legacy;
 mod merge;

@@ -5,6 +5,7 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 use super::access_lists::ACCESS_LISTS;
+use super::ignored::{self, Ignored};
 use super::image::default_data_dir;
 use super::table::{FLAGS, Flag, Kind, Support, flag};
 use crate::go;
@@ -13,7 +14,7 @@ use crate::maintain::PeerUrl;
 use crate::server::FEATURES;
 
 /// The flags that were set, and the messages to log once the log is configured.
-#[derive(Debug, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Values {
     flags: BTreeMap<&'static str, String>,
     /// The entries of lists from a config file, which may contain commas and spaces.
@@ -26,6 +27,11 @@ pub(crate) struct Values {
     pub(crate) is_seed_from_variable: bool,
     /// The flags whose variable is present but empty. Such a variable does not set its flag.
     pub(crate) empty_variables: Vec<&'static str>,
+    /// The flags that `ekd start` has taken from its last start.
+    pub(crate) remembered: Vec<&'static str>,
+    pub(crate) ignored: Vec<Ignored>,
+    /// These are apart, because the variables of `ekd run` can be meant for its command.
+    pub(crate) misspelled_variables: Vec<Ignored>,
     pub(crate) warnings: Vec<String>,
     pub(crate) notes: Vec<String>,
     /// Each `ETCD_` variable that sets no flag, with its warning.
@@ -86,6 +92,15 @@ impl Values {
 
     pub(crate) fn warn(&mut self, warning: String) {
         self.warnings.push(warning);
+    }
+
+    /// Records that `value` of `flag` does not apply, if that can do harm. Returns whether it can.
+    pub(crate) fn ignore(&mut self, flag: &'static str, value: &str, text: &str) -> bool {
+        // `access_lists` has already rejected a list that is lost.
+        let harm = ignored::harm(self, flag, value).filter(|_| !ACCESS_LISTS.contains(&flag));
+        let is_harmful = harm.is_some();
+        self.ignored.extend(harm.map(|harm| Ignored { text: text.to_owned(), harm }));
+        is_harmful
     }
 
     /// Removes literal quotes and a trailing carriage return from the value of the flag `name`.

@@ -324,3 +324,41 @@ def test_put(ekd, restarts):
 """
     pytest.importorskip("grpc")
     assert "5 passed" in run_pytest(tmp_path, tests).stdout
+
+
+def test_seed_that_changes_after_the_start_fails_the_test(tmp_path: Path) -> None:
+    (tmp_path / "seed.yaml").write_text("shape: round")
+    tests = """
+@pytest.fixture
+def seed(request):
+    open("seed.yaml", "w").write(f"color: {request.node.name}")
+
+@pytest.mark.ekd(seed="seed.yaml", env=True)
+def test_with_variables(seed, ekd): pass
+
+@pytest.mark.ekd(seed="seed.yaml")
+def test_wrong_order(ekd, seed): pass
+
+@pytest.mark.ekd(seed="seed.yaml")
+def test_right_order(seed, ekd): assert has_color(ekd)
+"""
+    output = run_pytest(tmp_path, tests, "-rN").stdout
+    assert "2 failed, 1 passed" in output, output
+    assert output.count("has changed since the server started") == 2, output
+
+
+@pytest.mark.parametrize("source", ["password-file: secret", "password-env: SECRET"])
+def test_changed_password_gives_a_new_server(tmp_path: Path, source: str) -> None:
+    (tmp_path / "seed.yaml").write_text(f"users: {{root: {{{source}}}}}")
+    tests = """
+@pytest.fixture(params=["first-secret", "second-secret"])
+def secret(request, monkeypatch):
+    open("secret", "w").write(request.param)
+    monkeypatch.setenv("SECRET", request.param)
+    return request.param
+
+@pytest.mark.ekd(seed="seed.yaml")
+def test_login(secret, ekd): assert ekd.root_password == secret
+"""
+    result = run_pytest(tmp_path, tests)
+    assert result.returncode == 0, result.stdout

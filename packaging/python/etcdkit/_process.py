@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import os
 import shutil
@@ -12,6 +11,7 @@ from contextlib import suppress
 from importlib import metadata
 from pathlib import Path
 
+from etcdkit._inputs import Inputs
 from etcdkit.testing import Ekd, EkdError
 
 # `ekd run` passes the address and the credentials to this script. It stops the server when the script ends,
@@ -50,41 +50,27 @@ def describe_failure(log: str) -> str:
     return log
 
 
-def hash_seed(directory: Path, flags: list[str]) -> bytes | None:
-    """Returns a value that changes with the contents of the seed."""
-    seed = ""
-    for flag, following in zip(flags, [*flags[1:], ""]):
-        name, equals, value = flag.partition("=")
-        if name in ("--seed", "-seed"):
-            seed = value if equals else following
-    path = directory / seed
-    with suppress(OSError):
-        # Only the server may read a pipe.
-        return hashlib.sha256(path.read_bytes()).digest() if path.is_file() else None
-    return None
-
-
 class Runner:
     """Keeps one server, for as long as the tests ask for the same flags and the same seed."""
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
         self.program = find_program()
-        self.environment = {name: value for name, value in os.environ.items() if is_inherited(name)}
+        self.environment = dict(os.environ)
         # This file has no name, so a kill cannot leave it behind.
         self.log = tempfile.TemporaryFile("a+b")
         self.log_offset = 0
         self.flags: list[str] = []
-        self.seed_hash: bytes | None = None
+        self.inputs = Inputs({}, {})
         self.used_ports: set[int] = set()
         self.process: subprocess.Popen[bytes] | None = None
         self.server: Ekd | None = None
 
     def provide(self, flags: list[str]) -> Ekd:
         """Returns a server that has its initial data."""
-        seed_hash = hash_seed(self.directory, flags)
-        is_same = (flags, seed_hash) == (self.flags, self.seed_hash)
-        self.seed_hash = seed_hash
+        inputs = Inputs.of(self.directory, flags)
+        is_same = (flags, inputs) == (self.flags, self.inputs)
+        self.inputs = inputs
         if self.server and self.process and self.process.poll() is None and is_same:
             # If an earlier test has left an outage, a new server is quicker than waiting.
             with suppress(EkdError):
@@ -99,6 +85,10 @@ class Runner:
         self.used_ports.add(server.port)
         return server
 
+    def is_stale(self) -> bool:
+        """Returns whether the seed or the backup has changed since `provide`."""
+        return Inputs.of(self.directory, self.flags) != self.inputs
+
     def replace(self, flags: list[str]) -> Ekd:
         self.stop()
         self.take_log()
@@ -108,11 +98,13 @@ class Runner:
     def start(self, flags: list[str]) -> Ekd:
         # --exit-with-parent is for a test that forks, because the fork keeps the script's stdin open.
         own = ["--test-controls", "--exit-with-parent", "--log-format=console"]
+        # A fixture may have set a password's variable since the session began.
+        variables = {**self.environment, **self.inputs.variables}
         try:
             self.process = process = subprocess.Popen(
                 [self.program, "run", *own, *flags, "--", "/bin/sh", "-c", SCRIPT],
                 cwd=self.directory,
-                env=self.environment,
+                env={name: value for name, value in variables.items() if value is not None and is_inherited(name)},
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=self.log,

@@ -20,6 +20,10 @@ if TYPE_CHECKING:
 
 SEED_HELP = "file with the initial keys, users and roles of the fixtures ekd and ekd_session"
 FLAGS_HELP = "server flags of the fixtures ekd and ekd_session"
+STALE_SEED = (
+    "the seed or the backup of ekd has changed since the server started. A fixture that writes it must come before "
+    "`ekd` in the test's arguments. With env=True, it must have a wider scope than a function."
+)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -35,6 +39,13 @@ def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line(
         "markers", "ekd(seed=FILE, flags=[...], env=False): use the ekd fixture with these settings"
     )
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_call(item: pytest.Item) -> None:
+    runner: Runner | None = getattr(item, "_ekd_runner", None)
+    if runner and runner.is_stale():
+        pytest.fail(STALE_SEED, pytrace=False)
 
 
 def _split(flags: str | Sequence[object]) -> list[str]:
@@ -86,7 +97,10 @@ def _ekd_runner(pytestconfig: pytest.Config) -> Iterator[Runner]:
 @pytest.fixture
 def ekd(request: pytest.FixtureRequest, _ekd_runner: Runner) -> Iterator[Ekd]:
     """An etcd server that is reset for each test. It has a url, a host, a port and a method for each test control."""
-    yield _provide(_ekd_runner, _server_flags(request))
+    server = _provide(_ekd_runner, _server_flags(request))
+    # A later fixture can still write the seed, so `pytest_runtest_call` compares it again.
+    request.node._ekd_runner = _ekd_runner
+    yield server
     request.node.add_report_section("teardown", "ekd log", _ekd_runner.take_log())
 
 

@@ -85,8 +85,15 @@ fn when_free<T>(until: Instant, mut attempt: impl FnMut() -> Result<T, Error>) -
 fn bind(settings: &mut Settings, mode: Mode) -> Result<Bound, Error> {
     let mut bound = Vec::new();
     let mut urls = Vec::new();
-    for listener in &mut settings.listeners {
-        bound.push(sockets::bind(listener, settings.reuse_port, mode)?);
+    for (listener, has_free_port) in settings.listeners.iter_mut().zip(&settings.has_free_port) {
+        bound.push(match sockets::bind(listener, settings.reuse_port, mode) {
+            Err(error) if error.is_in_use() && *has_free_port && settings.may_change_ports => {
+                tracing::warn!(address = %listener.address, "the last port is in use, so the endpoint changes");
+                listener.set_port(0);
+                sockets::bind(listener, settings.reuse_port, mode)?
+            }
+            socket => socket?,
+        });
         if matches!(listener.kind, ListenerKind::Client | ListenerKind::Grpc) {
             urls.push(sockets::local_url(listener));
         }

@@ -1,18 +1,14 @@
 //! Checks `--data-dir`: whether it is what the user meant, and whether the server can write it.
-//!
-//! A likely mistake is only a warning, because etcd starts in all of these cases.
 
 use std::fs;
-use std::os::unix::fs::{FileTypeExt as _, MetadataExt as _, PermissionsExt as _};
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
 use rustix::fs::Access;
 use rustix::io::Errno;
 
-use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
-use crate::server::{Options, STAGING_DIR};
-use crate::server_config::Values;
-use crate::server_config::rules::log_outputs;
+use crate::data_dir::{GITIGNORE, Kind, LOG_FILE, layout};
+use crate::server::{self, Options, STAGING_DIR};
 use crate::text::shell::quote_path;
 
 /// Keeps the check quick in a directory with many files.
@@ -22,65 +18,92 @@ pub(super) fn has_store(data_dir: &Path) -> bool {
     data_dir.join(layout::DATABASE).is_file()
 }
 
-pub(super) fn check(data_dir: &Path, mistake: Option<&str>) {
-    if let Some(mistake) = mistake {
-        tracing::warn!(data_dir = %data_dir.display(), "{mistake}");
+/// Returns whether the server would find no data at all. It rebuilds a lost database from its WAL.
+pub(super) fn is_unused(options: &Options) -> bool {
+    let wal = options.wal_dir.clone().unwrap_or_else(|| options.data_dir.join(layout::WAL));
+    let has = |directory: &Path, is_data: fn(&str) -> bool| {
+        entries(directory)
+            .iter()
+            .any(|it| it.file_name().is_some_and(|it| is_data(&it.to_string_lossy())))
+    };
+    !has(&options.data_dir.join(layout::SNAP), server::is_snap_file)
+        && !has(&wal, server::is_wal_file)
+}
+
+/// Logs the warnings about a directory that this server has claimed.
+pub(super) fn check(data_dir: &Path) {
+    if !has_store(data_dir) && data_dir.join(STAGING_DIR).exists() {
+        tracing::warn!(data_dir = %data_dir.display(), "seeding was interrupted, so a new database is created");
     }
     check_permissions(data_dir);
     check_permissions(&data_dir.join(layout::MEMBER));
 }
 
-fn is_inside(path: &Path, directory: &Path) -> bool {
-    let [path, directory] = [path, directory].map(std::path::absolute);
-    matches!((path, directory), (Ok(path), Ok(directory)) if path.starts_with(&directory))
+/// Returns the sorted paths in a directory. Opening the store reports a directory that is unreadable.
+pub(super) fn entries(directory: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(directory).into_iter().flatten().take(MAX_ENTRIES).flatten();
+    let mut paths = Vec::from_iter(entries.map(|entry| entry.path()));
+    paths.sort();
+    paths
 }
 
-/// Must run before the server creates its log, sockets and ready file, which may be in `data_dir`.
-pub(super) fn likely_mistake(options: &Options, values: &Values) -> Option<String> {
-    let (data_dir, wal_dir) = (options.data_dir.as_path(), options.wal_dir.as_deref());
-    let text = data_dir.to_string_lossy();
-    if text.starts_with('~') || text.contains('$') {
-        return Some("ekd does not expand ~ or $ in --data-dir; write the full path".to_owned());
-    }
-    let is_member = |path: &Path| path.join(layout::DATABASE_IN_MEMBER).is_file();
-    let absolute = fs::canonicalize(data_dir).ok()?;
-    // The path is `member`, or `snap` or `wal` below it.
-    if let Some(member) = absolute.ancestors().take(2).find(|path| is_member(path)) {
-        let advice = match member.parent().filter(|_| member.ends_with(layout::MEMBER)) {
-            Some(parent) => format!("use --data-dir {}", parent.display()),
-            None => "move snap and wal into a directory named member".to_owned(),
-        };
-        return Some(format!("the existing data in {} is not served; {advice}", member.display()));
-    }
+/// Says why a new store in `data_dir` is probably not what the user means, and what to type.
+pub(super) fn likely_mistake(data_dir: &Path) -> Option<String> {
     if has_store(data_dir) {
         return None;
     }
-    if data_dir.join(STAGING_DIR).exists() {
-        return Some("seeding was interrupted, so a new database is created".to_owned());
+    let is_unexpanded = |path: &Path| {
+        let name = path.file_name().unwrap_or_default().as_encoded_bytes();
+        let is_first = path.iter().count() == 1;
+        (name.starts_with(b"$") || name.starts_with(b"~") && is_first) && !path.exists()
+    };
+    if data_dir.ancestors().any(is_unexpanded) {
+        return Some("ekd does not expand ~ or $ in --data-dir; write the full path".to_owned());
     }
-    let is_expected = |path: &PathBuf| {
-        [layout::MEMBER, "fixtures", "lost+found", GITIGNORE, LOCK_FILE, LOG_FILE]
-            .iter()
-            .any(|name| path.ends_with(name))
-            || wal_dir.is_some_and(|wal| wal.starts_with(path))
-            // A failed start leaves its log.
-            || log_outputs(values).iter().any(|log| is_inside(Path::new(log), path))
-            || path.metadata().is_ok_and(|it| it.file_type().is_socket())
+    let advice = data_nearby(data_dir)?;
+    Some(format!(
+        "{} has no member/snap/db, so its store would be empty; {advice}",
+        quote_path(data_dir)
+    ))
+}
+
+fn data_nearby(data_dir: &Path) -> Option<String> {
+    let serve = |path: &Path| {
+        let path = quote_path(path);
+        format!(
+            "to serve the existing data, use --data-dir {path}, or for a new store, a directory elsewhere"
+        )
     };
-    let entries = fs::read_dir(data_dir).ok()?.take(MAX_ENTRIES).flatten();
-    let mut others: Vec<_> =
-        entries.map(|entry| entry.path()).filter(|p| !is_expected(p)).collect();
-    others.sort();
-    let is_database =
-        |path: &&PathBuf| path.ends_with("db") || path.extension().is_some_and(|end| end == "db");
-    let advice = if let Some(nested) = others.iter().find(|path| has_store(path)) {
-        format!("to serve the existing data, use --data-dir {}", nested.display())
-    } else if let Some(file) = others.iter().find(is_database) {
-        format!("to serve {}, use --from or `ekutl snapshot restore`", file.display())
-    } else {
-        format!("check the path, since it contains {}", others.first()?.display())
+    let absolute = data_dir.canonicalize().or_else(|_| std::path::absolute(data_dir)).ok()?;
+    // The path is `member`, or `snap` or `wal` below it.
+    let is_member = |path: &&Path| path.join(layout::DATABASE_IN_MEMBER).is_file();
+    if let Some(member) = absolute.ancestors().take(2).find(is_member) {
+        return Some(match member.parent().filter(|_| member.ends_with(layout::MEMBER)) {
+            Some(parent) => serve(parent),
+            None => format!(
+                "in {}, move snap and wal into a directory named member",
+                quote_path(member)
+            ),
+        });
+    }
+    let inside = entries(data_dir);
+    let nested = inside.iter().map(PathBuf::as_path).filter(|path| !path.ends_with(STAGING_DIR));
+    if let Some(store) = nested.chain(absolute.parent()).find(|path| has_store(path)) {
+        return Some(serve(store));
+    }
+    // A backup that was saved beside an earlier store of `ekd start` is no mistake.
+    if [GITIGNORE, LOG_FILE].iter().any(|name| data_dir.join(name).exists()) {
+        return None;
+    }
+    let is_backup = |path: &&PathBuf| match path.extension() {
+        _ if !path.is_file() => false,
+        Some(end) => end == "db" && matches!(Kind::of(path), Ok(Kind::Snapshot(_))),
+        None => path.ends_with(layout::DATABASE_NAME),
     };
-    Some(format!("--data-dir has no member/snap/db, so a new database is created; {advice}"))
+    let file = quote_path(inside.iter().find(is_backup)?);
+    Some(format!(
+        "to serve {file}, use --from {file} or `ekutl snapshot restore`, or for a new store, another directory"
+    ))
 }
 
 /// Explains why this user cannot write the data, or returns `None` if nothing forbids it.

@@ -9,15 +9,17 @@ use std::sync::Arc;
 use rustix::process::Pid;
 
 use super::background::detach::{self, Detached, Prepared};
+use super::background::memory::Memory;
 use super::background::restart::Handover;
 use super::background::restart_check::Predecessor;
 use super::background::start_command::StartCommand;
 use super::error::{Error, stray_argument};
 use super::invocation::{Form, Invocation, respell_as_flag};
+use super::load::{Loaded, Loader};
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
-use super::{background, cluster, data_dir, file_limit, help, load, parent, signals};
+use super::{background, cluster, file_limit, help, ignored, parent, signals};
 use crate::cmd::compat::go_error;
 use crate::cmd::output::color;
 use crate::cmd::parser::Slot;
@@ -46,6 +48,10 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
     if !as_etcd && let Some(exit) = run_subcommand(args) {
         return Ok(exit);
     }
+    let is_start = !as_etcd && args.first().is_some_and(|first| first == "start");
+    let selected = is_start.then(|| background::select::respell_instance(args)).transpose();
+    let selected = selected.map_err(|error| reject(error, Form::Start))?;
+    let args = selected.as_deref().unwrap_or(args);
     match Invocation::parse(args, mode).map_err(|error| usage_error(&error))? {
         Invocation::Help(page) => Ok(print_help(page)),
         Invocation::Version => Ok(print(help::version(as_etcd))),
@@ -101,15 +107,29 @@ impl Startup<'_> {
         let reject = |error| reject(error, form);
         let command = form.command();
         form.check_selectors(&flags).map_err(reject)?;
-        let (mut values, root_password) = load::load(flags, command.is_some()).map_err(reject)?;
-        let mut settings = self.validate(&mut values).map_err(reject)?;
+        // Recalling the settings can change the working directory.
+        let started_by = StartCommand::current(self.program, self.args);
+        let (Loaded { mut values, root_password }, memory) = self.load(flags).map_err(reject)?;
+        let handover = Handover::received().filter(|_| detaches);
+        let remembered = memory.as_ref().and_then(Memory::describe).filter(|_| handover.is_none());
+        if let Some(flags) = &remembered {
+            print_error(&format!("using the remembered settings: {flags}"));
+        }
+        let validated = self.validate(&mut values, root_password.as_deref());
+        let mut settings = validated.map_err(|error| {
+            if form == Form::Start {
+                background::logs::append_failed_start(&values.data_dir(), &error);
+            }
+            reject(Diagnostic::new(error).hints(remembered.map(|_| background::FORGET)).to_string())
+        })?;
 
         let mut detached = None;
         if detaches {
-            if let Some(handover) = Handover::received() {
+            if let Some(handover) = handover {
                 settings.take_over(handover);
+            } else if let Some(memory) = &memory {
+                memory.keep_ports(&mut settings);
             }
-            let started_by = StartCommand::current(self.program, self.args);
             let (is_start, is_restart) = (form == Form::Start, settings.is_restart);
             match Detached::prepare(&mut values, started_by, is_start, is_restart)
                 .map_err(reject)?
@@ -118,10 +138,6 @@ impl Startup<'_> {
                 Prepared::Running { endpoint, pid, warning } => {
                     return Ok(report_running(&endpoint, pid, warning));
                 }
-            }
-            // Until now, another start may have been changing the directory.
-            if settings.data_dir_mistake.is_some() {
-                settings.data_dir_mistake = data_dir::likely_mistake(&settings.options, &values);
             }
         }
         let log = self.open_log(&values, detached.as_mut())?;
@@ -146,18 +162,36 @@ impl Startup<'_> {
             quiet: command.is_some() || log.uses_stdout() || self.as_etcd() || detaches,
             settings,
             root_password,
-            log,
+            memory,
+            log: Arc::clone(&log),
             command,
             mode,
             on_ready,
         };
-        self.finish(process::run(plan, detached, signals), plain)
+        let ended = process::run(plan, detached, signals);
+        if let Some(error) = ended.as_ref().err().filter(|_| log.echoes_warnings()) {
+            log.write_failed_start(&error.diagnostic().to_string());
+        }
+        self.finish(ended, plain)
+    }
+
+    /// Completes the flags. For stored data, `ekd start` adds the settings of its last start.
+    fn load(&self, flags: Values) -> Result<(Loaded, Option<Memory>), String> {
+        let loader = Loader::new(self.form.command().is_some());
+        let mut loaded = loader.load(flags.clone())?;
+        if self.form != Form::Start || loaded.values.is_temporary() {
+            return Ok((loaded, None));
+        }
+        let memory = Memory::recall(flags, &mut loaded.values, &loader)?;
+        // A remembered config file can ask for temporary data by now.
+        let memory = (!loaded.values.is_temporary()).then_some(memory);
+        Ok((loaded, memory))
     }
 
     fn check_restart(&self, predecessor: &Predecessor, flags: Values) -> Result<(), String> {
         predecessor.check_config_file(&flags)?;
-        let (mut values, root_password) = load::load(flags, false)?;
-        let settings = self.validate(&mut values)?;
+        let (Loaded { mut values, root_password }, _) = self.load(flags)?;
+        let settings = self.validate(&mut values, root_password.as_deref())?;
         predecessor.check(&values, settings, root_password.as_deref(), self.mode)
     }
 
@@ -165,12 +199,16 @@ impl Startup<'_> {
         self.mode == Mode::Compat
     }
 
-    fn validate(&self, values: &mut Values) -> Result<Settings, String> {
+    fn validate(
+        &self,
+        values: &mut Values,
+        root_password: Option<&str>,
+    ) -> Result<Settings, String> {
         if values.boolean("detach") && !self.detaches {
             return Err("a config file cannot set detach; pass --detach".to_owned());
         }
         values.advertises_listeners |= self.form == Form::Start;
-        let mut settings = Settings::new(values).map_err(|error| {
+        let mut settings = Settings::new(values, self.mode).map_err(|error| {
             // Programs match on the message in a JSON log.
             let allows_hint = !self.as_etcd() && Log::early().is_plain_text();
             let hint = (allows_hint && error == NO_ADVERTISED_URL)
@@ -178,6 +216,7 @@ impl Startup<'_> {
             Diagnostic::new(error).hints(hint).to_string()
         })?;
         settings.options.keeps_uncommitted = !self.as_etcd();
+        ignored::check(values, &settings, root_password, self.form, self.mode)?;
         Ok(settings)
     }
 

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::data_dir::{is_named_like_seed, suggest_flag};
 use crate::cmd::compat::go_error;
+use crate::data_dir::INSTANCE_FILE;
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
 use crate::server::{self, Address, DirectoryRefused as Refused, FromError};
@@ -54,6 +55,13 @@ pub(super) enum Error {
          remove the flag, and enable authentication in the running server"
     )]
     AuthDisabled,
+    #[error(
+        "--auto-auth applies only to a new store, and root's password in this one is unknown; \
+         remove the flag, and log in with that password"
+    )]
+    UnknownLogin,
+    #[error("cannot write {INSTANCE_FILE}: {0}")]
+    Record(io::Error),
     #[error("cannot enable authentication with {ROOT_PASSWORD}: {0}")]
     RootPassword(server::Refused),
     /// The start failed, and this user cannot write the data directory.
@@ -179,9 +187,8 @@ pub(super) fn unknown_command(word: &OsStr) -> Option<Diagnostic> {
         |word: &&str| word.starts_with(char::is_alphabetic) && !word.contains(['.', '/', '=']);
     let word = word.to_str().filter(is_word).filter(|word| !Path::new(word).exists())?;
     let hint = match word {
-        "list" | "ls" | "ps" => "`ekd status` shows the server of one data directory".to_owned(),
-        "reset" | "rm" | "clean" => {
-            "to discard the data, stop the server and remove its directory".to_owned()
+        "reset" | "clean" | "destroy" | "delete" | "remove" | "prune" => {
+            "`ekd rm` stops an instance and deletes its data".to_owned()
         }
         "log" => "did you mean `ekd logs`?".to_owned(),
         "up" => "did you mean `ekd start`?".to_owned(),
@@ -201,7 +208,7 @@ pub(super) fn unknown_command(word: &OsStr) -> Option<Diagnostic> {
 pub(super) fn stray_argument(arg: &OsStr) -> String {
     let text = format!("{} is not a valid flag", quoted(arg.as_encoded_bytes()));
     let hint = match arg.to_str() {
-        Some(name @ ("start" | "stop" | "restart" | "status" | "logs" | "env")) => {
+        Some(name @ ("start" | "stop" | "restart" | "status" | "logs" | "env" | "list" | "rm")) => {
             Some(format!("the command comes first: ekd {name} [OPTIONS]"))
         }
         _ => suggest_flag(arg.as_ref()),

@@ -3,7 +3,8 @@
 use crate::server::VERSION;
 use crate::server_config::{FLAGS, Flag, Kind, Support, flag};
 
-pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd start|stop|restart|status|logs|env [OPTIONS]\n       \
+pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd start|stop|restart|rm|status|logs|env [INSTANCE] [OPTIONS]\n       \
+                                ekd list\n       \
                                 ekd run [OPTIONS] -- COMMAND...\n       \
                                 ekd cluster [OPTIONS] [-- COMMAND...]";
 
@@ -59,7 +60,7 @@ pub(crate) fn command() -> clap::Command {
         .version(env!("CARGO_PKG_VERSION"))
         .override_usage(USAGE)
         .after_help(EXAMPLES)
-        .args(FLAGS.iter().map(argument))
+        .args(FLAGS.iter().filter(|flag| flag.name != "forget").map(argument))
         .subcommand(super::background::help::start_command())
         .subcommands(super::background::help::control_commands())
         .subcommand(run_command())

@@ -100,6 +100,9 @@ impl<'a> Invocation<'a> {
         if form == Form::Start {
             values.put("detach", "true");
         }
+        if form != Form::Start && values.boolean("forget") {
+            return Err("only `ekd start` remembers settings; remove --forget".into());
+        }
         if form.command().is_some() && values.boolean("detach") {
             return Err("`ekd run` stops its server when the command exits; remove --detach".into());
         }

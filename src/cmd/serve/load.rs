@@ -1,7 +1,8 @@
 //! Completes the command line from the environment and the files of this process.
 
+use std::cell::RefCell;
 use std::ffi::OsString;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::data_dir::has_store;
 use super::drop_in::DropIn;
@@ -55,37 +56,56 @@ const TLS_FLAGS: [&str; 6] = [
     "client-cert-allowed-hostname",
 ];
 
-/// Completes the values from the command line. `for_command` is set for `ekd run`.
-///
-/// Also returns the root password of the drop-in image.
-pub(super) fn load(
-    mut values: Values,
+/// Reads the config file only once, because it can be a pipe.
+pub(super) struct Loader {
     for_command: bool,
-) -> Result<(Values, Option<String>), String> {
-    let mut variables: Vec<_> = config::whole_environment().collect();
-    variables.retain(|(name, _)| !ENDPOINT_VARIABLES.iter().any(|own| name == own));
-    if for_command {
-        remove_variables(&mut variables, &LOCATION_FLAGS);
-        let mut ignored = remove_variables(&mut variables, &MEMBER_FLAGS);
-        if !values.is_set("listen-client-urls") && !values.is_set("cert-file") {
-            ignored.extend(remove_variables(&mut variables, &TLS_FLAGS));
-        }
-        if !ignored.is_empty() {
-            let ignored = ignored.join(", ");
-            values.warn(format!("ekd run ignores {ignored}; use flags to change these settings"));
-        }
+    image: OwnImage,
+    config_file: RefCell<Option<(PathBuf, String)>>,
+}
+
+pub(super) struct Loaded {
+    pub(super) values: Values,
+    /// The root password of the drop-in image.
+    pub(super) root_password: Option<String>,
+}
+
+impl Loader {
+    /// `for_command` is set for `ekd run`.
+    pub(super) fn new(for_command: bool) -> Self {
+        let image = if for_command { OwnImage::default() } else { own_image() };
+        Self { for_command, image, config_file: RefCell::default() }
     }
-    let image = if for_command { OwnImage::default() } else { own_image() };
-    let drop_in = image.is_drop_in.then(|| DropIn::take(&mut variables)).transpose()?;
-    let mut values = merge(values, variables, &image, &LocalFiles(&image))?;
-    if for_command {
-        apply_run_defaults(&mut values);
+
+    /// Completes the values from the command line.
+    pub(super) fn load(&self, mut values: Values) -> Result<Loaded, String> {
+        let mut variables: Vec<_> = config::whole_environment().collect();
+        variables.retain(|(name, _)| !ENDPOINT_VARIABLES.iter().any(|own| name == own));
+        if self.for_command {
+            remove_server_variables(&mut variables, &mut values);
+        }
+        let drop_in = self.image.is_drop_in.then(|| DropIn::take(&mut variables)).transpose()?;
+        let mut values = merge(values, variables, &self.image, self)?;
+        if self.for_command {
+            apply_run_defaults(&mut values);
+        }
+        let root_password = match drop_in {
+            Some(drop_in) => drop_in.apply(&mut values)?,
+            None => None,
+        };
+        Ok(Loaded { values, root_password })
     }
-    let root_password = match drop_in {
-        Some(drop_in) => drop_in.apply(&mut values)?,
-        None => None,
-    };
-    Ok((values, root_password))
+}
+
+fn remove_server_variables(variables: &mut Vec<(OsString, OsString)>, values: &mut Values) {
+    remove_variables(variables, &LOCATION_FLAGS);
+    let mut ignored = remove_variables(variables, &MEMBER_FLAGS);
+    if !values.is_set("listen-client-urls") && !values.is_set("cert-file") {
+        ignored.extend(remove_variables(variables, &TLS_FLAGS));
+    }
+    if !ignored.is_empty() {
+        let ignored = ignored.join(", ");
+        values.warn(format!("ekd run ignores {ignored}; use flags to change these settings"));
+    }
 }
 
 /// Removes the variables of `flags`, and returns the names of those that had a value.
@@ -104,14 +124,18 @@ pub(super) fn own_image() -> OwnImage {
     image.map(|image| image.with_host_network(is_host_network())).unwrap_or_default()
 }
 
-struct LocalFiles<'a>(&'a OwnImage);
-
-impl Files for LocalFiles<'_> {
+impl Files for Loader {
     fn read(&self, path: &Path) -> Result<String, String> {
+        if let Some((_, text)) = self.config_file.borrow().as_ref().filter(|it| it.0 == path) {
+            return Ok(text.clone());
+        }
         let name = path.display();
         let bytes =
             config::file(path).map_err(|error| format!("open {name}: {}", go_error(&error)))?;
-        decode_text(&bytes).ok_or_else(|| format!("{name}: invalid text; save it as UTF-8"))
+        let text =
+            decode_text(&bytes).ok_or_else(|| format!("{name}: invalid text; save it as UTF-8"))?;
+        self.config_file.replace(Some((path.to_owned(), text.clone())));
+        Ok(text)
     }
 
     fn is_file(&self, path: &Path) -> bool {
@@ -123,7 +147,7 @@ impl Files for LocalFiles<'_> {
     }
 
     fn is_on_volume(&self, data_dir: &Path) -> bool {
-        Volumes::read(self.0.is_drop_in).hold(data_dir)
+        Volumes::read(self.image.is_drop_in).hold(data_dir)
     }
 }
 

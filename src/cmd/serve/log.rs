@@ -101,6 +101,11 @@ impl Log {
         }
     }
 
+    /// Returns a log in the default format.
+    pub(super) fn in_file(file: File) -> Self {
+        Self { form: Form::Json, outputs: vec![Output::File(Mutex::new(file))], ..Self::early() }
+    }
+
     /// Replaces the outputs with `file`.
     pub(super) fn redirect(&mut self, file: File) {
         self.outputs = vec![Output::File(Mutex::new(file))];
@@ -109,6 +114,11 @@ impl Log {
     /// Sets whether warnings also go to stderr, as text.
     pub(super) fn echo_warnings(&self, is_enabled: bool) {
         self.echoes_warnings.store(is_enabled, Ordering::Relaxed);
+    }
+
+    /// Returns whether a background server still has the caller's stderr.
+    pub(super) fn echoes_warnings(&self) -> bool {
+        self.echoes_warnings.load(Ordering::Relaxed)
     }
 
     pub(super) fn is_plain_text(&self) -> bool {
@@ -126,6 +136,11 @@ impl Log {
             line.put(name, text);
         }
         self.write(&line.text(level, None, SystemTime::now()));
+    }
+
+    /// Records the error that a background start has printed, for `ekd logs`.
+    pub(super) fn write_failed_start(&self, error: &str) {
+        self.write_line("fatal", "start failed", &[("error", error)]);
     }
 
     /// Writes a line of `--log-requests`, whatever the level is.
@@ -211,7 +226,7 @@ impl Subscriber for Log {
             line.text(level, caller, SystemTime::now())
         };
         self.write(&text(self.form));
-        if *metadata.level() <= Level::WARN && self.echoes_warnings.load(Ordering::Relaxed) {
+        if *metadata.level() <= Level::WARN && self.echoes_warnings() {
             write_stderr(&text(Form::Text));
         }
     }

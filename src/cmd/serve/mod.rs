@@ -5,10 +5,11 @@
 //!   -> invocation decides whether the line asks for a server
 //!   -> load       merges the three sources into `server_config::Values`
 //!   -> settings   validates the values and builds the server's options
+//!   -> ignored    stops a start in which a setting for data or protection has no effect
 //!   -> process    takes its `claimed_files`, opens the `store`, and serves until a signal or a failure
 //! ```
 //!
-//! `background` has `ekd start`, `stop`, `restart`, `status`, `logs` and `env`.
+//! `background` has `ekd start`, `stop`, `restart`, `list`, `rm`, `status`, `logs` and `env`.
 //! `ekd cluster` runs real etcd processes instead. It has its own arguments, in `cluster`.
 
 mod background;
@@ -24,6 +25,7 @@ mod entry;
 mod error;
 mod file_limit;
 mod help;
+mod ignored;
 mod invocation;
 mod load;
 mod log;

@@ -10,11 +10,11 @@ use std::time::{Duration, Instant};
 use nix::sys::signal::{SigSet, Signal};
 
 use super::background::detach::{Detached, SHORT_GRACE};
+use super::background::memory::Memory;
 use super::background::restart::Handover;
 use super::claimed_files::{Bound, ClaimedFiles};
 use super::credentials::Credentials;
 use super::error::Error;
-use super::load::own_image;
 use super::log::Log;
 use super::settings::Settings;
 use super::signals::{self, Event};
@@ -25,9 +25,7 @@ use crate::cmd::Mode;
 use crate::data_dir::layout;
 use crate::excerpt::Url;
 use crate::input::Input;
-use crate::server::{
-    self, Address, GRACE, OwnedDirectory, RequestSink, Socket, Supervisor, VERSION,
-};
+use crate::server::{self, Address, GRACE, RequestSink, Socket, Supervisor, VERSION};
 
 /// How often a background server checks that its directory is still there.
 const DIRECTORY_CHECK_INTERVAL: Duration = Duration::from_millis(250);
@@ -36,6 +34,8 @@ pub(super) struct Plan<'a> {
     pub(super) settings: Settings,
     /// Authentication is enabled with this password before the first client is served.
     pub(super) root_password: Option<String>,
+    /// What `ekd start` remembers once the server is ready.
+    pub(super) memory: Option<Memory>,
     pub(super) request_sink: Option<RequestSink>,
     pub(super) log: Arc<Log>,
     /// The command of `ekd run`.
@@ -61,6 +61,8 @@ struct Serving {
     endpoint: String,
     credentials: Credentials,
     handover: Handover,
+    /// Whether this start has created the store.
+    is_created: bool,
     /// The revision at the start.
     revision: i64,
     sender: Sender<Event>,
@@ -82,7 +84,7 @@ pub(super) fn run(
     let server = start(&plan, &files, bound, signals)?;
     // From here on, the server must stop before its files are removed.
     let ended = report_ready(&plan, &mut files, &server, started)
-        .and_then(|()| wait(&plan, &files, &server));
+        .and_then(|()| wait(&plan, &mut files, &server));
     stop(&plan.settings, files, server, ended)
 }
 
@@ -100,22 +102,22 @@ fn start(
     }
     log_start(settings);
     let (data_dir, wal_dir) = (&settings.options.data_dir, settings.options.wal_dir.as_deref());
-    data_dir::check(data_dir, settings.data_dir_mistake.as_deref());
-    let volumes = || Volumes::read(own_image().is_drop_in);
-    if temporary.is_none() && plan.command.is_none() {
-        volumes().check(data_dir, wal_dir);
-    }
-    let explain =
-        |error: Error| match data_dir::access_hint(data_dir, wal_dir, volumes().is_container) {
-            Some(hint) => Error::Unwritable { message: error.to_string(), hint },
-            None => error,
-        };
+    data_dir::check(data_dir);
+    let explain = |error: Error| match data_dir::access_hint(
+        data_dir,
+        wal_dir,
+        Volumes::read(false).is_container,
+    ) {
+        Some(hint) => Error::Unwritable { message: error.to_string(), hint },
+        None => error,
+    };
 
     let (sender, events) = mpsc::channel();
     let startup = signals::forward(signals, sender.clone(), temporary).map_err(Error::Thread)?;
     // Temporary data is elsewhere, in a directory that no other server can get.
     let guard = files.directory().filter(|_| temporary.is_none());
     let is_new_store = temporary.is_none() && !data_dir::has_store(data_dir);
+    let is_created = data_dir::is_unused(&settings.options);
     let password = store::seed(settings, guard.as_ref(), mode).map_err(explain)?;
     let addresses: Vec<_> = sockets.iter().map(Socket::address).collect();
     let root_password = plan.root_password.as_deref();
@@ -130,12 +132,23 @@ fn start(
         ready::note_new_store(data_dir);
     }
     launch.builder = launch.builder.log_requests(plan.request_sink.clone());
+    let is_stored = temporary.is_none() && !is_new_store;
+    // `ekd env` needs the password of an earlier `--auto-auth`.
+    let needs_login = settings.auto_auth || guard.is_some() && mode == Mode::Native;
     let password = match password {
-        // `ekd env` needs the password of an earlier `--auto-auth`.
-        None if guard.is_some() && mode == Mode::Native => {
-            server::saved_root_password(&launch.node, data_dir)
+        _ if !launch.node.auth_enabled() => Ok(None),
+        seeded if is_stored && (needs_login || seeded.is_some()) => {
+            store::stored_login(settings, &launch.node, seeded, plan.command.is_some(), mode)
         }
-        password => password.filter(|_| launch.node.auth_enabled()),
+        seeded => Ok(seeded),
+    };
+    let password = match password {
+        Ok(password) => password,
+        Err(error) => {
+            drop(launch.node);
+            launch.running.stop()?;
+            return Err(error);
+        }
     };
     if settings.is_exposed_by_default && !launch.node.auth_enabled() {
         warn_about_open_access(settings);
@@ -152,7 +165,17 @@ fn start(
         root_password: password.clone(),
     };
     let credentials = Credentials::new(settings, root, &endpoint, password);
-    Ok(Serving { supervisor, input, endpoint, credentials, handover, revision, sender, events })
+    Ok(Serving {
+        supervisor,
+        input,
+        endpoint,
+        credentials,
+        handover,
+        is_created,
+        revision,
+        sender,
+        events,
+    })
 }
 
 fn report_ready(
@@ -174,16 +197,27 @@ fn report_ready(
         ready::note_discarded_writes();
     }
     if let Some(detached) = &mut files.detached {
+        let save = |memory: &Memory| {
+            memory.save(&plan.settings, endpoint, detached.log(), server.is_created)
+        };
+        let saved = plan.memory.as_ref().map(save).transpose().map_err(Error::Record)?;
         detached.release(&plan.log, endpoint, credentials, handover).map_err(Error::Detach)?;
+        if let Some(saved) = saved {
+            saved.sync();
+        }
     }
     (plan.on_ready)();
     Ok(())
 }
 
 /// Waits for a signal, or runs the command. Returns `None` if the server fails first.
-fn wait(plan: &Plan<'_>, files: &ClaimedFiles, server: &Serving) -> Result<Option<Ended>, Error> {
+fn wait(
+    plan: &Plan<'_>,
+    files: &mut ClaimedFiles,
+    server: &Serving,
+) -> Result<Option<Ended>, Error> {
     let Some(command) = plan.command else {
-        return wait_for_signal(&server.events, files.directory().as_deref());
+        return wait_for_signal(&server.events, files);
     };
     let command = child::command(command, &[&server.endpoint], &server.credentials);
     let pid = child::spawn(command, server.sender.clone())?;
@@ -270,8 +304,9 @@ fn log_serving(settings: &Settings, addresses: &[std::io::Result<Address>]) {
 /// Returns `None` if the server fails first.
 fn wait_for_signal(
     events: &Receiver<Event>,
-    directory: Option<&OwnedDirectory>,
+    files: &mut ClaimedFiles,
 ) -> Result<Option<Ended>, Error> {
+    let directory = files.directory();
     let timeout = if directory.is_some() { DIRECTORY_CHECK_INTERVAL } else { Duration::MAX };
     loop {
         match events.recv_timeout(timeout) {
@@ -279,10 +314,12 @@ fn wait_for_signal(
                 tracing::info!(signal = signals::go_name(signal), "received signal; shutting down");
                 return Ok(Some(Ended::Signal(signal)));
             }
-            Err(RecvTimeoutError::Timeout) if directory.is_some_and(OwnedDirectory::is_lost) => {
+            Err(RecvTimeoutError::Timeout) if directory.as_ref().is_some_and(|it| it.is_lost()) => {
                 return Err(Error::DirectoryLost);
             }
-            Err(RecvTimeoutError::Timeout) => {}
+            Err(RecvTimeoutError::Timeout) => {
+                files.detached.iter_mut().for_each(Detached::update_index)
+            }
             Ok(_) | Err(RecvTimeoutError::Disconnected) => return Ok(None),
         }
     }

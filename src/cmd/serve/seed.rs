@@ -2,25 +2,36 @@
 
 use std::path::PathBuf;
 
+use super::background::given::is_stream;
 use super::error::Error;
 use crate::cmd::config;
 use crate::key_file::seed::Seed;
 use crate::server;
 use crate::server_config::{Values, own_variables};
+use crate::store::auth::ROOT;
 
 #[derive(Debug)]
 pub(super) struct SeedFile {
     pub(super) path: Option<PathBuf>,
     is_from_variable: bool,
+    is_remembered: bool,
 }
 
 impl SeedFile {
     pub(super) fn new(values: &Values) -> Self {
-        Self { path: values.path("seed"), is_from_variable: values.is_seed_from_variable }
+        Self {
+            path: values.path("seed"),
+            is_from_variable: values.is_seed_from_variable,
+            is_remembered: values.remembered.contains(&"seed"),
+        }
     }
 
     /// An existing store needs only root's password from the file, so the file may then be missing.
     pub(super) fn read(&self, auto_auth: bool, has_store: bool) -> Result<Option<Seed>, Error> {
+        if has_store && self.is_remembered {
+            // Nobody asks for this seed now, so neither its keys nor its faults deserve a message.
+            return Ok(None);
+        }
         if let Some(path) = self.path.as_ref().filter(|path| has_store && !path.exists()) {
             let source = if self.is_from_variable { own_variables::SEED } else { "--seed" };
             tracing::warn!(
@@ -31,6 +42,14 @@ impl SeedFile {
         }
         server::read_seed(self.path.as_deref(), auto_auth, Some(config::variable))
             .map_err(|message| self.error(message))
+    }
+
+    /// Returns root's password, if the seed can be read again and has one.
+    pub(super) fn root_password(&self) -> Option<String> {
+        let file = self.path.as_deref().filter(|path| !is_stream(path));
+        let seed = server::read_seed(file, false, Some(config::variable)).ok()??;
+        let root = seed.users.iter().find(|user| user.name == ROOT)?;
+        root.password.text().map(str::to_owned)
     }
 
     /// Names the variable, because the command line does not show it.

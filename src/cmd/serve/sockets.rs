@@ -18,9 +18,8 @@ pub(super) fn bind(listener: &mut Listener, reuse_port: bool, mode: Mode) -> Res
         };
         Error::Bind { address: listener.address.clone(), source, owner_hint }
     })?;
-    if let (Address::Tcp(own), Ok(Address::Tcp(bound))) = (&mut listener.address, socket.address())
-    {
-        own.set_port(bound.port());
+    if let Ok(Address::Tcp(bound)) = socket.address() {
+        listener.set_port(bound.port());
     }
     Ok(socket)
 }

@@ -94,6 +94,33 @@ pub(super) fn prepare(
     Ok((Launch { builder, data, node, running, test_controls: settings.test_controls }, input))
 }
 
+/// Returns the password with which root can log in to a store from an earlier start.
+///
+/// `seeded` is the result of [`seed`]. Fails if `--auto-auth` cannot give the login that it promises.
+pub(super) fn stored_login(
+    settings: &Settings,
+    node: &Node,
+    seeded: Option<String>,
+    is_for_command: bool,
+    mode: Mode,
+) -> Result<Option<String>, Error> {
+    let known = (seeded.or_else(|| server::generated_password(&settings.options.data_dir)))
+        .or_else(|| settings.seed.root_password());
+    let was_changed = known.is_some();
+    let login = known.filter(|password| server::is_root_password(node, password));
+    let has_certificate = settings.tls.as_ref().is_some_and(TlsSettings::logs_in_as_root);
+    if login.is_some() || !settings.auto_auth || has_certificate {
+        return Ok(login);
+    }
+    // Whoever has changed the password knows it, but the command of `ekd run` does not.
+    let is_harmless = settings.is_auto_auth_repeated || was_changed && !is_for_command;
+    if mode == Mode::Native && !is_harmless {
+        return Err(Error::UnknownLogin);
+    }
+    tracing::warn!("--auto-auth gives no login, because root has another password in this store");
+    Ok(None)
+}
+
 fn protect(node: &Node, password: &str) -> Result<(), Error> {
     if !server::require_root_password(node, password).map_err(Error::RootPassword)? {
         tracing::warn!(
@@ -145,8 +172,12 @@ fn open(
         running.stop()?;
         return Err(Error::TokenKeys(error.text.to_string()));
     }
-    // A user may have disabled authentication before the restart.
-    if settings.auto_auth && !settings.is_restart && !node.auth_enabled() {
+    // A user may have disabled authentication since an earlier start.
+    if settings.auto_auth && !node.auth_enabled() && settings.is_auto_auth_repeated {
+        tracing::warn!(
+            "the server needs no login despite --auto-auth, because this store has authentication disabled"
+        );
+    } else if settings.auto_auth && !node.auth_enabled() {
         drop(node);
         running.stop()?;
         return Err(Error::AuthDisabled);

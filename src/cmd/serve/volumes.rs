@@ -1,12 +1,15 @@
 //! The volumes of the container in which the server runs, and whether they hold its data.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::data_dir::has_store;
+use super::data_dir::{entries, has_store};
+use super::load::own_image;
 use crate::data_dir::layout;
 use crate::os::procfs::{self, Mount};
-use crate::server_config::image::bitnami;
+use crate::server::Options;
+use crate::server_config::Values;
+use crate::server_config::ignored::{Harm, Ignored};
+use crate::server_config::image::{OwnImage, bitnami};
 use crate::text::shell::quote_path;
 
 /// The paths at which etcd's images, its manual and common Compose files mount a data volume.
@@ -62,9 +65,17 @@ impl Volumes {
         self.mount_points.iter().any(|point| member.starts_with(point))
     }
 
-    /// Warns about each volume that was probably meant to hold the data, but does not.
-    pub(super) fn check(&self, data_dir: &Path, wal_dir: Option<&Path>) {
-        let (data_dir, wal_dir) = (resolve(data_dir), wal_dir.map(resolve));
+    /// Reports each volume that was probably meant to hold the data, but does not.
+    ///
+    /// With `may_be_another_store`, a store beside the data directory is no reason to refuse.
+    pub(super) fn unused(
+        &self,
+        options: &Options,
+        may_be_another_store: bool,
+        values: &mut Values,
+    ) {
+        let (data_dir, wal_dir) =
+            (resolve(&options.data_dir), options.wal_dir.as_deref().map(resolve));
         let is_used = |volume: &Path| {
             data_dir.starts_with(volume)
                 || wal_dir.as_ref().is_some_and(|it| it.starts_with(volume))
@@ -75,21 +86,30 @@ impl Volumes {
             if is_used(volume) && has_store(&data_dir) {
                 continue;
             }
-            let (message, advice, path) = match find_store(volume) {
-                Some(store) => ("the data in a volume is not served", "to serve it", store),
+            let (problem, advice, path, is_certain) = match find_store(volume) {
+                Some(store) => {
+                    let is_certain = !(may_be_another_store && self.hold(&data_dir));
+                    ("the data in a volume is not served", "to serve it", store, is_certain)
+                }
                 // The data is safe, or this volume has another purpose.
                 None if is_used(volume) || self.hold(&data_dir) => continue,
                 None => (
                     "the data directory is outside the volume, so the keys are lost when the container is removed",
                     "to keep them",
                     suggested_dir(volume),
+                    // A container for development or CI can have this volume for any purpose.
+                    volume != Path::new("/data") || own_image() != OwnImage::default(),
                 ),
             };
-            let hint = format!(
-                "{advice}, set --data-dir or ETCD_DATA_DIR to {}, or data-dir if you use a config file",
+            let text = format!(
+                "{}: {problem}; {advice}, set --data-dir or ETCD_DATA_DIR to {}, or data-dir if you use a config file",
+                volume.display(),
                 quote_path(&path)
             );
-            tracing::warn!(volume = %volume.display(), data_dir = %data_dir.display(), hint, "{message}");
+            match is_certain {
+                true => values.ignored.push(Ignored { text, harm: Harm::NewStore }),
+                false => values.warn(text),
+            }
         }
     }
 }
@@ -117,10 +137,10 @@ fn suggested_dir(volume: &Path) -> PathBuf {
 
 /// Looks for a data directory at the root of a volume, and one level below it.
 fn find_store(volume: &Path) -> Option<PathBuf> {
-    const MAX_ENTRIES: usize = 1000;
-    let entries = fs::read_dir(volume).into_iter().flatten().take(MAX_ENTRIES).flatten();
-    let nested = entries.map(|entry| entry.path());
-    [suggested_dir(volume), volume.to_owned()].into_iter().chain(nested).find(|it| has_store(it))
+    [suggested_dir(volume), volume.to_owned()]
+        .into_iter()
+        .chain(entries(volume))
+        .find(|it| has_store(it))
 }
 
 #[cfg(test)]

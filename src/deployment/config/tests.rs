@@ -90,7 +90,7 @@ fn image_decides_the_listener() {
         (DEFAULT, "ekd --ephemeral --test-controls", Some("http://localhost:2379")),
         (DEFAULT, "ekd --port 7 --no-such-flag", None),
         (DROP_IN, "etcd --max-wals many --quota-backend-bytes 1GiB", None),
-        (DROP_IN, "etcd --enable-v2 --quota-backend-bytes 1GiB", Some("http://0.0.0.0:2379")),
+        (DROP_IN, "etcd --enable-v2 --quota-backend-bytes 1GiB", Some("http://127.0.0.1:2379")),
         (DROP_IN, "etcd --listen-client-urls http://0.0.0.0:7", Some("http://0.0.0.0:7")),
     ] {
         let settings = diagnose(image, command, "", &[]);

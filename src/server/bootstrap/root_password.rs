@@ -1,8 +1,6 @@
 //! Sets or checks root's password in an open store, before the server accepts clients.
 
-use std::path::Path;
-
-use super::seed::{change, generated_password};
+use super::seed::change;
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb as pb;
 use crate::server::blocking::block_on;
@@ -18,16 +16,12 @@ pub(crate) fn require_root_password(node: &Node, password: &str) -> Result<bool,
     block_on(require(node, password)).map_err(Refused::unknown)?
 }
 
-/// Returns the password that an earlier start has generated in `directory`, if root still has it.
-pub(crate) fn saved_root_password(node: &Node, directory: &Path) -> Option<String> {
-    if !node.auth_enabled() {
-        return None;
-    }
-    let password = generated_password(directory)?;
-    matches!(block_on(is_root_password(node, &password)), Ok(Ok(true))).then_some(password)
+/// Returns whether root can log in with `password`.
+pub(crate) fn is_root_password(node: &Node, password: &str) -> bool {
+    matches!(block_on(verify(node, password)), Ok(Ok(true)))
 }
 
-async fn is_root_password(node: &Node, password: &str) -> Result<bool, Refused> {
+async fn verify(node: &Node, password: &str) -> Result<bool, Refused> {
     let state = node.auth().state();
     let Some(hash) = state.user(ROOT).ok().and_then(|root| root.password_hash()) else {
         return Ok(false);
@@ -40,7 +34,7 @@ async fn require(node: &Node, password: &str) -> Result<bool, Refused> {
     let state = auth.state();
     let root = state.user(ROOT).ok();
     if state.enabled() {
-        return is_root_password(node, password).await;
+        return verify(node, password).await;
     }
     auth.check_token_keys()?;
     let hashed_password = auth.passwords.hash(password).await?;

@@ -87,16 +87,24 @@ pub(crate) fn create_seeded(
         return Ok(existing_root_password(directory, &seed));
     }
     storage.remove_all(&password_file)?;
-    if seed.auth && !seed.users.iter().any(|user| user.name == ROOT) {
+    let is_locked_out = |root: &User| matches!(root.password, Password::Unspecified);
+    if seed.auth && seed.users.iter().find(|user| user.name == ROOT).is_none_or(is_locked_out) {
         let password = match reused_password {
             Some(password) => password.to_owned(),
             None => random_secret().map_err(rejected(None, "the root password"))?,
         };
         storage.create_dir_all(parent_of(&password_file), DIR_MODE)?;
         AtomicFile::write(&password_file, password.as_bytes()).map_err(at(&password_file))?;
-        let name = ROOT.to_owned();
         let password = Password::Text(password);
-        seed.users.push(User { line: None, name, password, roles: Vec::new() });
+        match seed.users.iter_mut().find(|user| user.name == ROOT) {
+            Some(root) => root.password = password,
+            None => seed.users.push(User {
+                line: None,
+                name: ROOT.to_owned(),
+                password,
+                roles: Vec::new(),
+            }),
+        }
     }
     add_root_role(&mut seed);
 
@@ -127,7 +135,8 @@ pub(crate) fn existing_root_password(directory: &Path, seed: &Seed) -> Option<St
     generated_password(directory).or_else(|| root_password(seed))
 }
 
-pub(super) fn generated_password(directory: &Path) -> Option<String> {
+/// Returns the password that an earlier start has generated in `directory`.
+pub(crate) fn generated_password(directory: &Path) -> Option<String> {
     Some(fs::read_to_string(directory.join(PASSWORD_FILE)).ok()?.trim_end().to_owned())
 }
 

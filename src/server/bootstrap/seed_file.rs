@@ -20,7 +20,14 @@ pub(crate) fn read_seed(
     let read = |file| read_file(file, environment).map_err(|error| error.in_file(file));
     let mut seed = file.map(read).transpose()?;
     if enable_auth {
-        seed.get_or_insert_default().auth = true;
+        let seed = seed.get_or_insert_default();
+        seed.auth = true;
+        // The caller is promised a login, so even a root without a password gets a generated one.
+        for root in seed.users.iter_mut().filter(|user| user.name == crate::store::auth::ROOT) {
+            if matches!(root.password, Password::Disabled) {
+                root.password = Password::Unspecified;
+            }
+        }
     }
     Ok(seed)
 }

@@ -207,6 +207,7 @@ impl Builder {
     fn listen(&self, sockets: Vec<(ListenerKind, Socket)>, options: &Options) -> Listen {
         let mut listen = Listen { runtimes: self.threads, ..Listen::new(sockets) };
         listen.limits.receive = options.max_request_bytes.saturating_add(GRPC_OVERHEAD_BYTES);
+        (listen.rules.cors, listen.rules.rejects_other_origins) = (Vec::new(), true);
         listen.rules.max_request_bytes = options.max_request_bytes;
         listen.rules.notify_interval = self.progress_interval.unwrap_or(server::NOTIFY_INTERVAL);
         listen

@@ -1,7 +1,7 @@
 //! Browser access control for HTTP requests: `--cors` and `--host-whitelist`.
 
 use hyper::header::{self, HOST, HeaderValue, ORIGIN};
-use hyper::{HeaderMap, Response, StatusCode};
+use hyper::{HeaderMap, Request, Response, StatusCode};
 
 use super::http::error;
 use crate::pb::status::Code;
@@ -9,28 +9,32 @@ use crate::server::error::Refused;
 use crate::server::grpc::Body;
 use crate::text::host::split_host_port;
 
-fn allows_all(list: &[String]) -> bool {
-    list.is_empty() || list.iter().any(|entry| entry == "*")
-}
-
 /// Returns the `Access-Control-Allow-Origin` value for a request, if its origin is allowed.
 pub(super) fn allowed_origin(origins: &[String], headers: &HeaderMap) -> Option<HeaderValue> {
-    if allows_all(origins) {
+    if origins.iter().any(|listed| listed == "*") {
         return Some(HeaderValue::from_static("*"));
     }
-    headers.get(ORIGIN).filter(|origin| origins.iter().any(|listed| listed == *origin)).cloned()
+    // `--cors` requires a port, and a browser leaves out the default one.
+    let is_listed = |origin: &&HeaderValue| {
+        let Ok(origin) = origin.to_str() else { return false };
+        let port = if origin.starts_with("https:") { ":443" } else { ":80" };
+        origins.iter().any(|listed| listed == origin || listed.strip_suffix(port) == Some(origin))
+    };
+    headers.get(ORIGIN).filter(is_listed).cloned()
 }
 
-/// Enforces `--cors` for a WebSocket handshake, because browsers do not.
+/// Enforces `--cors`. A browser sends a simple POST or opens a WebSocket without asking first.
 ///
 /// Clients other than browsers send no origin, or the server's own address.
-pub(super) fn check_websocket_origin(
-    origins: &[String],
-    headers: &HeaderMap,
-) -> Result<(), Refused> {
+pub(super) fn check_origin<B>(origins: &[String], request: &Request<B>) -> Result<(), Refused> {
+    let headers = request.headers();
     let Some(origin) = headers.get(ORIGIN) else { return Ok(()) };
     let origin = String::from_utf8_lossy(origin.as_bytes());
-    let is_own_host = |(_, host): (&str, &str)| headers.get(HOST).is_some_and(|own| own == host);
+    // HTTP/2 has the host in the URI.
+    let is_own_host = |(_, host): (&str, &str)| match request.uri().authority() {
+        Some(own) => own == host,
+        None => headers.get(HOST).is_some_and(|own| own == host),
+    };
     if origin.split_once("://").is_some_and(is_own_host)
         || allowed_origin(origins, headers).is_some()
     {
@@ -50,7 +54,7 @@ pub(super) fn add_cors_headers(headers: &mut HeaderMap, origin: HeaderValue) {
 
 /// Returns whether the `Host` header, without its port, is on the whitelist.
 pub(super) fn host_allowed(hosts: &[String], headers: &HeaderMap) -> bool {
-    if allows_all(hosts) {
+    if hosts.is_empty() || hosts.iter().any(|listed| listed == "*") {
         return true;
     }
     let host = headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();

@@ -26,8 +26,10 @@ pub struct Rules {
     pub max_txn_ops: usize,
     /// `--max-request-bytes`, which is also the target size of a RangeStream chunk.
     pub max_request_bytes: usize,
-    /// The origins in `--cors`. An empty list or `*` allows all.
+    /// The origins in `--cors`. `*` allows all.
     pub cors: Vec<String>,
+    /// Whether a request from any other origin gets 403. etcd runs it, and only hides the reply.
+    pub rejects_other_origins: bool,
     /// The hosts in `--host-whitelist`. An empty list or `*` allows all.
     pub hosts: Vec<String>,
     /// The minimum lease TTL in seconds. Must equal [`crate::server::Options::least_ttl`].
@@ -48,7 +50,8 @@ impl Default for Rules {
         Self {
             max_txn_ops: 128,
             max_request_bytes: crate::server::options::MAX_REQUEST_BYTES,
-            cors: Vec::new(),
+            cors: vec!["*".to_owned()],
+            rejects_other_origins: false,
             hosts: Vec::new(),
             least_ttl: 2,
             notify_interval: NOTIFY_INTERVAL,

@@ -120,6 +120,15 @@ impl Connection {
             let node = &self.frontend.served.state.node;
             return Box::pin(controls::http::respond(controls, node, request)).await;
         }
+        if rules.rejects_other_origins
+            && let Err(error) = access::check_origin(&rules.cors, &request)
+        {
+            let (path, peer) = (request.uri().path(), self.peer.address);
+            let rejected = Rejected { path, peer, via_gateway: true, error: &error };
+            self.frontend.served.table.log_rejected(&rejected);
+            Box::pin(http::discard_body(request)).await;
+            return gateway::http::error_response(&error);
+        }
         let origin = access::allowed_origin(&rules.cors, request.headers());
         let mut response = self.route(request).await;
         if let Some(origin) = origin {
@@ -173,8 +182,7 @@ impl Connection {
         if !websocket::is_upgrade(request.headers()) {
             return gateway::http::respond(grpc, self.peer.address, request).await;
         }
-        access::check_websocket_origin(&grpc.state.rules.cors, request.headers())
-            .map_err(&reject)?;
+        access::check_origin(&grpc.state.rules.cors, &request).map_err(&reject)?;
         let accepted = websocket::Session::accept(grpc, self.peer.address, request);
         let (session, response) = accepted.map_err(reject)?;
         self.upgrade.set(Some(Box::new(session)));

@@ -120,11 +120,11 @@ fn natural_value_forms_are_accepted() {
 fn ignored_settings_cause_warnings() {
     for (text, warning) in [
         (
-            "name: a\ndata_dir: d",
-            "f:2: data_dir is not a known setting and is ignored; did you mean data-dir?",
+            "name: a\nmax_wals: 1",
+            "f:2: max_wals is not a known setting and is ignored; did you mean max-wals?",
         ),
         ("socket-options: {x: 1}", "f: socket-options.x is not a known setting and is ignored"),
-        ("name: a\nname: b", "f: name is repeated; only its last value applies"),
+        ("max-wals: 1\nmax-wals: 2", "f: max-wals is repeated; only its last value applies"),
         ("enable-v2: true", "f:1: enable-v2 is ignored: ekd serves only the v3 API"),
         (
             "grpc-keepalive-timeout: 20",
@@ -132,6 +132,31 @@ fn ignored_settings_cause_warnings() {
         ),
     ] {
         assert_eq!(read(text).unwrap().warnings, [warning]);
+    }
+}
+
+#[test]
+fn misspelled_data_or_protection_shows_a_line_that_works() {
+    for (text, flag, value) in [
+        ("data_dir: d", "data-dir", "d"),
+        ("dataDirectory: d", "data-dir", "d"),
+        ("etcd: {wal-dir: w}", "wal-dir", "w"),
+        ("data-dir: d\ndata-dir: e", "data-dir", "d"),
+        ("client_transport_security: {cert-file: c}", "cert-file", "c"),
+        ("client-transport-security: {ca-file: c}", "trusted-ca-file", "c"),
+        ("client-transport-security: {client-cert-auht: true}", "client-cert-auth", "true"),
+    ] {
+        let ignored = read(text).unwrap().ignored;
+        assert_eq!(ignored.len(), 1, "{text}");
+        let line = ignored[0].text.split('`').nth(1).unwrap();
+        assert_eq!(read(line).unwrap().text(flag), value, "{text}");
+    }
+    for text in [
+        "peer_transport_security: {cert-file: c}",
+        "data_dir: ''",
+        "tls: &tls {cert-file: c}\nclient-transport-security: *tls",
+    ] {
+        assert_eq!(read(text).unwrap().ignored, [], "{text}");
     }
 }
 

@@ -12,6 +12,15 @@ pub(crate) const APP_NAME: &str = "BITNAMI_APP_NAME";
 pub(crate) const ROOT_PASSWORD: &str = "ETCD_ROOT_PASSWORD";
 /// The start script requires this variable or a password.
 pub(crate) const ALLOW_NONE: &str = "ALLOW_NONE_AUTHENTICATION";
+pub(crate) const START_FROM_SNAPSHOT: &str = "ETCD_START_FROM_SNAPSHOT";
+/// With one of these, the start script restores a snapshot instead of creating an empty store.
+pub(crate) const SNAPSHOT_SWITCHES: [&str; 2] = [START_FROM_SNAPSHOT, "ETCD_DISASTER_RECOVERY"];
+pub(crate) const SNAPSHOT_FILE: &str = "ETCD_INIT_SNAPSHOT_FILENAME";
+
+/// Returns whether the value of a variable turns its switch off.
+pub(crate) fn is_no(value: &std::ffi::OsStr) -> bool {
+    ["no", "false", "0"].iter().any(|no| value.eq_ignore_ascii_case(no))
+}
 
 /// Returns whether the name of an image, a program or a variable belongs to Bitnami.
 pub(crate) fn is_named_in(name: &str) -> bool {

@@ -29,32 +29,25 @@ pub(crate) fn choose_sources(
     Ok(())
 }
 
-/// In a Pod and on the host's network, listens on all interfaces only if the replaced image did.
+/// Listens on all interfaces only if the service was written for Bitnami's image, which does.
 pub(crate) fn limit_default_host(
     values: &mut Values,
     image: &OwnImage,
     cfg_variables: &CfgVariables,
-    files: &dyn Files,
 ) {
-    let place = match (image.is_in_pod, image.uses_host_network) {
-        (true, _) => "runs in a Pod",
-        (false, true) => "appears to share the host's network",
-        (false, false) => return,
-    };
-    if !values.default_host.is_some_and(|it| it.is_unspecified()) {
+    // `ETCD_CFG_*` gives Bitnami's server a config file, which replaces that image's listen URL.
+    let is_reachable_from_outside = image.is_in_pod || image.uses_host_network;
+    let stays_open =
+        image.has_bitnami_login && (cfg_variables.is_empty() || !is_reachable_from_outside);
+    if stays_open || values.default_host.take_if(|host| host.is_unspecified()).is_none() {
         return;
     }
-    let was_bitnami = image.has_bitnami_login || files.is_on_volume(bitnami::DATA_DIR.as_ref());
-    // `ETCD_CFG_*` gives Bitnami's server a config file, which replaces that image's listen URL.
-    if !was_bitnami || !cfg_variables.is_empty() {
-        values.default_host = None;
-        let prefix = if cfg_variables.is_empty() { "ETCD_" } else { PREFIX };
-        let scheme = if is_tls_requested(values) { "https" } else { "http" };
-        values.warn(format!(
-            "listening on 127.0.0.1 only, because the container {place}; to serve other \
-             machines, set {prefix}LISTEN_CLIENT_URLS={scheme}://0.0.0.0:2379"
-        ));
-    }
+    let prefix = if cfg_variables.is_empty() { "ETCD_" } else { PREFIX };
+    let scheme = if is_tls_requested(values) { "https" } else { "http" };
+    values.warn(format!(
+        "listening on 127.0.0.1 only, as etcd does; to serve other containers and published ports, \
+         set {prefix}LISTEN_CLIENT_URLS={scheme}://0.0.0.0:2379"
+    ));
 }
 
 /// Adds the defaults to the complete settings. `is_fixed` says that a flag or the config file sets

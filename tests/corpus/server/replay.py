@@ -441,6 +441,7 @@ class Server:
             "initial-cluster-token": "corpus",
             "unsafe-no-fsync": "true",
             "bcrypt-cost": "4",
+            "cors": "*",
         }
         for flag in flags:
             name, _, value = flag.partition("=")

@@ -275,6 +275,7 @@ fn variables(tool: &str) -> &'static [(&'static str, &'static str)] {
                 "XDG_RUNTIME_DIR",
                 "Where `ekd cluster` keeps its control sockets, instead of TMPDIR.",
             ),
+            ("XDG_STATE_HOME", "Where the index of `ekd list` is, instead of ~/.local/state."),
             ("NOTIFY_SOCKET", "The socket on which ekd tells systemd that it is ready."),
             NO_COLOR,
             TMPDIR,

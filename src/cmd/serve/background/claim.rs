@@ -10,6 +10,8 @@ use std::sync::Arc;
 use super::env::Variables;
 use super::error::{Error, at};
 use super::find::{SHORT_TIMEOUT, Server, TIMEOUT, attempts, check_database};
+use super::given::is_stream;
+use super::index::IndexEntry;
 use super::lock::try_lock;
 use super::record::{Flags, Record, absolute, input_version};
 use super::restart::Handover;
@@ -38,7 +40,9 @@ pub(super) struct Claim {
     input_version: Option<String>,
     is_temporary: bool,
     is_new_directory: bool,
+    /// The log is the only record of a failure, so only a clean stop removes it.
     pub(super) keeps_log: bool,
+    index_entry: IndexEntry,
 }
 
 impl Claim {
@@ -64,7 +68,8 @@ impl Claim {
                     input_version: input_version(values),
                     is_temporary,
                     is_new_directory,
-                    keeps_log: false,
+                    keeps_log: true,
+                    index_entry: IndexEntry::default(),
                 };
                 claim.withdraw().map_err(at(&claim.directory))?;
                 if !is_temporary {
@@ -77,10 +82,11 @@ impl Claim {
             if !is_start {
                 return Err(Error::InUse { directory, pid: record.pid });
             }
-            let differences = record.flags.differences(&flags);
+            let differences = record.flags.differences(values);
             if !differences.is_empty() {
                 return Err(Error::OtherSettings { directory, differences });
             }
+            check_current(values, &record)?;
             return Ok(Claimed::Running(Box::new(record)));
         }
         Err(Error::Unsettled(directory))
@@ -90,6 +96,10 @@ impl Claim {
         let path = self.directory.join(LOG_FILE);
         let file = open_private(&self.directory, LOG_FILE).map_err(at(&path))?;
         Ok((path, file))
+    }
+
+    pub(super) fn update_index(&mut self) {
+        self.index_entry.update(&self.directory);
     }
 
     /// Marks the server as ready.
@@ -142,6 +152,17 @@ impl Drop for Claim {
     }
 }
 
+/// A repeated start must not pass off an earlier version of `--from` as the current one.
+fn check_current(values: &Values, record: &Record) -> Result<(), Error> {
+    let Some(input) = values.path("from") else { return Ok(()) };
+    let reason = match (&record.input_version, input_version(values)) {
+        _ if is_stream(&input) => "can have other data by now",
+        (Some(loaded), Some(current)) if *loaded != current => "has changed since",
+        _ => return Ok(()),
+    };
+    Err(Error::OutdatedBackup { directory: values.data_dir(), input, reason })
+}
+
 /// The server works without this file, so a failure is no error.
 fn ignore_in_git(directory: &Path) {
     if let Ok(mut file) = File::create_new(directory.join(GITIGNORE)) {
@@ -150,7 +171,7 @@ fn ignore_in_git(directory: &Path) {
 }
 
 /// Removes a directory that is empty, apart from the file of [`ignore_in_git`].
-fn remove_unused(directory: &Path) {
+pub(super) fn remove_unused(directory: &Path) {
     let path = directory.join(GITIGNORE);
     if fs::read_dir(directory).is_ok_and(|entries| entries.take(2).count() == 1)
         && fs::read(&path).is_ok_and(|text| text == IGNORE_ALL.as_bytes())
@@ -174,7 +195,7 @@ fn check_backup(values: &Values, directory: &Path) -> Result<(), Error> {
 }
 
 /// Returns `None` if another server has the lock, or has just removed the file or the directory.
-fn lock_directory(directory: &Path, fsync: bool) -> Result<Option<File>, Error> {
+pub(super) fn lock_directory(directory: &Path, fsync: bool) -> Result<Option<File>, Error> {
     if let Err(error) = server::on_disk(fsync, false).create_dir_all(directory, 0o700)
         && !directory.is_dir()
     {

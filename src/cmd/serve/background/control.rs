@@ -1,4 +1,5 @@
-//! The commands that find a background server: `stop`, `restart`, `status`, `logs` and `env`.
+//! The commands that find a background server: `stop`, `restart`, `list`, `rm`, `status`, `logs`
+//! and `env`.
 
 use std::ffi::OsString;
 use std::fs::File;
@@ -9,21 +10,24 @@ use clap::error::{ContextKind, ErrorKind};
 use serde_json::json;
 
 use super::env::render_failure;
-use super::error::{Error, KEEPS_FLAGS};
+use super::error::Error;
 use super::find::{Server, check_database, ready_server};
-use super::help;
+use super::list::list;
 use super::logs::logs;
 use super::record::{Record, absolute};
+use super::remove::remove;
 use super::restart::restart;
 use super::script::Syntax;
 use super::undo::{self, stale_shell_note};
+use super::{help, index, select};
 use crate::cmd::Exit;
+use crate::cmd::parser::with_switches;
 use crate::cmd::serve::entry::{print, print_error, print_help, usage_error};
-use crate::cmd::serve::load::load;
+use crate::cmd::serve::error::stray_argument;
+use crate::cmd::serve::invocation::Form;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
 use crate::diagnostic::Diagnostic;
-use crate::server_config::{self, Values};
-use crate::text::shell::quote;
+use crate::server_config::{self, Parsed};
 
 /// The exit code of `pg_ctl status` and of init scripts for a stopped server.
 const NOT_RUNNING: Exit = Exit::Status(3);
@@ -31,7 +35,13 @@ const NOT_RUNNING: Exit = Exit::Status(3);
 /// Returns `None` if the first argument is none of these commands.
 pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
     let name = args.first()?.to_str()?;
-    let command = help::control_commands().into_iter().find(|it| it.get_name() == name)?;
+    let command = help::control_commands()
+        .into_iter()
+        .find(|it| it.get_name() == name || it.get_all_aliases().any(|alias| alias == name))?;
+    let name = &*command.get_name().to_owned();
+    if name == "restart" {
+        return Some(parse_and_restart(args, command));
+    }
     let matches = match command.try_get_matches_from(args) {
         Ok(matches) => matches,
         Err(error) if error.kind() == ErrorKind::DisplayHelp => return Some(print_help(error)),
@@ -46,9 +56,8 @@ pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
     };
     let result = match name {
         "stop" => stop(&matches),
-        "restart" => directory(&matches).and_then(|directory| {
-            restart(&directory, matches.get_one::<String>("config-file").map(Path::new))
-        }),
+        "list" => list(matches.get_one::<String>("write-out").map_or("", String::as_str)),
+        "rm" => directory_to_remove(&matches).and_then(|it| remove(&it, matches.get_flag("yes"))),
         "status" => status(&matches),
         "logs" => directory(&matches).and_then(|directory| {
             let lines = matches.get_one("lines").copied().unwrap_or_default();
@@ -56,31 +65,44 @@ pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
         }),
         _ => env(&matches),
     };
-    Some(result.unwrap_or_else(|error| {
-        print_error(&error.diagnostic().to_string());
-        Exit::Error
-    }))
+    Some(result.unwrap_or_else(|error| report(&error)))
+}
+
+fn report(error: &Error) -> Exit {
+    print_error(&error.diagnostic().to_string());
+    Exit::Error
+}
+
+/// Unlike the other commands, `ekd restart` takes the flags of the server.
+fn parse_and_restart(args: &[OsString], command: clap::Command) -> Exit {
+    let args = match select::respell_instance(args) {
+        Ok(args) => args,
+        Err(error) => return report(&Error::Flags(error)),
+    };
+    let flags = match server_config::parse(&args[1..]) {
+        Parsed::Values(flags) => flags,
+        Parsed::ShortHelp => return print_help(with_switches(command).render_help()),
+        Parsed::Help => return print_help(with_switches(command).render_long_help()),
+        Parsed::Version => return print(crate::cmd::serve::help::version(false)),
+        Parsed::Usage(error) => return usage_error(&error),
+        Parsed::Stray(arg) => return usage_error(&stray_argument(&arg)),
+    };
+    if let Err(error) = Form::Start.check_selectors(&flags) {
+        return usage_error(&error);
+    }
+    let directory = select::by_flags(|name| flags.is_set(name).then(|| flags.text(name)));
+    directory.and_then(|it| restart(&it, &args, &flags)).unwrap_or_else(|error| report(&error))
 }
 
 fn describe_usage_error(command: &str, error: &clap::Error) -> String {
     let text = error.to_string();
     let text = text.trim_start_matches("error: ");
     let argument = error.get(ContextKind::InvalidArg).map(ToString::to_string);
-    let Some(argument) = argument.filter(|_| error.kind() == ErrorKind::UnknownArgument) else {
-        return text.to_owned();
-    };
-    let hint = if !argument.starts_with('-') {
-        let is_name = Path::new(&format!("{argument}.etcd")).is_dir();
-        let flag = if !is_name && Path::new(&argument).is_dir() { "data-dir" } else { "name" };
-        format!("to select a server, use `--{flag} {}`", quote(&argument))
-    } else if command == "restart"
-        && server_config::flag(argument.trim_start_matches('-')).is_some()
-    {
-        KEEPS_FLAGS.to_owned()
-    } else {
-        return text.to_owned();
-    };
-    Diagnostic::new(text.lines().next().unwrap_or_default()).hint(hint).to_string()
+    if command == "rm" && argument.is_some_and(|it| it == "-f" || it == "--force") {
+        let hint = "`ekd rm --yes` stops the server and deletes its data without a question";
+        return Diagnostic::new(text.lines().next().unwrap_or_default()).hint(hint).to_string();
+    }
+    text.to_owned()
 }
 
 /// Finds `-w plain` in a command line that cannot be parsed.
@@ -89,41 +111,67 @@ fn asks_for_plain(args: &[OsString]) -> bool {
         || args.windows(2).any(|it| (it[0] == "-w" || it[0] == "--write-out") && it[1] == "plain")
 }
 
-/// Chooses the directory as the server does.
 fn directory(matches: &ArgMatches) -> Result<PathBuf, Error> {
-    if let Some(directory) = matches.get_one::<String>("data-dir") {
-        return Ok(directory.into());
+    match matches.get_one::<String>("instance") {
+        Some(word) => select::by_word(word),
+        None => select::by_flags(|name| matches.get_one::<String>(name).map(String::as_str)),
     }
-    let mut values = Values::default();
-    for flag in ["name", "config-file"] {
-        if let Some(value) = matches.get_one::<String>(flag) {
-            values.put(flag, value);
-        }
-    }
-    Ok(load(values, false).map_err(Error::Flags)?.0.data_dir())
+}
+
+/// A name never selects the data of another project for deletion.
+fn directory_to_remove(matches: &ArgMatches) -> Result<PathBuf, Error> {
+    let Some(word) = matches.get_one::<String>("instance") else { return directory(matches) };
+    select::nearby(word)
+        .ok_or_else(|| Error::NoInstance { word: word.clone(), found: select::listed(word) })
 }
 
 fn stop(matches: &ArgMatches) -> Result<Exit, Error> {
-    let mut record = None;
-    let (server, place) = if let Some(path) = matches.get_one::<String>("pid-file") {
-        (Server::of_pid_file(path.as_ref())?, format!("with the PID file {path}"))
+    if matches.get_flag("all") {
+        return stop_all();
+    }
+    if let Some(path) = matches.get_one::<String>("pid-file") {
+        print_error(&match Server::of_pid_file(path.as_ref())? {
+            Some(server) => server.stop().map(|()| format!("stopped process {}", server.pid))?,
+            None => format!("no server is running with the PID file {path}"),
+        });
+        return Ok(Exit::Success);
+    }
+    let directory = directory(matches)?;
+    if let Some(server) = Server::of_instance(&directory)? {
+        stop_server(&server, &directory, "")?;
     } else {
-        let directory = directory(matches)?;
-        let server = Server::in_directory(&directory)?;
-        if server.is_none() {
-            check_database(&directory, File::try_lock_shared)?;
+        check_database(&directory, File::try_lock_shared)?;
+        print_error(&format!("no server is running in {}", absolute(&directory)));
+    }
+    Ok(Exit::Success)
+}
+
+/// Goes on after a failure. Only the locks of `ekd` count, so an etcd on listed data keeps running.
+fn stop_all() -> Result<Exit, Error> {
+    let (mut exit, mut has_found_any) = (Exit::Success, false);
+    for directory in index::directories()? {
+        let Some(server) = Server::of_instance(&directory).transpose() else { continue };
+        has_found_any = true;
+        let place = format!(" in {}", directory.display());
+        if let Err(error) = server.and_then(|server| stop_server(&server, &directory, &place)) {
+            exit = report(&error);
         }
-        record = server.as_ref().and_then(|server| server.read_record(&directory));
-        (server, format!("in {}", absolute(&directory)))
-    };
-    print_error(&match server {
-        Some(server) => server.stop().map(|()| format!("stopped process {}", server.pid))?,
-        None => format!("no server is running {place}"),
-    });
+    }
+    if !has_found_any {
+        print_error("no server is running");
+    }
+    Ok(exit)
+}
+
+/// `place` ends the message.
+pub(super) fn stop_server(server: &Server, directory: &Path, place: &str) -> Result<(), Error> {
+    let record = server.read_record(directory);
+    server.stop()?;
+    print_error(&format!("stopped process {}{place}", server.pid));
     if let Some(note) = record.and_then(|record| stale_shell_note(&record.endpoint)) {
         write_stderr(&format!("{note}\n"));
     }
-    Ok(Exit::Success)
+    Ok(())
 }
 
 fn status(matches: &ArgMatches) -> Result<Exit, Error> {

@@ -41,7 +41,7 @@ pub(super) const SERVER_VARIABLE: &str = "EKD_DETACHED";
 pub(in crate::cmd::serve) const SHORT_GRACE: Duration = Duration::from_secs(1);
 
 /// The values of `--log-outputs` that lead to the caller.
-const STREAMS: [&str; 6] =
+pub(super) const STREAMS: [&str; 6] =
     ["default", "stderr", "stdout", "systemd/journal", "/dev/stderr", "/dev/stdout"];
 
 pub(in crate::cmd::serve) fn is_server() -> bool {
@@ -115,7 +115,7 @@ impl Detached {
             match claim_directory(values, is_start)? {
                 Claimed::New(new) => claim = Some(new),
                 Claimed::Running(record) => {
-                    let warning = changed_input(values, &record);
+                    let warning = changed_seed(values, &record);
                     let Record { endpoint, pid, .. } = *record;
                     return Ok(Prepared::Running { endpoint, pid, warning });
                 }
@@ -159,6 +159,15 @@ impl Detached {
         self.claim.as_ref().map(|claim| Arc::clone(&claim.owned))
     }
 
+    pub(in crate::cmd::serve) fn log(&self) -> &str {
+        &self.log_files[0]
+    }
+
+    /// Keeps the server in `ekd list`, also after its project's directory was renamed.
+    pub(in crate::cmd::serve) fn update_index(&mut self) {
+        self.claim.iter_mut().for_each(Claim::update_index);
+    }
+
     /// Sends `log` to the default file, unless the user has named one.
     pub(in crate::cmd::serve) fn attach(&mut self, log: &mut Log) {
         if let Some(file) = self.own_log.take() {
@@ -178,7 +187,9 @@ impl Detached {
         let (null, log_file) =
             (File::open("/dev/null")?, OpenOptions::new().append(true).open(&self.log_files[0])?);
         rustix::process::setsid()?;
-        if let Some(claim) = &self.claim {
+        if let Some(claim) = &mut self.claim {
+            claim.update_index();
+            claim.keeps_log = false;
             let variables = Variables::new(endpoint, credentials);
             claim.publish(endpoint, &self.log_files[0], variables, &self.started_by, handover)?;
         }
@@ -216,12 +227,12 @@ impl Detached {
     }
 }
 
-/// Returns a warning if the running server has loaded another version of the seed or the backup.
-pub(super) fn changed_input(values: &Values, record: &Record) -> Option<Diagnostic> {
+/// Returns a warning if the running server has loaded another version of the seed.
+pub(super) fn changed_seed(values: &Values, record: &Record) -> Option<Diagnostic> {
+    let file = quote_path(&values.path("seed").filter(|_| !values.remembered.contains(&"seed"))?);
     if *record.input_version.as_ref()? == input_version(values)? {
         return None;
     }
-    let file = quote_path(&values.path("seed").or_else(|| values.path("from"))?);
     let text = format!("{file} has changed since the server started, and is not loaded");
     let warning = Diagnostic::warning(text);
     if !record.is_temporary {

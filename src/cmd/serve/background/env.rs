@@ -28,7 +28,7 @@ pub(super) const UNREACHABLE: &str = "unix:///ekd-env-failed/";
 pub(super) const NOT_SAVED: &str = "the-earlier-target-was-not-saved";
 
 /// A variable without a value is removed.
-#[derive(Serialize, Deserialize)]
+#[derive(PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Variables(BTreeMap<String, Option<String>>);
 
 impl Variables {

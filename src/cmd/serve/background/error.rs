@@ -5,12 +5,13 @@ use std::path::{Path, PathBuf};
 
 use nix::unistd::Pid;
 
+use super::given::is_stream;
 use crate::cmd::compat::go_error;
 use crate::diagnostic::Diagnostic;
-use crate::text::shell::quote_path;
+use crate::text::shell::{quote, quote_path};
 
-pub(super) const KEEPS_FLAGS: &str =
-    "a restart keeps the server's flags; to change them, stop it and start it again";
+pub(in crate::cmd::serve) const FORGET: &str =
+    "to drop the remembered settings, add --forget, and pass the flags that you still need";
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Error {
@@ -22,8 +23,27 @@ pub(super) enum Error {
     Flags(String),
     #[error("no server is running in {}", .0.display())]
     NotRunning(PathBuf),
-    #[error("no server is running in {}", .0.display())]
+    #[error("no server is running in {}, and no settings are remembered there", .0.display())]
     NothingToRestart(PathBuf),
+    #[error("there is no instance {word:?} in this directory")]
+    NoInstance { word: String, found: Vec<PathBuf> },
+    #[error("cannot find the list of instances: this user has no HOME or XDG_STATE_HOME")]
+    NoIndex,
+    #[error("{} is not an instance of `ekd start` or `ekd cluster`; nothing was deleted", .0.display())]
+    NotAnInstance(PathBuf),
+    #[error(
+        "{} has data that is not recorded as created by `ekd start` or `ekd cluster`; nothing was deleted",
+        .0.display()
+    )]
+    Adopted(PathBuf),
+    #[error("{} is a link; nothing was deleted", link.display())]
+    Link { link: PathBuf, target: PathBuf },
+    #[error("`ekd rm` deletes data, and cannot ask without a terminal")]
+    NeedsYes,
+    #[error("nothing was deleted")]
+    Declined,
+    #[error("the running server has loaded {}, which {reason}", input.display())]
+    OutdatedBackup { directory: PathBuf, input: PathBuf, reason: &'static str },
     #[error("cannot restart the server in {}: it or its directory belongs to another user", .0.display())]
     OtherUser(PathBuf),
     #[error(
@@ -89,6 +109,24 @@ impl Error {
             Self::InUse { directory, .. } | Self::OtherSettings { directory, .. } => diagnostic
                 .hint(format!("to replace it, run `ekd stop --data-dir {}`", quote_path(directory)))
                 .hint("a second server needs its own --port, and its own --name or --data-dir"),
+            Self::NoInstance { word, found } if found.is_empty() => diagnostic
+                .hint("`ekd list` shows the instances")
+                .hint(format!("`ekd start --name {}` creates one", quote(word))),
+            Self::NoInstance { found, .. } => diagnostic.hints(
+                found.iter().map(|it| format!("for another one of that name, use `--data-dir {}`", quote_path(it))),
+            ),
+            Self::Adopted(_) => diagnostic.hint(
+                "it can be a real member's; if you do not need it, stop its server and remove the directory yourself",
+            ),
+            Self::Link { target, .. } => {
+                diagnostic.hint(format!("for its target, use `--data-dir {}`", quote_path(target)))
+            }
+            Self::NeedsYes => diagnostic.hint("to confirm, add --yes"),
+            Self::OutdatedBackup { directory, input, .. } if is_stream(input) => {
+                diagnostic.hint(start_anew(directory))
+            }
+            Self::OutdatedBackup { directory, .. } => diagnostic
+                .hint(format!("to load it, run `ekd restart --data-dir {}`", quote_path(directory))),
             Self::NothingToRestart(_) => diagnostic.hint(
                 "use `ekd start` with the server's flags, or select another server with --data-dir or --name",
             ),

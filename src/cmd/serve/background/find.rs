@@ -14,6 +14,7 @@ use super::error::{Error, at};
 use super::lock::{Holder, holder};
 use super::record::Record;
 use crate::data_dir::{LOCK_FILE, layout};
+use crate::local_cluster;
 use crate::os::procfs::innermost_pid;
 use crate::server::OwnedDirectory;
 
@@ -54,6 +55,20 @@ impl Server {
             Some(Holder::Unknown) => Err(Error::Foreign(directory.to_owned())),
             None => Ok(None),
         }
+    }
+
+    /// Finds the `ekd cluster` that runs in `directory`.
+    pub(super) fn of_cluster(directory: &Path) -> Result<Option<Self>, Error> {
+        if !directory.join(local_cluster::LOCK_FILE).exists() {
+            return Ok(None);
+        }
+        Self::of_pid_file(&directory.join(local_cluster::PID_FILE))
+    }
+
+    /// Finds a background server or a cluster.
+    pub(super) fn of_instance(directory: &Path) -> Result<Option<Self>, Error> {
+        Self::in_directory(directory)?
+            .map_or_else(|| Self::of_cluster(directory), |it| Ok(Some(it)))
     }
 
     pub(super) fn of_pid_file(path: &Path) -> Result<Option<Self>, Error> {

@@ -1,4 +1,4 @@
-//! The definitions of `ekd start`, `stop`, `restart`, `status`, `logs` and `env`.
+//! The definitions of `ekd start`, `stop`, `restart`, `list`, `rm`, `status`, `logs` and `env`.
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Arg, ArgAction, Command, value_parser};
@@ -12,6 +12,9 @@ The command returns when the server is ready. The data directory identifies the 
 its log, ekd.log. With --ephemeral or --from, <name>.etcd does both, but receives no data. The server \
 stops if its directory, or the member directory in it, is moved or removed.
 
+A server that keeps its data starts with the settings and the port of its last start. A flag or a \
+variable replaces only its own setting. --force-new-cluster and --unsafe-no-fsync are not remembered.
+
 If the server already runs with the same settings, the command prints its endpoint and succeeds. \
 If it runs with other settings, the command fails.";
 
@@ -20,6 +23,7 @@ const START_EXAMPLES: &str = "All options of `ekd --help` apply.
 Examples:
   ekd start
   eval \"$(ekd env)\"
+  ekd start --name second --port 0 --auto-mtls
   ekd start --ephemeral --port 0 --seed dev.yaml";
 
 const STOP_ABOUT: &str = "Stop the background server
@@ -31,7 +35,17 @@ const RESTART_ABOUT: &str = "Restart the background server with the same setting
 The new server keeps the endpoint and the credentials, so the variables of `ekd env` stay valid. \
 It reads its config file again. Temporary data begins again from its seed or backup.
 
-The command checks the settings before it stops the server. It fails if no server runs.";
+A flag or a variable replaces only its own setting. The command checks the settings before it stops \
+the server. It starts an instance that has stopped.";
+
+const LIST_ABOUT: &str = "List your background servers and local clusters
+
+The list has every directory in which you have started one, until that directory is removed.";
+
+const RM_ABOUT: &str = "Stop an instance, and delete its data
+
+The command deletes a store only if `ekd start` or `ekd cluster` has created it. It also deletes the \
+remembered settings, the log and the generated credentials. It keeps all other files, and follows no link.";
 
 const LOGS_ABOUT: &str = "Print the end of the background server's log
 
@@ -59,41 +73,64 @@ const ENV_EXAMPLES: &str = "Examples:
 
 pub(in crate::cmd::serve) fn start_command() -> Command {
     described("start", START_ABOUT)
-        .override_usage("ekd start [OPTIONS]")
-        .args(development_flags(&["data-dir", "name", "ephemeral"]))
+        .override_usage("ekd start [INSTANCE] [OPTIONS]")
+        .arg(instance())
+        .args(development_flags(&["data-dir", "name", "ephemeral", "forget"]))
         .after_help(START_EXAMPLES)
 }
 
-pub(in crate::cmd::serve) fn control_commands() -> [Command; 5] {
+pub(in crate::cmd::serve) fn control_commands() -> [Command; 7] {
     let format = Arg::new("write-out").short('w').long("write-out").value_name("FORMAT");
     let format = format.help("Output format");
+    let json = format.clone().value_parser(["simple", "json", "ndjson"]).default_value("simple");
+    let all = Arg::new("all").short('a').long("all").action(ArgAction::SetTrue);
+    let yes = Arg::new("yes").short('y').long("yes").action(ArgAction::SetTrue);
     let unset = Arg::new("unset").long("unset").action(ArgAction::SetTrue);
     let follow = Arg::new("follow").short('f').long("follow").action(ArgAction::SetTrue);
-    let lines = Arg::new("lines").short('n').long("lines").value_name("N");
+    let lines = Arg::new("lines").short('n').long("lines").alias("tail").value_name("N");
     let lines = lines.value_parser(value_parser!(u64)).default_value("20");
     [
         control("stop", STOP_ABOUT)
-            .override_usage("ekd stop [OPTIONS]")
+            .override_usage("ekd stop [INSTANCE] [OPTIONS]")
             .arg(selector("pid-file", "FILE", "The server's PID file").conflicts_with_all([
                 "data-dir",
                 "name",
                 "config-file",
+                "instance",
             ]))
-            .after_help("Examples:\n  ekd stop --name ci\n  ekd stop --pid-file ekd.pid"),
-        control("restart", RESTART_ABOUT)
-            .override_usage("ekd restart [OPTIONS]")
-            .after_help("Examples:\n  ekd restart\n  ekd restart --name ci"),
+            .arg(all.clone().help("Stop everything in `ekd list`").exclusive(true))
+            .after_help(
+                "Examples:\n  ekd stop --name ci\n  ekd stop --all\n  ekd stop --pid-file ekd.pid",
+            ),
+        described("restart", RESTART_ABOUT)
+            .override_usage("ekd restart [INSTANCE] [OPTIONS]")
+            .arg(instance())
+            .args(development_flags(&["data-dir", "name", "forget"]))
+            .after_help(
+                "All options of `ekd --help` apply.\n\n\
+                 Examples:\n  ekd restart\n  ekd restart --name ci --log-requests",
+            ),
+        described("list", LIST_ABOUT)
+            .aliases(["ls", "ps"])
+            .override_usage("ekd list [OPTIONS]")
+            // As with `docker ps --all`, the list has the stopped instances.
+            .args([json.clone(), all.hide(true)])
+            .after_help("Examples:\n  ekd list\n  ekd list -w json | jq -r '.[].data_dir'"),
+        control("rm", RM_ABOUT)
+            .override_usage("ekd rm [INSTANCE] [OPTIONS]")
+            .arg(yes.help("Do not ask; required without a terminal"))
+            .after_help("Examples:\n  ekd rm\n  ekd rm --name ci --yes"),
         control("status", STATUS_ABOUT)
-            .override_usage("ekd status [OPTIONS]")
-            .arg(format.clone().value_parser(["simple", "json", "ndjson"]).default_value("simple"))
+            .override_usage("ekd status [INSTANCE] [OPTIONS]")
+            .arg(json)
             .after_help("Examples:\n  ekd status -w json | jq -r .endpoint"),
         control("logs", LOGS_ABOUT)
-            .override_usage("ekd logs [OPTIONS]")
+            .override_usage("ekd logs [INSTANCE] [OPTIONS]")
             .arg(follow.help("Keep printing new lines, also after a restart"))
             .arg(lines.help("Number of lines to print from the end"))
             .after_help("Examples:\n  ekd logs -f\n  ekd logs --name ci -n 100"),
         control("env", ENV_ABOUT)
-            .override_usage("ekd env [OPTIONS]")
+            .override_usage("ekd env [INSTANCE] [OPTIONS]")
             .arg(format.value_parser(value_parser!(Syntax)).default_value("sh"))
             .arg(unset.help("Print the text that undoes the last `ekd env`"))
             .after_help(ENV_EXAMPLES),
@@ -102,11 +139,18 @@ pub(in crate::cmd::serve) fn control_commands() -> [Command; 5] {
 
 fn control(name: &'static str, about: &'static str) -> Command {
     described(name, about).args([
+        instance().conflicts_with_all(["data-dir", "name", "config-file"]),
         selector("data-dir", "DIR", "The server's data directory [default: <name>.etcd]"),
         selector("name", "TEXT", "The server's name [default: default]"),
         selector("config-file", "FILE", "The server's config file")
             .conflicts_with_all(["data-dir", "name"]),
     ])
+}
+
+fn instance() -> Arg {
+    let arg =
+        Arg::new("instance").value_name("INSTANCE").value_parser(NonEmptyStringValueParser::new());
+    arg.help("A name or a directory from `ekd list`")
 }
 
 /// An empty value, as from an unset variable, must not select the default server.

@@ -10,9 +10,10 @@ use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
 use super::error::{Error, at};
 use super::find::Server;
+use super::instance::Instance;
 use super::log_text::readable;
-use super::record::Record;
-use crate::cmd::serve::log::{escape_log_line, write_stderr};
+use super::record::{Record, Relocation};
+use crate::cmd::serve::log::{Log, escape_log_line, write_stderr};
 use crate::cmd::{Exit, Output};
 use crate::data_dir::{LOCK_FILE, LOG_FILE};
 use crate::diagnostic::Diagnostic;
@@ -20,7 +21,7 @@ use crate::diagnostic::Diagnostic;
 const FOLLOW_INTERVAL: Timespec = Timespec { tv_sec: 0, tv_nsec: 100_000_000 };
 
 pub(super) fn logs(directory: &Path, lines: u64, follows: bool) -> Result<Exit, Error> {
-    let path = recorded_log(directory).unwrap_or_else(|| directory.join(LOG_FILE));
+    let path = recorded_log(directory).unwrap_or_else(|| remembered_log(directory));
     let mut log = match OpenLog::open(&path).map_err(at(&path))? {
         Some(log) => log,
         None => return Err(Error::NoLog(path)),
@@ -40,6 +41,27 @@ pub(super) fn logs(directory: &Path, lines: u64, follows: bool) -> Result<Exit, 
         Err(error) if error.kind() != ErrorKind::BrokenPipe => Err(at(&path)(error)),
         _ => Ok(Exit::Success),
     }
+}
+
+/// Adds an invalid configuration to the log of a stopped instance. It creates no file.
+pub(in crate::cmd::serve) fn append_failed_start(directory: &Path, error: &str) {
+    let path = remembered_log(directory);
+    if matches!(Server::in_directory(directory), Ok(None))
+        && path.symlink_metadata().is_ok_and(|it| it.is_file())
+        && let Ok(file) = File::options().append(true).open(path)
+    {
+        Log::in_file(file).write_failed_start(error);
+    }
+}
+
+/// Returns the log of the last start that succeeded, or else the default one.
+fn remembered_log(directory: &Path) -> PathBuf {
+    let Some(Instance { log: Some(log), directory: recorded, .. }) =
+        Instance::read_trusted(directory)
+    else {
+        return directory.join(LOG_FILE);
+    };
+    Relocation::new(&recorded, directory).map(|it| it.apply(&log)).unwrap_or(log).into()
 }
 
 /// Returns the log that the lock file names. A killed server leaves that file behind.

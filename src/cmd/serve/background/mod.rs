@@ -2,6 +2,12 @@
 //!
 //! The server locks `ekd.lock` in its data directory, and describes itself in that file while it is
 //! ready. The kernel names the holder of the lock, so a stale or copied file leads to no process.
+//!
+//! | File | Lifetime | Module |
+//! |---|---|---|
+//! | `ekd.lock` | One run | `claim`, `record` |
+//! | `ekd.instance` | Until `ekd rm` | `instance`, `memory` |
+//! | A link in the user's index | Until the directory is gone | `index` |
 
 mod claim;
 pub(super) mod control;
@@ -9,16 +15,25 @@ pub(super) mod detach;
 mod env;
 mod error;
 mod find;
+pub(super) mod given;
 pub(super) mod help;
+pub(super) mod index;
+pub(super) mod instance;
+mod list;
 pub(super) mod lock;
 mod log_text;
-mod logs;
+pub(super) mod logs;
+pub(super) mod memory;
+mod own_files;
 pub(super) mod port_owner;
 mod record;
+mod remove;
 pub(super) mod restart;
 pub(super) mod restart_check;
 mod script;
+pub(super) mod select;
 pub(super) mod start_command;
 mod undo;
 
+pub(super) use error::FORGET;
 pub(super) use find::DATABASE_TIMEOUT;

@@ -9,9 +9,12 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use super::env::Variables;
+use super::given::{is_path, map_paths};
 use super::restart::Handover;
 use super::start_command::StartCommand;
-use crate::server_config::{FLAGS, Flag, Kind, Values, may_show_value};
+use crate::backup::split_location;
+use crate::server_config::ignored::is_same_path;
+use crate::server_config::{FLAGS, Flag, Kind, Values, flag, may_show_value};
 use crate::sha256::Sha256;
 use crate::text::shell::quote;
 
@@ -30,7 +33,10 @@ pub(super) struct Record {
     pub(super) input_version: Option<String>,
     /// Identifies the store of a server that keeps its data.
     pub(super) store_inode: Option<u64>,
+    /// A server that was killed can leave a file without this field and the next.
+    #[serde(default)]
     pub(super) command: StartCommand,
+    #[serde(default)]
     pub(super) handover: Handover,
 }
 
@@ -45,23 +51,12 @@ impl Record {
 
     /// Updates the recorded paths, if a parent of `directory` was renamed since the start.
     fn relocate(&mut self, directory: &Path) {
-        let (Some(old), Ok(mut new)) = (&self.directory, directory.canonicalize()) else { return };
-        let mut old = PathBuf::from(old);
-        if old == new {
+        let Some(relocation) =
+            self.directory.as_ref().and_then(|it| Relocation::new(it, directory))
+        else {
             return;
-        }
-        while old.file_name().is_some() && old.file_name() == new.file_name() {
-            old.pop();
-            new.pop();
-        }
-        let moved = |text: &str| {
-            // The endpoint of a Unix socket has a path after its scheme.
-            let (scheme, path) = text.split_at(text.find(":///").map_or(0, |at| at + "://".len()));
-            match Path::new(path).strip_prefix(&old).map(|rest| new.join(rest)) {
-                Ok(path) if path.exists() => format!("{scheme}{}", path.display()),
-                _ => text.to_owned(),
-            }
         };
+        let moved = |text: &str| relocation.apply(text);
         (self.endpoint, self.log) = (moved(&self.endpoint), moved(&self.log));
         self.variables.map_paths(moved);
         for path in
@@ -69,8 +64,44 @@ impl Record {
         {
             *path = moved(path);
         }
-        for (_, value) in self.flags.0.iter_mut().filter(|(name, _)| is_path(name)) {
-            *value = moved(value);
+        for (name, value) in &mut self.flags.0 {
+            *value = map_paths(name, value, moved);
+        }
+    }
+}
+
+/// The part of a directory's path that has changed since it was recorded.
+pub(super) struct Relocation {
+    old: PathBuf,
+    new: PathBuf,
+}
+
+impl Relocation {
+    /// Returns `None` if `directory` still has the `recorded` canonical path.
+    pub(super) fn new(recorded: &str, directory: &Path) -> Option<Self> {
+        let (mut old, mut new) = (PathBuf::from(recorded), directory.canonicalize().ok()?);
+        if old == new || !old.is_absolute() {
+            return None;
+        }
+        while old.file_name().is_some() && old.file_name() == new.file_name() {
+            old.pop();
+            new.pop();
+        }
+        Some(Self { old, new })
+    }
+
+    /// Returns the new path of a file that has moved along, and any other text unchanged.
+    pub(super) fn apply(&self, text: &str) -> String {
+        // The endpoint of a Unix socket has a path after its scheme.
+        let (scheme, path) = text.split_at(text.find(":///").map_or(0, |at| at + "://".len()));
+        match Path::new(path).strip_prefix(&self.old).map(|rest| self.new.join(rest)) {
+            // A socket or a PID file exists only while the server runs.
+            Ok(moved)
+                if moved.exists() || Path::new(path).parent().is_some_and(|it| !it.exists()) =>
+            {
+                format!("{scheme}{}", moved.display())
+            }
+            _ => text.to_owned(),
         }
     }
 }
@@ -81,8 +112,13 @@ pub(super) struct Flags(BTreeMap<String, String>);
 
 impl Flags {
     pub(super) fn new(values: &Values) -> Self {
-        let flags = FLAGS.iter().filter(|flag| !["data-dir", "config-file"].contains(&flag.name));
+        let flags =
+            FLAGS.iter().filter(|flag| !["data-dir", "config-file", "forget"].contains(&flag.name));
         Self(flags.map(|flag| (flag.name.to_owned(), normalize(flag, values))).collect())
+    }
+
+    pub(super) fn get(&self, flag: &str) -> Option<&str> {
+        self.0.get(flag).map(String::as_str)
     }
 
     /// Names the source of the initial data.
@@ -97,14 +133,24 @@ impl Flags {
     /// Returns each flag of the running server that `wanted` would change.
     pub(super) fn changed(&self, wanted: &Self) -> Vec<&str> {
         let is_changed = |(name, own): &(&String, &String)| match wanted.0.get(*name) {
-            Some(wanted) => wanted != *own && !(is_path(name) && is_same_file(own, wanted)),
+            Some(wanted) => {
+                wanted != *own && !(is_path(name) && is_same_path(own.as_ref(), wanted.as_ref()))
+            }
             None => false,
         };
         self.0.iter().filter(is_changed).map(|(name, _)| name.as_str()).collect()
     }
 
-    /// Describes the flags of [`Self::changed`].
-    pub(super) fn differences(&self, wanted: &Self) -> Vec<String> {
+    /// Describes how a start with `values` would differ from the running server.
+    pub(super) fn differences(&self, values: &Values) -> Vec<String> {
+        let wanted = &Self::new(values);
+        // These do not describe a server that already runs, so a start need not repeat them.
+        let is_left_out = |name: &str| {
+            let is_used_up = ["name", "force-new-cluster"].contains(&name)
+                || name.starts_with("discovery")
+                || name == "seed" && !values.is_temporary();
+            is_used_up && flag(name).is_some_and(|flag| !values.is_set(flag.name))
+        };
         let describe = |name: &str| {
             let (own, wanted) = (self.0.get(name)?, wanted.0.get(name)?);
             let has_login = own.contains('@') || wanted.contains('@');
@@ -114,16 +160,12 @@ impl Flags {
                 format!("--{name} differs")
             })
         };
-        self.changed(wanted).into_iter().filter_map(describe).collect()
+        self.changed(wanted)
+            .into_iter()
+            .filter(|name| !is_left_out(name))
+            .filter_map(describe)
+            .collect()
     }
-}
-
-fn is_path(flag: &str) -> bool {
-    matches!(flag.rsplit('-').next(), Some("file" | "dir" | "seed" | "from"))
-}
-
-pub(super) fn is_same_file(one: impl AsRef<Path>, other: impl AsRef<Path>) -> bool {
-    matches!((fs::canonicalize(one), fs::canonicalize(other)), (Ok(one), Ok(other)) if one == other)
 }
 
 fn normalize(flag: &Flag, values: &Values) -> String {
@@ -132,8 +174,7 @@ fn normalize(flag: &Flag, values: &Values) -> String {
         _ if text.is_empty() => String::new(),
         Kind::Bool => values.boolean(flag.name).to_string(),
         Kind::Duration => format!("{:?}", values.duration(flag.name)),
-        _ if is_path(flag.name) && !text.contains("://") => absolute(text),
-        _ => text.to_owned(),
+        _ => map_paths(flag.name, text, |path| absolute(path)),
     }
 }
 
@@ -141,7 +182,9 @@ fn normalize(flag: &Flag, values: &Values) -> String {
 ///
 /// Returns `None` for a URL, and for a pipe, which can be read only once.
 pub(super) fn input_version(values: &Values) -> Option<String> {
-    let Some(seed) = values.path("seed") else { return backup_version(&values.path("from")?) };
+    let Some(seed) = values.path("seed") else {
+        return backup_version(split_location(&values.path("from")?).0);
+    };
     // On macOS, opening a path in /dev/fd shares the position with the server's own read.
     if !seed.is_file() || seed.starts_with("/dev") {
         return None;

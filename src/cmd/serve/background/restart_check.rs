@@ -7,40 +7,27 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-use super::detach::changed_input;
-use super::error::{KEEPS_FLAGS, start_anew};
-use super::record::{Flags, Record, absolute, is_same_file};
+use super::detach::changed_seed;
+use super::error::start_anew;
+use super::given::is_stream;
+use super::record::{Flags, Record, absolute};
+use super::restart::Handover;
 use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::error::Error;
 use crate::cmd::serve::log::Log;
 use crate::cmd::serve::settings::Settings;
 use crate::cmd::serve::temporary_dir::private_temp_dir;
-use crate::cmd::serve::{signals, store};
+use crate::cmd::serve::{signals, sockets, store};
 use crate::cmd::{Mode, config};
 use crate::diagnostic::Diagnostic;
 use crate::server::Address;
 use crate::server::auth::TokenProvider;
+use crate::server_config::ignored::is_same_path;
 use crate::server_config::{Values, environment};
 use crate::text::shell::quote_path;
 
 /// Holds the [`Predecessor`] as JSON.
 pub(super) const CHECK_VARIABLE: &str = "EKD_RESTART_CHECK";
-
-/// A config file may change any other flag. These decide which data clients reach, and how.
-const FIXED_FLAGS: [&str; 12] = [
-    "wal-dir",
-    "ephemeral",
-    "port",
-    "listen-client-urls",
-    "listen-client-http-urls",
-    "listen-metrics-urls",
-    "cert-file",
-    "trusted-ca-file",
-    "client-cert-auth",
-    "auto-tls",
-    "auto-mtls",
-    "auto-auth",
-];
 
 /// The files that every start reads, apart from the config file and the seed.
 const INPUT_FLAGS: [&str; 6] =
@@ -50,9 +37,9 @@ const INPUT_FLAGS: [&str; 6] =
 #[derive(Serialize, Deserialize)]
 pub(in crate::cmd::serve) struct Predecessor {
     pub(super) directory: String,
-    /// The `--config-file` of `ekd restart`.
-    pub(super) config_file: Option<String>,
     pub(super) record: Record,
+    /// What the new server gets. It lacks the port of the record if the user asks for another one.
+    pub(super) handover: Handover,
 }
 
 impl Predecessor {
@@ -67,14 +54,6 @@ impl Predecessor {
     pub(in crate::cmd::serve) fn check_config_file(&self, flags: &Values) -> Result<(), String> {
         let variable = || config::variable(&environment::variable("config-file")).map(Into::into);
         let path = flags.path("config-file").or_else(variable);
-        // Another file can name the same directory, and its settings would be ignored.
-        if let Some(selected) = &self.config_file
-            && !path.as_ref().is_some_and(|own| is_same_file(own, selected))
-        {
-            let text =
-                format!("the server was not started with {}", quote_path(Path::new(selected)));
-            return Err(Diagnostic::new(text).hint(KEEPS_FLAGS).to_string());
-        }
         path.map_or(Ok(()), |path| self.check_rereadable("config-file", &path))
     }
 
@@ -91,23 +70,28 @@ impl Predecessor {
         for flag in INPUT_FLAGS.into_iter().chain(settings.is_temporary().then_some("seed")) {
             values.path(flag).map_or(Ok(()), |path| self.check_rereadable(flag, &path))?;
         }
-        settings.take_over(self.record.handover.clone());
+        settings.take_over(self.handover.clone());
         check_outputs(values, &settings)?;
         if let TokenProvider::Unusable(reason) = &settings.auth.tokens {
             return Err(format!("--auth-token is unusable: {reason}"));
         }
         let describe = |error: Error| error.diagnostic().to_string();
+        let is_new = |port: u16| !self.record.handover.ports.contains(&port);
+        for listener in settings.listeners.iter_mut().filter(|it| it.port().is_some_and(is_new)) {
+            sockets::bind(listener, settings.reuse_port, mode).map_err(describe)?;
+        }
         let root = settings.inherited_dir.as_ref().unwrap_or(&settings.options.data_dir);
         store::load_tls(&settings, root, mode).map_err(describe)?;
         if settings.backup.is_some() || settings.ephemeral && settings.seed.path.is_some() {
             let password = load_trial_store(settings, root_password, mode).map_err(describe)?;
-            if password != self.record.handover.root_password {
+            let is_asked_for = changed.contains(&"seed") || changed.contains(&"auto-auth");
+            if password != self.record.handover.root_password && !is_asked_for {
                 return Err(self.refuse("the seed now gives root another login"));
             }
         }
 
         if !self.record.is_temporary
-            && let Some(warning) = changed_input(values, &self.record)
+            && let Some(warning) = changed_seed(values, &self.record)
         {
             print_error(&warning.to_string());
         }
@@ -121,15 +105,23 @@ impl Predecessor {
     fn check_changes(&self, values: &Values) -> Result<Vec<&str>, String> {
         let changed = self.record.flags.changed(&Flags::new(values));
         let data_dir = values.data_dir();
-        let is_same_dir =
-            absolute(&data_dir) == self.directory || is_same_file(&data_dir, &self.directory);
+        let is_same_dir = absolute(&data_dir) == self.directory
+            || is_same_path(&data_dir, self.directory.as_ref());
         let fixed = if !is_same_dir {
             Some("data-dir")
         } else if values.is_temporary() != self.record.is_temporary {
             Some("ephemeral or --from")
         } else {
-            changed.iter().copied().find(|flag| FIXED_FLAGS.contains(flag))
+            changed.contains(&"wal-dir").then_some("wal-dir")
         };
+        let adds_seed = changed.contains(&"seed") && values.path("seed").is_some();
+        let adds_login = changed.contains(&"auto-auth")
+            && values.boolean("auto-auth")
+            && self.record.handover.root_password.is_none();
+        if !values.is_temporary() && (adds_seed || adds_login) {
+            let flag = if adds_seed { "seed" } else { "auto-auth" };
+            return Err(format!("--{flag} applies only to a new store; remove it"));
+        }
         match fixed {
             Some(flag) => Err(self.refuse(&format!("a restart cannot change --{flag}"))),
             None => Ok(changed),
@@ -137,10 +129,7 @@ impl Predecessor {
     }
 
     fn check_rereadable(&self, flag: &str, path: &Path) -> Result<(), String> {
-        let descriptors = ["-", "/dev/stdin", "/dev/fd", "/proc/self/fd"];
-        let is_stream = descriptors.iter().any(|prefix| path.starts_with(prefix))
-            || path.metadata().is_ok_and(|it| !it.is_file() && !it.is_dir());
-        if is_stream {
+        if is_stream(path) {
             let path = quote_path(path);
             return Err(self.refuse(&format!("--{flag} {path} can be read only once")));
         }

@@ -9,12 +9,26 @@ use std::process::Command;
 use serde::{Deserialize, Serialize};
 
 use super::detach::SERVER_VARIABLE;
+use super::given::Given;
 use crate::cmd::config;
 use crate::cmd::serve::load::own_image;
 use crate::server_config::image::OwnImage;
-use crate::server_config::{environment, own_variables};
+use crate::server_config::{self, Parsed, environment, own_variables};
 
-#[derive(Clone, Serialize, Deserialize)]
+/// These flags say which data a server has, so `ekd restart --forget` keeps them.
+const TARGET_FLAGS: [&str; 9] = [
+    "data-dir",
+    "name",
+    "detach",
+    "ephemeral",
+    "from",
+    "archive-path",
+    "identity",
+    "max-unpacked-size",
+    "max-archive-entries",
+];
+
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub(in crate::cmd::serve) struct StartCommand {
     /// The name of the program, which selects the mode.
     program: String,
@@ -38,6 +52,45 @@ impl StartCommand {
             variables: setting_variables().map(|(name, value)| (name, text(&value))).collect(),
             user: rustix::process::geteuid().as_raw(),
         }
+    }
+
+    /// Gives the command the `new` settings, whose paths are absolute if they must be.
+    ///
+    /// `--force-new-cluster` has done its work, and would remove any learner that has joined since.
+    pub(super) fn change(&mut self, new: &Given, forgets: bool) -> Result<(), String> {
+        let is_start = self.args.first().is_some_and(|first| first == "start");
+        let flags = Vec::from_iter(self.args.drain(usize::from(is_start)..).map(OsString::from));
+        let Parsed::Values(flags) = server_config::parse(&flags) else {
+            return Err("this ekd does not accept the flags of the running server".to_owned());
+        };
+        let is_kept = |name: &str| {
+            let is_forgotten = forgets && !TARGET_FLAGS.contains(&name);
+            !new.replaces(name) && !is_forgotten && name != "force-new-cluster"
+        };
+        let mut flags = Given::of_flags(&flags);
+        flags.0.retain(|name, _| is_kept(name));
+        flags.0.extend(new.0.clone());
+        self.args
+            .extend(flags.to_args().chain((forgets && is_start).then(|| "--forget".to_owned())));
+        self.variables.retain(|name, value| {
+            let settings =
+                Given::of_variable(name.into(), value.as_str().into()).unwrap_or_default();
+            settings.0.keys().all(|name| is_kept(name))
+        });
+        Ok(())
+    }
+
+    /// Returns the settings of this shell's variables, unless the command already has them.
+    pub(super) fn new_variables(&self) -> Result<Given, String> {
+        let mut settings = Given::default();
+        for (name, value) in setting_variables() {
+            if self.variables.get(&name).is_none_or(|own| value != **own) {
+                settings.0.extend(Given::of_variable(name.into(), value)?.0);
+            }
+        }
+        // A background server ignores this one.
+        settings.0.remove("exit-with-parent");
+        Ok(settings)
     }
 
     /// Builds the second process of this command, with the current program.

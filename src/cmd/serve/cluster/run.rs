@@ -10,6 +10,8 @@ use std::time::Instant;
 
 use super::args::RunArgs;
 use super::initial_data;
+use crate::cmd::serve::background::index::IndexEntry;
+use crate::cmd::serve::background::instance::save_cluster;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::child;
 use crate::cmd::serve::credentials::Credentials;
@@ -91,6 +93,8 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
 
     let ready_file = args.values.path("ready-file").map(ReadyFile::new).transpose()?;
     let entry = open_registry()?.new_entry();
+    // This is dropped after the temporary directory, and then leaves the index.
+    let mut index_entry = IndexEntry::default();
     let temporary = private_temp_dir()?;
     let watchdog = Arc::new(Watchdog::start(temporary.path(), &entry)?);
     let (sender, events) = mpsc::channel();
@@ -103,6 +107,11 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let data_dir = args.values.path("data-dir");
     let mut directory =
         Directory::open(data_dir.as_deref().unwrap_or(temporary.path()), args.size)?;
+    let (root, is_new) = (directory.root().to_owned(), directory.is_new());
+    // `ekd stop` waits for this file, so it must outlast the members.
+    let mut pid_file = ReadyFile::for_pid(root.join(local_cluster::PID_FILE))?;
+    pid_file.write(&std::process::id().to_string())?;
+    index_entry.update(&root);
     let socket = ControlSocket::bind(&entry, &directory)?;
     if let Some(backup) = &backup {
         initial_data::restore(backup, &mut directory, &etcd, &args.etcd_flags, temporary.path())?;
@@ -132,6 +141,12 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     // Bound again, so that the file is removed before the members stop.
     let mut ready_file = ready_file;
     let endpoints = status.endpoints().join(",");
+    let new_stores = status.members.iter().filter(|_| is_new).map(|member| &*member.data_dir);
+    let saved =
+        save_cluster(&root, &endpoints, &Vec::from_iter(new_stores)).map_err(Error::Record)?;
+    if data_dir.is_some() {
+        saved.sync();
+    }
     ready_file.as_mut().map_or(Ok(()), |file| file.write(&endpoints))?;
     if let Some(command) = args.command {
         return run_command(command, &status, &credentials, &watchdog, sender, &events);

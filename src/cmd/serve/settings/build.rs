@@ -6,14 +6,14 @@ use std::time::Duration;
 use super::listeners::{Listener, listeners};
 use super::tls::TlsSettings;
 use super::{auth, cluster, development, storage};
+use crate::cmd::Mode;
 use crate::cmd::serve::background::DATABASE_TIMEOUT;
 use crate::cmd::serve::background::restart::Handover;
 use crate::cmd::serve::backup::Backup;
-use crate::cmd::serve::data_dir;
 use crate::cmd::serve::seed::SeedFile;
 use crate::server::auth::AuthOptions;
 use crate::server::grpc::Limits;
-use crate::server::{self, Address, FEATURES, GRPC_OVERHEAD_BYTES, LocalRules, Options, Retention};
+use crate::server::{self, FEATURES, GRPC_OVERHEAD_BYTES, LocalRules, Options, Retention};
 use crate::server_config::Values;
 use crate::server_config::rules::{check_unused, election_timeout, retention};
 
@@ -21,6 +21,10 @@ use crate::server_config::rules::{check_unused, election_timeout, retention};
 #[derive(Debug)]
 pub(crate) struct Settings {
     pub(crate) listeners: Vec<Listener>,
+    /// For each listener, whether its port is 0 in the settings.
+    pub(crate) has_free_port: Vec<bool>,
+    /// Whether such a listener may give up the port of an earlier run.
+    pub(crate) may_change_ports: bool,
     pub(crate) reuse_port: bool,
     pub(crate) tls: Option<TlsSettings>,
     pub(crate) auth: AuthOptions,
@@ -28,8 +32,6 @@ pub(crate) struct Settings {
     pub(crate) limits: Limits,
     pub(crate) rules: LocalRules,
     pub(crate) options: Options,
-    /// Why `--data-dir` is probably not what the user meant.
-    pub(crate) data_dir_mistake: Option<String>,
     pub(crate) fsync: bool,
     pub(crate) mlock: bool,
     /// A background start must end, even if etcd takes the directory at the same moment.
@@ -39,6 +41,8 @@ pub(crate) struct Settings {
     pub(crate) ephemeral: bool,
     pub(crate) seed: SeedFile,
     pub(crate) auto_auth: bool,
+    /// Whether `--auto-auth` comes from an earlier start. The user may have changed the login since.
+    pub(crate) is_auto_auth_repeated: bool,
     pub(crate) test_controls: bool,
     pub(crate) ready_file: Option<PathBuf>,
     pub(crate) pid_file: Option<PathBuf>,
@@ -68,7 +72,7 @@ impl Settings {
     ///
     /// # Errors
     /// A value is invalid, or two flags conflict.
-    pub(crate) fn new(values: &mut Values) -> Result<Self, String> {
+    pub(crate) fn new(values: &mut Values, mode: Mode) -> Result<Self, String> {
         development::expand_auto_mtls(values)?;
         let listeners = listeners(values)?;
         development::check(values, &listeners)?;
@@ -79,24 +83,20 @@ impl Settings {
         if !matches!(values.text("metrics"), "" | "basic" | "extensive") {
             values.warn("--metrics must be basic or extensive; using basic".to_owned());
         }
-        let data_dir_mistake = if ephemeral || values.path("from").is_some() {
-            None
-        } else {
-            data_dir::likely_mistake(&options, values)
-        };
         let tls = TlsSettings::new(values, &listeners)?;
         let is_exposed_by_default = values.default_host.is_some_and(|host| !host.is_loopback())
             && !tls.as_ref().is_some_and(TlsSettings::requires_certificate);
         Ok(Self {
             tls,
+            has_free_port: listeners.iter().map(|it| it.port() == Some(0)).collect(),
+            may_change_ports: false,
             listeners,
             reuse_port: values.boolean("socket-reuse-port"),
             auth: auth::options(values)?,
             gateway: values.boolean("enable-grpc-gateway"),
             limits: limits(values),
-            rules: rules(values, &options, election_ms),
+            rules: rules(values, &options, election_ms, mode),
             options,
-            data_dir_mistake,
             fsync: !values.boolean("unsafe-no-fsync") && !ephemeral,
             mlock: values.boolean("memory-mlock"),
             lock_timeout: values.boolean("detach").then_some(DATABASE_TIMEOUT),
@@ -105,6 +105,7 @@ impl Settings {
             ephemeral,
             seed: SeedFile::new(values),
             auto_auth: values.boolean("auto-auth"),
+            is_auto_auth_repeated: values.remembered.contains(&"auto-auth"),
             test_controls: values.boolean("test-controls"),
             ready_file: values.path("ready-file"),
             pid_file: values.path("pid-file"),
@@ -118,23 +119,29 @@ impl Settings {
 
     /// Keeps the addresses and the credentials of the server that this one replaces.
     pub(in crate::cmd::serve) fn take_over(&mut self, handover: Handover) {
-        for (listener, port) in self.listeners.iter_mut().zip(handover.ports) {
-            if let Address::Tcp(address) = &mut listener.address {
-                address.set_port(port);
-            }
-        }
-        self.is_restart = true;
+        self.keep_ports(&handover.ports);
+        (self.is_restart, self.is_auto_auth_repeated, self.may_change_ports) = (true, true, false);
         self.inherited_dir = handover.temporary_dir.map(PathBuf::from);
         self.inherited_password = handover.root_password.map(Secret);
     }
 
+    /// Gives each listener whose port is 0 the port that it had in an earlier run.
+    pub(crate) fn keep_ports(&mut self, ports: &[u16]) {
+        let listeners = self.listeners.iter_mut().zip(ports).zip(&self.has_free_port);
+        for ((listener, port), _) in listeners.filter(|(_, is_free)| **is_free) {
+            listener.set_port(*port);
+        }
+    }
+
     /// Returns the port of each listener. A Unix socket has 0.
     pub(crate) fn ports(&self) -> Vec<u16> {
-        let port = |listener: &Listener| match listener.address {
-            Address::Tcp(address) => address.port(),
-            Address::Unix(_) => 0,
-        };
-        self.listeners.iter().map(port).collect()
+        self.listeners.iter().map(|listener| listener.port().unwrap_or(0)).collect()
+    }
+
+    /// Like [`Self::ports`], but also has 0 for each port that the user has chosen.
+    pub(crate) fn chosen_ports(&self) -> Vec<u16> {
+        let ports = self.ports().into_iter().zip(&self.has_free_port);
+        ports.map(|(port, is_free)| if *is_free { port } else { 0 }).collect()
     }
 
     /// Whether the data directory is removed on exit.
@@ -194,11 +201,13 @@ fn limits(values: &Values) -> Limits {
     }
 }
 
-fn rules(values: &Values, options: &Options, election_ms: u64) -> LocalRules {
+fn rules(values: &Values, options: &Options, election_ms: u64, mode: Mode) -> LocalRules {
+    let allows_all = mode == Mode::Compat && !values.is_set("cors");
     LocalRules {
         max_txn_ops: values.count("max-txn-ops"),
         max_request_bytes: options.max_request_bytes,
-        cors: values.list("cors"),
+        cors: if allows_all { vec!["*".to_owned()] } else { values.list("cors") },
+        rejects_other_origins: mode == Mode::Native,
         // As in etcd, an empty value allows no host.
         hosts: values.text("host-whitelist").split(',').map(|host| host.trim().into()).collect(),
         least_ttl: options.least_ttl,

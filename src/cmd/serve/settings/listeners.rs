@@ -18,6 +18,17 @@ pub(crate) struct Listener {
 }
 
 impl Listener {
+    /// Returns `None` for a Unix socket.
+    pub(crate) fn port(&self) -> Option<u16> {
+        if let Address::Tcp(address) = self.address { Some(address.port()) } else { None }
+    }
+
+    pub(crate) fn set_port(&mut self, port: u16) {
+        if let Address::Tcp(address) = &mut self.address {
+            address.set_port(port);
+        }
+    }
+
     pub(crate) fn scheme(&self) -> &'static str {
         match (&self.address, self.tls) {
             (Address::Tcp(_), false) => "http",

@@ -15,4 +15,4 @@ mod tls;
 pub(super) use build::Settings;
 pub(super) use development::check as check_development_flags;
 pub(super) use listeners::Listener;
-pub(super) use tls::{LOOPBACK_HOSTS, TlsSettings};
+pub(super) use tls::{LOOPBACK_HOSTS, SELF_SIGNED_DIR, TlsSettings};

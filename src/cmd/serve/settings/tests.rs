@@ -10,7 +10,7 @@ use crate::server_config::Values;
 use crate::store::Pace;
 
 fn build(line: &str) -> Result<Settings, String> {
-    Settings::new(&mut Values::from_line(line))
+    Settings::new(&mut Values::from_line(line), crate::cmd::Mode::Native)
 }
 
 #[test]

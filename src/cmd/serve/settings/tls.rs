@@ -4,14 +4,16 @@ use std::path::{Path, PathBuf};
 
 use super::listeners::Listener;
 use crate::cmd::config::local_server::TLS_VARIABLES;
+use crate::excerpt::Url;
 use crate::server::{Address, ListenerKind, TlsListener};
-use crate::server_config::Values;
 use crate::server_config::access_lists::{ALLOWED_CN, ALLOWED_HOSTNAME};
+use crate::server_config::ignored::{Harm, Ignored, TLS_FLAGS};
 use crate::server_config::rules::{host_and_port, is_tcp, is_tls_requested, tls_protocol};
+use crate::server_config::{Kind, Values, flag};
 use crate::tls::{self, ClientAuth, KeyPairFiles, MutualTlsFiles, Protocol};
 
 /// Where etcd keeps the `--auto-tls` files, below the data directory.
-const SELF_SIGNED_DIR: &str = "fixtures/client";
+pub(crate) const SELF_SIGNED_DIR: &str = "fixtures/client";
 
 /// The hosts that every generated server certificate covers.
 pub(crate) const LOOPBACK_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
@@ -39,6 +41,10 @@ impl TlsSettings {
         let protocol = tls_protocol(values)?;
         let client_auth = client_auth(values, listeners)?;
         let identity = identity(values, listeners)?;
+        let Some(secure) = listeners.iter().find(|listener| listener.tls) else {
+            values.ignored.extend(unused(values, listeners));
+            return Ok(None);
+        };
         if is_tls_requested(values) {
             for listener in
                 listeners.iter().filter(|it| it.plaintext && it.kind != ListenerKind::Metrics)
@@ -50,7 +56,6 @@ impl TlsSettings {
                 ));
             }
         }
-        let Some(secure) = listeners.iter().find(|listener| listener.tls) else { return Ok(None) };
         let identity = identity.ok_or_else(|| match secure.kind {
             ListenerKind::Metrics => {
                 "client TLS key/cert (--cert-file, --key-file) must be provided for metrics \
@@ -70,6 +75,11 @@ impl TlsSettings {
 
     pub(crate) fn requires_certificate(&self) -> bool {
         self.client_auth.is_some() || matches!(self.identity, Identity::Mutual { .. })
+    }
+
+    /// Returns whether the generated client certificate identifies root.
+    pub(crate) fn logs_in_as_root(&self) -> bool {
+        self.client_cert_auth && matches!(self.identity, Identity::Mutual { .. })
     }
 
     /// Reads the files. With `--auto-tls` or `--auto-mtls`, first creates them below `directory`.
@@ -115,6 +125,31 @@ impl TlsSettings {
         };
         TLS_VARIABLES.into_iter().zip(files).collect()
     }
+}
+
+/// Reports the TLS settings of a server that has only plaintext listeners.
+fn unused(values: &Values, listeners: &[Listener]) -> Option<Ignored> {
+    let is_given = |name: &&'static str| match flag(name).map(|flag| flag.kind) {
+        Some(Kind::Bool) => values.boolean(name),
+        _ => !values.text(name).is_empty(),
+    };
+    let given = Vec::from_iter(TLS_FLAGS.into_iter().filter(is_given));
+    let first = listeners.first().filter(|_| !given.is_empty())?;
+    let correction = if values.is_set("listen-client-urls") {
+        let urls = values.list("listen-client-urls");
+        let secure = urls.iter().map(|url| Url::new(url).to_string().replacen(':', "s:", 1));
+        format!("set listen-client-urls to {}", Vec::from_iter(secure).join(","))
+    } else if values.is_set("port") {
+        "add --cert-file, --key-file and --trusted-ca-file".to_owned()
+    } else {
+        "add --port 2379".to_owned()
+    };
+    let text = format!(
+        "no listener uses --{}, so {} accepts plaintext clients without certificates; to use TLS, {correction}",
+        given.join(", --"),
+        first.address
+    );
+    Some(Ignored { text, harm: Harm::Always })
 }
 
 fn identity(values: &mut Values, listeners: &[Listener]) -> Result<Option<Identity>, String> {
@@ -170,15 +205,12 @@ fn client_auth(values: &mut Values, listeners: &[Listener]) -> Result<Option<Cli
                     "--{flag} requires --trusted-ca-file; without it, clients need no certificate"
                 ));
             }
-            values.warn(format!("--{flag} has no effect without TLS and --trusted-ca-file"));
         }
         return Ok(None);
     }
     if !has_ca {
-        values.warn(
-            "--client-cert-auth trusts every CA of the operating system; set --trusted-ca-file"
-                .to_owned(),
-        );
+        let text = "--client-cert-auth would trust every CA of the operating system; add --trusted-ca-file FILE";
+        values.ignored.push(Ignored { text: text.to_owned(), harm: Harm::Always });
     }
     let allowed_common_names = values.list(ALLOWED_CN);
     if values.is_set(ALLOWED_CN) && allowed_common_names.is_empty() {

@@ -9,7 +9,7 @@ use crate::support::sandbox::Outcome;
 use crate::support::shell::bash_command;
 
 const PRELUDE: &str = r#"export TMPDIR=$PWD/tmp ETCDCTL_ENDPOINTS=unix:///nonexistent; mkdir -p tmp
-    trap 'for lock in */ekd.lock; do ekd stop --data-dir "${lock%/*}"; done; ekd stop --pid-file p' EXIT
+    trap 'ekd stop --all; ekd stop --pid-file p' EXIT
     field() { ekd status -w json | jq -r ".$1"; }
     code() { "$@" >&2 && echo 0 || echo $?; }
 "#;
@@ -44,7 +44,7 @@ fn start_and_stop_can_be_repeated() {
         .warns("ekd: no server is running in /")
         .warns("also needs its own --name")
         .warns("would modify the backup");
-    let files = "default.etcd default.etcd/ekd.log default.etcd/member";
+    let files = "default.etcd other.etcd default.etcd/ekd.instance default.etcd/ekd.log default.etcd/member";
     assert_eq!(outcome.ok(), format!("3\n0\n1\n1\n1\n2\n1\n1\nfalse\n{files}\n"));
 }
 
@@ -54,7 +54,7 @@ fn no_log_blocks_a_restore() {
         ekd stop; ls default.etcd; rm -r default.etcd
         ekd start --port 0 >&2; ekd stop; mv default.etcd/member old
         ekutl snapshot restore backup.db --data-dir default.etcd >&2; ls default.etcd"#;
-    assert_eq!(run(script).ok(), "member\nekd.log\nmember\n");
+    assert_eq!(run(script).ok(), "member\nekd.instance\nekd.log\nmember\n");
 }
 
 #[test]
@@ -146,13 +146,13 @@ fn hint_for_a_changed_input_loads_it_into_the_right_server() {
         start() { ekd start --name 'a b' --port 0 --from backup 2>said; }
         url=$(start); start >&2; grep -c changed said || true
         ekctl put color red >&2; ekctl backup run backup --once >&2
-        start >&2; eval "$(sed -n 's/^hint: .*`\(.*\)`/\1/p' said)" >&2
+        code start; eval "$(sed -n 's/^hint: .*`\(.*\)`/\1/p' said)" >&2
         echo 'color: green' >seed.yaml; ekd start --port 0 --seed seed.yaml 2>&1 | sed -n 2,3p
         ekd restart 2>&1 | grep -c 'is not loaded'
         eval "$(ekd env --name 'a b')"; ekctl get color"#;
     let warning = "ekd: warning: seed.yaml has changed since the server started, and is not loaded\n\
                    note: a seed applies only to a new store\n";
-    assert_eq!(run(script).ok(), format!("0\n{warning}1\ncolor\nred\n"));
+    assert_eq!(run(script).ok(), format!("0\n1\n{warning}1\ncolor\nred\n"));
 }
 
 #[test]
@@ -179,13 +179,13 @@ fn habits_from_other_tools_work_or_get_a_hint() {
     let script = r#"test "$(ekd version)" = "$(ekd --version)"; test "$(ekd help)" = "$(ekd --help)"
         for name in start logs run cluster; do test "$(ekd help $name)" = "$(ekd $name --help)"; done
         ekd -h | grep 'See --help'
-        for words in 'stop ci' 'logs tmp' 'restart --port 1' 'run --seed tmp -- true'; do
+        for words in 'stop ci' 'rm -f' 'ps -a' 'run --seed tmp -- true'; do
             ekd $words 2>&1 | tail -1 || true
         done"#;
     let expected = "See --help for: --version, and more options\n\
-        hint: to select a server, use `--name ci`\n\
-        hint: to select a server, use `--data-dir tmp`\n\
-        hint: a restart keeps the server's flags; to change them, stop it and start it again\n\
+        hint: `ekd start --name ci` creates one\n\
+        hint: `ekd rm --yes` stops the server and deletes its data without a question\n\
+        NAME  KIND  STATE  ENDPOINT  DIRECTORY\n\
         ekd: tmp: a seed must be a file; use `ekd --from` for a data directory or a backup\n";
     assert_eq!(run(script).ok(), expected);
 }
@@ -202,9 +202,8 @@ fn unknown_command_gets_a_hint() {
     for (word, hint) in [
         ("strat", "did you mean `ekd start`?"),
         ("log", "did you mean `ekd logs`?"),
-        ("reset", "to discard the data, stop the server and remove its directory"),
+        ("reset", "`ekd rm` stops an instance and deletes its data"),
         ("frobnicate", "`ekd -h` lists the commands"),
-        ("list", "`ekd status` shows the server of one data directory"),
     ] {
         let error = format!("ekd: unknown command {word:?}\nhint: {hint}\n");
         run(&format!("ekd {word}")).exits(1).warns(&error);

@@ -77,7 +77,11 @@ fn failed_member_is_reported_with_its_log_and_inherits_no_settings() {
     let variables = fs::read_to_string(dir.path().join("variables")).unwrap().to_lowercase();
     assert!(variables.contains("gogc=50"), "{variables}");
     assert!(!variables.contains("etcd_name") && !variables.contains("_proxy"), "{variables}");
-    let left = run(&dir, "find . -mindepth 1 ! -name 'ekd-clusters-*' | sort").ok();
+    let left = run(
+        &dir,
+        "find . -mindepth 1 ! -name 'ekd-clusters-*' ! '(' -path './.local*' -type d ')' | sort",
+    )
+    .ok();
     assert_eq!(left, "./etcd\n./variables\n");
 }
 

@@ -114,14 +114,14 @@ fn deprecated_flags_have_the_warnings_of_etcd() {
 #[test]
 fn every_ignored_setting_is_reported() {
     let dir = tempfile::tempdir().unwrap();
-    fs::write(dir.path().join("etcd.yml"), "\u{feff}snapshot-count: '5000'\r\ndata_dir: d\r\n")
+    fs::write(dir.path().join("etcd.yml"), "\u{feff}snapshot-count: '5000'\r\nmax_wals: 1\r\n")
         .unwrap();
     let mut command = ekd(dir.path());
     command.env("ETCD_MAX_WALS", "9").env("ETCD_BCRYPT_COST", "4");
     let flags = ["--config-file=etcd.yml", "--name=a", "--name=b", "--enable-v2", "--ephemeral"];
     let log = start_command(command, dir.path(), &flags).stop_with(Signal::TERM);
     for warning in [
-        "etcd.yml:2: data_dir is not a known setting and is ignored; did you mean data-dir?",
+        "etcd.yml:2: max_wals is not a known setting and is ignored; did you mean max-wals?",
         "ignoring --name, ETCD_BCRYPT_COST, ETCD_MAX_WALS: the config file replaces",
         "--name is repeated",
         "--enable-v2 is ignored",
@@ -149,29 +149,6 @@ fn literal_quotes_are_removed_unless_that_path_exists() {
         assert!(members.contains(", a, http://localhost:2380, http://a:1, "), "{members}");
         assert!(dir.path().join(expected).join("member/wal").exists());
         assert!(server.stop_with(Signal::TERM).contains("removed literal quotes from ETCD_NAME"));
-    }
-}
-
-#[test]
-fn mistaken_data_dir_causes_a_warning() {
-    let dir = tempfile::tempdir().unwrap();
-    let log = |path| {
-        start_ekd(dir.path(), &["--unsafe-no-fsync", "--data-dir", path]).stop_with(Signal::TERM)
-    };
-    for _ in 0..2 {
-        assert!(!log("volume/etcd").contains("--data-dir"));
-    }
-    fs::create_dir(dir.path().join("backups")).unwrap();
-    fs::write(dir.path().join("backups/monday.db"), "").unwrap();
-    for (path, warning) in [
-        ("volume/etcd/member", "volume/etcd/member is not served; use --data-dir"),
-        ("volume/etcd/member/snap", "volume/etcd/member is not served; use --data-dir"),
-        ("volume", "use --data-dir volume/etcd"),
-        ("backups", "to serve backups/monday.db, use --from"),
-        ("~/etcd", "does not expand ~"),
-    ] {
-        let log = log(path);
-        assert!(log.contains(warning), "{path}: {log}");
     }
 }
 

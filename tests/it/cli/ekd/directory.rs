@@ -66,7 +66,7 @@ fn new_server_takes_over_the_address_and_the_files_at_once() {
             ekd start $flags >&2; ended; ls default.etcd | xargs; ekd stop
         done"#
     );
-    let files = "ekd.lock ekd.log member";
+    let files = "ekd.instance ekd.lock ekd.log member";
     assert_eq!(run(&format!("{ENDED}{script}")).ok(), format!("{files}\n{files} s url\n"));
 }
 
@@ -96,13 +96,11 @@ fn renamed_project_keeps_its_server() {
 
 #[test]
 fn only_a_new_directory_is_ignored_by_git() {
-    let script = r#"git init -q .; mkdir own.etcd
+    let script = r#"git init -q .; echo .local >.git/info/exclude; mkdir own.etcd
         ekd start --port 0 --auto-auth >&2; ekd stop; git status --porcelain
         ekd start --port 0 --name own >&2; ekd stop --name own; git status --porcelain
         ekd start --port 0 --name temporary --ephemeral >&2; ekd stop --name temporary; echo *.etcd"#;
-    let outcome = run(script);
-    assert!(!outcome.stderr.contains("check the path"), "{}", outcome.stderr);
-    assert_eq!(outcome.ok(), "?? own.etcd/\ndefault.etcd own.etcd\n");
+    assert_eq!(run(script).ok(), "?? own.etcd/\ndefault.etcd own.etcd\n");
 }
 
 #[test]

@@ -87,7 +87,7 @@ fn server_does_not_start_if_it_would_be_open_by_mistake() {
 fn unsupported_variables_get_a_warning_even_with_a_config_file() {
     let dir = tempfile::tempdir().unwrap();
     bash(dir.path(), "echo 'name: a' >etcd.yml");
-    let names = ["ETCD_START_FROM_SNAPSHOT", "ETCD_CFG_NAEM", "BITNAMI_DEBUG"];
+    let names = ["ETCD_ON_K8S", "ETCD_CFG_NAEM", "BITNAMI_DEBUG"];
     for flags in [&[][..], &["--config-file=etcd.yml"]] {
         let command = in_image(dir.path(), &names.map(|name| (name, "yes")));
         let log = start_command(command, dir.path(), flags).stop_with(Signal::TERM);
@@ -101,7 +101,7 @@ fn unsupported_variables_get_a_warning_even_with_a_config_file() {
 fn variables_have_no_effect_outside_the_image_or_in_ekd_run() {
     let dir = tempfile::tempdir().unwrap();
     let mut command = ekd(dir.path());
-    command.envs([PASSWORD, ("ALLOW_NONE_AUTHENTICATION", "no")]);
+    command.env("ALLOW_NONE_AUTHENTICATION", "no");
     start_command(command, dir.path(), &["--ephemeral"]).stdout(&["put", "a", "b"]);
     bash(dir.path(), "EKD_DROP_IN=1 ETCD_ROOT_PASSWORD=s3cret ekd run -- ekctl put a b");
 }
@@ -148,13 +148,9 @@ fn cfg_variables_keep_a_service_that_ignored_them_working() {
 }
 
 #[test]
-fn server_stays_on_loopback_in_a_pod() {
+fn server_stays_on_loopback_without_a_listen_url_or_a_login_variable() {
     let dir = tempfile::tempdir().unwrap();
-    let variables = [("EKD_DEFAULT_HOST", "0.0.0.0"), ("KUBERNETES_SERVICE_HOST", "192.0.2.1")];
-    let mut command = in_image(dir.path(), &variables);
-    Outcome::from(command.args(["start", "--port=0"]).output().unwrap()).ok();
-    let log = bash(dir.path(), "ekd stop; cat default.etcd/ekd.log");
-    let advice =
-        "in a Pod; to serve other machines, set ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379";
+    let log = start(dir.path(), &[("EKD_DEFAULT_HOST", "0.0.0.0")]).stop_with(Signal::TERM);
+    let advice = "set ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379";
     assert!(log.contains(advice) && log.contains(r#""address":"127.0.0.1:"#), "{log}");
 }

@@ -28,6 +28,19 @@ fn log_outlasts_a_crash() {
 }
 
 #[test]
+fn log_says_why_a_start_has_failed() {
+    let script = r#"last() { ekd logs -n 1 | jq -r .error | grep -c -- "$1"; }
+        url=$(ekd start --name other --port 0)
+        for flag in --ephemeral --log-level=info; do
+            code ekd start $flag --port ${url##*:}; last 'address already in use'
+            code ekd start $flag --port 0 --seed missing.yaml; last missing.yaml
+        done
+        ekd start --port 0 --log-outputs own.log >&2; ekd stop
+        code ekd start --cert-file c; last 'requires --key-file'; code ekd start --pid-file no/p; last no/p"#;
+    assert_eq!(run(script).ok(), "1\n".repeat(12));
+}
+
+#[test]
 fn follow_continues_after_a_restart_and_ends_with_its_reader() {
     let script = r#"has() { for _ in $(seq 1200); do grep -q "$1" seen && return; sleep 0.05; done; false; }
         for flag in --ephemeral --unsafe-no-fsync; do

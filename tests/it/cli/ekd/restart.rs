@@ -10,7 +10,7 @@ const HELPERS: &str = r#"same() {
         test "$(ekd env -w plain)" = "$variables"; test $(field pid) != $old
     }
     refused() {
-        local old=$(field pid); test $(code ekd restart </dev/null) = 1; test $(field pid) = $old
+        local old=$(field pid); test $(code ekd restart "$@" </dev/null) = 1; test $(field pid) = $old
     }
 "#;
 
@@ -54,15 +54,20 @@ fn temporary_data_begins_again_with_the_same_credentials() {
 }
 
 #[test]
-fn settings_come_from_the_start_and_not_from_this_shell() {
+fn settings_of_the_start_stay_unless_they_are_replaced() {
     let script = r#"url=$(ETCD_MAX_REQUEST_BYTES=200 ekd start --port 0 --pid-file p \
             --listen-metrics-urls http://127.0.0.1:0 --log-outputs own.log)
-        eval "$(ekd env)"; ETCD_NAME=other ETCD_MAX_TXN_OPS=0 EKD_SEED=missing \
+        eval "$(ekd env)"; ETCD_NAME=other ETCD_MAX_WALS=2 \
             ekd restart --data-dir default.etcd >&2
         same; test $(cat p) = $(field pid); code ekctl put key $(printf %0300d 0)
-        printf '\nput a b\n\n\n' | ekctl txn >&2
+        ETCD_MAX_REQUEST_BYTES=900 ekd restart >&2; code ekctl put key $(printf %0300d 0)
+        other=$(ekd start --name other --port 0)
+        for flag in --port=${other##*:} --auto-auth --seed=p --ephemeral; do refused $flag; done
         jq -r 'select(.msg == "serving metrics").address' own.log | uniq -c | awk '{print $1}'"#;
-    assert_eq!(restart(script).warns("request is too large").ok(), "1\n3\n");
+    assert_eq!(
+        restart(script).warns("request is too large").warns("changes --max-wals\n").ok(),
+        "1\n0\n4\n"
+    );
 }
 
 #[test]
@@ -74,14 +79,13 @@ fn config_file_can_change_all_but_the_target() {
         done
         rm c.yaml; refused; echo 'max-request-bytes: 2000' >c.yaml
         same; ekctl put key $(printf %0300d 0)
-        cp c.yaml d.yaml; code ekd restart --config-file d.yaml; code ekd restart --config-file ./c.yaml
-        ekd stop; ekd start --port 0 >&2; code ekd restart --config-file c.yaml"#;
+        echo 'max-request-bytes: 200' >d.yaml; ekd restart --config-file d.yaml >&2
+        code ekctl put key $(printf %0300d 0)"#;
     let outcome = restart(script)
         .warns("ekd: a restart cannot change --data-dir\n")
         .warns("note: the server was not restarted, and still runs\n")
-        .warns("ekd: the restart changes --max-request-bytes\n")
-        .warns("d.yaml'\nhint: a restart keeps the server's flags");
-    assert_eq!(outcome.ok(), "OK\n1\n0\n1\n");
+        .warns("ekd: the restart changes --max-request-bytes\n");
+    assert_eq!(outcome.ok(), "OK\n1\n");
 }
 
 #[test]
@@ -96,7 +100,7 @@ fn unusable_input_leaves_the_server_running() {
         ekd start --port 0 --from backup.db >&2; rm backup.db; echo oops >backup.db; refused; ekd stop
         ekd start --port 0 --ephemeral --seed <(echo 'color: blue') >&2; refused; ekd stop
         echo 'max-txn-ops: 5' | ekd start --port 0 --config-file /dev/stdin >&2; refused; ekd stop
-        ekd start --port 0 --auto-mtls >&2; echo oops >default.etcd/fixtures/mtls/server-key.pem; refused
+        ekd start --forget --port 0 --auto-mtls >&2; echo oops >default.etcd/fixtures/mtls/server-key.pem; refused
         ls tmp"#;
     let outcome = restart(script)
         .warns("raise --max-request-bytes")
@@ -133,9 +137,28 @@ fn removed_directory_or_another_user_prevents_a_restart() {
 }
 
 #[test]
-fn restart_needs_a_running_server() {
-    let script = "code ekd restart; ekd start --port 0 >&2; kill -9 $(field pid); code ekd restart";
-    let outcome =
-        restart(script).warns("ekd: no server is running in default.etcd\nhint: use `ekd start`");
-    assert_eq!(outcome.ok(), "1\n1\n");
+fn restart_starts_a_stored_instance_that_has_stopped() {
+    let script = r#"code ekd restart; url=$(ekd start --port 0); kill -9 $(field pid); code ekd status
+        test $(ekd restart) = $url; ekd stop
+        ekd start --port 0 --ephemeral >&2; kill -9 $(field pid); code ekd restart"#;
+    let outcome = restart(script).warns("no settings are remembered there\nhint: use `ekd start`");
+    assert_eq!(outcome.ok(), "1\n3\n1\n");
+}
+
+#[test]
+fn interrupted_restart_says_whether_a_server_runs() {
+    // The check, and then the new server, each wait for a reader of the pipe that is their log.
+    let script = r#"set -m; ekd start --port 0 >&2; old=$(field pid); mkfifo log
+        has_child() { ps -A -o ppid= | grep -qw $1; }
+        interrupt() {
+            until has_child $1; do sleep 0.05; done
+            kill -INT -- -$1; wait $1 || echo $?; tail -1 said; code ekd status
+        }
+        trap : INT
+        ekd restart --log-outputs log 2>said & interrupt $!
+        ekd restart --log-outputs log 2>said & cat log
+        while ps -o stat= -p $old | grep -qv Z; do sleep 0.05; done; interrupt $!"#;
+    let expected = "130\nnote: the server was not restarted, and still runs\n0\n130\n\
+                    note: the old server has stopped, and no server is running in default.etcd\n3\n";
+    assert_eq!(restart(script).ok(), expected);
 }

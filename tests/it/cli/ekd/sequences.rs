@@ -3,7 +3,11 @@
 //! The rule: an undo returns to the target from before the last `ekd env`, and nothing else leads
 //! back to a real cluster. If that target is gone, the next command cannot connect. Repeating
 //! `ekd env` for the same directory counts once.
+//!
+//! An instance keeps its address and its login until `ekd rm`. No command touches a real member's
+//! directory, or a server that `ekd start` has not started for this user.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
@@ -16,15 +20,21 @@ use crate::support::{etcd, sandbox};
 /// other test can take their addresses while they are stopped.
 const SETUP: &str = r#"
 export SOCKETS=$(TMPDIR=/tmp mktemp -d) TMPDIR=$PWD
-trap 'for lock in *.etcd/ekd.lock; do ekd stop --data-dir "${lock%/*}"; done; rm -r $SOCKETS' EXIT
+others() { XDG_STATE_HOME=$PWD/others ekd "$@"; }
+trap 'ekd stop --all; others stop --all; rm -r $SOCKETS' EXIT
+mkdir real.etcd; cp -R "$FIXTURES"/data-3.6/member real.etcd; chmod -R u+w real.etcd
+real() { find real.etcd -type f -exec cksum {} + | sort; }
+real >real.sums
 for name in a b prod staging decoy run1 run2 cluster1 cluster2; do echo "name: $name" >$name.yaml; done
-export TAKEN=$(ekd start --name prod --ephemeral --port 0 --seed prod.yaml)
-staging=$(ekd start --name staging --port 0 --seed staging.yaml --auto-auth)
+# A generated password would change after `ekd rm`.
+echo '{keys: {name: b}, users: {root: {password: example-root}}}' >b.yaml
+export TAKEN=$(others start --name prod --ephemeral --port 0 --seed prod.yaml)
+staging=$(others start --name staging --port 0 --seed staging.yaml --auto-auth)
 ekctl context add prod --use --endpoints $TAKEN >&2
 "#;
 
 /// Gives a real cluster the default port. This runs only in a private network namespace.
-const DECOY: &str = "TAKEN=$(ekd start --name decoy --ephemeral --seed decoy.yaml)\n";
+const DECOY: &str = "TAKEN=$(others start --name decoy --ephemeral --seed decoy.yaml)\n";
 
 const PROBE: &str = "ekctl get name --print-value-only || echo nothing";
 
@@ -36,7 +46,13 @@ enum Step {
     Start(&'static str),
     /// A start whose port is taken.
     FailedStart(&'static str),
+    /// A start without settings. It is left out unless the instance has some to remember.
+    Resume(&'static str),
     Stop(&'static str),
+    StopAll,
+    /// `ekd rm`, also for the real member.
+    Remove(&'static str),
+    List,
     Env(&'static str),
     /// `ekd env` with an unknown flag.
     InvalidEnv,
@@ -47,7 +63,9 @@ enum Step {
     Nested(&'static str, Vec<Step>),
 }
 
-use Step::{Env, Example, FailedStart, InvalidEnv, Nested, Start, Stop, Undo};
+use Step::{
+    Env, Example, FailedStart, InvalidEnv, List, Nested, Remove, Resume, Start, Stop, StopAll, Undo,
+};
 
 /// How the user's shell reaches a real cluster, and the name of that cluster.
 type Origin = (&'static str, &'static str);
@@ -63,7 +81,7 @@ fn generate(random: &mut fastrand::Rng, nesting: &[&'static str], depth: usize) 
     let mut steps = Vec::new();
     for _ in 0..random.usize(3..=8 - 2 * depth) {
         let name = ["a", "b"][random.usize(..2)];
-        match random.u8(..20) {
+        match random.u8(..27) {
             0..=3 => steps.extend([Start(name), Env(name)]),
             4 => steps.push(Start(name)),
             5 => steps.push(FailedStart(name)),
@@ -74,6 +92,12 @@ fn generate(random: &mut fastrand::Rng, nesting: &[&'static str], depth: usize) 
                 let command = nesting[random.usize(..nesting.len())];
                 steps.push(Nested(command, generate(random, nesting, depth + 1)));
             }
+            15..=16 => steps.extend([Stop(name), Resume(name)]),
+            // This would also stop a cluster around the shell.
+            17 if depth == 0 => steps.push(StopAll),
+            18..=19 => steps.push(Remove(name)),
+            20 => steps.push(Remove("real")),
+            21 => steps.push(List),
             _ => steps.push(Undo),
         }
     }
@@ -85,6 +109,8 @@ struct Model<'a> {
     directory: &'a Path,
     etcd: &'a Path,
     running: Vec<&'static str>,
+    /// The instances that have a record.
+    stored: BTreeSet<&'static str>,
     scripts: usize,
     expected: String,
 }
@@ -141,6 +167,7 @@ impl Model<'_> {
         match step {
             Start(name) => {
                 self.running.push(name);
+                self.stored.insert(name);
                 let login = if *name == "b" { "--auto-auth" } else { "" };
                 let address = format!("--listen-client-urls unix://$SOCKETS/{name}");
                 format!("ekd start --name {name} --seed {name}.yaml {address} {login} >&2")
@@ -149,6 +176,27 @@ impl Model<'_> {
             Stop(name) => {
                 self.running.retain(|other| other != name);
                 format!("ekd stop --name {name}")
+            }
+            Resume(name) if self.stored.contains(name) => {
+                self.running.push(name);
+                format!("ekd start --name {name} >&2")
+            }
+            Resume(_) => String::new(),
+            StopAll => {
+                self.running.clear();
+                "ekd stop --all".to_owned()
+            }
+            Remove(name) => {
+                self.running.retain(|other| other != name);
+                self.stored.remove(name);
+                format!("ekd rm --name {name} --yes")
+            }
+            List => {
+                for name in &self.stored {
+                    let state = if self.running.contains(name) { "running" } else { "stopped" };
+                    writeln!(self.expected, "{name} {state}").unwrap();
+                }
+                r#"ekd list -w json | jq -r '.[] | select(.kind != "cluster") | "\(.name) \(.state)"'"#.to_owned()
             }
             Env(name) => format!(r#"eval "$(ekd env --name {name})""#),
             InvalidEnv => r#"eval "$(ekd env --typo)""#.to_owned(),
@@ -185,8 +233,14 @@ fn private_network() -> Option<&'static str> {
 fn check(sequences: &[Vec<Step>], etcd: &Path) {
     let home = tempfile::Builder::new().prefix("a b").tempdir().unwrap();
     let directory = home.path();
-    let mut model =
-        Model { directory, etcd, running: Vec::new(), scripts: 0, expected: String::new() };
+    let mut model = Model {
+        directory,
+        etcd,
+        running: Vec::new(),
+        stored: BTreeSet::new(),
+        scripts: 0,
+        expected: String::new(),
+    };
     let mut script = SETUP.to_owned();
     let mut origins = vec![CONTEXT, VARIABLES];
     let mut run = "bash -e all.sh".to_owned();
@@ -198,11 +252,11 @@ fn check(sequences: &[Vec<Step>], etcd: &Path) {
     let mut expected = Vec::new();
     for (steps, (setup, cluster)) in sequences.iter().zip(origins.iter().cycle()) {
         let shell = model.shell(steps, (*cluster).to_owned(), 0);
-        writeln!(script, "({setup}\n{shell}); ekd stop --name a; ekd stop --name b; echo ---")
-            .unwrap();
+        writeln!(script, "({setup}\n{shell}); ekd stop --all; echo ---").unwrap();
         model.running.clear();
         expected.push(std::mem::take(&mut model.expected));
     }
+    script += "real | cmp - real.sums; ekctl --endpoints $TAKEN get name >&2";
     fs::write(directory.join("all.sh"), script).unwrap();
     let output = bash(directory, &run);
     let found = Vec::from_iter(output.split_terminator("---\n"));
@@ -238,6 +292,13 @@ fn undo_returns_to_the_previous_target() {
         vec![Start("a"), Env("a"), Env("b"), Stop("a"), Undo, Start("a"), Undo],
     ];
     check(&sequences, Path::new(""));
+}
+
+#[test]
+fn instance_is_remembered_until_it_is_removed() {
+    let resumed = vec![Start("a"), Start("b"), Env("b"), StopAll, List, Resume("b"), List, Undo];
+    let removed = vec![Env("a"), Resume("a"), Env("a"), Remove("real"), Remove("a"), List, Undo];
+    check(&[resumed.clone(), removed, resumed], Path::new(""));
 }
 
 #[test]

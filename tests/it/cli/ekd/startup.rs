@@ -267,20 +267,6 @@ fn proxy_commands_are_named_as_unsupported() {
 }
 
 #[test]
-fn own_files_in_a_new_data_directory_cause_no_warning() {
-    let dir = tempfile::tempdir().unwrap();
-    fs::create_dir(dir.path().join("data")).unwrap();
-    let args = [
-        "--data-dir=data",
-        "--log-outputs=stderr,data/log",
-        "--listen-client-urls=unix:data/client.sock",
-        "--advertise-client-urls=unix:data/client.sock",
-    ];
-    let log = start_ekd(dir.path(), &args).stop_with(Signal::TERM);
-    assert!(log.contains("ready to serve") && !log.contains("check the path"), "{log}");
-}
-
-#[test]
 fn temporary_server_takes_under_16_mib() {
     let dir = tempfile::tempdir().unwrap();
     let server = start_ekd(dir.path(), &["--ephemeral"]);

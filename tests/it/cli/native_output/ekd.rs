@@ -25,6 +25,11 @@ fn env() {
 }
 
 #[test]
+fn list() {
+    with_server("ekd list").check();
+}
+
+#[test]
 fn logs() {
     // `ekd start` can return before the last record is in the log.
     // A slow fsync would add a warning.
@@ -39,6 +44,11 @@ fn logs() {
 #[test]
 fn restart() {
     with_server("ekd restart").check();
+}
+
+#[test]
+fn rm() {
+    with_server("ekd rm --yes").check();
 }
 
 #[test]

@@ -45,7 +45,7 @@ fn assert_only_the_drop_in_image_has_a_shell(host: &Host) {
     let check = "--health-interval 1s --health-cmd 'etcdctl endpoint health'";
     let log =
         start(host, "shell", &format!("{check} drop-in sh -c 'exec etcd --name $(hostname)'"));
-    assert!(log.contains(r#"without a login","address":"0.0.0.0:2379""#), "{log}");
+    assert!(log.contains("listening on 127.0.0.1 only") && !log.contains("\"0.0.0.0:"), "{log}");
     host.wait_for("test $(docker inspect -f '{{.State.Health.Status}}' shell) = healthy");
     host.bash("docker exec shell grep 'Version 2' /usr/share/common-licenses/GPL-2");
     host.bash("docker rm -f shell; ! docker exec default /bin/sh -c true");
@@ -83,7 +83,7 @@ fn docker_services_work_with_the_drop_in_image() {
             host.bash(&format!("{} put name {service}", client(service, true)));
         }
         let log = host.bash(&format!("{compose} logs"));
-        assert!(!log.contains("s3cret") && !log.contains("\"volume\""), "{log}");
+        assert!(!log.contains("s3cret") && !log.contains("ETCD_DATA_DIR to"), "{log}");
         for name in ["BITNAMI_DEBUG", "ETCD_DATA_DIR"] {
             assert_eq!(log.matches(&format!("ignoring {name}")).count(), 1, "{log}");
         }
@@ -115,18 +115,18 @@ fn docker_images_find_or_name_the_data_in_a_volume() {
         host.wait_for("docker exec real etcdctl put color blue");
         host.bash("docker stop real");
 
-        // The default image ignores Bitnami's variables. Following its hints serves the data.
+        // The default image cannot obey Bitnami's variables. Following its hints serves the data.
         let password = "-e ETCD_ROOT_PASSWORD=s3cret";
-        let log = start(host, "default", &format!("{old} {password} default"));
+        let refused = host.run(&format!("docker run {old} {password} default")).exits(1);
         let hint = "set --data-dir or ETCD_DATA_DIR to /bitnami/etcd/data";
-        assert!(log.contains(hint), "{log}");
-        assert_eq!(host.bash("docker exec default etcdctl get color"), "");
+        refused.warns(hint).warns("ETCD_ROOT_PASSWORD is ignored");
+        start(host, "default", "default");
         let hinted = format!("{old} -e ETCD_DATA_DIR=/bitnami/etcd/data default etcd");
         let failed = host.run(&format!("docker run {hinted}")).exits(1);
         let log = failed.warns("start the container with `--user 1001`").stderr;
         assert!(!log.contains("discovery failed"), "{log}");
         let log = start(host, "hinted", &format!("--user 1001 {hinted}"));
-        assert!(!log.contains("\"volume\""), "{log}");
+        assert!(!log.contains("ETCD_DATA_DIR to"), "{log}");
         assert_eq!(host.bash("docker exec hinted etcdctl get color"), "color\nblue\n");
         assert_tools_work(host, "hinted", "");
 
@@ -171,7 +171,7 @@ fn docker_images_find_or_name_the_data_in_a_volume() {
         host.bash("ls /var/lib/docker/volumes/relative/_data/w/*.wal");
         // The anonymous volume at /var/lib/etcd is no sign of a mistake.
         let log = start(host, "plain", "default ekd --data-dir /tmp/data");
-        assert!(!log.contains("\"volume\""), "{log}");
+        assert!(!log.contains("ETCD_DATA_DIR to"), "{log}");
         host.run("docker run --read-only drop-in").exits(1).warns("read-only file system; put");
         for user in ["1234", "nobody"] {
             start(host, user, &format!("--user {user} drop-in"));

@@ -1,0 +1,146 @@
+//! `ekd.instance`, the file in which a directory keeps the facts of its last start.
+//!
+//! The file is JSON, and a stored format. It holds no password. Its settings can name any address
+//! and any file, so they count only if this user owns the file and its mode is 600. Git stores
+//! neither, so a cloned repository cannot choose them.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Read as _, Write as _};
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+use std::time::UNIX_EPOCH;
+
+use serde::{Deserialize, Serialize};
+
+use super::error::{Error, at};
+use super::given::Given;
+use super::record::absolute;
+use crate::data_dir::{INSTANCE_FILE, layout};
+use crate::maintain::{AtomicFile, Owner};
+
+const MAX_BYTES: u64 = 1 << 20;
+
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Instance {
+    /// The canonical path of the directory. It differs after a copy or a rename.
+    pub(super) directory: String,
+    /// Where the relative paths of the settings start.
+    pub(super) working_dir: String,
+    pub(super) settings: Given,
+    /// For each listener, the port that the system has chosen, or else 0.
+    pub(super) ports: Vec<u16>,
+    pub(super) endpoint: String,
+    pub(super) log: Option<String>,
+    /// The absolute path of a WAL outside the store.
+    pub(super) wal_dir: Option<String>,
+    /// The `snap` and WAL directories of the stores that `ekd start` or `ekd cluster` has created.
+    pub(super) created: Vec<DirectoryId>,
+    pub(super) is_cluster: bool,
+}
+
+pub(super) enum Stored {
+    Missing,
+    Trusted(Instance),
+    /// Holds what the file claims, as far as it can be parsed.
+    Untrusted(Instance),
+}
+
+impl Instance {
+    pub(super) fn read(directory: &Path) -> Result<Stored, Error> {
+        let path = directory.join(INSTANCE_FILE);
+        match fs::symlink_metadata(&path) {
+            Ok(metadata) if metadata.is_file() => {}
+            Ok(_) => return Ok(Stored::Untrusted(Self::default())),
+            Err(error)
+                if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) =>
+            {
+                return Ok(Stored::Missing);
+            }
+            Err(error) => return Err(at(&path)(error)),
+        }
+        let file = File::open(&path).map_err(at(&path))?;
+        let metadata = file.metadata().map_err(at(&path))?;
+        let parsed = serde_json::from_reader(io::BufReader::new(file.take(MAX_BYTES)));
+        let is_own = metadata.uid() == rustix::process::geteuid().as_raw();
+        if !is_own || metadata.mode() & 0o7777 != AtomicFile::PRIVATE {
+            return Ok(Stored::Untrusted(parsed.unwrap_or_default()));
+        }
+        parsed.map(Stored::Trusted).map_err(|error| at(&path)(error.into()))
+    }
+
+    /// Returns `None` for a file that is missing, unreadable or not trusted.
+    pub(super) fn read_trusted(directory: &Path) -> Option<Self> {
+        if let Ok(Stored::Trusted(instance)) = Self::read(directory) {
+            Some(instance)
+        } else {
+            None
+        }
+    }
+
+    /// Replaces the file. The caller holds the lock of `directory`.
+    ///
+    /// `new_stores` has the data directories that this start has created. Without any, the earlier
+    /// ones stay recorded.
+    pub(super) fn save(mut self, directory: &Path, new_stores: &[&Path]) -> io::Result<Unsynced> {
+        let previous = Self::read_trusted(directory);
+        self.directory = absolute(directory.canonicalize()?);
+        for store in new_stores {
+            let wal = self.wal_dir.as_ref().map_or_else(|| store.join(layout::WAL), Into::into);
+            self.created.push(DirectoryId::of(&store.join(layout::SNAP))?);
+            self.created.push(DirectoryId::of(&wal)?);
+        }
+        if let Some(previous) = previous.as_ref().filter(|_| new_stores.is_empty()) {
+            self.created.clone_from(&previous.created);
+        }
+        if previous.as_ref() == Some(&self) {
+            return Ok(Unsynced(None));
+        }
+        let (file, _) =
+            AtomicFile::create_named(&directory.join(INSTANCE_FILE), AtomicFile::PRIVATE)?;
+        let mut file = file.owned_by(Owner::of_target(directory));
+        file.write_all(&serde_json::to_vec_pretty(&self)?)?;
+        file.rename()?;
+        Ok(Unsynced(Some(file)))
+    }
+}
+
+/// A saved file that is not durable yet. The user does not have to wait for that.
+#[must_use]
+pub(in crate::cmd::serve) struct Unsynced(Option<AtomicFile>);
+
+impl Unsynced {
+    pub(in crate::cmd::serve) fn sync(self) {
+        let Some(file) = self.0 else { return };
+        if let Err(error) = file.file().sync_all().and_then(|()| file.sync_directory()) {
+            tracing::warn!(%error, "cannot sync {INSTANCE_FILE}");
+        }
+    }
+}
+
+/// Tells a directory from a copy, and from another one that has taken its path.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct DirectoryId {
+    inode: u64,
+    /// Unix time in nanoseconds, if the file system records it. An inode number can be reused.
+    born: Option<u64>,
+}
+
+impl DirectoryId {
+    /// Does not follow a link.
+    pub(super) fn of(path: &Path) -> io::Result<Self> {
+        let metadata = fs::symlink_metadata(path)?;
+        let age = metadata.created().ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok());
+        Ok(Self { inode: metadata.ino(), born: age.and_then(|it| it.as_nanos().try_into().ok()) })
+    }
+}
+
+/// Records a cluster that has become ready. `new_stores` is as for [`Instance::save`].
+pub(in crate::cmd::serve) fn save_cluster(
+    directory: &Path,
+    endpoints: &str,
+    new_stores: &[&Path],
+) -> io::Result<Unsynced> {
+    let endpoint = endpoints.to_owned();
+    Instance { endpoint, is_cluster: true, ..Instance::default() }.save(directory, new_stores)
+}

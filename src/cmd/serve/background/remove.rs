@@ -1,0 +1,99 @@
+//! `ekd rm` stops an instance, and deletes the files that `ekd` has created for it.
+
+use std::fs::{self, File};
+use std::io::{self, IsTerminal as _};
+use std::path::{Path, PathBuf};
+
+use super::claim::{lock_directory, remove_unused};
+use super::control::stop_server;
+use super::error::{Error, at};
+use super::find::{Server, check_database};
+use super::index;
+use super::own_files::{OwnFiles, names_in};
+use super::record::absolute;
+use crate::cmd::Exit;
+use crate::cmd::serve::entry::print_error;
+use crate::cmd::serve::log::{escape_log_line, write_stderr};
+use crate::data_dir::{GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
+use crate::local_cluster;
+
+pub(super) fn remove(directory: &Path, is_confirmed: bool) -> Result<Exit, Error> {
+    // With a trailing slash, the system would resolve a link.
+    let directory = &PathBuf::from_iter(Path::new(&absolute(directory)).components());
+    if directory.is_symlink() {
+        let target = directory.canonicalize().map_err(at(directory))?;
+        return Err(Error::Link { link: directory.clone(), target });
+    }
+    let (name, names) = (directory.display(), names_in(directory)?);
+    if names.is_empty() {
+        print_error(&format!("there is no instance in {name}"));
+        return Ok(Exit::Success);
+    }
+    let has = |own: &str| names.iter().any(|name| name == own);
+    let server = Server::of_instance(directory)?;
+    let record = server.as_ref().and_then(|server| server.read_record(directory));
+    // A temporary server only borrows the directory of a stored instance.
+    if record.is_some_and(|record| record.is_temporary) && has(layout::MEMBER) {
+        ask(is_confirmed, &format!("Stop the temporary server in {name}, and discard its data?"))?;
+        server.map_or(Ok(()), |server| stop_server(&server, directory, ""))?;
+        print_error(&format!("kept the stored instance in {name}; another `ekd rm` deletes it"));
+        return Ok(Exit::Success);
+    }
+    let files = OwnFiles::find(directory)?;
+    if server.is_none() {
+        if ![INSTANCE_FILE, LOCK_FILE, LOG_FILE].into_iter().any(has) {
+            return Err(Error::NotAnInstance(directory.clone()));
+        }
+        check_unused(&files)?;
+    }
+    let action = if server.is_some() { "Stop the instance in" } else { "Remove the instance in" };
+    ask(is_confirmed, &format!("{action} {name}, and delete its data?"))?;
+    let canonical = directory.canonicalize().map_err(at(directory))?;
+    server.map_or(Ok(()), |server| stop_server(&server, directory, ""))?;
+    // A temporary server or cluster removes its own directory.
+    if directory.exists() {
+        delete(directory)?;
+    }
+    index::remove(&canonical);
+    let mut kept = names_in(directory)?;
+    kept.retain(|name| name != GITIGNORE);
+    print_error(&match kept.is_empty() {
+        true => format!("removed {name}"),
+        false => format!("removed the instance in {name}, and kept {}", kept.join(", ")),
+    });
+    Ok(Exit::Success)
+}
+
+fn ask(is_confirmed: bool, question: &str) -> Result<(), Error> {
+    if is_confirmed {
+        return Ok(());
+    }
+    if !io::stdin().is_terminal() || !io::stderr().is_terminal() {
+        return Err(Error::NeedsYes);
+    }
+    write_stderr(&format!("{} [y/N] ", escape_log_line(question)));
+    let mut answer = String::new();
+    io::stdin().read_line(&mut answer).map_err(at("stdin".as_ref()))?;
+    matches!(&*answer.trim().to_lowercase(), "y" | "yes").then_some(()).ok_or(Error::Declined)
+}
+
+/// Fails if etcd or a foreground `ekd` has one of the stores.
+fn check_unused(files: &OwnFiles) -> Result<(), Error> {
+    files.stores.iter().try_for_each(|store| check_database(store, File::try_lock))
+}
+
+/// Holds the locks of a start, so that none can use a store that is half deleted.
+fn delete(directory: &Path) -> Result<(), Error> {
+    let _lock = lock_directory(directory, false)?.ok_or(Error::Unsettled(directory.to_owned()))?;
+    // The files may have changed during the question.
+    let deleted = OwnFiles::find(directory).and_then(|files| {
+        let cluster_lock = files.is_cluster.then(|| local_cluster::lock(directory)).transpose();
+        let _cluster_lock = cluster_lock.map_err(|error| Error::Flags(error.to_string()))?;
+        check_unused(&files)?;
+        files.delete()
+    });
+    let path = directory.join(LOCK_FILE);
+    deleted.and(fs::remove_file(&path).map_err(at(&path)))?;
+    remove_unused(directory);
+    Ok(())
+}

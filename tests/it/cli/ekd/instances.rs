@@ -1,0 +1,89 @@
+//! `ekd list`, `ekd stop --all` and `ekd rm`.
+
+use super::background::run;
+use crate::support::etcd;
+use crate::support::shell::bash_command;
+use crate::support::terminal::run_on_terminal;
+
+const STATES: &str = r#"states() { ekd list -w json | jq -r 'map("\(.name):\(.kind):\(.state)") | join(" ")'; }
+"#;
+
+#[test]
+fn list_follows_the_locks_and_the_directories() {
+    let script = r#"states; mkdir project; url=$(cd project; ekd start --name a --port 0)
+        ekd start --name b --port 0 --ephemeral >&2; ekd start --name c --port 0 >&2
+        kill -STOP $(ekd status c -w json | jq .pid); states; kill -9 $(ekd list -w ndjson | jq 'select(.name == "c").pid')
+        test "$(ekd status a -w json | jq -r .endpoint)" = $url
+        mv project renamed; until ekd list | grep -q "running.*$url.*/renamed/a.etcd"; do sleep 0.05; done
+        ekd stop --all; states; rm -r c.etcd; states; test $(ekd start a) = $url; ekd stop a; code ekd stop typo"#;
+    let expected = "\nb:temporary:running c:server:running a:server:running\n\
+                    c:server:stopped a:server:stopped\na:server:stopped\n1\n";
+    assert_eq!(run(&format!("{STATES}{script}")).ok(), expected);
+}
+
+#[test]
+fn rm_deletes_only_the_files_of_ekd() {
+    let script = r#"ekd start --port 0 --auto-mtls --auto-auth >&2; code ekd rm; code ekd status
+        ekd rm --yes; ls; states; ekd rm --yes
+        ekd start --port 0 --auto-tls --wal-dir disk >&2; echo mine >disk/notes
+        (eval "$(ekd env)"; ekctl snapshot save default.etcd/backup.db >&2)
+        for file in seed.yaml fixtures/mine member/snap/mine.db; do echo mine >default.etcd/$file; done
+        mkdir linked; echo mine >linked/ca.pem; ln -s ../../linked default.etcd/fixtures/mtls
+        ekd rm default -y; find default.etcd disk linked ! -type d | LC_ALL=C sort | xargs
+        ekd start --port 0 >&2"#;
+    let kept = "default.etcd/.gitignore default.etcd/backup.db default.etcd/fixtures/mine \
+                default.etcd/fixtures/mtls default.etcd/member/snap/mine.db default.etcd/seed.yaml \
+                disk/notes linked/ca.pem";
+    let outcome = run(&format!("{STATES}{script}")).warns("hint: to confirm, add --yes");
+    assert_eq!(outcome.ok(), format!("1\n0\ntmp\n\n{kept}\n"));
+}
+
+#[test]
+fn rm_keeps_a_store_that_ekd_start_has_not_created() {
+    let script = r#"real() { cp -R "$FIXTURES"/data-3.6/member $1; chmod -R u+w $1; }
+        refused() { local before=$(find . -name db -o -name '*.wal'); code ekd rm --yes "$@"
+                    test "$(find . -name db -o -name '*.wal')" = "$before"; }
+        mkdir default.etcd; real default.etcd; refused
+        ekd start --port 0 --force-new-cluster >&2; refused; code ekd status; ekd stop; rm -r default.etcd
+        ekd start --port 0 >&2; ekd stop; rm -r default.etcd/member; real default.etcd; refused
+        ekd start --force-new-cluster >&2; refused; ekd stop; rm -r default.etcd
+        ekd start --port 0 >&2; ekd stop; ln -s default.etcd link.etcd; refused --data-dir link.etcd/
+        mv default.etcd/member moved; ln -s ../moved default.etcd/member; refused
+        rm default.etcd/member; mv moved default.etcd/member
+        chmod 644 default.etcd/ekd.instance; refused; chmod 600 default.etcd/ekd.instance
+        ekd run --data-dir default.etcd -- sh -c '! ekd rm --yes'
+        (mkdir other; cd other; code ekd rm default --yes); refused --data-dir .
+        ekd start --port 0 --ephemeral >&2; ekd rm --yes; code ekd status; ls default.etcd/member | xargs
+        ekd rm --yes; code test -e default.etcd"#;
+    let outcome = run(script).warns("can be a real member's").warns("is a link");
+    assert_eq!(outcome.ok(), "1\n1\n0\n1\n1\n1\n1\n1\n1\n1\n3\nsnap wal\n1\n");
+}
+
+#[test]
+fn rm_asks_on_a_terminal() {
+    for (answer, left) in [("n\n", "default.etcd"), ("y\n", "nothing")] {
+        let dir = tempfile::tempdir().unwrap();
+        let script = "ekd start --port 0 &>/dev/null; ekd stop 2>/dev/null; ekd rm || true
+                      ls -d *.etcd 2>/dev/null || echo nothing";
+        let screen = run_on_terminal(bash_command(dir.path(), script), 200, answer);
+        assert!(screen.contains("default.etcd, and delete its data? [y/N]"), "{screen}");
+        assert_eq!(screen.lines().last(), Some(left), "{screen}");
+    }
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn clusters_are_listed_stopped_and_removed() {
+    let script = format!(
+        r#"{STATES}cluster() {{
+            rm -f ready; ekd cluster --etcd '{}' --size 2 --ready-file ready "$@" >&2 &
+            until [ -s ready ]; do kill -0 $!; sleep 0.05; done
+        }}
+        trap 'ekd stop --all' EXIT
+        cluster --data-dir c --auto-mtls; states; ekd stop --all; wait; states
+        cluster --data-dir c --auto-mtls; ekd rm c --yes; wait; code test -e c
+        cluster; ekd list -w json | jq -r '.[].kind'; ekd stop --all; wait; states"#,
+        etcd::newest().display()
+    );
+    assert_eq!(run(&script).ok(), "c:cluster:running\nc:cluster:stopped\n1\ncluster\n\n");
+}
