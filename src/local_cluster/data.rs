@@ -1,18 +1,16 @@
 //! Reads a backup or a member's database, and checks that an etcd can open it.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use super::binary::Etcd;
 use super::error::Error;
 use crate::data_dir::layout;
-use crate::disk::{self, OnDisk, Storage};
+use crate::disk::{OnDisk, Storage};
 use crate::inspect::{self, Database, OpenError, Opening};
-use crate::maintain::{
-    InitialCluster, Restore, RestoreError, RestoreOptions, RestoreSource, SEGMENT_BYTES,
-};
+use crate::maintain::{InitialCluster, Restore, RestoreOptions, RestoreSource, SEGMENT_BYTES};
+use crate::recovery::source::Source;
 use crate::schema::{Bucket, Version, keys};
-use crate::store::{self, ReplayError, ReplayOptions, Replayed};
 
 /// What a database says about the server that can open it.
 #[derive(Debug, Clone, Copy)]
@@ -20,7 +18,6 @@ pub(super) struct Facts {
     /// The `x` of the oldest etcd 3.x that accepts the data.
     minor: i64,
     pub(super) auth_enabled: bool,
-    has_hash: bool,
 }
 
 impl Facts {
@@ -46,7 +43,6 @@ impl Facts {
         Ok(Self {
             minor: minors.max().unwrap_or(0),
             auth_enabled: get(Bucket::Auth, keys::AUTH_ENABLED)?.is_some_and(|flag| flag == [1]),
-            has_hash: database.trailer.is_some(),
         })
     }
 
@@ -69,43 +65,13 @@ pub(super) fn has_data(data_dir: &Path) -> bool {
     data_dir.join(layout::WAL).exists()
 }
 
-/// A snapshot, a database file or a stopped member, opened only for reading.
-pub(super) struct Source {
-    path: PathBuf,
-    /// The database with its WAL applied, if the input is a data directory.
-    replayed: Option<Replayed>,
-    facts: Facts,
-}
+/// A checked input whose version an etcd accepts.
+pub(super) struct InitialData<'a>(&'a Source);
 
-impl Source {
-    pub(super) fn open(path: &Path, etcd: &Etcd) -> Result<Self, Error> {
-        inspect::expect_database(path)?;
-        if let Some((expected, found)) = inspect::truncation(path) {
-            return Err(Error::Damaged(format!(
-                "{} is truncated: expected {expected} bytes, found {found}",
-                path.display()
-            )));
-        }
-        let replayed = path.is_dir().then(|| replay(path)).transpose()?;
-        let facts = match &replayed {
-            Some(replayed) => Facts::read(&Database::of(&*replayed.image)?)?,
-            None => Facts::of_path(path)?,
-        };
-        facts.check(path, etcd)?;
-        Ok(Self { path: path.to_owned(), replayed, facts })
-    }
-
-    /// Describes the writes that may be missing from the data.
-    pub(super) fn warnings(&self) -> Vec<String> {
-        let Some(replayed) = &self.replayed else { return Vec::new() };
-        let omitted = (replayed.to < replayed.last).then(|| {
-            format!(
-                "WAL entries after {} are omitted, because this member did not record them as \
-                 committed",
-                replayed.to
-            )
-        });
-        replayed.warnings.iter().cloned().chain(omitted).collect()
+impl<'a> InitialData<'a> {
+    pub(super) fn new(source: &'a Source, etcd: &Etcd) -> Result<Self, Error> {
+        source.with_database(&Opening::default(), Facts::read)?.check(source.path(), etcd)?;
+        Ok(Self(source))
     }
 
     /// Creates the data directory of the member `name`.
@@ -119,37 +85,22 @@ impl Source {
     ) -> Result<(), Error> {
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
         let mut options = RestoreOptions::default();
-        if let Some(replayed) = &self.replayed {
+        if let Some(replayed) = self.0.replayed() {
             options.source = RestoreSource::Image(replayed.image.clone());
         }
         let plan = Restore {
-            snapshot: &self.path,
+            snapshot: self.0.database_file(),
             name,
             cluster,
             token,
             data_dir,
             wal_dir: None,
-            // A member's own database has no hash.
-            skip_hash_check: !self.facts.has_hash,
+            // The checks have verified it.
+            skip_hash_check: true,
             bump_revision: 0,
             release: etcd.release,
             segment_bytes: SEGMENT_BYTES,
         };
-        match options.restore(&storage, &plan) {
-            Ok(_) => Ok(()),
-            Err(RestoreError::InUse { file }) => Err(Error::InputInUse(file)),
-            Err(error) => Err(Error::Restore(Box::new(error))),
-        }
-    }
-}
-
-fn replay(path: &Path) -> Result<Replayed, Error> {
-    match store::replay(path, None, ReplayOptions { no_mmap: false, wait: None }) {
-        Ok(Replayed { corruption: Some(corruption), .. }) => Err(Error::Damaged(corruption)),
-        Ok(replayed) => Ok(replayed),
-        Err(ReplayError::Disk(disk::Error::Locked { .. })) => {
-            Err(Error::InputInUse(path.to_owned()))
-        }
-        Err(error) => Err(Error::Replay(Box::new(error))),
+        options.restore(&storage, &plan).map(drop).map_err(|error| Error::Restore(Box::new(error)))
     }
 }

@@ -18,12 +18,13 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use super::binary::Etcd;
-use super::data::{Facts, Source, has_data};
+use super::data::{Facts, InitialData, has_data};
 use super::error::Error;
 use super::{flags, ports};
 use crate::data_dir::layout;
 use crate::disk::AtomicFile;
 use crate::maintain::{InitialCluster, RestoreError};
+use crate::recovery::source::Source;
 
 const DEFAULT_SIZE: usize = 3;
 const LAYOUT_FILE: &str = "cluster.json";
@@ -165,16 +166,14 @@ impl Directory {
         self.layout.quota_bytes = quota_bytes;
     }
 
-    /// Gives each member of a new cluster a copy of `input`, which is not modified.
-    ///
-    /// `input` is a snapshot, a database file or a data directory. Returns warnings about it.
+    /// Gives each member of a new cluster a copy of `source`, which is not modified.
     pub(crate) fn load(
         &mut self,
-        input: &Path,
+        source: &Source,
         etcd: &Etcd,
         etcd_flags: &[String],
-    ) -> Result<Vec<String>, Error> {
-        let source = Source::open(input, etcd)?;
+    ) -> Result<(), Error> {
+        let (input, data) = (source.path(), InitialData::new(source, etcd)?);
         let cluster = InitialCluster::parse(&self.layout.initial_cluster())
             .map_err(|error| Error::Restore(Box::new(RestoreError::Cluster(error))))?;
         let token = flags::value(etcd_flags, "initial-cluster-token").unwrap_or("etcd-cluster");
@@ -185,7 +184,7 @@ impl Directory {
             if staged.exists() && !fs::canonicalize(input).is_ok_and(|it| it.starts_with(&staged)) {
                 fs::remove_dir_all(&staged).map_err(Error::at(&staged))?;
             }
-            source.restore(&cluster, token, &seat.name, &staged, etcd)?;
+            data.restore(&cluster, token, &seat.name, &staged, etcd)?;
         }
         for seat in &self.layout.members {
             let target = self.root.join(&seat.data_dir);
@@ -193,8 +192,7 @@ impl Directory {
         }
         // This fails if someone else has put a file there.
         let _ = fs::remove_dir(&staging);
-        Layout { stage: Stage::Loaded, ..self.layout.clone() }.save(&self.root)?;
-        Ok(source.warnings())
+        Layout { stage: Stage::Loaded, ..self.layout.clone() }.save(&self.root)
     }
 
     /// Returns whether the stored data has authentication enabled.

@@ -7,7 +7,6 @@ use crate::inspect::{DataDirError, OpenError};
 use crate::maintain::RestoreError;
 use crate::release::READABLE;
 use crate::schema::Version;
-use crate::store::ReplayError;
 use crate::text::shell::{quote, quote_path};
 
 #[derive(Debug, thiserror::Error)]
@@ -50,13 +49,7 @@ pub(crate) enum Error {
     #[error(transparent)]
     Database(#[from] OpenError),
     #[error(transparent)]
-    Replay(Box<ReplayError>),
-    #[error(transparent)]
     Restore(Box<RestoreError>),
-    #[error("{0}")]
-    Damaged(String),
-    #[error("{} is in use by a running server", .0.display())]
-    InputInUse(PathBuf),
 
     /// A member ended without being told to. `excerpt` is the part of its log that says why.
     #[error("{name} {how}; from {}:\n{excerpt}", log.display())]
@@ -148,9 +141,6 @@ impl Error {
             }
             Self::PeerUrlTaken { .. } => {
                 "the membership records this URL, so stop the program that uses its port".to_owned()
-            }
-            Self::InputInUse(_) => {
-                "stop the server, or use a snapshot from `ekctl snapshot save`".to_owned()
             }
             Self::UnknownMember { .. } => {
                 "to start a new member, first add it to this cluster".to_owned()

@@ -61,7 +61,7 @@ pub(crate) use request_log::{Entry as RequestEntry, RequestLine, RequestSink};
 
 pub(crate) use self::{
     bootstrap::error::Error,
-    bootstrap::from_backup::{Error as FromError, is_write_error},
+    bootstrap::from_backup::{Error as FromError, check_backup, is_write_error},
     bootstrap::refused::Refused as DirectoryRefused,
     cluster::features::FEATURES,
     cluster::version::VERSION,

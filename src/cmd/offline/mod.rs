@@ -4,11 +4,9 @@
 mod errors;
 mod key_input;
 mod reader;
-mod restore_source;
 mod source;
 
 pub(super) use errors::{PRINTED, defrag_error, input_flags, salvage_hint};
 pub(super) use key_input::{KeyInput, StoredKeys, file_source, read_backup, resolve};
 pub(super) use reader::Reader;
-pub(super) use restore_source::describe_unread_wal;
 pub(super) use source::{CheckArgs, Source};

@@ -6,16 +6,14 @@ use super::data_dir::is_named_like_seed;
 use super::error::Error;
 use crate::backup::open_input;
 use crate::cmd::input::{describe_truncation, environment, identities, parse_size};
-use crate::cmd::offline::{describe_unread_wal, salvage_hint};
+use crate::cmd::offline::salvage_hint;
 use crate::cmd::{Mode, Progress};
 use crate::data_dir::layout;
 use crate::input::{self, Input};
-use crate::inspect::verify::VerifyError;
-use crate::inspect::{self, OpenError, Opening};
-use crate::recovery::preflight::{OnDamage, SourceError, check_source};
+use crate::recovery::source::SourceError;
+use crate::server::{self, FromError};
 use crate::server_config::Values;
 use crate::text::shell::quote;
-use crate::{recovery, server};
 
 /// The backup to serve, and the limits for unpacking it.
 #[derive(Debug)]
@@ -54,7 +52,7 @@ impl Backup {
         Ok(Some(Self { path, default_quota, unpacking, flags }))
     }
 
-    /// Downloads, rebuilds or unpacks the backup below `temporary`, if it needs that, and checks it.
+    /// Downloads, rebuilds or unpacks the backup below `temporary`, if it needs that.
     pub(super) fn unpack(&self, temporary: &Path, mode: Mode) -> Result<Input, Error> {
         let options = input::Options { temporary: temporary.to_owned(), ..self.unpacking.clone() };
         let progress = Progress::start(mode, "unpacking the backup");
@@ -78,68 +76,55 @@ impl Backup {
             tracing::info!(backup = input.name(), "{choice}");
         }
         input.log_warnings();
-        drop(progress);
-        self.check(&input, temporary, mode)?;
         Ok(input)
     }
 
-    /// Runs the checks that a restore runs on its source.
-    fn check(&self, input: &Input, temporary: &Path, mode: Mode) -> Result<(), Error> {
-        let path = input.path();
-        let opening = Opening { temporary: temporary.to_owned(), ..Opening::default() };
-        // The server describes a file that is no database at all.
-        if !path.is_dir()
-            && inspect::with_database::<_, OpenError>(path, &opening, |_| Ok(())).is_err()
-        {
-            return Ok(());
-        }
-        let _progress = Progress::start(mode, "verifying the backup");
-        let source = recovery::Input { path, wal_dir: None, opening: &opening };
-        let warnings = match check_source(source, OnDamage::Refuse) {
-            Ok(warnings) => warnings,
-            Err(error @ SourceError::Damaged { .. }) => {
-                // A truncated snapshot has lost its hash, so it is checked as a plain database.
-                if let Some(truncation) = describe_truncation(path) {
-                    let message = input.display(&truncation);
-                    return Err(Error::Data { message, damaged: Some(self.path.clone()) });
-                }
-                let message = input.display(&error.to_string());
-                let hint = salvage_hint(&self.path, None, &self.flags);
-                return Err(Error::DamagedBackup { message, hint });
-            }
-            // The server describes what is no data directory.
-            Err(SourceError::Verify(VerifyError::Kind(_))) => return Ok(()),
-            Err(SourceError::Verify(error)) => vec![format!("cannot check the backup: {error}")],
-        };
-        for warning in warnings.into_iter().chain(describe_unread_wal(path)) {
-            tracing::warn!(backup = input.name(), "{}", input.display(&warning));
-        }
-        Ok(())
-    }
-
-    /// Replaces the temporary paths in `error`, which are gone by the time it is read.
-    pub(super) fn explain(&self, error: Error, input: &Input, overlay: &Path) -> Error {
+    /// Adds the next step, and replaces the temporary paths, which are gone by the time it is read.
+    ///
+    /// `copy` is the data directory that the backup was copied to.
+    pub(super) fn explain(&self, error: Error, input: &Input, copy: &Path) -> Error {
         // A full disk is not the backup's fault.
         if server::is_write_error(&error) {
             return error;
         }
-        let message = replace_overlay_path(&error.to_string(), overlay, input.path());
-        error.in_data(&self.path, input.display(&message))
+        let message = input.display(&replace_copy_path(&error.to_string(), copy, input.path()));
+        match &error {
+            Error::Backup(FromError::Source(SourceError::Refused(refusal))) => {
+                // A truncated snapshot has lost its hash, so it is checked as a plain database.
+                if let Some(truncation) = describe_truncation(input.path()) {
+                    return error.in_data(&self.path, input.display(&truncation));
+                }
+                let hint = match refusal.is_damage() {
+                    true => salvage_hint(&self.path, None, &self.flags),
+                    false => {
+                        "`ekutl snapshot restore` has the flags for such an input; serve its result"
+                            .to_owned()
+                    }
+                };
+                Error::DamagedBackup { message, hint }
+            }
+            Error::Backup(FromError::Source(SourceError::UncommittedDelete { .. })) => {
+                let hint = "to choose, run `ekutl snapshot restore` with --include-uncommitted=true or =false, \
+                            and serve its result";
+                Error::DamagedBackup { message, hint: hint.to_owned() }
+            }
+            _ => error.in_data(&self.path, message),
+        }
     }
 }
 
-fn replace_overlay_path(text: &str, overlay: &Path, backup: &Path) -> String {
+fn replace_copy_path(text: &str, copy: &Path, backup: &Path) -> String {
     let is_member = backup.is_dir() && !backup.join(layout::MEMBER).is_dir();
-    let overlay = if is_member { overlay.join(layout::MEMBER) } else { overlay.to_owned() };
-    let overlay = overlay.display().to_string();
+    let copy = if is_member { copy.join(layout::MEMBER) } else { copy.to_owned() };
+    let copy = copy.display().to_string();
     let name = backup.display().to_string();
     let mut text = text.to_owned();
     if !backup.is_dir() {
         for member in [layout::UNFINISHED_MEMBER, layout::MEMBER] {
-            text = text.replace(&format!("{overlay}/{member}/snap/db"), &name);
+            text = text.replace(&format!("{copy}/{member}/snap/db"), &name);
         }
     }
-    text.replace(&overlay, &name)
+    text.replace(&copy, &name)
 }
 
 #[cfg(test)]
@@ -149,7 +134,7 @@ mod tests {
     #[test]
     fn errors_name_the_backup() {
         let named = |text: &str, backup| {
-            replace_overlay_path(text, Path::new("/tmp/ekd-1-2"), Path::new(backup))
+            replace_copy_path(text, Path::new("/tmp/ekd-1-2"), Path::new(backup))
         };
         let file = "/tmp/ekd-1-2/member.unfinished/snap/db: byte 5: expected a, found b";
         assert_eq!(named(file, "saved.db"), "saved.db: byte 5: expected a, found b");

@@ -8,6 +8,7 @@ use rustix::fs::Access;
 use rustix::io::Errno;
 
 use crate::data_dir::{GITIGNORE, Kind, LOG_FILE, layout};
+use crate::local_cluster;
 use crate::server::{self, Options, STAGING_DIR};
 use crate::text::shell::quote_path;
 
@@ -85,6 +86,12 @@ fn data_nearby(data_dir: &Path) -> Option<String> {
                 quote_path(member)
             ),
         });
+    }
+    if data_dir.join(local_cluster::LOCK_FILE).exists() {
+        return Some(format!(
+            "to run its cluster, use `ekd cluster --data-dir {}`",
+            quote_path(data_dir)
+        ));
     }
     let inside = entries(data_dir);
     let nested = inside.iter().map(PathBuf::as_path).filter(|path| !path.ends_with(STAGING_DIR));

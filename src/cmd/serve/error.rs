@@ -135,9 +135,10 @@ impl Error {
             ),
             Self::Server(error) if error.is_locked() => false,
             Self::Server(error) => matches!(error, Database(_) | Store(_) | Open(_) | Snap(_)),
-            Self::Backup(error) => {
-                !matches!(error, FromError::InUse { .. } | FromError::Cluster(_))
-            }
+            Self::Backup(error) => !matches!(
+                error,
+                FromError::InUse { .. } | FromError::Changed { .. } | FromError::Cluster(_)
+            ),
             _ => false,
         }
     }

@@ -24,7 +24,6 @@ use super::{child, data_dir, ready, sockets, store};
 use crate::cmd::Mode;
 use crate::data_dir::layout;
 use crate::excerpt::Url;
-use crate::input::Input;
 use crate::server::{self, Address, GRACE, RequestSink, Socket, Supervisor, VERSION};
 
 /// How often a background server checks that its directory is still there.
@@ -56,8 +55,6 @@ pub(super) enum Ended {
 /// A server that accepts requests.
 struct Serving {
     supervisor: Supervisor,
-    /// The unpacked backup, which must outlive the server.
-    input: Option<Input>,
     endpoint: String,
     credentials: Credentials,
     handover: Handover,
@@ -121,9 +118,8 @@ fn start(
     let password = store::seed(settings, guard.as_ref(), mode).map_err(explain)?;
     let addresses: Vec<_> = sockets.iter().map(Socket::address).collect();
     let root_password = plan.root_password.as_deref();
-    let (mut launch, input) =
-        store::prepare(settings, root_password, sockets, root, guard.as_ref(), mode)
-            .map_err(explain)?;
+    let mut launch = store::prepare(settings, root_password, sockets, root, guard.as_ref(), mode)
+        .map_err(explain)?;
     if let Some(Err(error)) = guard.as_ref().map(|guard| guard.watch_store(data_dir)) {
         tracing::warn!(%error, "cannot watch the member directory");
     }
@@ -167,7 +163,6 @@ fn start(
     let credentials = Credentials::new(settings, root, &endpoint, password);
     Ok(Serving {
         supervisor,
-        input,
         endpoint,
         credentials,
         handover,
@@ -244,7 +239,6 @@ fn stop(
         _ => files.detached.as_ref().map_or(GRACE, |detached| detached.grace),
     };
     let stopped = server.supervisor.stop(grace);
-    drop(server.input);
     if let Some(Err(error)) = files.temporary.take().map(TemporaryDir::close) {
         tracing::warn!(%error, "cannot remove the temporary directory");
     }

@@ -55,7 +55,7 @@ pub(super) fn seed(
         .map_err(|error| file.error(error.describe(file.path.as_deref())))
 }
 
-/// Opens the data. Also returns the unpacked backup, which must outlive the server.
+/// Opens the data.
 pub(super) fn prepare(
     settings: &Settings,
     root_password: Option<&str>,
@@ -63,7 +63,7 @@ pub(super) fn prepare(
     root: &Path,
     guard: Option<&Arc<OwnedDirectory>>,
     mode: Mode,
-) -> Result<(Launch, Option<Input>), Error> {
+) -> Result<Launch, Error> {
     let tls = load_tls(settings, root, mode)?;
     let input = settings.backup.as_ref().map(|backup| backup.unpack(root, mode)).transpose()?;
     let data_dir = &settings.options.data_dir;
@@ -91,7 +91,7 @@ pub(super) fn prepare(
     };
     let builder = sockets::attach(listen, settings.listeners.iter().zip(sockets), tls.as_ref())
         .gateway(settings.gateway);
-    Ok((Launch { builder, data, node, running, test_controls: settings.test_controls }, input))
+    Ok(Launch { builder, data, node, running, test_controls: settings.test_controls })
 }
 
 /// Returns the password with which root can log in to a store from an earlier start.
@@ -144,7 +144,7 @@ fn open(
             if backup.default_quota {
                 options.fit_quota_to(input.path());
             }
-            Data::from_backup(input.path().to_owned(), options, auth)?
+            Data::from_backup(input, server::on_disk(false, settings.mlock), options, auth)?
         }
         None => {
             let storage = server::on_disk(settings.fsync, settings.mlock);

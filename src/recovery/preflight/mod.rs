@@ -12,7 +12,6 @@
 
 mod old_data;
 mod plan;
-mod served;
 mod source;
 mod target;
 
@@ -20,7 +19,6 @@ pub(crate) use old_data::{Content, OldMember};
 pub(crate) use plan::{
     Decision, Harm, OldCluster, REVISION_BUMP, Request, new_token, revision_bump,
 };
-pub(crate) use served::{OnDamage, SourceError, check_source};
 pub(crate) use source::CheckedSource;
 pub(crate) use target::{
     Directories, InPlaceTarget, NewTarget, TargetError, check_replaceable, other_owner,

@@ -1,21 +1,20 @@
 //! The data of a server, which it can open again after a restart or a reset.
 
 use std::fs;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::create::DIR_MODE;
 use super::error::Error;
-use super::from_backup::{self, at, copy_except, on_backup};
+use super::from_backup::{self, at, copy_backup, copy_directory};
 use super::start::{Parts, start_with_auth};
 use crate::data_dir::layout;
 use crate::disk::{OnDisk, Storage};
+use crate::input::Input;
 use crate::release::{READABLE, WRITABLE};
 use crate::server::auth::AuthOptions;
 use crate::server::options::Options;
 
-/// The copy of a seeded `member` directory, next to the original.
+/// The copy of the initial `member` directory, next to the original.
 const INITIAL_DIR: &str = "member.initial";
 
 /// Everything that opening a data directory takes.
@@ -26,37 +25,33 @@ pub(crate) struct Data {
     /// How long to wait for another process to unlock the database, or `None` for no limit.
     pub(crate) lock_timeout: Option<Duration>,
     auth: AuthOptions,
-    /// The unpacked backup that `storage` presents, if any.
-    backup: Option<PathBuf>,
+    /// Whether the directory is a private copy of a backup.
+    is_copy: bool,
 }
 
 impl Data {
     /// Uses the data directory of `options`.
     pub(crate) fn new(storage: Arc<dyn Storage>, options: Options, auth: AuthOptions) -> Self {
-        Self { storage, options, auth, backup: None, lock_timeout: None }
+        Self { storage, options, auth, is_copy: false, lock_timeout: None }
     }
 
-    /// Presents `backup` as the data directory of `options`, which must be empty.
+    /// Copies `backup` to the data directory of `options`, which must be empty.
     pub(crate) fn from_backup(
-        backup: PathBuf,
+        backup: &Input,
+        storage: Arc<dyn Storage>,
         mut options: Options,
         auth: AuthOptions,
     ) -> Result<Self, from_backup::Error> {
         // A backup may come from a cluster with several members.
-        options.force_new_cluster = true;
-        Ok(Self {
-            storage: on_backup(&backup, &options)?,
-            options,
-            auth,
-            backup: Some(backup),
-            lock_timeout: None,
-        })
+        (options.force_new_cluster, options.keeps_uncommitted) = (true, true);
+        copy_backup(backup, &storage, &options)?;
+        Ok(Self { is_copy: true, ..Self::new(storage, options, auth) })
     }
 
     /// Opens or creates the data directory.
     pub(crate) fn open(&self) -> Result<Parts, Error> {
         // The format of an unreleased etcd is not final, so only a temporary copy may be modified.
-        let versions = if self.backup.is_some() { READABLE } else { WRITABLE };
+        let versions = if self.is_copy { READABLE } else { WRITABLE };
         start_with_auth(
             &self.storage,
             &self.options,
@@ -66,32 +61,21 @@ impl Data {
         )
     }
 
-    /// Copies a seeded store for [`Data::reset`]. Must run before the first [`Data::open`].
+    /// Copies the seed or the backup for [`Data::reset`]. Must run before the first [`Data::open`].
     ///
     /// A copy keeps the generated password, and spares each reset the hashing of passwords.
     pub(crate) fn save_initial(&self) -> Result<(), from_backup::Error> {
-        if self.backup.is_some() {
-            Ok(())
-        } else {
-            self.copy_if_present(layout::MEMBER, INITIAL_DIR)
-        }
+        self.copy_if_present(layout::MEMBER, INITIAL_DIR)
     }
 
     /// Returns a temporary directory to its state before the first start. No server may use it.
-    pub(crate) fn reset(&mut self) -> Result<(), from_backup::Error> {
-        let (disk, directory) = (OnDisk::default(), &self.options.data_dir);
-        let Some(backup) = &self.backup else {
-            disk.remove_all(&directory.join(layout::MEMBER))?;
-            return self.copy_if_present(INITIAL_DIR, layout::MEMBER);
-        };
-        disk.remove_all(directory)?;
-        disk.create_dir(directory, DIR_MODE)?;
-        *self = Self::from_backup(backup.clone(), self.options.clone(), self.auth.clone())?;
-        Ok(())
+    pub(crate) fn reset(&self) -> Result<(), from_backup::Error> {
+        OnDisk::default().remove_all(&self.options.data_dir.join(layout::MEMBER))?;
+        self.copy_if_present(INITIAL_DIR, layout::MEMBER)
     }
 
     fn copy_if_present(&self, from: &str, to: &str) -> Result<(), from_backup::Error> {
         let [from, to] = [from, to].map(|name| self.options.data_dir.join(name));
-        if fs::exists(&from).map_err(at(&from))? { copy_except(&from, &to, None) } else { Ok(()) }
+        if fs::exists(&from).map_err(at(&from))? { copy_directory(&from, &to) } else { Ok(()) }
     }
 }

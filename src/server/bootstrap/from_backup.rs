@@ -1,43 +1,42 @@
-//! Serves a backup without modifying it (`ekd --from`).
+//! Makes a private copy of a backup, for `ekd --from` and for the embedded server.
 //!
-//! The database is read in place through an overlay that keeps changed pages in memory. If the
-//! backup is a data directory, its WAL and `.snap` files are copied. If it is a snapshot, any
-//! checksum is verified, and a restore creates a new WAL with this server as the only member.
+//! The backup first passes the checks of a restore. A data directory is then copied, so it keeps
+//! its IDs and its version. Any other input is restored, with this server as the only member. The
+//! file system makes a reflink if it can. Afterwards, nothing reads or locks the backup.
 
-use std::fs;
+use std::fs::{self, Permissions};
 use std::io;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::bolt::trailer;
-use crate::data_dir;
 use crate::data_dir::layout;
-use crate::disk::{self, OnDisk, Storage, Unsynced};
+use crate::disk::{self, AtomicFile, Storage};
+use crate::input::Input;
+use crate::inspect::Opening;
 use crate::maintain::{self, InitialCluster, Restore, RestoreOptions, RestoreSource};
 use crate::pb::write::Release;
+use crate::recovery;
+use crate::recovery::source::{self, Checks, Source, SourceError, Usage};
 use crate::server::options::{NewMember, Options};
-use crate::store::OverlayFs;
 
 /// Why a backup cannot be served.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Error {
     #[error(transparent)]
-    What(#[from] data_dir::Error),
+    Source(SourceError),
     #[error("{}: {source}", path.display())]
     Io { path: PathBuf, source: io::Error },
     #[error(transparent)]
     Disk(#[from] disk::Error),
-    #[error(
-        "{}: the SHA-256 checksum does not match its {length} bytes: the snapshot is damaged or was modified",
-        path.display()
-    )]
-    Hash { path: PathBuf, length: u64 },
     #[error(transparent)]
     Cluster(#[from] maintain::ClusterError),
     #[error(transparent)]
     Restore(#[from] maintain::RestoreError),
     #[error("{} is in use by a running server; serve a snapshot from `ekctl snapshot save` instead", path.display())]
     InUse { path: PathBuf },
+    #[error("{} has changed while it was read; try again when it is complete", path.display())]
+    Changed { path: PathBuf },
 }
 
 pub(super) fn at(path: &Path) -> impl FnOnce(io::Error) -> Error {
@@ -54,82 +53,95 @@ pub(crate) fn is_write_error(error: &(dyn std::error::Error + 'static)) -> bool 
         .any(|error| error.downcast_ref().is_some_and(full))
 }
 
-/// Returns a storage that presents `backup` as the data directory `options.data_dir`.
-///
-/// `options.data_dir` must be empty. Fails if `backup` is neither a snapshot nor a data directory,
-/// is damaged, or is in use by a server.
-pub(crate) fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, Error> {
-    let kind = data_dir::Kind::with_database(backup)?;
-    let file = kind.file();
-    let length = fs::metadata(&file).map_err(at(&file))?.len();
-    let member = options.data_dir.join(layout::MEMBER);
-    let open_overlay = |length, place: &Path| {
-        OverlayFs::new(Unsynced(OnDisk::default()), &file, length, place).map_err(|error| {
-            match error {
-                disk::Error::Locked { file } => Error::InUse { path: file },
-                other => other.into(),
-            }
-        })
+/// Checks and locks an input, and logs its warnings. Without `replays`, the caller applies the WAL.
+pub(crate) fn check_backup(
+    input: &Input,
+    temporary: &Path,
+    replays: bool,
+) -> Result<Source, Error> {
+    let opening = &Opening { temporary: temporary.to_owned(), ..Opening::default() };
+    let checks = Checks { omitted: input.omission(), ..Checks::new(Usage::Serve) };
+    let open = if replays { source::open } else { source::check };
+    let source = match open(recovery::Input { path: input.path(), wal_dir: None, opening }, checks)
+    {
+        Err(SourceError::InUse { file }) => return Err(Error::InUse { path: file }),
+        source => source.map_err(Error::Source)?,
     };
-    if let data_dir::Kind::DataDir(_) = kind {
-        let overlay = open_overlay(length, &member.join(layout::DATABASE_IN_MEMBER))?;
+    for warning in &source.warnings {
+        tracing::warn!(backup = input.name(), "{}", input.display(warning));
+    }
+    Ok(source)
+}
+
+/// Fills the empty directory `options.data_dir` with the data of `input`.
+pub(super) fn copy_backup(
+    input: &Input,
+    storage: &Arc<dyn Storage>,
+    options: &Options,
+) -> Result<(), Error> {
+    let (path, temporary) = (input.path(), disk::parent_of(&options.data_dir));
+    // The lock stops a server, but not `cp`.
+    let version = || path.metadata().ok().map(|it| (it.len(), it.mtime(), it.mtime_nsec()));
+    let before = version();
+    let source = check_backup(input, temporary, !path.is_dir())?;
+    if path.is_dir() {
         // The user may have named either the data directory or its `member` directory.
-        let source = file.ancestors().nth(2).unwrap_or(backup);
-        copy_except(source, &member, Some(&file))?;
-        return Ok(Arc::new(overlay));
+        let member = source.database_file().ancestors().nth(2).unwrap_or(path);
+        return copy_directory(member, &options.data_dir.join(layout::MEMBER));
     }
-    let hash_offset = trailer::offset(length);
-    let length = hash_offset.unwrap_or(length);
-    let unfinished = options.data_dir.join(layout::UNFINISHED_MEMBER);
-    let overlay = open_overlay(length, &unfinished.join(layout::DATABASE_IN_MEMBER))?;
-    if hash_offset.is_some() {
-        verify_checksum(&file, length)?;
+    let restored = restore(&source, storage, options);
+    if version() != before {
+        return Err(Error::Changed { path: path.to_owned() });
     }
-    let storage: Arc<dyn Storage> = Arc::new(overlay);
+    restored
+}
+
+fn restore(source: &Source, storage: &Arc<dyn Storage>, options: &Options) -> Result<(), Error> {
     let NewMember { name, peer_urls, token, .. } = &options.new;
     let pairs: Vec<String> = peer_urls.iter().map(|url| format!("{name}={url}")).collect();
     let cluster = InitialCluster::parse(&pairs.join(","))?;
     let plan = Restore {
-        snapshot: &file,
+        snapshot: source.database_file(),
         name,
         cluster: &cluster,
         token,
         data_dir: &options.data_dir,
         wal_dir: None,
+        // The checks have verified it.
         skip_hash_check: true,
         bump_revision: 0,
         release: Release::V3_7,
         segment_bytes: options.segment_bytes,
     };
-    RestoreOptions { source: RestoreSource::Placed, adopt_directory: false }
-        .restore(&storage, &plan)?;
-    Ok(storage)
+    let source = source.replayed().map(|it| RestoreSource::Image(it.image.clone()));
+    RestoreOptions { source: source.unwrap_or_default(), ..RestoreOptions::default() }
+        .restore(storage, &plan)?;
+    Ok(())
 }
 
-pub(super) fn copy_except(from: &Path, to: &Path, skip: Option<&Path>) -> Result<(), Error> {
+/// Copies the files that links lead to. The copies are writable, even if the originals are not.
+pub(super) fn copy_directory(from: &Path, to: &Path) -> Result<(), Error> {
     fs::create_dir(to).map_err(at(to))?;
     for entry in fs::read_dir(from).map_err(at(from))? {
         let entry = entry.map_err(at(from))?;
-        let path = entry.path();
-        let target = to.join(entry.file_name());
-        let kind = fs::metadata(&path).map_err(at(&path))?.file_type();
-        if kind.is_dir() {
-            copy_except(&path, &target, skip)?;
-        } else if kind.is_file() && Some(&*path) != skip {
-            disk::copy_sparse(&path, &target).map_err(|source| {
+        let (path, target) = (entry.path(), to.join(entry.file_name()));
+        let metadata = fs::metadata(&path).map_err(at(&path))?;
+        if metadata.is_dir() {
+            copy_directory(&path, &target)?;
+        } else if metadata.is_file() {
+            // The kernel copies faster, but would fill the holes and the unused space of a WAL.
+            let is_dense =
+                path.ends_with(layout::DATABASE_NAME) && metadata.blocks() * 512 >= metadata.len();
+            let copied = match is_dense {
+                true => fs::copy(&path, &target).map(drop),
+                false => disk::copy_sparse(&path, &target),
+            };
+            let private = Permissions::from_mode(AtomicFile::PRIVATE);
+            copied.and_then(|()| fs::set_permissions(&target, private)).map_err(|source| {
                 let file = if is_write_error(&source) { target } else { path };
                 Error::Io { path: file, source }
             })?;
         }
     }
     Ok(())
-}
-
-/// Verifies the SHA-256 that follows the first `length` bytes.
-fn verify_checksum(path: &Path, length: u64) -> Result<(), Error> {
-    let image = disk::Positioned::new(path, disk::open_read_only(path)?)?;
-    if trailer::matches(&image)? == Some(true) {
-        return Ok(());
-    }
-    Err(Error::Hash { path: path.to_owned(), length })
 }

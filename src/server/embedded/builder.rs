@@ -13,7 +13,7 @@ use tempfile::TempDir;
 use super::{Error, Server};
 use crate::client::{Config, Identity, Tls};
 use crate::data_dir::layout;
-use crate::input::{self, Input};
+use crate::input;
 use crate::key_file::seed::Seed;
 use crate::server::auth::AuthOptions;
 use crate::server::{
@@ -68,8 +68,8 @@ impl Builder {
 
     /// Starts with the contents of a snapshot or a data directory. Replaces [`Self::data_dir`].
     ///
-    /// The backup may be compressed or archived. It is never modified, and writes are discarded
-    /// when the server stops.
+    /// The backup may be compressed or archived. The start checks it as a restore does, and makes
+    /// a private copy. Writes are discarded when the server stops.
     pub fn backup(self, path: impl Into<PathBuf>) -> Self {
         Self { data: Source::Backup(path.into()), ..self }
     }
@@ -169,7 +169,7 @@ impl Builder {
         }
         let mut auth = AuthOptions { client_cert_auth: self.auto_mtls, ..AuthOptions::default() };
         auth.bcrypt_cost = self.bcrypt_cost.unwrap_or(auth.bcrypt_cost);
-        let (mut data, input) = self.data(options, auth.clone())?;
+        let mut data = self.data(options, auth.clone())?;
         data.options.quota = self.quota_bytes.or(data.options.quota);
         let tls = self.auto_mtls.then(|| mutual_tls(&root)).transpose();
         let tls = tls.map_err(|error| Error::Tls(error.into()))?;
@@ -201,7 +201,7 @@ impl Builder {
         };
         let launch = Launch { builder, data, node, running, test_controls: self.test_controls };
         let supervisor = Some(Supervisor::start(launch, || {})?);
-        Ok(Server { endpoint, config, supervisor, _files: (input, temporary) })
+        Ok(Server { endpoint, config, supervisor, _temporary: temporary })
     }
 
     fn listen(&self, sockets: Vec<(ListenerKind, Socket)>, options: &Options) -> Listen {
@@ -220,14 +220,13 @@ impl Builder {
         server::read_seed(self.seed.as_deref(), self.auto_auth, None).map_err(Error::Seed)
     }
 
-    fn data(&self, options: Options, auth: AuthOptions) -> Result<(Data, Option<Input>), Error> {
+    fn data(&self, options: Options, auth: AuthOptions) -> Result<Data, Error> {
         let Source::Backup(path) = &self.data else {
             let storage = server::on_disk(matches!(self.data, Source::Directory(_)), false);
-            return Ok((Data::new(storage, options, auth), None));
+            return Ok(Data::new(storage, options, auth));
         };
-        let (data, input) = open_backup(path, options, auth)
-            .map_err(|source| Error::Backup { path: path.clone(), source })?;
-        Ok((data, Some(input)))
+        open_backup(path, options, auth)
+            .map_err(|source| Error::Backup { path: path.clone(), source })
     }
 
     fn directory(&self) -> Result<(PathBuf, Option<TempDir>), Error> {
@@ -278,11 +277,11 @@ fn open_backup(
     path: &Path,
     mut options: Options,
     auth: AuthOptions,
-) -> Result<(Data, Input), Box<dyn std::error::Error + Send + Sync>> {
+) -> Result<Data, Box<dyn std::error::Error + Send + Sync>> {
     let input = input::open(path, &input::Options::default(), &|_, _| ControlFlow::Continue(()))?;
     input.log_warnings();
     options.fit_quota_to(input.path());
-    Ok((Data::from_backup(input.path().to_owned(), options, auth)?, input))
+    Ok(Data::from_backup(&input, server::on_disk(false, false), options, auth)?)
 }
 
 #[cfg(test)]
@@ -292,7 +291,7 @@ mod tests {
     #[test]
     fn temporary_server_takes_under_16_mib() {
         let server = Builder::default().start().unwrap();
-        let member = server._files.1.as_ref().unwrap().path().join("data/member");
+        let member = server._temporary.as_ref().unwrap().path().join("data/member");
         let files =
             ["wal", "snap"].into_iter().flat_map(|dir| member.join(dir).read_dir().unwrap());
         let bytes: u64 = files.map(|file| file.unwrap().metadata().unwrap().len()).sum();

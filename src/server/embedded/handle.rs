@@ -7,7 +7,6 @@ use tempfile::TempDir;
 
 use super::{Builder, Error};
 use crate::client::{Client, Config};
-use crate::input::Input;
 use crate::server::Supervisor;
 
 /// A running server. Dropping it stops the server, as [`Server::stop`] does.
@@ -17,7 +16,7 @@ pub struct Server {
     pub(super) config: Config,
     pub(super) supervisor: Option<Supervisor>,
     /// Removed after the server has stopped.
-    pub(super) _files: (Option<Input>, Option<TempDir>),
+    pub(super) _temporary: Option<TempDir>,
 }
 
 impl Server {

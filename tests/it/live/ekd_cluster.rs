@@ -101,7 +101,11 @@ fn data_of_ekd_is_served_by_three_members_through_a_partition() {
         server.stdout(&["put", "color", "green"]);
         user.in_cluster("--from data", "true").exits(1).warns("in use by a running server");
         drop(server);
-        assert_eq!(user.run("cp -R data before; ekutl get color data").ok(), "", "only in the WAL");
+        assert_eq!(
+            user.run("cp -R data before; ekutl get color data --replay=false").ok(),
+            "",
+            "only in the WAL"
+        );
 
         let script = r#"
             for member in m0 m1 m2; do on $member get color --print-value-only; done

@@ -150,9 +150,22 @@ fn background_servers_start_with_their_saved_password() {
             "trap 'ekd stop --data-dir started >&2' EXIT
              ekd start --data-dir started --port 0 --auto-auth >&2
              eval \"$(ekd env --data-dir started)\"
-             ekctl get color",
+             ekctl get color; ekd logs --data-dir started | grep -c 'ready to serve'",
         );
-        assert_eq!(output, "color\ngreen\n");
+        assert_eq!(output, "color\ngreen\n1\n");
+    }
+}
+
+#[test]
+fn background_servers_start_with_their_remembered_settings() {
+    for release in Release::with("remembered", 11) {
+        let output = release.run(
+            "trap 'ekd stop --all' EXIT
+             ekd start --data-dir remembered | cut -d: -f1
+             eval \"$(ekd env --data-dir remembered)\"
+             ekctl put key $(printf %0400d 0) 2>log || grep -c 'request is too large' log",
+        );
+        assert_eq!(output, "unixs\n1\n");
     }
 }
 

@@ -53,6 +53,11 @@ async fn backup_is_served_without_being_modified() {
         assert_eq!(values(&copy).await, ["original"]);
         copy.client().put(put("changed")).await.unwrap();
     }
+    // A restore would refuse this WAL, so the server does too.
+    let segment = data.join("member/wal/0000000000000000-0000000000000000.wal");
+    std::fs::write(segment, "not a WAL").unwrap();
+    let error = Server::builder().backup(&data).start().unwrap_err();
+    assert!(matches!(error, Error::Backup { .. }), "{error}");
     let missing = Server::builder().backup(dir.path().join("missing")).start();
     assert!(matches!(missing, Err(Error::Backup { .. })));
 }

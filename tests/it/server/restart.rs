@@ -167,14 +167,13 @@ async fn backup_keeps_writes_over_a_restart_and_loses_them_in_a_reset() {
 }
 
 #[test]
-fn reset_fails_if_the_backup_is_gone() {
+fn reset_does_not_need_the_backup() {
     let dir = tempfile::tempdir().unwrap();
     Server::builder().data_dir(dir.path()).start().unwrap().stop().unwrap();
     let server = builder().backup(dir.path()).start().unwrap();
     drop(dir);
-    assert!(matches!(server.reset(), Err(Error::Control(_))));
-    let error = server.stop().unwrap_err().to_string();
-    assert!(error.contains("cannot reset the data"), "{error}");
+    server.reset().unwrap();
+    server.stop().unwrap();
 }
 
 #[test]

@@ -59,7 +59,7 @@ pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
         "list" => list(matches.get_one::<String>("write-out").map_or("", String::as_str)),
         "rm" => directory_to_remove(&matches).and_then(|it| remove(&it, matches.get_flag("yes"))),
         "status" => status(&matches),
-        "logs" => directory(&matches).and_then(|directory| {
+        "logs" => server_directory(&matches).and_then(|directory| {
             let lines = matches.get_one("lines").copied().unwrap_or_default();
             logs(&directory, lines, matches.get_flag("follow"))
         }),
@@ -115,6 +115,15 @@ fn directory(matches: &ArgMatches) -> Result<PathBuf, Error> {
     match matches.get_one::<String>("instance") {
         Some(word) => select::by_word(word),
         None => select::by_flags(|name| matches.get_one::<String>(name).map(String::as_str)),
+    }
+}
+
+/// `ekd list` also has clusters, which only `ekd stop` and `ekd rm` take.
+fn server_directory(matches: &ArgMatches) -> Result<PathBuf, Error> {
+    let directory = directory(matches)?;
+    match Server::of_cluster(&directory)? {
+        Some(_) => Err(Error::Cluster(directory)),
+        None => Ok(directory),
     }
 }
 
@@ -175,7 +184,7 @@ pub(super) fn stop_server(server: &Server, directory: &Path, place: &str) -> Res
 }
 
 fn status(matches: &ArgMatches) -> Result<Exit, Error> {
-    let directory = directory(matches)?;
+    let directory = server_directory(matches)?;
     let record = ready_server(&directory)?;
     let is_json = matches.get_one::<String>("write-out").is_some_and(|format| format != "simple");
     let render = if is_json { status_json } else { status_text };
@@ -214,7 +223,7 @@ fn env(matches: &ArgMatches) -> Result<Exit, Error> {
     if matches.get_flag("unset") {
         return undo::render(syntax).map(print);
     }
-    let directory = directory(matches);
+    let directory = server_directory(matches);
     let known = directory.as_ref().cloned().unwrap_or_default();
     let text = directory.and_then(|directory| {
         let record = ready_server(&directory)?.ok_or(Error::NotRunning(directory))?;

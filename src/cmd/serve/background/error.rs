@@ -36,6 +36,8 @@ pub(super) enum Error {
         .0.display()
     )]
     Adopted(PathBuf),
+    #[error("{} holds a cluster", .0.display())]
+    Cluster(PathBuf),
     #[error("{} is a link; nothing was deleted", link.display())]
     Link { link: PathBuf, target: PathBuf },
     #[error("`ekd rm` deletes data, and cannot ask without a terminal")]
@@ -121,6 +123,10 @@ impl Error {
             Self::Link { target, .. } => {
                 diagnostic.hint(format!("for its target, use `--data-dir {}`", quote_path(target)))
             }
+            Self::Cluster(directory) => diagnostic.hint(format!(
+                "`ekd cluster status --data-dir {}` shows its members, endpoints and logs",
+                quote_path(directory)
+            )),
             Self::NeedsYes => diagnostic.hint("to confirm, add --yes"),
             Self::OutdatedBackup { directory, input, .. } if is_stream(input) => {
                 diagnostic.hint(start_anew(directory))

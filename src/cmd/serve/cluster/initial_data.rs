@@ -1,6 +1,7 @@
 //! Gives a new cluster its data, from `--from`, `--seed` or `--auto-auth`.
 
 use std::fs::DirBuilder;
+use std::ops::ControlFlow;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
@@ -10,6 +11,7 @@ use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::error::Error;
 use crate::cmd::serve::seed::SeedFile;
 use crate::cmd::{Mode, Progress};
+use crate::input;
 use crate::local_cluster::{self, Directory, Etcd, flags};
 use crate::maintain::AtomicFile;
 use crate::server::auth::AuthOptions;
@@ -63,19 +65,17 @@ pub(super) fn restore(
     options.fit_quota_to(input.path());
     directory.set_origin(origin, options.quota.filter(|quota| *quota > QUOTA));
     let _progress = Progress::start(Mode::Native, "restoring the members");
-    let warnings = directory.load(input.path(), etcd, etcd_flags).map_err(|error| {
-        use local_cluster::Error::{Damaged, Database, Replay, Restore};
-        let is_damage = matches!(error, Damaged(_) | Database(_) | Replay(_) | Restore(_));
+    let source = server::check_backup(&input, scratch, true)
+        .map_err(|error| backup.explain(error.into(), &input, directory.root()))?;
+    directory.load(&source, etcd, etcd_flags).map_err(|error| {
+        use local_cluster::Error::{Database, Restore};
+        let is_damage = matches!(error, Database(_) | Restore(_));
         let message = input.display(&error.to_string());
         if is_damage && !server::is_write_error(&error) {
             return Error::Data { message, damaged: Some(backup.path.clone()) };
         }
         local_cluster::Error::Rendered { message, hint: error.hint() }.into()
-    })?;
-    for warning in warnings {
-        tracing::warn!(backup = input.name(), "{}", input.display(&warning));
-    }
-    Ok(())
+    })
 }
 
 /// Applies `--seed` and `--auto-auth` to a new cluster. Returns root's password, if it is needed
@@ -103,7 +103,14 @@ pub(super) fn seed(
                     .map_err(|error| file.error(error.describe(file.path.as_deref())))?;
             let is_generated = options.data_dir.join(PASSWORD_FILE).exists();
             save_password(directory.root(), password.as_deref().filter(|_| is_generated))?;
-            directory.load(&options.data_dir, etcd, &args.etcd_flags)?;
+            let seeded = input::open(&options.data_dir, &input::Options::default(), &|_, _| {
+                ControlFlow::Continue(())
+            })?;
+            directory.load(
+                &server::check_backup(&seeded, scratch, true)?,
+                etcd,
+                &args.etcd_flags,
+            )?;
             // The whole scratch directory is removed on exit.
             let _ = std::fs::remove_dir_all(&options.data_dir);
             password

@@ -18,9 +18,6 @@ pub(super) fn options(values: &Values) -> Result<Options, String> {
             "{flag} uses a temporary directory; remove --{directory} or {variable}"
         ));
     }
-    if from && values.boolean("memory-mlock") {
-        return Err("--from reads the backup in place; remove --memory-mlock".to_owned());
-    }
     let mut options = Options::new(values.data_dir(), server::read::range);
     if from || ephemeral {
         options.minimize_preallocation();

@@ -66,8 +66,7 @@ fn snapshot_is_served_unmodified() {
     bytes[9000] ^= 1;
     fs::write(&saved, bytes).unwrap();
     let log = rejected(dir.path(), &["--from", "saved.db", "--port=0"], 1);
-    assert!(log.contains("SHA-256 checksum does not match"), "{log}");
-    assert!(log.contains("run `ekutl doctor saved.db`"), "{log}");
+    assert!(log.contains("SHA-256") && log.contains("run `ekutl salvage saved.db"), "{log}");
 }
 
 #[test]
@@ -110,6 +109,26 @@ fn data_directory_is_served_unmodified() {
 }
 
 #[test]
+fn input_is_neither_read_nor_locked_after_the_start() {
+    let script = r#"for name in old new; do
+            seq 500 | sed "s|.*|/$name/&: $name-&|" >seed.yaml
+            ekd run --data-dir $name --seed seed.yaml -- ekctl snapshot save $name.db >&2
+        done
+        for input in old.db old/member/snap/db old; do
+            cp -R old saved; cp old.db saved.db
+            ekd start --port 0 --test-controls --from $input >&2; eval "$(ekd env)"
+            ekd start --data-dir old --port 0 >&2; ekd stop --data-dir old
+            cp new.db old.db; cat new/member/snap/db >old/member/snap/db
+            ekctl get /old/317 --print-value-only; code ekd start --port 0 --test-controls --from $input
+            rm -r old old.db; curl -fsX POST $EKD_ENDPOINT/ekd/test/reset >&2
+            ekctl get --prefix / --keys-only | grep -c old
+            ekd stop; mv saved old; mv saved.db old.db
+        done"#;
+    let outcome = super::background::run(script).warns("which has changed since");
+    assert_eq!(outcome.ok(), "old-317\n1\n500\n".repeat(3));
+}
+
+#[test]
 fn compressed_snapshot_is_unpacked_and_cleaned_up() {
     let dir = tempfile::tempdir().unwrap();
     let dir = dir.path();
@@ -128,8 +147,8 @@ fn compressed_snapshot_is_unpacked_and_cleaned_up() {
     let log = rejected(dir, &["--port=0", "--from=good.zst", "--max-unpacked-size=1KiB"], 1);
     assert!(log.contains("--max-unpacked-size"), "{log}");
     let log = rejected(dir, &["--port=0", "--from=bad one.zst"], 1);
-    assert!(log.contains("\"error\":\"bad one.zst: "), "{log}");
-    assert!(log.contains("`ekutl doctor 'bad one.zst'`"), "{log}");
+    assert!(log.contains("\"error\":\"bad one.zst is damaged"), "{log}");
+    assert!(log.contains("`ekutl salvage 'bad one.zst'"), "{log}");
     let log = rejected(dir, &["--port=0", "--from=missing"], 1);
     assert!(!log.contains("doctor"), "{log}");
     assert_eq!(fs::read_dir(dir.join("tmp")).unwrap().count(), 0);

@@ -64,7 +64,7 @@ fn damaged_backup_is_rejected_and_the_next_run_starts_over() {
     run(&dir, damage).ok();
     let from = |input| run(&dir, &format!("ekd cluster --etcd ./etcd --data-dir d --from {input}"));
     from("short.db").exits(1).warns("short.db is truncated").warns("ekutl doctor short.db");
-    from("changed.db").exits(1).warns("changed.db: expected SHA-256");
+    from("changed.db").exits(1).warns("changed.db is damaged").warns("SHA-256");
     from("good.db").exits(1).warns("the disk is on fire");
     assert!(dir.path().join("d/m2/member/snap/db").exists());
 }

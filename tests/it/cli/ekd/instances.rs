@@ -80,10 +80,10 @@ fn clusters_are_listed_stopped_and_removed() {
             until [ -s ready ]; do kill -0 $!; sleep 0.05; done
         }}
         trap 'ekd stop --all' EXIT
-        cluster --data-dir c --auto-mtls; states; ekd stop --all; wait; states
+        cluster --data-dir c --auto-mtls; states; code ekd status c; ekd stop --all; wait; states
         cluster --data-dir c --auto-mtls; ekd rm c --yes; wait; code test -e c
         cluster; ekd list -w json | jq -r '.[].kind'; ekd stop --all; wait; states"#,
         etcd::newest().display()
     );
-    assert_eq!(run(&script).ok(), "c:cluster:running\nc:cluster:stopped\n1\ncluster\n\n");
+    assert_eq!(run(&script).ok(), "c:cluster:running\n1\nc:cluster:stopped\n1\ncluster\n\n");
 }

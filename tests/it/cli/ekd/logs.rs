@@ -28,6 +28,15 @@ fn log_outlasts_a_crash() {
 }
 
 #[test]
+fn lock_file_without_a_command_still_names_its_log() {
+    let script = r#"ekd start --port 0 --ephemeral --log-outputs own.log >&2
+        record=$(jq 'del(.command, .handover)' default.etcd/ekd.lock); echo "$record" >default.etcd/ekd.lock
+        code ekd status; kill -9 $(field pid); ekd logs | grep -c 'ready to serve'
+        ekd start --port 0 >&2; ekd stop"#;
+    assert_eq!(run(script).ok(), "0\n1\n");
+}
+
+#[test]
 fn log_says_why_a_start_has_failed() {
     let script = r#"last() { ekd logs -n 1 | jq -r .error | grep -c -- "$1"; }
         url=$(ekd start --name other --port 0)

@@ -238,9 +238,6 @@ fn old_etcdctl_connects() {
 fn memory_mlock_locks_the_database_or_names_the_limit_also_as_root() {
     let dir = tempfile::tempdir().unwrap();
     drop(start_ekd(dir.path(), &["--data-dir=d"]));
-    let log = rejected(dir.path(), &["--memory-mlock", "--from=d"], 1);
-    let want = "--from reads the backup in place; remove --memory-mlock";
-    assert!(log.contains(want), "{log}");
 
     // The server inherits this process's limit and capabilities.
     let length = fs::metadata(dir.path().join("d/member/snap/db")).unwrap().len();

@@ -103,7 +103,8 @@ fn salvage_of_a_database_behind_its_wal_is_not_complete() {
     }
     sandbox.fails(&format!("ekutl salvage {DB} --on-loss stop --out c.db"), 1, "may be lost");
     assert_has(&sandbox.succeeds("ekutl salvage data --out d.db").stdout, "d.db: complete");
-    assert_has(&sandbox.succeeds(&format!("ekd run --from {DB} -- true")).stderr, "may be missing");
+    let served = sandbox.succeeds(&format!("ekd run --from {DB} -- ekctl get '' --prefix"));
+    assert_eq!(served.stdout, sandbox.succeeds("ekutl get '' --prefix d.db").stdout);
 
     let stopped = OfflineSandbox::with_data("data-3.7");
     assert_has(&stopped.succeeds(&format!("ekutl salvage {DB} --out a.db")).stdout, ": complete");
