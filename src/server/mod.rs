@@ -56,7 +56,7 @@ pub(crate) use net::listener::ServerBuilder;
 pub(crate) use net::supervisor::{Launch, Supervisor};
 pub(crate) use net::tls::TlsListener;
 pub(crate) use options::GRPC_OVERHEAD_BYTES;
-pub(crate) use paths::{is_snap_file, is_wal_file};
+pub(crate) use paths::{is_snap_file, is_wal_file, wal_member_id};
 pub(crate) use request_log::{Entry as RequestEntry, RequestLine, RequestSink};
 
 pub(crate) use self::{

@@ -1,6 +1,9 @@
 //! The locations of a member's files.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+
+use crate::disk::OnDisk;
+use crate::wal::{self, Wal};
 
 #[derive(Debug, Clone)]
 pub(crate) struct Paths {
@@ -24,6 +27,13 @@ pub(crate) fn is_snap_file(name: &str) -> bool {
 
 /// Returns whether a server writes a file of this name to its WAL directory.
 pub(crate) fn is_wal_file(name: &str) -> bool {
-    let is_segment = crate::wal::SegmentName::parse(name.trim_end_matches(".broken")).is_some();
+    let is_segment = wal::SegmentName::parse(name.trim_end_matches(".broken")).is_some();
     is_segment || name.strip_suffix(".tmp").is_some_and(|it| it.parse::<u32>().is_ok())
+}
+
+/// Returns the ID of the member that has written the newest segment in a WAL directory.
+pub(crate) fn wal_member_id(directory: &Path) -> Option<u64> {
+    let newest =
+        wal::open_all_read_only(&OnDisk::default(), directory).ok()?.into_segments().pop()?;
+    Some(wal::first_metadata(&Wal::new(vec![newest]))?.node_id)
 }

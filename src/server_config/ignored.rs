@@ -120,7 +120,9 @@ pub(super) fn flag_in_variable(name: &str) -> Option<&'static str> {
     let name = name.strip_prefix("ETCD_")?;
     let name = letters(name.strip_prefix("CFG_").unwrap_or(name));
     let mut flags = ["data-dir", "wal-dir"].into_iter().chain(TLS_FLAGS).chain(OTHER_PROTECTION);
-    flags.find(|flag| strsim::damerau_levenshtein(&name, &letters(flag)) <= 1)
+    flags.find(|flag| {
+        strsim::damerau_levenshtein(&name, &letters(flag)) <= usize::from(flag.len() > 4)
+    })
 }
 
 fn letters(name: &str) -> String {
@@ -166,6 +168,7 @@ mod tests {
             ("ETCD_CA_FILE", None),
             ("ETCD_CERT", None),
             ("ETCD_PORT", None),
+            ("ETCD_CORES", None),
         ] {
             assert_eq!(flag_in_variable(name), flag, "{name}");
         }

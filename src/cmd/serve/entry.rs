@@ -120,7 +120,11 @@ impl Startup<'_> {
             if form == Form::Start {
                 background::logs::append_failed_start(&values.data_dir(), &error);
             }
-            reject(Diagnostic::new(error).hints(remembered.map(|_| background::FORGET)).to_string())
+            reject(
+                Diagnostic::new(error)
+                    .hints(remembered.as_ref().map(|_| background::FORGET))
+                    .to_string(),
+            )
         })?;
 
         let mut detached = None;
@@ -128,7 +132,7 @@ impl Startup<'_> {
             if let Some(handover) = handover {
                 settings.take_over(handover);
             } else if let Some(memory) = &memory {
-                memory.keep_ports(&mut settings);
+                memory.apply(&mut settings);
             }
             let (is_start, is_restart) = (form == Form::Start, settings.is_restart);
             match Detached::prepare(&mut values, started_by, is_start, is_restart)
@@ -171,6 +175,8 @@ impl Startup<'_> {
         let ended = process::run(plan, detached, signals);
         if let Some(error) = ended.as_ref().err().filter(|_| log.echoes_warnings()) {
             log.write_failed_start(&error.diagnostic().to_string());
+            let diagnostic = error.diagnostic().hints(remembered.map(|_| background::FORGET));
+            return Err(reject(diagnostic.to_string()));
         }
         self.finish(ended, plain)
     }

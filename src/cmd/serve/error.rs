@@ -52,12 +52,12 @@ pub(super) enum Error {
     Seed(String),
     #[error(
         "--auto-auth applies only to a new store, and this one has authentication disabled; \
-         remove the flag, and enable authentication in the running server"
+         remove the flag or pass --auto-auth=false, and enable authentication in the running server"
     )]
     AuthDisabled,
     #[error(
         "--auto-auth applies only to a new store, and root's password in this one is unknown; \
-         remove the flag, and log in with that password"
+         remove the flag or pass --auto-auth=false, and log in with that password"
     )]
     UnknownLogin,
     #[error("cannot write {INSTANCE_FILE}: {0}")]

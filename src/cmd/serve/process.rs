@@ -81,6 +81,11 @@ pub(super) fn run(
     let server = start(&plan, &files, bound, signals)?;
     // From here on, the server must stop before its files are removed.
     let ended = report_ready(&plan, &mut files, &server, started)
+        .inspect_err(|_| {
+            if let Some(memory) = plan.memory.as_ref().filter(|_| server.is_created) {
+                memory.save_creation(&plan.settings);
+            }
+        })
         .and_then(|()| wait(&plan, &mut files, &server));
     stop(&plan.settings, files, server, ended)
 }
@@ -115,11 +120,14 @@ fn start(
     let guard = files.directory().filter(|_| temporary.is_none());
     let is_new_store = temporary.is_none() && !data_dir::has_store(data_dir);
     let is_created = data_dir::is_unused(&settings.options);
+    // An unusable certificate must not leave a seeded store behind.
+    let tls = store::load_tls(settings, root, mode).map_err(explain)?;
     let password = store::seed(settings, guard.as_ref(), mode).map_err(explain)?;
     let addresses: Vec<_> = sockets.iter().map(Socket::address).collect();
     let root_password = plan.root_password.as_deref();
-    let mut launch = store::prepare(settings, root_password, sockets, root, guard.as_ref(), mode)
-        .map_err(explain)?;
+    let mut launch =
+        store::prepare(settings, root_password, sockets, tls.as_ref(), root, guard.as_ref(), mode)
+            .map_err(explain)?;
     if let Some(Err(error)) = guard.as_ref().map(|guard| guard.watch_store(data_dir)) {
         tracing::warn!(%error, "cannot watch the member directory");
     }

@@ -60,11 +60,11 @@ pub(super) fn prepare(
     settings: &Settings,
     root_password: Option<&str>,
     sockets: Vec<Socket>,
+    tls: Option<&TlsListener>,
     root: &Path,
     guard: Option<&Arc<OwnedDirectory>>,
     mode: Mode,
 ) -> Result<Launch, Error> {
-    let tls = load_tls(settings, root, mode)?;
     let input = settings.backup.as_ref().map(|backup| backup.unpack(root, mode)).transpose()?;
     let data_dir = &settings.options.data_dir;
     let (data, node, running) = open(settings, input.as_ref(), guard, mode).map_err(|error| {
@@ -89,7 +89,7 @@ pub(super) fn prepare(
         retention: settings.retention,
         ..Listen::new(Vec::new())
     };
-    let builder = sockets::attach(listen, settings.listeners.iter().zip(sockets), tls.as_ref())
+    let builder = sockets::attach(listen, settings.listeners.iter().zip(sockets), tls)
         .gateway(settings.gateway);
     Ok(Launch { builder, data, node, running, test_controls: settings.test_controls })
 }

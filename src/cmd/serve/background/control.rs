@@ -27,6 +27,8 @@ use crate::cmd::serve::error::stray_argument;
 use crate::cmd::serve::invocation::Form;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
 use crate::diagnostic::Diagnostic;
+use crate::server_config::ignored::is_same_path;
+use crate::server_config::image::default_data_dir;
 use crate::server_config::{self, Parsed};
 
 /// The exit code of `pg_ctl status` and of init scripts for a stopped server.
@@ -35,9 +37,12 @@ const NOT_RUNNING: Exit = Exit::Status(3);
 /// Returns `None` if the first argument is none of these commands.
 pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
     let name = args.first()?.to_str()?;
-    let command = help::control_commands()
+    let mut command = help::control_commands()
         .into_iter()
         .find(|it| it.get_name() == name || it.get_all_aliases().any(|alias| alias == name))?;
+    if name == "inspect" {
+        command = command.mut_arg("write-out", |format| format.default_value("json"));
+    }
     let name = &*command.get_name().to_owned();
     if name == "restart" {
         return Some(parse_and_restart(args, command));
@@ -51,7 +56,7 @@ pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
                 let syntax = if asks_for_plain(args) { Syntax::Plain } else { Syntax::Sh };
                 print(render_failure(Path::new(""), syntax, "invalid-arguments"));
             }
-            return Some(usage_error(&describe_usage_error(name, &error)));
+            return Some(usage_error(&describe_usage_error(&error)));
         }
     };
     let result = match name {
@@ -94,12 +99,12 @@ fn parse_and_restart(args: &[OsString], command: clap::Command) -> Exit {
     directory.and_then(|it| restart(&it, &args, &flags)).unwrap_or_else(|error| report(&error))
 }
 
-fn describe_usage_error(command: &str, error: &clap::Error) -> String {
+fn describe_usage_error(error: &clap::Error) -> String {
     let text = error.to_string();
     let text = text.trim_start_matches("error: ");
     let argument = error.get(ContextKind::InvalidArg).map(ToString::to_string);
-    if command == "rm" && argument.is_some_and(|it| it == "-f" || it == "--force") {
-        let hint = "`ekd rm --yes` stops the server and deletes its data without a question";
+    if argument.is_some_and(|it| ["-o", "--output", "--format"].contains(&&*it)) {
+        let hint = "-w selects the format, and `ekd env` prints the variables";
         return Diagnostic::new(text.lines().next().unwrap_or_default()).hint(hint).to_string();
     }
     text.to_owned()
@@ -129,9 +134,21 @@ fn server_directory(matches: &ArgMatches) -> Result<PathBuf, Error> {
 
 /// A name never selects the data of another project for deletion.
 fn directory_to_remove(matches: &ArgMatches) -> Result<PathBuf, Error> {
-    let Some(word) = matches.get_one::<String>("instance") else { return directory(matches) };
-    select::nearby(word)
-        .ok_or_else(|| Error::NoInstance { word: word.clone(), found: select::listed(word) })
+    if let Some(word) = matches.get_one::<String>("instance") {
+        return match select::nearby(word) {
+            Some(directory) => Ok(directory),
+            None if select::listed(word).is_empty() && Path::new(word).is_dir() => Ok(word.into()),
+            None if select::listed(word).is_empty() => Ok(default_data_dir(word).into()),
+            None => Err(Error::NoInstance { word: word.clone(), is_listed: true }),
+        };
+    }
+    let directory = directory(matches)?;
+    match matches.get_one::<String>("name").filter(|_| !matches.contains_id("data-dir")) {
+        Some(name) if !is_same_path(&directory, default_data_dir(name).as_ref()) => {
+            Err(Error::Ambiguous { name: name.clone(), directory })
+        }
+        _ => Ok(directory),
+    }
 }
 
 fn stop(matches: &ArgMatches) -> Result<Exit, Error> {

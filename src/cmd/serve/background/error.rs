@@ -23,10 +23,10 @@ pub(super) enum Error {
     Flags(String),
     #[error("no server is running in {}", .0.display())]
     NotRunning(PathBuf),
-    #[error("no server is running in {}, and no settings are remembered there", .0.display())]
+    #[error("no server is running in {}", .0.display())]
     NothingToRestart(PathBuf),
     #[error("there is no instance {word:?} in this directory")]
-    NoInstance { word: String, found: Vec<PathBuf> },
+    NoInstance { word: String, is_listed: bool },
     #[error("cannot find the list of instances: this user has no HOME or XDG_STATE_HOME")]
     NoIndex,
     #[error("{} is not an instance of `ekd start` or `ekd cluster`; nothing was deleted", .0.display())]
@@ -36,6 +36,11 @@ pub(super) enum Error {
         .0.display()
     )]
     Adopted(PathBuf),
+    #[error(
+        "--name {name} means {name}.etcd, but a variable selects {}; choose one with --data-dir",
+        directory.display()
+    )]
+    Ambiguous { name: String, directory: PathBuf },
     #[error("{} holds a cluster", .0.display())]
     Cluster(PathBuf),
     #[error("{} is a link; nothing was deleted", link.display())]
@@ -108,15 +113,18 @@ impl Error {
             Self::NotRunning(_) => {
                 diagnostic.hint("run `ekd start`, or select a server with --data-dir or --name")
             }
-            Self::InUse { directory, .. } | Self::OtherSettings { directory, .. } => diagnostic
+            Self::OtherSettings { .. } => diagnostic
+                .hint("to change them, repeat the command with `restart` in place of `start`")
+                .hint("a second server needs its own --port, and its own --name or --data-dir"),
+            Self::InUse { directory, .. } => diagnostic
                 .hint(format!("to replace it, run `ekd stop --data-dir {}`", quote_path(directory)))
                 .hint("a second server needs its own --port, and its own --name or --data-dir"),
-            Self::NoInstance { word, found } if found.is_empty() => diagnostic
+            Self::NoInstance { word, is_listed: false } => diagnostic
                 .hint("`ekd list` shows the instances")
                 .hint(format!("`ekd start --name {}` creates one", quote(word))),
-            Self::NoInstance { found, .. } => diagnostic.hints(
-                found.iter().map(|it| format!("for another one of that name, use `--data-dir {}`", quote_path(it))),
-            ),
+            Self::NoInstance { .. } => {
+                diagnostic.hint("`ekd list` shows that name elsewhere; select its directory with --data-dir")
+            }
             Self::Adopted(_) => diagnostic.hint(
                 "it can be a real member's; if you do not need it, stop its server and remove the directory yourself",
             ),

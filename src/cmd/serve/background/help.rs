@@ -118,9 +118,13 @@ pub(in crate::cmd::serve) fn control_commands() -> [Command; 7] {
             .after_help("Examples:\n  ekd list\n  ekd list -w json | jq -r '.[].data_dir'"),
         control("rm", RM_ABOUT)
             .override_usage("ekd rm [INSTANCE] [OPTIONS]")
-            .arg(yes.help("Do not ask; required without a terminal"))
+            // As with `docker rm -f`. There is no refusal that it could override.
+            .arg(
+                yes.short_alias('f').alias("force").help("Do not ask; required without a terminal"),
+            )
             .after_help("Examples:\n  ekd rm\n  ekd rm --name ci --yes"),
         control("status", STATUS_ABOUT)
+            .alias("inspect")
             .override_usage("ekd status [INSTANCE] [OPTIONS]")
             .arg(json)
             .after_help("Examples:\n  ekd status -w json | jq -r .endpoint"),

@@ -4,11 +4,12 @@
 //! and any file, so they count only if this user owns the file and its mode is 600. Git stores
 //! neither, so a cloned repository cannot choose them.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
-use std::time::UNIX_EPOCH;
+use std::time::{SystemTime, UNIX_EPOCH};
 
 use serde::{Deserialize, Serialize};
 
@@ -17,6 +18,7 @@ use super::given::Given;
 use super::record::absolute;
 use crate::data_dir::{INSTANCE_FILE, layout};
 use crate::maintain::{AtomicFile, Owner};
+use crate::server::wal_member_id;
 
 const MAX_BYTES: u64 = 1 << 20;
 
@@ -36,6 +38,10 @@ pub(super) struct Instance {
     pub(super) wal_dir: Option<String>,
     /// The `snap` and WAL directories of the stores that `ekd start` or `ekd cluster` has created.
     pub(super) created: Vec<DirectoryId>,
+    /// The members of those stores. Copying other files into a directory keeps its identity.
+    pub(super) members: Vec<u64>,
+    /// The credentials that any start has generated, as paths below the directory.
+    pub(super) generated: BTreeSet<String>,
     pub(super) is_cluster: bool,
 }
 
@@ -69,6 +75,14 @@ impl Instance {
         parsed.map(Stored::Trusted).map_err(|error| at(&path)(error.into()))
     }
 
+    /// Returns whether the file is one that another user trusts.
+    pub(super) fn is_of_other_user(directory: &Path) -> bool {
+        fs::symlink_metadata(directory.join(INSTANCE_FILE)).is_ok_and(|it| {
+            it.uid() != rustix::process::geteuid().as_raw()
+                && it.mode() & 0o7777 == AtomicFile::PRIVATE
+        })
+    }
+
     /// Returns `None` for a file that is missing, unreadable or not trusted.
     pub(super) fn read_trusted(directory: &Path) -> Option<Self> {
         if let Ok(Stored::Trusted(instance)) = Self::read(directory) {
@@ -78,6 +92,20 @@ impl Instance {
         }
     }
 
+    /// Returns whether this is the `snap` or the WAL directory of a recorded store.
+    pub(super) fn has_created(&self, path: &Path) -> bool {
+        !path.is_symlink()
+            && DirectoryId::of(path).is_ok_and(|id| self.created.contains(&id))
+            && wal_member_id(path).is_none_or(|id| self.members.contains(&id))
+    }
+
+    fn add_store(&mut self, store: &Path) -> io::Result<()> {
+        let wal = self.wal_dir.as_ref().map_or_else(|| store.join(layout::WAL), Into::into);
+        self.created.extend([DirectoryId::of(&store.join(layout::SNAP))?, DirectoryId::of(&wal)?]);
+        self.members.extend(wal_member_id(&wal));
+        Ok(())
+    }
+
     /// Replaces the file. The caller holds the lock of `directory`.
     ///
     /// `new_stores` has the data directories that this start has created. Without any, the earlier
@@ -85,21 +113,25 @@ impl Instance {
     pub(super) fn save(mut self, directory: &Path, new_stores: &[&Path]) -> io::Result<Unsynced> {
         let previous = Self::read_trusted(directory);
         self.directory = absolute(directory.canonicalize()?);
-        for store in new_stores {
-            let wal = self.wal_dir.as_ref().map_or_else(|| store.join(layout::WAL), Into::into);
-            self.created.push(DirectoryId::of(&store.join(layout::SNAP))?);
-            self.created.push(DirectoryId::of(&wal)?);
+        new_stores.iter().try_for_each(|store| self.add_store(store))?;
+        if let Some(previous) = &previous {
+            self.generated.extend(previous.generated.iter().cloned());
         }
         if let Some(previous) = previous.as_ref().filter(|_| new_stores.is_empty()) {
-            self.created.clone_from(&previous.created);
+            (self.created, self.members) = (previous.created.clone(), previous.members.clone());
         }
         if previous.as_ref() == Some(&self) {
             return Ok(Unsynced(None));
         }
+        self.write(directory)
+    }
+
+    fn write(&self, directory: &Path) -> io::Result<Unsynced> {
         let (file, _) =
             AtomicFile::create_named(&directory.join(INSTANCE_FILE), AtomicFile::PRIVATE)?;
-        let mut file = file.owned_by(Owner::of_target(directory));
-        file.write_all(&serde_json::to_vec_pretty(&self)?)?;
+        // If root serves the store of another user, the record stays with that store.
+        let mut file = file.owned_by(Owner::of_target(&directory.join(layout::SNAP)));
+        file.write_all(&serde_json::to_vec_pretty(self)?)?;
         file.rename()?;
         Ok(Unsynced(Some(file)))
     }
@@ -107,6 +139,7 @@ impl Instance {
 
 /// A saved file that is not durable yet. The user does not have to wait for that.
 #[must_use]
+#[derive(Default)]
 pub(in crate::cmd::serve) struct Unsynced(Option<AtomicFile>);
 
 impl Unsynced {
@@ -128,7 +161,7 @@ pub(super) struct DirectoryId {
 
 impl DirectoryId {
     /// Does not follow a link.
-    pub(super) fn of(path: &Path) -> io::Result<Self> {
+    fn of(path: &Path) -> io::Result<Self> {
         let metadata = fs::symlink_metadata(path)?;
         let age = metadata.created().ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok());
         Ok(Self { inode: metadata.ino(), born: age.and_then(|it| it.as_nanos().try_into().ok()) })
@@ -140,7 +173,24 @@ pub(in crate::cmd::serve) fn save_cluster(
     directory: &Path,
     endpoints: &str,
     new_stores: &[&Path],
+    generated: BTreeSet<String>,
 ) -> io::Result<Unsynced> {
     let endpoint = endpoints.to_owned();
-    Instance { endpoint, is_cluster: true, ..Instance::default() }.save(directory, new_stores)
+    Instance { endpoint, generated, is_cluster: true, ..Instance::default() }
+        .save(directory, new_stores)
+}
+
+/// Adds the store of a member to the record of its cluster, if it was created after `since`.
+pub(in crate::cmd::serve) fn add_cluster_store(
+    directory: &Path,
+    store: &Path,
+    since: SystemTime,
+) -> io::Result<()> {
+    let born = store.join(layout::SNAP).metadata().and_then(|it| it.created());
+    let is_new = born.is_ok_and(|born| born >= since) && store.join(layout::WAL).exists();
+    let Some(mut instance) = Instance::read_trusted(directory).filter(|_| is_new) else {
+        return Ok(());
+    };
+    instance.add_store(store)?;
+    instance.write(directory).map(Unsynced::sync)
 }

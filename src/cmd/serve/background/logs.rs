@@ -15,7 +15,7 @@ use super::log_text::readable;
 use super::record::{Record, Relocation};
 use crate::cmd::serve::log::{Log, escape_log_line, write_stderr};
 use crate::cmd::{Exit, Output};
-use crate::data_dir::{LOCK_FILE, LOG_FILE};
+use crate::data_dir::LOG_FILE;
 use crate::diagnostic::Diagnostic;
 
 const FOLLOW_INTERVAL: Timespec = Timespec { tv_sec: 0, tv_nsec: 100_000_000 };
@@ -66,8 +66,7 @@ fn remembered_log(directory: &Path) -> PathBuf {
 
 /// Returns the log that the lock file names. A killed server leaves that file behind.
 fn recorded_log(directory: &Path) -> Option<PathBuf> {
-    let file = File::open(directory.join(LOCK_FILE)).ok()?;
-    Some(Record::read(&file, directory)?.log.into())
+    Some(Record::last(directory)?.log.into())
 }
 
 /// Returns when nobody reads stdout. A restart can replace the file, or choose another.

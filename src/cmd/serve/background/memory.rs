@@ -3,6 +3,7 @@
 //! Only flags and variables are remembered, and not the defaults that they imply. A config file is
 //! remembered by its path. A temporary server neither reads nor writes the memory.
 
+use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
@@ -17,8 +18,9 @@ use crate::cmd::config;
 use crate::cmd::serve::data_dir::has_store;
 use crate::cmd::serve::load::Loader;
 use crate::cmd::serve::settings::Settings;
-use crate::data_dir::INSTANCE_FILE;
+use crate::data_dir::{INSTANCE_FILE, layout};
 use crate::diagnostic::Diagnostic;
+use crate::server::PASSWORD_FILE;
 use crate::server_config::ignored::{self, Harm, is_same_path};
 use crate::server_config::{Kind, Support, Values, flag};
 use crate::text::shell::{quote, quote_path};
@@ -34,6 +36,10 @@ pub(in crate::cmd::serve) struct Memory {
     /// The part that comes from the last start.
     recalled: Given,
     ports: Vec<u16>,
+    /// Whether an earlier start has created the store.
+    has_own_store: bool,
+    /// Whether the record belongs to another user, and must stay as it is.
+    is_read_only: bool,
 }
 
 /// Returns whether a flag outlasts a stop. The discovery flags can hold a password.
@@ -58,16 +64,21 @@ impl Memory {
             given.0.extend(Given::of_variable(name, value).unwrap_or_default().0);
         }
         given.0.extend(Given::of_flags(&flags).0);
-        let last = match flags.boolean("forget") {
+        let forgets = flags.boolean("forget");
+        let last = match forgets {
             true => Instance::default(),
             false => read(&directory, &given, values, &mut flags)?,
         };
+        let has_own_store = last.has_created(&directory.join(layout::SNAP));
         let Instance { settings: mut recalled, working_dir, ports, .. } = last;
         recalled.0.retain(|name, _| is_remembered(name) && !given.replaces(name));
+        if given.has("config-file") && ADDRESS_FLAGS.into_iter().any(|name| values.is_set(name)) {
+            recalled.0.retain(|name, _| !ADDRESS_FLAGS.contains(&&**name));
+        }
         check_streams(&recalled)?;
 
         let (here, there) = (std::env::current_dir().unwrap_or_default(), Path::new(&working_dir));
-        if here != there && recalled.has("config-file") {
+        if here != there && recalled.has("config-file") && there.is_dir() {
             given.resolve_in(&here);
             let mut own = Given::of_flags(&flags);
             own.resolve_in(&here);
@@ -89,7 +100,8 @@ impl Memory {
             )));
         }
         given.0.extend(recalled.0.clone());
-        Ok(Self { settings: worth_keeping(given), recalled, ports })
+        let is_read_only = !forgets && Instance::is_of_other_user(&directory);
+        Ok(Self { settings: worth_keeping(given), recalled, ports, has_own_store, is_read_only })
     }
 
     /// Returns the remembered settings as flags, if there are any.
@@ -105,7 +117,9 @@ impl Memory {
 
     /// Keeps the ports that the system has chosen. A user who asks again for any free port gets
     /// another one if necessary.
-    pub(in crate::cmd::serve) fn keep_ports(&self, settings: &mut Settings) {
+    pub(in crate::cmd::serve) fn apply(&self, settings: &mut Settings) {
+        // The user may have disabled authentication, but another store must not lose its login.
+        settings.is_auto_auth_repeated &= self.has_own_store;
         settings.keep_ports(&self.ports);
         let mut sources = ADDRESS_FLAGS.into_iter().chain(["config-file"]);
         settings.may_change_ports = !sources.any(|name| self.recalled.has(name));
@@ -120,7 +134,11 @@ impl Memory {
         is_created: bool,
     ) -> io::Result<Unsynced> {
         let directory = settings.options.data_dir.as_path();
+        if self.is_read_only {
+            return Ok(Unsynced::default());
+        }
         let instance = Instance {
+            generated: generated(settings, is_created),
             working_dir: std::env::current_dir().map(absolute).unwrap_or_default(),
             settings: self.settings.clone(),
             ports: settings.chosen_ports(),
@@ -131,6 +149,29 @@ impl Memory {
         };
         instance.save(directory, is_created.then_some(directory).as_slice())
     }
+
+    /// Records only that a start, which has failed afterwards, has created the store.
+    pub(in crate::cmd::serve) fn save_creation(&self, settings: &Settings) {
+        let directory = settings.options.data_dir.as_path();
+        let instance = Instance {
+            generated: generated(settings, true),
+            wal_dir: settings.options.wal_dir.as_ref().map(absolute),
+            ..Instance::read_trusted(directory).unwrap_or_default()
+        };
+        // The error of the start is already on its way to the user.
+        if !self.is_read_only
+            && let Ok(saved) = instance.save(directory, &[directory])
+        {
+            saved.sync();
+        }
+    }
+}
+
+fn generated(settings: &Settings, is_created: bool) -> BTreeSet<String> {
+    let certificates = settings.tls.as_ref().and_then(|tls| tls.generated_directory(Path::new("")));
+    let is_seeded = is_created && (settings.auto_auth || settings.seed.path.is_some());
+    let paths = certificates.into_iter().chain(is_seeded.then(|| PASSWORD_FILE.into()));
+    paths.map(|path| path.display().to_string()).collect()
 }
 
 /// Returns the last start in `directory`, with the paths that it would have today.
@@ -148,7 +189,9 @@ fn read(
             let text =
                 format!("{path} is not trusted, because it is not your own file with mode 600");
             if let Some(name) = lost_protection(&claimed.settings, given, values) {
-                return Err(refusal(format!("{text}, and the server would lose its --{name}")));
+                return Err(refusal(format!(
+                    "{text}, and the server would lose its --{name}; if you have written it, restore that mode"
+                )));
             }
             flags.warn(format!("{text}; its settings are ignored"));
             return Ok(Instance::default());

@@ -1,15 +1,15 @@
 //! The files in the directory of an instance that `ekd rm` may delete.
 //!
 //! Each file is chosen by its name, and no path leads through a link. A directory goes only once it
-//! is empty. A store must be the very one that `ekd.instance` records as created, so that a copy of
-//! a real member's data at the same path is safe.
+//! is empty. A store must be the very one that `ekd.instance` records as created, so that another
+//! member's data at the same path is safe.
 
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
 use super::error::{Error, at};
-use super::instance::{DirectoryId, Instance, Stored};
+use super::instance::{Instance, Stored};
 use crate::data_dir::{INSTANCE_FILE, LOG_FILE, layout};
 use crate::local_cluster;
 use crate::server::{PASSWORD_FILE, STAGING_DIR, is_snap_file, is_wal_file};
@@ -38,7 +38,7 @@ impl OwnFiles {
         if instance.is_cluster {
             own.add_cluster(directory, &instance)?;
         }
-        own.add_credentials(directory);
+        own.add_credentials(directory, &instance);
         own.staging.push(directory.join(STAGING_DIR));
         // This comes last, so that an interrupted command can be repeated.
         own.paths.extend([LOG_FILE, INSTANCE_FILE].map(|name| directory.join(name)));
@@ -52,10 +52,7 @@ impl OwnFiles {
         if store.is_symlink() || member.is_symlink() || member.is_file() {
             return Err(adopted());
         }
-        let is_created = |path: &Path| {
-            DirectoryId::of(path).is_ok_and(|id| instance.created.contains(&id))
-                && !path.is_symlink()
-        };
+        let is_created = |path: &Path| instance.has_created(path);
         let mut parts =
             vec![(own_wal, is_wal_file as fn(&str) -> bool), (snap.clone(), is_snap_file)];
         // A copy of the directory names the WAL of its original.
@@ -92,7 +89,7 @@ impl OwnFiles {
         Ok(())
     }
 
-    fn add_credentials(&mut self, directory: &Path) {
+    fn add_credentials(&mut self, directory: &Path, instance: &Instance) {
         let MutualTlsFiles { ca, server, client } = MutualTlsFiles::below(directory);
         let self_signed = directory.join(crate::cmd::serve::settings::SELF_SIGNED_DIR);
         let files = [
@@ -105,7 +102,10 @@ impl OwnFiles {
             self_signed.join("key.pem"),
             directory.join(PASSWORD_FILE),
         ];
-        for file in &files {
+        let is_generated = |file: &&PathBuf| {
+            instance.generated.iter().any(|it| file.starts_with(directory.join(it)))
+        };
+        for file in files.iter().filter(is_generated) {
             let chain = Vec::from_iter(file.ancestors().take_while(|it| *it != directory));
             if chain[1..].iter().all(|parent| parent.is_dir() && !parent.is_symlink()) {
                 self.paths.extend(chain.into_iter().map(Path::to_owned));

@@ -49,6 +49,11 @@ impl Record {
         Some(record)
     }
 
+    /// Returns the record of a running server, or the one that a killed server has left.
+    pub(super) fn last(directory: &Path) -> Option<Self> {
+        Self::read(&File::open(directory.join(crate::data_dir::LOCK_FILE)).ok()?, directory)
+    }
+
     /// Updates the recorded paths, if a parent of `directory` was renamed since the start.
     fn relocate(&mut self, directory: &Path) {
         let Some(relocation) =

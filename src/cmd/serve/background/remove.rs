@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use super::claim::{lock_directory, remove_unused};
 use super::control::stop_server;
 use super::error::{Error, at};
-use super::find::{Server, check_database};
+use super::find::{Server, check_database, ready_server};
 use super::index;
 use super::own_files::{OwnFiles, names_in};
-use super::record::absolute;
+use super::record::{Record, absolute};
 use crate::cmd::Exit;
 use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
@@ -30,12 +30,19 @@ pub(super) fn remove(directory: &Path, is_confirmed: bool) -> Result<Exit, Error
         return Ok(Exit::Success);
     }
     let has = |own: &str| names.iter().any(|name| name == own);
-    let server = Server::of_instance(directory)?;
-    let record = server.as_ref().and_then(|server| server.read_record(directory));
+    // Only a ready server says whether its data is temporary.
+    if Server::in_directory(directory)?.is_some() && Record::last(directory).is_none() {
+        ready_server(directory)?;
+    }
+    let (server, record) = (Server::of_instance(directory)?, Record::last(directory));
     // A temporary server only borrows the directory of a stored instance.
     if record.is_some_and(|record| record.is_temporary) && has(layout::MEMBER) {
         ask(is_confirmed, &format!("Stop the temporary server in {name}, and discard its data?"))?;
         server.map_or(Ok(()), |server| stop_server(&server, directory, ""))?;
+        // A killed server has left this file.
+        if let Some(_lock) = lock_directory(directory, false)? {
+            fs::remove_file(directory.join(LOCK_FILE)).map_err(at(directory))?;
+        }
         print_error(&format!("kept the stored instance in {name}; another `ekd rm` deletes it"));
         return Ok(Exit::Success);
     }

@@ -25,7 +25,6 @@ use crate::cmd::serve::log::{escape_log_line, write_stderr};
 use crate::cmd::serve::signals::die_by;
 use crate::cmd::serve::temporary_dir::TemporaryDir;
 use crate::cmd::{Exit, config};
-use crate::data_dir::LOCK_FILE;
 use crate::diagnostic::Diagnostic;
 use crate::os::signals::{SignalTrap, is_default};
 use crate::server_config::Values;
@@ -148,9 +147,11 @@ fn describe_state(directory: &Path, old: &Server) -> Result<String, Error> {
 
 /// Like `docker restart` and `pg_ctl restart`, starts an instance that has stopped.
 fn start_stopped(directory: &Path, args: &[OsString]) -> Result<Exit, Error> {
+    if Server::of_cluster(directory)?.is_some() {
+        return Err(Error::Cluster(directory.to_owned()));
+    }
     // The stored instance is no replacement for a temporary server that was killed.
-    let lock = std::fs::File::open(directory.join(LOCK_FILE));
-    let last = lock.ok().and_then(|file| Record::read(&file, directory));
+    let last = Record::last(directory);
     let is_stored = Instance::read_trusted(directory).is_some_and(|it| !it.is_cluster);
     if !is_stored || last.is_some_and(|it| it.is_temporary) {
         return Err(Error::NothingToRestart(directory.to_owned()));

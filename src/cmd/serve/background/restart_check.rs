@@ -170,7 +170,8 @@ fn load_trial_store(
     let _startup = signals::forward(blocked, events, Some(root.path())).map_err(Error::Thread)?;
     store::create_temporary(&mut settings, root.path())?;
     let password = store::seed(&settings, None, mode)?;
-    let launch = store::prepare(&settings, root_password, Vec::new(), root.path(), None, mode)?;
+    let launch =
+        store::prepare(&settings, root_password, Vec::new(), None, root.path(), None, mode)?;
     let password = password.filter(|_| launch.node.auth_enabled());
     drop(launch.node);
     launch.running.stop()?;

@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 use super::error::Error;
 use super::index;
+use crate::cmd::config;
+use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::load::Loader;
 use crate::data_dir::{INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
 use crate::server_config::image::default_data_dir;
@@ -43,7 +45,8 @@ pub(super) fn nearby(word: &str) -> Option<PathBuf> {
 pub(super) fn listed(name: &str) -> Vec<PathBuf> {
     // Without an index, no name is listed.
     let mut directories = index::directories().unwrap_or_default();
-    directories.retain(|directory| name_of(directory) == name);
+    // Any project can have an instance with the default name, so that name identifies none.
+    directories.retain(|directory| name_of(directory) == name && name != "default");
     directories
 }
 
@@ -52,10 +55,11 @@ pub(super) fn by_word(word: &str) -> Result<PathBuf, Error> {
     if let Some(directory) = nearby(word) {
         return Ok(directory);
     }
-    match listed(word) {
-        found if found.len() == 1 => Ok(found[0].clone()),
-        found => Err(Error::NoInstance { word: word.to_owned(), found }),
-    }
+    let [directory] = <[PathBuf; 1]>::try_from(listed(word)).map_err(|found| {
+        Error::NoInstance { word: word.to_owned(), is_listed: !found.is_empty() }
+    })?;
+    print_error(&format!("using the instance in {}", directory.display()));
+    Ok(directory)
 }
 
 /// Replaces the name of an instance among the flags of `ekd start` or `ekd restart` with a flag.
@@ -70,14 +74,28 @@ pub(in crate::cmd::serve) fn respell_instance(args: &[OsString]) -> Result<Vec<O
     else {
         return Ok(args);
     };
-    let directory = by_word(word).map_err(|error| error.diagnostic().to_string())?;
     let others = [&args[1..at], &args[at + 1..]].concat();
-    if let Parsed::Values(flags) = server_config::parse(&others)
-        && (flags.is_set("name") || flags.is_set("data-dir"))
-    {
+    let Parsed::Values(flags) = server_config::parse(&others) else {
+        return Ok([&args[..1], &others].concat());
+    };
+    if flags.is_set("name") || flags.is_set("data-dir") {
         return Err(format!("{word} selects the instance; remove --name and --data-dir"));
     }
-    args[at] = match directory == Path::new(&default_data_dir(word)) && !word.contains('/') {
+    // Flags change what an instance remembers, so they need more than a name from elsewhere.
+    let directory = match nearby(word) {
+        None if !others.is_empty() => {
+            Err(Error::NoInstance { word: word.to_owned(), is_listed: !listed(word).is_empty() })
+        }
+        _ => by_word(word),
+    };
+    let directory = directory.map_err(|error| error.diagnostic().to_string())?;
+    // Either of these would override the directory that a name implies.
+    let has_other_source = flags.is_set("config-file")
+        || ["ETCD_DATA_DIR", "ETCD_CONFIG_FILE"]
+            .iter()
+            .any(|name| config::variable(name).is_some());
+    let is_name = directory == Path::new(&default_data_dir(word)) && !word.contains('/');
+    args[at] = match is_name && !has_other_source {
         true => format!("--name={word}").into(),
         false => format!("--data-dir={}", directory.display()).into(),
     };

@@ -10,6 +10,7 @@ use clap::error::ErrorKind;
 use super::help;
 use super::run::{CLUSTER_VARIABLE, locate_etcd, open_registry, report};
 use crate::cmd::output::table;
+use crate::cmd::serve::background::instance::add_cluster_store;
 use crate::cmd::serve::entry::{print, usage_error};
 use crate::cmd::{Exit, config};
 use crate::local_cluster::{
@@ -56,7 +57,13 @@ fn send(name: &str, matches: &ArgMatches) -> Result<(Request, Reply), Error> {
             Request { action, member, wait: !matches.get_flag("no-wait") }
         }
     };
+    let began = std::time::SystemTime::now();
     let reply = connect(matches.get_one::<PathBuf>("data-dir").cloned())?.send(&request)?;
+    let Status { data_dir, members, .. } = &reply.status;
+    for member in members.iter().filter(|it| name == "start" && reply.affected.contains(&it.name)) {
+        add_cluster_store(data_dir, &member.data_dir, began)
+            .map_err(|source| Error::System { action: "record the new member", source })?;
+    }
     Ok((request, reply))
 }
 

@@ -124,6 +124,10 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
             args.values.uint("self-signed-cert-validity"),
         )?;
     }
+    let certificates = tls.is_some().then(|| MutualTlsFiles::directory(Path::new("")));
+    let password_file = (is_new && password.is_some()).then(|| crate::server::PASSWORD_FILE.into());
+    let generated =
+        certificates.into_iter().chain(password_file).map(|it| it.display().to_string()).collect();
     let credentials = Credentials::for_cluster(directory.root(), tls.as_ref(), password);
     let version = etcd.version.to_string();
     let options = Options {
@@ -142,8 +146,8 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let mut ready_file = ready_file;
     let endpoints = status.endpoints().join(",");
     let new_stores = status.members.iter().filter(|_| is_new).map(|member| &*member.data_dir);
-    let saved =
-        save_cluster(&root, &endpoints, &Vec::from_iter(new_stores)).map_err(Error::Record)?;
+    let saved = save_cluster(&root, &endpoints, &Vec::from_iter(new_stores), generated)
+        .map_err(Error::Record)?;
     if data_dir.is_some() {
         saved.sync();
     }

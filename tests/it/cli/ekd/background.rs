@@ -179,12 +179,13 @@ fn habits_from_other_tools_work_or_get_a_hint() {
     let script = r#"test "$(ekd version)" = "$(ekd --version)"; test "$(ekd help)" = "$(ekd --help)"
         for name in start logs run cluster; do test "$(ekd help $name)" = "$(ekd $name --help)"; done
         ekd -h | grep 'See --help'
-        for words in 'stop ci' 'rm -f' 'ps -a' 'run --seed tmp -- true'; do
-            ekd $words 2>&1 | tail -1 || true
+        for words in 'stop ci' 'status -o env' 'inspect' 'ps -a' 'run --seed tmp -- true'; do
+            ekd $words 2>&1 | tail -1 | sed 's/,"endpoint.*//' || true
         done"#;
     let expected = "See --help for: --version, and more options\n\
         hint: `ekd start --name ci` creates one\n\
-        hint: `ekd rm --yes` stops the server and deletes its data without a question\n\
+        hint: -w selects the format, and `ekd env` prints the variables\n\
+        {\"running\":false\n\
         NAME  KIND  STATE  ENDPOINT  DIRECTORY\n\
         ekd: tmp: a seed must be a file; use `ekd --from` for a data directory or a backup\n";
     assert_eq!(run(script).ok(), expected);

@@ -24,7 +24,7 @@ fn list_follows_the_locks_and_the_directories() {
 #[test]
 fn rm_deletes_only_the_files_of_ekd() {
     let script = r#"ekd start --port 0 --auto-mtls --auto-auth >&2; code ekd rm; code ekd status
-        ekd rm --yes; ls; states; ekd rm --yes
+        ekd rm -f; ls; states; ekd rm --yes
         ekd start --port 0 --auto-tls --wal-dir disk >&2; echo mine >disk/notes
         (eval "$(ekd env)"; ekctl snapshot save default.etcd/backup.db >&2)
         for file in seed.yaml fixtures/mine member/snap/mine.db; do echo mine >default.etcd/$file; done
@@ -52,11 +52,32 @@ fn rm_keeps_a_store_that_ekd_start_has_not_created() {
         rm default.etcd/member; mv moved default.etcd/member
         chmod 644 default.etcd/ekd.instance; refused; chmod 600 default.etcd/ekd.instance
         ekd run --data-dir default.etcd -- sh -c '! ekd rm --yes'
-        (mkdir other; cd other; code ekd rm default --yes); refused --data-dir .
+        (mkdir other; cd other; ekd rm default --yes; code ekd stop default); refused --data-dir .
         ekd start --port 0 --ephemeral >&2; ekd rm --yes; code ekd status; ls default.etcd/member | xargs
         ekd rm --yes; code test -e default.etcd"#;
     let outcome = run(script).warns("can be a real member's").warns("is a link");
     assert_eq!(outcome.ok(), "1\n1\n0\n1\n1\n1\n1\n1\n1\n1\n3\nsnap wal\n1\n");
+}
+
+#[test]
+fn rm_reaches_only_the_instance_that_it_names() {
+    let script = r#"ekd start --data-dir main --port 0 >&2; ekd start --name ci --port 0 >&2; ekd stop --all
+        ETCD_DATA_DIR=main code ekd rm --name ci --yes; ETCD_DATA_DIR=main code ekd start ci
+        (mkdir other; cd other; code ekd rm ci --yes; code ekd start ci --forget --port 0)
+        ekd start ci --ephemeral --port 0 >&2; kill -9 $(ekd inspect ci | jq .pid); code ekd status ci
+        ekd rm ci --yes; ls -d */member | xargs
+        cp -R "$FIXTURES"/data-3.6/member main; code ekd rm main --yes"#;
+    let outcome = run(script).warns("a variable selects main").warns("kept the stored instance");
+    assert_eq!(outcome.ok(), "1\n1\n1\n1\n3\nci.etcd/member main/member\n1\n");
+}
+
+#[test]
+fn rm_knows_what_a_failed_start_has_created() {
+    let script = r#"mkdir -p d/fixtures/client; echo mine >d/fixtures/client/key.pem
+        start() { code ekd start --data-dir d --port 0 --auto-auth "$@"; }
+        start --cert-file missing --key-file missing; start --pid-file missing/p
+        ekd rm d --yes; find d -type f"#;
+    assert_eq!(run(script).ok(), "1\n1\nd/fixtures/client/key.pem\n");
 }
 
 #[test]

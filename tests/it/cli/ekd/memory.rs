@@ -110,12 +110,41 @@ fn input_from_a_pipe_is_asked_for_again() {
 }
 
 #[test]
-fn remembered_auto_auth_never_stops_a_start() {
+fn remembered_auto_auth_stops_only_the_start_of_another_store() {
     let script = r#"ekd start --port 0 --auto-auth >&2; eval "$(ekd env)"
         echo changed | ekctl user passwd root --interactive=false >&2; ekd stop
         code ekd run --data-dir default.etcd --auto-auth -- true
         ekd start >&2; ETCDCTL_USER=root:changed ekctl auth disable >&2; ekd stop
-        code ekd start --auto-auth; ekd start >&2"#;
+        code ekd start --auto-auth; ekd start >&2; ekd stop
+        ekd run --data-dir open -- true; rm -r default.etcd/member; mv open/member default.etcd
+        code ekd start; ekd start --auto-auth=false >&2"#;
     let outcome = remember(script).warns("is unknown; remove the flag").warns("needs no login");
-    assert_eq!(outcome.ok(), "1\n1\n");
+    assert_eq!(outcome.ok(), "1\n1\n1\n");
+}
+
+#[test]
+fn config_file_replaces_the_remembered_address() {
+    let script = r#"ekd start --port 0 >&2; ekd stop; echo 'listen-client-urls: http://127.0.0.1:0' >c.yaml
+        ekd start --config-file c.yaml >&2; ekd stop; said ekd start"#;
+    assert_eq!(remember(script).ok(), "--config-file c.yaml\n");
+}
+
+#[test]
+fn first_format_of_the_record_is_read() {
+    let script = r#"mkdir default.etcd; umask 077
+        echo '{"directory": "/gone/default.etcd", "working_dir": "/gone", "ports": [0], "log": null,
+               "settings": {"auto-mtls": "true", "port": "0"}, "endpoint": "", "wal_dir": null,
+               "created": [{"inode": 1, "born": 2}], "members": [3], "generated": ["fixtures/mtls"],
+               "is_cluster": false}' >default.etcd/ekd.instance
+        ekd start | cut -d: -f1"#;
+    assert_eq!(remember(script).ok(), "https\n");
+}
+
+#[test]
+#[ignore = "needs root, to give files to another user"]
+fn manual_root_trusts_its_own_record_and_keeps_that_of_a_user() {
+    let script = r#"mkdir d; chown 1000 d; ekd start --data-dir d --port 0 --max-wals 2 >&2; ekd stop d
+        said ekd start d; ekd stop d; chown -R 1000 d; cp d/ekd.instance before
+        ekd start d --port 0 >&2; cmp before d/ekd.instance"#;
+    assert_eq!(remember(script).ok(), "--max-wals 2 --port 0\n");
 }

@@ -141,7 +141,8 @@ fn restart_starts_a_stored_instance_that_has_stopped() {
     let script = r#"code ekd restart; url=$(ekd start --port 0); kill -9 $(field pid); code ekd status
         test $(ekd restart) = $url; ekd stop
         ekd start --port 0 --ephemeral >&2; kill -9 $(field pid); code ekd restart"#;
-    let outcome = restart(script).warns("no settings are remembered there\nhint: use `ekd start`");
+    let outcome =
+        restart(script).warns("no server is running in default.etcd\nhint: use `ekd start`");
     assert_eq!(outcome.ok(), "1\n3\n1\n");
 }
 
