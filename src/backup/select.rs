@@ -197,7 +197,12 @@ impl Backup {
             },
             None if is_after_end => {
                 let end = BackupTime(head.state.time.max(chain.head()?.state.time));
-                format!("{time} is after the backup ends at {end}")
+                let text = format!(
+                    "{time} is after the backup ends at {end}; the last restorable revision is \
+                     {revision}"
+                );
+                let hint = "for the latest state, leave out the time";
+                return Err(Error::invalid(Diagnostic::new(text).hint(hint)));
             }
             _ => return Ok(selection),
         };

@@ -65,9 +65,25 @@ impl Source<'_> {
         source.with_database(&context.as_ref().opening.clone(), |database| read(database, context))
     }
 
-    /// Calls `read` with the history that the database and the WAL hold together.
-    ///
-    /// The caller must have checked the input.
+    /// Checks the input, and calls `read` with the history of the database and the WAL together.
+    pub(crate) fn open_wal_history<C: AsRef<Reader>, T>(
+        self,
+        flags: CheckArgs,
+        usage: WalUse,
+        context: &mut C,
+        read: impl FnOnce(&WalHistory<'_>, &mut C) -> Result<T, Error>,
+    ) -> Result<T, Error> {
+        if flags.replay == Some(false) || flags.include_uncommitted == Some(true) {
+            return Err(Error::usage(
+                "--from-wal reads the committed WAL entries, so it cannot be used with \
+                 --replay=false or --include-uncommitted",
+            ));
+        }
+        self.check(flags.checks(), context.as_ref())?;
+        self.read_wal_history(usage, context, read)
+    }
+
+    /// Like [`Self::open_wal_history`], for an input that is already open.
     pub(crate) fn read_wal_history<C: AsRef<Reader>, T>(
         self,
         usage: WalUse,
@@ -133,14 +149,19 @@ impl Source<'_> {
 
     fn explain_refusal(self, refusal: &Refusal, usage: Usage, reader: &Reader) -> Error {
         let mut error = Error::new(refusal);
-        if refusal.has(LossKind::NoWal) && reader.accepts_wal_dir {
-            let flag = wal_flag(usage);
-            error = error.hint(format_args!("if the WAL is stored elsewhere, use {flag}"));
+        let name = reader.name_of(&refusal.path);
+        let flags = reader.input_flags.as_deref().unwrap_or_default();
+        if refusal.has(LossKind::NoWal) {
+            let advice = match reader.accepts_wal_dir {
+                true => format!("use {}", wal_flag(usage)),
+                false => salvage_hint(&name, Some(Path::new("WAL_DIR")), flags),
+            };
+            error = error.hint(format_args!("if the WAL is stored elsewhere, {advice}"));
         }
         if refusal.is_damage() {
             let truncation = describe_truncation(self.path);
             let salvage = match &reader.input_flags {
-                Some(flags) => salvage_hint(&reader.name_of(&refusal.path), self.wal_dir, flags),
+                Some(flags) => salvage_hint(&name, self.wal_dir, flags),
                 None => "recover the keys with `ekutl salvage`, and use its snapshot".to_owned(),
             };
             error = error
@@ -154,6 +175,7 @@ impl Source<'_> {
             Usage::Defragment => "to erase what `salvage` could recover, add --force",
         };
         let is_final = refusal.has(LossKind::NoDatabase)
+            || usage == Usage::Restore && refusal.has(LossKind::Unreadable)
             || reader.requires_hash && refusal.has(LossKind::WrongHash);
         error.hints((!is_final).then_some(force))
     }

@@ -126,10 +126,12 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
     let input = Source { path: &path, wal_dir: args.wal_dir.as_deref() };
     if args.from_wal {
         super::analysis::check_from_wal(args.deleted, args.range.rev)?;
-        input.check(args.checks.checks(), &context.reader)?;
-        return input.read_wal_history(WalUse::Changes, context, |history, context| {
-            printer.print_from_wal(history, &request, &mut context.out)
-        });
+        return input.open_wal_history(
+            args.checks,
+            WalUse::Changes,
+            context,
+            |history, context| printer.print_from_wal(history, &request, &mut context.out),
+        );
     }
     let source = input.open(args.checks.checks(), &context.reader)?;
     let origin = match source.replayed() {

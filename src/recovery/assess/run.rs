@@ -78,14 +78,17 @@ pub(crate) fn assess(
 }
 
 /// Adds the differences between the database and the WAL of a data directory.
-pub(in crate::recovery) fn compare_with_wal(input: Input<'_>, result: &mut Examination) {
+///
+/// Returns whether the database may lack logged writes.
+pub(in crate::recovery) fn compare_with_wal(input: Input<'_>, result: &mut Examination) -> bool {
     if result.report.kind != Kind::DataDir || result.causes.contains(&Cause::UnknownVersion) {
-        return;
+        return false;
     }
-    if let Err(error) = replay(input, result) {
+    replay(input, result).unwrap_or_else(|error| {
         let what = format!("the WAL could not be replayed for a comparison: {error}");
         result.add(finding(Severity::Unread, input.path, None, what), Cause::DiffersFromWal);
-    }
+        false
+    })
 }
 
 fn finding(severity: Severity, file: &Path, byte: Option<u64>, what: String) -> Finding {
@@ -112,7 +115,7 @@ fn check_last_commit(
 }
 
 /// Reads the input as salvage does, and adds every difference between the database and the WAL.
-fn replay(input: Input<'_>, result: &mut Examination) -> Result<(), Error> {
+fn replay(input: Input<'_>, result: &mut Examination) -> Result<bool, Error> {
     Sources::open(input, &[], Distrust::None, None, |sources| {
         let journal = Journal::read(&sources, &input.opening.temporary, None)?;
         let timeline = solve(&journal)?;
@@ -147,6 +150,6 @@ fn replay(input: Input<'_>, result: &mut Examination) -> Result<(), Error> {
         if more > 0 {
             add(Cause::DiffersFromWal, None, format!("{more} more differences from the WAL"));
         }
-        Ok(())
+        Ok(timeline.may_lack_writes())
     })
 }

@@ -28,6 +28,8 @@ pub(crate) enum LossKind {
     NoWal,
     NoDatabase,
     WrongHash,
+    /// A page or a row cannot be read, so nothing can be written from the database as it is.
+    Unreadable,
     Database,
     Wal,
     /// The WAL seems to lack its end, but a crash can leave the same signs.
@@ -52,6 +54,7 @@ impl Loss {
             replay::Error::Replay(ReplayError::Disk(_)) | replay::Error::Copy(_) => {
                 LossKind::Omission
             }
+            replay::Error::Replay(ReplayError::Store(_)) => LossKind::Unreadable,
             replay::Error::Replay(_) => LossKind::Wal,
         };
         Self { kind, text: format!("cannot replay the WAL: {error}") }
@@ -65,6 +68,10 @@ impl Loss {
             }
             Cause::SnapshotHash => LossKind::WrongHash,
             Cause::WalEnd if finding.severity == Severity::Unread => LossKind::WalEnd,
+            Cause::Structure(Problem::Meta { .. }) => LossKind::Database,
+            Cause::Structure(_) | Cause::Undecodable(_) | Cause::MissingBucket(_) => {
+                LossKind::Unreadable
+            }
             _ if concerns_wal(cause) => LossKind::Wal,
             _ => LossKind::Database,
         };
@@ -132,14 +139,15 @@ pub(super) struct Findings {
 impl Findings {
     pub(super) fn of(input: Input<'_>, usage: Usage) -> Result<Self, VerifyError> {
         let mut found = assess(input, Some(As::Database), Depth::WithoutReplay)?;
-        if needs_comparison(&found, usage) {
-            compare_with_wal(input, &mut found);
-        }
+        let lacks_writes = needs_comparison(&found, usage) && compare_with_wal(input, &mut found);
         let (harmful, harmless): (Vec<_>, Vec<_>) = found
             .findings()
             .filter(|(finding, _)| finding.severity >= Severity::Unread)
             .filter(|(_, cause)| usage != Usage::Defragment || !concerns_wal(cause))
-            .partition(|(finding, cause)| is_loss(&found, finding, cause, usage));
+            .partition(|(finding, cause)| match cause {
+                Cause::DiffersFromWal if usage == Usage::Defragment => lacks_writes,
+                _ => is_loss(&found, finding, cause, usage),
+            });
         let applied = found.report.database.as_ref().and_then(|facts| facts.consistent_index);
         let log = found.report.log.as_ref().filter(|log| log.exact);
         let last = log.map(|log| log.last_index.unwrap_or(0).max(log.snapshot_index));
@@ -147,7 +155,7 @@ impl Findings {
         Ok(Self {
             path: input.path.to_owned(),
             losses: losses.collect(),
-            warnings: warnings(harmless.iter().map(|(finding, _)| *finding).collect()),
+            warnings: warnings(harmless.iter().map(|(finding, _)| *finding).collect(), usage),
             is_behind_wal: last.map_or(!lacks_wal(&found), |last| last > applied.unwrap_or(0)),
         })
     }
@@ -162,11 +170,14 @@ fn needs_comparison(found: &Examination, usage: Usage) -> bool {
     let (Some(database), Some(log)) = (&found.report.database, &found.report.log) else {
         return false;
     };
-    // The WAL can show that a client wrote the zeros. Any other loss has settled the question.
-    let is_settled = found.findings().any(|(finding, cause)| {
-        finding.severity == Severity::Damaged
-            && is_loss(found, finding, cause, Usage::Restore)
-            && !matches!(cause, Cause::ZeroedValue(_))
+    let is_settled = found.findings().any(|(finding, cause)| match cause {
+        _ if finding.severity != Severity::Damaged => false,
+        // The WAL can show that a client wrote the zeros.
+        Cause::ZeroedValue(_) => false,
+        // A broken or foreign WAL proves nothing about the rows.
+        Cause::IndexBelowSnapshot => usage == Usage::Defragment,
+        _ if concerns_wal(cause) => is_loss(found, finding, cause, Usage::Restore),
+        _ => is_loss(found, finding, cause, usage),
     });
     let is_cheap = database.revisions.max(log.records) <= MAX_COMPARED;
     let is_suspect = found.report.verdict() == Severity::Damaged;
@@ -177,6 +188,9 @@ fn needs_comparison(found: &Examination, usage: Usage) -> bool {
 fn is_loss(found: &Examination, finding: &Finding, cause: &Cause, usage: Usage) -> bool {
     if finding.severity != Severity::Damaged {
         return *cause == Cause::WalEnd;
+    }
+    if usage == Usage::Defragment && !may_hide_keys(cause) {
+        return false;
     }
     let has_hash = found.report.database.as_ref().is_some_and(|facts| facts.trailer.is_some());
     match cause {
@@ -218,6 +232,18 @@ fn is_loss(found: &Examination, finding: &Finding, cause: &Cause, usage: Usage) 
     }
 }
 
+/// Returns whether rows may be unreachable. A defragmentation copies any other damage as it is.
+fn may_hide_keys(cause: &Cause) -> bool {
+    matches!(
+        cause,
+        Cause::Structure(_)
+            | Cause::StaleRoot
+            | Cause::MissingBucket(Bucket::Key)
+            | Cause::Undecodable(Bucket::Key)
+            | Cause::Inconsistent(Bucket::Key)
+    )
+}
+
 /// Returns whether a finding is about the WAL or the `.snap` files, and not about the database.
 fn concerns_wal(cause: &Cause) -> bool {
     matches!(
@@ -255,10 +281,11 @@ fn is_applied(found: &Examination, finding: &Finding, fault: &Fault) -> bool {
     damaged.and_then(|at| segments.get(at + 1)).is_some_and(|next| next.index <= applied)
 }
 
-fn warnings(mut findings: Vec<&Finding>) -> Vec<String> {
+fn warnings(mut findings: Vec<&Finding>, usage: Usage) -> Vec<String> {
+    let effect = if usage == Usage::Defragment { "hide keys" } else { "affect the keys" };
     let describe = |finding: &&Finding| match finding.severity {
         Severity::Unread => locate(finding),
-        _ => format!("the input has damage that does not affect the keys: {}", locate(finding)),
+        _ => format!("the input has damage that does not {effect}: {}", locate(finding)),
     };
     // A doubt matters more than harmless damage.
     findings.sort_by_key(|finding| finding.severity);

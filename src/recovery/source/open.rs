@@ -22,7 +22,7 @@ pub(crate) enum Usage {
     Serve,
     /// Like `Serve`, and v2 keys are a loss.
     Restore,
-    /// Only damage to the stored keys counts, because the WAL stays as it is.
+    /// Only damage that hides keys counts. The WAL stays, and other damage is copied as it is.
     Defragment,
 }
 

@@ -2,10 +2,26 @@
 
 use std::collections::BTreeSet;
 
-use super::Timeline;
+use super::{KeyId, Timeline};
 use crate::recovery::Error;
 
 impl Timeline<'_> {
+    /// Returns whether the database may lack logged writes, and not just hold other values.
+    pub(in crate::recovery) fn may_lack_writes(&self) -> bool {
+        self.disputed_entries.is_some() || !self.keys_without_write().is_empty()
+    }
+
+    /// Returns the keys that lack a logged write, unless one of their rows differs from the WAL.
+    fn keys_without_write(&self) -> BTreeSet<KeyId> {
+        let (replay, findings) = (&self.replay, &self.replay.findings);
+        let keys = &replay.journal.keys;
+        let rows = findings.overruled.union(&findings.disputed_rows);
+        let differing = BTreeSet::from_iter(rows.filter_map(|number| keys.key_of_row(*number)));
+        let omitted = findings.omitted.iter().map(|write| replay.writes[*write].key);
+        let disputed = keys.all().filter(|key| replay.state(*key).is_disputed);
+        omitted.chain(disputed).filter(|key| !differing.contains(key)).collect()
+    }
+
     /// Returns each difference, with the file offset of its row if it has one.
     pub(in crate::recovery) fn differences(&self) -> Result<Vec<(Option<u64>, String)>, Error> {
         let replay = &self.replay;
@@ -26,7 +42,6 @@ impl Timeline<'_> {
                 format!("the database disagrees with WAL entries between {first} and {last}");
             found.push((None, what));
         }
-        let mut differing = BTreeSet::new();
         for &number in findings.overruled.union(&findings.disputed_rows) {
             let row = &sources.table.rows[number];
             let key = sources.table.read(row, |kv| kv.key.escape_ascii().to_string())?;
@@ -35,12 +50,9 @@ impl Timeline<'_> {
                 row.main, row.sub
             );
             found.push((Some(row.offset), what));
-            differing.extend(keys.key_of_row(number));
         }
-        let omitted = findings.omitted.iter().map(|write| replay.writes[*write].key);
-        let disputed = keys.all().filter(|key| replay.state(*key).is_disputed);
-        for key in BTreeSet::from_iter(omitted.chain(disputed)).difference(&differing) {
-            let key = keys.name(*key).escape_ascii();
+        for key in self.keys_without_write() {
+            let key = keys.name(key).escape_ascii();
             let what = format!("bucket key lacks a write of key \"{key}\" that the WAL has");
             found.push((None, what));
         }

@@ -431,16 +431,11 @@ fn entries_beyond_the_database_include_uncommitted_ones() {
     let last = serve_puts(&options, 1);
     let data = put("k", "v").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::Normal, &[&data]);
-    let stderr = || sandbox::run(&options.data_dir, "ekutl", &["get", "k", "."]).stderr;
-    assert!(
-        stderr().contains(": the WAL has 1 entry beyond the database (1 known"),
-        "{}",
-        stderr()
-    );
     write(&options, Release::V3_7, EntryKind::Normal, &[&data, &data], false);
     let beyond = etcdkit::inspect::unapplied(&options.data_dir, None, last).unwrap().ahead.unwrap();
     assert_eq!((beyond.entries, beyond.committed), (3, 1));
-    assert!(stderr().contains("3 entries beyond the database (1 known"), "{}", stderr());
+    let got = sandbox::run(&options.data_dir, "ekutl", &["get", "k", ".", "-w", "json"]);
+    assert_eq!(got.json()["kvs"][0]["version"], 3);
 }
 
 /// A huge sparse file must not be read into memory.

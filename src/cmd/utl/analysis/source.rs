@@ -70,8 +70,7 @@ impl SourceArgs {
         context: &mut Context,
         read: impl FnOnce(&WalHistory<'_>, &mut Context) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        self.at(path).check(self.checks.checks(), &context.reader)?;
-        self.at(path).read_wal_history(usage, context, read)
+        self.at(path).open_wal_history(self.checks, usage, context, read)
     }
 }
 

@@ -74,7 +74,9 @@ fn readers_and_defrag_refuse_only_damage_to_the_keys() {
         ("db-meta0-zeroed", true, true),
         ("db-member-json", true, true),
         ("wal-crc-flip-middle", false, true),
-        ("db-leaf-value-bit", false, false),
+        ("db-leaf-value-bit", false, true),
+        ("db-lease-proto", false, true),
+        ("db-compact-revs", false, true),
         ("db-leaf-count", false, false),
     ] {
         let row = rows.iter().find(|row| row.name == name).unwrap();
@@ -90,6 +92,18 @@ fn readers_and_defrag_refuse_only_damage_to_the_keys() {
         [("snapshot-sha-wrong", 1), ("snapshot-bit", 1), ("snapshot-sha-missing", 0)]
     {
         assert_eq!(export(input(&rows, name)).exits(code).stdout.is_empty(), code == 1, "{name}");
+    }
+}
+
+#[test]
+fn restore_names_force_only_if_it_helps() {
+    let dir = tempfile::tempdir().unwrap();
+    for row in rows::damaged(dir.path()).iter().filter(|row| row.name.starts_with("db-")) {
+        let restore = "ekutl snapshot restore . --data-dir new";
+        if run(&row.input, restore).stderr.contains("add --force") {
+            let forced = run(&row.input, &format!("{restore} --force"));
+            assert_eq!(forced.code, 0, "{}: {forced:?}", row.name);
+        }
     }
 }
 

@@ -114,16 +114,18 @@ fn partial_list_of_deleted_keys_says_what_it_can_lack() {
 }
 
 #[test]
-fn commands_without_wal_dir_do_not_advise_it() {
+fn commands_without_wal_dir_advise_salvage() {
     let work = Workspace::fixture("data-3.6");
     work.expect(0, "mv data/member/wal log");
     for command in
         ["ekutl diff data data", "ekutl diff --replay data data", "ekd run -- ekctl diff data"]
     {
         let ran = work.run(command);
-        let has_advice = ran.stderr.contains("--wal-dir");
-        assert!(ran.stderr.contains("no WAL found") && !has_advice, "{command}: {ran:?}");
+        let advice = "elsewhere, run `ekutl salvage data --wal-dir WAL_DIR --out recovered.db`";
+        assert!(ran.stderr.contains(advice), "{command}: {ran:?}");
     }
+    work.expect(0, "ekutl salvage data --wal-dir log --out recovered.db");
+    work.expect(0, "mv log data/member/wal; ekutl diff data recovered.db");
 }
 
 #[test]

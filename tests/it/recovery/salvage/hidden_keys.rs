@@ -79,6 +79,7 @@ fn write_that_relied_on_the_damage_is_named() {
 fn loss_is_unknown_once_the_old_leaves_are_gone() {
     let (full, start) = restarted();
     let work = purged_with_backups(&full, start + 10);
+    work.expect(1, "ekutl defrag --data-dir data").warns("lacks a write");
     work.expect(0, "ekutl defrag --force --data-dir data");
     let text = work.expect(1, "ekutl salvage data --out alone.db").stdout;
     assert!(text.lines().next().unwrap().contains("an unknown number lost"), "{text}");
