@@ -88,10 +88,7 @@ impl Backup {
         };
         for (index, chain) in plan.kept.drain(..first).enumerate() {
             let reason = if protected.contains(&index) {
-                Some(
-                    "it is the last backup from before the cluster was restored or replaced"
-                        .to_owned(),
-                )
+                Some("the cluster may have been restored or replaced after it".to_owned())
             } else if chain.is_unreadable {
                 chain.end_problem.clone()
             } else if retention.earlier_histories && self.may_end_history(chain)? {
@@ -187,14 +184,20 @@ fn first_needed(chains: &[&Chain], since: BackupTime, retention: Retention) -> u
     (0..chains.len()).find(is_needed).unwrap_or(0)
 }
 
-/// Returns whether `chain` is the recent end of a cluster that was then restored or replaced.
+/// Returns whether `chain` may be the recent end of a cluster that was then restored or replaced.
 ///
 /// Another history is not enough, because a compaction between two nightly runs also starts one.
 fn was_recently_replaced(chain: &Chain, later: &[&Chain], retention: Retention) -> bool {
     let next = later.iter().find_map(|next| Some((next.number, next.head.as_ref()?)));
     let (Some(head), Some((number, next))) = (&chain.head, next) else { return false };
-    // If an earlier prune has kept `chain` and removed its successor, the reason is gone too.
-    let is_replaced = next.origin.reason == reason::HISTORY_CHANGED || number > chain.number + 1;
+    let is_replaced = match &*next.origin.reason {
+        // An earlier prune has kept `chain`, and has removed the successor that had the reason.
+        _ if number > chain.number + 1 => true,
+        reason::HISTORY_CHANGED => true,
+        // If a cluster rewrites all keys between two runs, no run can be verified.
+        reason::UNVERIFIED => head.origin.reason != reason::UNVERIFIED,
+        _ => false,
+    };
     let end = head.state.time;
     is_replaced
         && next.origin.history != head.origin.history

@@ -108,8 +108,8 @@ impl<C: Cluster> Survey<'_, C> {
                     }
                 }
             }
-            Match::Plausible | Match::Compacted => reason::COMPACTED,
-            Match::Unverified => reason::UNVERIFIED,
+            Match::Plausible => reason::COMPACTED,
+            Match::Compacted | Match::Unverified => reason::UNVERIFIED,
         };
         if history.is_none() && recorder.has_live_writer(&end, Patience::Full).await? {
             return Err(Error::Conflict);

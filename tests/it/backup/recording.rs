@@ -116,7 +116,7 @@ fn compactions(setup: &mut Setup) {
 
     // Without keys, the revision is only in the compaction mark.
     setup.run("ekctl del '' --from-key; ekctl compact 9 --physical; once; ekctl put f 10; once");
-    assert_eq!(setup.reasons(), ["first", "compacted", "compacted"]);
+    assert_eq!(setup.reasons(), ["first", "compacted", "unverified"]);
     setup.assert_equals_server("b@10", 10);
 }
 

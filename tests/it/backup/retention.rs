@@ -82,10 +82,25 @@ fn the_last_chain_of_a_replaced_cluster_stays_for_30_days() {
 
 #[test]
 fn a_compaction_between_runs_is_no_replacement() {
-    let setup = Setup::new();
-    let writes = "for _ in 1 2 3; do ekctl put a $n; done; ekctl compaction --keep 0 --physical";
-    setup.run(&format!("for n in 1 2 3 4; do {writes}; once --full --keep 2; done"));
-    assert_eq!(snapshots(&setup), "3 4");
+    // The server keeps the hash of a compacted revision, which would verify a chain that ends there.
+    let writes = "for _ in 1 2 3; do ekctl put a $n; done; ekctl compaction --keep 1 --physical";
+    // Without a lasting key, nothing shows that the first chain is from the same cluster.
+    for (start, kept) in [("ekctl put lasting 1", "4 5"), (":", "1 4 5")] {
+        let setup = Setup::new();
+        setup.run(&format!("{start}; for n in {{1..5}}; do {writes}; once --full --keep 2; done"));
+        assert_eq!(snapshots(&setup), kept);
+    }
+}
+
+#[test]
+fn a_compaction_does_not_hide_a_replacement() {
+    let mut setup = Setup::new();
+    setup.run("ekctl put a 2; once --keep 1");
+    setup.restart("rm -r data");
+    let writes = "for _ in 1 2 3; do ekctl put b $n; done; ekctl compaction --keep 0 --physical";
+    setup.run(&format!("for n in 1 2 3; do {writes}; once --keep 1; done"));
+    assert_eq!(snapshots(&setup), "1 4");
+    setup.expect(0, "ekutl get a b/chain-00000001-*", "a 2");
 }
 
 #[test]

@@ -164,7 +164,7 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
 /// Returns whether a chain after `revision` began with a compaction, but without an incident.
 fn is_unconfirmed_without_gap(backup: &Backup, listing: &Listing, revision: i64) -> bool {
     backup.chains.iter().flat_map(|chain| &chain.head).map(|head| &head.origin).any(|origin| {
-        origin.reason == reason::COMPACTED
+        [reason::COMPACTED, reason::UNVERIFIED].contains(&&*origin.reason)
             && origin.history == origin.name
             && revision < origin.oldest()
             && listing.incidents.iter().all(|incident| incident.chain != origin.name)

@@ -11,7 +11,7 @@ use std::time::Instant;
 
 use crate::client;
 use crate::cmd::ctl::session::{Context, Rpc, Session};
-use crate::cmd::output::{Format, warn};
+use crate::cmd::output::Format;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
 use crate::key_file::seed::Accounts;
@@ -121,10 +121,8 @@ fn enable(args: &EnableArgs, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let started = Instant::now();
     let login = session.block_on(admin_login::predict(&session))?;
-    match login.and_then(|login| admin_login::find_lock_out(login, &session)) {
-        Some(problem) if args.force => warn(problem.text),
-        Some(problem) => return Err(problem.hint("to go on anyway, pass --force").into()),
-        None => {}
+    if let Some(login) = login {
+        admin_login::approve(login, args.force, &session)?;
     }
     context.extend_deadline(started.elapsed());
     let client = session.client_with_deadline(context.deadline());

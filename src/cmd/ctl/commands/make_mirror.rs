@@ -12,7 +12,7 @@ use crate::client::members::same_address;
 use crate::client::{self, Client, Identity, Tls, WatchError};
 use crate::cmd::ctl::progress_output::ProgressOutput;
 use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, monitor_leader, runtime};
-use crate::cmd::output::write_note;
+use crate::cmd::output::{warn, write_note};
 use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::go::flags::quoted;
@@ -216,8 +216,12 @@ async fn check_destination(
             "the destination is the source's own cluster, so the mirror would copy its copies forever",
         )
         .hint("name another cluster, or pass a --dest-prefix that is outside --prefix")),
-        // The mirror itself reports a cluster that it cannot use.
-        Ok(false) | Err(_) => Ok(()),
+        // A read-only destination ends the mirror at its first write.
+        Ok(false) | Err(client::Error::ReadOnly { .. }) => Ok(()),
+        Err(error) => {
+            warn(format_args!("cannot check that the destination is another cluster: {error}"));
+            Ok(())
+        }
     }
 }
 

@@ -3,9 +3,10 @@
 use std::path::Path;
 
 use crate::client::{self, Endpoint};
-use crate::cmd::Error;
+use crate::cmd::ctl::findings::{Consent, Findings};
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::{warn, write_note};
+use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
 use crate::key_file::seed::{PasswordReader, Seed};
 use crate::ops::auth::{AdminLogin, Change, find_admin_login, is_auth_enabled};
@@ -47,24 +48,33 @@ pub(super) async fn predict(session: &Session) -> Result<Option<AdminLogin>, Err
     Ok(None)
 }
 
-/// Returns why `auth enable` would lock the administrators out.
-pub(super) fn find_lock_out(login: AdminLogin, session: &Session) -> Option<Diagnostic> {
+/// Refuses an `auth enable` that would lock the administrators out.
+pub(super) fn approve(login: AdminLogin, force: bool, session: &Session) -> Result<(), Error> {
+    const FORCE: &str = "to go on anyway, pass --force";
+    let mut findings = Findings::default();
     match login {
         AdminLogin::WrongPassword => {
-            Some(Diagnostic::new(WRONG_PASSWORD).hint(WRONG_PASSWORD_HINT))
+            findings.refuse(Diagnostic::new(WRONG_PASSWORD).hints([WRONG_PASSWORD_HINT, FORCE]));
         }
         AdminLogin::Impossible if session.block_on(may_use_tls(session)) => {
-            warn(format_args!("{NO_PASSWORD}, so only a certificate can log in as one"));
-            None
+            findings.warn(format!("{NO_PASSWORD}, so only a certificate can log in as one").into());
         }
-        AdminLogin::Impossible => Some(
-            Diagnostic::new(format!(
-                "nobody could log in: {NO_PASSWORD}, and no member advertises TLS"
-            ))
-            .hint("delete the user root, and add it again with a password"),
-        ),
-        _ => None,
+        AdminLogin::Impossible => {
+            let text = format!("nobody could log in: {NO_PASSWORD}, and no member advertises TLS");
+            let hint = "delete the user root, and add it again with a password";
+            findings.refuse(Diagnostic::new(text).hints([hint, FORCE]));
+        }
+        _ => {}
     }
+    let consent = Consent {
+        force,
+        yes: true,
+        writes: true,
+        can_ask: false,
+        refusal: Exit::Error,
+        declined: "authentication stays off",
+    };
+    findings.decide(consent, || Ok(String::new())).map(drop)
 }
 
 /// Returns `false` only if neither this client nor any member's client URL is known to use TLS.
