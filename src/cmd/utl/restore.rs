@@ -304,9 +304,10 @@ fn request<'a>(
     let content = source.checked.content(&context.reader.opening)?;
     let token = &args.initial_cluster_token;
     let request = Request { cluster, name, token, bump, content, now: SystemTime::now() };
-    if source.is_chosen_by_age && request.has_peers() && args.member.is_empty() {
-        return Err(Error::usage("an age would give each member another revision")
-            .hint(format!("on every host, use --to-rev {} instead", content.revision)));
+    let has_other_hosts = request.has_peers() && args.member.is_empty();
+    if has_other_hosts && context.mode == Mode::Native && source::depends_on_the_time(args) {
+        return Err(Error::usage("an age, or the latest state of a continuous backup, can give each member another revision")
+            .hint(format!("on every host, choose the revision with --to-rev {}", content.revision)));
     }
     Ok(request)
 }

@@ -99,19 +99,36 @@ impl<D: Exchange> SeparateWal<'_, D> {
         _ = remove_leftovers(disk, data_dir, Some(wal_dir));
         // This succeeds only if there were no old segments.
         _ = disk.remove_dir(&wal_dir.join(old_name));
-        Ok(())
+        Ok(self.redirect_old_link()?)
+    }
+
+    /// Keeps a reader of the old member from replaying the new WAL.
+    fn redirect_old_link(&self) -> Result<(), disk::Error> {
+        let old = self.data_dir.join(self.old_name);
+        let link = old.join(layout::WAL_NAME);
+        if !self.is_link_to_wal(&link) {
+            return Ok(());
+        }
+        self.disk.remove(&link)?;
+        let segments = self.disk.resolve(&self.wal_dir.join(self.old_name));
+        if self.disk.exists(&segments)? {
+            symlink(Ok(segments), link)?;
+        }
+        self.disk.sync_dir(&old)
+    }
+
+    fn is_link_to_wal(&self, path: &Path) -> bool {
+        path.is_symlink() && self.disk.resolve(path) == self.disk.resolve(self.wal_dir)
     }
 
     /// Gives the new member the link through which the old one reaches the WAL, if there is one.
     fn copy_link(&self) -> Result<(), disk::Error> {
         let old = self.data_dir.join(layout::WAL);
-        if !old.is_symlink() || self.disk.resolve(&old) != self.disk.resolve(self.wal_dir) {
+        if !self.is_link_to_wal(&old) {
             return Ok(());
         }
         let member = self.data_dir.join(NEW);
-        let file = member.join(layout::WAL_NAME);
-        let linked = old.read_link().and_then(|target| std::os::unix::fs::symlink(target, &file));
-        linked.map_err(|source| disk::Error::Failed { operation: "symlink", file, source })?;
+        symlink(old.read_link(), member.join(layout::WAL_NAME))?;
         self.disk.sync_dir(&member)
     }
 
@@ -156,6 +173,11 @@ impl<D: Exchange> SeparateWal<'_, D> {
         disk.sync_dir(wal_dir)?;
         move_segments(disk, &wal_dir.join(NEW), wal_dir)
     }
+}
+
+fn symlink(target: std::io::Result<PathBuf>, file: PathBuf) -> Result<(), disk::Error> {
+    let linked = target.and_then(|target| std::os::unix::fs::symlink(target, &file));
+    linked.map_err(|source| disk::Error::Failed { operation: "symlink", file, source })
 }
 
 fn describe(storage: &dyn Storage, wal_dir: &Path) -> String {

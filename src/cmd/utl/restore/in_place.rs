@@ -1,20 +1,24 @@
 //! `ekutl snapshot restore --in-place` and `--config`: replaces the data of a stopped member.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 
 use super::member::Member;
 use super::owner::NewFiles;
 use super::{
     Context, RestoreArgs, alarms, is_given, parse_cluster, remedy, source, target, way_back,
 };
-use crate::cmd::{Error, Progress};
+use crate::cmd::{Error, Exit, Progress};
 use crate::data_dir::layout;
 use crate::diagnostic::Diagnostic;
 use crate::doctor::repair::Identity;
 use crate::inspect::restored::{only_member, stored_members};
 use crate::inspect::{MemberFacts, MembersReport};
-use crate::maintain::{InitialCluster, OnDisk, Storage as _};
-use crate::recovery::preflight::{InPlaceTarget, OldCluster, OldMember, Request, new_token};
+use crate::maintain::{InitialCluster, OnDisk, Storage as _, unused_path};
+use crate::recovery::preflight::{
+    Content, Harm, InPlaceTarget, OldCluster, OldMember, Request, new_token,
+};
+use crate::text::shell::quote_path;
 
 const SAME_RESTORE: &str = "every member needs the same backup, --initial-cluster, token and \
     bump, so check that all hosts print this revision and cluster ID before you start any";
@@ -46,7 +50,10 @@ impl InPlace<'_> {
         let Self { args, target, context, .. } = self;
         let (data_dir, wal_dir) = (target.data_dir(), target.separate_wal());
         let (name, cluster) = self.choose_cluster()?;
-        let source = self.open_source()?;
+        if cluster.names().nth(1).is_some() && !args.force {
+            self.expect_shared_source()?;
+        }
+        let source = self.open_source().map_err(|error| self.add_harms(error, &cluster, &name))?;
         let request = super::request(args, &source, &cluster, &name, context)?;
         let old = self.used.as_ref().map(|used| used.cluster(&request, &context.reader.opening));
         if let Some(old) = &old {
@@ -74,17 +81,76 @@ impl InPlace<'_> {
         Ok(())
     }
 
-    fn open_source(&self) -> Result<source::Opened, Error> {
+    /// Returns the name of the `member` directory, or of an old one, that the input reads.
+    fn own_input(&self) -> Option<PathBuf> {
         let disk = OnDisk::default();
-        let (input, data_dir) = (disk.resolve(self.input), disk.resolve(self.target.data_dir()));
-        let is_own = input == data_dir || input.starts_with(data_dir.join(layout::MEMBER));
-        let own_wal = self.target.separate_wal().filter(|_| is_own);
-        source::open(
-            self.input,
-            self.args.source_wal_dir.as_deref().or(own_wal),
-            self.args,
-            self.context,
+        let input = disk.resolve(self.input);
+        let inside = input.strip_prefix(disk.resolve(self.target.data_dir())).ok()?;
+        let mut parts = inside.iter();
+        let name = parts.next().map_or(Some(layout::MEMBER), |name| name.to_str())?;
+        let is_whole = ["", layout::DATABASE_IN_MEMBER].map(Path::new).contains(&parts.as_path());
+        (is_whole && (name == layout::MEMBER || layout::is_old_member(name))).then(|| name.into())
+    }
+
+    /// Returns the separate WAL directory of the input.
+    fn source_wal(&self) -> Option<PathBuf> {
+        let own = || {
+            let (wal, name) = (self.target.separate_wal()?, self.own_input()?);
+            let is_current = name == Path::new(layout::MEMBER);
+            if is_current {
+                Some(wal.to_owned())
+            } else {
+                Some(wal.join(name)).filter(|it| it.exists())
+            }
+        };
+        self.args.source_wal_dir.clone().or_else(own)
+    }
+
+    fn open_source(&self) -> Result<source::Opened, Error> {
+        source::open(self.input, self.source_wal().as_deref(), self.args, self.context)
+    }
+
+    /// The same path is other data on each host, and members that differ form a healthy cluster.
+    fn expect_shared_source(&self) -> Result<(), Error> {
+        let Some(name) = self.own_input() else { return Ok(()) };
+        let input = quote_path(&self.target.data_dir().join(name));
+        let wal = self.source_wal().map(|wal| format!(" --wal-dir {}", quote_path(&wal)));
+        let out = quote_path(&unused_path(Path::new("recovered"), ".db", Path::exists));
+        Err(Error::usage(
+            "every member needs the same backup, but the input is this host's own data",
         )
+        .hint(format!(
+            "run `ekutl salvage {input}{} --out {out}` on the host with the best data, copy that \
+                 file to every host, and restore it there",
+            wal.unwrap_or_default()
+        )))
+    }
+
+    /// Adds to the error of a source what its `--force` would override too.
+    fn add_harms(&self, error: Error, cluster: &InitialCluster, name: &str) -> Error {
+        let Self { args, context, .. } = self;
+        let is_refusal = self.input.exists() && error.exit(context.mode) == Exit::Error;
+        let Some(used) = self.used.as_ref().filter(|_| is_refusal && !args.force) else {
+            return error;
+        };
+        // The revision of the source is unknown, so this assumes the lowest.
+        let request = Request {
+            cluster,
+            name,
+            token: &args.initial_cluster_token,
+            bump: is_given("bump-revision", context).then_some(args.bump_revision),
+            content: Content::default(),
+            now: SystemTime::now(),
+        };
+        let old = used.cluster(&request, &context.reader.opening);
+        let harms = request.harms(&old).unwrap_or_default();
+        let describe = |harm: &Harm| match harm {
+            Harm::RevisionFalls { old, .. } => format!("\nthe revision may fall below {old}"),
+            harm => format!("\n{harm}"),
+        };
+        let hints = remedy::hints(&harms, &request, &old, args, context).unwrap_or_default();
+        let findings = String::from_iter(harms.iter().map(describe));
+        error.map_text(|text| format!("{text}{findings}")).hints(hints)
     }
 
     /// Refuses a restore that would do harm, unless the user has passed `--force`.
@@ -92,7 +158,9 @@ impl InPlace<'_> {
         let Self { args, context, .. } = self;
         let harms = request.harms(old)?;
         if !harms.is_empty() && !args.force {
-            return Err(remedy::refusal(&harms, request, old, args, context)?);
+            return Err(Error::new(Vec::from_iter(harms.iter().map(Harm::to_string)).join("\n"))
+                .hints(remedy::hints(&harms, request, old, args, context)?)
+                .hint("to restore anyway, add --force"));
         }
         harms.iter().for_each(|harm| context.warn(harm));
         if old.revision.is_none() && request.bump.is_some_and(|bump| bump > 0) {
@@ -168,6 +236,7 @@ impl InPlace<'_> {
             }));
         }
         let Ok(cluster) = InitialCluster::parse(&list) else { return Ok(error) };
+        self.expect_shared_source()?;
         let source = self.open_source()?;
         let request = super::request(args, &source, &cluster, &own.name, context)?;
         // The current data stands in for a restore that only other hosts have run.

@@ -13,6 +13,8 @@ pub(super) struct Member {
     data_dir: PathBuf,
     wal_dir: Option<PathBuf>,
     pub(super) is_configured: bool,
+    /// The configuration confirms the data directory.
+    has_configured_path: bool,
     pub(super) name: Option<String>,
     /// The value of `--initial-advertise-peer-urls`.
     pub(super) peer_urls: Option<String>,
@@ -57,7 +59,17 @@ impl Member {
             true => settings.data_dir().map_err(unknown("--data-dir"))?,
             false => self.data_dir,
         };
+        let has_configured_path = settings.has_data_dir(&data_dir);
+        let is_other_directory = !has_configured_path && settings.data_dir().is_ok();
         let wal_dir = match self.wal_dir {
+            // The configured member would be left with its old database and the new WAL.
+            None if is_other_directory && settings.is_set("wal-dir") => {
+                return Err(Error::usage(format!(
+                    "the WAL directory in {} belongs to another --data-dir",
+                    file.display()
+                ))
+                .hint("leave out --data-dir, or also pass --wal-dir"));
+            }
             None => settings.path("wal-dir").map_err(unknown("--wal-dir"))?,
             given => given,
         };
@@ -66,6 +78,7 @@ impl Member {
             wal_dir: wal_dir.or_else(|| settings.is_complete.then(|| data_dir.join(layout::WAL))),
             data_dir,
             is_configured: true,
+            has_configured_path,
             name: self.name.or(facts.name),
             peer_urls: self.peer_urls.or(facts.peer_urls.map(|urls| urls.join(","))),
             user: settings.user_id,
@@ -76,7 +89,7 @@ impl Member {
         Directories {
             data_dir: &self.data_dir,
             wal_dir: self.wal_dir.as_deref(),
-            is_configured: self.is_configured,
+            is_configured: self.has_configured_path,
         }
     }
 }

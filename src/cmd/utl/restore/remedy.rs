@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::{Context, RestoreArgs};
+use super::{Context, RestoreArgs, is_given};
 use crate::cmd::Error;
 use crate::doctor::repair::bump_flags;
 use crate::excerpt::Url;
@@ -14,17 +14,18 @@ use crate::text::shell::{quote, quote_path};
 const REPLACED: [&str; 4] =
     ["initial-cluster", "initial-cluster-token", "bump-revision", "mark-compacted"];
 
-pub(super) fn refusal(
+/// Returns how to avoid `harms`.
+pub(super) fn hints(
     harms: &[Harm],
     request: &Request<'_>,
     old: &OldCluster,
     args: &RestoreArgs,
     context: &Context,
-) -> Result<Error, Error> {
-    let mut error = Error::new(Vec::from_iter(harms.iter().map(Harm::to_string)).join("\n"));
+) -> Result<Vec<String>, Error> {
+    let mut hints = Vec::new();
     let is_identity = |harm: &Harm| matches!(harm, Harm::OtherMember { .. });
     if let Some(former) = &old.other_member {
-        error = error.hint(format!(
+        hints.push(format!(
             "if this is the host of {former}, restore with --name {} --initial-advertise-peer-urls {}",
             quote(former),
             quote(&Url::join(&peer_urls(request.cluster, former), ","))
@@ -32,13 +33,13 @@ pub(super) fn refusal(
     }
     if !harms.iter().all(is_identity) {
         let remedy = request.remedy(old)?;
-        error = error.hint(match (request.has_peers(), old.has_peers) {
+        hints.push(match (request.has_peers(), old.has_peers) {
             (true, _) => for_every_host(request.cluster, &remedy, args, context),
             (false, true) => format!("restore with {}", flags(&remedy)),
             (false, false) => format!("restore with {}", bump_flags(remedy.bump)),
         });
     }
-    Ok(error.hint("to restore anyway, add --force"))
+    Ok(hints)
 }
 
 /// Returns the hint that gives all hosts the same bump and token.
@@ -49,8 +50,13 @@ pub(super) fn for_every_host(
     context: &Context,
 ) -> String {
     let start = "on every host, also where a restore has succeeded,";
+    let names_a_host = ["name", "initial-advertise-peer-urls"].map(|it| is_given(it, context));
     if args.config.is_none() {
         return format!("{start} restore with {}", flags(remedy));
+    }
+    if names_a_host.contains(&true) {
+        let list = quote(&entries(cluster));
+        return format!("{start} restore with --initial-cluster {list} {}", flags(remedy));
     }
     let kept = context.given.iter().filter(|given| !REPLACED.contains(&&*given.name));
     let kept = kept.flat_map(|given| given.canonical()).map(|it| quote(&it.to_string_lossy()));

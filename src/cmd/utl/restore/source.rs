@@ -9,9 +9,11 @@ use crate::cmd::input::{describe_truncation, environment};
 use crate::cmd::utl::backup::parse_target;
 use crate::cmd::{Error, Progress, offline};
 use crate::input::{History, Scratch, remove_all_before_exit};
+use crate::inspect::restored::active_alarms;
 use crate::inspect::{self, OpenError, Opening};
 use crate::maintain::{OnDisk, RestoreError, expect_hash};
 use crate::os::signals::TerminationHook;
+use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::preflight::CheckedSource;
 use crate::recovery::source::{Accept, Checks, Usage};
 use crate::recovery::{Input, SalvageOptions, salvage};
@@ -19,8 +21,6 @@ use crate::text::shell::quote_path;
 
 pub(super) struct Opened {
     pub(super) checked: CheckedSource,
-    /// Another host, which runs the command later, would get another revision.
-    pub(super) is_chosen_by_age: bool,
     /// Holds the snapshot that `--to-rev` has cut from the input.
     _scratch: Option<(Scratch, TerminationHook)>,
 }
@@ -34,10 +34,6 @@ pub(super) fn open(
 ) -> Result<Opened, Error> {
     let target = parse_target(args.to_rev, args.to_time.as_deref())?;
     let (location, suffix) = split_location(argument);
-    let is_continuous = || {
-        is_backup(location)
-            || is_url(location) && Backup::open(location, None, &environment()).is_ok()
-    };
     let with_suffix = |point: &dyn Display| {
         let mut path = argument.as_os_str().to_owned();
         path.push(format!("@{point}"));
@@ -48,7 +44,7 @@ pub(super) fn open(
         _ if suffix.is_some() => {
             return Err(Error::usage("use either LOCATION@..., or --to-rev or --to-time"));
         }
-        Target::Revision(revision) if is_continuous() => (with_suffix(&revision), None),
+        Target::Revision(revision) if is_continuous(location) => (with_suffix(&revision), None),
         Target::Revision(revision) => (argument.to_owned(), Some(revision)),
         Target::Time(time) if is_backup(location) || is_url(location) => (with_suffix(&time), None),
         Target::Time(_) => {
@@ -58,21 +54,42 @@ pub(super) fn open(
             .hint("use --to-rev"));
         }
     };
-    let is_chosen_by_age = args.to_time.as_deref().or(suffix).is_some_and(is_age);
     let checked = check(&argument, wal_dir, args, context)?;
     let Some(revision) = cut else {
-        return Ok(Opened { checked, is_chosen_by_age, _scratch: None });
+        return Ok(Opened { checked, _scratch: None });
     };
+    // The snapshot of an earlier revision has no alarms.
+    if let CheckedSource::Opened(source) = &checked
+        && source
+            .with_database(&context.reader.opening, active_alarms)?
+            .contains(&AlarmType::Corrupt)
+    {
+        let text = "the input has an active CORRUPT alarm, which --to-rev clears";
+        if !args.force {
+            return Err(Error::new(text).hint("if the data is from a healthy member, add --force"));
+        }
+        context.warn(text);
+    }
     let cleanup = TerminationHook::install(remove_all_before_exit);
     let scratch = Scratch::new(&context.reader.opening.temporary)?;
     let snapshot = scratch.path().join("snapshot.db");
     cut_at(checked.path(), wal_dir, revision, &snapshot, args, context)?;
     let checked = check(&snapshot, None, args, context)?;
-    Ok(Opened { checked, is_chosen_by_age, _scratch: Some((scratch, cleanup)) })
+    Ok(Opened { checked, _scratch: Some((scratch, cleanup)) })
 }
 
-fn is_age(time: &str) -> bool {
-    time.trim_end().ends_with("ago")
+fn is_continuous(location: &Path) -> bool {
+    is_backup(location) || is_url(location) && Backup::open(location, None, &environment()).is_ok()
+}
+
+/// Returns whether the same arguments can give a host that runs them later another revision.
+pub(super) fn depends_on_the_time(args: &RestoreArgs) -> bool {
+    let Some(argument) = args.args.first().filter(|_| args.to_rev.is_none()) else { return false };
+    let (location, suffix) = split_location(Path::new(argument));
+    match args.to_time.as_deref().or(suffix) {
+        None | Some("latest") => is_continuous(location),
+        Some(time) => time.trim_end().ends_with("ago"),
+    }
 }
 
 /// Writes a snapshot of `revision`, which can be in the database's history or in the WAL.

@@ -17,6 +17,7 @@ pub(super) fn show(target: &InPlaceTarget<'_>, old: &OldMember, context: &Contex
             .into_iter()
             .for_each(|wal| context.note(format!("the old WAL is in {wal}")));
     }
+    let old_link = old.path.join(layout::WAL_NAME);
     let (data_dir, wal_dir) = (target.data_dir(), target.separate_wal());
     let is_taken =
         |name: &Path| [data_dir].into_iter().chain(wal_dir).any(|it| it.join(name).exists());
@@ -36,6 +37,12 @@ pub(super) fn show(target: &InPlaceTarget<'_>, old: &OldMember, context: &Contex
         commands.extend([format!("touch {member}"), format!("mkdir {aside}")]);
         commands.push(format!("mv {wal}/*.wal {aside}"));
         commands.extend(old_wal.iter().map(|old| format!("mv {old}/*.wal {wal} && rmdir {old}")));
+        if let Ok(link) = data_dir.join(layout::WAL).read_link()
+            && (old_link.is_symlink() || !old_link.exists())
+        {
+            commands.push(format!("ln -sfn {} {old}/wal", quote_path(&link)));
+            commands.push(format!("ln -sfn {aside} {undone}/wal"));
+        }
         commands.push(format!("rm {member}"));
     }
     commands.push(format!("mv {old} {member}"));

@@ -142,7 +142,8 @@ fn separate_or_linked_wal_is_replaced_and_the_way_back_restores_both_also_as_roo
             &sandbox.succeeds(&format!("ekutl verify data{flag}")).stdout,
             "entries 1 to 1,",
         );
-        sandbox.succeeds("ekutl verify data/member.old --wal-dir disk/member.old");
+        let old_wal = if flag.is_empty() { "" } else { " --wal-dir disk/member.old" };
+        let old = sandbox.succeeds(&format!("ekutl verify data/member.old{old_wal}")).stdout;
 
         // The second restore must see the WAL of the first, which has not run.
         let back = line_after(&stderr, "run:\n");
@@ -153,6 +154,8 @@ fn separate_or_linked_wal_is_replaced_and_the_way_back_restores_both_also_as_roo
         ));
         run(&format!("{back}; rm -f disk/*.tmp; ! ({back})"));
         assert_eq!(run(listing), before, "{layout}");
+        let log = |report: &str| line_after(report, "log: ").to_owned();
+        assert_eq!(log(&sandbox.succeeds(&format!("ekutl verify data{flag}")).stdout), log(&old));
     }
 }
 
@@ -320,6 +323,8 @@ fn config_of_the_only_member_needs_no_other_flag() {
     fs::rename(sandbox.path("data/member/wal"), sandbox.path("log")).unwrap();
     let [data, log] = ["data", "log"].map(|name| sandbox.path(name).display().to_string());
     sandbox.write("env", format!("ETCD_DATA_DIR={data}\nETCD_WAL_DIR={log}\n"));
+    let other = "ekutl snapshot restore backup --config env --data-dir other";
+    refused(&sandbox, other, 128, "belongs to another --data-dir");
     // The input is the member itself, whose WAL is in the configured directory.
     let stderr = sandbox.succeeds("ekutl snapshot restore data --config env --to-rev 700").stderr;
     assert_has(&stderr, "restored revision 1000000700 ");
@@ -329,4 +334,39 @@ fn config_of_the_only_member_needs_no_other_flag() {
         keys("data --wal-dir log"),
         keys("data/member.old --wal-dir log/member.old --rev 700")
     );
+}
+
+#[test]
+fn no_line_for_every_host_names_what_differs_between_hosts() {
+    let sandbox = member("data-3.5");
+    write_manifest(&sandbox, "m0", 21101, "data");
+    let restore = |rest: &str| format!("ekutl snapshot restore {rest} --config etcd.yaml");
+    let list = "--initial-cluster m0=http://127.0.0.1:21101,m2=http://127.0.0.1:21121";
+    for input in ["data".to_owned(), format!("data/member/snap/db --skip-hash-check {list}")] {
+        let stderr = refused(&sandbox, &restore(&input), 128, "this host's own data");
+        assert_has(&stderr, "`ekutl salvage ");
+    }
+    let stderr =
+        refused(&sandbox, &restore("backup --name m0"), 128, "restore with --initial-cluster");
+    assert!(!stderr.contains("--name"), "{stderr}");
+
+    bash(&sandbox.path(""), "ekd run -- sh -c 'ekctl put a 1; ekctl backup run b --once'");
+    let plain = format!(
+        "ekutl snapshot restore b --data-dir new --name m0 {list} \
+        --initial-advertise-peer-urls http://127.0.0.1:21101"
+    );
+    sandbox.fails(&plain, 128, "--to-rev 2");
+    sandbox.succeeds(&format!("{plain} --to-rev 2"));
+}
+
+#[test]
+fn refused_source_also_lists_what_force_would_override() {
+    let sandbox = member("data-3.5");
+    write_manifest(&sandbox, "m0", 21101, "data");
+    sandbox.edit("backup", |bytes| *bytes.last_mut().unwrap() ^= 1);
+    let line = "ekutl snapshot restore backup --config etcd.yaml \
+        --initial-cluster m0=http://127.0.0.1:21101,m2=http://127.0.0.1:21121";
+    let stderr = refused(&sandbox, line, 1, "the revision may fall below");
+    let hinted = sandbox.succeeds(&format!("{} --force", line_after(&stderr, "run:\n  "))).stderr;
+    assert!(!hinted.contains("would"), "{hinted}");
 }
