@@ -73,9 +73,6 @@ pub(crate) enum RestoreSource {
     File,
     /// A database image, which has no SHA-256.
     Image(Arc<dyn Image>),
-    /// The [`Storage`] is an overlay in which `<data-dir>/member.unfinished/snap/db` is already the
-    /// database, so nothing is copied.
-    Placed,
 }
 
 /// Restore options that etcdutl does not have.
@@ -95,7 +92,7 @@ impl RestoreOptions {
         storage: &dyn Storage,
         plan: &Restore<'_>,
     ) -> Result<(), RestoreError> {
-        Target::check(storage, plan, self).map(drop)
+        Target::check(storage, plan, self.adopt_directory).map(drop)
     }
 
     /// Like [`restore`], with these options.
@@ -104,24 +101,21 @@ impl RestoreOptions {
         storage: &Arc<dyn Storage>,
         plan: &Restore<'_>,
     ) -> Result<Restored, RestoreError> {
-        let mut target = Target::check(&**storage, plan, self)?;
+        let mut target = Target::check(&**storage, plan, self.adopt_directory)?;
         let source = self.open_source(&**storage, plan)?;
-        build_member(storage, plan, source.as_ref(), &mut target).inspect_err(|_| target.undo())
+        build_member(storage, plan, &source, &mut target).inspect_err(|_| target.undo())
     }
 
     fn open_source(
         &self,
         storage: &dyn Storage,
         plan: &Restore<'_>,
-    ) -> Result<Option<Source>, RestoreError> {
+    ) -> Result<Source, RestoreError> {
         Ok(match &self.source {
-            RestoreSource::File => Some(Source::File(SnapshotFile::open(
-                storage,
-                plan.snapshot,
-                plan.skip_hash_check,
-            )?)),
-            RestoreSource::Image(image) => Some(Source::Image(image.clone())),
-            RestoreSource::Placed => None,
+            RestoreSource::File => {
+                Source::File(SnapshotFile::open(storage, plan.snapshot, plan.skip_hash_check)?)
+            }
+            RestoreSource::Image(image) => Source::Image(image.clone()),
         })
     }
 }
@@ -220,7 +214,7 @@ pub fn restore(storage: &Arc<dyn Storage>, plan: &Restore<'_>) -> Result<Restore
 fn build_member(
     storage: &Arc<dyn Storage>,
     plan: &Restore<'_>,
-    source: Option<&Source>,
+    source: &Source,
     target: &mut Target<'_>,
 ) -> Result<Restored, RestoreError> {
     let ids = plan.cluster.ids(plan.token)?;
@@ -239,11 +233,9 @@ fn build_member(
     let cluster_id = cluster_id(ids.iter().map(|(id, _)| *id));
 
     // This handle holds the database's lock until the restore ends.
-    let copy = target.create(source.is_none())?;
-    if let Some((copy, source)) = copy.as_ref().zip(source) {
-        source.copy_to(&**copy)?;
-    }
-    let revision = update_database(&**storage, copy.clone(), &target.db(), &members, plan)
+    let copy = target.create()?;
+    source.copy_to(&*copy)?;
+    let revision = update_database(copy.clone(), &target.db(), &members, plan)
         .map_err(|error| blame_snapshot(error, plan.snapshot))?;
 
     let metadata = Metadata { node_id: member_id, cluster_id };
@@ -277,17 +269,13 @@ fn blame_snapshot(mut error: RestoreError, snapshot: &Path) -> RestoreError {
 
 /// Writes the new members, index and term, and bumps the revision. Returns the newest revision.
 fn update_database(
-    storage: &dyn Storage,
-    copy: Option<Arc<dyn Handle>>,
+    copy: Arc<dyn Handle>,
     path: &Path,
     members: &[Member],
     plan: &Restore<'_>,
 ) -> Result<i64, RestoreError> {
     let options = bolt::Options { headroom: 0, ..bolt::Options::default() };
-    let mut db = match copy {
-        Some(locked) => Db::of_handle(locked, &options)?,
-        None => Db::open(storage, path, &options)?,
-    };
+    let mut db = Db::of_handle(copy, &options)?;
     let bump = plan.bump_revision;
     let mut newest = newest_revision(&mut db, path)?;
     let mut tx = db.begin()?;

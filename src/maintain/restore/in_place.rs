@@ -122,7 +122,7 @@ impl RestoreOptions {
         let old_name = unused_path(Path::new(layout::MEMBER), layout::OLD_SUFFIX, is_taken);
         let source = self.open_source(disk, plan)?;
         let build = |mut target: Target<'_>| {
-            let built = build_member(&storage, plan, source.as_ref(), &mut target);
+            let built = build_member(&storage, plan, &source, &mut target);
             built.inspect_err(|_| target.undo())
         };
         let restored = match plan.wal_dir {

@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{Restore, RestoreError, RestoreOptions, RestoreSource};
+use super::{Restore, RestoreError};
 use crate::data_dir::{GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
 use crate::disk::{self, Handle, Lock, Open, Owner, Storage, clean, parent_of, with_suffix};
 
@@ -125,13 +125,9 @@ impl<'s> Target<'s> {
     pub(super) fn check(
         storage: &'s dyn Storage,
         plan: &Restore<'_>,
-        options: &RestoreOptions,
+        adopt: bool,
     ) -> Result<Self, RestoreError> {
-        let (adopt, placed) =
-            (options.adopt_directory, matches!(options.source, RestoreSource::Placed));
-        // With `placed`, the storage is an overlay that already provides the database. The overlay
-        // matches the caller's exact path, so the path must not be normalized.
-        let data_dir = if placed { plan.data_dir.to_owned() } else { clean(plan.data_dir) };
+        let data_dir = clean(plan.data_dir);
         let mut target = Self {
             requested: plan.data_dir.to_owned(),
             owner: if adopt { Owner::of_target(plan.data_dir) } else { None },
@@ -146,7 +142,7 @@ impl<'s> Target<'s> {
             adopt && names.iter().any(|name| entry.name == *name)
         };
         let empty = match storage.kind(&target.data_dir)? {
-            Some(true) => placed || storage.list(&target.data_dir)?.iter().all(is_ignored),
+            Some(true) => storage.list(&target.data_dir)?.iter().all(is_ignored),
             Some(false) => false,
             None => true,
         };
@@ -225,25 +221,21 @@ impl<'s> Target<'s> {
         }
     }
 
-    /// Creates the directories and, unless `placed` is true, an empty locked database.
+    /// Creates the directories and an empty locked database.
     ///
     /// Keep the returned handle open. Its lock shows other processes that this restore is running.
-    pub(super) fn create(&mut self, placed: bool) -> Result<Option<Arc<dyn Handle>>, RestoreError> {
+    pub(super) fn create(&mut self) -> Result<Arc<dyn Handle>, RestoreError> {
         self.create_dirs(&self.data_dir.clone())?;
         self.create_unfinished(&self.staging.clone(), |target| target.occupied())?;
         // Another restore may have finished since `check`. None can finish while this one has
         // the `.unfinished` directory.
-        if !placed && self.storage.exists(&self.member)? {
+        if self.storage.exists(&self.member)? {
             let data_dir = self.requested.clone();
             return Err(RestoreError::Occupied { data_dir, occupant: Occupant::Other });
         }
         self.storage.create_dir(&self.snap(), DIR_MODE)?;
-        let mut db = None;
-        if !placed {
-            let file = self.storage.open(&self.db(), Open::New(DB_MODE))?;
-            lock_new_database(&*file)?;
-            db = Some(file);
-        }
+        let db = self.storage.open(&self.db(), Open::New(DB_MODE))?;
+        lock_new_database(&*db)?;
         self.storage.sync_dir(&self.data_dir)?;
         if let Some(wal_dir) = self.wal_dir.clone() {
             let staging = unfinished(&wal_dir);
