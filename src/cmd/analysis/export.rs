@@ -378,6 +378,9 @@ impl Export<'_> {
         }
         Err(Error::new(format_args!("the export is incomplete: {}", errors.join("; ")))
             .hints(&findings.hints)
+            .hints(
+                (findings.leased.total() > 0).then_some("--skip-leased=false includes leased keys"),
+            )
             .hints((!is_strict).then_some("--force accepts such an export")))
     }
 

@@ -20,6 +20,7 @@ impl OutFile {
     /// An existing file must be empty or start with `signature`, which marks earlier output of
     /// the same command. It may be compressed. A mistyped path therefore cannot destroy a database.
     pub(crate) fn create(path: &Path, signature: &str) -> Result<Self, Diagnostic> {
+        reject_age_name(path)?;
         if path.exists() && !is_replaceable(path, signature) {
             return Err(Diagnostic::new(format!(
                 "{} exists and was not written by this command",

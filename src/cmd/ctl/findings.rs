@@ -44,6 +44,10 @@ impl Findings {
         self.refusals.push(finding);
     }
 
+    pub(crate) fn needs_force(&self) -> bool {
+        !self.refusals.is_empty()
+    }
+
     /// Adds a finding that needs a confirmation, or `--yes`.
     pub(crate) fn risk(&mut self, finding: Diagnostic) {
         self.risks.push(finding);

@@ -10,7 +10,7 @@ use std::path::Path;
 
 use bytes::Bytes;
 
-use super::meaning::{likely_meanings, shares_separator};
+use super::meaning::{is_list, likely_meanings, parent_of, shares_separator};
 use crate::analysis::{Fetch, Glob, NO_PROGRESS, Patterns, Scope, Selector, Source, SourceError};
 use crate::cmd::Error;
 use crate::cmd::analysis::escape;
@@ -21,6 +21,8 @@ use crate::text::shell::quote_path;
 
 const FOLLOWER_HINT: &str =
     "a plain argument selects keys; repeat --exclude for each pattern, or quote the braces";
+
+const LIST_HINT: &str = "an exclusion is not a list; repeat --exclude for each pattern";
 
 /// The patterns that fail to protect a selected key. No flag overrides them.
 #[derive(Debug, Default)]
@@ -127,9 +129,14 @@ fn doubtful_followers<'a>(selector: &Selector, followers: &'a [OsString]) -> Vec
         [Scope::Range(start, _)] if words.contains(&&start[..]) => words.clear(),
         [Scope::Range(_, end)] => words.retain(|word| end.as_deref() == Some(word)),
         _ if selector.terms().len() + base.exact_keys().len() < 2 => words.clear(),
-        _ => words.retain(|word| base.names(word) || base.prefixes().iter().any(|it| it == word)),
+        _ => words.retain(|word| selects(base, word)),
     }
     words
+}
+
+/// Returns whether `word` is one of the exact keys or prefixes.
+fn selects(selector: &Selector, word: &[u8]) -> bool {
+    selector.names(word) || selector.prefixes().iter().any(|prefix| prefix == word)
 }
 
 /// Describes a selection that only its exclusions narrow.
@@ -194,11 +201,12 @@ pub(crate) fn find_mistakes(
         }
         for unused in unused.into_iter().filter(|it| !is_meant_elsewhere(it, known, keys)) {
             let meanings = likely_meanings(unused, &bases);
+            let hint = is_list(unused.typed()).then(|| LIST_HINT.to_owned());
             suspects.push(Suspect {
                 name: format!("--exclude {unused}"),
                 typed: unused.typed().to_vec(),
                 meanings,
-                hint: None,
+                hint,
             });
         }
     }
@@ -217,7 +225,7 @@ fn is_meant_elsewhere(pattern: &Glob, known: &Selector, keys: &[Keys<'_>]) -> bo
     matches!(start, [b'/', _, ..]) && !known.contains(start) && live.any(has_match)
 }
 
-/// Returns the globs that start with `!`, and the followers that add nothing to the selection.
+/// Returns the globs that start with `!`, and the followers that are likely further exclusions.
 fn misspelled_exclusions(selector: &Selector, followers: &[OsString]) -> Vec<Suspect> {
     let suspect = |name, meant: &[u8], hint| Suspect {
         name,
@@ -235,8 +243,18 @@ fn misspelled_exclusions(selector: &Selector, followers: &[OsString]) -> Vec<Sus
         }
     }
     let terms = selector.terms();
-    for word in doubtful_followers(selector, followers) {
-        if terms.iter().any(|term| term.prefixes() != [word] && term.contains(word)) {
+    let base = selector.without_patterns();
+    for word in followers.iter().map(|word| word.as_bytes()).filter(|word| selects(base, word)) {
+        let adds_nothing =
+            terms.iter().any(|term| term.prefixes() != [word] && term.contains(word));
+        // A shell expands `/app/{a,b}` to siblings, and the first then excludes nothing.
+        let is_sibling = |it: &Glob| {
+            let start = it.literal_start();
+            parent_of(word).len() > 1
+                && parent_of(start) == parent_of(word)
+                && !start.starts_with(word)
+        };
+        if adds_nothing || selector.patterns().exclusions.iter().any(is_sibling) {
             let name = format!("the argument {} after --exclude", quoted(word));
             suspects.push(suspect(name, word, FOLLOWER_HINT.to_owned()));
         }

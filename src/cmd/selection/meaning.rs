@@ -2,17 +2,16 @@
 
 use crate::analysis::Glob;
 
-const SEPARATORS: &[u8] = b", \n|";
+const SEPARATORS: &[u8] = b", \n|;";
 
 /// Returns the exclusions that `exclusion` stands for in the syntax of gitignore, a list or a
 /// regular expression. A relative pattern may start below any of `bases`.
 pub(super) fn likely_meanings(exclusion: &Glob, bases: &[&[u8]]) -> Vec<Glob> {
     let typed = exclusion.typed();
     let mut spellings = vec![typed.to_vec(), exclusion.with_sets_as_braces(), from_regex(typed)];
+    spellings.push(without_stray_bytes(typed));
     spellings.push(typed.iter().copied().filter(|byte| *byte != b' ').collect());
-    if !typed.contains(&b'{') {
-        spellings.extend(from_list(typed));
-    }
+    spellings.extend(from_list(typed));
     spellings.retain(|text| !text.is_empty());
     let relative = spellings.iter().flat_map(|text| from_relative(text, bases));
     let mut texts = Vec::from_iter(spellings.iter().cloned().chain(relative));
@@ -25,18 +24,39 @@ pub(super) fn likely_meanings(exclusion: &Glob, bases: &[&[u8]]) -> Vec<Glob> {
     meanings
 }
 
+/// Removes what joining or quoting variables leaves behind, and the `!` of gitignore.
+fn without_stray_bytes(text: &[u8]) -> Vec<u8> {
+    let text = String::from_utf8_lossy(text);
+    let text = text.trim().trim_matches(['"', '\'']).trim_start_matches('!');
+    let mut bytes = Vec::from(text);
+    bytes.dedup_by(|a, b| *a == b'/' && *b == b'/');
+    bytes
+}
+
+pub(super) fn is_list(text: &[u8]) -> bool {
+    from_list(text).len() > 1
+}
+
+/// Returns the start of a key, up to the slash before its last segment.
+pub(super) fn parent_of(key: &[u8]) -> &[u8] {
+    let name = key.strip_suffix(b"/").unwrap_or(key);
+    &key[..name.iter().rposition(|byte| *byte == b'/').map_or(0, |at| at + 1)]
+}
+
 /// Splits a list. In `/app/a,b`, the later items are siblings of the first.
 fn from_list(text: &[u8]) -> Vec<Vec<u8>> {
+    if text.contains(&b'{') || text.contains(&b'(') {
+        return Vec::new();
+    }
     let mut items = text.split(|byte| SEPARATORS.contains(byte)).filter(|item| !item.is_empty());
     let Some(first) = items.next() else { return Vec::new() };
-    let name = first.strip_suffix(b"/").unwrap_or(first);
-    let parent = &first[..name.iter().rposition(|byte| *byte == b'/').map_or(0, |at| at + 1)];
+    let parent = parent_of(first);
     let complete = |item: &[u8]| match first.starts_with(b"/") && !item.starts_with(b"/") {
         true => [parent, item].concat(),
         false => item.to_vec(),
     };
     // In `/app/My Files/`, the space is a part of one name.
-    let has_only_spaces = !text.iter().any(|byte| b",\n|".contains(byte));
+    let has_only_spaces = !text.iter().any(|byte| b",\n|;".contains(byte));
     if has_only_spaces && items.clone().any(|item| complete(item) != item) {
         return Vec::new();
     }
@@ -51,7 +71,11 @@ pub(super) fn shares_separator(exclusion: &[u8], key: &[u8]) -> bool {
 
 fn from_regex(text: &[u8]) -> Vec<u8> {
     let text = String::from_utf8_lossy(text);
-    text.trim_start_matches('^').trim_end_matches('$').replace(".*", "*").into_bytes()
+    let mut text = text.trim_start_matches('^').trim_end_matches('$').replace(".*", "*");
+    if text.contains('(') {
+        text = text.replace('(', "{").replace('|', ",").replace(')', "}");
+    }
+    text.into_bytes()
 }
 
 fn from_relative(text: &[u8], bases: &[&[u8]]) -> Vec<Vec<u8>> {
@@ -102,6 +126,12 @@ mod tests {
             ("/app/", "^/app/secrets/.*", "/app/secrets/db", true),
             ("/app/", ".tmp", "/app/a.tmp", true),
             ("/app/", "/app/[éè]*", "/app/été", true),
+            ("/app/", "/app//secrets/", "/app/secrets/db", true),
+            ("/app/", "'/app/secrets/'", "/app/secrets/db", true),
+            ("/app/", "/app/secrets/\r", "/app/secrets/db", true),
+            ("/app/", "!/app/secrets/", "/app/secrets/db", true),
+            ("/app/", "/app/(a|b)/", "/app/b/1", true),
+            ("/app/", "/app/a/;/app/b/", "/app/b/1", true),
             ("/app/", "/app/a,b", "/app/b/1", true),
             ("/app/", "/app/a/ /app/b/", "/app/a/1", true),
             ("/app/", "/app/My Files/", "/app/MySQL", false),

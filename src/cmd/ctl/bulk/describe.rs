@@ -101,9 +101,6 @@ pub(super) fn explain_unreadable(unreadable: &Unreadable) -> (String, &'static s
     };
     let cause = match unreadable.by_configuration {
         true => format!("--encryption-config cannot decrypt it with key {key}"),
-        false if unreadable.is_unchecked => {
-            format!("the user may not check which objects use key {key}")
-        }
         false => format!("no live object of its resource uses key {key}"),
     };
     (

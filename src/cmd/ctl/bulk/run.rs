@@ -109,6 +109,11 @@ impl<'a> Bulk<'a> {
         mut findings: Findings,
     ) -> Result<Approved, Error> {
         self.add_findings(plan, &mut findings)?;
+        if findings.needs_force() && plan.summary.leased > 0 && !self.args.skip_leased {
+            let keys = count(plan.summary.leased, "key");
+            let text = format!("--force would also delete {keys} with a live lease");
+            findings.refuse(Diagnostic::new(text).hint("add --skip-leased to keep such keys"));
+        }
         findings.ask_if(ask == Ask::Always);
         let consent = Consent {
             force: self.force,

@@ -10,8 +10,8 @@ use crate::ops::edit::{Action, Change, Risk, Summary};
 
 const CREATE_ABSENT: &str = "to create the absent keys, run the command again without --keep-after";
 
-const LAST_COPY: &str =
-    "such a key may hold the only copy of a moved value; select its old name too, or pass --force";
+const LAST_COPY: &str = "such a key may hold the only copy of a moved value, because its old name is taken or not \
+     selected; --force removes it anyway";
 
 /// The hints that depend on the command and its flags.
 pub(super) struct Hints {

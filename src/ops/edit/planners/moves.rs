@@ -12,9 +12,10 @@ use bytes::Bytes;
 use super::undo::{BATCH_KEYS, Undo};
 use crate::analysis::{Scope, Selector, SourceError};
 use crate::client::{Client, Error};
-use crate::ops::analysis::{LongReplay, may_read, readable_keys, visit_deletions};
+use crate::ops::analysis::{LongReplay, may_read, readable_keys, visit_changes};
 use crate::ops::edit::{Action, Change, EditError, Plan, Revisions, Writer};
 use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::mvccpb::event::EventType;
 
 /// A key, and the revision that deleted or wrote it.
 type Event = (Bytes, i64);
@@ -56,13 +57,14 @@ impl Undo {
             return Ok(plan);
         };
         let mut deletions = Vec::new();
-        let record = |key: &[u8], revision| {
-            if revisions.contains(revision) {
+        let record = |key: &[u8], kind, revision| {
+            if kind == EventType::Delete && revisions.contains(revision) {
                 deletions.push((Bytes::copy_from_slice(key), revision));
             }
         };
         let readable = readable(client, selector).await?;
-        let search = visit_deletions(client, &readable, first - 1, last, long_replay, record);
+        // With the puts, the search ends at `last`. Without them, it must catch up with the cluster.
+        let search = visit_changes(client, &readable, first - 1, last, long_replay, record);
         search.await.map_err(SourceError::from)?;
         let moves = Moves::read(self, client, deletions, puts).await?;
         // A key that is kept does not get its old value back, which can affect an earlier move.

@@ -18,7 +18,7 @@ pub(crate) struct Unreadable {
     /// The given configuration cannot read the value. Otherwise no live object is stored like it.
     #[prost(bool, tag = "2")]
     pub(crate) by_configuration: bool,
-    /// The user may not read the live objects, so there is no evidence either way.
+    /// The live objects are unreadable, or give no evidence either way.
     #[prost(bool, tag = "3")]
     pub(crate) is_unchecked: bool,
 }

@@ -109,7 +109,8 @@ impl<'a> Survey<'a> {
     }
 
     /// Returns whether no live object of the same resource is encrypted with `name`. `None` stands
-    /// for no encryption. The result is `None` if the user may not read those objects.
+    /// for no encryption. The result is `None` if the user may not read those objects, or if there
+    /// are none and no other object is encrypted.
     ///
     /// Key names are unique only within a resource. The other resources count only if this one has
     /// no objects. An empty root has no API server, so none of its keys is unused. Most resources are
@@ -124,6 +125,7 @@ impl<'a> Survey<'a> {
             return Ok(*is_unused);
         }
         let mut has_objects = false;
+        let mut has_evidence = false;
         let mut is_used = false;
         let mut is_readable = true;
         for prefix in
@@ -133,12 +135,14 @@ impl<'a> Survey<'a> {
                 is_readable &=
                     self.scan(&Selector::prefix(prefix), Fetch::Values, &mut |pair| {
                         has_objects = true;
-                        is_used = self.decoder.encryption_key(&pair.value) == *name;
+                        let key = self.decoder.encryption_key(&pair.value);
+                        has_evidence |= key.is_some() || prefix == location.key.collection;
+                        is_used = key == *name;
                         if is_used { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
                     })?;
             }
         }
-        let is_known = has_objects || is_readable || name.is_none();
+        let is_known = has_evidence || !has_objects && (is_readable || name.is_none());
         let is_unused = is_known.then_some(has_objects && !is_used);
         Ok(*self.encryption_keys.entry(entry).or_insert(is_unused))
     }

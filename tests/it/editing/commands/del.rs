@@ -100,7 +100,7 @@ fn match_spans_many_transactions() {
 #[test]
 fn one_key_that_follows_an_exclusion_needs_an_answer() {
     let cluster = EmbeddedServer::with("/app/a=1 /app/b=2 /app/c=3");
-    let command = "ekctl del --exclude /app/{a,b}";
+    let command = "ekctl del --exclude /keep/ /app/b";
     assert_eq!(converse(&cluster, command, "Delete 1 key? [y/N] ", &|| "\n").1, 5);
     assert_eq!(cluster.state(), "/app/a=1 /app/b=2 /app/c=3");
 }

@@ -63,8 +63,20 @@ fn keys_on_live_leases_stay_without_force() {
         assert_eq!(etcd.state(), "/app/port=1");
     }
     let etcd = EmbeddedServer::with("");
-    etcd.ok("ekctl put /up/web x --ttl 1h; ekctl revert --prefix /up/ --undo 2");
+    etcd.ok("ekctl put /up/web x --ttl 1h");
+    etcd.exits("ekctl revert --prefix= --rev 1", 1, "--force would also delete 1 key with a live");
+    etcd.ok("ekctl revert --prefix /up/ --undo 2");
     assert_eq!(etcd.state(), "");
+}
+
+#[test]
+fn unencrypted_objects_of_other_resources_do_not_stop_the_undo_of_deleted_secrets() {
+    let etcd = EmbeddedServer::with("");
+    etcd.put_object("configmaps/shop/a", "ConfigMap", serde_json::json!({}));
+    let key = "/registry/secrets/shop/a";
+    etcd.ok(&format!("ekctl put {key} k8s:enc:aescbc:v1:key1:x; ekctl del {key}"));
+    etcd.exits(&format!("ekctl revert {key} --undo 4"), 0, "may be unable to decrypt");
+    assert!(etcd.state().contains(key));
 }
 
 #[test]

@@ -199,12 +199,16 @@ fn exclusion_that_misses_its_keys_is_refused_with_a_correction() {
     for command in WRITES {
         etcd.exits(&format!("{command} --exclude keep/"), 128, "does not leave out /app/keep/1");
     }
-    for slip in ["keep", "/keep/", "'*/keep'", "/app/keep/,/x/", "'/app/{x, keep/}'", "'^/app/k.*'"]
-    {
+    for slip in ["keep", "/keep/", "'*/keep'", "/app//keep/", "'/app/{x, keep/}'", "'^/app/k.*'"] {
         let error = etcd.ok(&format!("! ekctl del /app/ --prefix --exclude {slip} 2>&1"));
         let (_, correction) = error.trim().split_once("as in ").expect(&error);
         let listed = etcd.ok(&format!("ekctl del /app/ --prefix --dry-run {correction}"));
         assert_eq!(listed, "/app/a\n/app/b\n", "{slip}");
+    }
+    etcd.exits("ekctl del /app/ --prefix --exclude /app/a,/app/b", 128, "repeat --exclude");
+    for command in ["export", "del --prefix"] {
+        let line = format!("ekctl {command} --exclude /app/{{none,keep}}/");
+        etcd.exits(&line, 128, "does not leave out /app/keep/1");
     }
     assert_eq!(etcd.revision(), 6);
 }
