@@ -84,7 +84,8 @@ impl Claim {
             }
             let differences = record.flags.differences(values);
             if !differences.is_empty() {
-                return Err(Error::OtherSettings { directory, differences });
+                let can_restart = record.is_temporary == is_temporary;
+                return Err(Error::OtherSettings { directory, differences, can_restart });
             }
             check_current(values, &record)?;
             return Ok(Claimed::Running(Box::new(record)));
@@ -163,6 +164,16 @@ fn check_current(values: &Values, record: &Record) -> Result<(), Error> {
     Err(Error::OutdatedBackup { directory: values.data_dir(), input, reason })
 }
 
+/// Removes the lock file that a killed temporary server has left beside a stored instance.
+pub(super) fn clear_temporary(directory: &Path) -> Result<(), Error> {
+    let is_stale = Record::last(directory).is_some_and(|record| record.is_temporary)
+        && directory.join(layout::MEMBER).exists();
+    if is_stale && let Some(_lock) = lock_directory(directory, false)? {
+        fs::remove_file(directory.join(LOCK_FILE)).map_err(at(directory))?;
+    }
+    Ok(())
+}
+
 /// The server works without this file, so a failure is no error.
 fn ignore_in_git(directory: &Path) {
     if let Ok(mut file) = File::create_new(directory.join(GITIGNORE)) {
@@ -211,7 +222,7 @@ pub(super) fn lock_directory(directory: &Path, fsync: bool) -> Result<Option<Fil
 }
 
 /// Opens a file for appending. If root creates it, it belongs to the owner of the directory.
-fn open_private(directory: &Path, name: &str) -> io::Result<File> {
+pub(super) fn open_private(directory: &Path, name: &str) -> io::Result<File> {
     let (path, mut options) = (directory.join(name), File::options());
     options.append(true).mode(AtomicFile::PRIVATE).custom_flags(nix::libc::O_NOFOLLOW);
     let file = match options.clone().create_new(true).open(&path) {

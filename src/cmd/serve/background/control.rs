@@ -9,6 +9,7 @@ use clap::ArgMatches;
 use clap::error::{ContextKind, ErrorKind};
 use serde_json::json;
 
+use super::claim::clear_temporary;
 use super::env::render_failure;
 use super::error::Error;
 use super::find::{Server, check_database, ready_server};
@@ -167,6 +168,7 @@ fn stop(matches: &ArgMatches) -> Result<Exit, Error> {
         stop_server(&server, &directory, "")?;
     } else {
         check_database(&directory, File::try_lock_shared)?;
+        clear_temporary(&directory)?;
         print_error(&format!("no server is running in {}", absolute(&directory)));
     }
     Ok(Exit::Success)

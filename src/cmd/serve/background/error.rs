@@ -41,6 +41,11 @@ pub(super) enum Error {
         directory.display()
     )]
     Ambiguous { name: String, directory: PathBuf },
+    #[error(
+        "{} has a temporary server, but `ekd rm` would delete the stored instance of that name; nothing was deleted",
+        .0.display()
+    )]
+    Borrowed(PathBuf),
     #[error("{} holds a cluster", .0.display())]
     Cluster(PathBuf),
     #[error("{} is a link; nothing was deleted", link.display())]
@@ -76,7 +81,7 @@ pub(super) enum Error {
         directory.display(),
         differences.join("\n  ")
     )]
-    OtherSettings { directory: PathBuf, differences: Vec<String> },
+    OtherSettings { directory: PathBuf, differences: Vec<String>, can_restart: bool },
     #[error("{} is in use by a process that `ekd start` did not start here", .0.display())]
     Foreign(PathBuf),
     #[error("the server in {} runs in a container, as process {pid}", directory.display())]
@@ -113,10 +118,10 @@ impl Error {
             Self::NotRunning(_) => {
                 diagnostic.hint("run `ekd start`, or select a server with --data-dir or --name")
             }
-            Self::OtherSettings { .. } => diagnostic
+            Self::OtherSettings { can_restart: true, .. } => diagnostic
                 .hint("to change them, repeat the command with `restart` in place of `start`")
                 .hint("a second server needs its own --port, and its own --name or --data-dir"),
-            Self::InUse { directory, .. } => diagnostic
+            Self::InUse { directory, .. } | Self::OtherSettings { directory, .. } => diagnostic
                 .hint(format!("to replace it, run `ekd stop --data-dir {}`", quote_path(directory)))
                 .hint("a second server needs its own --port, and its own --name or --data-dir"),
             Self::NoInstance { word, is_listed: false } => diagnostic
@@ -135,6 +140,8 @@ impl Error {
                 "`ekd cluster status --data-dir {}` shows its members, endpoints and logs",
                 quote_path(directory)
             )),
+            Self::Borrowed(directory) => diagnostic
+                .hint(format!("to discard the temporary server, run `ekd stop --data-dir {}`", quote_path(directory))),
             Self::NeedsYes => diagnostic.hint("to confirm, add --yes"),
             Self::OutdatedBackup { directory, input, .. } if is_stream(input) => {
                 diagnostic.hint(start_anew(directory))

@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io::{self, IsTerminal as _};
 use std::path::{Path, PathBuf};
 
-use super::claim::{lock_directory, remove_unused};
+use super::claim::{lock_directory, open_private, remove_unused};
 use super::control::stop_server;
 use super::error::{Error, at};
 use super::find::{Server, check_database, ready_server};
@@ -12,6 +12,7 @@ use super::index;
 use super::own_files::{OwnFiles, names_in};
 use super::record::{Record, absolute};
 use crate::cmd::Exit;
+use crate::cmd::serve::data_dir::likely_mistake;
 use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
 use crate::data_dir::{GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
@@ -35,16 +36,10 @@ pub(super) fn remove(directory: &Path, is_confirmed: bool) -> Result<Exit, Error
         ready_server(directory)?;
     }
     let (server, record) = (Server::of_instance(directory)?, Record::last(directory));
-    // A temporary server only borrows the directory of a stored instance.
+    // A script that removed its temporary server this way would delete the stored instance whenever
+    // that server had failed to start.
     if record.is_some_and(|record| record.is_temporary) && has(layout::MEMBER) {
-        ask(is_confirmed, &format!("Stop the temporary server in {name}, and discard its data?"))?;
-        server.map_or(Ok(()), |server| stop_server(&server, directory, ""))?;
-        // A killed server has left this file.
-        if let Some(_lock) = lock_directory(directory, false)? {
-            fs::remove_file(directory.join(LOCK_FILE)).map_err(at(directory))?;
-        }
-        print_error(&format!("kept the stored instance in {name}; another `ekd rm` deletes it"));
-        return Ok(Exit::Success);
+        return Err(Error::Borrowed(directory.clone()));
     }
     let files = OwnFiles::find(directory)?;
     if server.is_none() {
@@ -64,6 +59,10 @@ pub(super) fn remove(directory: &Path, is_confirmed: bool) -> Result<Exit, Error
     index::remove(&canonical);
     let mut kept = names_in(directory)?;
     kept.retain(|name| name != GITIGNORE);
+    // Without a log, the next start would take a kept backup for the data that it should serve.
+    if !kept.is_empty() && likely_mistake(directory).is_some() {
+        open_private(directory, LOG_FILE).map_err(at(directory))?;
+    }
     print_error(&match kept.is_empty() {
         true => format!("removed {name}"),
         false => format!("removed the instance in {name}, and kept {}", kept.join(", ")),

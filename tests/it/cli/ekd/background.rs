@@ -39,7 +39,7 @@ fn start_and_stop_can_be_repeated() {
         kill -STOP $(field pid)
         ekd stop; field running || true; echo *.etcd default.etcd/*"#;
     let outcome = run(script)
-        .warns("settings:\n  --ephemeral is false, not true\n  --max-txn-ops is 128, not 5\nhint")
+        .warns("settings:\n  --ephemeral is false, not true\n  --max-txn-ops is 128, not 5\nhint: to replace it, run `ekd stop")
         .warns("default.etcd is in use by process")
         .warns("ekd: no server is running in /")
         .warns("also needs its own --name")

@@ -53,10 +53,10 @@ fn rm_keeps_a_store_that_ekd_start_has_not_created() {
         chmod 644 default.etcd/ekd.instance; refused; chmod 600 default.etcd/ekd.instance
         ekd run --data-dir default.etcd -- sh -c '! ekd rm --yes'
         (mkdir other; cd other; ekd rm default --yes; code ekd stop default); refused --data-dir .
-        ekd start --port 0 --ephemeral >&2; ekd rm --yes; code ekd status; ls default.etcd/member | xargs
+        ekd start --port 0 --ephemeral >&2; refused; ekd stop; code ekd status; ls default.etcd/member | xargs
         ekd rm --yes; code test -e default.etcd"#;
     let outcome = run(script).warns("can be a real member's").warns("is a link");
-    assert_eq!(outcome.ok(), "1\n1\n0\n1\n1\n1\n1\n1\n1\n1\n3\nsnap wal\n1\n");
+    assert_eq!(outcome.ok(), "1\n1\n0\n1\n1\n1\n1\n1\n1\n1\n1\n3\nsnap wal\n1\n");
 }
 
 #[test]
@@ -65,10 +65,11 @@ fn rm_reaches_only_the_instance_that_it_names() {
         ETCD_DATA_DIR=main code ekd rm --name ci --yes; ETCD_DATA_DIR=main code ekd start ci
         (mkdir other; cd other; code ekd rm ci --yes; code ekd start ci --forget --port 0)
         ekd start ci --ephemeral --port 0 >&2; kill -9 $(ekd inspect ci | jq .pid); code ekd status ci
-        ekd rm ci --yes; ls -d */member | xargs
+        code ekd rm ci --yes; ls -d */member | xargs; ekd stop ci; ekd rm ci --yes
         cp -R "$FIXTURES"/data-3.6/member main; code ekd rm main --yes"#;
-    let outcome = run(script).warns("a variable selects main").warns("kept the stored instance");
-    assert_eq!(outcome.ok(), "1\n1\n1\n1\n3\nci.etcd/member main/member\n1\n");
+    let outcome =
+        run(script).warns("a variable selects main").warns("would delete the stored instance");
+    assert_eq!(outcome.ok(), "1\n1\n1\n1\n3\n1\nci.etcd/member main/member\n1\n");
 }
 
 #[test]
@@ -78,6 +79,14 @@ fn rm_knows_what_a_failed_start_has_created() {
         start --cert-file missing --key-file missing; start --pid-file missing/p
         ekd rm d --yes; find d -type f"#;
     assert_eq!(run(script).ok(), "1\n1\nd/fixtures/client/key.pem\n");
+}
+
+#[test]
+fn backup_that_rm_has_kept_does_not_block_the_next_start() {
+    let script = r#"mkdir d; url=$(ekd start --data-dir d --port 0)
+        ekctl --endpoints $url snapshot save d/backup.db >&2; ekd rm d --yes
+        ekd start --data-dir d --port 0 >&2; ls d/*.db"#;
+    assert_eq!(run(script).ok(), "d/backup.db\n");
 }
 
 #[test]
