@@ -51,7 +51,7 @@ fn large_revisions(setup: &mut Setup) {
     }
     setup.write(vec![put("z", "1", 0), delete("0", "a"), put("b", "2", 0)]);
     setup.run("once");
-    assert_eq!(setup.restore("")["changes"], 1002);
+    assert_eq!(setup.restore("--compact=false")["changes"], 1002);
     assert_same_hash(setup);
     setup.run("ekutl verify out.db");
 }
@@ -76,7 +76,7 @@ fn oversized_responses(setup: &mut Setup) {
     setup.run("for _ in $(seq 20); do ekctl del 0 a --range && exit; done; false");
     // The later runs begin by receiving the deletion again.
     setup.run("once; once; ekctl put a 107; once");
-    assert_eq!(setup.restore("")["changes"], 20_801);
+    assert_eq!(setup.restore("--compact=false")["changes"], 20_801);
     assert_same_hash(setup);
 }
 
@@ -90,7 +90,7 @@ fn many_small_events_do_not_stall_the_watch() {
         setup.write((0..128).map(|key| put(&format!("{batch}/{key}"), "", 0)).collect());
     }
     setup.run("once; ekctl del 0 a --range; once");
-    assert_eq!(setup.restore("")["changes"], 256_000);
+    assert_eq!(setup.restore("--compact=false")["changes"], 256_000);
     assert_same_hash(&setup);
 }
 
