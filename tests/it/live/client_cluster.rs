@@ -382,7 +382,7 @@ async fn lost_quorum_errors_name_every_endpoint() {
         until("the leader is lost", async || left.status().await.unwrap().leader == 0).await;
         let client = client_requiring_leader(&cluster).within(Duration::from_secs(4));
         let stale = RangeRequest { serializable: true, ..get("ready") };
-        let plain = cluster.client().within(Duration::from_secs(4));
+        let plain = client_of(&cluster.endpoints(), |_| {}).within(Duration::from_secs(4));
         for _ in 0..10 {
             assert_eq!(plain.range(stale.clone()).await.unwrap().kvs.len(), 1);
         }
