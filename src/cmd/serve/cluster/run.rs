@@ -146,6 +146,8 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let mut ready_file = ready_file;
     let endpoints = status.endpoints().join(",");
     let new_stores = status.members.iter().filter(|_| is_new).map(|member| &*member.data_dir);
+    // A wrapper that `--etcd` names can keep the data elsewhere.
+    let new_stores = new_stores.filter(|store| crate::cmd::serve::data_dir::has_store(store));
     let saved = save_cluster(&root, &endpoints, &Vec::from_iter(new_stores), generated)
         .map_err(Error::Record)?;
     if data_dir.is_some() {
