@@ -158,7 +158,7 @@ ekctl lock job -- sh -c "$granted"
 ekctl lock job --ttl 10 -- sh -c "$granted"
 (exec -a etcdctl ekctl lock job -- sh -c "$granted")
 ekctl lock job >held & until [ -s held ]; do sleep 0.1; done
-ETCD_LOCK_KEY=$(head -1 held) sh -c "$granted"; kill $!"#,
+ETCD_LOCK_KEY=$(head -1 held) sh -c "$granted"; kill $!; wait"#,
     );
     assert_eq!(output, "TTL(60s)\nTTL(10s)\nTTL(10s)\nTTL(10s)\n");
 }
