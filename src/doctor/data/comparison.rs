@@ -422,7 +422,7 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
 fn choose_by_hand(subjects: &[Subject<'_>], data: &DataComparison) -> Procedure {
     let diffs = data.agreement.differences().map(|(pair, _)| {
         let [a, b] = pair.map(|at| quote_path(subjects[at as usize].path()));
-        format!("ekutl diff {a} {b}")
+        format!("ekutl diff {a} {b} --force")
     });
     let compare = "Run doctor again with every member's directory. If there are no more, list \
         the keys that differ.";

@@ -135,7 +135,8 @@ impl fmt::Display for Fix {
             Self::CanStop { member } => write!(f, "status --can-stop {}", word(member)),
             Self::ListMembers => f.write_str("member list"),
             Self::ShowStatus => f.write_str("endpoint status -w table"),
-            Self::Compare { data } => write!(f, "diff {}", quote_path(data)),
+            // The data that a plan compares is often damaged, and its readable keys still count.
+            Self::Compare { data } => write!(f, "diff {} --force", quote_path(data)),
             // The search for a current member has its own, short timeout.
             Self::AwaitAnswer => write!(f, "member list --consistency s {WAIT}"),
             Self::AwaitHealth { whole_cluster: false } => write!(f, "endpoint health {WAIT}"),
@@ -150,7 +151,7 @@ impl fmt::Display for Fix {
             Self::DisarmAlarms => f.write_str("alarm disarm"),
             Self::Backup { file } => write!(f, "snapshot save {}", quote_path(file)),
             Self::Export { file } => write!(f, "export --out {}", quote_path(file)),
-            Self::FindMissing { data } => write!(f, "diff {} --removed", quote_path(data)),
+            Self::FindMissing { data } => write!(f, "diff {} --removed --force", quote_path(data)),
             Self::MoveLeader { to } => write!(f, "move-leader {to:x}"),
             Self::Remove { member, if_safe } => {
                 let check = if *if_safe { " --if-safe" } else { "" };
