@@ -183,6 +183,9 @@ fn check_restore(fixture: &Fixture, directory: &Path) {
         args.extend(["--initial-cluster", &cluster, "--initial-advertise-peer-urls", PEER]);
         if fixture.is("bumped") {
             args.extend(BUMP_FLAGS);
+        } else if program == Path::new(EKUTL) {
+            // Some fixtures have a Kubernetes key, and only an explicit bump gives etcdutl's result.
+            args.extend(["--bump-revision", "0"]);
         }
         run(program, &args, directory)
     };
