@@ -115,5 +115,5 @@ fn ndjson_also_works_for_the_commands_that_have_a_json_flag() {
     assert!(!saved.stderr.contains("no effect"), "{saved:?}");
     assert_eq!(saved.json()["path"], "s.db");
     assert_eq!(sandbox.ctl("defrag -w ndjson").json()["status"], "defragmented");
-    sandbox.ctl("defrag data").exits(0).warns("serves no reads or writes until it is done");
+    sandbox.ctl("defrag data").exits(128).warns("run `ekutl defrag data`");
 }
