@@ -65,7 +65,7 @@ fn spill(
             meta.root = id;
         }
     }
-    if let Some(page) = super::db::valid_freelist(&bytes.tx())? {
+    if let Some(page) = super::db::valid_freelist(bytes.tx())? {
         let run = Run { start: page.id().0, pages: u64::from(page.header().overflow) + 1 };
         free(bytes.tx(), &mut spill, run)?;
     }

@@ -57,12 +57,13 @@ fn rewrite(
         }
         let Ok(value) = wire.bytes(tag) else { break };
         if let Some(new) = replace(tag.number, value) {
-            out.extend_from_slice(&message[copied..tag.start]);
+            out.extend_from_slice(message.get(copied..tag.start)?);
             write::bytes(&mut out, tag.number, &new);
             copied = wire.at();
         }
     }
-    (copied > 0).then(|| [&out, &message[copied..]].concat())
+    let rest = message.get(copied..)?;
+    (copied > 0).then(|| [&out, rest].concat())
 }
 
 #[cfg(test)]
@@ -76,7 +77,7 @@ mod tests {
     };
 
     fn with_secrets(secret: &str) -> Vec<u8> {
-        let (name, secret) = (|| "bob".into(), || secret.to_owned().into());
+        let (name, secret) = (|| "bob".into(), || secret.to_owned());
         let request = InternalRaftRequest {
             id: 7,
             authenticate: Some(InternalAuthenticateRequest {

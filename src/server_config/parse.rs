@@ -10,6 +10,7 @@ use crate::go;
 use crate::go::args::{GoArgs, invalid};
 
 #[derive(Debug, PartialEq, Eq)]
+#[expect(clippy::large_enum_variant, reason = "a process parses one command line")]
 pub(crate) enum Parsed {
     Values(Values),
     ShortHelp,
