@@ -431,7 +431,9 @@ async fn second_interrupt_ends_a_lock_immediately() {
             }
             "/etcdserverpb.KV/Range" => {
                 let request: RangeRequest = exchange.message().await.unwrap();
-                let kvs = vec![KeyValue { key: request.key, ..Default::default() }];
+                // With another create revision, the lock would count as lost.
+                let own = KeyValue { key: request.key, create_revision: 5, ..Default::default() };
+                let kvs = vec![own];
                 exchange
                     .answer(&RangeResponse { header: header(5), kvs, ..Default::default() })
                     .await;
