@@ -191,7 +191,8 @@ fn assert_attributions(server: &str, data_dir: &Path, log: &BTreeMap<i64, Record
     for percent in [25, 50, 75, 95] {
         let cut = *indexes.values().nth(indexes.len() * percent / 100).unwrap();
         let purged = work.purged(cut);
-        for (flag, all) in [("", &stored), ("--from-wal", &indexes)] {
+        // The copy lacks the `.snap` file that etcd before 3.6 writes with a snapshot record.
+        for (flag, all) in [("--force", &stored), ("--force --from-wal", &indexes)] {
             let found = check(&purged, flag, log);
             assert!(found.iter().all(|(at, index)| all[at] == *index));
             let senders = senders(&purged, flag);
