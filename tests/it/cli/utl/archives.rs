@@ -65,6 +65,22 @@ fn zip(files: &Files) -> Vec<u8> {
     writer.finish().unwrap().into_inner()
 }
 
+/// The `zip` crate cannot write Deflate64, but a deflate stream without matches is valid in both.
+fn zip_with_deflate64(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = flate2::write::DeflateEncoder::new(Vec::new(), flate2::Compression::none());
+    encoder.write_all(bytes).unwrap();
+    let packed = encoder.finish().unwrap();
+    let mut crc = flate2::Crc::new();
+    crc.update(bytes);
+    let sizes = [crc.sum(), packed.len() as u32, bytes.len() as u32].map(u32::to_le_bytes).concat();
+    // The version, flags, method 9, time and date. The lengths of the name and extra field follow.
+    let header = [&[21, 0, 0, 0, 9, 0, 0, 0, 33, 0][..], &sizes, &[4, 0, 0, 0]].concat();
+    let entry = [&b"PK\x03\x04"[..], &header, b"s.db", &packed].concat();
+    let index = [&b"PK\x01\x02\x15\0"[..], &header, &[0; 14], b"s.db"].concat();
+    let place = [index.len() as u32, entry.len() as u32].map(u32::to_le_bytes).concat();
+    [&entry[..], &index, b"PK\x05\x06\0\0\0\0\x01\0\x01\0", &place, &[0; 2]].concat()
+}
+
 /// Encodes one tar entry without the builder, which rejects unsafe names.
 fn tar_entry(name: &str, kind: EntryType, bytes: &[u8]) -> Vec<u8> {
     let mut header = tar::Header::new_ustar();
@@ -129,6 +145,7 @@ fn every_packaging_of_a_snapshot_gives_the_same_results() {
         ("zstd frames", [zstd(front), zstd(back)].concat()),
         ("xz streams", [xz(front), xz(back)].concat()),
         ("zip with an absolute name", zip(&snapshot_at("/backup/on-demand-17"))),
+        ("zip with Deflate64", zip_with_deflate64(&bytes)),
         ("tar", tar(&snapshot_at("./a/b/c.db"))),
         ("gzip in tar.xz", xz(&tar(&vec![("a.db.gz".to_owned(), gzip(&bytes))]))),
     ];
