@@ -37,9 +37,23 @@ async fn silent_peer_is_logged_as_one_attempt() {
     assert!(stderr.contains("while waiting for connections to become ready"), "{stderr}");
 }
 
-/// Starts a member without a leader. Calls without a deadline block until a Status call arrives,
-/// and other calls hang.
+/// Starts a member without a leader, which answers only Status calls.
 async fn leaderless() -> FakeServer {
+    FakeServer::start(|mut exchange: Exchange| async move {
+        if exchange.path.ends_with("/Status") {
+            return exchange
+                .answer(&StatusResponse { header: header(3), ..Default::default() })
+                .await;
+        }
+        exchange.drain().await;
+        std::future::pending::<()>().await;
+    })
+    .await
+}
+
+/// Like [`leaderless`], but a Status call releases the calls that have no deadline. Any client's
+/// Status call does, so only one command may use this member.
+async fn leaderless_until_asked() -> FakeServer {
     let asked = Arc::new(Semaphore::new(0));
     FakeServer::start(move |mut exchange: Exchange| async move {
         match exchange.path.rsplit('/').next().unwrap() {
@@ -99,14 +113,14 @@ async fn timeout_names_the_member_without_a_leader() {
     let health = call("ekctl", &fake, &["endpoint", "health", "--command-timeout=1s"], "").await;
     assert!(health.code == 1 && health.stderr.contains(&expected), "{health:?}");
     // A command that keeps retrying prints a note. The server only responds after its Status call.
-    let fake = leaderless().await;
+    let fake = leaderless_until_asked().await;
     let watch = call("ekctl", &fake, &["watch", "k", "--command-timeout=1s"], "").await;
     let note = format!(
         "note: no reachable member has a leader; the watch keeps retrying ({}: it has no leader)\n",
         fake.endpoint()
     );
     assert!(watch.stderr.starts_with(&note), "{watch:?}");
-    let fake = leaderless().await;
+    let fake = leaderless_until_asked().await;
     let args = ["bench", "put", "--total=1", "--command-timeout=1s"];
     let bench = call("ekctl", &fake, &args, "").await;
     let note = format!(
