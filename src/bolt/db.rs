@@ -155,6 +155,10 @@ impl Db {
         let length = handle.length()?;
         let window = handle.window(map_size(length, options.reserve))?;
         let (meta, alloc) = scan_free_pages(&*window)?;
+        let needed = meta.hwm.0 * u64::from(meta.page_size);
+        if length < needed {
+            handle.set_length(needed)?;
+        }
         let state = State {
             handle,
             meta,
@@ -162,10 +166,12 @@ impl Db {
             readers: Arc::default(),
             poisoned: false,
             meta_durable: false,
-            length,
+            length: length.max(needed),
             headroom: options.headroom,
         };
-        Ok(Self { window, state })
+        let mut db = Self { window, state };
+        db.extend_map()?;
+        Ok(db)
     }
 
     pub(crate) fn path(&self) -> &Path {
@@ -288,7 +294,9 @@ fn scan_free_pages(image: &dyn disk::Image) -> Result<(Meta, Alloc), WriteError>
     let tx = reader.tx();
     let meta = *tx.meta();
     let needs = meta.hwm.0.saturating_mul(meta.page_size.into());
-    if needs > image.len() {
+    let reached = reachable_if_sound(&tx)?;
+    // As in bbolt, the file may lack free pages at its end. Its length still bounds the bitmap.
+    if needs > image.len() && (reached.is_none() || meta.hwm.0 > image.len() / 8) {
         let (_, mut expected, found) = Fault::PastEnd { length: image.len(), needs }.describe();
         expected.push_str(&format!(", up to the high-water mark {}", meta.hwm));
         return Err(Error::Outside { file: image.path().to_owned(), expected, found }.into());
@@ -304,7 +312,7 @@ fn scan_free_pages(image: &dyn disk::Image) -> Result<(Meta, Alloc), WriteError>
     if let Some(page) = valid_freelist(&tx)? {
         mark(&mut used, page.id(), page.header().overflow)?;
     }
-    if let Some(reached) = reachable_if_sound(&tx)? {
+    if let Some(reached) = reached {
         let mut pages = (0..meta.hwm.0).map(Pgid).filter(|id| reached.contains(*id));
         pages.try_for_each(|id| mark(&mut used, id, 0))?;
         return Ok((meta, Alloc::rebuild(meta.hwm.0, &used)));

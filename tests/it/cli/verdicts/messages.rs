@@ -96,6 +96,22 @@ fn readers_and_defrag_refuse_only_damage_to_the_keys() {
 }
 
 #[test]
+fn database_that_lacks_only_free_pages_is_restored() {
+    let dir = tempfile::tempdir().unwrap();
+    let rows = rows::damaged(dir.path());
+    let row = rows.iter().find(|row| row.name == "db-truncated-free-pages").unwrap();
+    let keys = |at: &Path, input: &str| run(at, &format!("ekutl get --from-key A {input}")).ok();
+    fs::copy(row.input.join("member/snap/db"), row.input.join("alone.db")).unwrap();
+    let expected = keys(&row.source, ".");
+    assert_ne!(expected, "");
+    for (input, target) in [(".", "new1"), ("alone.db --skip-hash-check", "new2")] {
+        run(&row.input, &format!("ekutl snapshot restore {input} --data-dir {target}")).exits(0);
+        assert_eq!(keys(&row.input, target), expected, "{input}");
+        run(&row.input, &format!("ekutl verify {target}")).exits(0);
+    }
+}
+
+#[test]
 fn restore_names_force_only_if_it_helps() {
     let dir = tempfile::tempdir().unwrap();
     for row in rows::damaged(dir.path()).iter().filter(|row| row.name.starts_with("db-")) {
