@@ -1,12 +1,16 @@
 //! Browser access control for HTTP requests: `--cors` and `--host-whitelist`.
 
+use std::net::IpAddr;
+
 use hyper::header::{self, HOST, HeaderValue, ORIGIN};
 use hyper::{HeaderMap, Request, Response, StatusCode};
 
+use super::context::Rules;
 use super::http::error;
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::Body;
+use crate::server::grpc::transport::call::Peer;
 use crate::text::host::split_host_port;
 
 /// Returns the `Access-Control-Allow-Origin` value for a request, if its origin is allowed.
@@ -26,7 +30,11 @@ pub(super) fn allowed_origin(origins: &[String], headers: &HeaderMap) -> Option<
 /// Enforces `--cors`. A browser sends a simple POST or opens a WebSocket without asking first.
 ///
 /// Clients other than browsers send no origin, or the server's own address.
-pub(super) fn check_origin<B>(origins: &[String], request: &Request<B>) -> Result<(), Refused> {
+pub(super) fn check_origin<B>(
+    rules: &Rules,
+    peer: &Peer,
+    request: &Request<B>,
+) -> Result<(), Refused> {
     let headers = request.headers();
     let Some(origin) = headers.get(ORIGIN) else { return Ok(()) };
     let origin = String::from_utf8_lossy(origin.as_bytes());
@@ -35,13 +43,26 @@ pub(super) fn check_origin<B>(origins: &[String], request: &Request<B>) -> Resul
         Some(own) => own == host,
         None => headers.get(HOST).is_some_and(|own| own == host),
     };
-    if origin.split_once("://").is_some_and(is_own_host)
-        || allowed_origin(origins, headers).is_some()
+    let is_own = |parts: (&str, &str)| is_own_host(parts) && !may_be_rebound(parts.1, rules, peer);
+    if origin.split_once("://").is_some_and(is_own)
+        || allowed_origin(&rules.cors, headers).is_some()
     {
         return Ok(());
     }
     let text = format!("origin {origin} is not allowed; add it to --cors");
     Err(Refused::with(Code::PermissionDenied, text))
+}
+
+/// Returns whether a web page on this machine may have pointed its own DNS name at the server.
+///
+/// TLS and `--host-whitelist` rule that out. No page controls `localhost` or an IP address.
+fn may_be_rebound(host: &str, rules: &Rules, peer: &Peer) -> bool {
+    let is_local = peer.address.is_some_and(|address| address.ip().to_canonical().is_loopback());
+    let name = split_host_port(host).map_or(host, |(name, _port)| name);
+    let is_fixed = name == "localhost"
+        || name.trim_matches(['[', ']']).parse::<IpAddr>().is_ok()
+        || rules.hosts.iter().any(|listed| listed == name);
+    is_local && !peer.tls && !is_fixed
 }
 
 pub(super) fn add_cors_headers(headers: &mut HeaderMap, origin: HeaderValue) {

@@ -121,7 +121,7 @@ impl Connection {
             return Box::pin(controls::http::respond(controls, node, request)).await;
         }
         if rules.rejects_other_origins
-            && let Err(error) = access::check_origin(&rules.cors, &request)
+            && let Err(error) = access::check_origin(rules, &self.peer, &request)
         {
             let (path, peer) = (request.uri().path(), self.peer.address);
             let rejected = Rejected { path, peer, via_gateway: true, error: &error };
@@ -182,7 +182,7 @@ impl Connection {
         if !websocket::is_upgrade(request.headers()) {
             return gateway::http::respond(grpc, self.peer.address, request).await;
         }
-        access::check_origin(&grpc.state.rules.cors, &request).map_err(&reject)?;
+        access::check_origin(&grpc.state.rules, &self.peer, &request).map_err(&reject)?;
         let accepted = websocket::Session::accept(grpc, self.peer.address, request);
         let (session, response) = accepted.map_err(reject)?;
         self.upgrade.set(Some(Box::new(session)));

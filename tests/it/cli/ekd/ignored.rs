@@ -149,6 +149,10 @@ fn foreign_origin_gets_403_and_changes_nothing() {
     let server = start_ekd(dir.path(), &["--ephemeral", "--cors=https://app.test:443"]);
     assert_eq!(put(&server, "https://app.test", ""), "200 1\n");
     assert_eq!(put(&server, "https://other.test", ""), "403 0\n");
+    // With DNS rebinding, a page's own name leads to the server.
+    for (host, expected) in [("other.test:80", "403 0\n"), ("localhost:80", "200 1\n")] {
+        assert_eq!(put(&server, &format!("http://{host}"), &format!("-H Host:{host}")), expected);
+    }
     for (command, flags) in [(ekd(dir.path()), &["--cors=*"][..]), (as_etcd(dir.path()), &[])] {
         let server = start_command(command, dir.path(), flags);
         assert_eq!(put(&server, "https://other.test", ""), "200 1\n");
