@@ -157,9 +157,12 @@ impl Drop for Claim {
 fn check_current(values: &Values, record: &Record) -> Result<(), Error> {
     let Some(input) = values.path("from") else { return Ok(()) };
     let reason = match (&record.input_version, input_version(values)) {
-        _ if is_stream(&input) => "can have other data by now",
-        (Some(loaded), Some(current)) if *loaded != current => "has changed since",
-        _ => return Ok(()),
+        (Some(loaded), Some(current)) if !is_stream(&input) => match *loaded == current {
+            true => return Ok(()),
+            false => "has changed since",
+        },
+        // Nothing shows that a pipe or a URL still has the same data.
+        _ => "can have other data by now",
     };
     Err(Error::OutdatedBackup { directory: values.data_dir(), input, reason })
 }

@@ -185,10 +185,13 @@ fn normalize(flag: &Flag, values: &Values) -> String {
 
 /// Returns a text that changes with the input of `--seed` or `--from`.
 ///
-/// Returns `None` for a URL, and for a pipe, which can be read only once.
+/// Returns `None` for a URL without a revision, and for a pipe, which can be read only once.
 pub(super) fn input_version(values: &Values) -> Option<String> {
     let Some(seed) = values.path("seed") else {
-        return backup_version(split_location(&values.path("from")?).0);
+        let input = values.path("from")?;
+        let (location, point) = split_location(&input);
+        let revision = point.filter(|point| point.parse::<u64>().is_ok());
+        return backup_version(location).or(revision.map(str::to_owned));
     };
     // On macOS, opening a path in /dev/fd shares the position with the server's own read.
     if !seed.is_file() || seed.starts_with("/dev") {
