@@ -82,11 +82,9 @@ fn snapshots_and_backups_work_with_urls() {
     setup.expect(0, "ekctl backup run 's3://bucket/a b' --once", "revision 3 in chain-00000001");
     setup.assert_equals_server("'s3://bucket/a b@2'", 2);
     setup.expect(0, "ekd run --from 's3://bucket/a b@latest' -- ekctl get a", "a 3");
-    // Only a revision proves that a running server still has what the URL names.
-    for (point, code, text) in [("2", 0, "http://"), ("latest", 1, "can have other data")] {
-        let start = format!("ekd start --port 0 --from 's3://bucket/a b@{point}'");
-        setup.expect(code, &format!("({start} && {start}; code=$?; ekd stop; exit $code)"), text);
-    }
+    let start = "ekd start --port 0 --from 's3://bucket/a b'";
+    let twice = format!("({start} && {start}; code=$?; ekd stop; exit $code)");
+    setup.expect(1, &twice, "can have other data");
     setup.run("ekctl backup run 's3://bucket/a b' --once --full");
     setup.expect(0, "ekutl backup prune 's3://bucket/a b' --keep 1", "Removed 1 chain");
     setup.expect(0, "ekutl backup prune 's3://bucket/a b' --keep 1", "Removed 0 chains");

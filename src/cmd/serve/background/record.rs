@@ -185,13 +185,10 @@ fn normalize(flag: &Flag, values: &Values) -> String {
 
 /// Returns a text that changes with the input of `--seed` or `--from`.
 ///
-/// Returns `None` for a URL without a revision, and for a pipe, which can be read only once.
+/// Returns `None` for a URL, and for a pipe, which can be read only once.
 pub(super) fn input_version(values: &Values) -> Option<String> {
     let Some(seed) = values.path("seed") else {
-        let input = values.path("from")?;
-        let (location, point) = split_location(&input);
-        let revision = point.filter(|point| point.parse::<u64>().is_ok());
-        return backup_version(location).or(revision.map(str::to_owned));
+        return backup_version(split_location(&values.path("from")?).0);
     };
     // On macOS, opening a path in /dev/fd shares the position with the server's own read.
     if !seed.is_file() || seed.starts_with("/dev") {
@@ -205,7 +202,8 @@ pub(super) fn input_version(values: &Values) -> Option<String> {
     Some(hash.finalize().map(|byte| format!("{byte:02x}")).concat())
 }
 
-/// A backup can be too large to hash at each start, so its sizes and times stand for it.
+/// A backup can be too large to hash at each start, so its sizes and times stand for it. A copy
+/// can keep the modification time, but not the change time.
 fn backup_version(path: &Path) -> Option<String> {
     /// Keeps the start quick. A file in `member/snap` has the depth 3.
     const MAX_DEPTH: u8 = 4;
@@ -215,7 +213,7 @@ fn backup_version(path: &Path) -> Option<String> {
     while let Some((path, metadata, depth)) = pending.pop() {
         if metadata.is_file() {
             bytes = bytes.wrapping_add(metadata.len());
-            newest = newest.max((metadata.mtime(), metadata.mtime_nsec()));
+            newest = newest.max((metadata.ctime(), metadata.ctime_nsec()));
         } else if metadata.is_dir() && depth < MAX_DEPTH {
             // An entry can vanish while a recorder writes the backup.
             for entry in fs::read_dir(path).into_iter().flatten().flatten() {
