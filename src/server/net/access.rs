@@ -1,6 +1,6 @@
 //! Browser access control for HTTP requests: `--cors` and `--host-whitelist`.
 
-use std::net::IpAddr;
+use std::net::Ipv4Addr;
 
 use hyper::header::{self, HOST, HeaderValue, ORIGIN};
 use hyper::{HeaderMap, Request, Response, StatusCode};
@@ -55,12 +55,13 @@ pub(super) fn check_origin<B>(
 
 /// Returns whether a web page on this machine may have pointed its own DNS name at the server.
 ///
-/// TLS and `--host-whitelist` rule that out. No page controls `localhost` or an IP address.
+/// TLS and `--host-whitelist` rule that out. No page controls an IP address, a name without a
+/// domain, or one below `localhost`.
 fn may_be_rebound(host: &str, rules: &Rules, peer: &Peer) -> bool {
     let is_local = peer.address.is_some_and(|address| address.ip().to_canonical().is_loopback());
     let name = split_host_port(host).map_or(host, |(name, _port)| name);
-    let is_fixed = name == "localhost"
-        || name.trim_matches(['[', ']']).parse::<IpAddr>().is_ok()
+    let is_fixed = name.rsplit_once('.').is_none_or(|(_, domain)| domain == "localhost")
+        || name.parse::<Ipv4Addr>().is_ok()
         || rules.hosts.iter().any(|listed| listed == name);
     is_local && !peer.tls && !is_fixed
 }
