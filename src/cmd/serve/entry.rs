@@ -14,12 +14,12 @@ use super::background::restart::Handover;
 use super::background::restart_check::Predecessor;
 use super::background::start_command::StartCommand;
 use super::error::{Error, stray_argument};
-use super::invocation::{Form, Invocation, respell_as_flag};
+use super::invocation::{Form, Invocation};
 use super::load::{Loaded, Loader};
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
-use super::{background, cluster, file_limit, help, ignored, parent, signals};
+use super::{background, cluster, file_limit, habits, help, ignored, parent, signals};
 use crate::cmd::compat::go_error;
 use crate::cmd::output::color;
 use crate::cmd::parser::Slot;
@@ -43,7 +43,7 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
     let as_etcd = Path::new(program).file_name() == Some(OsStr::new("etcd"));
     let mode = if as_etcd { Mode::Compat } else { Mode::Native };
     let parent = rustix::process::getppid();
-    let respelled = respell_as_flag(args).filter(|_| !as_etcd);
+    let respelled = (!as_etcd).then(|| habits::respell(args));
     let args = respelled.as_deref().unwrap_or(args);
     if !as_etcd && let Some(exit) = run_subcommand(args) {
         return Ok(exit);

@@ -191,6 +191,9 @@ pub(super) fn unknown_command(word: &OsStr) -> Option<Diagnostic> {
         "reset" | "clean" | "destroy" | "delete" | "remove" | "prune" => {
             "`ekd rm` stops an instance and deletes its data".to_owned()
         }
+        "db" | "dump" | "backup" => {
+            "`ekctl snapshot save FILE` saves the data, and `ekd rm` deletes it".to_owned()
+        }
         "log" => "did you mean `ekd logs`?".to_owned(),
         "up" => "did you mean `ekd start`?".to_owned(),
         "down" => "did you mean `ekd stop`?".to_owned(),

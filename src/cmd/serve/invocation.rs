@@ -42,18 +42,6 @@ impl<'a> Form<'a> {
     }
 }
 
-/// Turns `version` and `help [COMMAND]`, which `ekctl` and `ekutl` have, into flags.
-pub(super) fn respell_as_flag(args: &[OsString]) -> Option<Vec<OsString>> {
-    match args.split_first()? {
-        (word, _) if word == "version" => Some(vec!["--version".into()]),
-        (word, [command]) if word == "help" && (command == "help" || command == "version") => {
-            Some(vec!["--help".into()])
-        }
-        (word, command) if word == "help" => Some([command, &["--help".into()]].concat()),
-        _ => None,
-    }
-}
-
 /// A parsed command line.
 pub(super) enum Invocation<'a> {
     Serve(Form<'a>, Box<Values>),

@@ -24,6 +24,7 @@ mod drop_in;
 mod entry;
 mod error;
 mod file_limit;
+mod habits;
 mod help;
 mod ignored;
 mod invocation;

@@ -6,7 +6,7 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use clap::ArgMatches;
-use clap::error::{ContextKind, ErrorKind};
+use clap::error::ErrorKind;
 use serde_json::json;
 
 use super::claim::clear_temporary;
@@ -27,7 +27,6 @@ use crate::cmd::serve::entry::{print, print_error, print_help, usage_error};
 use crate::cmd::serve::error::stray_argument;
 use crate::cmd::serve::invocation::Form;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
-use crate::diagnostic::Diagnostic;
 use crate::server_config::ignored::is_same_path;
 use crate::server_config::image::default_data_dir;
 use crate::server_config::{self, Parsed};
@@ -57,7 +56,7 @@ pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
                 let syntax = if asks_for_plain(args) { Syntax::Plain } else { Syntax::Sh };
                 print(render_failure(Path::new(""), syntax, "invalid-arguments"));
             }
-            return Some(usage_error(&describe_usage_error(&error)));
+            return Some(usage_error(error.to_string().trim_start_matches("error: ")));
         }
     };
     let result = match name {
@@ -98,17 +97,6 @@ fn parse_and_restart(args: &[OsString], command: clap::Command) -> Exit {
     }
     let directory = select::by_flags(|name| flags.is_set(name).then(|| flags.text(name)));
     directory.and_then(|it| restart(&it, &args, &flags)).unwrap_or_else(|error| report(&error))
-}
-
-fn describe_usage_error(error: &clap::Error) -> String {
-    let text = error.to_string();
-    let text = text.trim_start_matches("error: ");
-    let argument = error.get(ContextKind::InvalidArg).map(ToString::to_string);
-    if argument.is_some_and(|it| ["-o", "--output", "--format"].contains(&&*it)) {
-        let hint = "-w selects the format, and `ekd env` prints the variables";
-        return Diagnostic::new(text.lines().next().unwrap_or_default()).hint(hint).to_string();
-    }
-    text.to_owned()
 }
 
 /// Finds `-w plain` in a command line that cannot be parsed.

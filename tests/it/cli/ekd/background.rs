@@ -179,16 +179,26 @@ fn habits_from_other_tools_work_or_get_a_hint() {
     let script = r#"test "$(ekd version)" = "$(ekd --version)"; test "$(ekd help)" = "$(ekd --help)"
         for name in start logs run cluster; do test "$(ekd help $name)" = "$(ekd $name --help)"; done
         ekd -h | grep 'See --help'
-        for words in 'stop ci' 'status -o env' 'inspect' 'ps -a' 'run --seed tmp -- true'; do
+        for words in 'stop ci' 'status -o json' 'inspect' 'ps -a' 'run --seed tmp -- true'; do
             ekd $words 2>&1 | tail -1 | sed 's/,"endpoint.*//' || true
         done"#;
     let expected = "See --help for: --version, and more options\n\
         hint: `ekd start --name ci` creates one\n\
-        hint: -w selects the format, and `ekd env` prints the variables\n\
+        {\"running\":false\n\
         {\"running\":false\n\
         NAME  KIND  STATE  ENDPOINT  DIRECTORY\n\
         ekd: tmp: a seed must be a file; use `ekd --from` for a data directory or a backup\n";
     assert_eq!(run(script).ok(), expected);
+}
+
+#[test]
+fn words_of_docker_pg_ctl_and_supabase_manage_an_instance() {
+    let script = r#"ekd run -d -D data -p 0:2379 -l server.log -w >&2
+        export $(ekd status -D data -o env | grep ENDPOINTS); ekctl put a 1
+        ekd restart -D data -m fast >&2; ekd stop -D data -m fast
+        ekd start -D data >&2; ekctl get a; grep -q 'ready to serve' server.log
+        ekd stop -D data --no-backup; test ! -e data"#;
+    assert_eq!(run(script).ok(), "OK\na\n1\n");
 }
 
 #[test]
