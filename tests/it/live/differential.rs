@@ -556,12 +556,13 @@ async fn ekd_enforces_auth_as_etcd_does() {
     }
 }
 
-/// Replays the files in `tests/differences`.
+/// Replays the `.txt` files in `tests/differences`.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn recorded_differences_stay_fixed() {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/differences");
     let mut files: Vec<_> =
         std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path()).collect();
+    files.retain(|file| file.extension().is_some_and(|extension| extension == "txt"));
     files.sort();
     assert!(!files.is_empty());
     for file in files {

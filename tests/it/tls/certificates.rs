@@ -79,7 +79,8 @@ const INVALID: [(&str, &str); 33] = [
 /// The members of [`INVALID`] that a client may use.
 const CLIENT_ONLY: [&str; 3] = ["v1", "wrong-name", "client-only"];
 
-/// The differences that docs/reference/rare-differences.md lists, and whether etcd accepts each. We do the opposite.
+/// The differences that docs/reference/differences.md lists, and whether etcd accepts each. We do
+/// the opposite.
 const DIFFERENCES: [(&str, bool); 4] = [
     ("permitted-subdomain", true),
     ("ca-true-named-as-ca", true),
