@@ -1,4 +1,4 @@
-//! The NDJSON export format, which `docs/reference/formats/export.md` specifies.
+//! The NDJSON export format, which `docs/reference/formats/key-files.md` specifies.
 //!
 //! ```text
 //! {"type":"header","format":"etcdkit-export","version":1,"revision":9}

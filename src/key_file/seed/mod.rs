@@ -1,7 +1,7 @@
 //! Key files: YAML, JSON, an export or the output of `get`. `ekd --seed` and `ekctl import` load them.
 //! `auth apply` reads their users and roles, and `auth export` writes those.
 //!
-//! `docs/reference/formats/seed.md` specifies the format.
+//! `docs/reference/formats/key-files.md` specifies the format.
 
 mod accounts;
 mod form;
