@@ -1,1 +1,0 @@
-ekctl put color blue > /dev/null
