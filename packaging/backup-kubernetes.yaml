@@ -1,4 +1,4 @@
-# Records an etcd cluster to S3. docs/backup-monitoring.md lists what to change.
+# Records an etcd cluster to S3. docs/guides/continuous-backup.md lists what to change.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
