@@ -1,2 +1,0 @@
-# Provides the backup of a Kubernetes cluster.
-cp "$FIXTURES/kubernetes/shop.db.gz" backup.db.gz
