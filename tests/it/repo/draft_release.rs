@@ -2,7 +2,16 @@
 
 use crate::support::shell::bash;
 
-const SETUP: &str = r#"mkdir bin files
+const CHANGELOG: &str = "# Changelog
+
+## 0.6.0, 2026-12-31
+
+This release has a [catalog](docs/reference/causes.md).
+
+### Before you upgrade
+";
+
+const SETUP: &str = r#"mkdir bin files packaging
 printf '#!/bin/sh\nprintf "%%s\\n" "$@"\n' >bin/gh; chmod +x bin/gh
 export PATH=$PWD/bin:$PATH GITHUB_REPOSITORY=owner/name GITHUB_SERVER_URL=https://example.com
 for file in -0.6.0.crate _0.6.0-1_{amd64,arm64}.deb -image-{amd64,arm64}{.tar.gz,-busybox-source.tar} \
@@ -13,8 +22,10 @@ done"#;
 
 fn run(script: &str) -> String {
     let scratch = tempfile::tempdir().unwrap();
-    let draft = concat!("draft='", env!("CARGO_MANIFEST_DIR"), "/packaging/draft-release'");
-    bash(scratch.path(), &format!("{SETUP}\n{draft}\n{script}"))
+    std::fs::write(scratch.path().join("CHANGELOG.md"), CHANGELOG).unwrap();
+    let draft = concat!(env!("CARGO_MANIFEST_DIR"), "/packaging/draft-release");
+    let link = format!("draft=packaging/draft-release; ln -s '{draft}' $draft");
+    bash(scratch.path(), &format!("{SETUP}\n{link}\n{script}"))
 }
 
 #[test]
@@ -24,7 +35,7 @@ fn every_file_is_attached_to_a_draft() {
         output.starts_with("release\ncreate\nv0.6.0\n--repo\nowner/name\n--draft\n"),
         "{output}"
     );
-    assert!(output.contains("\n--notes\nThis release reaches etcd in Docker"), "{output}");
+    assert!(output.contains("\n--notes\nThis release has a "), "{output}");
     assert!(
         output.contains("(https://example.com/owner/name/blob/v0.6.0/docs/reference/causes.md)")
     );
