@@ -39,6 +39,15 @@
 //! Two assumptions remain. Three consecutive rows that match the WAL show that the last of them was
 //! written by it. Lost entries did not raise an alarm or change a permission, unless another entry
 //! suggests so; the keys that depend on this are named.
+//!
+//! # Known limits
+//!
+//! - The estimate assumes that the lost pages resembled the readable ones.
+//! - A changed byte in the first eight rows that the WAL wrote can need a backup to be found.
+//! - If etcd kept writing to outdated pages, a valid backup that the WAL does not reach can be
+//!   rejected.
+//! - A continuous backup can lack a lease without keys. A put with an unknown lease is applied and
+//!   named. If etcd rejected it, the later revisions are too high.
 
 mod assemble;
 mod estimate;

@@ -1,4 +1,11 @@
 //! Finds the WAL entry after which the replay continues a base.
+//!
+//! A backup's raft index gives that entry, unless the input refutes it. A continuous backup has
+//! only the index of its snapshot, so its last writes are matched with the WAL.
+//!
+//! If clients only repeat values, no match is certain. To avoid applying a write twice, the
+//! requests then count as recorded up to the first one that the backup cannot have. A request that
+//! failed looks like such a one, so the result is never complete.
 
 use super::Sources;
 use super::base::Base;

@@ -3,6 +3,10 @@
 //! A base is proven up to the newest unrepeated put that it shares with the input, and through the
 //! matching writes directly after it. Older rows and member IDs prove nothing, because an abandoned
 //! history has them too.
+//!
+//! The wrong backup can pass in three cases: a script repeated its last writes after a restore or a
+//! rollback, the input has no write of its own since then, or a rollback abandoned only changes to
+//! users, roles or leases.
 
 use super::Sources;
 use super::base::Base;
