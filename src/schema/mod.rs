@@ -16,7 +16,7 @@
 //!  meta             see `meta`                                          ConsistentIndex, Term, ...
 //! ```
 //! [`decode()`] turns a key and value into a [`Row`]. A key that no etcd release writes becomes
-//! [`Row::Unknown`]. docs/reference/formats/buckets.md lists which release writes each key.
+//! [`Row::Unknown`]. docs/reference/formats/etcd.md lists which release writes each key.
 
 mod bucket;
 mod decode;

@@ -15,7 +15,7 @@
 //! To read a log, open it with [`Wal::open`]. [`Cursor`] walks its records, [`read_all`] works out
 //! what a server would replay, and [`check`] lists all damage.
 //!
-//! `docs/reference/formats/wal.md` describes the format. The writer (`create`, `open` and
+//! `docs/reference/formats/etcd.md` describes the format. The writer (`create`, `open` and
 //! `Writer`) is internal to etcdkit, and is hidden from this documentation.
 //!
 //! The writer allocates the first segment with `fallocate`, for a quick start. Later ones are

@@ -771,13 +771,13 @@ fn closed_pipe_ends_the_program_quietly() {
 
 #[test]
 fn hexdump_in_the_docs_matches_the_fixture() {
-    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/formats/bolt.md");
+    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/formats/etcd.md");
     let docs = fs::read_to_string(docs).unwrap();
     let dump = Workspace::new().stdout(&["dump", "data", "0"]);
     let head: Vec<_> = dump.lines().take(5).collect();
     assert!(
         docs.contains(&head.join("\n")),
-        "docs/reference/formats/bolt.md lacks:\n{}",
+        "docs/reference/formats/etcd.md lacks:\n{}",
         head.join("\n")
     );
 }

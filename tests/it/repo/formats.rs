@@ -33,6 +33,6 @@ fn hex_of(byte: &u8) -> String {
 
 #[test]
 fn hexdumps_match_the_fixtures() {
-    assert_eq!(check("wal.md"), 123 + 24);
-    assert_eq!(check("snap.md"), 6 + 3 + 3 + 9 + 2 + 14 + 5);
+    let (wal, snap) = (123 + 24, 6 + 3 + 3 + 9 + 2 + 14 + 5);
+    assert_eq!(check("etcd.md"), wal + snap);
 }
