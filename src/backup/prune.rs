@@ -1,4 +1,8 @@
 //! Removes old chains.
+//!
+//! Pruning goes from the oldest chain to the newest, and writes `etcdkit-pruned` before it makes a
+//! hole in their numbers. It replaces `head` with kind 4, removes the other files, and removes
+//! `head` last. On a full disk, it omits the first step.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
