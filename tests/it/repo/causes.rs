@@ -24,8 +24,12 @@ fn summary(Reference { id, page, .. }: &Reference) -> String {
     if !meaning.starts_with("etcd") {
         meaning[..1].make_ascii_uppercase();
     }
-    let text = fs::read_to_string(path(page)).unwrap();
-    let title = text.lines().next().unwrap().trim_start_matches("# ");
+    let (file, section) = page.split_once('#').unwrap_or((page, ""));
+    let text = fs::read_to_string(path(file)).unwrap();
+    let mut headings = text.lines().filter(|line| line.starts_with('#'));
+    let heading = headings.find(|it| section.is_empty() || super::guides::anchor(it) == section);
+    let heading = heading.unwrap_or_else(|| panic!("{page} does not exist"));
+    let title = heading.trim_start_matches(['#', ' ']);
     let link = page.strip_prefix("reference/").map_or_else(|| format!("../{page}"), str::to_owned);
     format!("{meaning}. {} See [{title}]({link}).", id.entry().repair)
 }
