@@ -10,6 +10,7 @@ mod install;
 mod layers;
 mod man;
 mod member_guides;
+mod named_pages;
 #[cfg(target_os = "linux")]
 mod package_flags;
 mod released;

@@ -30,7 +30,7 @@ pub(super) fn steps(
 ) -> Procedure {
     let restore = || restore_steps(task, input, is_copy, snapshot, report.needs_bump);
     let revert = "To bring back some keys, pass the snapshot to --from of `ekctl revert`, as in \
-        docs/guides/recover-deleted.md. A restore instead discards every later write.";
+        docs/guides/editing.md. A restore instead discards every later write.";
     // A running member gets no commands, because a stop can erase the data of a Pod.
     match (task, report.is_running) {
         (Task::Repair | Task::NewPassword, false) => restore(),

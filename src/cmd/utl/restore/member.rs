@@ -47,7 +47,7 @@ impl Member {
         let settings = deployment::load(file, &Root::default())?;
         if let Some(supervisor) = settings.installer.and_then(Installer::supervisor) {
             return Err(Error::new(format!("{supervisor} has its own restore command"))
-                .hint("see \"k3s and RKE2\" in docs/reference/repairs.md"));
+                .hint("see \"k3s and RKE2\" in docs/guides/lost-quorum.md"));
         }
         let unknown = |flag: &'static str| {
             move |reason| {
