@@ -28,7 +28,7 @@ catalog! {
         meaning: "the data is outside the Pod's volumes, so every restart loses it",
         repair: "Save a snapshot outside the Pod. Make --data-dir and the volume's mountPath agree. \
             The Pod then restarts without data, so restore the snapshot or replace the member.",
-        page: "guides/containers.md",
+        page: "troubleshooting.md#in-a-container-or-a-pod",
         logged_as: AlreadyBootstrapped,
     }
     SecondManifest {
@@ -45,7 +45,7 @@ catalog! {
     DamagedDatabase {
         meaning: "the database file is probably damaged",
         repair: RUN_DOCTOR,
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         groups: [Data, Damage],
         exits: [
             "panic: freepages: failed to get all reachable pages",
@@ -58,7 +58,7 @@ catalog! {
     MissingDatabase {
         meaning: "the database file is missing, or older than the raft snapshot",
         repair: RUN_DOCTOR,
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         groups: [Data, Damage],
         exits: [
             "failed to recover v3 backend from snapshot",
@@ -69,7 +69,7 @@ catalog! {
     DamagedWal {
         meaning: "the WAL is damaged or incomplete",
         repair: RUN_DOCTOR,
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         groups: [Data, Damage],
         exits: [
             "walpb: crc mismatch",
@@ -82,13 +82,13 @@ catalog! {
     DamagedSnapFile {
         meaning: "a .snap file is damaged",
         repair: RUN_DOCTOR,
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         groups: [Data],
     }
     InconsistentData {
         meaning: "the member's database, WAL and .snap files contradict each other",
         repair: RUN_DOCTOR,
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         groups: [Data],
     }
     AlreadyBootstrapped {
@@ -117,34 +117,34 @@ catalog! {
     DiskFull {
         meaning: "the disk is full",
         repair: "Free some space on that file system. Do not delete WAL files.",
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         groups: [KeepsSettings],
         exits: ["no space left on device", "disk quota exceeded"],
     }
     StorageError {
         meaning: "the file system failed or is read-only",
         repair: "Check `dmesg` and the mount, and then run `ekutl doctor DATA_DIR`.",
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         groups: [KeepsSettings],
         exits: ["input/output error", "read-only file system"],
     }
     PermissionDenied {
         meaning: "etcd's user lacks a permission",
         repair: "Check the owner and the mode of the path in the error, and of its directory.",
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         groups: [KeepsSettings],
         exits: ["cannot access data directory: ...: permission denied"],
     }
     OutOfMemory {
         meaning: "the process ran out of memory",
         repair: "Raise its memory limit, and look for expensive requests.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
         exits: ["fatal error: runtime: out of memory", "cannot allocate memory"],
     }
     CannotListen {
         meaning: "a listen address is in use, or is not this host's",
         repair: "Compare the listen URLs with `ss -ltnp` and `ip address`.",
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         exits: [
             "listen tcp ...: bind: address already in use",
             "listen tcp ...: bind: cannot assign requested address"
@@ -154,7 +154,7 @@ catalog! {
         meaning: "the data directory is locked, or slow to open",
         repair: "Look for a second etcd process on the same data directory. If only one runs, \
             give it more time to start.",
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         exits: ["fileutil: file already locked"],
     }
     InvalidSettings {
@@ -180,7 +180,7 @@ catalog! {
         meaning: "a host name could not be resolved",
         repair: "Check the name in the error with `getent hosts NAME`, on the node or in the \
             container that logged it.",
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         exits: ["lookup ...: no such host"],
     }
     TooManyLearners {
@@ -195,7 +195,7 @@ catalog! {
         meaning: "the member has keys of the v2 API, which this etcd does not accept",
         repair: "Start the version that ran before. Copy the v2 keys that you need, and delete all \
             of them before you upgrade.",
-        page: "reference/verify.md",
+        page: "reference/ekutl.md",
         groups: [Version],
         exits: ["detected disallowed custom content in v2store"],
     }
@@ -203,7 +203,7 @@ catalog! {
         meaning: "this etcd version does not fit the cluster's version",
         repair: "Use the minor version that the other members run, which `ekctl status` shows. If \
             none runs, use the last version that worked. Change only one minor version at a time.",
-        page: "reference/doctor.md",
+        page: "guides/upgrade.md",
         groups: [Version],
         exits: [
             "invalid downgrade; server version is lower than determined cluster version",
@@ -214,7 +214,7 @@ catalog! {
     UnusableCertificate {
         meaning: "a certificate or a key could not be loaded",
         repair: "Check that the files exist, and that the key belongs to the certificate.",
-        page: "guides/etcd-does-not-start.md",
+        page: "guides/certificates.md",
         exits: [
             "tls: private key does not match public key",
             "tls: failed to find any PEM data in certificate input",
@@ -224,48 +224,48 @@ catalog! {
     UnknownFatal {
         meaning: "etcd hit a fatal error",
         repair: "Read the log at that line. `ekutl doctor DATA_DIR` checks the member's files.",
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         groups: [Version],
     }
     StarterFailed {
         meaning: "the program that starts etcd failed",
         repair: "Correct what its error names. Keep etcd's data.",
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
     }
     FailedProbe {
         meaning: "the kubelet stopped etcd, because a probe failed",
         repair: "Read the probe's error in `kubectl describe pod`. Correct the probe's port, \
             scheme and credentials, or allow it more time if etcd is only slow.",
-        page: "guides/containers.md",
+        page: "troubleshooting.md#in-a-container-or-a-pod",
     }
     Killed {
         meaning: "a signal killed the process",
         repair: "Look for an OOM kill in `journalctl -k`, and for a timeout of the unit.",
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
     }
     UnloggedStop {
         meaning: "the member restarted without a logged stop, as after a kill",
         repair: "Unless lines are missing, look for an OOM kill, a failed liveness probe or a \
             reboot.",
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
     }
     RestartLoop {
         meaning: "something keeps stopping the member soon after it starts",
         repair: "Read the log of the kubelet or of systemd. Look for a failed liveness probe, a \
             start timeout, or a cgroup driver that differs from the container runtime's.",
-        page: "guides/containers.md",
+        page: "troubleshooting.md#in-a-container-or-a-pod",
     }
     InvalidCertificate {
         meaning: "a certificate has wrong dates, names or usages, or the wrong CA",
         repair: "Run `sudo ekutl doctor` on the node with that certificate. The doctor prints how \
             to reissue it.",
-        page: "reference/doctor.md",
+        page: "guides/certificates.md",
         logged_as: OwnCertificateRejected,
     }
     SkippedVersion {
         meaning: "the members are more than one minor version apart",
         repair: "Run the minor version between them on every member first.",
-        page: "reference/doctor.md",
+        page: "guides/upgrade.md",
     }
     MemberListsDiffer {
         meaning: "the members disagree about who the members are",
@@ -312,32 +312,32 @@ catalog! {
         meaning: "a member is down or unreachable, and the reason is unknown",
         repair: "`ekctl doctor` shows which member is down. Run `sudo ekutl doctor` on its node, \
             and read its log with `journalctl`, `docker logs` or `kubectl logs --previous`.",
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         groups: [KeepsSettings],
     }
     NoAnswer {
         meaning: "the process exists, but does not answer clients",
         repair: "Run `sudo ekutl doctor` on its node. If the member answers there, check the TLS \
             flags of the client, and the network.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
     }
     ExpiredCertificate {
         meaning: "the other side's certificate has expired, or is not valid yet",
         repair: "Renew the certificate of that peer or client, unless a clock is wrong.",
-        page: "reference/doctor.md",
+        page: "guides/certificates.md",
         groups: [Peers, Tls],
     }
     RejectedCertificate {
         meaning: "the member rejected the other side's certificate",
         repair: "Check the CA, the names and the key usage in the certificate of that peer or \
             client. If a client prints the error, check its --cacert.",
-        page: "reference/doctor.md",
+        page: "guides/certificates.md",
         groups: [Peers, Tls],
     }
     OwnCertificateRejected {
         meaning: "the other side rejected the member's certificate",
         repair: "Check its dates, names, key usages and CA. The other side's log has the reason.",
-        page: "reference/doctor.md",
+        page: "guides/certificates.md",
         groups: [Peers, Tls, KeepsSettings],
     }
     FailedHandshake {
@@ -364,7 +364,7 @@ catalog! {
     BadPeerLink {
         meaning: "a link between two members is slow or broken",
         repair: "Check the network between their peer URLs in both directions.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
     }
     FragileQuorum {
         meaning: "one more failure would stop the cluster, or a learner is not promoted",
@@ -379,32 +379,32 @@ catalog! {
     LateHeartbeats {
         meaning: "the leader's metrics count late heartbeats",
         repair: "Check its CPU and its disk.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
     }
     HeavyLoad {
         meaning: "requests are slow, because they are expensive or wait behind others",
         repair: "Run `ekutl logs`, which tells large reads from a slow disk, and names their \
             clients.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
     }
     SlowSync {
         meaning: "the disk was slow: a WAL sync took over a second",
         repair: "Look for other I/O on that disk, and measure it with `ekctl check disk`.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
         groups: [Momentary],
     }
     UnreachablePeer {
         meaning: "a peer was unreachable",
         repair: "Read that peer's log. If it was running, check the network, and that its peer \
             URL is current.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
         groups: [Peers],
     }
     NotJoined {
         meaning: "the member could not join a quorum after its start",
         repair: "Check that the other members run, and that they accept its connections. If it \
             has run before, check that its data is still mounted.",
-        page: "guides/etcd-does-not-start.md",
+        page: "troubleshooting.md#etcd-does-not-start",
         groups: [Peers],
         exits: ["cannot fetch cluster info from peer urls"],
     }
@@ -417,40 +417,40 @@ catalog! {
     Stalled {
         meaning: "the member stalled, and the cause is unknown",
         repair: "Look for slow I/O, a lack of CPU or a paused VM. `ekctl doctor` times the syncs.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
         groups: [Momentary],
     }
     ReadTimeout {
         meaning: "reads failed, because no leader confirmed them in time",
         repair: "Look for an election, a stalled leader or an unreachable peer at that time.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
         groups: [Momentary],
     }
     FrequentElections {
         meaning: "the leader changes often",
         repair: "Run `ekutl logs` on all members' logs, which shows what preceded the elections.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
     }
     DroppedMessages {
         meaning: "raft messages were dropped, because a peer was down or slow",
         repair: "Look for an unreachable or stalled member at that time.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
         groups: [Momentary],
     }
     ClockDrift {
         meaning: "a peer's clock seems to differ by over a second",
         repair: "Check the time synchronization. A clock difference does not cause elections.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
     }
     ExpiringCertificate {
         meaning: "a certificate expires soon, or has a defect that does not matter yet",
         repair: "Renew the certificate. etcd loads it without a restart, but a new CA needs one.",
-        page: "reference/doctor.md",
+        page: "guides/certificates.md",
     }
     LaggingMember {
         meaning: "a member is far behind the leader",
         repair: "Check its disk, CPU and network.",
-        page: "guides/etcd-is-slow.md",
+        page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
     }
     WrongClientUrl {
         meaning: "a client URL is unreachable, is shared, or leads to another member",
@@ -466,7 +466,7 @@ catalog! {
     UnsafeVersion {
         meaning: "the members run different releases, or one with a known fault",
         repair: "Upgrade them to the same recent patch release, one at a time.",
-        page: "reference/doctor.md",
+        page: "guides/upgrade.md",
     }
     Fragmentation {
         meaning: "much of the database file is free space",
@@ -482,7 +482,7 @@ catalog! {
     UpgradeBlocked {
         meaning: "this etcd version cannot use the data as it is",
         repair: "Run `ekutl doctor DATA_DIR --etcd-version VERSION`, which names the obstacle.",
-        page: "reference/doctor.md",
+        page: "guides/upgrade.md",
     }
     IncompleteCheck {
         meaning: "a check could not finish, so a fault is not ruled out",
@@ -492,6 +492,6 @@ catalog! {
     UnknownError {
         meaning: "etcd logged another error",
         repair: "Read the log at that line.",
-        page: "reference/logs.md",
+        page: "reference/doctor.md",
     }
 }

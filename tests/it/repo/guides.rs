@@ -14,21 +14,23 @@ use std::path::{Path, PathBuf};
 use crate::support::etcd;
 use crate::support::shell::bash;
 
-const DIRECTORIES: [&str; 6] =
-    ["", "docs", "docs/tutorials", "docs/guides", "docs/reference", "docs/reference/formats"];
+const DIRECTORIES: [&str; 9] = [
+    "",
+    "benches",
+    "docs",
+    "docs/tutorials",
+    "docs/guides",
+    "docs/reference",
+    "docs/reference/formats",
+    "packaging",
+    "tests/differences",
+];
 
 /// The directories that `Cargo.toml` excludes from the crate. A link into them is broken there.
 const NOT_PACKAGED: [&str; 2] = ["fuzz/", ".github/"];
 
-/// The guides whose commands need a terminal, a bucket, real etcd or a fixed port.
-const NOT_RUN: [&str; 6] = [
-    "backup-s3.md",
-    "browse.md",
-    "certificates.md",
-    "ekd-cluster.md",
-    "ekd-gateway.md",
-    "upgrade.md",
-];
+/// The guides whose commands all need members of real etcd.
+const NOT_RUN: [&str; 2] = ["certificates.md", "upgrade.md"];
 
 pub(super) fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -89,11 +91,27 @@ fn doctor_commands_run() {
 }
 
 #[test]
+fn troubleshooting_commands_run() {
+    run_page(&root().join("docs/troubleshooting.md"), None);
+}
+
+#[test]
 fn guide_commands_run() {
     let mut guides = pages("docs/guides");
     guides.retain(|guide| !NOT_RUN.iter().any(|name| guide.ends_with(name)));
     assert!(!guides.is_empty());
     guides.iter().for_each(|guide| run_page(guide, None));
+}
+
+/// A page runs without its script if the two have different names.
+#[test]
+fn each_setup_script_has_a_page() {
+    let pages: Vec<_> = DIRECTORIES.into_iter().flat_map(pages).collect();
+    for entry in fs::read_dir(root().join("tests/docs")).unwrap() {
+        let script = entry.unwrap().path();
+        let has_page = pages.iter().any(|page| page.file_stem() == script.file_stem());
+        assert!(script.is_dir() || has_page, "{} has no page", script.display());
+    }
 }
 
 #[test]
@@ -111,7 +129,7 @@ pub(super) fn anchor(heading: &str) -> String {
     title.chars().filter(|c| c.is_alphanumeric() || "-_".contains(*c)).collect()
 }
 
-fn has_anchor(page: &Path, wanted: &str) -> bool {
+pub(super) fn has_anchor(page: &Path, wanted: &str) -> bool {
     let text = fs::read_to_string(page).unwrap();
     text.lines().filter(|line| line.starts_with('#')).any(|heading| anchor(heading) == wanted)
 }
