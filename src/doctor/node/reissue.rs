@@ -27,8 +27,9 @@ pub(in crate::doctor) fn plan(
     };
     match (defect, &member.site.deployment) {
         (Defect::AuthorityExpiry(_), _) => Plan::manual(
-            "Renew the CA certificate with its existing key, copy it to every member and client, \
-             and restart the members.",
+            "Sign the CA certificate again with its existing key, copy it to every member and \
+             client, and restart the members. \"Renew the CA\" in docs/guides/certificates.md has \
+             the commands.",
         ),
         (Defect::NotYetValid(_), _) => Plan::manual(
             "Correct this node's clock. If the clock is right, reissue the certificate.",

@@ -21,20 +21,26 @@ jq -e '.findings[] | select(.status == "error").message | startswith("the peer c
 cp m1/peer.crt "$installed"
 start_writer
 
-sed -i 's/-days 20/-days 365/' issue.sh
+# A certificate for another key is not installed.
 follow certificates#1-issue-new-certificates
+cp m1/peer.new m1/server.new
+! (follow certificates#2-replace-them-on-one-member) || fail "the guide installs a certificate of another key"
+check_served 1 "$CLIENT_PORT" m1/server.crt
+
 for n in 1 2 3; do
+  follow certificates#1-issue-new-certificates $n
   follow certificates#2-replace-them-on-one-member $n
   [ $n != 1 ] || follow certificates#3-check-that-member
-  check_served $n "$CLIENT_PORT" m$n/server.crt
-  check_served $n "$PEER_PORT" m$n/peer.crt
+  check_served $n "$CLIENT_PORT" m$n/server.new
+  check_served $n "$PEER_PORT" m$n/peer.new
 done
+renew root && mv root.new root.crt
 ekctl doctor -w json | jq -e '[.findings[] | select(.check == "certificates").status] == ["ok"]' || fail "the doctor still warns"
 
 cp ca.crt old-ca.crt
-follow certificates#1-create-a-ca 1 '/^(mkdir|openssl genpkey)/,+1d'
+follow certificates#renew-the-ca
 ! cmp -s ca.crt old-ca.crt || fail "the CA was not renewed"
-change_each_member certificates#renew-the-ca
+change_each_member certificates#install-the-renewed-ca
 ekctl endpoint health --cacert old-ca.crt
 check_writes
 

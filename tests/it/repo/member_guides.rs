@@ -6,6 +6,7 @@
 //! - `sections/PAGE#ANCHOR` has the commands of a section, and saves its blocks marked `file=PATH`.
 //! - `OLD_ETCD` and `NEW_ETCD` are the programs before and after an upgrade.
 //! - `CLIENT_PORT` and `PEER_PORT` replace 2379 and 2380.
+//! - `CA_TOOLS` lists the programs that create a CA.
 //! - `LAYOUT` names the [`Layout`]. Its further listeners use `HTTP_PORT` and `METRICS_PORT`.
 
 use std::fs;
@@ -59,6 +60,10 @@ fn follow(name: &str, old: &Path, new: &Path) {
 }
 
 fn follow_in(layout: Layout, name: &str, old: &Path, new: &Path) {
+    run_script(layout, name, [old, new], "openssl");
+}
+
+fn run_script(layout: Layout, name: &str, [old, new]: [&Path; 2], ca_tools: &str) {
     let scratch = tempfile::tempdir().unwrap();
     write_sections(&scratch.path().join("sections"));
     let ports = free_ports(4);
@@ -68,6 +73,7 @@ fn follow_in(layout: Layout, name: &str, old: &Path, new: &Path) {
         .env("NEW_ETCD", new)
         .env("CLIENT_PORT", ports[0].to_string())
         .env("PEER_PORT", ports[1].to_string())
+        .env("CA_TOOLS", ca_tools)
         .env("LAYOUT", layout.name())
         .env("HTTP_PORT", ports[2].to_string())
         .env("METRICS_PORT", ports[3].to_string())
@@ -91,6 +97,20 @@ fn newest_upgrade() -> (PathBuf, PathBuf) {
 fn certificates_are_renewed_without_losing_a_write() {
     let etcd = etcd::newest();
     follow("certificates", &etcd, &etcd);
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn ca_with_another_encoding_is_renewed() {
+    let etcd = etcd::newest();
+    follow("foreign-ca", &etcd, &etcd);
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE, and kubeadm, cfssl and cfssljson in PATH"]
+fn manual_cas_of_kubeadm_and_cfssl_are_renewed() {
+    let etcd = etcd::newest();
+    run_script(Layout::Simple, "foreign-ca", [&etcd, &etcd], "kubeadm cfssl");
 }
 
 #[test]
