@@ -6,7 +6,7 @@ use super::Version;
 use super::patches::{AUTHORIZATION_FIXES, PRODUCTION_MINIMUMS, Patches};
 
 /// Each fault, with the first release of each minor version that fixes it. Older fixes come first.
-const FAULTS: [(&str, &[(i64, i64)]); 10] = [
+const FAULTS: [(&str, &[(i64, i64)]); 11] = [
     ("defragmentation can corrupt data", &[(4, 4)]),
     ("an unsaved consistent index can corrupt data", &[(4, 8)]),
     ("a crash under load can drop committed writes", &[(5, 3)]),
@@ -17,6 +17,7 @@ const FAULTS: [(&str, &[(i64, i64)]); 10] = [
     ("a crash during compaction can lower the revision", &[(4, 32), (5, 14)]),
     ("a transaction can apply partly", &[(5, 17)]),
     ("defragmenting while a snapshot arrives can corrupt data", &[(4, 38), (5, 23), (6, 5)]),
+    ("a power loss can drop a snapshot that a member has received", &[(5, 35), (6, 15), (7, 2)]),
 ];
 
 /// Returns the release to upgrade to, if `version` has a known authorization bypass.
