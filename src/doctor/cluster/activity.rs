@@ -8,6 +8,7 @@ use crate::causes::CauseId;
 use crate::client::prometheus::Histogram;
 use crate::doctor::Severity;
 use crate::doctor::elections::many_elections;
+use crate::excerpt::Url;
 use crate::ops::survey::Sample;
 use crate::server_log::MAX_TRANSFERS;
 use crate::text::count;
@@ -15,6 +16,7 @@ use crate::text::count;
 const LEADER_CHANGES: &str = "etcd_server_leader_changes_seen_total";
 const ROUND_TRIP: &str = "etcd_network_peer_round_trip_time_seconds";
 const MESSAGES_SENT: &str = "grpc_server_msg_sent_total";
+const FAILED_TRANSFERS: &str = "etcd_network_snapshot_send_failures";
 const RECENT: &str = "during the sample";
 
 /// The limit of etcd's own alert, in seconds.
@@ -78,7 +80,7 @@ pub(super) fn transfer(survey: &Survey, peer: &Member, check: Check) -> Option<F
     let (id, name) = (format!("{:x}", peer.id), &peer.name);
     let (_, sender) = survey.samples().find(|(_, sample)| sample.sends_snapshot_to(peer.id))?;
     // The counter covers the sender's whole uptime.
-    let [_, failures] = sender.values("etcd_network_snapshot_send_failures", &[("To", &id)]);
+    let [_, failures] = sender.values(FAILED_TRANSFERS, &[("To", &id)]);
     Some(if failures < MAX_TRANSFERS.into() {
         let message = format!("{name} receives a snapshot, and serves no clients yet");
         let finding = Finding::new(check, Severity::Warning, message);
@@ -93,6 +95,35 @@ pub(super) fn transfer(survey: &Survey, peer: &Member, check: Check) -> Option<F
              its link to the leader",
         )
     })
+}
+
+/// Explains why `peer` does not serve, if it runs and the leader cannot connect to it.
+///
+/// Such a member gets the leader's messages on a connection that it opens itself. A snapshot needs a
+/// connection from the leader, so it never arrives.
+pub(super) fn closed_peer_port(survey: &Survey, peer: &Member) -> Option<Finding> {
+    let leader = survey.member(survey.leader()?.1)?;
+    let sample = leader.sample().filter(|it| it.link(peer.id) == [false; 2])?;
+    let [_, failures] = sample.values(FAILED_TRANSFERS, &[("To", &format!("{:x}", peer.id))]);
+    // A frozen member has no link either, but it sends nothing, and its port accepts connections.
+    let is_closed = failures > 0.0 && matches!(peer.peer_port.connection, Some(Err(_)));
+    if !is_closed && !sample.has_heard(peer.id) {
+        return None;
+    }
+    let mut message = format!(
+        "{} runs, but the leader {} cannot connect to its peer URL {}",
+        peer.name,
+        leader.name,
+        Url::join(&peer.peer_urls, ", ")
+    );
+    if failures > 0.0 {
+        message += &format!(", and {} to it failed", count(failures as u64, "snapshot transfer"));
+    }
+    let finding = Finding::new(Check::Reachability, Severity::Error, message);
+    Some(finding.caused_by(CauseId::UnreachablePeer).hint(
+        "open that port in the firewall for all members, and check its --listen-peer-urls and its \
+         peer certificate; it then catches up by itself",
+    ))
 }
 
 /// Returns the leader, if `member` fails and gets none of its heartbeats.

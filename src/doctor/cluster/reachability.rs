@@ -1,6 +1,6 @@
 //! Says why a member does not answer, and advises a replacement only where that would help.
 
-use super::activity::transfer;
+use super::activity::{closed_peer_port, transfer};
 use super::checks::Check;
 use super::finding::Finding;
 use super::membership::replace;
@@ -201,10 +201,10 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     down.retain(|(member, trouble)| {
         // A member answers heartbeats while it receives a snapshot.
         let is_running = matches!(trouble, Trouble::NotJoined | Trouble::ServesOnlyPeers);
-        let Some(found) = transfer(survey, member, Check::Reachability).filter(|_| is_running)
-        else {
-            return true;
-        };
+        let is_waiting = matches!(trouble, Trouble::NotJoined | Trouble::Silent);
+        let found = (closed_peer_port(survey, member).filter(|_| is_waiting))
+            .or_else(|| transfer(survey, member, Check::Reachability).filter(|_| is_running));
+        let Some(found) = found else { return true };
         findings.push(found);
         false
     });

@@ -186,12 +186,26 @@ fn not_joined(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
         "Keep this member's data. If it was just added or was down for long, it may still be \
          catching up.",
     )
+    .then(open_peer_port(member))
     .then(Plan::ekctl(
         "Ask the other members whether they have a quorum and reach its peer URL.",
         [Fix::Diagnose],
     ));
     let repair = member.connection().via_peers(repair).complete();
     found.fault(CauseId::NotJoined, Start::Unknown, text, repair);
+}
+
+/// A member's log does not show that its peers cannot connect to it.
+fn open_peer_port(member: &Member<'_>) -> Plan {
+    let urls = member.peer_urls();
+    if urls.is_empty() {
+        return Plan::empty();
+    }
+    Plan::manual(format!(
+        "Check that --listen-peer-urls and the firewall let the other members connect to {}. The \
+         leader sends a snapshot only to that address.",
+        Url::join(&urls, ", ")
+    ))
 }
 
 fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::metrics::sampled;
+use super::metrics::{Counters, sampled};
 use super::{Member, cluster, diagnose, problem_lines};
 use crate::client::Cause;
 use crate::excerpt::Url;
@@ -92,4 +92,25 @@ fn defragmenting_member_is_named() {
     survey.members[2].cause = Some(Cause::Pending(Duration::from_secs(5)));
     let found = diagnose(&survey).remove(0);
     assert!(found.message.starts_with("m3 defragments") && found.removes.is_empty(), "{found:?}");
+}
+
+#[test]
+fn closed_peer_port_is_told_from_a_frozen_member() {
+    const FAILED: &str = "etcd_network_snapshot_send_failures{To=\"3\"} 2";
+    const HEARD: &str = "etcd_network_peer_received_bytes_total{From=\"3\"} 9";
+    let finding = |present, past_lines: &'static str, port| {
+        let mut survey = cluster("aa-");
+        for member in &mut survey.members[..2] {
+            let past = |m: &mut Counters| (m.peers, m.other_lines) = (vec![1, 2], past_lines);
+            member.metrics = Some(sampled(past, present));
+        }
+        survey.members[2].cause = Some(Cause::Silent(Duration::from_secs(5)));
+        survey.members[2].peer_port.connection = Some(port);
+        diagnose(&survey).remove(0).message
+    };
+    let blocked = finding(|_| {}, FAILED, Err("timed out".to_owned()));
+    assert!(blocked.contains("cannot connect to its peer URL"), "{blocked}");
+    assert!(blocked.ends_with("2 snapshot transfers to it failed"), "{blocked}");
+    assert!(finding(|m| m.other_lines = HEARD, "", Ok(())).contains("its peer URL"));
+    assert!(finding(|_| {}, FAILED, Ok(())).starts_with("m3 is unreachable"));
 }
