@@ -9,10 +9,14 @@ const QUOTA_METRIC: &str = "etcd_server_quota_backend_bytes";
 /// etcd's default request size limit, 1.5 MiB.
 const MAX_REQUEST_BYTES: i64 = 3 << 19;
 
-/// Returns whether `size` is safely below the quota, with room for a large request.
-pub(crate) fn fits(size: i64, quota: i64) -> bool {
+/// Returns the size below which a database is safely under its quota, with room for a large request.
+pub(crate) fn safe_size(quota: i64) -> i64 {
     let margin = quota / 100 * (100 - QUOTA_WARNING_PERCENT);
-    size.saturating_add(margin.max(MAX_REQUEST_BYTES.min(quota / 2))) < quota
+    quota - margin.max(MAX_REQUEST_BYTES.min(quota / 2))
+}
+
+pub(crate) fn fits(size: i64, quota: i64) -> bool {
+    size < safe_size(quota)
 }
 
 /// Returns whether half of a database is free, and enough to justify the pause of a defragmentation.

@@ -8,7 +8,7 @@ use super::survey::{Member, State, Survey, alternatives, names};
 use crate::analysis::LeaseSpace;
 use crate::doctor::Severity;
 use crate::doctor::repair::{FreeSpace, Plan, Remedy, Repair};
-use crate::ops::space::{QUOTA_WARNING_PERCENT, fits, is_fragmented};
+use crate::ops::space::{QUOTA_WARNING_PERCENT, fits, is_fragmented, safe_size};
 use crate::ops::survey::{Metrics, Transfer};
 
 const QUOTA_ERROR_PERCENT: i64 = 95;
@@ -201,7 +201,10 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
             "the quota is unknown; if the database is still full, repeat the defragmentation \
              with --compact, which discards the old revisions",
         ),
-        (Need::Compaction, true) => finding.then(plan(Remedy::Compact)),
+        (Need::Compaction, true) => {
+            let smallest = states().filter_map(|state| state.quota).min().unwrap_or(0);
+            finding.then(plan(Remedy::CompactAbove(safe_size(smallest))))
+        }
         (_, false) => finding.then(plan(Remedy::Defragment)).hint(
             "there are no old revisions; if that frees too little, raise --quota-backend-bytes \
              on every member, or delete keys (see `ekctl top`)",

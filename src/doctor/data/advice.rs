@@ -12,7 +12,7 @@ use crate::doctor::repair::{
     RaiseQuota, Remedy, Repair, Replace, check, find_missing_keys, rename, unused,
 };
 use crate::inspect::verify::{Cause, Severity};
-use crate::ops::space::{fits, is_fragmented};
+use crate::ops::space::{fits, is_fragmented, safe_size};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::schema::quorum;
 
@@ -394,14 +394,16 @@ fn space_obstacle(subject: &Subject<'_>) -> Option<Procedure> {
 fn make_room(
     subject: &Subject<'_>,
     introduction: &str,
-    remedy: Remedy,
+    mut remedy: Remedy,
     has_alarm: bool,
 ) -> Procedure {
     let has_peers = !subject.evidence.other_voters().is_empty();
     let (mut member, senders) = (subject.member(), subject.snapshot_senders.clone());
     // The estimate reads the whole database, so it is made only if it can allow the repair.
     let disk = &mut member.state.disk;
-    if matches!(remedy, Remedy::Compact) && disk.free.data.is_some_and(|free| free < disk.in_use) {
+    let lacks_room = disk.free.data.is_some_and(|free| free < disk.in_use);
+    if matches!(remedy, Remedy::CompactAbove(_)) && lacks_room {
+        remedy = Remedy::Compact;
         disk.in_use = subject.size_after_compaction().unwrap_or(disk.in_use);
     }
     let space = FreeSpace { remedy, has_alarm, has_peers, member, senders };
@@ -431,7 +433,8 @@ fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Procedure> {
     if facts.last_revision > facts.compacted {
         let text =
             "This keeps the quota. If the alarm returns, delete keys and run `ekctl doctor`.";
-        steps.push(make_room(subject, text, Remedy::Compact, true));
+        let quota = configured.filter(|quota| *quota > 0).unwrap_or(size.cast_signed());
+        steps.push(make_room(subject, text, Remedy::CompactAbove(safe_size(quota)), true));
     }
     // Two options can be impossible for the same reason.
     if steps.len() > 1 && steps.first() == steps.last() {

@@ -185,7 +185,10 @@ impl Operator<'_> {
         let is_warned = !self.sees_disk() && text.contains("free on its disk");
         require(self.situation.room >= IN_USE || !is_warned, NoRoom)?;
         self.cluster.fault.take_if(|_| words.contains(&"--disarm"));
-        self.cluster.write(IN_USE)
+        self.cluster.write(IN_USE)?;
+        // The copy replaces the old file.
+        self.cluster.room += IN_USE;
+        Ok(())
     }
 
     /// Returns the member with this name or ID, or `None` if the plan says to skip the command.

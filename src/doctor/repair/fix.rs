@@ -14,6 +14,8 @@ pub(crate) enum Fix {
         compact: bool,
         move_leader: bool,
         disarm: bool,
+        /// It skips the members whose database is no larger than this.
+        above: Option<i64>,
     },
     DisarmAlarms,
     Backup {
@@ -117,7 +119,7 @@ impl fmt::Display for Fix {
         // member does not need to keep the old name.
         let word = |name: &str| quote(name.trim_start_matches('-'));
         match self {
-            Self::Reclaim { compact, move_leader, disarm } => {
+            Self::Reclaim { compact, move_leader, disarm, above } => {
                 let flags = [
                     (compact, " --compact"),
                     (move_leader, " --move-leader"),
@@ -125,7 +127,8 @@ impl fmt::Display for Fix {
                 ];
                 let flags: String =
                     flags.iter().filter(|(on, _)| **on).map(|(_, flag)| *flag).collect();
-                write!(f, "defrag{flags} --command-timeout=10m")
+                let condition = above.map(|it| format!(" --if 'size>{it}'")).unwrap_or_default();
+                write!(f, "defrag{flags}{condition} --command-timeout=10m")
             }
             Self::UpdatePeerUrls { id, peer_urls } => {
                 let urls = quote(&Url::join(peer_urls, ","));

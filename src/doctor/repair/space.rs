@@ -8,6 +8,10 @@ pub(crate) enum Remedy {
     /// The database already fits its quota.
     Disarm,
     Defragment,
+    /// Defragment, and then compact if a database is still larger than this. etcd updates its size in
+    /// use only at a write, so after a compaction under NOSPACE, only a defragmentation measures it.
+    CompactAbove(i64),
+    /// Compact at once, because the disk has no room for a copy of the old revisions.
     Compact,
 }
 
@@ -25,25 +29,40 @@ pub(crate) struct FreeSpace {
 
 impl FreeSpace {
     pub(super) fn plan(self) -> Plan {
-        let (move_leader, disarm) = (self.has_peers, self.has_alarm);
-        let reclaim = |compact| Fix::Reclaim { compact, move_leader, disarm };
+        let reclaim = |compact, disarm, above| {
+            [Fix::Reclaim { compact, move_leader: self.has_peers, disarm, above }]
+        };
         let room = format!("up to {} free on its disk", megabytes(self.member.state.disk.in_use));
-        let (effect, text, fix) = match self.remedy {
+        let defragment = |disarm| {
+            let text = format!(
+                "Release the free space, which discards nothing. Each member pauses while it is \
+                 defragmented, and needs {room}."
+            );
+            Plan::ekctl(text, reclaim(false, disarm, None))
+        };
+        let compact = |text: String, above| {
+            let text = format!(
+                "{text} To keep the old revisions, raise --quota-backend-bytes on every member \
+                 instead."
+            );
+            Plan::ekctl(text, reclaim(true, self.has_alarm, above))
+        };
+        let (effect, steps) = match self.remedy {
             Remedy::Disarm => return clear_alarm(&self.member),
-            Remedy::Defragment => {
+            Remedy::Defragment => (Effect::Defragment, defragment(self.has_alarm)),
+            Remedy::CompactAbove(size) => {
+                let alarm = if self.has_alarm { ", and then clear the alarm" } else { "" };
                 let text = format!(
-                    "Release the free space, which discards nothing. Each member pauses while it \
-                     is defragmented, and needs {room}."
+                    "Discard the old revisions only if a database is still too large{alarm}."
                 );
-                (Effect::Defragment, text, reclaim(false))
+                (Effect::Compact, defragment(false).then(compact(text, Some(size))))
             }
             Remedy::Compact => {
                 let text = format!(
                     "Discard the old revisions and release their space, for which each member \
-                     needs {room}. To keep them, raise --quota-backend-bytes on every member \
-                     instead."
+                     needs {room}."
                 );
-                (Effect::Compact, text, reclaim(true))
+                (Effect::Compact, compact(text, None))
             }
         };
         let mut plan = Plan::empty();
@@ -54,7 +73,7 @@ impl FreeSpace {
                 self.senders.join(", ")
             ));
         }
-        plan.then(self.member.declare(effect)).then(Plan::ekctl(text, [fix])).then(check())
+        plan.then(self.member.declare(effect)).then(steps).then(check())
     }
 }
 

@@ -458,7 +458,8 @@ fn nospace_advice_is_the_least_that_suffices() {
         (|m| m.quota = Some(400_000_000), "defrag --move-leader --disarm @231"),
         (
             |m| m.quota = Some(350_000_000),
-            "backup @2, defrag --compact --move-leader --disarm @231",
+            "backup @2, defrag --move-leader @231, defrag --compact --move-leader --disarm --if \
+             'size>280000000' @231",
         ),
         (
             |m| (m.quota, m.compact_revision) = (Some(350_000_000), 9),

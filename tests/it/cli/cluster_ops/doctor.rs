@@ -185,7 +185,7 @@ async fn report_over_tls_has_usable_commands_and_no_secrets() {
         "error    reachability   2 is unreachable: it was added but has not started\n",
         &format!("{other} belongs to another cluster\n"),
         "uses 99% of its quota\n",
-        &format!("ekctl defrag --compact --disarm --command-timeout=10m {flags}"),
+        &format!("ekctl defrag --compact --disarm --if 'size>500' --command-timeout=10m {flags}"),
         "ok       certificates   the ",
     ] {
         assert!(text.contains(expected), "{expected:?} is missing from\n{text}");

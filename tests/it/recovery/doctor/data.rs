@@ -131,7 +131,8 @@ fn compaction_follows_a_backup_and_needs_a_confirmed_address() {
         assert!(
             plan[1].starts_with("ekctl endpoint status --member=")
                 && plan[2].starts_with("ekctl snapshot save ")
-                && plan[3].starts_with("ekctl defrag --compact "),
+                && plan[3].starts_with("ekctl defrag --command-timeout")
+                && plan[4].starts_with("ekctl defrag --compact --disarm --if 'size>"),
             "{plan:#?}"
         );
         assert!(plan.iter().all(|it| it.ends_with(address)), "{plan:#?}");
