@@ -130,7 +130,8 @@ catalog! {
     }
     PermissionDenied {
         meaning: "etcd's user lacks a permission",
-        repair: "Check the owner and the mode of the path in the error, and of its directory.",
+        repair: "Check the owner and the mode of the path in the error, and of its directory. If \
+            they are right, look for SELinux, AppArmor, or a sandbox such as ProtectHome in the unit.",
         page: "guides/etcd-does-not-start.md",
         groups: [KeepsSettings],
         exits: ["cannot access data directory: ...: permission denied"],

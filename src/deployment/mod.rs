@@ -8,6 +8,7 @@
 //!  config               read a unit, a manifest, a container or a YAML file into `Settings`
 //!  process              find a running etcd, and translate its paths
 //!  command_line         split etcd's arguments, once
+//!  obsolete             say what a later release does with a setting that it lacks
 //!  logged_settings      fill the gaps from the log's record of the last start
 //!  access               choose the endpoint and the certificates for a client
 //!  peers                find the containers or Pods of the other members
@@ -20,6 +21,7 @@ mod discover;
 mod error;
 mod installer;
 mod logged_settings;
+mod obsolete;
 mod peers;
 mod process;
 mod root;
@@ -28,13 +30,14 @@ mod settings;
 pub(crate) use access::{Access, Target, accepts, credentials, local_endpoint, tls_flags};
 pub(crate) use command_line::CommandLine;
 pub(crate) use config::{
-    connection_settings, identity, load, load_for_client, load_process, load_workload, service,
-    target_service,
+    Requirement, UnitNeed, connection_settings, identity, load, load_for_client, load_process,
+    load_workload, read_named, service, target_service,
 };
 pub(crate) use discover::discover;
 pub(crate) use error::Error;
 pub(crate) use installer::Installer;
 pub(crate) use logged_settings::{add_logged_settings, is_of_another_etcd, logged_wal_dir};
+pub(crate) use obsolete::{Fate, Obsolete, Source, Successor};
 pub(crate) use peers::{PATIENCE, PeerSearch, peers};
 pub(crate) use process::Process;
 pub(crate) use root::Root;

@@ -1,10 +1,10 @@
 //! A member's settings, in whichever form they were written.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use super::discover::OtherConfiguration;
-use super::{CommandLine, Installer, Process, Root};
+use super::{Installer, Obsolete, Process, Root, Source, UnitNeed};
 use crate::container::{State, Workload};
 use crate::disk::{OnDisk, Storage as _};
 use crate::excerpt::{Url, is_key_data};
@@ -43,10 +43,13 @@ pub(crate) struct Settings {
     pub(crate) config_path: Option<PathBuf>,
     /// The values that apply, by flag name. A boolean is `true` or `false`.
     pub(super) values: BTreeMap<&'static str, String>,
+    pub(super) sources: BTreeMap<&'static str, Source>,
     /// Every source of settings was read, so a flag without a value has its default.
     pub(crate) is_complete: bool,
-    /// `None` if the command line is unknown.
-    pub(crate) command_line: Option<CommandLine>,
+    /// The names of the flags on the command line, if that is known.
+    pub(crate) command_line: Option<BTreeSet<String>>,
+    /// The settings that apply, and that some release no longer has.
+    pub(crate) obsolete: Vec<Obsolete>,
     pub(crate) rejections: Vec<Rejection>,
     /// [`NEXT_VERSION_FLAG`] is on. No later version has that flag, so it is not among the values.
     pub(crate) accepts_next_version: bool,
@@ -73,10 +76,9 @@ pub(crate) struct Settings {
     pub(crate) rival_manifests: Vec<(PathBuf, Option<PathBuf>)>,
     /// Another program starts etcd, possibly in a container with other paths.
     pub(crate) is_wrapped: bool,
-    /// What later versions use in place of the old flags on the command line.
-    pub(crate) successors: BTreeMap<String, String>,
     /// The name of the systemd unit.
     pub(crate) unit: Option<String>,
+    pub(crate) unit_needs: Vec<UnitNeed>,
     pub(crate) other_configurations: Vec<OtherConfiguration>,
     pub(crate) warnings: Vec<String>,
     /// The sources that could not be read, each with the reason.
@@ -151,7 +153,12 @@ impl Settings {
 
     /// Returns whether the command line has the flag, as opposed to a variable or a file.
     pub(crate) fn has_argument(&self, flag: &str) -> bool {
-        self.command_line.as_ref().is_some_and(|line| line.has(flag))
+        self.command_line.as_ref().is_some_and(|line| line.contains(flag))
+    }
+
+    /// Returns the form in which a setting is written, if it is set.
+    pub(crate) fn source(&self, flag: &str) -> Option<Source> {
+        self.sources.get(flag).copied().filter(|_| self.is_set(flag))
     }
 
     /// Returns the names of the flags that are set.
@@ -321,9 +328,18 @@ impl Settings {
 
     /// Returns whether a member without data would look for other members.
     pub(crate) fn has_peers(&self) -> bool {
+        self.names_other_members() || self.text("initial-cluster-state") == Some("existing")
+    }
+
+    /// Returns whether `--initial-cluster` is known to have no other member, and nothing replaces it.
+    pub(crate) fn lists_only_itself(&self) -> bool {
+        let is_default = self.is_complete && !self.is_set("initial-cluster");
+        (is_default || self.is_known("initial-cluster")) && !self.names_other_members()
+    }
+
+    fn names_other_members(&self) -> bool {
         let mut names = self.cluster_entries().map(|(name, _)| name);
         names.next().is_some_and(|first| names.any(|name| name != first))
-            || self.text("initial-cluster-state") == Some("existing")
             || self.uses_v2_discovery
             || ["discovery-srv", "discovery-token"].iter().any(|flag| self.is_set(flag))
     }

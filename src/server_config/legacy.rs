@@ -119,7 +119,8 @@ pub(crate) fn first_release(name: &str) -> (i64, i64) {
         _ if is_new_in_3_6(name) => (6, 0),
         "tls-min-version" | "tls-max-version" | "listen-client-http-urls" => (5, 8),
         "max-concurrent-streams" => (5, 5),
-        "enable-log-rotation"
+        "backend-bbolt-freelist-type"
+        | "enable-log-rotation"
         | "log-rotation-config-json"
         | "raft-read-timeout"
         | "raft-write-timeout"

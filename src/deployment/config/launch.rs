@@ -11,12 +11,12 @@ use super::load::{copy_config_file, parse_yaml, read_named};
 use super::words::{Environment, own_image, script_flag};
 use crate::deployment::command_line::{Argument, CommandLine};
 use crate::deployment::error::unreadable;
-use crate::deployment::{Error, NEXT_VERSION_FLAG, Rejection, Settings, UNKNOWN};
+use crate::deployment::{Error, NEXT_VERSION_FLAG, Obsolete, Rejection, Settings, Source, UNKNOWN};
 use crate::go;
 use crate::server_config::config_file::{etcd_key, etcd_settings, expected, flag_text};
 use crate::server_config::environment::{etcd_flag, flag_name};
 use crate::server_config::image::{OwnImage, bitnami, cfg_variables};
-use crate::server_config::legacy::{self, Legacy};
+use crate::server_config::legacy;
 use crate::server_config::{FLAGS, Flag, Kind, Support, Values, closest, file_keys};
 
 /// The flags that [`Launch::guess`] also looks for in a start script.
@@ -121,7 +121,8 @@ impl Launch {
         for argument in line.iter().flat_map(|line| &line.0) {
             apply_argument(argument, settings);
         }
-        settings.command_line = line;
+        settings.command_line =
+            line.map(|line| line.flags().map(|(name, _)| name.to_owned()).collect());
         if bitnami::runs_script(&self.command)
             && settings.locate(bitnami::CONFIG_FILE).is_ok_and(|file| file.is_file())
         {
@@ -134,6 +135,8 @@ impl Launch {
             let copy = file.is_err().then(|| copy_config_file(settings)).flatten();
             // etcd then ignores all other flags and variables.
             let flags = std::mem::take(&mut settings.values);
+            // It checks these values later than the names of its flags.
+            settings.obsolete.retain(|it| !["logger", "discovery-fallback"].contains(&&*it.name));
             settings.is_complete = false;
             match file.map(|path| (read_named(&path), path)) {
                 Ok((Ok(text), path)) => {
@@ -162,9 +165,9 @@ impl Launch {
             if settings.has_argument(&flag) {
                 settings.rejections.push(Rejection::Conflict { flag, variable });
             } else if let Some(flag) = etcd_flag(&flag) {
-                set(flag, &variable, &value, settings);
+                set(flag, Source::Variable, &value, settings);
             } else {
-                set_removed(&flag, &value, settings);
+                set_removed(&flag, Source::Variable, &value, settings);
             }
         }
         let flag = "advertise-client-urls";
@@ -204,15 +207,19 @@ impl Launch {
 
 pub(super) fn apply_yaml(document: &Value, settings: &mut Settings) {
     settings.is_complete = true;
-    settings.accepts_next_version = document[NEXT_VERSION_FLAG] == true;
-    settings.uses_v2_discovery = document["discovery"].as_str().is_some_and(|url| !url.is_empty());
+    (settings.accepts_next_version, settings.uses_v2_discovery) = (false, false);
+    for (key, value) in document.as_object().into_iter().flatten() {
+        if let Some(text) = legacy::find(key).and_then(|old| flag_text(old.kind(), value)) {
+            set_removed(key, Source::FileKey, &text, settings);
+        }
+    }
     if document.get("peer-transport-security").is_some_and(Value::is_null) {
         settings.rejections.push(Rejection::EmptyPeerSection);
     }
     for (flag, value) in etcd_settings(document) {
         let text = flag_text(flag.kind, value).unwrap_or_else(|| UNKNOWN.to_owned());
         if file_keys::can_decode(etcd_key(flag), value) {
-            set(flag, flag.name, &text, settings);
+            set(flag, Source::FileKey, &text, settings);
         } else {
             // The wrong type is the only fault to report. The other checks use what was meant.
             let meant = checked_value(flag, &text).unwrap_or_else(|| UNKNOWN.to_owned());
@@ -247,17 +254,9 @@ fn apply_flag(name: &str, value: &str, settings: &mut Settings) {
     if let Some(flag) = etcd_flag(name) {
         let is_new = legacy::is_new_in_3_6(flag.name);
         settings.rejections.extend(is_new.then_some(Rejection::TooNew(flag.name)));
-        set(flag, &format!("--{name}"), value, settings);
-    } else if let Some(legacy) = legacy::find(name) {
-        set_removed(name, value, settings);
-        let successor = match legacy {
-            Legacy::Renamed(flag) => Some(format!("--{}", flag.name)),
-            Legacy::Gate(gate) => go::flags::boolean(value.as_bytes())
-                .ok()
-                .map(|on| format!("--feature-gates={gate}={on}")),
-            _ => None,
-        };
-        settings.successors.extend(successor.map(|it| (name.to_owned(), it)));
+        set(flag, Source::Flag, value, settings);
+    } else if legacy::find(name).is_some() {
+        set_removed(name, Source::Flag, value, settings);
     } else {
         let names = FLAGS.iter().filter(|it| it.support != Support::Own).map(|it| it.name);
         // The flag that was meant must not count as unset.
@@ -268,7 +267,10 @@ fn apply_flag(name: &str, value: &str, settings: &mut Settings) {
 }
 
 /// Keeps what a diagnosis needs from a flag that only older versions have.
-fn set_removed(name: &str, value: &str, settings: &mut Settings) {
+fn set_removed(name: &str, source: Source, value: &str, settings: &mut Settings) {
+    if source == Source::Flag || !value.is_empty() {
+        settings.obsolete.extend(Obsolete::of(name, value, source));
+    }
     match name {
         NEXT_VERSION_FLAG => {
             settings.accepts_next_version = go::flags::boolean(value.as_bytes()) == Ok(true);
@@ -278,11 +280,14 @@ fn set_removed(name: &str, value: &str, settings: &mut Settings) {
     }
 }
 
-fn set(flag: &'static Flag, source: &str, value: &str, settings: &mut Settings) {
-    if value.is_empty() {
+fn set(flag: &'static Flag, source: Source, value: &str, settings: &mut Settings) {
+    // etcd 3.4 rejects an empty level, and only the command line passes one on.
+    if value.is_empty() && (flag.name, source) != ("log-level", Source::Flag) {
         settings.values.remove(flag.name);
         return;
     }
+    settings.sources.insert(flag.name, source);
+    settings.obsolete.extend(Obsolete::of(flag.name, value, source));
     let checked = checked_value(flag, value);
     if checked.is_none() {
         let expected = match flag.kind {
@@ -295,7 +300,7 @@ fn set(flag: &'static Flag, source: &str, value: &str, settings: &mut Settings) 
             Kind::Text => "on one line; look for an unclosed quote",
             kind => expected(kind),
         };
-        reject(flag.name, source, expected, settings);
+        reject(flag.name, &source.spell(flag.name), expected, settings);
     }
     settings.values.insert(flag.name, checked.unwrap_or_else(|| UNKNOWN.to_owned()));
 }
@@ -314,7 +319,7 @@ fn checked_value(flag: &'static Flag, value: &str) -> Option<String> {
         // `ekd` also accepts sizes with a unit.
         Kind::Int => keep(go::flags::int(bytes, 0).is_ok()),
         Kind::Uint => keep(go::flags::uint(bytes, 0).is_ok()),
-        // Only some versions reject these values, and `find_flags` reports them.
+        // Only some versions reject these values, so they are among the obsolete settings.
         _ if legacy::removal(flag.name, value).is_some() => keep(true),
         Kind::Text | Kind::List => keep(true),
         _ => keep(Values::default().set(flag, value).is_ok()),

@@ -124,7 +124,7 @@ pub(super) fn read_text(file: &Path) -> io::Result<String> {
 }
 
 /// Reads a file that another file names. A pipe would block.
-pub(super) fn read_named(file: &Path) -> io::Result<String> {
+pub(crate) fn read_named(file: &Path) -> io::Result<String> {
     match file.metadata()?.is_file() {
         true => read_text(file),
         false => Err(io::Error::other("it is not a regular file")),

@@ -14,8 +14,10 @@ mod pod;
 #[cfg(test)]
 mod tests;
 pub(super) mod unit;
+mod unit_needs;
 mod words;
 mod workload;
 
-pub(crate) use load::{load, load_for_client, load_process};
+pub(crate) use load::{load, load_for_client, load_process, read_named};
+pub(crate) use unit_needs::{Requirement, UnitNeed};
 pub(crate) use workload::{connection_settings, identity, load_workload, service, target_service};

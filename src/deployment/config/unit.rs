@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use super::env_file;
 use super::launch::Launch;
 use super::load::read_named;
 use super::words::{Environment, etcd_arguments, expand};
+use super::{env_file, unit_needs};
 use crate::deployment::error::unreadable;
 use crate::deployment::{Error, Rejection, Root, Settings, UNKNOWN};
 use crate::text::shell::split;
@@ -59,17 +59,19 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
     };
     let line = values("ExecStart").pop().unwrap_or_default();
     let user = values("User").pop();
+    let is_off = |value: &String| ["no", "false", "off", "0"].contains(&value.as_str());
+    let has_dynamic_user = values("DynamicUser").pop().is_some_and(|it| !is_off(&it));
     settings.user_id = match &user {
-        _ if service.contains_key("DynamicUser") => None,
+        _ if has_dynamic_user => None,
         // Such a capability overrides the modes of files.
         Some(_) if values("AmbientCapabilities").iter().any(|it| it.contains("CAP_DAC_")) => None,
         // With these prefixes, systemd does not apply `User`.
-        Some(_) if line.trim_start_matches('-').starts_with(['+', '!']) => Some(0),
+        Some(_) if prefixes(&line).contains(['+', '!']) => Some(0),
         Some(user) => user_id(user, &root),
         None => Some(0),
     };
-    let named = [values("Group"), values("SupplementaryGroups")].concat().join(" ");
-    settings.groups = user.and_then(|user| groups(&user, &named, &root)).unwrap_or_default();
+    let (group, more) = (values("Group").pop(), values("SupplementaryGroups").join(" "));
+    settings.groups = user.and_then(|user| groups(&user, group, &more, &root)).unwrap_or_default();
     settings.prepares_paths = SETUP_KEYS.iter().any(|key| !values(key).is_empty());
     let directory = values("WorkingDirectory").pop().unwrap_or("/".to_owned());
     settings.working_directory =
@@ -90,8 +92,9 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
         settings.skipped.push("the command line: the unit does not run etcd directly".to_owned());
         (settings.user_id, settings.is_wrapped) = (None, true);
     }
-    settings.has_host_paths =
-        arguments.is_some() && MOUNT_KEYS.iter().all(|key| values(key).is_empty());
+    let has_own_mounts = MOUNT_KEYS.iter().any(|key| !values(key).is_empty());
+    settings.has_host_paths = arguments.is_some() && !has_own_mounts;
+    settings.unit_needs = unit_needs::list(&values, &command, has_own_mounts, has_dynamic_user);
     settings.unit = Some(name);
     Ok(Launch { command, arguments, environment, has_all_variables, uses_host_network: true })
 }
@@ -194,13 +197,23 @@ fn command(line: &str, environment: &Environment, unset: &str) -> Vec<String> {
     };
     // systemd passes a final backslash on as an argument.
     let backslash = line.ends_with(" \\").then(|| "\\".to_owned());
-    let words = split(line.trim_start_matches(['-', '+', '!'])).into_iter().chain(backslash);
-    words
+    let prefixes = prefixes(line);
+    let mut words = split(&line[prefixes.len()..]);
+    // The second word is then the name of the process.
+    if prefixes.contains('@') && words.len() > 1 {
+        words.remove(1);
+    }
+    (words.into_iter().chain(backslash))
         .flat_map(|word| match word.strip_prefix('$').filter(|name| is_name(name)) {
             Some(name) => split(&value(name)),
             None => vec![expand(&word, |whole, name| whole.starts_with("${").then(|| value(name)))],
         })
         .collect()
+}
+
+/// Returns the characters before the program of `ExecStart` that change how systemd runs it.
+fn prefixes(line: &str) -> &str {
+    &line[..line.len() - line.trim_start_matches(['-', '+', '!', '@', ':']).len()]
 }
 
 fn specifiers(text: &str, unit: &str, host: &str) -> String {
@@ -246,8 +259,10 @@ fn user_id(user: &str, root: &Root) -> Option<u32> {
     })
 }
 
-/// Returns for each local group whether a local user is in it. `named` lists the unit's own groups.
-fn groups(user: &str, named: &str, root: &Root) -> Option<BTreeMap<u32, bool>> {
+/// Returns for each local group whether a local user is in it. `own` replaces the user's primary
+/// group, and `more` lists further ones.
+fn groups(user: &str, own: Option<String>, more: &str, root: &Root) -> Option<BTreeMap<u32, bool>> {
+    let named = format!("{} {more}", own.as_deref().unwrap_or_default());
     // The IDs in a copy of a node may be those of another machine.
     if root.directory().is_some() || named.contains(UNKNOWN) {
         return None;
@@ -257,12 +272,12 @@ fn groups(user: &str, named: &str, root: &Root) -> Option<BTreeMap<u32, bool>> {
         let [name, _, id, group, ..] = Vec::from_iter(line.split(':'))[..] else { return None };
         (name == user || id == user).then_some((name, group))
     })?;
-    let named = split(named);
+    let named = split(&named);
     let mut groups = BTreeMap::new();
     for line in read_named(Path::new("/etc/group")).ok()?.lines() {
         let [group, _, id, members] = Vec::from_iter(line.split(':'))[..] else { continue };
         let Ok(number) = id.parse() else { continue };
-        *groups.entry(number).or_default() |= id == primary
+        *groups.entry(number).or_default() |= own.is_none() && id == primary
             || members.split(',').any(|member| member.trim() == name)
             || named.iter().any(|it| it == group || it == id);
     }

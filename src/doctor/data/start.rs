@@ -285,7 +285,7 @@ impl<'e> Boot<'e> {
         let next = skipped_minor(stored, minor)?;
         Some(Blocker {
             reason: format!(
-                "the cluster version is 3.{stored}, so 3.{minor} skips a minor version"
+                "the cluster version is 3.{stored}, so 3.{minor} skips a minor version, 3.{next}"
             ),
             remedy: format!(
                 "Upgrade every member to 3.{next} first. etcd upgrades by one minor version at a \
@@ -384,7 +384,9 @@ impl<'e> Boot<'e> {
         let Some(files) = &evidence.start_files else { return blockers };
         let take_snapshot = format!(
             "Run etcd {} once with --snapshot-count=1 and write a key, so that it takes a snapshot. \
-             Then run the doctor again, which checks that snapshot.",
+             If the member has a config file or already sets that count, change it there, because \
+             etcd rejects a flag beside its variable. Then run the doctor again, which checks that \
+             snapshot. Afterwards, put the old count back, because 1 slows a busy cluster.",
             evidence.written_by()
         );
         let v2_entry =

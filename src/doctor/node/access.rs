@@ -1,12 +1,13 @@
-//! Checks that etcd's user can reach and use its files.
+//! Finds the owners and modes that keep etcd's user from its files.
+//!
+//! These checks can show a denial, but never an access. A sandbox of systemd, SELinux or AppArmor can
+//! deny what the modes allow, so only a start of etcd shows that a logged denial is over.
 
 use std::fs::Metadata;
-use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::findings::Findings;
-use super::log::Log;
 use super::member::Member;
 use crate::causes::CauseId;
 use crate::data_dir::layout;
@@ -51,19 +52,10 @@ impl Need {
     }
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Verdict {
-    Granted,
-    Denied,
-    /// It depends on the user's groups.
-    Unknown,
-}
-
 struct Entry {
     path: PathBuf,
     need: Need,
     metadata: Metadata,
-    verdict: Verdict,
 }
 
 pub(super) fn check(member: &Member<'_>, user: u32, found: &mut Findings) {
@@ -73,28 +65,9 @@ pub(super) fn check(member: &Member<'_>, user: u32, found: &mut Findings) {
     let is_original = !member.may_be_copy()
         || is_logged && settings.root.directory().is_some() && member.is_in_place();
     let needs = needs(member, is_original && settings.user_id.is_some());
-    let mut entries = Vec::new();
-    let mut has_seen_all = true;
-    for (path, need) in needs {
-        match path.metadata() {
-            Ok(metadata) => {
-                let verdict = match judge(&path, &metadata, need, user, settings) {
-                    // Few users are in root's group, so it does not explain away a logged denial.
-                    Verdict::Unknown
-                        if is_logged
-                            && metadata.gid() == 0
-                            && !need.is_shared()
-                            && read_acl(&path).is_none() =>
-                    {
-                        Verdict::Denied
-                    }
-                    verdict => verdict,
-                };
-                entries.push(Entry { path, need, metadata, verdict });
-            }
-            Err(error) => has_seen_all &= error.kind() == ErrorKind::NotFound,
-        }
-    }
+    let existing =
+        |(path, need): (PathBuf, Need)| Some(Entry { metadata: path.metadata().ok()?, path, need });
+    let entries: Vec<_> = needs.into_iter().filter_map(existing).collect();
 
     if member.may_be_copy() && !is_logged && entries.iter().all(|it| it.metadata.uid() != user) {
         if !entries.is_empty() {
@@ -104,16 +77,10 @@ pub(super) fn check(member: &Member<'_>, user: u32, found: &mut Findings) {
         }
         return;
     }
-    let denied: Vec<_> = entries.iter().filter(|it| it.verdict == Verdict::Denied).collect();
+    let denied: Vec<_> =
+        entries.iter().filter(|it| is_denied(it, user, settings, is_logged)).collect();
     if denied.is_empty() {
-        found.ruled_out.push(CauseId::PermissionDenied);
-        found.is_access_proven = is_original
-            && settings.user_id.is_some()
-            && settings.has_host_paths
-            && has_seen_all
-            && entries.iter().all(|it| it.verdict == Verdict::Granted)
-            && covers_failure(member, &entries);
-        return;
+        return found.ruled_out.push(CauseId::PermissionDenied);
     }
     let text = describe(&denied, user);
     if settings.user_id.is_none() && !is_logged {
@@ -210,23 +177,30 @@ fn add_parents(path: &Path, links_left: usize, parents: &mut Vec<PathBuf>) {
     }
 }
 
-fn judge(path: &Path, file: &Metadata, need: Need, user: u32, settings: &Settings) -> Verdict {
-    let allows = |bits: u32| bits & need.bits() == need.bits();
-    let exactly = |bits| if allows(bits) { Verdict::Granted } else { Verdict::Denied };
+/// An access that depends on unknown groups is not denied. `is_logged` says that etcd logged a denial.
+fn is_denied(entry: &Entry, user: u32, settings: &Settings, is_logged: bool) -> bool {
+    let Entry { path, need, metadata: file } = entry;
+    let denies = |bits: u32| bits & need.bits() != need.bits();
     // With an ACL, the group's bits are the mask, which limits every entry.
     let (owner, group, other) = (file.mode() >> 6, file.mode() >> 3, file.mode());
     if file.uid() == user {
-        return exactly(owner);
+        return denies(owner);
     }
-    let acl = read_acl(path);
-    if let Some(bits) = acl.as_deref().and_then(|acl| acl_entry(acl, user)) {
-        return exactly(bits & group);
-    }
-    match settings.groups.get(&file.gid()).filter(|_| acl.is_none()) {
-        Some(true) => exactly(group),
-        Some(false) => exactly(other),
-        None if allows(group) && !allows(other) => Verdict::Unknown,
-        None => exactly(other),
+    let is_in_group = match read_acl(path) {
+        Some(acl) => match acl_entry(&acl, user) {
+            Some(bits) => return denies(bits & group),
+            None => None,
+        },
+        None => {
+            // Few users are in root's group, so it does not explain away a logged denial.
+            let is_unlikely = is_logged && file.gid() == 0 && !need.is_shared();
+            settings.groups.get(&file.gid()).copied().or(is_unlikely.then_some(false))
+        }
+    };
+    match is_in_group {
+        Some(true) => denies(group),
+        Some(false) => denies(other),
+        None => denies(group) && denies(other),
     }
 }
 
@@ -251,25 +225,8 @@ fn acl_entry(acl: &[u8], user: u32) -> Option<u32> {
     Some(entry[2].into())
 }
 
-/// Returns whether the logged error names paths, and the entries decide the access to each.
-fn covers_failure(member: &Member<'_>, entries: &[Entry]) -> bool {
-    let failure = member.log.as_ref().and_then(Log::failure);
-    let error = failure.and_then(|it| it.detail.as_deref()).unwrap_or_default();
-    let is_covered = |path: &PathBuf| {
-        entries.iter().any(|entry| match entry.need {
-            Need::Search => false,
-            _ if entry.path == *path => true,
-            Need::All | Need::Create => path.parent() == Some(&entry.path) && !path.exists(),
-            _ => false,
-        })
-    };
-    let paths = member.paths_in(error);
-    // A mode never causes "operation not permitted".
-    error.contains("permission denied") && !paths.is_empty() && paths.iter().all(is_covered)
-}
-
 fn describe(denied: &[&Entry], user: u32) -> String {
-    let Entry { path, need, metadata, .. } = denied[0];
+    let Entry { path, need, metadata } = denied[0];
     let action = match need {
         Need::Search => "enter",
         Need::Create => "create files in",
@@ -291,7 +248,7 @@ fn describe(denied: &[&Entry], user: u32) -> String {
 fn repair(member: &Member<'_>, denied: &[&Entry], user: u32) -> Procedure {
     let mut manual = Procedure::empty();
     let mut commands = Vec::new();
-    for Entry { path, need, metadata, .. } in denied {
+    for Entry { path, need, metadata } in denied {
         let quoted = quote_path(path);
         let mut own = [member.data_dir, member.wal_dir.as_deref()].into_iter().flatten();
         let command = match (need, own.find(|it| path.starts_with(it))) {

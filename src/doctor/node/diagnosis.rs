@@ -13,7 +13,7 @@ use super::member::Member;
 use super::procfs::Process;
 use super::{
     Answer, ClusterSummary, Request, answer, certificates, failure, flags, host, identity,
-    listeners, membership, peers, pod, process, runtime, slowness, supervisor, unexplained,
+    listeners, membership, peers, pod, process, runtime, slowness, supervisor, unexplained, unit,
 };
 use crate::causes::{CauseId, Group};
 use crate::deployment::{Installer, NEXT_VERSION_FLAG, Settings};
@@ -92,11 +92,11 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     let directories = directories.as_ref().ok();
     let member = Member::new(node, directories, &mut data, &mut found);
 
-    let exact = node.version.or(settings.version);
     let stored = member.data().and_then(|data| data.required_version());
-    let version = exact
+    let installed = (settings.version)
         .or_else(|| logged_version(&member, stored).filter(|_| !settings.is_ekd))
         .or_else(|| settings.has_argument(NEXT_VERSION_FLAG).then_some(EtcdVersion::new(3, 4)));
+    let version = node.version.or(installed);
     let mut diagnosis = diagnose_data(&member, version);
     let names_wal = diagnosis.causes.iter().any(|it| it.cause == Some(CauseId::WrongWalDir));
     if diagnosis.damaged
@@ -110,7 +110,14 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         found.warnings.extend(member.data_dir.and_then(nested_data));
     }
     pod::check(&member, &mut found);
-    flags::check(&member, version.or(stored), exact.is_some(), &mut found);
+    let next_start = flags::NextStart {
+        member: &member,
+        version: version.or(stored),
+        is_exact: node.version.or(settings.version).is_some(),
+        installed: installed.or(stored),
+        is_blocked: is_blocked(&diagnosis),
+    };
+    flags::check(&next_start, &mut found);
     if node.archive.is_none() {
         host::check(&member, &mut found);
     }
@@ -124,6 +131,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     } else if !member.is_empty && !diagnosis.damaged {
         membership::check_replaced(&member, &mut found);
     }
+    unit::check(&member, &mut found);
     process::check_lock(&member, &mut found);
     let request = check_process(node, &member, &diagnosis, &mut found);
     process::check(&member, request, &mut found);
@@ -247,7 +255,8 @@ fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
     let comes_first = repair.as_ref().is_some_and(|it| is_prerequisite(it, diagnosis));
     diagnosis.has_fault |= !found.faults.is_empty();
     diagnosis.is_inconclusive |= found.is_inconclusive || found.is_restarting || found.is_starting;
-    let at = if worst >= diagnosis.start { 0 } else { diagnosis.causes.len() };
+    let at =
+        if worst >= diagnosis.start && !is_blocked(diagnosis) { 0 } else { diagnosis.causes.len() };
     diagnosis.causes.splice(at..at, found.faults);
     diagnosis.start =
         diagnosis.start.max(if found.is_inconclusive { worst.max(Start::Unknown) } else { worst });
@@ -264,6 +273,11 @@ fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
             Procedure::note("Work on the node itself, with its own paths.").then(first.clone());
     }
     diagnosis.warnings.extend(distinct(found.warnings));
+}
+
+/// Returns whether the data keeps the judged version from starting, even if it is undamaged.
+fn is_blocked(data: &Diagnosis) -> bool {
+    data.causes.iter().any(|it| it.cause == Some(CauseId::UpgradeBlocked))
 }
 
 /// Returns whether the data needs a repair of its own after that of the node.

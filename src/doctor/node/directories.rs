@@ -11,7 +11,7 @@ use crate::data_dir::layout;
 use crate::deployment::logged_wal_dir;
 use crate::doctor::Start;
 use crate::doctor::data::subject::{Subject, adjacent_wal};
-use crate::doctor::repair::Procedure;
+use crate::doctor::repair::{Procedure, linked_wal};
 use crate::recovery::Input;
 use crate::wal;
 
@@ -22,8 +22,12 @@ pub(super) struct Directories {
 }
 
 impl Directories {
+    /// Returns where the WAL's files are, also if `member/wal` is a link.
     pub(super) fn wal_dir(&self) -> PathBuf {
-        self.wal.clone().unwrap_or_else(|| self.data.join(layout::WAL))
+        self.wal
+            .clone()
+            .or_else(|| linked_wal(&self.data))
+            .unwrap_or_else(|| self.data.join(layout::WAL))
     }
 }
 

@@ -49,13 +49,9 @@ pub(super) fn check(
     }
     if is_gone(member, log, failure, data, found) {
         if !member.is_running() {
-            let proof = match kind {
-                _ if is_foreign => "the doctor has not checked that member's files",
-                PermissionDenied => {
-                    "the owners and modes now allow that access; the doctor does not check \
-                     SELinux or AppArmor"
-                }
-                _ => "the cause of that failure is gone",
+            let proof = match is_foreign {
+                true => "the doctor has not checked that member's files",
+                false => "the cause of that failure is gone",
             };
             found.warnings.push(format!("{event}, but {proof}"));
         }
@@ -232,8 +228,6 @@ fn is_gone(
         // Only a process that runs there shows that etcd's own view of the file system is sound.
         DiskFull => member.is_running() && is_ruled_out && !error.contains("quota"),
         StorageError => member.is_running() && is_ruled_out && error.contains("read-only"),
-        // SELinux denies access with the same error, so a file must have changed too.
-        PermissionDenied => found.is_access_proven && may_be_repaired(member, failure),
         UnusableCertificate => {
             is_ruled_out && may_be_repaired(member, failure) && is_checked(member, failure)
         }
@@ -269,11 +263,12 @@ fn may_be_repaired(member: &Member<'_>, failure: &Problem) -> bool {
                 has_changed(directory) && directory.metadata().is_ok_and(is_attribute)
             };
             let named = member.paths_in(failure.detail.as_deref().unwrap_or_default());
-            named.iter().any(|path| {
-                let targets: Vec<_> = path.ancestors().flat_map(Path::canonicalize).collect();
-                path.ancestors().take(2).any(has_changed)
-                    || targets.iter().flat_map(|it| it.ancestors()).any(has_new_mode)
-            })
+            member.settings.files.iter().any(|it| has_changed(it))
+                || named.iter().any(|path| {
+                    let targets: Vec<_> = path.ancestors().flat_map(Path::canonicalize).collect();
+                    path.ancestors().take(2).any(has_changed)
+                        || targets.iter().flat_map(|it| it.ancestors()).any(has_new_mode)
+                })
         }
         CauseId::UnusableCertificate => {
             member.tls_files().iter().chain(&member.settings.files).any(|it| has_changed(it))

@@ -15,8 +15,6 @@ pub(super) struct Findings {
     pub(super) skipped: Vec<String>,
     /// The problems that the doctor looked for, and does not see now. etcd can have another view.
     pub(super) ruled_out: Vec<CauseId>,
-    /// The owners and modes allow every access that etcd needs, including one that it was denied.
-    pub(super) is_access_proven: bool,
     /// Nothing shows that a series of restarts is over.
     pub(super) is_restarting: bool,
     /// The member runs, and has a known reason not to serve yet.

@@ -3,10 +3,9 @@
 use super::findings::Findings;
 use super::member::Member;
 use crate::causes::CauseId;
-use crate::deployment::{CommandLine, Installer, Rejection};
+use crate::deployment::{Fate, Installer, NEXT_VERSION_FLAG, Obsolete, Rejection, Successor};
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
-use crate::doctor::upgrade::find_flags;
 use crate::release::{EtcdVersion, RELEASED};
 use crate::server_config::file_keys::Mismatch;
 use crate::server_config::legacy::{first_release, newer_log_level};
@@ -18,34 +17,42 @@ enum Verdict {
         text: String,
         repair: String,
     },
+    /// As `Rejected`, but the release that runs now needs the setting, or lacks its successor.
+    RejectedLater {
+        text: String,
+        repair: String,
+        minor: i64,
+    },
     Warning(String),
     /// A warning about a setting that may prevent the start.
     Inconclusive(String),
 }
 
 /// A member, and the etcd that its next start uses.
-struct NextStart<'a> {
-    member: &'a Member<'a>,
-    version: Option<EtcdVersion>,
-    is_exact: bool,
-    /// The flags on the command line that `version` no longer has.
-    removed: Vec<String>,
+pub(super) struct NextStart<'a> {
+    pub(super) member: &'a Member<'a>,
+    pub(super) version: Option<EtcdVersion>,
+    /// Otherwise, the next start can use a newer etcd than `version`.
+    pub(super) is_exact: bool,
+    /// The release that the member has now. An edit must not stop it.
+    pub(super) installed: Option<EtcdVersion>,
+    /// The data keeps `version` from starting. Its remedy can need the old settings.
+    pub(super) is_blocked: bool,
 }
 
-/// Unless `is_exact`, the next start can use a newer etcd than `version`.
-pub(super) fn check(
-    member: &Member<'_>,
-    version: Option<EtcdVersion>,
-    is_exact: bool,
-    found: &mut Findings,
-) {
-    let settings = member.settings;
-    let removed = match (&settings.command_line, version) {
-        (Some(line), Some(version)) => find_flags(line, version).removed,
-        _ => Vec::new(),
-    };
-    let start = NextStart { member, version, is_exact, removed };
-    let mut verdicts = Vec::from_iter(start.removed.iter().map(|flag| start.judge_removed(flag)));
+pub(super) fn check(start: &NextStart<'_>, found: &mut Findings) {
+    let settings = start.member.settings;
+    let mut verdicts = Vec::new();
+    for setting in settings.obsolete.iter().filter(|_| !settings.is_ekd) {
+        match start.judge_obsolete(setting) {
+            Some(Verdict::Rejected { text, .. } | Verdict::RejectedLater { text, .. })
+                if start.must_wait(setting) =>
+            {
+                found.fault(CauseId::InvalidSettings, Start::Fails, text, None);
+            }
+            verdict => verdicts.extend(verdict),
+        }
+    }
     verdicts.extend(settings.rejections.iter().filter_map(|rejection| start.judge(rejection)));
     verdicts.extend(start.judge_log_level());
     for verdict in verdicts {
@@ -54,6 +61,18 @@ pub(super) fn check(
                 let repair = Procedure::new(format!("In {}, {repair}.", settings.all_places()), []);
                 found.fault(CauseId::InvalidSettings, Start::Fails, text, repair);
             }
+            Verdict::RejectedLater { text, repair, minor } => {
+                let repair = format!(
+                    "When you install etcd 3.{minor}, and not before, {repair} in {}.",
+                    settings.all_places()
+                );
+                found.fault(
+                    CauseId::InvalidSettings,
+                    Start::Fails,
+                    text,
+                    Procedure::new(repair, []),
+                );
+            }
             Verdict::Warning(text) => found.warnings.push(text),
             Verdict::Inconclusive(text) => {
                 found.warnings.push(text);
@@ -61,7 +80,7 @@ pub(super) fn check(
             }
         }
     }
-    check_forced_cluster(member, found);
+    check_forced_cluster(start.member, found);
 }
 
 fn reject(text: impl Into<String>, repair: impl Into<String>) -> Verdict {
@@ -77,12 +96,40 @@ impl NextStart<'_> {
         self.version.map_or("etcd".to_owned(), |version| format!("etcd {version}"))
     }
 
-    fn judge_removed(&self, flag: &str) -> Verdict {
-        let repair = match self.member.settings.successors.get(flag.trim_start_matches('-')) {
-            Some(successor) => format!("replace {flag} with {successor}"),
-            None => format!("remove {flag}"),
+    /// Returns whether a setting matters only for an upgrade that the data does not allow yet.
+    fn must_wait(&self, setting: &Obsolete) -> bool {
+        self.is_blocked && self.installed.is_some_and(|it| setting.fate(it.minor()).is_none())
+    }
+
+    fn judge_obsolete(&self, setting: &Obsolete) -> Option<Verdict> {
+        let (settings, minor) = (self.member.settings, self.minor()?);
+        let successor = setting.successor(settings.source("feature-gates"));
+        let old = match setting.fate(minor)? {
+            Fate::Rejected(old) => old,
+            // k3s and RKE2 write their own settings for the etcd that they embed.
+            Fate::Ignored(_) if settings.installer.and_then(Installer::supervisor).is_some() => {
+                return None;
+            }
+            Fate::Ignored(old) => {
+                let mut text = format!("{} ignores {old}", self.etcd());
+                text.extend(
+                    successor.map(|it| format!("; from 3.{} on, use {}", it.since, it.text)),
+                );
+                return Some(Verdict::Warning(text));
+            }
         };
-        reject(format!("{} no longer accepts {flag}", self.etcd()), repair)
+        let text = format!("{} no longer accepts {old}", self.etcd());
+        let (repair, since) = match successor {
+            Some(Successor { text, since }) => (format!("replace {old} with {text}"), since),
+            None if setting.name == NEXT_VERSION_FLAG => (format!("remove {old}"), minor),
+            None => (format!("remove {old}"), 0),
+        };
+        Some(match self.installed {
+            Some(installed) if installed.minor() < since => {
+                Verdict::RejectedLater { text, repair, minor: since }
+            }
+            _ => reject(text, repair),
+        })
     }
 
     /// Returns `None` if the rejection does not apply to this start.
@@ -145,8 +192,8 @@ impl NextStart<'_> {
     }
 
     fn judge_undefined(&self, flag: &str, similar: Option<&str>) -> Option<Verdict> {
-        // A future release may have the flag, and a removed flag has its own verdict.
-        if self.minor() > Some(RELEASED.newest) || self.removed.contains(&format!("--{flag}")) {
+        // A future release may have the flag.
+        if self.minor() > Some(RELEASED.newest) {
             return None;
         }
         let repair = match similar {
@@ -173,11 +220,7 @@ impl NextStart<'_> {
     }
 
     fn judge_log_level(&self) -> Option<Verdict> {
-        let settings = self.member.settings;
-        // Only the command line passes an empty value on.
-        let arguments = settings.command_line.iter().flat_map(CommandLine::flags);
-        let argument = arguments.filter(|(name, _)| *name == "log-level").last().map(|it| it.1);
-        let (since, level) = newer_log_level(settings.text("log-level").or(argument)?)?;
+        let (since, level) = newer_log_level(self.member.settings.text("log-level")?)?;
         if self.minor() >= Some(since) {
             return None;
         }

@@ -186,7 +186,16 @@ impl<'a> Member<'a> {
         if let Some(data) = self.data() {
             return data.members.len() > 1;
         }
-        self.settings.has_peers()
+        self.settings.has_peers() && !self.has_nobody_to_join()
+    }
+
+    /// Returns whether the member is set to join a cluster, but knows no other member.
+    pub(super) fn has_nobody_to_join(&self) -> bool {
+        self.is_empty
+            && !self.is_running()
+            && !self.settings.is_ekd
+            && self.settings.text("initial-cluster-state") == Some("existing")
+            && self.settings.lists_only_itself()
     }
 
     /// Returns the URLs at which the peers dial this member.

@@ -31,6 +31,19 @@ pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings)
             correct_initial_cluster(member),
         );
     }
+    if member.has_nobody_to_join() && !has_wal {
+        let text = format!(
+            "{name} has no data and --initial-cluster-state is existing, but --initial-cluster \
+             lists no other member to join"
+        );
+        let repair = format!(
+            "If its data is on a volume that is not mounted, mount it. If it must join a running \
+             cluster, list all members in --initial-cluster. Only to create a new, empty cluster, \
+             set --initial-cluster-state to new in {}.",
+            settings.place()
+        );
+        found.fault(CauseId::NotJoined, Start::Fails, text, Procedure::new(repair, []));
+    }
     match other_owner(member) {
         Some(owner) => {
             let text = format!("{name} is configured with the data of another member, {owner}");

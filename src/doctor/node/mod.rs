@@ -29,6 +29,7 @@ mod runtime;
 mod slowness;
 mod supervisor;
 mod unexplained;
+mod unit;
 
 pub(crate) use answer::{Answer, Reply, Request};
 pub(crate) use diagnosis::{Node, NodeReport, diagnose_node};

@@ -58,7 +58,7 @@ pub(super) use restore::{Restore, Salvage, ZOMBIE_REPAIR};
 pub(crate) use restore_command::{RestoreCommand, bump_flags};
 pub(super) use safeguards::Effect;
 pub(super) use shell::{as_one, rename, set_aside, unused};
-pub(crate) use site::find_site;
+pub(crate) use site::{find_site, linked_wal};
 pub(super) use space::{FreeSpace, RaiseQuota, Remedy};
 pub(super) use state::{MemberState, Presence};
 pub(crate) use step::{Command, Kind, Step};

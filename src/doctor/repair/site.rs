@@ -60,7 +60,7 @@ fn container_files(settings: &Settings) -> Files {
 
 /// Returns the target of `member/wal`, if that is a link. A plan that moved only the link would leave
 /// the old WAL where etcd's `--wal-dir` finds it.
-fn linked_wal(data: &Path) -> Option<PathBuf> {
+pub(crate) fn linked_wal(data: &Path) -> Option<PathBuf> {
     let link = Some(data.join(layout::WAL)).filter(|wal| wal.is_symlink())?;
     link.canonicalize().ok()
 }

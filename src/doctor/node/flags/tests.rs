@@ -55,7 +55,11 @@ fn judge(settings: &Settings, versions: &[Option<EtcdVersion>]) -> Vec<Findings>
     let member = Member::new(&node, None, &mut data, &mut Findings::default());
     let check_version = |version: &Option<EtcdVersion>| {
         let mut found = Findings::default();
-        check(&member, *version, version.is_some(), &mut found);
+        let (member, version, is_exact) = (&member, *version, version.is_some());
+        check(
+            &NextStart { member, version, is_exact, installed: None, is_blocked: false },
+            &mut found,
+        );
         found
     };
     versions.iter().map(check_version).collect()
@@ -108,7 +112,7 @@ fn wrong_type_is_a_fault_only_if_the_version_is_known_to_read_the_key() {
         (old, "3.4.15", "warning"),
         (old, "3.4.16", "fault"),
         (old, "3.5", "fault"),
-        (old, "3.7", "nothing"),
+        (old, "3.7", "warning"),
         ("Warning-Apply-Duration", "3.6", "fault"),
         ("unknown.grpc-keepalive-timeout", "3.6", "nothing"),
     ] {

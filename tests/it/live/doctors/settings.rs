@@ -48,7 +48,8 @@ fn doctor_and_etcd_reject_the_same_values() {
         let work = tempfile::tempdir().unwrap();
         let data = work.path().join("data");
         let doctor = |code, flags: &str| {
-            let unit = format!("[Service]\nExecStart=etcd --data-dir={} {flags}\n", data.display());
+            let unit =
+                format!("[Service]\nExecStart={etcd:?} --data-dir={} {flags}\n", data.display());
             std::fs::write(work.path().join("etcd.service"), unit).unwrap();
             run(
                 work.path(),

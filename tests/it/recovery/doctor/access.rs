@@ -4,7 +4,7 @@ use std::os::unix::fs::MetadataExt as _;
 
 use serde_json::{Value, json};
 
-use super::node::{POD_LOG, READY, START, fatal, kubeadm_node, write, write_log};
+use super::node::{POD_LOG, READY, START, fatal, kubeadm_node, program, write, write_log};
 use crate::recovery::workspace::Workspace;
 use crate::support::sandbox::Outcome;
 
@@ -22,8 +22,9 @@ fn host() -> Workspace {
 
 fn write_unit(work: &Workspace, lines: &str, flags: &str) {
     let unit = format!(
-        "[Service]\nUser={USER}\nWorkingDirectory={}\nExecStart=/bin/etcd --name m0 {flags}\n{lines}\n",
-        work.path("").display()
+        "[Service]\nUser={USER}\nWorkingDirectory={}\nExecStart={} --name m0 {flags}\n{lines}\n",
+        work.path("").display(),
+        program(work)
     );
     write(work, "etcd.service", &unit);
 }
@@ -152,7 +153,8 @@ fn closed_parent_directory_is_a_cause_until_it_is_opened() {
 
     write_unit(&work, "", "--data-dir disk/data");
     work.expect(0, "chmod 711 disk");
-    assert_has(&after_failure(&work, 0, &error)["warnings"], "now allow that access");
+    doctor(&work, 0, UNIT);
+    assert_has(&after_failure(&work, 2, &error)["warnings"], "only a start shows");
 }
 
 #[test]
@@ -196,15 +198,69 @@ fn group_of_a_parent_directory_counts_if_the_user_is_in_it() {
 }
 
 #[test]
-fn denial_is_not_over_if_the_doctor_does_not_judge_its_path() {
+fn logged_denial_is_over_only_after_a_start() {
     let work = host();
     write(&work, "disk/other", "");
     for error in [
+        denial(&work, "disk/data/.touch"),
         denial(&work, "disk/other"),
         denial(&work, "disk/data/.touch").replace("permission denied", "operation not permitted"),
     ] {
         assert_has(&after_failure(&work, 2, &error)["warnings"], "only a start shows");
     }
+    let stop = r#""level":"info","msg":"received signal; shutting down""#;
+    write_log(&work, &[START, &fatal(&denial(&work, "disk/data/.touch")), START, READY, stop]);
+    doctor(&work, 0, &format!("{UNIT} --log {POD_LOG}"));
+}
+
+#[test]
+fn owner_of_a_linked_wal_is_changed_at_its_target() {
+    let work = host();
+    work.expect(
+        0,
+        "mv disk/data/member/wal disk; ln -s ../../wal disk/data/member; chmod 700 disk/wal",
+    );
+    assert_has(&doctor(&work, 1, UNIT)["steps"], "/disk/wal\"");
+}
+
+#[test]
+fn unit_needs_its_program_its_user_and_its_paths() {
+    let work = host();
+    let (flags, absent) = ("--data-dir disk/data", work.path("absent").display().to_string());
+    let run = |program: &str| format!("ExecStart=\nExecStart={program} {flags}");
+    write(&work, "plain/etcd", "");
+    for (line, cause) in [
+        ("User=no-such-user".to_owned(), "no-such-user in User does not exist"),
+        ("Group=no-such-group".to_owned(), "no-such-group in Group does not exist"),
+        (format!("ReadWritePaths=-/optional {absent}"), "absent in ReadWritePaths does not"),
+        (format!("LoadCredential=key:{absent}"), "absent in LoadCredential does not"),
+        (run(&format!("{absent}/etcd")), "absent/etcd in ExecStart is not an executable"),
+        (run(&work.path("plain/etcd").display().to_string()), "is not an executable"),
+        (run(&format!("/bin/sh -c \"A=1 {absent}/etcd")) + "\"", "absent/etcd in ExecStart"),
+    ] {
+        write_unit(&work, &line, flags);
+        let report = doctor(&work, 1, UNIT);
+        assert_eq!(report["causeIds"], json!(["starter-failed"]), "{line}");
+        assert_has(&report["causes"], cause);
+    }
+    for line in [
+        "User=no-such-user\nDynamicUser=yes".to_owned(),
+        "StateDirectory=absent\nReadWritePaths=/var/lib/absent".to_owned(),
+        run(&format!("{absent}/etcd")) + "\nExecStartPre=/bin/download",
+        run(&format!("@{} another-name", program(&work))),
+    ] {
+        write_unit(&work, &line, flags);
+        doctor(&work, 0, UNIT);
+    }
+
+    let flags = format!("--data-dir {}", work.path("disk/data").display());
+    write_unit(&work, &format!("WorkingDirectory=-{absent}"), &flags);
+    doctor(&work, 0, UNIT);
+    write_unit(&work, &format!("WorkingDirectory={absent}"), &flags);
+    assert_has(&doctor(&work, 1, UNIT)["causes"], "absent in WorkingDirectory does not exist");
+    write_unit(&work, "WorkingDirectory=/absent", "--data-dir /disk/data");
+    let copy = doctor(&work, 0, &format!("{UNIT} --root ."));
+    assert_has(&copy["node"]["skipped"], "/absent in WorkingDirectory: it is missing here");
 }
 
 #[test]
@@ -249,7 +305,7 @@ fn credential_of_a_stopped_unit_is_not_checked() {
         "--data-dir disk/data --cert-file {directory}/crt --key-file {directory}/key \
          --listen-client-urls https://127.0.0.1:1 --advertise-client-urls https://127.0.0.1:1"
     );
-    write_unit(&work, "LoadCredential=key:/etc/key", &flags);
+    write_unit(&work, "LoadCredential=key:/etc/passwd", &flags);
     assert_has(&doctor(&work, 0, UNIT)["node"]["skipped"], "only while the unit runs");
 }
 

@@ -4,7 +4,9 @@ use std::time::{Duration, SystemTime};
 
 use serde_json::{Value, json};
 
-use super::node::{DOCTOR, MANIFEST, POD_LOG, READY, START, fatal, kubeadm_node, write, write_log};
+use super::node::{
+    DOCTOR, MANIFEST, POD_LOG, READY, START, fatal, kubeadm_node, program, write, write_log,
+};
 use crate::recovery::workspace::{DB, Workspace};
 use crate::support::assertions::assert_has;
 
@@ -67,7 +69,7 @@ fn member_that_is_down_without_a_cause_names_its_supervisor() {
     write(
         &work,
         "etcd.service",
-        &format!("[Service]\nExecStart=/bin/etcd --name m0 --data-dir {data}\n"),
+        &format!("[Service]\nExecStart={} --name m0 --data-dir {data}\n", program(&work)),
     );
     let doctor = "ekutl doctor --config etcd.service --log etcd.log";
     write_recent_log(&work, &[START, READY, STOP]);

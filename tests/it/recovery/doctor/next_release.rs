@@ -2,6 +2,7 @@
 
 use serde_json::json;
 
+use super::node::program;
 use crate::recovery::workspace::{DB, Workspace};
 use crate::support::database::set;
 
@@ -47,9 +48,9 @@ fn only_a_copy_is_served() {
 #[test]
 fn removed_flags_prevent_the_start() {
     let work = Workspace::fixture("killed-3.7");
-    let data = work.path("data");
+    let (data, etcd) = (work.path("data"), program(&work));
     for (flag, value) in [("--max-snapshots", "5"), ("--v2-deprecation", "write-only")] {
-        let unit = format!("[Service]\nExecStart=/opt/etcd --data-dir {data:?} {flag}={value}\n");
+        let unit = format!("[Service]\nExecStart={etcd} --data-dir {data:?} {flag}={value}\n");
         std::fs::write(work.path("etcd.service"), unit).unwrap();
         let doctor = "ekutl doctor --config etcd.service --etcd-version";
         assert_eq!(work.json(0, &format!("{doctor} 3.7"))["start"], "starts");

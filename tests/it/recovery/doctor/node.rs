@@ -52,6 +52,12 @@ pub(super) fn write(work: &Workspace, file: &str, text: &str) {
     fs::write(work.path(file), text).unwrap();
 }
 
+/// Returns the path of an executable file that a unit can name as etcd.
+pub(super) fn program(work: &Workspace) -> String {
+    work.expect(0, "mkdir -p programs; touch programs/etcd; chmod +x programs/etcd");
+    work.path("programs/etcd").display().to_string()
+}
+
 pub(super) fn write_pair(work: &Workspace, role: &str, pair: &Pair) {
     write(work, &format!("{PKI}/{role}.crt"), &pair.cert);
     write(work, &format!("{PKI}/{role}.key"), &pair.key);
@@ -349,6 +355,22 @@ fn member_that_lost_its_data_is_replaced() {
 }
 
 #[test]
+fn member_without_data_and_without_peers_cannot_join() {
+    let (work, _) = kubeadm_node();
+    work.expect(0, "rm -r node/var/lib/etcd/member");
+    let pod = POD.replace("ignored", "m0") + "    - --initial-cluster-state=existing\n";
+    write(&work, MANIFEST, &pod);
+    write_log(&work, &[START, &fatal("cannot fetch cluster info from peer urls")]);
+    for _ in ["with the log", "without it"] {
+        let steps = assert_cause(&work, "lists no other member to join")["steps"].to_string();
+        assert!(steps.contains("--initial-cluster-state to new") && !steps.contains("member add"));
+        work.expect(0, "rm -rf node/var/log");
+    }
+    write(&work, MANIFEST, &pod.replace("=m0=", "=m1=https://10.9.9.8:2380,m0="));
+    assert_eq!(work.json(2, DOCTOR)["causes"], json!([]));
+}
+
+#[test]
 fn rejected_handshakes_are_a_cause_only_without_a_quorum() {
     let (work, _) = kubeadm_node();
     let rejected = [r#""level":"warn","msg":"rejected connection","remote-addr":"10.0.0.2:1","error":"remote error: tls: bad certificate""#;
@@ -602,7 +624,7 @@ fn manual_compaction_needs_room_only_for_the_live_keys() {
     let setup = "mkdir disk; mount -t tmpfs -o size=500M none disk; cp -R full/member disk; \
         fallocate -l $(($(df -B1 --output=avail disk | tail -1) - 80000000)) disk/other";
     let line = format!("unshare -m sh -ec '{setup}; \"$@\"' - ekutl doctor --config etcd.env");
-    assert_has(&work.json(0, &line), "defrag --compact");
+    assert_has(&work.json(0, &line), "defrag --compact --disarm --command-timeout");
 }
 
 #[test]

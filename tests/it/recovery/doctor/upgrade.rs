@@ -4,6 +4,7 @@
 
 use serde_json::json;
 
+use super::node::write;
 use crate::recovery::workspace::{DB, Workspace};
 use crate::support::database::set;
 
@@ -86,7 +87,7 @@ fn unknown_version_gives_no_verdict() {
 fn skipped_minor_version_is_an_error_without_a_workaround() {
     for work in [Workspace::fixture("killed-3.5"), Workspace::archived("v2-leftover-3.5.33")] {
         let diagnosis = work.json(1, "ekutl doctor data --etcd-version 3.7");
-        let cause = "the cluster version is 3.5, so 3.7 skips a minor version";
+        let cause = "the cluster version is 3.5, so 3.7 skips a minor version, 3.6";
         assert_eq!(diagnosis["causes"], json!([cause]));
         let steps = diagnosis["steps"].to_string();
         assert!(steps.contains("to 3.6 first") && !steps.contains("snapshot-count"), "{steps}");
@@ -100,6 +101,63 @@ fn blockers_are_listed_only_for_the_next_minor_version() {
     set(&work.path(DB), "cluster", b"clusterVersion", Some(b"3.6.0"));
     let blockers = work.json(0, "ekutl doctor data")["upgradeBlockers"].to_string();
     assert!(blockers.contains("3.7 would not start: WAL entry 4 is a v2 request"), "{blockers}");
+}
+
+/// Writes a setting as a flag, a variable and a YAML key, and returns the three files.
+fn write_each_form(work: &Workspace, name: &str, value: &str) -> [&'static str; 3] {
+    let variable = name.to_uppercase().replace('-', "_");
+    write(work, "etcd.service", &format!("[Service]\nExecStart=etcd --{name}={value}\n"));
+    write(work, "etcd.env", &format!("ETCD_{variable}={value}\n"));
+    write(work, "etcd.yml", &format!("name: m0\n{name}: {value}\n"));
+    ["etcd.service", "etcd.env", "etcd.yml"]
+}
+
+/// The exit codes say whether etcd 3.5.33 and 3.6.14 exit on each form.
+#[test]
+fn removed_value_is_found_in_every_form() {
+    for (data, target, name, value, codes) in [
+        ("data-3.4", "3.5", "logger", "capnslog", [1, 1, 1]),
+        ("killed-3.5", "3.6", "discovery-fallback", "proxy", [1, 1, 0]),
+        ("killed-3.5", "3.6", "v2-deprecation", "not-yet", [1, 1, 0]),
+    ] {
+        let work = Workspace::fixture(data);
+        for (file, code) in write_each_form(&work, name, value).into_iter().zip(codes) {
+            let doctor = format!("ekutl doctor data --config {file}");
+            work.json(0, &doctor);
+            let causes = &work.json(code, &format!("{doctor} --etcd-version {target}"))["causes"];
+            assert_eq!(causes.to_string().contains(value), code == 1, "{name} in {file}");
+        }
+    }
+}
+
+#[test]
+fn removed_setting_names_its_successor_in_the_same_form() {
+    let work = Workspace::fixture("data-3.6");
+    let files = write_each_form(&work, "experimental-initial-corrupt-check", "true");
+    let advice = [
+        (1, "steps", "with --feature-gates=InitialCorruptCheck=true"),
+        (0, "warnings", "use InitialCorruptCheck=true in ETCD_FEATURE_GATES"),
+        (0, "warnings", "use InitialCorruptCheck=true in feature-gates"),
+    ];
+    for (file, (code, list, text)) in files.into_iter().zip(advice) {
+        let report =
+            work.json(code, &format!("ekutl doctor data --config {file} --etcd-version 3.7"));
+        assert!(report[list].to_string().contains(text), "{report:#}");
+    }
+}
+
+#[test]
+fn no_edit_stops_the_installed_release() {
+    let plan = |data, name, value, target| {
+        let work = Workspace::fixture(data);
+        write_each_form(&work, name, value);
+        let doctor = format!("ekutl doctor data --config etcd.service --etcd-version {target}");
+        work.json(1, &doctor)["steps"].to_string()
+    };
+    let skipping = plan("killed-3.5", "experimental-initial-corrupt-check", "true", "3.7");
+    assert!(skipping.contains("to 3.6 first") && !skipping.contains("feature-gates"), "{skipping}");
+    let renamed = plan("data-3.4", "experimental-backend-bbolt-freelist-type", "map", "3.5");
+    assert!(renamed.contains("When you install etcd 3.5, and not before, replace"), "{renamed}");
 }
 
 #[test]

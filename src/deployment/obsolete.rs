@@ -1,0 +1,100 @@
+//! The settings that some release of etcd no longer has.
+//!
+//! etcd exits on a flag that it lacks, but ignores such a variable or YAML key. It exits on a removed
+//! value in any of these forms.
+
+use crate::go;
+use crate::release::READABLE;
+use crate::server_config::environment::variable;
+use crate::server_config::legacy::{self, Legacy};
+
+/// The form in which a setting is written.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Source {
+    Flag,
+    Variable,
+    FileKey,
+}
+
+impl Source {
+    pub(super) fn spell(self, flag: &str) -> String {
+        match self {
+            Self::Flag => format!("--{flag}"),
+            Self::Variable => variable(flag),
+            Self::FileKey => flag.to_owned(),
+        }
+    }
+}
+
+/// A setting that applies to the member. Its value can hold a password, so this type has no `Debug`.
+pub(crate) struct Obsolete {
+    pub(crate) name: String,
+    value: String,
+    source: Source,
+}
+
+/// What a release does with a setting that it no longer has. The text spells the setting.
+pub(crate) enum Fate {
+    Rejected(String),
+    /// etcd starts, and the setting loses its effect.
+    Ignored(String),
+}
+
+/// The setting that replaces an obsolete one.
+pub(crate) struct Successor {
+    pub(crate) text: String,
+    /// The first minor version that has it.
+    pub(crate) since: i64,
+}
+
+impl Obsolete {
+    /// Returns `None` if every release accepts the setting.
+    pub(super) fn of(name: &str, value: &str, source: Source) -> Option<Self> {
+        legacy::removed_by(READABLE.newest, name, value)?;
+        Some(Self { name: name.to_owned(), value: value.to_owned(), source })
+    }
+
+    /// Returns `None` if nothing changes for the member with etcd 3.`minor`.
+    pub(crate) fn fate(&self, minor: i64) -> Option<Fate> {
+        let (spelled, value) = (self.source.spell(&self.name), &self.value);
+        let is_whole_setting = legacy::removed_by(minor, &self.name, value)? == self.name;
+        match self.source {
+            Source::Flag if is_whole_setting => Some(Fate::Rejected(spelled)),
+            _ if is_whole_setting => self.has_effect().then_some(Fate::Ignored(spelled)),
+            // etcd validates no other of these values in its file.
+            Source::FileKey => {
+                (self.name == "logger").then(|| Fate::Rejected(format!("`{spelled}: {value}`")))
+            }
+            _ => Some(Fate::Rejected(format!("{spelled}={value}"))),
+        }
+    }
+
+    fn has_effect(&self) -> bool {
+        match legacy::find(&self.name) {
+            Some(Legacy::Renamed(_)) => true,
+            Some(Legacy::Gate(_) | Legacy::V2) => self.boolean() == Some(true),
+            _ => false,
+        }
+    }
+
+    fn boolean(&self) -> Option<bool> {
+        go::flags::boolean(self.value.as_bytes()).ok()
+    }
+
+    /// `gates` is the form in which the member already sets feature gates. etcd rejects a second one.
+    pub(crate) fn successor(&self, gates: Option<Source>) -> Option<Successor> {
+        let (flag, text) = match legacy::find(&self.name)? {
+            Legacy::Renamed(flag) => (flag.name, self.source.spell(flag.name)),
+            Legacy::Gate(gate) => {
+                let (flag, on) = ("feature-gates", self.boolean()?);
+                let text = match gates.unwrap_or(self.source) {
+                    Source::Flag => format!("--{flag}={gate}={on}"),
+                    source => format!("{gate}={on} in {}", source.spell(flag)),
+                };
+                (flag, text)
+            }
+            _ => return None,
+        };
+        Some(Successor { text, since: legacy::first_release(flag).0 })
+    }
+}
