@@ -388,7 +388,7 @@ fn space_obstacle(subject: &Subject<'_>) -> Option<Procedure> {
     } else {
         return None;
     };
-    Some(subject.connection().via_member(Plan::refusal(text, "database-full")))
+    Some(subject.connection().via_member(Plan::refusal(text, "docs/guides/database-full.md")))
 }
 
 fn make_room(

@@ -2,6 +2,10 @@
 //!
 //! These checks can show a denial, but never an access. A sandbox of systemd, SELinux or AppArmor can
 //! deny what the modes allow, so only a start of etcd shows that a logged denial is over.
+//!
+//! If the configuration names no user, the doctor assumes the owner of the data directory. A file
+//! with another owner is then a cause only if the log shows a denial. The groups are known only for a
+//! systemd unit.
 
 use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt as _;

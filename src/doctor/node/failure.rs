@@ -1,4 +1,7 @@
 //! Judges the error with which the member's last process exited.
+//!
+//! The failure is a cause even if the files look sound, unless they prove that its cause is gone.
+//! An edit after the failure proves nothing, so the doctor then cannot tell whether etcd starts.
 
 use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt as _;

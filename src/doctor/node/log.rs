@@ -1,4 +1,7 @@
 //! Selects what a log says about the present state of one member.
+//!
+//! A problem of the last five minutes is a warning, unless the log shows its end. Crashes,
+//! elections, slow syncs and expensive reads count for an hour.
 
 use std::time::{Duration, UNIX_EPOCH};
 

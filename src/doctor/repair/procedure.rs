@@ -132,7 +132,7 @@ impl Procedure<Command> {
 
     /// Returns advice without commands, for a state in which no plan is safe.
     pub(crate) fn refusal(condition: &str, guide: &str) -> Self {
-        let text = format!("{condition} The guide docs/guides/{guide}.md has the procedure.");
+        let text = format!("{condition} The guide {guide} has the procedure.");
         Self::manual(text).complete()
     }
 

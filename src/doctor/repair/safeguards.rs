@@ -101,7 +101,7 @@ fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
     let (condition, guide) = match effect {
         Effect::Defragment | Effect::Compact => {
             let shortage = member.state.disk.shortage(name, 1)?;
-            (format!("{shortage} Then run the doctor again."), "database-full")
+            (format!("{shortage} Then run the doctor again."), "docs/guides/database-full.md")
         }
         Effect::Move if member.is_always_needed() => {
             let text = format!(
@@ -110,7 +110,7 @@ fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
                  address is gone, rebuild the cluster.",
                 quote(&Url::join(&member.identity.peer_urls, ","))
             );
-            (text, "lost-quorum")
+            (text, "docs/guides/lost-quorum.md")
         }
         Effect::Interrupt if member.is_always_needed() => return None,
         Effect::Interrupt | Effect::Move | Effect::Remove(_) if member.is_needed_now() => {
@@ -122,7 +122,7 @@ fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
                 "Do not stop {name}, because the quorum needs it. Save it with `ekctl snapshot \
                  save`. {remedy} until they have a quorum without it, and run the doctor again."
             );
-            (text, "replace-member")
+            (text, "docs/guides/replace-member.md")
         }
         _ => return None,
     };
