@@ -35,7 +35,7 @@ spec:
               # for at least 20 minutes, which is twice the timeout for one member's defragmentation.
               # The lock's requests get that timeout too, because another run may be defragmenting their member.
               command: [ekctl, lock, /etcdkit/defrag, --ttl=30m, --wait=1h, --command-timeout=10m, --on-loss=stop, --]
-              args: [ekctl, defrag, --cluster, --move-leader, "--if=free>100MiB"]
+              args: [ekctl, defrag, --cluster, "--if=free>100MiB"]
               env:
                 - name: ETCDCTL_ENDPOINTS
                   value: https://etcd-0.etcd:2379,https://etcd-1.etcd:2379,https://etcd-2.etcd:2379

@@ -1,39 +1,64 @@
 //! Chooses the member that sends a snapshot.
 //!
 //! The best source serves a linearizable read, has no CORRUPT alarm, and has every revision that
-//! another member reported before that read. The choice reads no metrics.
+//! another member reported before that read. The choice reads no metrics. If no endpoint is such a
+//! source, the other voters in the member list are tried too.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures_util::future::{join, join_all};
 
-use crate::client::choice::{Candidate, Standing};
-use crate::client::members::reason;
-use crate::client::{Client, Error};
-use crate::ops::survey::{Evidence, Gap, Probe, Source, Unchecked, alarmed};
+use crate::client::choice::{Candidate, Standing, revision_read};
+use crate::client::members::{header, reason, same_address};
+use crate::client::{Client, Endpoint, Error};
+use crate::ops::survey::{Census, Evidence, Gap, Probe, Source, Unchecked, alarmed};
 
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 /// A member without a leader can block on the login token.
 const DOUBTFUL_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// How many reads must succeed at an endpoint that leads to several members.
+const BALANCER_READS: usize = 8;
 
 /// Why a member is not the best source.
 #[derive(Debug)]
 pub(crate) enum Flaw {
     /// Holds the open question, with its reason and its remedy.
     NotChecked(String),
+    /// The endpoint leads to several members, and none of those that answered has a fault.
+    AnyMember(String),
     MayBeOutdated(String),
     MayBeCorrupt(String),
 }
 
 /// The endpoint to try next.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Choice {
     pub(crate) endpoint: String,
     /// If this is set, every other endpoint has a flaw too.
     pub(crate) flaw: Option<Flaw>,
     /// The signs of corruption on other members.
     pub(crate) avoided: Vec<String>,
+    /// The snapshot has at least this revision.
+    pub(crate) revision: i64,
+    /// The endpoint comes from the member list.
+    pub(crate) is_substitute: bool,
+    /// The source is doubtful, but the quorum is lost, and no voter is a better one.
+    pub(crate) is_last_resort: bool,
+}
+
+impl Choice {
+    pub(crate) fn is_doubtful(&self) -> bool {
+        matches!(self.flaw, Some(Flaw::MayBeOutdated(_) | Flaw::MayBeCorrupt(_)))
+    }
+}
+
+/// The members that may send the snapshot.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Scope {
+    Endpoints,
+    Cluster,
 }
 
 /// The endpoints that have not been tried.
@@ -45,6 +70,8 @@ pub(crate) struct Sources {
     revisions: Vec<(u64, i64)>,
     /// Why the other endpoints have reported no revision.
     gaps: Vec<Gap>,
+    /// The endpoints that come from the member list.
+    added: Vec<String>,
 }
 
 #[derive(Default)]
@@ -94,7 +121,51 @@ impl Sources {
         }
         // A member that never responded would block the command, and its cluster is unknown.
         candidates.retain(|it| !matches!(it.standing, Standing::Silent | Standing::Unreachable(_)));
-        Ok(Self { client: client.clone(), candidates, revisions, gaps })
+        Ok(Self { client: client.clone(), candidates, revisions, gaps, added: Vec::new() })
+    }
+
+    /// Like [`Sources::take_best`], but compares a doubtful endpoint with the other voters.
+    pub(crate) async fn take_checked(&mut self, scope: Scope) -> Option<Choice> {
+        let mut choice = self.take_best().await?;
+        if !choice.is_doubtful() {
+            return Some(choice);
+        }
+        let census = Census::take(&self.client).await;
+        if scope == Scope::Cluster
+            && let Some(wider) = self.widen(&census).await
+        {
+            *self = wider;
+            choice = self.take_best().await?;
+        }
+        let is_corrupt =
+            |status| alarmed([status].into_iter(), "CORRUPT").contains(&header(status).member_id);
+        let is_outdated = matches!(choice.flaw, Some(Flaw::MayBeOutdated(_)));
+        let has_better = census.voters.iter().any(|(endpoint, status)| {
+            let is_newer = header(status).revision > choice.revision;
+            !same_address(endpoint, &choice.endpoint)
+                && !is_corrupt(status)
+                && (is_newer || !is_outdated)
+        });
+        choice.is_last_resort = census.is_quorum_lost && !has_better;
+        Some(choice)
+    }
+
+    /// Adds the voters that are not among the endpoints. `None` if there is no such voter.
+    async fn widen(&self, census: &Census) -> Option<Self> {
+        let given = self.client.endpoints();
+        let mut all = given.clone();
+        // Another cluster with the same IDs can listen at a loopback address.
+        let is_new = |url: &&String| {
+            !Endpoint::parse(url, false).is_local() && !given.iter().any(|it| same_address(it, url))
+        };
+        all.extend(census.voters.iter().map(|(url, _)| url).filter(is_new).cloned());
+        if all.len() == given.len() {
+            return None;
+        }
+        self.client.set_endpoints(&all);
+        let mut wider = Self::find(&self.client).await.ok()?;
+        wider.added = all.split_off(given.len());
+        Some(wider)
     }
 
     /// Removes the best endpoint, and returns it. In a healthy cluster, this usually asks only that one.
@@ -115,8 +186,16 @@ impl Sources {
         if has_alarm && avoided.is_empty() {
             avoided.push("a CORRUPT alarm names another member".to_owned());
         }
-        let endpoint = self.candidates.remove(best).endpoint;
-        Some(Choice { endpoint, flaw, avoided })
+        let Candidate { endpoint, view, .. } = self.candidates.remove(best);
+        let is_substitute = self.added.contains(&endpoint);
+        Some(Choice {
+            endpoint,
+            flaw,
+            avoided,
+            revision: view.revision,
+            is_substitute,
+            is_last_resort: false,
+        })
     }
 
     /// Returns whether at least half of the members reported fewer revisions. New writes cause that too.
@@ -130,7 +209,10 @@ impl Sources {
         let flawed = |flaw| Assessment { flaw, ..Assessment::default() };
         if candidate.view.is_proxy {
             let proxy = format!("{endpoint} is a gRPC proxy, so the data may come from any member");
-            return flawed(Some(Flaw::MayBeOutdated(candidate.doubt().unwrap_or(proxy))));
+            return flawed(Some(match candidate.doubt() {
+                Some(doubt) => Flaw::MayBeOutdated(doubt),
+                None => self.assess_balancer(endpoint, proxy).await,
+            }));
         }
         let timeout =
             if may_be_current(candidate) { PROBE_TIMEOUT } else { DOUBTFUL_PROBE_TIMEOUT };
@@ -146,7 +228,7 @@ impl Sources {
             Evidence::Missing(gap) if gap.source == Source::Address => {
                 let text =
                     format!("{endpoint} is a load balancer, so the data may come from any member");
-                return flawed(Some(Flaw::MayBeOutdated(text)));
+                return flawed(Some(self.assess_balancer(endpoint, text).await));
             }
             Evidence::Missing(gap) => {
                 let mut unchecked = Unchecked::default();
@@ -190,6 +272,21 @@ impl Sources {
         Assessment { flaw, is_suspect: false, has_alarm: !alarmed.is_empty(), is_behind }
     }
 
+    /// Samples the members behind a load balancer or a proxy. `text` says which of these it is.
+    async fn assess_balancer(&self, endpoint: &str, text: String) -> Flaw {
+        let port = self.client.at(endpoint).within(PROBE_TIMEOUT);
+        // The client would repeat a read that a member without a leader rejects.
+        let patient = port.require_leader(false);
+        let reads = join_all((0..BALANCER_READS).map(|_| patient.range(revision_read())));
+        match join(port.status(), reads).await {
+            (Ok(status), _) if !alarmed([&status].into_iter(), "CORRUPT").is_empty() => {
+                Flaw::MayBeCorrupt(format!("a CORRUPT alarm is active, and {text}"))
+            }
+            (Ok(_), reads) if reads.iter().all(Result::is_ok) => Flaw::AnyMember(text),
+            _ => Flaw::MayBeOutdated(text),
+        }
+    }
+
     /// Reports that the user listed other endpoints, but that none of them told its revision.
     fn lacks_comparison(&self, id: u64) -> Option<Flaw> {
         if self.gaps.is_empty() || self.revisions.iter().any(|(other, _)| *other != id) {
@@ -207,9 +304,10 @@ impl Assessment {
         match self.flaw {
             None => 0,
             Some(Flaw::NotChecked(_)) => 1,
-            Some(Flaw::MayBeCorrupt(_)) if !self.is_suspect => 2,
-            Some(Flaw::MayBeOutdated(_)) => 3,
-            Some(Flaw::MayBeCorrupt(_)) => 4,
+            Some(Flaw::AnyMember(_)) => 2,
+            Some(Flaw::MayBeCorrupt(_)) if !self.is_suspect => 3,
+            Some(Flaw::MayBeOutdated(_)) => 4,
+            Some(Flaw::MayBeCorrupt(_)) => 5,
         }
     }
 }

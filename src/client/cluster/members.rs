@@ -396,6 +396,14 @@ impl Topology {
         tried
     }
 
+    /// Returns the client's endpoints that refuse connections.
+    pub(crate) fn refusals(&self) -> impl Iterator<Item = &str> {
+        let refuses = |error: &Error| cause(error) == Some(Cause::Refused);
+        let seeds =
+            self.seeds.iter().filter(move |(_, status)| status.as_ref().is_err_and(refuses));
+        seeds.map(|(seed, _)| seed.as_str())
+    }
+
     /// Returns whether several members advertise `url`.
     pub(crate) fn is_shared(&self, url: &str) -> bool {
         self.members.iter().filter(|member| advertises(member, url)).count() > 1

@@ -17,7 +17,7 @@ pub(super) use crate::ops::survey::METRICS_HINT;
 
 /// The lag check warns if a member has more than this many committed entries left to apply. At a
 /// lag of 5,000, a member rejects writes.
-pub(super) const MAX_LAG: u64 = 1000;
+const MAX_LAG: u64 = 1000;
 
 /// A check of a cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -45,6 +45,7 @@ pub(crate) enum Check {
     Revision,
     Upgrade,
     Versions,
+    Writes,
 }
 
 impl Check {
@@ -75,6 +76,7 @@ impl Check {
             Self::Revision => ("revision", [LostEntries; 2]),
             Self::Upgrade => ("upgrade", [UpgradeBlocked; 2]),
             Self::Versions => ("versions", [SkippedVersion, UnsafeVersion]),
+            Self::Writes => ("writes", [NoAnswer; 2]),
         }
     }
 
@@ -108,6 +110,7 @@ pub(crate) fn diagnose(survey: &Survey, local: &LocalCertificates, now: i64) -> 
     findings.extend([leader(survey), membership::quorum(survey)]);
     findings.extend(membership::mislisted(survey));
     findings.extend(peers::reads(survey));
+    findings.extend(peers::writes(survey));
     findings.extend([
         membership::zombies(survey).unwrap_or_else(|| peers::member_lists(survey)),
         peers::peer_urls(survey),

@@ -6,10 +6,9 @@ use super::checks::{Check, METRICS_HINT, describe, note_unchecked};
 use super::finding::Finding;
 use super::survey::{Member, State, Survey};
 use crate::causes::CauseId;
-use crate::client::Client;
 use crate::client::prometheus::Histogram;
 use crate::doctor::Severity;
-use crate::ops::survey::{FSYNC, Sample, count_uncommitted};
+use crate::ops::survey::{FSYNC, Liveness, Sample};
 use crate::text::count;
 
 const COMMIT: &str = "etcd_disk_backend_commit_duration_seconds";
@@ -208,23 +207,11 @@ fn waiting_writes(survey: &Survey) -> Option<Finding> {
     Some(Finding::new(Check::Fsync, Severity::Warning, message).hint(hint))
 }
 
-/// Asks the leader whether it has committed its whole log, if writes were waiting during the sample.
-/// Without an answer, this is false, and the doctor warns.
-pub(super) async fn has_committed_all(client: &Client, members: &[Member]) -> bool {
-    let is_waiting = members.iter().filter_map(Member::sample).any(has_waiting_writes);
-    match members.iter().find(|member| member.is_leader()) {
-        Some(leader) if is_waiting => {
-            matches!(count_uncommitted(&leader.probe(client)).await, Ok(0))
-        }
-        _ => false,
-    }
-}
-
 /// Reports a cluster that commits nothing, although its members run and no disk is stuck.
 fn stalled_replication(survey: &Survey) -> Option<Finding> {
-    // Only the leader's log tells such a cluster from an idle one with an unanswered proposal.
+    // Only the probe tells such a cluster from an idle one with an unanswered proposal.
     if survey.voter_ids().len() < 2
-        || survey.has_committed_all
+        || survey.reachable().any(|(_, state)| state.peers.probe == Some(Liveness::Works))
         || survey.samples().any(|(_, sample)| sample.increase(COMMITTED, &[]) > 0)
     {
         return None;

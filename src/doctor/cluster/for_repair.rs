@@ -32,7 +32,7 @@ impl Survey {
 
     /// A voter that does not answer this machine can still work with its peers.
     pub(super) fn may_vote(&self, member: &Member) -> bool {
-        if self.lag_of(member).is_some() {
+        if member.is_refusing || self.lag_of(member).is_some() {
             return false;
         }
         let is_unlinked = self.samples().next().is_some()

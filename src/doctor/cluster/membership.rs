@@ -1,7 +1,6 @@
 //! Checks the quorum, and plans the replacement of failed members.
 
-use super::checks::{Check, MAX_LAG};
-use super::downgrade::Downgrade;
+use super::checks::Check;
 use super::finding::Finding;
 use super::revision::lowest_revision;
 use super::survey::{Member, Survey, alternatives, names};
@@ -10,8 +9,8 @@ use crate::client::Cause;
 use crate::doctor::Severity;
 use crate::doctor::repair::{self, Command, Fix, Plan, Repair, Replace, unique_name};
 use crate::excerpt::Url;
-use crate::ops::membership::{is_downgrading, storage_version};
-use crate::ops::survey::{Election, Links, Roles, describe_broken_links};
+use crate::ops::membership::storage_version;
+use crate::ops::survey::{Election, Links, Liveness, Roles, describe_broken_links};
 use crate::release::Version;
 use crate::schema::quorum as majority;
 use crate::text;
@@ -127,7 +126,7 @@ fn unseen_voters(survey: &Survey) -> Vec<&Member> {
         // The peers take a while to notice a frozen process.
         let may_be_frozen = matches!(member.cause, Some(Cause::Silent(_) | Cause::Pending(_)));
         let may_count = survey.is_connected(member) && survey.lag_of(member).is_none();
-        !member.is_learner && !may_be_frozen && may_count
+        !member.is_learner && !member.is_refusing && !may_be_frozen && may_count
     });
     unseen
 }
@@ -164,11 +163,6 @@ fn follower_links(survey: &Survey) -> (Vec<u64>, Links) {
     (followers.iter().map(|member| member.id).collect(), links)
 }
 
-pub(super) fn has_broken_link(survey: &Survey) -> bool {
-    let (followers, links) = follower_links(survey);
-    matches!(links.election(&followers, followers.len()), Election::Impossible(_))
-}
-
 /// Names what the number of tolerated failures assumes without evidence.
 fn describe_assumptions(survey: &Survey, election: Option<&Election>) -> String {
     let mut questions = Vec::new();
@@ -202,6 +196,12 @@ fn too_few_active(survey: &Survey, count: &str) -> Finding {
         return quorum_finding(Severity::Error, message)
             .caused_by(CauseId::LaggingMember)
             .hint("start any voter that is down, or wait until the others have caught up");
+    }
+    let responding = survey.responding_voters();
+    let is_stalled = |it: &&Member| it.state.as_ref().is_ok_and(|state| state.stall().is_some());
+    if responding.len() >= needed && responding.iter().all(is_stalled) {
+        let message = format!("writes fail: {count}, but none completes a request{lag}");
+        return quorum_finding(Severity::Error, message).caused_by(CauseId::NoAnswer);
     }
     if survey.is_outside() && !survey.active_voters().is_empty() {
         let message = format!("a linearizable read proves a quorum; {count} to this machine{lag}");
@@ -318,7 +318,7 @@ fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) ->
     let statuses: Vec<_> = survey.reachable().map(|(_, state)| &state.status).collect();
     let cluster_minor = match storage_version(&statuses) {
         // The cluster version cannot rise.
-        _ if is_downgrading(&statuses) => oldest_minor,
+        _ if survey.downgrade.is_in_progress() => oldest_minor,
         Some(version) => Some(version.minor),
         None => targets.iter().map(minor).min().flatten(),
     };
@@ -371,7 +371,7 @@ fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) ->
         }
         replace.add.push(member);
     }
-    if !replace.add.is_empty() && matches!(survey.downgrade, Downgrade::InProgress { .. }) {
+    if !replace.add.is_empty() && survey.downgrade.is_in_progress() {
         replace.between.push(Plan::manual(
             "No new member can join during a downgrade. If `ekctl doctor` still reports one, end \
              it with `ekctl downgrade cancel --endpoints CLIENT_URLS`. On etcd 3.5, that request \
@@ -389,9 +389,9 @@ pub(super) fn without<'m>(
 }
 
 fn ready_learners(survey: &Survey) -> Vec<&Member> {
-    let ready = survey.reachable().filter(|(member, state)| {
-        member.is_learner && state.status.leader != 0 && state.lag.is_some_and(|lag| lag <= MAX_LAG)
-    });
+    let ready = survey
+        .reachable()
+        .filter(|(member, state)| member.is_learner && state.peers.probe == Some(Liveness::Works));
     ready.map(|(member, _)| member).collect()
 }
 

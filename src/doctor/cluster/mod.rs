@@ -1,4 +1,4 @@
-//! Diagnoses a live cluster without changing it.
+//! Diagnoses a live cluster without changing a key.
 //!
 //! [`survey()`] collects facts from all members concurrently. [`diagnose`] turns the facts into
 //! findings, and does no I/O. If no member answers, [`explain_outage`] reports what the ports show.

@@ -17,7 +17,7 @@ use crate::client::Client;
 use crate::client::members::display_name;
 use crate::doctor::Severity;
 use crate::excerpt::Url;
-use crate::ops::survey::Evidence;
+use crate::ops::survey::{Evidence, Liveness};
 use crate::pb::etcdserverpb as pb;
 
 /// Lists that differ are requested again after this time, because a change may be in progress.
@@ -28,6 +28,7 @@ const LIST_RETRY_DELAY: Duration = Duration::from_millis(500);
 pub(super) struct PeerState {
     /// The result of a linearizable read. `None` for a learner or a member without a leader.
     pub(super) read: Option<Result<(), String>>,
+    pub(super) probe: Option<Liveness>,
     /// The member's own list, if it served the read. The list of any other member may be outdated.
     pub(super) members: Option<Vec<pb::Member>>,
 }
@@ -91,6 +92,36 @@ pub(super) fn reads(survey: &Survey) -> Vec<Finding> {
                 &without(voters, &served),
             ),
         });
+    }
+    findings
+}
+
+/// Reports the voters that serve reads, but have not completed the raft probe.
+pub(super) fn writes(survey: &Survey) -> Vec<Finding> {
+    let mut stalled = Vec::new();
+    let mut findings = Vec::new();
+    for (member, state) in survey.reachable().filter(|(_, it)| it.peers.read == Some(Ok(()))) {
+        match &state.peers.probe {
+            Some(Liveness::Fails(reason)) => stalled.push((reason, member)),
+            Some(Liveness::Unknown(gap)) => {
+                findings.push(Finding::new(Check::Writes, Severity::Skipped, gap.to_string()));
+            }
+            _ => {}
+        }
+    }
+    // The quorum check names a voter that lags, and keeps the others from committing.
+    let has_commit = survey.reachable().any(|(_, it)| it.peers.probe == Some(Liveness::Works));
+    let waits = !has_commit && survey.members.iter().any(|member| survey.lag_of(member).is_some());
+    if let Some((reason, _)) = stalled.first().filter(|_| !waits) {
+        let members: Vec<_> = stalled.iter().map(|(_, member)| *member).collect();
+        let message = format!(
+            "reads work on {}, but a request through raft fails: {reason}",
+            names(&members)
+        );
+        findings.push(Finding::new(Check::Writes, Severity::Error, message).hint(
+            "run `sudo ekutl doctor` on each of those nodes; a member skips new writes if it has \
+             lost its WAL, or if its database is a copy of a later one",
+        ));
     }
     findings
 }

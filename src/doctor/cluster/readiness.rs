@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use super::survey::{Member, Survey};
 use crate::client::{Cause, Client};
-use crate::ops::survey::{CATCH_UP_TIME, Lag, Replication, find_missing_entries};
+use crate::ops::survey::{CATCH_UP_TIME, Lag, Readiness, Replication, find_missing_entries};
 
 /// Asks the leader how many committed entries each follower lacks. The result is empty if the
-/// leader's `/debug/vars` is unavailable. A voter must then prove with a read that it is current.
+/// leader's `/debug/vars` is unavailable.
 ///
 /// The future does not borrow `members`, so the other checks can run while a follower catches up.
 pub(super) fn ask_leader(
@@ -42,14 +42,16 @@ impl Survey {
     pub(super) fn lag_of(&self, voter: &Member) -> Option<Lag> {
         let leader = self.leader().and_then(|(_, id)| self.member(id));
         let is_heard = leader.and_then(Member::sample).is_some_and(|it| it.has_heard(voter.id));
-        let counted = self.missing_entries.get(&voter.id).copied();
-        // Without the leader's count, a linearizable read proves that no committed entry is missing.
-        let served_read = voter.state.as_ref().is_ok_and(|state| state.peers.read == Some(Ok(())));
-        let replication = Replication {
+        let seen = Replication {
             is_connected: is_heard || self.is_connected(voter),
-            receives_snapshot: self.samples().any(|(_, sample)| sample.sends_snapshot_to(voter.id)),
-            missing_entries: counted.or(served_read.then_some(0)),
+            // Without a link, the sender only tries.
+            receives_snapshot: self
+                .samples()
+                .any(|(_, it)| it.sends_snapshot_to(voter.id) && it.link(voter.id)[1]),
+            missing_entries: self.missing_entries.get(&voter.id).copied(),
         };
-        replication.readiness().lag()
+        let probe = voter.state.as_ref().ok().and_then(|state| state.peers.probe.as_ref());
+        // Nothing shows that a stalled voter will catch up. It is not active, and `writes` names it.
+        Readiness::decide(probe, Some(seen)).lag().filter(|lag| *lag != Lag::Stalled)
     }
 }

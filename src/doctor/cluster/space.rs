@@ -2,7 +2,6 @@
 
 use super::checks::{Check, METRICS_HINT, describe};
 use super::finding::Finding;
-use super::membership::has_broken_link;
 use super::revision::lowest_revision;
 use super::survey::{Member, State, Survey, alternatives, names};
 use crate::analysis::LeaseSpace;
@@ -132,12 +131,10 @@ fn unseen_backups(voters: &[&Member]) -> Plan {
     ))
 }
 
-/// `--move-leader` fails unless this machine can reach a second current voter that reaches the others.
 fn free_space(survey: &Survey, remedy: Remedy, has_alarm: bool, voters: &[&Member]) -> Plan {
     let space = FreeSpace {
         remedy,
         has_alarm,
-        has_peers: survey.active_voters().len() > 1 && !has_broken_link(survey),
         member: voters[0].for_repair(),
         senders: survey.snapshot_senders(),
     };

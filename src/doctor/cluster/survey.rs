@@ -1,14 +1,13 @@
-//! Collects the state of every member. Only the linearizable reads need a quorum.
+//! Collects the state of every member. Only the raft probes and the linearizable reads need a quorum.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use futures_util::future::{join, join_all};
+use futures_util::future::{join_all, join3};
 
 use super::client_urls::{self, ClientUrls};
 use super::compare::{Comparison, compare};
-use super::disk;
-use super::downgrade::Downgrade;
+use super::downgrade::{self, Downgrade};
 use super::gateway::{self, Gateway};
 use super::membership::without;
 use super::metrics;
@@ -26,12 +25,13 @@ use crate::doctor::repair::{FreeBytes, Site};
 use crate::doctor::upgrade::Flags;
 use crate::excerpt::Url;
 use crate::ops::space::{lease_space, quota_of, quota_percent};
-use crate::ops::survey::{self, FSYNC, MemberSurvey, Metrics, Probe, Roles, Sample, Testimony};
+use crate::ops::survey::{
+    self, FSYNC, Liveness, MemberSurvey, Metrics, Probe, Roles, Sample, Testimony,
+};
 use crate::pb::etcdserverpb::{self as pb, StatusResponse};
 use crate::release::EtcdVersion;
 use crate::release::faults::authorization_fix;
 use crate::schema::{Version, quorum};
-use crate::text::host::is_loopback;
 use crate::tls::Chain;
 
 const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";
@@ -71,8 +71,6 @@ pub(crate) struct Survey {
     pub(super) authentication_gap: Option<String>,
     /// How many committed entries each follower lacks, by ID, from the leader's `/debug/vars`.
     pub(super) missing_entries: BTreeMap<u64, u64>,
-    /// The leader's log shows that no entry waits for a quorum. It is read only if writes wait.
-    pub(super) has_committed_all: bool,
     /// The release that the cluster is to be upgraded to.
     pub(super) upgrade: Option<EtcdVersion>,
     pub(super) downgrade: Downgrade,
@@ -97,6 +95,8 @@ pub(crate) struct Member {
     pub(super) has_started: bool,
     /// The member runs, but it has no leader and does not accept the login token.
     pub(super) is_cut_off: bool,
+    /// An address that the user gave for it refuses connections.
+    pub(super) is_refusing: bool,
     pub(super) peer_urls: Vec<Url>,
     /// The member's state, or why it is unreachable.
     pub(crate) state: Result<State, String>,
@@ -181,18 +181,18 @@ impl Survey {
         voters
     }
 
-    /// Returns the reachable voters that serve reads and can store an entry, with the leader last.
+    /// Returns the reachable voters that work, with the leader last.
     pub(super) fn active_voters(&self) -> Vec<&Member> {
         let mut voters = self.responding_voters();
         voters.retain(|member| self.is_active(member) && self.lag_of(member).is_none());
         voters
     }
 
-    /// Returns whether the member follows the leader, and failed no read.
+    /// Returns whether the member follows the leader, and failed no request.
     pub(super) fn is_active(&self, member: &Member) -> bool {
         let leader = self.leader().map(|(_, id)| id);
         member.state.as_ref().is_ok_and(|state| {
-            Some(state.status.leader) == leader && !matches!(state.peers.read, Some(Err(_)))
+            Some(state.status.leader) == leader && (member.is_learner || state.has_quorum())
         })
     }
 
@@ -274,11 +274,9 @@ impl Member {
         match &self.workload {
             Some(workload) => !workload.state().is_running,
             None => {
-                // On the way to another machine, a firewall can also refuse a connection.
-                let has_no_listener = matches!(self.cause, Some(Cause::Refused))
-                    && is_loopback(&Endpoint::of(&self.endpoint).name)
-                    && !self.peer_port.has_answered();
-                !self.has_started || has_no_listener
+                let is_closed =
+                    survey::has_no_listener(&Endpoint::of(&self.endpoint), self.cause.as_ref());
+                !self.has_started || self.is_refusing || is_closed && !self.peer_port.has_answered()
             }
         }
     }
@@ -307,14 +305,20 @@ impl Member {
 }
 
 impl State {
-    /// Returns whether the member has a leader and no alarm, and did not fail a linearizable read.
+    /// Returns whether the member has a leader and no alarm, and failed no request.
     pub(crate) fn serves(&self) -> bool {
         self.has_quorum() && self.status.errors.is_empty()
     }
 
     /// Unlike [`Self::serves`], this also holds during an alarm.
     pub(crate) fn has_quorum(&self) -> bool {
-        self.status.leader != 0 && !matches!(self.peers.read, Some(Err(_)))
+        let is_stalled = !self.status.is_learner && self.stall().is_some();
+        self.status.leader != 0 && !is_stalled && !matches!(self.peers.read, Some(Err(_)))
+    }
+
+    /// Says why the member has failed the raft probe.
+    pub(super) fn stall(&self) -> Option<&str> {
+        self.peers.probe.as_ref()?.failure()
     }
 
     pub(crate) fn revision(&self) -> i64 {
@@ -377,7 +381,15 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
         examine(client, &mut members, options.upgrade).await;
         peers::examine(client, &mut members).await;
     };
-    let (missing_entries, ()) = join(from_leader, from_members).await;
+    let (missing_entries, (), mut liveness) =
+        join3(from_leader, from_members, probes.liveness(client, client)).await;
+    for member in &mut members {
+        let probe = liveness.remove(&member.id);
+        match &mut member.state {
+            Ok(state) => state.peers.probe = probe,
+            Err(_) => member.is_refusing = probe == Some(Liveness::Down),
+        }
+    }
     let authentication_gap = find_auth_bypasses(client, &mut members).await.err();
     let leases = match best_voter(&members) {
         Some(voter) => {
@@ -390,13 +402,11 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
         Ok(zombies) => (zombies, None),
         Err(reason) => (Vec::new(), Some(reason)),
     };
-    let downgrade = Downgrade::find(client, &members).await;
+    let downgrade = downgrade::find(client, &members).await;
     let client_urls = client_urls::examine(client, topology, &members).await;
     let comparison = compare(client, &members, options.compare_hashes).await;
     metrics::finish(client, probes, &mut members, options.sample).await;
-    let has_committed_all = disk::has_committed_all(client, &members).await;
     Ok(Survey {
-        has_committed_all,
         leases,
         zombies,
         zombie_gap,
@@ -474,6 +484,7 @@ async fn describe(
         is_seed: topology.seeds.iter().any(|seed| topology.reaches(seed, listed)),
         has_started: !listed.name.is_empty(),
         is_cut_off,
+        is_refusing: false,
         cause: location.cause,
         other_cluster: location.other_cluster,
         server_certificate: None,

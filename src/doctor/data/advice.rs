@@ -265,8 +265,8 @@ fn replace(subject: &Subject<'_>, introduction: &str) -> Procedure {
         )
         .then(subject.member().declare(Effect::Stop))
         .then(Plan::manual(
-            "If the other voter answers, save it with `ekctl snapshot save`. Then stop both, \
-                 and run `ekutl doctor DIR DIR` on their data directories.",
+            "If the other voter answers, save it with `ekctl snapshot save --force`. Then stop \
+             both, and run `ekutl doctor DIR DIR` on their data directories.",
         ));
         return subject.connection().via_member(plan);
     }
@@ -397,7 +397,6 @@ fn make_room(
     mut remedy: Remedy,
     has_alarm: bool,
 ) -> Procedure {
-    let has_peers = !subject.evidence.other_voters().is_empty();
     let (mut member, senders) = (subject.member(), subject.snapshot_senders.clone());
     // The estimate reads the whole database, so it is made only if it can allow the repair.
     let disk = &mut member.state.disk;
@@ -406,7 +405,7 @@ fn make_room(
         remedy = Remedy::Compact;
         disk.in_use = subject.size_after_compaction().unwrap_or(disk.in_use);
     }
-    let space = FreeSpace { remedy, has_alarm, has_peers, member, senders };
+    let space = FreeSpace { remedy, has_alarm, member, senders };
     let plan = Repair::FreeSpace(Box::new(space)).plan();
     via_voters(subject, introduction, start_and(subject, Some(plan)))
 }

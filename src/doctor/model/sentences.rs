@@ -184,7 +184,7 @@ const REMARKS: &[&str] = &[
     "That file has no users or roles",
     "If you saved *, check that the other members have its keys",
     "If the other voter answers, save it ",
-    "First run `ekctl snapshot save` on each one that answers",
+    "First run `ekctl snapshot save --force` on each one that answers",
     "Wait until `ekctl member list` shows ",
     "For the next command, remove any `server` setting ",
     "Without `server`, * creates a new, empty cluster",

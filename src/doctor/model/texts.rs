@@ -130,6 +130,6 @@ fn single_member_is_not_reached_at_an_outdated_address() {
 #[test]
 fn member_is_saved_through_its_own_listener() {
     let plans = plans(&Situation::new(Config, Damaged, "aaa"));
-    let expected = format!("ekctl snapshot save backup-m1-1.db --endpoints {LISTENER}");
+    let expected = format!("ekctl snapshot save backup-m1-1.db --force --endpoints {LISTENER}");
     assert_eq!(*commands(&plans[0])[0], expected);
 }

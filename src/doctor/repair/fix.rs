@@ -12,7 +12,6 @@ pub(crate) enum Fix {
     /// A defragmentation with the optional steps before and after it.
     Reclaim {
         compact: bool,
-        move_leader: bool,
         disarm: bool,
         /// It skips the members whose database is no larger than this.
         above: Option<i64>,
@@ -102,7 +101,13 @@ impl Fix {
 
     /// Returns whether the command needs `--metrics-urls` if the client ports serve only gRPC.
     pub(crate) fn reads_metrics(&self) -> bool {
-        matches!(self, Self::Remove { .. } | Self::CanStop { .. } | Self::Reclaim { .. })
+        matches!(
+            self,
+            Self::Remove { .. }
+                | Self::Promote { .. }
+                | Self::CanStop { .. }
+                | Self::Reclaim { .. }
+        )
     }
 
     pub(super) fn changes_membership(&self) -> bool {
@@ -119,12 +124,8 @@ impl fmt::Display for Fix {
         // member does not need to keep the old name.
         let word = |name: &str| quote(name.trim_start_matches('-'));
         match self {
-            Self::Reclaim { compact, move_leader, disarm, above } => {
-                let flags = [
-                    (compact, " --compact"),
-                    (move_leader, " --move-leader"),
-                    (disarm, " --disarm"),
-                ];
+            Self::Reclaim { compact, disarm, above } => {
+                let flags = [(compact, " --compact"), (disarm, " --disarm")];
                 let flags: String =
                     flags.iter().filter(|(on, _)| **on).map(|(_, flag)| *flag).collect();
                 let condition = above.map(|it| format!(" --if 'size>{it}'")).unwrap_or_default();
@@ -152,7 +153,8 @@ impl fmt::Display for Fix {
             Self::Diagnose | Self::Verify { revision: ..=1 } => f.write_str("doctor"),
             Self::Verify { revision } => write!(f, "doctor --min-revision {revision}"),
             Self::DisarmAlarms => f.write_str("alarm disarm"),
-            Self::Backup { file } => write!(f, "snapshot save {}", quote_path(file)),
+            // A plan saves one member's own data, which is often doubtful.
+            Self::Backup { file } => write!(f, "snapshot save {} --force", quote_path(file)),
             Self::Export { file } => write!(f, "export --out {}", quote_path(file)),
             Self::FindMissing { data } => write!(f, "diff {} --removed --force", quote_path(data)),
             Self::MoveLeader { to } => write!(f, "move-leader {to:x}"),

@@ -129,7 +129,7 @@ impl Restore<'_> {
         if self.token.is_some() && self.others.is_empty() {
             return Plan::manual(
                 "Stop every other member, and whatever restarts it. First run `ekctl snapshot \
-                 save` on each one that answers.",
+                 save --force` on each one that answers.",
             );
         }
         self.others.iter().map(|it| it.stop(&it.identity.name)).fold(Plan::empty(), Plan::then)

@@ -19,8 +19,6 @@ pub(crate) enum Remedy {
 pub(crate) struct FreeSpace {
     pub(crate) remedy: Remedy,
     pub(crate) has_alarm: bool,
-    /// A second voter can take over from the leader.
-    pub(crate) has_peers: bool,
     /// The voter that is saved before a compaction. All voters have the same history.
     pub(crate) member: Member,
     /// The names of the members that are sending a snapshot to a client.
@@ -29,9 +27,7 @@ pub(crate) struct FreeSpace {
 
 impl FreeSpace {
     pub(super) fn plan(self) -> Plan {
-        let reclaim = |compact, disarm, above| {
-            [Fix::Reclaim { compact, move_leader: self.has_peers, disarm, above }]
-        };
+        let reclaim = |compact, disarm, above| [Fix::Reclaim { compact, disarm, above }];
         let room = format!("up to {} free on its disk", megabytes(self.member.state.disk.in_use));
         let defragment = |disarm| {
             let text = format!(

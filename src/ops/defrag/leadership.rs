@@ -1,18 +1,19 @@
 //! Moves the leadership away from a member before it is defragmented.
 
+use std::io;
+
 use futures_util::future::{join, join_all};
 
-use super::report::{DefragError, Event, Report};
+use super::report::{Event, Report};
 use super::rolling::{DefragOptions, PROBE_TIMEOUT};
-use crate::client::Client;
 use crate::client::members::{Topology, header, reason};
+use crate::client::{Client, Error};
 use crate::excerpt::Url;
 use crate::ops::survey::{
-    Election, Evidence, Gap, Links, MemberSurvey, Metrics, Probe, Source, Unchecked,
-    describe_broken_links,
+    Election, Gap, Links, MemberSurvey, Metrics, Probe, Source, Unchecked, describe_broken_links,
 };
 use crate::pb::errors;
-use crate::pb::etcdserverpb::{MoveLeaderRequest, StatusResponse};
+use crate::pb::etcdserverpb::{Member, MemberListRequest, MoveLeaderRequest, StatusResponse};
 
 /// An election can give the leadership back, so the member is asked again after each transfer.
 const MAX_TRANSFERS: usize = 3;
@@ -21,7 +22,7 @@ pub(super) fn is_leader(status: &StatusResponse) -> bool {
     status.leader != 0 && status.leader == header(status).member_id
 }
 
-/// Returns when the member at `endpoint` does not lead, or is the only voter.
+/// Makes another voter the leader if the member at `endpoint` leads, and reports it if that fails.
 ///
 /// `done` has the IDs of the members that are already defragmented. One of them is preferred, so
 /// that the leadership moves only once.
@@ -31,36 +32,40 @@ pub(super) async fn step_down(
     done: &[u64],
     options: &DefragOptions<'_>,
     report: Report<'_>,
-) -> Result<(), DefragError> {
-    let failed = |reason| DefragError::MoveLeader { endpoint: endpoint.to_owned(), reason };
+) -> io::Result<()> {
     let member = client.at(endpoint);
-    for transfers in 0.. {
-        let status = member.status().await?;
-        if !is_leader(&status) {
-            break;
-        }
+    let mut transfers = 0;
+    let reason = loop {
+        let status = match member.status().await {
+            Ok(status) if is_leader(&status) => status,
+            Ok(_) => return Ok(()),
+            Err(error) => break reason(&error),
+        };
         if transfers == MAX_TRANSFERS {
-            return Err(failed(format!("it still leads after {MAX_TRANSFERS} transfers")));
+            break format!("it still leads after {MAX_TRANSFERS} transfers");
         }
-        let found = successor(client, endpoint, status.leader, done, options.metrics_urls).await?;
-        let Some(Successor { id: target_id, name, unchecked }) = found else {
-            return Ok(report(Event::OnlyVoter { endpoint })?);
+        transfers += 1;
+        let found = successor(client, endpoint, &status, done, options.metrics_urls).await;
+        let Successor { id: target_id, name, unchecked } = match found {
+            Ok(Some(found)) => found,
+            Ok(None) => return Ok(()),
+            Err(reason) => break reason,
         };
         report(Event::NotChecked(&unchecked))?;
         if options.dry_run {
-            return Ok(report(Event::LeaderMoved { endpoint, to: &name })?);
+            return report(Event::LeaderMoved { endpoint, to: &name });
         }
         match member.move_leader(MoveLeaderRequest { target_id }).await {
             Ok(_) => report(Event::LeaderMoved { endpoint, to: &name })?,
             Err(error) if error.status().is_some_and(|it| it.message == errors::NOT_LEADER) => {}
-            Err(error) => return Err(failed(reason(&error))),
+            Err(error) => break reason(&error),
         }
-    }
-    Ok(())
+    };
+    report(Event::StaysLeader { endpoint, reason: &reason })
 }
 
 /// The voter that takes over the leadership.
-pub(super) struct Successor {
+struct Successor {
     id: u64,
     name: String,
     unchecked: Unchecked,
@@ -69,33 +74,38 @@ pub(super) struct Successor {
 /// Returns a current voter that reaches the others, or `None` if `leader` is the only voter.
 ///
 /// Raft rejects writes during a transfer, so a transfer to a member that is down would do harm.
-pub(super) async fn successor(
+async fn successor(
     client: &Client,
     endpoint: &str,
-    leader: u64,
+    leader: &StatusResponse,
     done: &[u64],
     metrics_urls: &[Url],
-) -> Result<Option<Successor>, DefragError> {
-    let failed = |reason| DefragError::MoveLeader { endpoint: endpoint.to_owned(), reason };
-    let client = &client.within(PROBE_TIMEOUT);
-    let survey = MemberSurvey::new(Topology::discover(client).await?, metrics_urls);
-    let topology = &survey.topology;
-    if let Some(error) = &topology.list_error {
-        return Err(failed(format!("cannot list the members: {error}")));
+) -> Result<Option<Successor>, String> {
+    let client = &client.within(PROBE_TIMEOUT).wait_for_ready(false);
+    let unlisted = |error: &Error| format!("cannot list the members: {}", reason(error));
+    let is_other = |member: &&Member| !member.is_learner && member.id != leader.leader;
+    let list = client.at(endpoint).member_list(MemberListRequest { linearizable: false }).await;
+    if list.map_err(|error| unlisted(&error))?.members.iter().all(|it| !is_other(&it)) {
+        return Ok(None);
     }
-    let others = topology.members.iter().filter(|member| !member.is_learner && member.id != leader);
-    let mut voters: Vec<_> = others.collect();
+    let topology = Topology::discover_quickly(client).await.map_err(|error| unlisted(&error))?;
+    if let Some(error) = &topology.list_error {
+        return Err(unlisted(error));
+    }
+    let survey = MemberSurvey::new(topology, metrics_urls);
+    let mut voters: Vec<_> = survey.members().iter().filter(is_other).collect();
     voters.sort_by_key(|member| !done.contains(&member.id));
     let checks = voters.iter().map(async |member| {
         let probe = survey.probe(client, member).await;
-        let (read, metrics) = join(probe.read(), survey.first_metrics(client, member)).await;
-        (probe, read, metrics)
+        let (caught_up, metrics) =
+            join(probe.confirm_caught_up(), survey.first_metrics(client, member)).await;
+        (probe, caught_up, metrics)
     });
     let (mut current, mut unconfirmed) = (Vec::new(), Vec::new());
-    for (probe, read, metrics) in join_all(checks).await {
-        match read {
-            Evidence::Found(_) => current.push((probe, metrics.required())),
-            Evidence::Missing(gap) => unconfirmed.push(gap),
+    for (probe, caught_up, metrics) in join_all(checks).await {
+        match caught_up {
+            Ok(()) => current.push((probe, metrics.required())),
+            Err(gap) => unconfirmed.push(gap),
         }
     }
     if !current.is_empty() {
@@ -106,16 +116,16 @@ pub(super) async fn successor(
     }
     let problems: Vec<_> =
         unconfirmed.iter().map(|it| format!("{}: {}", it.member, it.reason)).collect();
-    Err(failed(format!("no other voter is known to be current ({})", problems.join("; "))))
+    Err(format!("no other voter is known to be current ({})", problems.join("; ")))
 }
 
 /// Prefers the first of the `voters` whose links to the others are known to be up. A voter that the
-/// new leader cannot reach would stop serving. `unconfirmed` has the voters that served no read, and
+/// new leader cannot reach would stop serving. `unconfirmed` has the voters that failed the probe, and
 /// may still work with the old leader.
 fn choose_linked(
     voters: &[(Probe, Result<Metrics, Gap>)],
     unconfirmed: &[Gap],
-) -> Result<Successor, DefragError> {
+) -> Result<Successor, String> {
     let pages = voters.iter().filter_map(|(voter, page)| Some((voter.id, page.as_ref().ok()?)));
     let links = Links::new(pages);
     let (mut unverified, mut broken) = (None, Vec::new());
@@ -157,6 +167,6 @@ fn choose_linked(
     broken.sort_unstable();
     broken.dedup();
     let name = |id| voters.iter().filter(|(it, _)| it.id == id).map(|(it, _)| &*it.name).collect();
-    unverified
-        .ok_or_else(|| DefragError::BrokenLinks { links: describe_broken_links(&broken, name) })
+    let links = describe_broken_links(&broken, name);
+    unverified.ok_or_else(|| format!("a new leader would be cut off from a voter, because {links}"))
 }

@@ -3,6 +3,7 @@
 //! ```text
 //! for each member, the leader last:
 //!     wait         until it sends no backup and no snapshot
+//!     probe        a member that receives a snapshot meanwhile can lose it (etcd#20271)
 //!     compact      wait until this member has deleted the old revisions
 //!     move leader  a leader that is being defragmented stalls the lease renewals of all members
 //!     defragment
@@ -10,9 +11,11 @@
 //! disarm           only if every member is below its quota
 //! ```
 
+mod catch_up;
 mod condition;
 mod disarm;
 mod leadership;
+mod plan;
 mod report;
 mod rolling;
 mod transfers;

@@ -26,6 +26,20 @@ pub(crate) enum Event<'e> {
         size: i64,
         in_use: i64,
     },
+    /// The member was passed over, because it does not answer.
+    Unreachable {
+        endpoint: &'e str,
+        took: Duration,
+        error: &'e Error,
+    },
+    /// The member was passed over, because it has not caught up.
+    Behind {
+        endpoint: &'e str,
+        reason: &'e str,
+    },
+    AwaitsCatchUp {
+        endpoint: &'e str,
+    },
     /// The run waits, because the member is sending its database.
     AwaitsTransfer {
         endpoint: &'e str,
@@ -41,9 +55,10 @@ pub(crate) enum Event<'e> {
         endpoint: &'e str,
         to: &'e str,
     },
-    /// The member keeps the leadership, because no other member can take it.
-    OnlyVoter {
+    /// The member is defragmented as the leader, although the cluster has other voters.
+    StaysLeader {
         endpoint: &'e str,
+        reason: &'e str,
     },
     /// `took` is `None` in a dry run.
     Defragmented {
@@ -85,10 +100,6 @@ pub(crate) enum DefragError {
     StillSending { endpoint: String, transfer: Transfer },
     #[error("cannot compact {endpoint}: {source}")]
     Compact { endpoint: String, source: Error },
-    #[error("cannot move the leadership away from {endpoint}: {reason}")]
-    MoveLeader { endpoint: String, reason: String },
-    #[error("a new leader would be cut off from a voter, because {links}")]
-    BrokenLinks { links: String },
     #[error("cannot defragment {endpoint}: {source}")]
     Defragment { endpoint: String, took: Duration, source: Box<Error> },
     #[error("{endpoint} did not catch up within {} s", after.as_secs())]

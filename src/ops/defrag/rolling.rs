@@ -2,23 +2,23 @@
 
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
+use super::catch_up::{self, Turn};
 use super::condition::Condition;
 use super::disarm::{disarm, quota};
-use super::leadership::{is_leader, step_down, successor};
+use super::leadership::{is_leader, step_down};
+use super::plan::{check_again, plan};
 use super::report::{DefragError, Event, Report};
 use super::transfers::TransferGuard;
-use crate::client::choice::{Candidate, revision_read};
+use crate::client::Client;
+use crate::client::choice::revision_read;
 use crate::client::members::header;
-use crate::client::{Client, Error};
 use crate::excerpt::Url;
-use crate::ops::survey::{Evidence, Listeners, Probe};
+use crate::ops::survey::{Listeners, Probe};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{CompactionRequest, StatusResponse};
 
-const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(60);
-const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// The timeout of each check. The command's own timeout is often minutes.
 pub(super) const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -31,6 +31,8 @@ pub(crate) struct DefragOptions<'a> {
     pub(crate) move_leader: bool,
     pub(crate) disarm: bool,
     pub(crate) dry_run: bool,
+    /// A member need not have caught up, and may be sending its database.
+    pub(crate) force: bool,
     /// The timeout of a compaction or a defragmentation. Other requests use the client's timeout.
     pub(crate) work_timeout: Duration,
     /// The URLs of separate `/metrics` listeners, in any order.
@@ -39,26 +41,37 @@ pub(crate) struct DefragOptions<'a> {
 
 impl DefragOptions<'_> {
     /// Returns whether the endpoints must be members of one cluster that has a leader.
-    fn needs_cluster(&self) -> bool {
-        self.whole_cluster || self.compact || self.move_leader || self.disarm
+    pub(super) fn needs_cluster(&self) -> bool {
+        self.whole_cluster || self.compact || self.disarm
     }
 }
 
-/// Defragments the members at the client's endpoints. Changes nothing if one is unreachable.
+/// Defragments the members at the client's endpoints. It reports each one that it passes over.
 pub(crate) async fn defragment(
     client: &Client,
     options: DefragOptions<'_>,
     report: Report<'_>,
 ) -> Result<(), DefragError> {
     let planned = plan(client, &options, report).await?;
+    let Some((first, _)) = planned.first() else { return Ok(()) };
     let members = probe_all(&client.within(PROBE_TIMEOUT), &planned, options.metrics_urls).await;
-    let transfers = TransferGuard::default();
-    let mut run = Run { client, options, report, transfers, revision: None, done: Vec::new() };
+    let mut run = Run {
+        client,
+        options,
+        report,
+        is_alone: members.len() == 1 && !options.needs_cluster(),
+        is_mixed: planned.iter().any(|(it, _)| header(it).cluster_id != header(first).cluster_id),
+        transfers: TransferGuard::default(),
+        revision: None,
+        done: Vec::new(),
+    };
     for (at, member) in members.iter().enumerate() {
-        let is_defragmented = run.process(member, &members[at + 1..]).await?;
-        if is_defragmented && options.needs_cluster() {
-            wait_for_catch_up(member).await?;
-            if at + 1 < members.len() {
+        let later = &members[at + 1..];
+        let is_defragmented = run.process(member, later).await?;
+        let has_next_step = !later.is_empty() || options.needs_cluster();
+        if is_defragmented && has_next_step && !options.force {
+            catch_up::after_turn(member).await?;
+            if !later.is_empty() {
                 check_again(client, &members).await?;
             }
         }
@@ -84,81 +97,14 @@ async fn probe_all(
     ids.iter().zip(members).map(probe).collect()
 }
 
-/// Checks the members, and returns their statuses and endpoints in processing order.
-async fn plan(
-    client: &Client,
-    options: &DefragOptions<'_>,
-    report: Report<'_>,
-) -> Result<Vec<(StatusResponse, String)>, DefragError> {
-    if options.needs_cluster() {
-        let vetted = client.vet_endpoints().await?;
-        if let Some(doubt) = vetted.iter().find(|it| !it.is_in_cluster()).and_then(Candidate::doubt)
-        {
-            return Err(DefragError::Stray(doubt));
-        }
-    }
-    let (mut members, mut proxies) = (Vec::new(), Vec::new());
-    for endpoint in client.endpoints() {
-        let member = client.at(&endpoint);
-        let status = member.status().await?;
-        if member.is_grpc_proxy().await {
-            proxies.push(endpoint);
-        } else {
-            members.push((status, endpoint));
-        }
-    }
-    for endpoint in proxies {
-        if members.is_empty() {
-            return Err(Error::GrpcProxy { endpoint }.into());
-        }
-        report(Event::Proxy { endpoint: &endpoint })?;
-    }
-    members.sort_by_key(|(status, _)| (is_leader(status), header(status).member_id));
-    if options.needs_cluster() {
-        check_leader(&members)?;
-    }
-    // A load balancer can lead to another member than it did when the endpoints were chosen.
-    // Without a member list, equal IDs prove nothing, because separate clusters can have them.
-    let id = |at: usize| header(&members[at].0).member_id;
-    if let Some(at) = (1..members.len()).find(|at| options.whole_cluster && id(at - 1) == id(*at)) {
-        let (one, other) = (members[at - 1].1.clone(), members[at].1.clone());
-        return Err(DefragError::SameMember { one, other });
-    }
-    let mut alarms = members.iter().flat_map(|(status, _)| &status.errors);
-    if options.compact && alarms.any(|text| text.contains("CORRUPT")) {
-        return Err(DefragError::Corrupt);
-    }
-    if let Some((status, endpoint)) = members.last().filter(|(status, _)| is_leader(status))
-        && options.move_leader
-    {
-        successor(client, endpoint, status.leader, &[], options.metrics_urls).await?;
-    }
-    Ok(members)
-}
-
-/// The next member stops serving, so all must still answer and have a leader, as at the start.
-async fn check_again(client: &Client, members: &[Probe]) -> Result<(), DefragError> {
-    let mut statuses = Vec::new();
-    for member in members {
-        statuses.push((client.at(&member.name).status().await?, member.name.clone()));
-    }
-    check_leader(&statuses)
-}
-
-fn check_leader(members: &[(StatusResponse, String)]) -> Result<(), DefragError> {
-    match members.iter().find(|(status, _)| status.leader == 0) {
-        None => Ok(()),
-        Some(_) if members.iter().all(|(status, _)| status.leader == 0) => {
-            Err(DefragError::NoLeader)
-        }
-        Some((_, endpoint)) => Err(DefragError::CutOff { endpoint: endpoint.clone() }),
-    }
-}
-
 struct Run<'r> {
     client: &'r Client,
     options: DefragOptions<'r>,
     report: Report<'r>,
+    /// The run has one member, and no step that needs a quorum.
+    is_alone: bool,
+    /// The endpoints belong to several clusters, so the client cannot survey each one.
+    is_mixed: bool,
     transfers: TransferGuard,
     /// The revision to compact to. The first member that needs it chooses it.
     revision: Option<i64>,
@@ -172,24 +118,29 @@ impl Run<'_> {
         let endpoint = probe.name.as_str();
         let member = self.client.at(endpoint);
         let status = member.status().await?;
-        if status.is_learner {
-            (self.report)(Event::Learner { endpoint })?;
-            return Ok(false);
-        }
         if !self.is_selected(probe, &status).await? {
             let StatusResponse { db_size: size, db_size_in_use: in_use, .. } = status;
             (self.report)(Event::Skipped { endpoint, size, in_use })?;
             return Ok(false);
         }
-        let DefragOptions { compact, move_leader, dry_run, work_timeout, .. } = self.options;
-        if !dry_run {
+        let DefragOptions { compact, mut move_leader, dry_run, force, work_timeout, .. } =
+            self.options;
+        if !dry_run && !force {
             self.transfers.wait(probe, later, work_timeout, self.report).await?;
+            match catch_up::before_turn(probe, self.is_alone, work_timeout, self.report).await? {
+                Turn::CaughtUp => {}
+                Turn::WithoutQuorum => move_leader = false,
+                Turn::PassedOver => return Ok(false),
+            }
         }
         if compact {
             self.compact(endpoint).await?;
         }
-        if move_leader {
+        if move_leader && !self.is_mixed {
             step_down(self.client, endpoint, &self.done, &self.options, self.report).await?;
+        } else if move_leader && is_leader(&status) {
+            let reason = "another endpoint belongs to another cluster";
+            (self.report)(Event::StaysLeader { endpoint, reason })?;
         }
         self.done.push(header(&status).member_id);
         let before = status.db_size;
@@ -248,16 +199,4 @@ impl Run<'_> {
         }
         Ok(())
     }
-}
-
-/// A linearizable read proves that the member has applied the writes that it missed.
-async fn wait_for_catch_up(member: &Probe) -> Result<(), DefragError> {
-    let started = Instant::now();
-    while started.elapsed() < CATCH_UP_TIMEOUT {
-        match member.read().await {
-            Evidence::Found(_) => return Ok(()),
-            Evidence::Missing(_) => sleep(POLL_INTERVAL).await,
-        }
-    }
-    Err(DefragError::Lagging { endpoint: member.name.clone(), after: CATCH_UP_TIMEOUT })
 }

@@ -15,6 +15,7 @@ pub(crate) enum Proposal<'a> {
     AddVoter(&'a [String]),
     AddLearner(&'a [String]),
     Remove(u64),
+    Promote(u64),
     /// The member's ID and its new peer URLs.
     Update(u64, &'a [String]),
 }
@@ -31,6 +32,8 @@ pub(crate) enum Risk {
         can_stop: bool,
     },
     Zombie(String),
+    /// No new member can start during a downgrade.
+    Downgrading,
     /// A release in the cluster lists an updated learner as a voter, which then never votes.
     BreaksLearner(String),
     /// The member `owner` already has one of the new peer URLs.
@@ -52,6 +55,8 @@ pub(crate) struct Voter {
 #[derive(Debug)]
 pub(crate) struct Forecast {
     pub(crate) voters: Vec<Voter>,
+    /// The change adds or removes a voter. No other change can cause the loss of the quorum.
+    pub(crate) changes_voters: bool,
     pub(crate) risks: Vec<Risk>,
     /// The names of the listed voters that report themselves as learners.
     pub(crate) mislisted: Vec<String>,
@@ -74,8 +79,10 @@ impl Forecast {
     ) -> Result<Self, UnknownMember> {
         let listed = || cluster.members.iter().map(|(member, _)| member);
         let mislisted = listed().filter(|it| cluster.roles.mislisted.contains(&it.id));
+        let voters = voters_after(cluster, proposal);
         let mut forecast = Self {
-            voters: voters_after(cluster, proposal),
+            changes_voters: voters.len() != cluster.voters().count(),
+            voters,
             risks: Vec::new(),
             mislisted: mislisted.map(display_name).collect(),
             upgrade: None,
@@ -91,9 +98,13 @@ impl Forecast {
             owner: display_name(it),
             has_started: !it.name.is_empty(),
         }));
+        let adds = matches!(proposal, Proposal::AddVoter(_) | Proposal::AddLearner(_));
+        if adds && cluster.downgrade.is_in_progress() {
+            forecast.risks.push(Risk::Downgrading);
+        }
         // A read proves that enough of the present voters run, but not that they have caught up.
-        if forecast.voters.len() != cluster.voters().count() || !forecast.lagging().is_empty() {
-            forecast.check_quorum(cluster);
+        if forecast.changes_voters || !cluster.has_committed && !forecast.lagging().is_empty() {
+            forecast.check_quorum(cluster, proposal);
         }
         if let Proposal::Remove(id) = proposal {
             forecast.check_links(cluster, id);
@@ -117,7 +128,7 @@ impl Forecast {
         quorum(self.voters.len())
     }
 
-    /// Returns how many voters may be able to store a new entry. It is exact unless one is unknown.
+    /// Returns how many voters may count for the quorum. It is exact unless one is unknown.
     pub(crate) fn most_ready(&self) -> usize {
         self.count(Readiness::Ready) + self.count(Readiness::Unknown)
     }
@@ -126,20 +137,30 @@ impl Forecast {
         self.voters.iter().filter_map(|it| it.member.as_ref().zip(it.readiness.lag())).collect()
     }
 
-    /// Returns whether the quorum lacks only voters that are connected, and have not caught up.
+    /// Returns whether the quorum lacks only voters that run, and have not caught up.
     pub(crate) fn needs_catch_up(&self) -> bool {
-        let connected = self.voters.iter().filter(|it| it.presence == Presence::Connected).count();
+        let runs = |it: &&Voter| it.presence == Presence::Connected || it.readiness.lag().is_some();
+        let running = self.voters.iter().filter(runs).count();
         let is_in_question = self.risks.contains(&Risk::LosesQuorum) || self.doubt.is_some();
-        is_in_question && self.count(Readiness::Ready) < self.quorum() && connected >= self.quorum()
+        is_in_question && self.count(Readiness::Ready) < self.quorum() && running >= self.quorum()
     }
 
     fn count(&self, readiness: Readiness) -> usize {
         self.voters.iter().filter(|voter| voter.readiness == readiness).count()
     }
 
-    fn check_quorum(&mut self, cluster: &Observation) {
+    fn check_quorum(&mut self, cluster: &Observation, proposal: Proposal<'_>) {
         if self.most_ready() < self.quorum() {
-            self.risks.push(Risk::LosesQuorum);
+            // A voter that serves no client can still store entries. A commit without the removed
+            // member proves that enough of them do.
+            let is_absent = |(member, presence): &(Member, Presence)| {
+                proposal == Proposal::Remove(member.id) && *presence == Presence::Disconnected
+            };
+            let may_store = self.most_ready() + self.count(Readiness::Lagging(Lag::Stalled));
+            let is_proven = cluster.has_committed && cluster.members.iter().any(is_absent);
+            if !is_proven || may_store < self.quorum() {
+                self.risks.push(Risk::LosesQuorum);
+            }
         } else if self.count(Readiness::Ready) < self.quorum() {
             self.doubt = Some(cluster.doubt_about_voters().to_owned());
         } else {
@@ -213,7 +234,7 @@ impl Proposal<'_> {
     /// Like etcd, this compares the text of the URLs.
     fn takes_url_of(self, member: &Member) -> bool {
         match self {
-            Self::Remove(_) => false,
+            Self::Remove(_) | Self::Promote(_) => false,
             Self::Update(id, _) if id == member.id => false,
             Self::AddVoter(urls) | Self::AddLearner(urls) | Self::Update(_, urls) => {
                 urls.iter().any(|url| member.peer_ur_ls.iter().any(|own| own == url.trim()))
@@ -224,12 +245,17 @@ impl Proposal<'_> {
 
 fn voters_after(cluster: &Observation, proposal: Proposal<'_>) -> Vec<Voter> {
     let staying = cluster.voters().filter(|it| proposal != Proposal::Remove(it.0.id));
+    let promoted = cluster
+        .members
+        .iter()
+        .filter(|(it, _)| it.is_learner && proposal == Proposal::Promote(it.id));
     let added = matches!(proposal, Proposal::AddVoter(_)).then_some(Voter {
         member: None,
         presence: Presence::Disconnected,
         readiness: Readiness::Disconnected,
     });
     staying
+        .chain(promoted)
         .map(|(member, presence)| Voter {
             member: Some(member.clone()),
             presence: *presence,

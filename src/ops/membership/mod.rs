@@ -3,15 +3,17 @@
 //! [`observe()`] finds out which members take part in raft. [`Forecast::new`] applies a
 //! [`Proposal`] to that, and does no I/O.
 
+mod downgrade;
 mod forecast;
 mod observation;
 mod observe;
 mod upgrade;
 
+pub(crate) use downgrade::Downgrade;
 pub(crate) use forecast::{Forecast, Proposal, Risk};
 pub(crate) use observation::{Observation, Presence};
-pub(crate) use observe::{THOROUGH_SILENCE, observe};
-pub(crate) use upgrade::{Upgrade, is_downgrading, storage_version};
+pub(crate) use observe::observe;
+pub(crate) use upgrade::{Upgrade, storage_version};
 
 #[cfg(test)]
 pub(crate) mod tests;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use super::Downgrade;
 use crate::client::members::display_name;
 use crate::ops::survey::{
-    Election, Gap, Lag, Links, Readiness, Replication, Roles, Source, Unchecked,
-    describe_broken_links,
+    Election, Gap, Lag, Links, Readiness, Roles, Source, Unchecked, describe_broken_links,
 };
 use crate::pb::etcdserverpb::Member;
 use crate::release::Version;
@@ -25,7 +25,9 @@ pub(crate) enum Presence {
 pub(crate) struct Observation {
     pub(super) members: Vec<(Member, Presence)>,
     /// By member ID. Without an entry, nothing is known.
-    pub(super) replication: BTreeMap<u64, Replication>,
+    pub(super) readiness: BTreeMap<u64, Readiness>,
+    /// A probe was committed, so a quorum of the voters stores entries.
+    pub(super) has_committed: bool,
     /// Whether an endpoint served a linearizable read.
     pub(crate) has_leader: bool,
     /// Why the leader's evidence is incomplete.
@@ -36,8 +38,7 @@ pub(crate) struct Observation {
     /// The releases of the members that answered, by ID.
     pub(super) versions: BTreeMap<u64, Version>,
     pub(super) cluster_version: Option<Version>,
-    /// A downgrade keeps the cluster version from rising.
-    pub(super) is_downgrading: bool,
+    pub(super) downgrade: Downgrade,
     pub(super) links: Links,
     /// Why a member has reported no status, by ID.
     pub(super) status_gaps: BTreeMap<u64, Gap>,
@@ -66,7 +67,7 @@ impl Observation {
     }
 
     pub(super) fn readiness(&self, id: u64) -> Readiness {
-        self.replication.get(&id).map_or(Readiness::Unknown, |known| known.readiness())
+        self.readiness.get(&id).copied().unwrap_or(Readiness::Unknown)
     }
 
     fn voters_except(&self, id: u64) -> impl Iterator<Item = (&Member, Readiness)> {
@@ -87,7 +88,7 @@ impl Observation {
         self.voters_except(id).filter_map(|(member, it)| Some((member, it.lag()?))).collect()
     }
 
-    /// Says why it is unknown whether one of the other voters can store a new entry.
+    /// Says why it is unknown whether one of the other voters counts.
     pub(crate) fn doubt_about_others(&self, id: u64) -> Option<&str> {
         let is_unknown = self.voters_except(id).any(|(_, it)| it == Readiness::Unknown);
         is_unknown.then(|| self.doubt_about_voters()).filter(|_| self.has_leader)
@@ -96,7 +97,7 @@ impl Observation {
     /// Says why a voter's readiness is unknown.
     pub(super) fn doubt_about_voters(&self) -> &str {
         self.obstacle.as_deref().unwrap_or(
-            "a connected voter serves no read, and the leader's /debug/vars is unavailable",
+            "a connected voter cannot be asked, and the leader's /debug/vars is unavailable",
         )
     }
 
@@ -126,10 +127,21 @@ impl Observation {
         (may_lead && voters.len() >= quorum).then(|| self.links.election(&voters, quorum))
     }
 
-    /// Returns what a yes of [`Observation::can_stop`] assumes without evidence.
-    pub(crate) fn unchecked_for_stop(&self, id: u64) -> Unchecked {
+    /// Says why it is unknown whether the other voters could replace this member as the leader.
+    pub(crate) fn doubt_about_links(&self, id: u64) -> Option<String> {
         let mut unchecked = Unchecked::default();
         self.note_unknown_links(id, self.quorum(), &mut unchecked);
+        unchecked.describe()
+    }
+
+    /// Returns whether one of the other voters has reported its links.
+    pub(crate) fn sees_links(&self, id: u64) -> bool {
+        self.ready_ids_except(id).into_iter().any(|id| self.links.has_view(id))
+    }
+
+    /// Returns what a yes of [`Observation::can_stop`] assumes about the roles.
+    pub(crate) fn unchecked_for_stop(&self, id: u64) -> Unchecked {
+        let mut unchecked = Unchecked::default();
         self.note_unknown_roles(&self.ready_ids_except(id), &mut unchecked);
         unchecked
     }

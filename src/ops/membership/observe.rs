@@ -1,21 +1,24 @@
-//! Finds out which members take part in raft, and which of them can store a new entry.
+//! Finds out which members take part in raft, and which of them count for a quorum.
 //!
-//! The evidence is the messages that the leader receives after the check has begun. It does not
-//! depend on a member's client URL, and it shows at once that a member has stopped.
+//! Each member gets the raft probe. The leader also shows whose messages it receives after the check
+//! has begun. That does not depend on a member's client URL, and it shows at once that a member has
+//! stopped.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use futures_util::future::{join, join_all, join3};
-use tokio::time::{Instant, sleep, timeout};
+use futures_util::future::{join, join_all, join4};
+use tokio::time::{Instant, sleep};
 
+use super::Downgrade;
 use super::observation::{Observation, Presence};
-use super::upgrade::{fetch_cluster_version, is_downgrading};
+use super::upgrade::fetch_cluster_version;
 use crate::client::members::{Topology, display_name, header};
 use crate::client::{Client, Error, reconfigure};
 use crate::excerpt::Url;
 use crate::ops::survey::{
-    self, Evidence, Gap, Links, MemberSurvey, Metrics, Probe, Replication, Roles, Source, Testimony,
+    self, CATCH_UP_TIME, Evidence, Links, Liveness, MemberSurvey, Metrics, Probe, Readiness,
+    Replication, Roles, Source, Testimony, for_probes,
 };
 use crate::pb::etcdserverpb::{Member, StatusResponse};
 use crate::release::Version;
@@ -23,19 +26,10 @@ use crate::release::Version;
 /// How long a member must be silent if the leader reports no connection to it. A member with a
 /// wrong peer URL has none, but it still works through the connections that it opens itself.
 const SILENCE_WITHOUT_LINK: Duration = Duration::from_millis(600);
-/// How long a member with an open connection must be silent in a check that the user asked for.
-pub(crate) const THOROUGH_SILENCE: Duration = survey::CATCH_UP_TIME;
 const MAX_POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-/// Examines the cluster behind `client`, and changes nothing.
-///
-/// A member whose connection to the leader is open counts as disconnected after `max_silence`. A
-/// connected voter has the same time to catch up.
-pub(crate) async fn observe(
-    client: &Client,
-    metrics_urls: &[Url],
-    max_silence: Duration,
-) -> Result<Observation, Error> {
+/// Examines the cluster behind `client`, and changes no key.
+pub(crate) async fn observe(client: &Client, metrics_urls: &[Url]) -> Result<Observation, Error> {
     let current = find_current_endpoint(client).await?;
     let topology = Topology::discover_quickly(client).await?;
     if let Some(error) = topology.list_error {
@@ -48,53 +42,67 @@ pub(crate) async fn observe(
     };
     let survey = &MemberSurvey::new(topology, metrics_urls);
     let ids: Vec<_> = survey.members().iter().map(|member| member.id).collect();
-    survey.listeners(&client.within(max_silence)).await;
+    let client = &for_probes(client);
     let from_leader = async {
         let leader = match probe_leader(client, survey).await {
             Ok(leader) => leader,
             Err(why) => return (Err(why.clone()), Err(why)),
         };
         let zombies = async { Ok(survey::find_zombies(&leader, &ids).await?) };
-        join(examine_leader(client, survey, &leader, max_silence), zombies).await
+        join(examine_leader(survey, &leader), zombies).await
     };
-    let from_members =
-        join_all(survey.members().iter().map(|it| question(client, survey, it, max_silence)));
+    let from_members = join_all(survey.members().iter().map(|it| question(client, survey, it)));
     let statuses: Vec<_> = survey.topology.statuses().collect();
-    let limited = current.within(max_silence);
-    let ((replication, zombies), replies, cluster_version) =
-        join3(from_leader, from_members, fetch_cluster_version(&limited, &statuses)).await;
+    let limited = for_probes(&current);
+    let ((replication, zombies), mut liveness, replies, cluster_version) = join4(
+        from_leader,
+        survey.liveness(client, client),
+        from_members,
+        fetch_cluster_version(&limited, &statuses),
+    )
+    .await;
     let obstacle = replication.as_ref().err().or(zombies.as_ref().err());
     let mut cluster = Observation {
         has_leader: true,
+        has_committed: liveness.values().any(|it| *it == Liveness::Works),
         obstacle: obstacle.map(|why| format!("cannot ask the leader: {why}")),
         may_have_zombies: zombies.is_err(),
         cluster_version,
-        is_downgrading: is_downgrading(&statuses),
+        downgrade: find_downgrade(client, &survey.topology, &liveness).await,
         ..Observation::default()
     };
     record_replies(&mut cluster, &survey.topology, replies);
-    cluster.replication = match replication {
-        Ok(replication) => replication,
-        Err(_) => {
-            let current = find_current(client, survey, &ids).await;
-            let proven = Replication {
-                is_connected: true,
-                receives_snapshot: false,
-                missing_entries: Some(0),
-            };
-            current.into_iter().map(|id| (id, proven)).collect()
-        }
-    };
     for member in survey.members() {
-        let presence = match (&zombies, cluster.replication.get(&member.id)) {
-            (Ok(zombies), _) if zombies.contains(&member.id) => Presence::Zombie,
-            (_, Some(known)) if known.is_connected => Presence::Connected,
-            (_, Some(_)) => Presence::Disconnected,
-            (_, None) => Presence::Unknown,
+        let seen = replication.as_ref().ok().and_then(|all| all.get(&member.id)).copied();
+        let mut own = liveness.remove(&member.id);
+        // etcd checks the connections of the voters itself, but it promotes a learner that has died.
+        let is_unknown = seen.is_none() && matches!(own, Some(Liveness::Unknown(_)));
+        if is_unknown && member.is_learner && survey.has_stopped(client, member).await {
+            own = Some(Liveness::Down);
+        }
+        let presence = match (&zombies, &own, seen) {
+            (Ok(zombies), ..) if zombies.contains(&member.id) => Presence::Zombie,
+            (_, Some(Liveness::Works), _) => Presence::Connected,
+            (.., Some(seen)) if seen.is_connected => Presence::Connected,
+            (.., Some(_)) | (_, Some(Liveness::Down), None) => Presence::Disconnected,
+            (.., None) => Presence::Unknown,
         };
+        cluster.readiness.insert(member.id, Readiness::decide(own.as_ref(), seen));
         cluster.members.push((member.clone(), presence));
     }
     Ok(cluster)
+}
+
+async fn find_downgrade(
+    client: &Client,
+    topology: &Topology,
+    liveness: &BTreeMap<u64, Liveness>,
+) -> Downgrade {
+    let members = topology.own_seeds().map(|(endpoint, status)| {
+        let works = liveness.get(&header(status).member_id) == Some(&Liveness::Works);
+        (status, (works && !status.is_learner).then(|| client.at(endpoint)))
+    });
+    Downgrade::find(&members.collect::<Vec<_>>()).await
 }
 
 /// What a member says about itself.
@@ -160,29 +168,11 @@ fn roles_by_endpoints(topology: &Topology) -> Roles {
     }))
 }
 
-async fn question(
-    client: &Client,
-    survey: &MemberSurvey,
-    member: &Member,
-    limit: Duration,
-) -> Replies {
-    let name = display_name(member);
-    let silence = |source| Gap {
-        member: name.clone(),
-        source,
-        reason: format!("no response within {} s", limit.as_secs()),
-    };
-    let both = join(
-        timeout(limit, survey.locate(client, member)),
-        timeout(limit, survey.first_metrics(client, member)),
-    );
-    let (location, metrics) = both.await;
-    let source = if location.is_ok() { Source::Metrics } else { Source::Status };
-    let status = match location {
-        Ok(location) => Evidence::new(member.id, &name, Source::Status, location.status.clone()),
-        Err(_) => Evidence::Missing(silence(Source::Status)),
-    };
-    (status, metrics.unwrap_or_else(|_| Evidence::Missing(silence(source))))
+async fn question(client: &Client, survey: &MemberSurvey, member: &Member) -> Replies {
+    let (location, metrics) =
+        join(survey.locate(client, member), survey.first_metrics(client, member)).await;
+    let status = location.status.clone();
+    (Evidence::new(member.id, &display_name(member), Source::Status, status), metrics)
 }
 
 async fn probe_leader(client: &Client, survey: &MemberSurvey) -> Result<Probe, String> {
@@ -196,26 +186,18 @@ async fn probe_leader(client: &Client, survey: &MemberSurvey) -> Result<Probe, S
 }
 
 async fn examine_leader(
-    client: &Client,
     survey: &MemberSurvey,
     leader: &Probe,
-    max_silence: Duration,
 ) -> Result<BTreeMap<u64, Replication>, String> {
-    let (connected, metrics) = listen(leader, survey.members(), max_silence).await?;
-    let voters = survey.members().iter().filter(|it| !it.is_learner).map(|it| it.id);
-    let followers: Vec<_> =
-        voters.filter(|id| *id != leader.id && connected.contains(id)).collect();
-    let mut missing = match survey::find_missing_entries(leader, &followers, max_silence).await {
-        Ok(missing) => missing,
-        Err(_) => {
-            let current = find_current(&client.within(max_silence), survey, &followers).await;
-            current.into_iter().map(|id| (id, 0)).collect()
-        }
-    };
+    let (connected, metrics) = listen(leader, survey.members()).await?;
+    let followers: Vec<_> = connected.iter().copied().filter(|id| *id != leader.id).collect();
+    // Without the counts, a member that cannot be asked stays unknown.
+    let missing = survey::find_missing_entries(leader, &followers, CATCH_UP_TIME).await;
+    let mut missing = missing.unwrap_or_default();
     missing.insert(leader.id, 0);
     let describe = |id: u64| Replication {
         is_connected: connected.contains(&id),
-        receives_snapshot: metrics.sends_snapshot_to(id),
+        receives_snapshot: metrics.sends_snapshot_to(id) && metrics.has_link(id),
         missing_entries: missing.get(&id).copied(),
     };
     Ok(survey.members().iter().map(|member| (member.id, describe(member.id))).collect())
@@ -223,11 +205,7 @@ async fn examine_leader(
 
 /// Reads the leader's metrics until each member has sent a message, or has been silent for too
 /// long. Returns the IDs of the connected members, and the last reading.
-async fn listen(
-    leader: &Probe,
-    members: &[Member],
-    max_silence: Duration,
-) -> Result<(Vec<u64>, Metrics), String> {
+async fn listen(leader: &Probe, members: &[Member]) -> Result<(Vec<u64>, Metrics), String> {
     let first = leader.metrics().await.required()?;
     let mut first_heartbeat = None;
     loop {
@@ -242,26 +220,10 @@ async fn listen(
             .iter()
             .map(|it| it.id)
             .partition(|id| *id == leader.id || sample.has_heard(*id));
-        let limit = |id| if sample.link(id)[1] { max_silence } else { SILENCE_WITHOUT_LINK };
+        let limit = |id| if sample.link(id)[1] { CATCH_UP_TIME } else { SILENCE_WITHOUT_LINK };
         if silent.into_iter().all(|id| waited >= limit(id)) {
             return Ok((connected, latest));
         }
         sleep(waited.min(MAX_POLL_INTERVAL)).await;
     }
-}
-
-/// Returns those of the members `ids` that serve a linearizable read, and so have every committed
-/// entry. The silence of a member proves nothing, because it may still reach its peers.
-async fn find_current(client: &Client, survey: &MemberSurvey, ids: &[u64]) -> Vec<u64> {
-    let members = survey.members().iter().filter(|member| ids.contains(&member.id));
-    let reads = join_all(members.map(async |it| survey.probe(client, it).await.read().await));
-    let mut current = Vec::new();
-    for read in reads.await {
-        match read {
-            Evidence::Found(read) => current.push(read.member_id()),
-            // Its readiness stays unknown, so it counts for no quorum.
-            Evidence::Missing(_) => {}
-        }
-    }
-    current
 }

@@ -1,12 +1,12 @@
 //! Tests from an observation to a verdict.
 
 use super::*;
-use crate::ops::survey::Replication;
+use crate::ops::survey::{Liveness, Readiness, Replication};
 use crate::pb::etcdserverpb::Member;
 use crate::release::Version;
 
 /// Each character is a voter: `+` is current, `-` is down, `s` receives a snapshot, `b` is behind,
-/// and `?` is connected with an unknown log. `L` is a running learner, `l` is a stopped one, and a
+/// `?` is connected with an unknown log, and `x` fails its probe. `L` is a running learner, `l` is a stopped one, and a
 /// space is no member. The IDs start at 1.
 pub(crate) fn cluster(states: &str) -> Observation {
     let mut cluster = Observation { has_leader: true, ..Observation::default() };
@@ -15,16 +15,16 @@ pub(crate) fn cluster(states: &str) -> Observation {
         let is_learner = matches!(state, 'L' | 'l');
         let presence = if is_connected { Presence::Connected } else { Presence::Disconnected };
         let missing_entries = match state {
-            '+' | '-' => Some(0),
+            '+' | '-' | 'x' | 'L' => Some(0),
             'b' => Some(7),
             _ => None,
         };
         cluster.members.push((Member { id, is_learner, ..Member::default() }, presence));
         cluster.roles.voters.extend((!is_learner).then_some(id));
         let receives_snapshot = state == 's';
-        cluster
-            .replication
-            .insert(id, Replication { is_connected, receives_snapshot, missing_entries });
+        let seen = Replication { is_connected, receives_snapshot, missing_entries };
+        let probe = (state == 'x').then(|| Liveness::Fails("timeout".to_owned()));
+        cluster.readiness.insert(id, Readiness::decide(probe.as_ref(), Some(seen)));
     }
     cluster
 }
@@ -34,7 +34,7 @@ fn only_current_voters_let_another_one_stop() {
     for states in ["+++", "s++", "++++s", "b+++-"] {
         assert!(cluster(states).can_stop(1), "{states}");
     }
-    for states in ["++s", "++b", "++-", "++?", "+++sb"] {
+    for states in ["++s", "++b", "++-", "++?", "++x", "+++sb"] {
         assert!(!cluster(states).can_stop(1), "{states}");
         assert_eq!(cluster(states).doubt_about_others(1).is_some(), states.contains('?'));
     }
@@ -54,6 +54,27 @@ fn removal_waits_only_if_catching_up_gives_a_quorum() {
         assert_eq!(forecast.risks.contains(&Risk::LosesQuorum), loses_quorum, "{states}");
         assert_eq!(forecast.doubt.is_some(), has_doubt, "{states}");
         assert_eq!(forecast.needs_catch_up(), waits, "{states}");
+    }
+}
+
+#[test]
+fn commit_without_the_removed_member_excuses_a_stalled_voter() {
+    for (states, has_committed, loses_quorum) in
+        [("-+x", true, false), ("-+x", false, true), ("++x", true, true), ("-+-", true, true)]
+    {
+        let cluster = Observation { has_committed, ..cluster(states) };
+        let forecast = Forecast::new(&cluster, Proposal::Remove(1)).unwrap();
+        assert_eq!(forecast.risks.contains(&Risk::LosesQuorum), loses_quorum, "{states}");
+    }
+}
+
+#[test]
+fn promotion_loses_the_quorum_only_if_it_needs_a_stopped_learner() {
+    for (states, loses_quorum) in
+        [("L+", false), ("l+", true), ("l++", false), ("l++-", true), ("L++-", false)]
+    {
+        let forecast = Forecast::new(&cluster(states), Proposal::Promote(1)).unwrap();
+        assert_eq!(forecast.risks == [Risk::LosesQuorum], loses_quorum, "{states}");
     }
 }
 

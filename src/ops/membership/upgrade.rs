@@ -25,7 +25,7 @@ impl Upgrade {
         let Some(to) = staying.filter_map(minor).min() else {
             return if gaps.is_empty() { Ok(None) } else { Err(gaps) };
         };
-        if cluster.is_downgrading || minor(id).is_some_and(|own| own >= to) {
+        if cluster.downgrade.is_in_progress() || minor(id).is_some_and(|own| own >= to) {
             return Ok(None);
         }
         let Some(from) = cluster.cluster_version.as_ref().map(|it| it.minor).or(minor(id)) else {
@@ -44,11 +44,6 @@ impl Upgrade {
     pub(crate) fn between(from: i64, to: i64) -> Option<Self> {
         (from.checked_add(1) == Some(to)).then_some(Self { from, to })
     }
-}
-
-/// Returns whether a downgrade keeps the cluster version from rising.
-pub(crate) fn is_downgrading(statuses: &[&StatusResponse]) -> bool {
-    statuses.iter().flat_map(|status| &status.downgrade_info).any(|info| info.enabled)
 }
 
 /// Since etcd 3.6, the storage version follows the cluster's.

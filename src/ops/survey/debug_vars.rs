@@ -96,13 +96,6 @@ async fn compare_with_raft(leader: &Probe, ids: &[u64]) -> Result<Vec<u64>, Gap>
     Ok(zombies)
 }
 
-/// Returns how many entries the leader has stored, but not committed.
-pub(crate) async fn count_uncommitted(leader: &Probe) -> Result<u64, Gap> {
-    let raft = RaftStatus::fetch(leader).await?;
-    let missing = || leader.gap(Source::DebugVars, "its raft status has no progress");
-    Ok(raft.stored_by(leader.id).ok_or_else(missing)?.saturating_sub(raft.commit))
-}
-
 /// Gives the members `ids` up to `wait` to store every entry that is committed now. Returns how many
 /// of those entries each one still lacks.
 pub(crate) async fn find_missing_entries(

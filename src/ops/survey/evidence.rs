@@ -25,7 +25,6 @@ pub(crate) enum Evidence<T> {
 /// A reply from the member that was asked. Only [`Evidence::new`] creates one.
 #[derive(Debug)]
 pub(crate) struct Verified<T> {
-    sender: u64,
     reply: T,
 }
 
@@ -43,6 +42,8 @@ pub(crate) struct Gap {
 pub(crate) enum Source {
     Status,
     Read,
+    /// The probe of [`Liveness`](super::Liveness).
+    Raft,
     MemberList,
     Metrics,
     DebugVars,
@@ -57,7 +58,7 @@ impl<T: Reply> Evidence<T> {
     pub(crate) fn new(id: u64, name: &str, source: Source, reply: Result<T, String>) -> Self {
         let reason = match reply {
             Ok(reply) => match reply.sender() {
-                Some(sender) if sender == id => return Self::Found(Verified { sender, reply }),
+                Some(sender) if sender == id => return Self::Found(Verified { reply }),
                 Some(_) => WRONG_SENDER.to_owned(),
                 None => NO_SENDER.to_owned(),
             },
@@ -78,10 +79,6 @@ impl<T> Evidence<T> {
 }
 
 impl<T> Verified<T> {
-    pub(crate) fn member_id(&self) -> u64 {
-        self.sender
-    }
-
     pub(crate) fn into_reply(self) -> T {
         self.reply
     }
@@ -101,6 +98,7 @@ impl fmt::Display for Gap {
         match source {
             Source::Status => write!(out, "no status from {member}: {reason}"),
             Source::Read => write!(out, "no linearizable read from {member}: {reason}"),
+            Source::Raft => write!(out, "no request through raft on {member}: {reason}"),
             Source::MemberList => write!(out, "no member list from {member}: {reason}"),
             Source::Metrics => write!(out, "cannot read the metrics of {member}: {reason}"),
             Source::DebugVars => write!(out, "cannot read /debug/vars of {member}: {reason}"),

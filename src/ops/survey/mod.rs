@@ -4,12 +4,14 @@
 //! [`Evidence`]: the reply of the member that was asked, or the [`Gap`] that explains its absence.
 //! A check that lacks evidence refuses, or adds its question to an [`Unchecked`].
 //!
-//! No request here appends to the raft log, apart from a password login. Only that login and the
-//! linearizable requests need a quorum.
+//! [`Liveness`] says whether a member works. Only its probe and a password login append to the raft
+//! log. Only those and the linearizable requests need a quorum.
 
+mod census;
 mod debug_vars;
 mod evidence;
 mod links;
+mod liveness;
 mod members;
 mod metrics;
 mod overview;
@@ -19,14 +21,14 @@ mod roles;
 mod status;
 mod unchecked;
 
-pub(crate) use debug_vars::{
-    CATCH_UP_TIME, count_uncommitted, fetch_arguments, find_missing_entries, find_zombies,
-};
+pub(crate) use census::{Census, has_no_listener};
+pub(crate) use debug_vars::{CATCH_UP_TIME, fetch_arguments, find_missing_entries, find_zombies};
 pub(crate) use evidence::{Evidence, Gap, Reply, Source};
 pub(crate) use links::{Election, Links, describe_broken_links};
+pub(crate) use liveness::{Liveness, for_probes};
 pub(crate) use members::{Listeners, MemberSurvey};
 pub(crate) use metrics::{FSYNC, Metrics, Sample, Transfer};
-pub(crate) use overview::{Activity, MemberView, Overview};
+pub(crate) use overview::{Activity, Extent, MemberView, Overview};
 pub(crate) use probe::Probe;
 pub(crate) use readiness::{Lag, Readiness, Replication};
 pub(crate) use roles::{Roles, Testimony};

@@ -1,13 +1,14 @@
 //! Takes the status of every member at one moment.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use futures_util::future::{join_all, join3};
+use futures_util::future::{join, join_all, join3};
 use tokio::time::Instant;
 
 use super::{
-    Evidence, FSYNC, Gap, MemberSurvey, Metrics, Probe, Roles, Testimony, Unchecked, alarmed,
-    is_cut_off, lag,
+    Evidence, FSYNC, Gap, Liveness, MemberSurvey, Metrics, Probe, Roles, Testimony, Unchecked,
+    alarmed, is_cut_off, lag,
 };
 use crate::calendar::Timestamp;
 use crate::client::members::{Location, Topology, display_name, header, is_outside, reason};
@@ -32,6 +33,17 @@ pub(crate) struct Overview {
     /// One error per unusable metrics URL.
     pub(crate) metrics_errors: Vec<String>,
     pub(crate) roles: Roles,
+    /// By member ID. Empty if no probe was sent.
+    liveness: BTreeMap<u64, Liveness>,
+}
+
+/// What an overview has besides the statuses.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Extent {
+    /// Without this, missing metrics are an error only if the status lacks the quota.
+    pub(crate) metrics: bool,
+    /// Each probe appends to the raft log.
+    pub(crate) probes: bool,
 }
 
 #[derive(Debug)]
@@ -67,25 +79,38 @@ pub(crate) struct Activity {
 
 impl Overview {
     /// Asks all members concurrently, so the silent ones cost one timeout of `client` in all.
-    ///
-    /// Without `with_metrics`, missing metrics are an error only if the status lacks the quota.
     pub(crate) async fn take(
         client: &Client,
-        with_metrics: bool,
+        extent: Extent,
         metrics_urls: &[Url],
     ) -> Result<Self, Error> {
-        let survey = MemberSurvey::new(Topology::discover_quickly(client).await?, metrics_urls);
+        let survey = &MemberSurvey::new(Topology::discover_quickly(client).await?, metrics_urls);
+        let limited = &client.limit().map_or_else(|| client.clone(), |at| client.with_deadline(at));
+        let probes = async {
+            if extent.probes { survey.liveness(limited, client).await } else { BTreeMap::new() }
+        };
+        let statuses = Self::ask_members(client, limited, survey, extent.metrics);
+        let (liveness, overview) = join(probes, statuses).await;
+        Ok(Self { liveness, ..overview })
+    }
+
+    /// `limited` has the deadline for finding the members.
+    async fn ask_members(
+        client: &Client,
+        limited: &Client,
+        survey: &MemberSurvey,
+        with_metrics: bool,
+    ) -> Self {
         let topology = &survey.topology;
-        let limited = client.limit().map_or_else(|| client.clone(), |at| client.with_deadline(at));
         let locations = join_all(topology.members.iter().map(async |member| {
-            let mut location = survey.locate(&limited, member).await.clone();
+            let mut location = survey.locate(limited, member).await.clone();
             if location.cause.is_some() && is_cut_off(client, &location).await {
                 location.status = Err("it runs, but it has no leader".to_owned());
             }
             location
         }));
         let (locations, strays, listeners) =
-            join3(locations, topology.strays(&limited), survey.listeners(&limited)).await;
+            join3(locations, topology.strays(limited), survey.listeners(limited)).await;
         let is_outside = is_outside(&locations);
         // The first replies can be far apart in time, and the writes in between would look like lag.
         let located = topology.members.iter().zip(locations);
@@ -100,7 +125,8 @@ impl Overview {
             }
         }))
         .await;
-        Ok(Self {
+        Self {
+            liveness: BTreeMap::new(),
             roles: Roles::decide(members.iter().map(|member| Testimony {
                 id: member.id,
                 is_listed_as_learner: member.is_learner,
@@ -114,7 +140,7 @@ impl Overview {
             members,
             list_error: topology.list_error.as_ref().map(reason),
             is_outside,
-        })
+        }
     }
 
     fn statuses(&self) -> impl Iterator<Item = &StatusResponse> {
@@ -151,10 +177,18 @@ impl Overview {
 
     /// Only a leader knows how much is committed, so the lag is unknown unless it answers.
     pub(crate) fn lag(&self, member: &MemberView) -> Option<u64> {
-        lag(member.status()?, self.member(self.leader()?)?.status()?.raft_index)
+        let lag = lag(member.status()?, self.member(self.leader()?)?.status()?.raft_index)?;
+        // The probes run beside the status requests, and their own entries are no lag.
+        let works = self.liveness.get(&member.id) == Some(&Liveness::Works);
+        Some(lag.saturating_sub(if works { self.liveness.len() as u64 } else { 0 }))
     }
 
-    /// Returns the voters that answer, and may really be learners.
+    /// Says why a member has failed its probe.
+    pub(crate) fn stall(&self, member: &MemberView) -> Option<&str> {
+        self.liveness.get(&member.id)?.failure()
+    }
+
+    /// Returns the voters that answer, but that may really be learners, or that reject the probe.
     pub(crate) fn unchecked(&self) -> Unchecked {
         let unverified = self.roles.unverified.iter().filter_map(|id| self.member(*id));
         let gaps: Vec<_> = unverified.filter_map(|it| it.metrics_gap().cloned()).collect();
@@ -163,16 +197,22 @@ impl Overview {
         if !gaps.is_empty() {
             unchecked.add(Roles::question(&names), gaps);
         }
+        for member in self.members.iter().filter(|it| it.answer.is_ok() && !it.is_learner) {
+            if let Some(Liveness::Unknown(gap)) = self.liveness.get(&member.id) {
+                unchecked.add(format!("whether {} works", member.name), [gap.clone()]);
+            }
+        }
         unchecked
     }
 
-    /// Returns whether all members answer and follow one leader, and nothing else is wrong.
+    /// Returns whether all members work and follow one leader, and nothing else is wrong.
     pub(crate) fn is_ok(&self) -> bool {
         let follows = |status: &StatusResponse| Some(status.leader) == self.leader();
         self.list_error.is_none()
             && self.alarms().is_empty()
             && self.foreign_endpoints.is_empty()
             && self.roles.mislisted.is_empty()
+            && self.members.iter().all(|member| self.stall(member).is_none())
             && self.members.iter().all(|member| member.status().is_some_and(follows))
     }
 }

@@ -1,9 +1,12 @@
-//! Decides whether a voter can store a new entry now. Only such a voter counts for a quorum.
+//! Decides whether a voter counts for a quorum.
 //!
-//! A heartbeat does not prove that. A voter stores entries in order, so it must first get all that
-//! it has missed, and it answers heartbeats meanwhile.
+//! Its own probe decides. The leader's view explains a failed probe, and stands in for the probe of
+//! a member that cannot be asked. A heartbeat is not enough there, because a voter answers heartbeats
+//! while it gets the entries that it has missed.
 
-/// What is known about a member's copy of the raft log.
+use super::Liveness;
+
+/// What the leader knows about a member's copy of the raft log.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Replication {
     /// The member is the leader, or the leader receives its messages.
@@ -22,15 +25,17 @@ pub(crate) enum Readiness {
     Unknown,
 }
 
-/// Why a connected member cannot store a new entry yet.
+/// Why a member that runs does not count yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Lag {
     Snapshot,
     Entries(u64),
+    /// Its probe failed, and the leader's view does not show why.
+    Stalled,
 }
 
 impl Replication {
-    pub(crate) fn readiness(self) -> Readiness {
+    fn readiness(self) -> Readiness {
         match self.missing_entries {
             _ if !self.is_connected => Readiness::Disconnected,
             // A transfer can end during the check.
@@ -43,6 +48,16 @@ impl Replication {
 }
 
 impl Readiness {
+    pub(crate) fn decide(probe: Option<&Liveness>, leader_view: Option<Replication>) -> Self {
+        let indirect = leader_view.map_or(Self::Unknown, Replication::readiness);
+        match (probe, indirect) {
+            (Some(Liveness::Works), _) => Self::Ready,
+            (Some(Liveness::Down), _) => Self::Disconnected,
+            (Some(Liveness::Fails(_)), Self::Ready | Self::Unknown) => Self::Lagging(Lag::Stalled),
+            _ => indirect,
+        }
+    }
+
     pub(crate) fn lag(self) -> Option<Lag> {
         match self {
             Self::Lagging(lag) => Some(lag),
@@ -58,6 +73,7 @@ impl std::fmt::Display for Lag {
             Self::Snapshot => write!(out, "receiving a snapshot"),
             Self::Entries(1) => write!(out, "1 entry behind"),
             Self::Entries(entries) => write!(out, "{entries} entries behind"),
+            Self::Stalled => write!(out, "not completing requests"),
         }
     }
 }

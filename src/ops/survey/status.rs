@@ -21,7 +21,7 @@ pub(crate) async fn is_cut_off(client: &Client, location: &Location) -> bool {
 /// Returns the IDs of the members that have this alarm. The set contains 0 if an alarm message has
 /// no member ID.
 ///
-/// This reads the status replies, because the Alarm RPC needs a quorum and appends to the log.
+/// This reads the status replies, because the Alarm RPC needs a quorum.
 pub(crate) fn alarmed<'s>(
     statuses: impl Iterator<Item = &'s StatusResponse>,
     alarm: &str,

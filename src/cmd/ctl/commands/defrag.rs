@@ -23,15 +23,16 @@ use crate::ops::survey::{METRICS_HINT, Transfer};
 #[derive(Debug, Clone, clap::Args)]
 #[command(
     override_usage = "defrag",
-    after_long_help = "  ekctl defrag --cluster --move-leader --if 'free>30%'
+    after_long_help = "  ekctl defrag --cluster --if 'free>30%'
   # Make a full cluster writable again. This discards the history.
-  ekctl defrag --cluster --compact --move-leader --disarm",
+  ekctl defrag --cluster --compact --disarm",
     arg = formats::json_flag()
 )]
 pub(crate) struct DefragArgs {
     /// Defragment every member of the cluster, one at a time
     ///
-    /// The leader comes last. The command skips learners, and stops at the first failure.
+    /// The leader comes last, and learners are skipped. ekctl stops if a defragmentation fails. It
+    /// passes over a member that is down or has not caught up, and then exits with 1.
     #[arg(long)]
     pub cluster: bool,
     /// Skip members unless a condition holds, such as free>30%
@@ -49,9 +50,9 @@ pub(crate) struct DefragArgs {
     pub(crate) compact: bool,
     /// Move the leadership to another voter before the leader is defragmented
     ///
-    /// The new leader is an up-to-date voter that reaches the others. Without this flag, lease
-    /// renewals stall on all members while the leader is defragmented.
-    #[arg(long, help_heading = NATIVE_ONLY)]
+    /// The new leader is an up-to-date voter that reaches the others. If there is none, the leader
+    /// stays, and lease renewals stall on all members while it is defragmented.
+    #[arg(long, value_name = "bool", num_args = 0..=1, default_value = "true", default_missing_value = "true", action = clap::ArgAction::Set, help_heading = NATIVE_ONLY)]
     pub(crate) move_leader: bool,
     /// Finally clear the NOSPACE alarm, if every member is below its quota
     ///
@@ -61,10 +62,14 @@ pub(crate) struct DefragArgs {
     pub(crate) disarm: bool,
     /// Read metrics from these URLs, for members whose client port does not serve them
     ///
-    /// The command waits while a member sends a backup, which only its metrics show. As with
-    /// --cluster, it changes nothing if an endpoint is unreachable.
+    /// The command waits while a member sends a backup, which only its metrics show.
     #[arg(long, value_name = "strings", help_heading = NATIVE_ONLY)]
     pub(crate) metrics_urls: Vec<String>,
+    /// Do not wait for a member to catch up, or to finish a backup
+    ///
+    /// Before etcd 3.5.23 and 3.6.5, a member that is receiving a snapshot can then lose its data.
+    #[arg(long, help_heading = NATIVE_ONLY)]
+    pub(crate) force: bool,
     /// Print the steps, and change nothing
     #[arg(long, help_heading = NATIVE_ONLY)]
     pub(crate) dry_run: bool,
@@ -79,15 +84,9 @@ pub(crate) struct DefragArgs {
     pub args: Vec<OsString>,
 }
 
-/// The default timeout of each compaction and defragmentation in a run with further steps. A timeout
-/// would skip the remaining steps, while the member went on working.
+/// The default timeout of each compaction and defragmentation. A timeout would skip the remaining
+/// steps, while the member went on working.
 const WORK_TIMEOUT: Duration = Duration::from_secs(600);
-
-impl DefragArgs {
-    fn has_steps(&self) -> bool {
-        self.compact || self.move_leader || self.disarm
-    }
-}
 
 pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error> {
     let args = &DefragArgs { json: args.json || context.asks_for_ndjson(), ..args.clone() };
@@ -107,11 +106,7 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
     if setup.behavior.pins_cluster && !args.cluster {
         setup.pin = ClusterPin::lenient();
     }
-    if args.has_steps()
-        || args.dry_run
-        || !args.metrics_urls.is_empty()
-        || setup.mode == Mode::Native && (args.cluster || condition.is_some())
-    {
+    if setup.mode == Mode::Native {
         return run_rolling(&mut setup, args, condition, context);
     }
     let runtime = runtime()?;
@@ -123,13 +118,7 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
         let began = Instant::now();
         let done = session.run_logged(Rpc::DEFRAGMENT, client.defragment());
         let took = began.elapsed();
-        if done.is_ok() {
-            session.warn_if_proxy(&endpoint);
-        }
         match done {
-            Ok(_) if args.json => {
-                print_json(&endpoint, "defragmented", Some(took), &mut context.out)?
-            }
             Ok(_) => print_finished(&endpoint, took, &mut context.out)?,
             Err(failure) => {
                 failed = true;
@@ -169,21 +158,28 @@ fn run_rolling(
     for learner in targets.extract_if(.., |it| it.is_learner() && it.check().is_err()) {
         print_event(&Event::Learner { endpoint: &learner.endpoint }, args, &mut context.out)?;
     }
-    let missing =
-        targets.iter().filter_map(|target| Some(target.check().err()?.diagnostic().to_line()));
-    let missing = missing.collect::<Vec<_>>().join("; ");
-    if !missing.is_empty() {
-        let hint = if setup.routes.target().is_some() {
-            "run `ekctl doctor`; to leave a member out, list the others in --member without --cluster"
-        } else {
-            "run `ekctl doctor`, which says whether a member is down, still defragmenting, or needs another address in --endpoints; to leave a member out, list the others without --cluster"
-        };
-        return Err(Error::new(format!("nothing was defragmented: {missing}")).hint(hint));
+    if let Some(Err(busy)) = targets.iter().find(|it| it.is_busy && !args.force).map(Target::check)
+    {
+        let hint =
+            "it may still be defragmenting; run `ekctl doctor`, or pass over it with --force";
+        return Err(busy.map_text(|text| format!("nothing was defragmented: {text}")).hint(hint));
     }
-    let endpoints: Vec<_> = targets.into_iter().map(|target| target.endpoint).collect();
+    let mut is_complete = true;
+    for failure in targets.iter().filter_map(|target| target.check().err()) {
+        is_complete = false;
+        failure.hint("run `ekctl doctor`").report(setup.mode);
+    }
+    let reached = targets.into_iter().filter(|target| target.check().is_ok());
+    let endpoints: Vec<_> = reached.map(|target| target.endpoint).collect();
+    if endpoints.is_empty() && !is_complete {
+        return Err(Error::reported(Exit::Error));
+    }
     let session = setup.anonymous(&endpoints, &runtime, "etcd-client")?;
+    if !args.dry_run {
+        session.client.check_writable("Defragment").map_err(|error| session.advise(&error))?;
+    }
     let client = session.client.within(session.timeout());
-    let needs_time = args.has_steps() && !setup.inherited.has(Flag::CommandTimeout);
+    let needs_time = !setup.inherited.has(Flag::CommandTimeout);
     let options = DefragOptions {
         whole_cluster: args.cluster,
         condition,
@@ -191,16 +187,27 @@ fn run_rolling(
         move_leader: args.move_leader,
         disarm: args.disarm,
         dry_run: args.dry_run,
+        force: args.force,
         work_timeout: if needs_time { WORK_TIMEOUT } else { session.timeout() },
         metrics_urls: &Url::list(&args.metrics_urls.join(",")),
     };
     let mut has_begun = false;
     let mut report = |event: Event<'_>| {
         has_begun |= matches!(event, Event::Defragmented { .. });
+        match event {
+            Event::Unreachable { endpoint, took, error } => {
+                is_complete = false;
+                print_failed(endpoint, took, &session.advise(error), session.mode);
+            }
+            Event::Behind { .. } => is_complete = false,
+            Event::Learner { .. } if endpoints.len() == 1 => is_complete = false,
+            _ => {}
+        }
         print_event(&event, args, &mut context.out)
     };
     let result = session.block_on(defragment(&client, options, &mut report));
-    result.map_err(|error| explain(error, has_begun, &session))
+    result.map_err(|error| explain(error, has_begun, &session))?;
+    if is_complete { Ok(()) } else { Err(Error::reported(Exit::Error)) }
 }
 
 fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
@@ -240,18 +247,14 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
             hinted(&error, "before 3.6, etcd reports it only at /metrics; use --if 'size>LIMIT'")
                 .hint(METRICS_HINT)
         }
-        DefragError::NoLeader
-        | DefragError::CutOff { .. }
+        DefragError::NoLeader => hinted(
+            &error,
+            "run `ekctl doctor`; without a quorum, name one member, and pass no other flag",
+        ),
+        DefragError::CutOff { .. }
         | DefragError::Corrupt
         | DefragError::SameMember { .. }
         | DefragError::Stray(_) => hinted(&error, "run `ekctl doctor`"),
-        DefragError::BrokenLinks { .. } => {
-            hinted(&error, "repair the network between their peer URLs, or leave out --move-leader")
-        }
-        DefragError::MoveLeader { .. } => hinted(
-            &error,
-            "add a second voter to --endpoints, use --cluster, or leave out --move-leader",
-        ),
     };
     let outcome = if has_begun { "stopped early" } else { "nothing was defragmented" };
     failure.map_text(|text| format!("{outcome}: {text}"))
@@ -273,7 +276,9 @@ fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std
         }
         Event::Defragmented { endpoint, took: Some(took), before, after } => {
             print_finished(endpoint, took, out)?;
-            if let Some(after) = after {
+            // A plain run prints only what etcdctl prints.
+            let is_plain = !(args.cluster || args.compact || args.disarm) && args.only_if.is_none();
+            if let Some(after) = after.filter(|_| !is_plain) {
                 write_note(format_args!("{endpoint}: {} -> {}", size(before), size(after)));
             }
             return Ok(());
@@ -292,8 +297,18 @@ fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std
             write_note(format_args!("{endpoint} is sending {transfer}; waiting for it to end"));
             return Ok(());
         }
-        Event::OnlyVoter { endpoint } => {
-            write_note(format_args!("{endpoint} is the only voter, so it stays the leader"));
+        Event::AwaitsCatchUp { endpoint } => {
+            write_note(format_args!("{endpoint} has not caught up; waiting for it"));
+            return Ok(());
+        }
+        Event::Unreachable { .. } => return Ok(()),
+        Event::Behind { endpoint, reason } => {
+            let text = format!("{endpoint} was not defragmented: {}", single_line(reason));
+            Error::new(text).hint("run `ekctl doctor`").report(Mode::Native);
+            return Ok(());
+        }
+        Event::StaysLeader { endpoint, reason } => {
+            warn(format_args!("{endpoint} stays the leader: {}", single_line(reason)));
             return Ok(());
         }
         Event::AlarmMayReturn { member, reason } => {

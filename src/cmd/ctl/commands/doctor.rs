@@ -31,7 +31,7 @@ const DEFAULT_SAMPLE: GoDuration = GoDuration(2_000_000_000);
 const DETAILS: &str =
     "Checks every member: reachability, quorum, membership, releases, space, alarms, data hashes,
 server and peer certificates, and the present state of its disk, peer links and load. If there
-are problems, the report names the one to fix first. Changes nothing.
+are problems, the report names the one to fix first. Changes no key.
 
 Exit codes: 0 if no check reports an error, 1 if one does, 2 if no endpoint can be queried.";
 

@@ -3,12 +3,15 @@
 use std::ffi::OsString;
 
 use crate::cmd::ctl::args::text;
+use crate::cmd::ctl::findings::{Consent, Findings};
 use crate::cmd::ctl::session::{Context, Rpc};
-use crate::cmd::output::{Note, write_stderr_line};
-use crate::cmd::{Error, formats};
+use crate::cmd::output::Note;
+use crate::cmd::parser::NATIVE_ONLY;
+use crate::cmd::{Error, Exit, formats};
 use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::DowngradeRequest;
 use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
+use crate::release::Version;
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::message())]
@@ -24,9 +27,11 @@ pub(crate) enum DowngradeCommand {
     #[command(after_long_help = "  ekctl downgrade validate 3.6")]
     Validate(DowngradeArgs),
     /// Lower the cluster version, so that members can run the older release
+    ///
+    /// ekctl refuses the version 3.4, because etcd 3.5 members could then not restart.
     #[command(override_usage = "enable <TARGET_VERSION>")]
     #[command(after_long_help = "  ekctl downgrade enable 3.6")]
-    Enable(DowngradeArgs),
+    Enable(EnableArgs),
     /// Abandon a downgrade that is in progress
     #[command(override_usage = "cancel")]
     #[command(after_long_help = "  ekctl downgrade cancel")]
@@ -39,16 +44,28 @@ pub(crate) struct DowngradeArgs {
     pub args: Vec<OsString>,
 }
 
+#[derive(Debug, clap::Args)]
+pub(crate) struct EnableArgs {
+    /// Enable the downgrade even if the members cannot restart afterwards
+    #[arg(long, help_heading = NATIVE_ONLY)]
+    force: bool,
+    #[command(flatten)]
+    target: DowngradeArgs,
+}
+
 pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(), Error> {
     let (name, action, version) = match command {
         DowngradeCommand::Validate(args) => ("validate", DowngradeAction::Validate, target(args)?),
-        DowngradeCommand::Enable(args) => ("enable", DowngradeAction::Enable, target(args)?),
+        DowngradeCommand::Enable(args) => {
+            ("enable", DowngradeAction::Enable, target(&args.target)?)
+        }
         // Like etcdctl, ignore any arguments after `cancel`.
         DowngradeCommand::Cancel(_) => ("cancel", DowngradeAction::Cancel, String::new()),
     };
     let setup = context.configure()?;
-    if setup.behavior.warns && version.split('.').take(2).eq(["3", "4"]) {
-        warn_about_etcd_3_5(&context.program());
+    let is_3_4 = Version::parse_release(&version).is_some_and(|it| (it.major, it.minor) == (3, 4));
+    if setup.behavior.warns && is_3_4 {
+        object_to_3_4(command, &context.program())?;
     }
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client_with_deadline(context.deadline());
@@ -60,13 +77,29 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
 }
 
 /// etcd 3.5 validates and stores a downgrade, but never lowers the cluster version.
-fn warn_about_etcd_3_5(program: &str) {
-    let text = "after `downgrade enable 3.4`, etcd 3.5 members cannot restart";
-    let hint = format!(
-        "if the downgrade is enabled, run `{program} downgrade cancel` before any member stops; \
-         `enable` and `cancel` time out on etcd 3.5, but take effect"
-    );
-    write_stderr_line(Diagnostic::warning(text).hint(hint));
+fn object_to_3_4(command: &DowngradeCommand, program: &str) -> Result<(), Error> {
+    let finding = Diagnostic::new("after `downgrade enable 3.4`, etcd 3.5 members cannot restart");
+    let mut findings = Findings::default();
+    if matches!(command, DowngradeCommand::Enable(EnableArgs { force: false, .. })) {
+        findings.refuse(finding.hints([
+            "to return to 3.4, restore a snapshot from before the upgrade",
+            "to go on anyway, pass --force",
+        ]));
+    } else {
+        findings.warn(finding.hint(format!(
+            "if the downgrade is enabled, run `{program} downgrade cancel` before any member \
+             stops; `enable` and `cancel` time out on etcd 3.5, but take effect"
+        )));
+    }
+    let consent = Consent {
+        force: false,
+        yes: true,
+        writes: true,
+        can_ask: false,
+        refusal: Exit::Error,
+        declined: "nothing was changed",
+    };
+    findings.decide(consent, || Ok(String::new())).map(drop)
 }
 
 fn target(args: &DowngradeArgs) -> Result<String, Error> {

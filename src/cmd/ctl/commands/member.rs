@@ -18,10 +18,11 @@ use crate::cmd::ctl::session::{Context, MemberRef, Rpc, Session};
 use crate::cmd::output::member::Changed;
 use crate::cmd::output::{Format, warn};
 use crate::cmd::parser::NATIVE_ONLY;
-use crate::cmd::{Error, Mode, formats};
+use crate::cmd::{Error, Exit, Mode, formats};
 use crate::go::flags::{GoDuration, quoted};
 use crate::maintain::PeerUrl;
 use crate::ops::membership::Proposal;
+use crate::ops::survey::Census;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse,
@@ -46,7 +47,8 @@ pub(crate) enum MemberCommand {
     Add(AddArgs),
     /// Take a member out of the cluster permanently
     ///
-    /// Select the member by its hexadecimal ID. ekctl also accepts its name.
+    /// Select the member by its hexadecimal ID. ekctl also accepts its name, and refuses if the
+    /// other voters would have no quorum.
     #[command(override_usage = "remove <member>")]
     #[command(
         after_long_help = "  ekctl member remove 8211f1d0f64f3269\n  ekctl member remove etcd-3 --dry-run"
@@ -69,8 +71,9 @@ pub(crate) enum MemberCommand {
     List(ListArgs),
     /// Turn a learner into a voting member
     ///
-    /// Select the member by its hexadecimal ID. ekctl also accepts its name.
-    #[command(override_usage = "promote <member>", arg = formats::message())]
+    /// Select the member by its hexadecimal ID. ekctl also accepts its name, and refuses if the
+    /// new quorum would need a member that does not work.
+    #[command(override_usage = "promote <member>")]
     #[command(after_long_help = "  ekctl member promote 8211f1d0f64f3269 --wait 2m")]
     Promote(PromoteArgs),
 }
@@ -107,7 +110,9 @@ pub(crate) struct MemberArgs {
 pub(crate) struct PromoteArgs {
     /// Retry for this long while the learner starts and catches up
     #[arg(long, value_name = "duration", help_heading = NATIVE_ONLY)]
-    pub wait: Option<GoDuration>,
+    wait: Option<GoDuration>,
+    #[command(flatten)]
+    checks: CheckArgs,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -268,20 +273,29 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Error> {
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client_with_deadline(context.deadline());
-    // In native mode, `call_current` finds a current member, or warns. Its own list then suffices,
+    // In native mode, `run_current` finds a current member, or warns. Its own list then suffices,
     // and needs no quorum.
     let request =
         MemberListRequest { linearizable: linearizable && !session.behavior.checks_leader };
     let list = async |member: &Client| member.member_list(request).await;
-    let response = match linearizable {
-        true => session.run_current(Rpc::MEMBER_LIST, &client, list)?,
-        false => session.run_logged(Rpc::MEMBER_LIST, list(&client))?,
+    let (response, is_unconfirmed) = match linearizable {
+        true => session.run_current_or_local(Rpc::MEMBER_LIST, &client, list)?,
+        false => (session.run_logged(Rpc::MEMBER_LIST, list(&client))?, false),
     };
     let response = match session.behavior.warns && is_proxy_list(&response.members) {
         true => list_behind_proxy(&session, linearizable).unwrap_or(response),
         false => response,
     };
-    context.show(&session.output, &response)
+    context.show(&session.output, &response)?;
+    // Without a quorum, no member can have a list that was changed since.
+    if is_unconfirmed
+        && !session.block_on(Census::take(&session.client_with_timeout())).is_quorum_lost
+    {
+        let text = "the other voters may have a quorum, and a newer list";
+        let hint = "list them in --endpoints, or accept this list with --consistency s";
+        return Err(Error::with(Exit::Conflict, text).hint(hint));
+    }
+    Ok(())
 }
 
 /// Asks an endpoint that is a member. Warns if there is none.
@@ -303,6 +317,8 @@ fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {
     let session = setup.connect(&setup.globals.endpoints)?;
     reject_placeholder(&session)?;
     let id = member.resolve(&session, change.deadline())?;
+    let checked = args.checks.run(Proposal::Promote(id), change.deadline(), &session, context)?;
+    let ControlFlow::Continue(skipped) = checked else { return Ok(()) };
     let send = async |client: &Client| match args.wait {
         Some(_) => reconfigure::promote(client, id).await,
         None => client.member_promote(MemberPromoteRequest { id }).await,
@@ -312,6 +328,7 @@ fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {
             let votes = members.iter().any(|member| member.id == id && !member.is_learner);
             votes.then_some(MemberPromoteResponse { header, members })
         })?;
+    skipped.report();
     context.show(&session.output, &Changed { id, response })
 }
 

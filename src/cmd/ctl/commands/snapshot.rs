@@ -1,5 +1,7 @@
 //! `snapshot save`: writes a member's database to a file, to S3 or to stdout.
 
+mod doubt;
+
 use std::ffi::OsString;
 use std::io::{Seek, Write};
 use std::path::{Path, PathBuf};
@@ -14,13 +16,12 @@ use crate::cmd::config::flag::Flag;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::ctl::session::{Context, Session, runtime};
 use crate::cmd::input::environment;
-use crate::cmd::output::{humanize, warn, write_note};
+use crate::cmd::output::{humanize, write_note};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
-use crate::diagnostic::Diagnostic;
 use crate::go::flags::GoDuration;
 use crate::input::encryption::Recipients;
-use crate::ops::snapshot_source::{Choice, Flaw, Sources};
+use crate::ops::snapshot_source::{Choice, Scope, Sources};
 
 const EXAMPLES: &str = "  ekctl snapshot save backup.db
   ekctl snapshot save backup.db.zst --compress zstd
@@ -43,7 +44,11 @@ pub(crate) enum SnapshotCommand {
     /// Download a member's database and verify its hash
     ///
     /// ekctl takes the snapshot from a voter that has every acknowledged write and no CORRUPT
-    /// alarm. If no endpoint is one, it uses the best one and prints a warning.
+    /// alarm. If no endpoint is one, it tries the other members, except with --member.
+    ///
+    /// A doubtful snapshot is saved too. The exit code is then 7, or 0 if the quorum is lost and no
+    /// better source exists. If the file has a higher or unreadable revision, a doubtful snapshot
+    /// goes to FILE.doubtful-REVISION instead, and the exit code is always 7.
     #[command(
         override_usage = "save <filename>",
         after_long_help = EXAMPLES,
@@ -94,6 +99,9 @@ pub(crate) struct SaveArgs {
     /// Encrypt to this age recipient, or to those in this file; repeatable
     #[arg(long, value_name = "recipient", help_heading = NATIVE_ONLY)]
     pub(crate) encrypt_to: Vec<PathBuf>,
+    /// Use only the given endpoints, and accept a doubtful snapshot
+    #[arg(long, help_heading = NATIVE_ONLY)]
+    force: bool,
     /// Print the result as JSON, as -w ndjson does
     #[arg(long, help_heading = NATIVE_ONLY)]
     pub json: bool,
@@ -148,26 +156,30 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
     let session = setup.anonymous(endpoints, &runtime, "client").map_err(interrupted)?;
     session.log_in().map_err(interrupted)?;
     let path = Path::new(path);
-    let timed = setup.inherited.has(Flag::CommandTimeout);
+    let job = Job {
+        session: &session,
+        path,
+        timed: setup.inherited.has(Flag::CommandTimeout),
+        force: args.force,
+    };
     if to_stdout {
         let stream = async |client: &Client, _: &Log<'_>| {
             let (out, name) = (&mut context.out, Path::new("stdout"));
             client.stream_encrypted_snapshot(out, name, compression, recipients, |_| {}).await
         };
-        return download(&session, path, timed, stream).map(drop);
+        return job.download(stream)?.verdict;
     }
     if session.mode == Mode::Native && path.exists() && !path.is_file() {
         let path = path.display();
         return Err(Error::usage(format!("{path}: not a regular file"))
             .hint("give a file name, or - to write to stdout"));
     }
-    let Download { saved, warning } = if is_url(path) {
-        save_to_url(&session, path, timed, compression, recipients)?
+    let Download { saved, path, warning, verdict } = if is_url(path) {
+        save_to_url(job, compression, recipients)?
     } else {
-        download(&session, path, timed, async |client, log| {
-            client
-                .save_compressed_snapshot(path, compression, recipients, |step| log.step(step))
-                .await
+        job.download(async |client, log| {
+            let step = |step: Saving<'_>| log.step(step);
+            client.save_compressed_snapshot(log.path, compression, recipients, step).await
         })?
     };
     if args.json || context.asks_for_ndjson() {
@@ -189,113 +201,109 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
     if let Some(error) = saved.unsynced.filter(|_| session.behavior.warns) {
         write_note(format_args!("a power loss may remove the file; cannot sync {error}"));
     }
-    Ok(())
+    verdict
 }
 
 /// Buffers the snapshot in an unnamed file, so that a slow upload does not hold up the member.
 fn save_to_url(
-    session: &Session,
-    url: &Path,
-    timed: bool,
+    job: Job<'_>,
     compression: Option<Compression>,
     recipients: &Recipients,
 ) -> Result<Download, Error> {
-    let remote = RemoteFile::new(url, &environment())?
-        .ok_or_else(|| Error::usage("the URL must name a file, as in s3://BUCKET/backup.db"))?;
+    let remote = |url: &Path| {
+        RemoteFile::new(url, &environment())?
+            .ok_or_else(|| Error::usage("the URL must name a file, as in s3://BUCKET/backup.db"))
+    };
+    remote(job.path)?;
     let directory = std::env::temp_dir();
     let failed = |error| Error::new(format!("cannot buffer the snapshot in TMPDIR: {error}"));
     let mut file = tempfile::tempfile_in(&directory).map_err(failed)?;
-    let saved = download(session, url, timed, async |client, log| {
+    let saved = job.download(async |client, log| {
         let step = |step: Saving<'_>| log.step(step);
         client.stream_encrypted_snapshot(&mut file, &directory, compression, recipients, step).await
     })?;
     file.rewind().map_err(failed)?;
-    let _progress = Progress::start(session.mode, "uploading");
-    remote.upload(&mut file)?;
+    let _progress = Progress::start(job.session.mode, "uploading");
+    remote(&saved.path)?.upload(&mut file)?;
     Ok(saved)
 }
 
 struct Download {
     saved: Saved,
+    path: PathBuf,
     /// Why the snapshot may be outdated or corrupt. It has been printed.
     warning: Option<String>,
+    /// The command's result, once it has printed the path.
+    verdict: Result<(), Error>,
 }
 
-/// Runs `fetch` on the endpoints, best first, until one starts to send data.
-fn download(
-    session: &Session,
-    path: &Path,
+#[derive(Clone, Copy)]
+struct Job<'a> {
+    session: &'a Session,
+    path: &'a Path,
+    /// `--command-timeout` limits the download.
     timed: bool,
-    mut fetch: impl AsyncFnMut(&Client, &Log<'_>) -> Result<Saved, SaveError>,
-) -> Result<Download, Error> {
-    let client =
-        if timed { session.client.within(session.timeout()) } else { session.client.clone() };
-    let failed = |error| explain(&error, session).with_exit(Exit::Interrupted);
-    let mut sources = match session.mode {
-        Mode::Compat => None,
-        Mode::Native => Some(
-            session
-                .block_on(Sources::find(&client))
-                .map_err(|error| failed(SaveError::Refused(error)))?,
-        ),
-    };
-    let mut given = client.endpoints().into_iter();
-    let mut next = || match &mut sources {
-        Some(sources) => session.block_on(sources.take_best()),
-        None => given.next().map(|endpoint| Choice { endpoint, flaw: None, avoided: Vec::new() }),
-    };
-    let mut refusal = None;
-    while let Some(choice) = next() {
-        let endpoint = &choice.endpoint;
-        let progress = Progress::start(session.mode, "downloading");
-        let log = Log {
-            is_enabled: session.behavior.logs_as_clientv3,
-            endpoint,
-            path,
-            began: Instant::now(),
-            progress,
-        };
-        match session.block_on(fetch(&client.at(endpoint), &log)) {
-            Ok(saved) => {
-                drop(log);
-                return Ok(Download { saved, warning: report_choice(&choice) });
-            }
-            Err(SaveError::Refused(error)) => {
-                log.refused(session, &error);
-                refusal.get_or_insert(session.block_on(session.explained(error)));
-            }
-            Err(error) => return Err(failed(error)),
-        }
-    }
-    Err(match refusal {
-        Some(error) => failed(SaveError::Refused(error)),
-        None => Error::with(Exit::Interrupted, "no available endpoints"),
-    })
+    force: bool,
 }
 
-/// Prints why the snapshot may be unsound, or which members were avoided. Returns the warning.
-fn report_choice(choice: &Choice) -> Option<String> {
-    const HINT: &str = "if other members are running, list them all in --endpoints; `ekctl doctor` shows their state";
-    let warning = match &choice.flaw {
-        Some(Flaw::NotChecked(question)) => Diagnostic::new(format!("not checked: {question}")),
-        Some(Flaw::MayBeOutdated(reason)) => {
-            Diagnostic::new(format!("the snapshot may be outdated: {reason}")).hint(HINT)
+impl Job<'_> {
+    /// Runs `fetch` on the endpoints, best first, until one starts to send data.
+    fn download(
+        self,
+        mut fetch: impl AsyncFnMut(&Client, &Log<'_>) -> Result<Saved, SaveError>,
+    ) -> Result<Download, Error> {
+        let Self { session, path, timed, force } = self;
+        let client =
+            if timed { session.client.within(session.timeout()) } else { session.client.clone() };
+        let failed = |error| explain(&error, session).with_exit(Exit::Interrupted);
+        let mut sources = match session.mode {
+            Mode::Compat => None,
+            Mode::Native => Some(
+                session
+                    .block_on(Sources::find(&client))
+                    .map_err(|error| failed(SaveError::Refused(error)))?,
+            ),
+        };
+        let scope =
+            if session.globals.member.is_empty() { Scope::Cluster } else { Scope::Endpoints };
+        let mut given = client.endpoints().into_iter();
+        let mut next = || match &mut sources {
+            Some(sources) if force => session.block_on(sources.take_best()),
+            Some(sources) => session.block_on(sources.take_checked(scope)),
+            None => given.next().map(|endpoint| Choice { endpoint, ..Choice::default() }),
+        };
+        let mut refusal = None;
+        while let Some(choice) = next() {
+            let (path, verdict) = match choice.is_doubtful() && !force {
+                true => doubt::place(path, &choice),
+                false => (path.to_owned(), Ok(())),
+            };
+            let endpoint = &choice.endpoint;
+            let progress = Progress::start(session.mode, "downloading");
+            let log = Log {
+                is_enabled: session.behavior.logs_as_clientv3,
+                endpoint,
+                path: &path,
+                began: Instant::now(),
+                progress,
+            };
+            match session.block_on(fetch(&client.at(endpoint), &log)) {
+                Ok(saved) => {
+                    drop(log);
+                    return Ok(Download { saved, path, warning: doubt::report(&choice), verdict });
+                }
+                Err(SaveError::Refused(error)) => {
+                    log.refused(session, &error);
+                    refusal.get_or_insert(session.block_on(session.explained(error)));
+                }
+                Err(error) => return Err(failed(error)),
+            }
         }
-        Some(Flaw::MayBeCorrupt(sign)) => {
-            Diagnostic::new(format!("the snapshot may be corrupt: {sign}")).hint(HINT)
-        }
-        None if choice.avoided.is_empty() => return None,
-        None => {
-            write_note(format_args!(
-                "{}; the snapshot comes from {}, and `ekctl doctor` shows whether its data is right",
-                choice.avoided.join("; "),
-                choice.endpoint
-            ));
-            return None;
-        }
-    };
-    warn(&warning);
-    Some(warning.text)
+        Err(match refusal {
+            Some(error) => failed(SaveError::Refused(error)),
+            None => Error::with(Exit::Interrupted, "no available endpoints"),
+        })
+    }
 }
 
 /// Formats the error. Under etcdctl's name, file errors have Go's form.

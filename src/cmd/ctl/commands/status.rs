@@ -20,7 +20,7 @@ use crate::cmd::output::{Color, Format, single_line};
 use crate::cmd::{Error, Exit, config, formats};
 use crate::excerpt::Url;
 use crate::go::flags::GoDuration;
-use crate::ops::survey::Overview;
+use crate::ops::survey::{Extent, Overview};
 
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(2);
 const CLEAR_SCREEN: &[u8] = b"\x1b[H\x1b[J";
@@ -28,9 +28,10 @@ const CLEAR_SCREEN: &[u8] = b"\x1b[H\x1b[J";
 /// its history.
 const CLEAR_SAMPLE: &[u8] = b"\x1b[H\x1b[K\x1b[B\x1b[J\x1b[H";
 
-const DETAILS: &str = "Finds all members from one endpoint. Needs no quorum, and changes nothing.
+const DETAILS: &str = "Finds all members from one endpoint, and sends one request through raft to each voter. Changes no
+key, and also reports without a quorum.
 
-Exit codes: 0 if all members answer and follow one leader, and there is no alarm; 2 if no endpoint
+Exit codes: 0 if all members work and follow one leader, and there is no alarm; 2 if no endpoint
 can be queried; otherwise 1. An endpoint of another cluster also gives 1.";
 
 #[derive(Debug, clap::Args)]
@@ -108,7 +109,8 @@ pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut Context) -> Resu
         let until = args.wait.map(|wait| Instant::now() + wait.wait());
         return can_stop::run(member, until, metrics_urls, &session, context);
     }
-    let overview = take(&session, args.watch || args.settings, metrics_urls)?;
+    let extent = Extent { metrics: args.watch || args.settings, probes: true };
+    let overview = take(&session, extent, metrics_urls)?;
     if args.watch {
         let interval = args.interval.map_or(DEFAULT_INTERVAL, |time| time.wait());
         return watch(overview, interval, metrics_urls, &session, context);
@@ -119,9 +121,9 @@ pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut Context) -> Resu
     if overview.is_ok() { Ok(()) } else { Err(Error::reported(Exit::Error)) }
 }
 
-fn take(session: &Session, with_metrics: bool, metrics_urls: &[Url]) -> Result<Overview, Error> {
+fn take(session: &Session, extent: Extent, metrics_urls: &[Url]) -> Result<Overview, Error> {
     let client = session.client_with_timeout().wait_for_ready(false);
-    let overview = Overview::take(&client, with_metrics, metrics_urls);
+    let overview = Overview::take(&client, extent, metrics_urls);
     let reply = session.run(overview);
     reply.map_err(|error| error.with_exit(Exit::BadConnection))
 }
@@ -167,7 +169,8 @@ fn watch(
         session.block_on(async { tokio::time::sleep(interval).await });
         // A login needs a quorum. If no member accepts the token, the cluster may have been restored.
         session.client.keep_token(latest.is_ok());
-        earlier = std::mem::replace(&mut latest, take(session, true, metrics_urls)).ok();
+        let extent = Extent { metrics: true, probes: false };
+        earlier = std::mem::replace(&mut latest, take(session, extent, metrics_urls)).ok();
     }
 }
 

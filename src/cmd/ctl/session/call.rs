@@ -166,20 +166,30 @@ impl Session {
         client: &Client,
         read: impl AsyncFn(&Client) -> Result<T, client::Error>,
     ) -> Result<T, Error> {
+        self.run_current_or_local(rpc, client, read).map(|(reply, _)| reply)
+    }
+
+    /// Like `run_current`, and also returns whether it has warned.
+    pub(crate) fn run_current_or_local<T>(
+        &self,
+        rpc: Rpc,
+        client: &Client,
+        read: impl AsyncFn(&Client) -> Result<T, client::Error>,
+    ) -> Result<(T, bool), Error> {
         if !self.behavior.checks_leader {
-            return self.run_logged(rpc, read(client));
+            return Ok((self.run_logged(rpc, read(client))?, false));
         }
         self.block_on(self.wait_until_ready())?;
         let current = async {
             let error = match client.confirm_current().await {
-                Ok(member) => return read(&member).await,
+                Ok(member) => return Ok((read(&member).await?, false)),
                 Err(error @ client::Error::Deadline { .. }) => self.explained(error).await,
                 Err(error) => return Err(error),
             };
             let local = self.client.require_leader(false).within(LOCAL_READ_TIMEOUT);
             let Ok(reply) = read(&local).await else { return Err(error) };
             warn(format_args!("this may be outdated, because no leader confirmed it: {error}"));
-            Ok(reply)
+            Ok((reply, true))
         };
         self.run_logged(rpc, current)
     }

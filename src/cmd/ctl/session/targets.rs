@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use super::{CommandRuntime, Context, Rpc, Setup};
+use crate::client::Cause;
 use crate::client::members::{OUTSIDE_HINT, Topology, display_name, is_outside};
 use crate::cmd::output::write_stderr_line;
 use crate::cmd::{Error, Exit, Mode};
@@ -20,11 +21,13 @@ pub(crate) struct Target {
     problem: Option<String>,
     /// The member may be healthy, because this machine is outside its network.
     pub(crate) is_out_of_reach: bool,
+    /// The member took a request and did not answer, as during a defragmentation.
+    pub(crate) is_busy: bool,
 }
 
 impl Target {
     fn at(endpoint: String) -> Self {
-        Self { endpoint, member: None, problem: None, is_out_of_reach: false }
+        Self { endpoint, member: None, problem: None, is_out_of_reach: false, is_busy: false }
     }
 
     pub(crate) fn is_member(&self) -> bool {
@@ -104,6 +107,7 @@ impl Setup {
         }
         let targets = located.into_iter().map(|(member, location)| Target {
             is_out_of_reach: is_outside && location.is_out_of_reach(),
+            is_busy: matches!(location.cause, Some(Cause::Pending(_))),
             endpoint: Some(location.endpoint)
                 .filter(|endpoint| !endpoint.is_empty())
                 .unwrap_or_else(|| display_name(&member)),

@@ -6,7 +6,7 @@ use tokio::time::Instant;
 
 use super::{DAY, NOW, Survey, cluster, diagnose, lines, problem_lines};
 use crate::doctor::cluster::most_urgent;
-use crate::ops::survey::Metrics;
+use crate::ops::survey::{Liveness, Metrics};
 
 /// What a member has counted since its start.
 #[derive(Clone)]
@@ -225,10 +225,10 @@ fn member_that_answers_heartbeats_has_no_stuck_disk() {
 }
 
 #[test]
-fn waiting_writes_are_a_warning_unless_the_leader_has_committed_its_log() {
+fn waiting_writes_are_a_warning_unless_a_probe_is_committed() {
     let mut survey = with_leader(|m| m.other_lines = "etcd_server_proposals_pending 1", |_| {});
     assert_eq!(super::causes(&survey), ["bad-peer-link"]);
-    survey.has_committed_all = true;
+    survey.members[0].state.as_mut().unwrap().peers.probe = Some(Liveness::Works);
     assert_eq!(problem_lines(&survey), "");
 }
 

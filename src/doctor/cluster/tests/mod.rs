@@ -17,7 +17,7 @@ use crate::doctor::agreement::Relation;
 use crate::doctor::repair::{Procedure, Route};
 use crate::doctor::upgrade::parse_target;
 use crate::excerpt::Url;
-use crate::ops::survey::Metrics;
+use crate::ops::survey::{Liveness, Metrics};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 
 const DAY: i64 = 86_400;
@@ -59,6 +59,7 @@ fn cluster_with(data: &str, metrics: impl Fn() -> Metrics) -> Survey {
             site: Default::default(),
             has_started: true,
             is_cut_off: false,
+            is_refusing: false,
             is_out_of_reach: false,
             workload: None,
             cause: None,
@@ -86,6 +87,7 @@ fn cluster_with(data: &str, metrics: impl Fn() -> Metrics) -> Survey {
         let Ok(state) = &mut member.state else { continue };
         member.peer_port.connection = Some(Ok(()));
         state.peers.read = (!member.is_learner).then_some(Ok(()));
+        state.peers.probe = member.is_learner.then_some(Liveness::Works);
         state.peers.members = (!member.is_learner).then(|| list.clone());
     }
     for (a, one) in hashed.clone() {
@@ -217,6 +219,19 @@ fn member_that_serves_no_read_does_not_count_toward_the_quorum() {
                 Severity::Error,
                 "m3 has a leader, but serves no linearizable read: no response within 5 s"
             ),
+        ]
+    );
+}
+
+#[test]
+fn member_that_serves_reads_but_fails_the_probe_does_not_count() {
+    let found = problems(|m| m.peers.probe = Some(Liveness::Fails("timeout".into())));
+    let found: Vec<_> = found.iter().map(|found| (found.severity, &*found.message)).collect();
+    assert_eq!(
+        found,
+        [
+            (Severity::Warning, "2 of 3 voters are active; one more failure stops the cluster"),
+            (Severity::Error, "reads work on m3, but a request through raft fails: timeout"),
         ]
     );
 }
@@ -455,16 +470,13 @@ fn corrupt_alarm_is_cleared_only_when_the_remaining_voters_agree() {
 fn nospace_advice_is_the_least_that_suffices() {
     let cases: [(Fault, _); 5] = [
         (|_| {}, "alarm disarm @231"),
-        (|m| m.quota = Some(400_000_000), "defrag --move-leader --disarm @231"),
+        (|m| m.quota = Some(400_000_000), "defrag --disarm @231"),
         (
             |m| m.quota = Some(350_000_000),
-            "backup @2, defrag --move-leader @231, defrag --compact --move-leader --disarm --if \
+            "backup @2, defrag @231, defrag --compact --disarm --if \
              'size>280000000' @231",
         ),
-        (
-            |m| (m.quota, m.compact_revision) = (Some(350_000_000), 9),
-            "defrag --move-leader --disarm @231",
-        ),
+        (|m| (m.quota, m.compact_revision) = (Some(350_000_000), 9), "defrag --disarm @231"),
         (|m| m.status.errors.push("alarm:CORRUPT".into()), ""),
     ];
     for (fault, expected) in cases {

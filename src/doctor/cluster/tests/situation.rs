@@ -37,6 +37,7 @@ pub(in crate::doctor) fn survey(situation: &Situation) -> Survey {
         let dead = first(Run::Down).filter(|_| *run == Run::Learns && leader == 0);
         state.status.leader = dead.map_or(leader, |at| at as u64 + 1);
         state.peers.read.take_if(|_| leader == 0);
+        state.peers.probe.take_if(|_| leader == 0);
         state.status.version = format!("3.{}.1", situation.minor(at));
         let oldest = (0..situation.members.len()).map(|at| situation.minor(at)).min();
         state.status.storage_version = format!("3.{}.0", oldest.unwrap());

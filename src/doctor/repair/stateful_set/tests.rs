@@ -110,7 +110,7 @@ fn running_pod_is_saved_and_compared_instead_of_stopped() {
     );
     let plan = printed(Presence::Answers, remove);
     let expected = [
-        "ekctl snapshot save backup-etcd-1.db",
+        "ekctl snapshot save backup-etcd-1.db --force",
         "ekctl diff backup-etcd-1.db --removed --force",
         "ekctl status --can-stop 1",
         "ekctl member remove 1 --wait=1m",

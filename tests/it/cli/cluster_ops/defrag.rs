@@ -44,14 +44,14 @@ fn alarm_is_cleared_only_when_there_is_room() {
     assert!(has_history());
 
     run("while head -c 300000 /dev/zero | ekctl put k; do :; done").ok();
-    let plan = run("ekctl defrag --compact --move-leader --disarm --dry-run --json").exits(0);
+    let plan = run("ekctl defrag --compact --disarm --dry-run --json").exits(0);
     let steps = plan.json_lines();
     let actions: Vec<_> = steps.iter().map(|step| step["action"].as_str().unwrap()).collect();
     assert_eq!(actions, ["compact", "defragment", "disarm"]);
     assert!(steps.iter().all(|step| step["status"] == "planned"));
     assert!(has_history() && has_alarm());
 
-    let done = run("ekctl defrag --compact --move-leader --disarm").warns("is the only voter");
+    let done = run("ekctl defrag --compact --disarm").exits(0);
     assert!(done.stdout.ends_with("Cleared the NOSPACE alarm\n"), "{done:?}");
     assert!(!has_history() && !has_alarm());
     run("ekctl put k v").ok();

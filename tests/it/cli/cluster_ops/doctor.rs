@@ -155,6 +155,10 @@ async fn full_member(cluster_id: u64, exchange: Exchange) {
             exchange.answer(&MemberListResponse { header: None, members }).await;
         }
         "Range" => exchange.answer(&RangeResponse::default()).await,
+        "Alarm" => {
+            let header = Some(ResponseHeader { cluster_id, member_id: 1, ..Default::default() });
+            exchange.answer(&AlarmResponse { header, alarms: Vec::new() }).await;
+        }
         "LeaseLeases" => exchange.answer(&LeaseLeasesResponse::default()).await,
         "Authenticate" => exchange.reject(9, "etcdserver: authentication is not enabled").await,
         "status" | "vars" => exchange.plain(404, "").await,

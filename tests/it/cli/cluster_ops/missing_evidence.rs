@@ -7,17 +7,14 @@
 use std::collections::BTreeSet;
 
 use futures_util::stream::{self, StreamExt};
-use serde_json::Value;
-use tokio_rustls::TlsAcceptor;
 
-use super::run::shell;
+use super::bench::{Bench, Run};
 use super::scripted_cluster::{Cluster, Loss, State};
-use crate::support::certificates::{Authority, acceptor};
 use crate::support::effort::quick_or_long;
-use crate::support::files::write_file;
 
 /// The ends of the paths that every guard may request.
-const SOURCES: [&str; 5] = ["/Status", "/Range", "/MemberList", "/metrics", "/debug/vars"];
+const SOURCES: [&str; 6] =
+    ["/Status", "/Alarm", "/Range", "/MemberList", "/metrics", "/debug/vars"];
 /// Most of a run is waiting for a silent member.
 const CONCURRENT_RUNS: usize = 8;
 const BACKUP: &str = "grpc_server_started_total{grpc_method=\"Snapshot\"} 1\n";
@@ -39,8 +36,6 @@ struct Case {
     passes: fn(&Run) -> bool,
     /// It may pass if its output has one of these admissions.
     admissions: &'static [&'static str],
-    /// The guard gives up after two seconds, so on a slow machine it can lack evidence in any run.
-    has_deadline: bool,
 }
 
 const CASE: Case = Case {
@@ -53,84 +48,7 @@ const CASE: Case = Case {
     finding: "",
     passes: |run| run.code == 0,
     admissions: &[],
-    has_deadline: false,
 };
-
-#[derive(Debug)]
-struct Run {
-    code: i32,
-    stdout: String,
-    stderr: String,
-    effects: Vec<String>,
-}
-
-impl Run {
-    fn says(&self, text: &str) -> bool {
-        self.stdout.contains(text) || self.stderr.contains(text)
-    }
-
-    fn admits(&self, case: &Case) -> bool {
-        case.admissions.iter().any(|text| self.says(text))
-    }
-
-    fn has(&self, effect: &str) -> bool {
-        self.effects.iter().any(|it| it == effect)
-    }
-
-    /// Returns the doctor's findings for `check`, or `None` if it has printed no report.
-    fn findings(&self, check: &str) -> Option<Vec<Value>> {
-        let report: Value = serde_json::from_str(&self.stdout).ok()?;
-        Some(
-            report["findings"]
-                .as_array()?
-                .iter()
-                .filter(|it| it["check"] == check)
-                .cloned()
-                .collect(),
-        )
-    }
-
-    /// Returns whether the doctor reports nothing but an unqualified `ok` for `check`.
-    fn is_ok(&self, check: &str) -> bool {
-        let is_ok =
-            |it: &Value| it["status"] == "ok" && !it["message"].to_string().contains("not checked");
-        self.findings(check).is_some_and(|findings| findings.iter().all(is_ok))
-    }
-}
-
-struct Bench {
-    home: tempfile::TempDir,
-    tls: TlsAcceptor,
-}
-
-impl Bench {
-    fn new() -> Self {
-        let (authority, home) = (Authority::new(), tempfile::tempdir().unwrap());
-        let pair = authority.issue(&["127.0.0.1"]);
-        write_file(home.path(), "ca.crt", &authority.pem());
-        write_file(home.path(), "root.crt", &pair.cert);
-        write_file(home.path(), "root.key", &pair.key);
-        Self { home, tls: acceptor(&pair, None) }
-    }
-
-    async fn run(&self, cluster: Cluster, endpoints: &[u64], command: &str) -> Run {
-        let cluster = cluster.start(&self.tls).await;
-        let endpoints: Vec<_> = endpoints.iter().map(|id| cluster.url(*id)).collect();
-        let line = format!(
-            "M2={}; exec ekctl --cacert ca.crt --cert root.crt --key root.key --endpoints {} {command}",
-            cluster.url(2),
-            endpoints.join(",")
-        );
-        let output = shell(self.home.path(), &line).await;
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        Run {
-            code: output.status.code().unwrap(),
-            stdout: text(&output.stdout),
-            stderr: text(&output.stderr),
-            effects: cluster.effects(),
-        }
-    }
-}
 
 /// Returns the losses to try. The ID 0 stands for all members.
 fn losses(case: &Case, cluster: &Cluster) -> Vec<(u64, &'static str, Loss)> {
@@ -155,14 +73,14 @@ async fn check(cases: &[Case]) {
         (case.danger)(&mut cluster);
         let run = bench.run(cluster.clone(), case.endpoints, case.command).await;
         let is_found = !(case.passes)(&run) && run.says(case.finding);
-        let is_right = is_found || case.has_deadline && run.admits(case);
-        results.push((!is_right).then(|| format!("{} with all evidence: {run:?}", case.name)));
+        results.push((!is_found).then(|| format!("{} with all evidence: {run:?}", case.name)));
         cells.extend(losses(case, &cluster).into_iter().map(|loss| (case, cluster.clone(), loss)));
     }
     let runs = stream::iter(cells).map(|(case, mut cluster, loss)| async move {
         cluster.losses.push(loss);
         let run = bench.run(cluster, case.endpoints, case.command).await;
-        let is_right = (!(case.passes)(&run) || run.admits(case)) && !run.says("panicked");
+        let admits = case.admissions.iter().any(|text| run.says(text));
+        let is_right = (!(case.passes)(&run) || admits) && !run.says("panicked");
         (!is_right).then(|| format!("{} with {loss:?}: {run:?}", case.name))
     });
     results.extend(runs.buffer_unordered(CONCURRENT_RUNS).collect::<Vec<_>>().await);
@@ -196,7 +114,7 @@ async fn can_stop() {
                 it.suspect(3).state = State::CutOff;
                 it.losses.extend(["/metrics", "/debug/vars"].map(|it| (0, it, Loss::Removed)));
             },
-            finding: "cannot tell whether m2 can stop",
+            finding: "m3 is not completing requests",
             ..case
         },
         Case {
@@ -210,7 +128,6 @@ async fn can_stop() {
             command: "status --can-stop m1",
             danger: break_link,
             finding: "cannot elect a leader, because m2 has no peer connection to m3",
-            admissions: &["warning: not checked: whether the other voters can reach each other"],
             ..case
         },
         Case {
@@ -237,7 +154,6 @@ async fn membership_changes() {
         finding: "the leader's raft status lacks it",
         passes: |run| run.has("MemberRemove"),
         admissions: &["if m4 is a zombie member, the change can crash", UNCHECKED],
-        has_deadline: true,
         ..CASE
     };
     check(&[
@@ -245,7 +161,6 @@ async fn membership_changes() {
             name: "zombie, if safe",
             command: "member remove 4 --if-safe",
             admissions: &[],
-            has_deadline: false,
             ..zombie
         },
         Case {
@@ -253,9 +168,20 @@ async fn membership_changes() {
             command: "member remove 2",
             danger: |it| it.suspect(3).state = State::Down,
             finding: "the change leaves 1 of 2 voters running",
-            passes: |run| run.has("MemberRemove") && !run.says("a quorum needs 2"),
+            passes: |run| run.has("MemberRemove"),
             admissions: &["cannot tell whether the change is safe", UNCHECKED],
-            has_deadline: true,
+            ..CASE
+        },
+        Case {
+            name: "dead learner",
+            command: "member promote 2",
+            size: 2,
+            danger: |it| {
+                (it.suspect(2).state, it.suspect(2).is_listed_as_learner) = (State::Down, true)
+            },
+            finding: "nothing was changed: the change leaves 1 of 2 voters running",
+            passes: |run| run.has("MemberPromote"),
+            admissions: &["cannot tell whether the change is safe", UNCHECKED],
             ..CASE
         },
         Case {
@@ -318,7 +244,7 @@ async fn defragmentation() {
         },
         Case {
             name: "successor with a broken link",
-            command: "defrag --move-leader",
+            command: "defrag",
             danger: break_link,
             finding: "would be cut off from a voter, because m2 has no peer connection to m3",
             passes: |run| run.has("MoveLeader m2") || run.has("MoveLeader m3"),
@@ -327,7 +253,7 @@ async fn defragmentation() {
         },
         Case {
             name: "cut-off successor",
-            command: "defrag --move-leader",
+            command: "defrag",
             danger: |it| it.suspect(2).state = State::CutOff,
             finding: "to m3",
             passes: |run| run.has("MoveLeader m2"),
@@ -448,7 +374,7 @@ async fn healthy_cluster_gets_no_warning() {
             "status --can-stop m1",
             "status --can-stop m2",
             "member remove m1 --dry-run",
-            "defrag --cluster --dry-run --move-leader",
+            "defrag --cluster --dry-run",
             "snapshot save - >/dev/null",
         ] {
             let mut cluster = Cluster::healthy(3);
@@ -461,24 +387,22 @@ async fn healthy_cluster_gets_no_warning() {
 }
 
 #[tokio::test]
-async fn grpc_ports_add_one_line_and_keep_the_answer() {
+async fn grpc_ports_stop_only_the_leader_from_stopping() {
     let bench = Bench::new();
-    for (command, answer) in [
-        (
-            "status --can-stop m1",
-            "m1 can stop: found 2 other running voters, and a quorum needs 2.\n",
-        ),
-        ("defrag --cluster --json", "\"status\":\"defragmented\""),
+    for (command, code, first_line) in [
+        ("status --can-stop m2", 0, None),
+        ("member remove m2 --dry-run", 0, None),
+        ("status --can-stop m1", 1, Some("Error: cannot tell whether m1 can stop: it leads")),
+        ("defrag --cluster --move-leader=false", 0, Some("warning: not checked: ")),
     ] {
         let mut cluster = Cluster::healthy(3);
         cluster.losses.extend(["/metrics", "/debug/vars"].map(|it| (0, it, Loss::Removed)));
         let run = bench.run(cluster, &[1], command).await;
-        assert!(run.code == 0 && run.stdout.contains(answer), "{run:?}");
-        let [line] = run.stderr.lines().collect::<Vec<_>>()[..] else { panic!("{run:?}") };
-        assert!(
-            line.starts_with("warning: not checked: ") && line.contains("--metrics-urls"),
-            "{line}"
-        );
+        let is_right = match first_line {
+            Some(start) => run.stderr.starts_with(start) && run.says("--metrics-urls"),
+            None => run.stderr.is_empty(),
+        };
+        assert!(run.code == code && is_right, "{command}: {run:?}");
     }
 }
 
@@ -534,14 +458,4 @@ async fn defragmentation_does_not_blame_the_metrics_urls_of_other_members() {
     cluster.losses.push((1, "/metrics", Loss::Removed));
     let run = Bench::new().run(cluster, &[1], "defrag --metrics-urls $M2").await;
     assert!(run.says("not checked: whether a backup") && !run.says("no member of"), "{run:?}");
-}
-
-#[tokio::test]
-async fn plan_moves_no_leadership_across_a_broken_link() {
-    for is_broken in [false, true] {
-        let mut cluster = Cluster::healthy(3);
-        (cluster.db_size, cluster.suspect(3).unlinked) = (500_000_000, is_broken.then_some(2));
-        let run = Bench::new().run(cluster, &[1], "doctor --sample 0 --skip-hash").await;
-        assert!(run.says("ekctl defrag") && run.says("--move-leader") != is_broken, "{run:?}");
-    }
 }

@@ -1,5 +1,7 @@
 //! Tests of `ekctl doctor`, `defrag`, `snapshot save`, their guards and read-only contexts.
 
+mod bench;
+mod defaults;
 mod defrag;
 mod doctor;
 mod doctor_ports;

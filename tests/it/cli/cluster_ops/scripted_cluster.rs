@@ -15,6 +15,7 @@ use crate::support::fake_server::{Exchange, FakeServer, refusing_endpoint};
 
 const COMMITTED: u64 = 100;
 const INTERNAL: u32 = 13;
+const EXHAUSTED: u32 = 8;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum State {
@@ -27,6 +28,8 @@ pub(super) enum State {
     CutOff,
     /// It answers heartbeats, but lacks committed entries.
     Lags,
+    /// It stores every entry and serves reads, but applies no new entry.
+    Stalls,
 }
 
 #[derive(Debug, Clone)]
@@ -65,6 +68,7 @@ pub(super) struct Cluster {
     pub(super) alarm: Option<&'static str>,
     /// The client's certificate logs it in as root.
     pub(super) has_authentication: bool,
+    pub(super) is_downgrading: bool,
     pub(super) leases: i64,
     pub(super) db_size: i64,
     /// Each loss has the ID of a member, or 0 for all, and the end of a request's path.
@@ -105,6 +109,7 @@ impl Cluster {
             cluster_version: "3.6",
             alarm: None,
             has_authentication: false,
+            is_downgrading: false,
             leases: 0,
             db_size: 1_000_000,
             losses: Vec::new(),
@@ -157,7 +162,7 @@ impl Cluster {
     }
 
     fn is_connected(&self, id: u64) -> bool {
-        matches!(self.member(id).state, State::Works | State::Lags)
+        matches!(self.member(id).state, State::Works | State::Lags | State::Stalls)
     }
 
     /// Returns the member that answers a request to the port of `id`.
@@ -183,7 +188,12 @@ impl Cluster {
         });
         match name {
             "Status" => message(&self.status(id, header)),
-            "Range" if own.state != State::Works => Reply::Rejection(INTERNAL, "no read index"),
+            // Unlike a timeout, this failure takes no time.
+            "Alarm" if own.state != State::Works => {
+                Reply::Rejection(EXHAUSTED, "etcdserver: too many requests")
+            }
+            "Alarm" => message(&pb::AlarmResponse { header, alarms: Vec::new() }),
+            "Range" if self.stored(id) < COMMITTED => Reply::Rejection(INTERNAL, "no read index"),
             "Range" => message(&pb::RangeResponse { header, ..Default::default() }),
             "MemberList" => message(&pb::MemberListResponse { header, members: self.list() }),
             "LeaseLeases" => {
@@ -221,7 +231,9 @@ impl Cluster {
             "Defragment" if own.transfer.is_some() && own.transfer_readings > 0 => {
                 self.change("Defragment during a transfer".to_owned())
             }
-            "Defragment" | "MemberRemove" | "MemberUpdate" => self.change(name.to_owned()),
+            "Defragment" | "MemberAdd" | "MemberPromote" | "MemberRemove" | "MemberUpdate" => {
+                self.change(name.to_owned())
+            }
             other => panic!("unexpected request {other}"),
         }
     }
@@ -247,12 +259,16 @@ impl Cluster {
             db_size_quota: if is_recent { 2_000_000_000 } else { 0 },
             is_learner: own.is_listed_as_learner,
             errors: Vec::from_iter(alarm),
+            downgrade_info: self
+                .is_downgrading
+                .then(|| pb::DowngradeInfo { enabled: true, target_version: "3.5.0".to_owned() }),
             ..Default::default()
         }
     }
 
     fn stored(&self, id: u64) -> u64 {
-        if self.member(id).state == State::Works { COMMITTED } else { COMMITTED - 9 }
+        let has_all = matches!(self.member(id).state, State::Works | State::Stalls);
+        if has_all { COMMITTED } else { COMMITTED - 9 }
     }
 
     fn list(&self) -> Vec<pb::Member> {

@@ -93,7 +93,9 @@ async fn endpoints_allow_stray_commas_and_userinfo() {
         ] {
             let args: Vec<_> = line.split(' ').chain([list.as_str()]).collect();
             let got = call_in(name, &fake, &args, "", Some(nowhere)).await;
-            assert_eq!((got.code, got.stderr.as_str()), (0, ""), "{name} {line}");
+            // `ekctl defrag` warns that this server has no metrics.
+            let is_quiet = got.stderr.is_empty() || (name, line) == ("ekctl", "defrag");
+            assert!(got.code == 0 && is_quiet, "{name} {line}: {got:?}");
             assert_eq!(
                 (got.stdout.lines().count(), got.stdout.contains(shown)),
                 (1, true),

@@ -158,7 +158,10 @@ fn diff() {
 
 #[test]
 fn doctor() {
-    Example::online("ekctl doctor --sample 0").check();
+    Example::online("ekctl doctor --sample 0")
+        .mask(r"at most \S+ ms", "at most # ms")
+        .mask_fields("fsync_p99_seconds")
+        .check();
 }
 
 #[test]

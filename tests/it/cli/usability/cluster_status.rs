@@ -54,9 +54,6 @@ fn second_voter_is_a_risk() {
     run("--if-safe --force").exits(128);
     let rejection = run("--force").exits(1).stderr;
     assert_eq!(run("").stderr, format!("warning: {RISK}{rejection}"));
-    let screen =
-        home.on_terminal(80, &format!("ekctl {ADD} --color never --command-timeout 2s"), "");
-    assert!(screen.contains("Press Ctrl-C") && screen.ends_with(&rejection), "{screen}");
     assert!(
         !home.run(&format!("exec -a etcdctl ekctl {ADD}")).stderr.contains("the change leaves")
     );

@@ -97,8 +97,8 @@ fn check(etcd: &std::path::Path, fault: Fault, setup: &str) {
 /// Commands that are about every endpoint must mention the fault.
 fn check_reports(scene: &Scene, fault: Fault) {
     let reports: &[&str] = match fault {
-        Fault::Foreign => &["doctor --sample 0", "defrag --move-leader", "get /app/color"],
-        _ => &["doctor --sample 0", "endpoint health", "defrag --move-leader"],
+        Fault::Foreign => &["doctor --sample 0", "defrag --disarm", "get /app/color"],
+        _ => &["doctor --sample 0", "endpoint health", "defrag"],
     };
     // A paused member uses up the timeout. The healthy ones need it to be long.
     let timeout = if fault == Fault::Learner { "60s" } else { "8s" };

@@ -7,7 +7,7 @@ use crate::support::process::eventually;
 
 const FILL: &str = "while head -c 200000 /dev/zero | ekctl put k 2>error; do :; done
                     grep -q 'space exceeded' error";
-const RECLAIM: &str = "ekctl defrag --cluster --compact --move-leader --disarm --if 'quota>50%'";
+const RECLAIM: &str = "ekctl defrag --cluster --compact --disarm --if 'quota>50%'";
 
 /// Returns the member's last change of role before each defragmentation, from its log.
 fn roles_when_defragmented(log: &str) -> Vec<&'static str> {
@@ -60,7 +60,7 @@ fn leadership_does_not_move_to_a_dead_member() {
     let leader = cluster.leader().unwrap();
     let (dead, alive) = ((leader + 1) % 3, (leader + 2) % 3);
     cluster.control(&["kill", &format!("m{dead}")]);
-    let done = run_at(&cluster, &cluster.url(leader), "ekctl defrag --move-leader").ok();
+    let done = run_at(&cluster, &cluster.url(leader), "ekctl defrag").ok();
     assert_eq!(cluster.leader(), Some(alive), "{done}");
     assert_eq!(roles_when_defragmented(&cluster.log(leader)), ["became follower at term"]);
 }
@@ -129,7 +129,7 @@ fn defragmentations(cluster: &Cluster) -> Vec<bool> {
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-fn scheduled_runs_take_turns_and_spare_an_unhealthy_cluster() {
+fn scheduled_runs_take_turns_and_report_an_unhealthy_cluster() {
     let cluster = start(&crate::support::etcd::newest());
     let run = |at: usize, script: &str| run_at(&cluster, &cluster.url(at), script);
     assert_eq!(run(0, &scheduled("free>100MiB")).ok().matches("Skipped").count(), 3);
@@ -143,7 +143,9 @@ fn scheduled_runs_take_turns_and_spare_an_unhealthy_cluster() {
     let leader = cluster.leader().unwrap();
     cluster.kill((leader + 1) % 3);
     let impatient = format!("ETCDCTL_DIAL_TIMEOUT=5s ETCDCTL_COMMAND_TIMEOUT=5s {always}");
-    assert_ne!(run(leader, &impatient).warns("nothing was defragmented").code, 0);
+    assert_ne!(run(leader, &impatient).warns("was not reached").code, 0);
+    let expected = [true, false].repeat(11);
+    assert_eq!(defragmentations(&cluster), expected);
     run(leader, FILL).ok();
     assert_ne!(run(leader, &always).warns("space exceeded").code, 0);
     assert_eq!(defragmentations(&cluster), expected);

@@ -19,7 +19,8 @@ fn advertise(cluster: &Cluster, urls: &str) {
 fn cluster_flag_reaches_each_member_once_or_names_it() {
     let cluster = Cluster::launch(&newest(), 3, &["--unsafe-no-fsync"]);
     let run = |command: &str| run_at(&cluster, &cluster.url(0), &format!("ekctl {command}"));
-    let commands = ["defrag", "endpoint health", "endpoint status", "endpoint hashkv"];
+    let commands =
+        ["defrag --move-leader=false", "endpoint health", "endpoint status", "endpoint hashkv"];
 
     let unused = format!("http://127.0.0.1:{}", free_ports(1)[0]);
     advertise(&cluster, &format!("{unused},{},{}", cluster.url(1), cluster.peer_url(1)));
@@ -86,13 +87,12 @@ fn grpc_proxy_is_not_a_member() {
     for (command, code) in [
         ("doctor --sample 0", 2),
         ("defrag --cluster", 1),
-        ("defrag --move-leader", 1),
+        ("defrag", 1),
         ("endpoint health --cluster", 1),
         ("move-leader m1", 1),
         ("get k --member m1", 1),
         ("snapshot save s.db", 0),
         ("member list", 0),
-        ("defrag", 0),
         ("endpoint hashkv", 0),
     ] {
         alone(command).exits(code).warns(&format!("{} is a gRPC proxy", proxy.endpoint));
@@ -105,7 +105,7 @@ fn grpc_proxy_is_not_a_member() {
         report.contains("3 of 3 voters are active") && report.contains("gRPC proxy"),
         "{report}"
     );
-    assert_eq!(first("defrag --move-leader").ok().matches("Finished").count(), 3);
+    assert_eq!(first("defrag").ok().matches("Finished").count(), 3);
     assert!(!first("snapshot save s.db").exits(0).stderr.contains("outdated"));
     first("get k --member m1").ok();
     // Each call starts at a random endpoint.

@@ -17,6 +17,9 @@ is '.risks[0].kind == "loses-quorum" and (.voters[] | select(.name == "m2") | .i
 ekctl doctor -w json >out || true
 is 'any(.findings[]; .check == "quorum" and (.message | test("^2 of 3 .*; m2 is (receiving|[0-9]+ entries)")))'
 
+exits 1 ekctl defrag --member m2 --command-timeout 2s
+grep -E 'not caught up|unreachable' err
+
 # etcd agrees: it commits nothing without m1.
 ekd cluster pause m1 --no-wait
 exits 1 etcdctl put k v --command-timeout 1s

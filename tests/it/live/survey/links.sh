@@ -11,8 +11,9 @@ done
 # reports the link, and the answer must say so. Another restart resets the metrics of m2.
 for _ in {1..10}; do
     exits 0 ekctl status --can-stop m1 --wait 1m "${METRICS[@]}"
-    if exits 1 ekctl status --can-stop m0 "${METRICS[@]}"; then break; fi
-    grep 'not checked: .*only one of them reports their link' err
+    exits 1 ekctl status --can-stop m0 "${METRICS[@]}"
+    if grep 'do not stop m0' err; then break; fi
+    grep 'cannot tell .*only one of them reports their link' err
     ekd cluster kill m2
     ekd cluster start m2
 done
@@ -21,11 +22,13 @@ exits 0 ekctl member remove m0 --dry-run -w json "${METRICS[@]}"
 is '[.risks[].kind] == ["loses-quorum", "still-connected"]'
 ekctl doctor --sample 0 -w json "${METRICS[@]}" >out || :
 is 'any(.findings[]; .check == "quorum" and (.message | endswith("stops if its leader fails")))'
-exits 1 ekctl defrag --cluster --move-leader "${METRICS[@]}"
-grep 'nothing was defragmented: a new leader would be cut off from a voter' err
+exits 1 ekctl member remove m0 "${METRICS[@]}"
+grep 'nothing was changed: the change leaves voters that cannot elect a leader' err
+exits 0 ekctl defrag "${METRICS[@]}"
+grep 'stays the leader: a new leader would be cut off from a voter' err
 if has_http_listener; then
-    exits 0 ekctl status --can-stop m0
-    grep 'not checked: whether the other voters can reach each other.*--metrics-urls' err
+    exits 1 ekctl status --can-stop m0
+    grep 'cannot tell .* whether the other voters can reach each other.*--metrics-urls' err
 fi
 
 # The new leader's view shows the broken link too.

@@ -61,6 +61,7 @@ exits 0 ekctl status -w json
 is '.voters == 2 and .members[2].role == "learner"'
 exits 1 ekctl status -w json --endpoints "$(field m2 endpoint)"
 is '.leader == null and .voters == null and [.members[].role] == ["learner"]'
+risks '[]' promote m2
 ekd cluster stop m2 --no-wait
 exits 0 ekctl member remove m2 --if-safe
 

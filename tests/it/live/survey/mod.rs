@@ -78,6 +78,24 @@ fn voter_counts_only_after_it_has_caught_up() {
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn frozen_cut_off_or_stopping_member_does_not_count() {
+    run(etcd::newest_version(), &[], "probe.sh");
+}
+
+#[test]
+#[ignore = "needs etcd 3.6 in ETCDKIT_LIVE"]
+fn manual_probe_decides_behind_grpc_only_ports() {
+    run_in(Layout::Production, "3.6", &[], "probe.sh");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn member_without_its_wal_does_not_work() {
+    run("3.5.1", &["--size=1", "--unsafe-no-fsync"], "lost_wal.sh");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn endpoint_that_lags_does_not_hide_the_leader() {
     run(etcd::newest_version(), &["--election-timeout=10000"], "stale.sh");
 }

@@ -15,9 +15,11 @@ eventually agrees
 is ".members[0].quota_bytes == $(metric etcd_server_quota_backend_bytes) and .revision == 2"
 cluster_id=$(etcdctl get k -w fields | awk '/ClusterID/ {print $3}')
 is ".cluster_id == \"$(printf %x "$cluster_id")\""
+# Only the first sample of a watch sends the probes.
 committed=$(metric etcd_server_proposals_committed_total)
-exits 0 ekctl status --settings
-[ "$(metric etcd_server_proposals_committed_total)" = "$committed" ]
+{ ekctl status --watch --interval 50ms -w ndjson || :; } | head -n 4 >out
+has_one_probe_each() { [ "$(metric etcd_server_proposals_committed_total)" = $((committed + 3)) ]; }
+eventually has_one_probe_each
 
 ekd cluster pause m2 --no-wait
 exits 1 ekctl status --command-timeout 2s --endpoints "$ALL"

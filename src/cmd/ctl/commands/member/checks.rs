@@ -1,33 +1,27 @@
-//! Checks the cluster before `member add`, `remove` and `update`.
+//! Checks the cluster before `member add`, `remove`, `promote` and `update`.
 
 use std::io::{self, Write};
 use std::ops::ControlFlow;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use serde_json::{Value, json};
 
+use crate::client;
 use crate::client::members::{display_name, reason};
 use crate::cmd::ctl::catch_up;
-use crate::cmd::ctl::commands::del::GRACE;
-use crate::cmd::ctl::confirm::is_interactive;
+use crate::cmd::ctl::findings::{Consent, Findings};
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{Format, OutputOptions, Show, single_line, warn, write_stderr_line};
+use crate::cmd::output::{Format, OutputOptions, Show, single_line, warn};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
 use crate::excerpt::Url;
-use crate::ops::membership::{
-    Forecast, Observation, Presence, Proposal, Risk, THOROUGH_SILENCE, Upgrade, observe,
-};
-use crate::ops::survey::{METRICS_HINT, Readiness, Roles};
+use crate::ops::membership::{Forecast, Observation, Presence, Proposal, Risk, Upgrade, observe};
+use crate::ops::survey::{Readiness, Roles};
 use crate::text::count;
 
-/// The longest delay from a check that the user did not ask for.
-const QUICK_TIMEOUT: Duration = Duration::from_secs(2);
-/// How long a member with an open connection must be silent in that check.
-const QUICK_SILENCE: Duration = Duration::from_secs(1);
-
 const CANNOT_TELL: &str = "cannot tell whether the change is safe";
+const UNCHANGED: &str = "nothing was changed";
 
 #[derive(Debug, clap::Args)]
 pub(super) struct CheckArgs {
@@ -55,8 +49,8 @@ impl Skipped {
     pub(super) fn report(self) {
         if let Some(reason) = self.0 {
             warn(format!(
-                "not checked: whether the change was safe ({}); --if-safe waits longer, and \
-                 refuses if it cannot tell",
+                "not checked: whether the change was safe ({}); --if-safe refuses if it cannot \
+                 tell",
                 single_line(&reason)
             ));
         }
@@ -64,8 +58,8 @@ impl Skipped {
 }
 
 impl CheckArgs {
-    /// Returns `Break` after a dry run. The check waits for lagging voters `until` that time, and a
-    /// requested check also waits for a leader.
+    /// Returns `Break` after a dry run. The check waits for a leader and for the voters that the
+    /// quorum needs `until` that time.
     pub(super) fn run(
         &self,
         proposal: Proposal<'_>,
@@ -77,10 +71,19 @@ impl CheckArgs {
             return Err(Error::usage("--force and --if-safe cannot be used together"));
         }
         let metrics_urls = &Url::list(&self.metrics_urls.join(","));
+        let observe = |is_requested| examine(proposal, metrics_urls, until, is_requested, session);
+        let request = || {
+            session.block_on(session.wait_until_ready())?;
+            let cluster = observe(true).map_err(|error| {
+                session.explain_request(error).map_text(|text| format!("{CANNOT_TELL}: {text}"))
+            })?;
+            let forecast = Forecast::new(&cluster, proposal).map_err(Error::new)?;
+            Ok::<_, Error>(Report { proposal, forecast })
+        };
         if self.dry_run {
-            let report = Report::request(proposal, metrics_urls, until, session)?;
+            let report = request()?;
             context.show(&session.output, &report)?;
-            return match self.if_safe && report.refusal().is_some() {
+            return match self.if_safe && !report.is_safe() {
                 true => Err(Error::reported(Exit::Error)),
                 false => Ok(ControlFlow::Break(())),
             };
@@ -89,78 +92,42 @@ impl CheckArgs {
         if self.force || !session.behavior.warns || session.client.check_writable("").is_err() {
             return Ok(ControlFlow::Continue(Skipped::default()));
         }
-        let (started, mut skipped) = (Instant::now(), Skipped::default());
-        if self.if_safe {
-            let report = Report::request(proposal, metrics_urls, until, session)?;
-            report.refusal().map_or(Ok(()), Err)?;
-            report.print_warnings();
-        } else if !matches!(proposal, Proposal::AddLearner(_)) {
-            skipped = check_quickly(proposal, metrics_urls, until, session)?;
-        }
+        let started = Instant::now();
+        let report = match self.if_safe {
+            true => Ok(request()?),
+            false => Report::by_default(proposal, observe(false)),
+        };
+        let skipped = match report {
+            Ok(report) => report.decide(self.if_safe).map(|()| Skipped::default())?,
+            Err(skipped) => skipped,
+        };
         context.extend_deadline(started.elapsed());
         Ok(ControlFlow::Continue(skipped))
     }
 }
 
-/// Warns about proven risks, and fails only for damage that a retry cannot undo.
-fn check_quickly(
+fn examine(
     proposal: Proposal<'_>,
     metrics_urls: &[Url],
     until: Option<Instant>,
+    is_requested: bool,
     session: &Session,
-) -> Result<Skipped, Error> {
-    let check = async || {
-        let deadline = Instant::now() + QUICK_TIMEOUT.min(session.timeout());
-        let client = session.client_with_deadline(deadline).wait_for_ready(false);
-        observe(&client, metrics_urls, QUICK_SILENCE).await
+) -> Result<Observation, client::Error> {
+    let client = session.client.within(session.timeout()).wait_for_ready(false);
+    let check = async || observe(&client, metrics_urls).await;
+    // `--wait` also gives a member time to start, as it does when etcd rejects the change.
+    let awaits_start = match proposal {
+        Proposal::Promote(_) => true,
+        Proposal::Remove(_) => !is_requested,
+        _ => false,
     };
-    let cluster = catch_up::repeat(until, check, |cluster| {
-        cluster.as_ref().is_ok_and(|cluster| needs_catch_up(cluster, proposal))
-    });
-    let cluster = match session.block_on(cluster) {
-        Ok(cluster) => cluster,
-        Err(error) => return Ok(Skipped(Some(reason(&error)))),
+    let may_improve = |forecast: Forecast| {
+        forecast.needs_catch_up() || awaits_start && forecast.risks.contains(&Risk::LosesQuorum)
     };
-    let forecast = match Forecast::new(&cluster, proposal) {
-        Ok(forecast) => forecast,
-        Err(unknown) => return Ok(Skipped(Some(unknown.to_string()))),
-    };
-    let report = Report { proposal, forecast };
-    for risk in &report.forecast.risks {
-        match risk {
-            // An election may end in time. Otherwise the change fails with its own explanation.
-            Risk::NoLeader => return Ok(Skipped(Some("no endpoint served a read in time".into()))),
-            // etcd rejects this itself.
-            Risk::DuplicateUrl { .. } => return Ok(Skipped::default()),
-            Risk::Zombie(_) | Risk::BreaksLearner(_) => {
-                let refusal = Error::with(Exit::Error, report.explain(risk));
-                return Err(refusal.hint("nothing was changed; --force skips this check"));
-            }
-            Risk::StillConnected { .. } => warn(report.explain(risk).text),
-            Risk::LosesQuorum | Risk::BrokenLinks(_) => warn(report.explain(risk)),
-        }
-    }
-    report.print_warnings();
-    let Forecast { risks, doubt, upgrade, .. } = &report.forecast;
-    if let Some(doubt) = doubt {
-        let remedy =
-            "add the leader's client URL to --endpoints, or its metrics URL to --metrics-urls";
-        warn(format!("{CANNOT_TELL}: {}; {remedy}", single_line(doubt)));
-    }
-    let loses_quorum = |risk: &Risk| matches!(risk, Risk::LosesQuorum | Risk::BrokenLinks(_));
-    if (risks.iter().any(loses_quorum) || doubt.is_some() || upgrade.is_some()) && is_interactive()
-    {
-        let seconds = GRACE.as_secs();
-        write_stderr_line(format!(
-            "Press Ctrl-C within {seconds} seconds to cancel. --force avoids this delay."
-        ));
-        std::thread::sleep(GRACE);
-    }
-    Ok(Skipped::default())
-}
-
-fn needs_catch_up(cluster: &Observation, proposal: Proposal<'_>) -> bool {
-    Forecast::new(cluster, proposal).is_ok_and(|forecast| forecast.needs_catch_up())
+    session.block_on(catch_up::repeat(until, check, |cluster| match cluster {
+        Ok(it) => !it.has_leader || Forecast::new(it, proposal).is_ok_and(may_improve),
+        Err(error) => error.is_transient(),
+    }))
 }
 
 struct Report<'a> {
@@ -169,30 +136,79 @@ struct Report<'a> {
 }
 
 impl<'a> Report<'a> {
-    fn request(
+    /// Returns the report of a check that the user did not ask for, whose failure stops nothing.
+    fn by_default(
         proposal: Proposal<'a>,
-        metrics_urls: &[Url],
-        until: Option<Instant>,
-        session: &Session,
-    ) -> Result<Self, Error> {
-        session.block_on(session.wait_until_ready())?;
-        let client = session.client.within(session.timeout()).wait_for_ready(false);
-        let check = async || observe(&client, metrics_urls, THOROUGH_SILENCE).await;
-        let cluster = catch_up::repeat(until, check, |cluster| match cluster {
-            Ok(cluster) => !cluster.has_leader || needs_catch_up(cluster, proposal),
-            Err(error) => error.is_transient(),
-        });
-        let cluster = session.run(cluster);
-        let cluster =
-            cluster.map_err(|error| error.map_text(|text| format!("{CANNOT_TELL}: {text}")))?;
-        Ok(Self { proposal, forecast: Forecast::new(&cluster, proposal).map_err(Error::new)? })
+        cluster: Result<Observation, client::Error>,
+    ) -> Result<Self, Skipped> {
+        let cluster = cluster.map_err(|error| Skipped(Some(reason(&error))))?;
+        let forecast =
+            Forecast::new(&cluster, proposal).map_err(|it| Skipped(Some(it.to_string())))?;
+        match forecast.risks.first() {
+            // An election may end in time. Otherwise the change fails with its own explanation.
+            Some(Risk::NoLeader) => Err(Skipped(Some("no endpoint served a read in time".into()))),
+            // etcd rejects this itself.
+            Some(Risk::DuplicateUrl { .. }) => Err(Skipped::default()),
+            _ => Ok(Self { proposal, forecast }),
+        }
     }
 
-    fn print_warnings(&self) {
-        self.warning().into_iter().for_each(warn);
-        if let Some(unchecked) = self.forecast.unchecked.describe() {
-            warn(format!("not checked: {}", single_line(&unchecked)));
+    fn is_safe(&self) -> bool {
+        self.forecast.risks.is_empty() && self.forecast.doubt.is_none()
+    }
+
+    /// Returns whether a risk stops the change without `--if-safe`.
+    fn is_harm(&self, risk: &Risk) -> bool {
+        match risk {
+            Risk::Zombie(_) | Risk::BreaksLearner(_) => true,
+            // Scripts grow a cluster by adding a voter, and then starting it.
+            Risk::LosesQuorum | Risk::BrokenLinks(_) => {
+                self.forecast.changes_voters && !matches!(self.proposal, Proposal::AddVoter(_))
+            }
+            _ => false,
         }
+    }
+
+    /// Refuses the change, or prints its warnings.
+    fn decide(&self, if_safe: bool) -> Result<(), Error> {
+        let mut findings = Findings::default();
+        for risk in &self.forecast.risks {
+            let finding = self.explain(risk);
+            match risk {
+                _ if if_safe || self.is_harm(risk) => findings.refuse(finding),
+                Risk::StillConnected { .. } => findings.warn(finding.text.into()),
+                _ => findings.warn(finding),
+            }
+        }
+        self.warning().into_iter().for_each(|warning| findings.warn(warning));
+        if let Some(unchecked) = self.forecast.unchecked.describe() {
+            findings.warn(format!("not checked: {}", single_line(&unchecked)).into());
+        }
+        if let Some(doubt) = &self.forecast.doubt {
+            let text = format!("{CANNOT_TELL}: {}", single_line(doubt));
+            let remedy =
+                "add the leader's client URL to --endpoints, or its metrics URL to --metrics-urls";
+            match if_safe {
+                true => findings.refuse(Diagnostic::new(text).hints([
+                    remedy,
+                    "if that is impossible, check which members run, and then omit --if-safe",
+                ])),
+                false => findings.warn(format!("{text}; {remedy}").into()),
+            }
+        }
+        let consent = Consent {
+            force: false,
+            yes: true,
+            writes: true,
+            can_ask: false,
+            refusal: Exit::Error,
+            declined: UNCHANGED,
+        };
+        findings.decide(consent, || Ok(String::new())).map(drop).map_err(|refusal| {
+            refusal
+                .map_text(|text| format!("{UNCHANGED}: {text}"))
+                .hints((!if_safe).then_some("to go on anyway, pass --force"))
+        })
     }
 
     /// Returns every open question, with its reason.
@@ -245,6 +261,9 @@ impl<'a> Report<'a> {
                 Proposal::AddVoter(_) => {
                     "add the member with --learner, start it, and then promote it"
                 }
+                Proposal::Promote(_) => {
+                    "first start the members that are down; `ekctl doctor` names them"
+                }
                 _ => "first repair the voters that are down; `ekctl doctor` prints the steps",
             }),
             Risk::BrokenLinks(links) => Diagnostic::new(format!(
@@ -273,6 +292,10 @@ impl<'a> Report<'a> {
                 Diagnostic::new(format!("{} already has that peer URL", single_line(owner)))
                     .hint(hint)
             }
+            Risk::Downgrading => {
+                Diagnostic::new("a downgrade is in progress, so a new member cannot start")
+                    .hint("finish the downgrade first, or end it with `ekctl downgrade cancel`")
+            }
             Risk::Zombie(name) => Diagnostic::new(format!(
                 "{} is listed, but the leader's raft status lacks it; changing this zombie \
                  member can crash every member of etcd 3.6",
@@ -296,24 +319,6 @@ impl<'a> Report<'a> {
         } else {
             "keep it running, because the quorum needs it; first repair the voters that are down"
         }
-    }
-
-    /// Returns the error of `--if-safe`.
-    fn refusal(&self) -> Option<Error> {
-        let reason = match self.forecast.risks.first() {
-            Some(risk) => self.explain(risk),
-            None => Diagnostic::new(format!(
-                "{CANNOT_TELL}: {}",
-                single_line(self.forecast.doubt.as_ref()?)
-            ))
-            .hint("the check needs the leader's metrics; add its client port to --endpoints")
-            .hint(format!("that port may serve only gRPC; {METRICS_HINT}"))
-            .hint("if that is impossible, check which members run, and then omit --if-safe"),
-        };
-        Some(Error::with(
-            Exit::Error,
-            reason.map_text(|text| format!("nothing was changed: {text}")),
-        ))
     }
 }
 
@@ -350,7 +355,7 @@ impl Show for Report<'_> {
         for risk in risks {
             writeln!(out, "Risk: {}", self.explain(risk))?;
         }
-        if risks.is_empty() && self.forecast.doubt.is_none() {
+        if self.is_safe() {
             writeln!(out, "Risks: none")?;
         }
         self.not_checked()
@@ -373,6 +378,7 @@ impl Show for Report<'_> {
                 Risk::LosesQuorum | Risk::BrokenLinks(_) => "loses-quorum",
                 Risk::StillConnected { .. } => "still-connected",
                 Risk::Zombie(_) => "zombie",
+                Risk::Downgrading => "downgrading",
                 Risk::BreaksLearner(_) => "breaks-learner",
                 Risk::DuplicateUrl { .. } => "duplicate-peer-url",
             };
@@ -381,7 +387,7 @@ impl Show for Report<'_> {
         let warning =
             self.warning().map(|it| json!({ "kind": "finishes-upgrade", "message": it.text }));
         let report = json!({
-            "is_safe": self.refusal().is_none(),
+            "is_safe": self.is_safe(),
             "voters": voters.collect::<Value>(),
             "quorum": self.forecast.quorum(),
             "risks": risks.collect::<Value>(),

@@ -13,7 +13,7 @@ use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{single_line, warn};
 use crate::cmd::{Error, Exit};
 use crate::excerpt::Url;
-use crate::ops::membership::{Observation, THOROUGH_SILENCE, observe};
+use crate::ops::membership::{Observation, observe};
 use crate::ops::survey::METRICS_HINT;
 use crate::text::count;
 
@@ -26,12 +26,15 @@ pub(super) fn run(
 ) -> Result<(), Error> {
     catch_up::reject_placeholder(session).map_err(|it| it.with_exit(Exit::BadConnection))?;
     let client = session.client_with_timeout().wait_for_ready(false);
-    let check = async || observe(&client, metrics_urls, THOROUGH_SILENCE).await;
+    let check = async || observe(&client, metrics_urls).await;
     let has_repeated = Cell::new(false);
     let may_improve = |cluster: &Observation, id| {
-        // A member that has only just started may have missed its own probe.
-        let has_gaps = || cluster.unchecked_for_stop(id).describe().is_some();
-        !cluster.can_stop(id) || has_gaps() && !has_repeated.replace(true)
+        // A member that has only just started may not have served its metrics.
+        let lacks_links = cluster.doubt_about_links(id).is_some();
+        let has_gaps = lacks_links || cluster.unchecked_for_stop(id).describe().is_some();
+        !cluster.can_stop(id)
+            || lacks_links && cluster.sees_links(id)
+            || has_gaps && !has_repeated.replace(true)
     };
     let cluster = catch_up::repeat(until, check, |cluster| match cluster {
         Ok(cluster) => {
@@ -45,7 +48,8 @@ pub(super) fn run(
     let member = select(&members, wanted).map_err(|error| Error::with(Exit::BadArgs, error))?;
     let (others, quorum) = (cluster.ready_voters_except(member.id), cluster.quorum());
     let lagging = cluster.lagging_voters_except(member.id);
-    let can_stop = cluster.can_stop(member.id);
+    let unknown_links = cluster.doubt_about_links(member.id);
+    let can_stop = cluster.can_stop(member.id) && unknown_links.is_none();
     let broken_links = cluster.broken_links(member.id);
     let doubt = cluster.doubt_about_others(member.id).filter(|_| !can_stop);
     let unchecked = cluster.unchecked_for_stop(member.id).describe().filter(|_| can_stop);
@@ -60,13 +64,19 @@ pub(super) fn run(
             "other_connected_voters": cluster.connected_voters_except(member.id),
             "other_up_to_date_voters": others,
             "quorum": quorum,
-            "not_checked": doubt.or(unchecked.as_deref()),
+            "not_checked": unknown_links.as_deref().or(doubt).or(unchecked.as_deref()),
             "broken_links": broken_links,
         });
         print_document(&document, session, context)?;
         return if can_stop { Ok(()) } else { Err(Error::reported(Exit::Error)) };
     }
     let name = single_line(&display_name(member));
+    if let Some(question) = unknown_links {
+        return Err(Error::new(format!(
+            "cannot tell whether {name} can stop: it leads, and nothing shows {}",
+            single_line(&question)
+        )));
+    }
     if let Some(doubt) = doubt {
         return Err(Error::new(format!(
             "cannot tell whether {name} can stop: {}",

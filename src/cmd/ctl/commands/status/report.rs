@@ -65,6 +65,12 @@ impl Report<'_> {
         let absence =
             if overview.roles.has_answering_voter { "no leader" } else { "leader unknown" };
         parts.extend(overview.leader().is_none().then(|| failure(absence)));
+        let follows = |member: &&MemberView| member.status().is_some_and(|it| it.leader != 0);
+        let stalled = overview.members.iter().filter(follows).filter_map(|it| overview.stall(it));
+        let stalled = stalled.count() as u64;
+        if stalled > 0 {
+            parts.push(failure(&format!("{} stalled", count(stalled, "member"))));
+        }
         let foreign = overview.foreign_endpoints.len() as u64;
         if foreign > 0 {
             parts.push(failure(&format!("{} outside this cluster", count(foreign, "endpoint"))));
@@ -107,7 +113,7 @@ impl Report<'_> {
         )
     }
 
-    /// Explains why a member has no status, or how it disagrees about the leader.
+    /// Explains why a member has no status, disagrees about the leader, or does not work.
     fn problem(&self, member: &MemberView) -> Option<String> {
         match member.answer.as_ref().map(|answer| answer.status.leader) {
             Err(why) => Some(why.clone()),
@@ -115,13 +121,14 @@ impl Report<'_> {
                 Some(format!("it {}", Roles::MISLISTED))
             }
             Ok(0) => Some("it has no leader".to_owned()),
-            Ok(own) => self.overview.leader().filter(|newest| *newest != own).map(|newest| {
-                format!(
+            Ok(own) => match self.overview.leader().filter(|newest| *newest != own) {
+                Some(newest) => Some(format!(
                     "its leader is {}, but another member's is {}",
                     self.name(own),
                     self.name(newest)
-                )
-            }),
+                )),
+                None => self.overview.stall(member).map(|why| format!("it is stalled: {why}")),
+            },
         }
     }
 

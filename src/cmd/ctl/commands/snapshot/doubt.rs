@@ -1,0 +1,85 @@
+//! Decides where a doubtful snapshot goes, and says why it is doubtful.
+
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+use crate::backup::{RemoteFile, is_url};
+use crate::cmd::input::{self, InputArgs, environment};
+use crate::cmd::output::{warn, write_note};
+use crate::cmd::{Error, Exit, Mode};
+use crate::diagnostic::Diagnostic;
+use crate::inspect::{self, Opening, StatusError};
+use crate::ops::snapshot_source::{Choice, Flaw};
+
+const FORCE_HINT: &str = "to accept a doubtful snapshot, pass --force";
+
+/// Returns the path for a doubtful snapshot, and the result of the command that saves it.
+pub(super) fn place(path: &Path, choice: &Choice) -> (PathBuf, Result<(), Error>) {
+    let doubt = |text: String| Err(Error::with(Exit::Conflict, text).hint(FORCE_HINT));
+    let Some(reason) = reason_to_keep(path, choice.revision) else {
+        let text = "the snapshot was saved, but it is doubtful".to_owned();
+        return (path.to_owned(), if choice.is_last_resort { Ok(()) } else { doubt(text) });
+    };
+    let mut beside = path.to_owned();
+    beside.as_mut_os_string().push(format!(".doubtful-{}", choice.revision));
+    (beside, doubt(format!("{} was not replaced, because {reason}", path.display())))
+}
+
+/// Says why the file at `path` may be better than a doubtful snapshot with this revision.
+fn reason_to_keep(path: &Path, revision: i64) -> Option<String> {
+    if path == "-" || is_vacant(path) {
+        return None;
+    }
+    match read_revision(path) {
+        Some(old) => (old > revision).then(|| format!("it has the higher revision {old}")),
+        None => Some("its revision cannot be read".to_owned()),
+    }
+}
+
+/// An empty file counts, because scripts reserve a name with `mktemp`.
+fn is_vacant(path: &Path) -> bool {
+    if is_url(path) {
+        let remote = RemoteFile::new(path, &environment());
+        return matches!(remote, Ok(Some(remote)) if matches!(remote.download(), Ok(None)));
+    }
+    match path.metadata() {
+        Ok(file) => file.len() == 0,
+        Err(error) => error.kind() == ErrorKind::NotFound,
+    }
+}
+
+fn read_revision(path: &Path) -> Option<i64> {
+    let input = input::open_for_checks(path, &InputArgs::default().options(), Mode::Native).ok()?;
+    let read = inspect::with_database(input.path(), &Opening::default(), |database| {
+        Ok::<_, StatusError>(inspect::current_revision(database.tx()).ok())
+    });
+    read.ok()?
+}
+
+/// Prints why the snapshot may be unsound, or which members were avoided. Returns the warning.
+pub(super) fn report(choice: &Choice) -> Option<String> {
+    const HINT: &str = "list all members in --endpoints, including those that are down; `ekctl \
+                        doctor` shows their state";
+    let Choice { endpoint, avoided, .. } = choice;
+    if choice.flaw.is_none() && !avoided.is_empty() {
+        write_note(format_args!(
+            "{}; the snapshot comes from {endpoint}, and `ekctl doctor` shows whether its data is right",
+            avoided.join("; ")
+        ));
+    } else if choice.is_substitute {
+        write_note(format_args!(
+            "no endpoint is a sound source; the snapshot comes from {endpoint}"
+        ));
+    }
+    let warning = match choice.flaw.as_ref()? {
+        Flaw::NotChecked(question) => Diagnostic::new(format!("not checked: {question}")),
+        Flaw::AnyMember(reason) | Flaw::MayBeOutdated(reason) => {
+            Diagnostic::new(format!("the snapshot may be outdated: {reason}")).hint(HINT)
+        }
+        Flaw::MayBeCorrupt(sign) => {
+            Diagnostic::new(format!("the snapshot may be corrupt: {sign}")).hint(HINT)
+        }
+    };
+    warn(&warning);
+    Some(warning.text)
+}

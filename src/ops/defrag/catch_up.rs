@@ -1,0 +1,61 @@
+//! Waits until a member has caught up, before and after its turn.
+
+use std::io;
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep};
+
+use super::leadership::is_leader;
+use super::report::{DefragError, Event, Report};
+use crate::ops::survey::Probe;
+
+const MAX_WAIT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+/// Whether a member may be defragmented.
+pub(super) enum Turn {
+    CaughtUp,
+    /// The member cannot catch up, and no leader sends it a snapshot.
+    WithoutQuorum,
+    PassedOver,
+}
+
+/// Only a member that `is_alone` in the run gets its turn without a quorum.
+pub(super) async fn before_turn(
+    member: &Probe,
+    is_alone: bool,
+    timeout: Duration,
+    report: Report<'_>,
+) -> io::Result<Turn> {
+    let (endpoint, deadline) = (&member.name, Instant::now() + timeout.min(MAX_WAIT));
+    let mut has_reported = false;
+    loop {
+        let status = member.status().await.required();
+        if is_alone && status.as_ref().is_ok_and(|status| status.leader == 0) {
+            return Ok(Turn::WithoutQuorum);
+        }
+        let Err(gap) = member.confirm_caught_up().await else { return Ok(Turn::CaughtUp) };
+        if is_alone && status.as_ref().is_ok_and(is_leader) {
+            return Ok(Turn::WithoutQuorum);
+        }
+        if !std::mem::replace(&mut has_reported, true) {
+            report(Event::AwaitsCatchUp { endpoint })?;
+        } else if Instant::now() >= deadline {
+            let reason = &format!("it has not caught up ({})", gap.reason);
+            return report(Event::Behind { endpoint, reason }).map(|()| Turn::PassedOver);
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+}
+
+/// Waits until the member has applied the writes that it missed.
+pub(super) async fn after_turn(member: &Probe) -> Result<(), DefragError> {
+    let started = Instant::now();
+    while member.confirm_caught_up().await.is_err() {
+        if started.elapsed() >= MAX_WAIT {
+            return Err(DefragError::Lagging { endpoint: member.name.clone(), after: MAX_WAIT });
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+    Ok(())
+}

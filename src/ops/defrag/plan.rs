@@ -1,0 +1,106 @@
+//! Checks the endpoints before a run, and again between two turns.
+
+use futures_util::future::join_all;
+use tokio::time::Instant;
+
+use super::leadership::is_leader;
+use super::report::{DefragError, Event, Report};
+use super::rolling::DefragOptions;
+use crate::client::choice::Candidate;
+use crate::client::members::header;
+use crate::client::{Cause, Client, Error};
+use crate::ops::survey::Probe;
+use crate::pb::etcdserverpb::StatusResponse;
+
+/// Returns the statuses and endpoints of the voters in processing order, and reports the others.
+pub(super) async fn plan(
+    client: &Client,
+    options: &DefragOptions<'_>,
+    report: Report<'_>,
+) -> Result<Vec<(StatusResponse, String)>, DefragError> {
+    if options.needs_cluster() {
+        let vetted = client.vet_endpoints().await?;
+        if let Some(doubt) = vetted.iter().find(|it| !it.is_in_cluster()).and_then(Candidate::doubt)
+        {
+            return Err(DefragError::Stray(doubt));
+        }
+    }
+    let mut members = find_voters(client, report).await?;
+    members.sort_by_key(|(status, _)| (is_leader(status), header(status).member_id));
+    let is_alone = members.len() == 1 && !options.needs_cluster();
+    if !is_alone && !options.force {
+        if let Err(DefragError::NoLeader) = check_leader(&members) {
+            return Err(DefragError::NoLeader);
+        }
+        for (_, endpoint) in members.extract_if(.., |(status, _)| status.leader == 0) {
+            report(Event::Behind { endpoint: &endpoint, reason: "it has no leader" })?;
+        }
+    }
+    // A load balancer can lead to another member than it did when the endpoints were chosen.
+    // Without a member list, equal IDs prove nothing, because separate clusters can have them.
+    let id = |at: usize| header(&members[at].0).member_id;
+    if let Some(at) = (1..members.len()).find(|at| options.whole_cluster && id(at - 1) == id(*at)) {
+        let (one, other) = (members[at - 1].1.clone(), members[at].1.clone());
+        return Err(DefragError::SameMember { one, other });
+    }
+    let mut alarms = members.iter().flat_map(|(status, _)| &status.errors);
+    if options.compact && alarms.any(|text| text.contains("CORRUPT")) {
+        return Err(DefragError::Corrupt);
+    }
+    Ok(members)
+}
+
+async fn find_voters(
+    client: &Client,
+    report: Report<'_>,
+) -> Result<Vec<(StatusResponse, String)>, DefragError> {
+    let started = Instant::now();
+    let replies = client
+        .endpoints()
+        .into_iter()
+        .map(async |endpoint| (client.at(&endpoint).status().await, started.elapsed(), endpoint));
+    let (mut members, mut proxies) = (Vec::new(), Vec::new());
+    for (status, took, endpoint) in join_all(replies).await {
+        match status {
+            Err(error) if is_dead(&error) => {
+                report(Event::Unreachable { endpoint: &endpoint, took, error: &error })?;
+            }
+            Err(error) => return Err(error.into()),
+            Ok(_) if client.at(&endpoint).is_grpc_proxy().await => proxies.push(endpoint),
+            Ok(status) if status.is_learner => report(Event::Learner { endpoint: &endpoint })?,
+            Ok(status) => members.push((status, endpoint)),
+        }
+    }
+    for endpoint in proxies {
+        if members.is_empty() {
+            return Err(Error::GrpcProxy { endpoint }.into());
+        }
+        report(Event::Proxy { endpoint: &endpoint })?;
+    }
+    Ok(members)
+}
+
+/// A member that takes the request and does not answer may still be defragmenting, so it is not dead.
+fn is_dead(error: &Error) -> bool {
+    let is_busy = error.failures().iter().any(|it| matches!(it.cause, Cause::Pending(_)));
+    matches!(error, Error::Unreachable(_) | Error::Deadline { .. }) && !is_busy
+}
+
+/// The next member stops serving, so all must still answer and have a leader, as at the start.
+pub(super) async fn check_again(client: &Client, members: &[Probe]) -> Result<(), DefragError> {
+    let mut statuses = Vec::new();
+    for member in members {
+        statuses.push((client.at(&member.name).status().await?, member.name.clone()));
+    }
+    check_leader(&statuses)
+}
+
+fn check_leader(members: &[(StatusResponse, String)]) -> Result<(), DefragError> {
+    match members.iter().find(|(status, _)| status.leader == 0) {
+        None => Ok(()),
+        Some(_) if members.iter().all(|(status, _)| status.leader == 0) => {
+            Err(DefragError::NoLeader)
+        }
+        Some((_, endpoint)) => Err(DefragError::CutOff { endpoint: endpoint.clone() }),
+    }
+}

@@ -1,0 +1,89 @@
+//! Tells a lost quorum from a member that is only cut off.
+//!
+//! Both look the same from that member. The quorum counts as lost only if too few voters can be
+//! serving out of this machine's sight.
+
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use tokio::time::Instant;
+
+use super::{Liveness, MemberSurvey, for_probes};
+use crate::client::members::Topology;
+use crate::client::{Cause, Client, Endpoint};
+use crate::pb::etcdserverpb::{Member, StatusResponse};
+use crate::schema::quorum;
+use crate::text::host::is_loopback;
+
+const PEER_PORT_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The voters of a cluster in which an endpoint has no working leader.
+#[derive(Debug, Default)]
+pub(crate) struct Census {
+    pub(crate) is_quorum_lost: bool,
+    /// The endpoint and the status of each voter that answers with its listed ID.
+    pub(crate) voters: Vec<(String, StatusResponse)>,
+}
+
+impl Census {
+    /// Without a member list, the result has no voters, and proves no loss.
+    pub(crate) async fn take(client: &Client) -> Self {
+        let client = &for_probes(client).wait_for_ready(false);
+        let survey = match Topology::discover_quickly(client).await {
+            Ok(topology) if topology.list_error.is_none() => MemberSurvey::new(topology, &[]),
+            _ => return Self::default(),
+        };
+        let liveness = survey.liveness(client, client).await;
+        let listed: Vec<_> = survey.members().iter().filter(|it| !it.is_learner).collect();
+        let (mut voters, mut unseen, mut may_serve) = (Vec::new(), 0, false);
+        for member in &listed {
+            let location = survey.locate(client, member).await;
+            match (&location.status, &liveness[&member.id]) {
+                (Ok(status), liveness) => {
+                    may_serve |= liveness.failure().is_none();
+                    voters.push((location.endpoint.clone(), status.clone()));
+                }
+                (Err(_), Liveness::Down) => {}
+                (Err(_), _) => unseen += usize::from(!survey.has_stopped(client, member).await),
+            }
+        }
+        Self { is_quorum_lost: !may_serve && unseen < quorum(listed.len()), voters }
+    }
+}
+
+/// Returns whether nothing listens at an address of this machine. On the way to another machine, a
+/// firewall can also refuse a connection.
+pub(crate) fn has_no_listener(address: &Endpoint, cause: Option<&Cause>) -> bool {
+    cause == Some(&Cause::Refused) && is_loopback(&address.name)
+}
+
+impl MemberSurvey {
+    /// Returns whether something shows that a member without a status does not run. Silence does not.
+    pub(crate) async fn has_stopped(&self, client: &Client, member: &Member) -> bool {
+        let location = self.locate(client, member).await;
+        if let Some(service) = client.service_at(&location.endpoint) {
+            return !service.workload.state().is_running;
+        }
+        // A member has a name once it has started.
+        if member.name.is_empty() {
+            return true;
+        }
+        let address = |url: &str| Endpoint::parse(url, false);
+        // The loopback address of a remote member leads to this machine.
+        let is_local = self.topology.own_seeds().any(|(seed, _)| address(seed).is_local());
+        if !is_local || !has_no_listener(&address(&location.endpoint), location.cause.as_ref()) {
+            return false;
+        }
+        let ports = member.peer_ur_ls.iter().map(|url| peer_port_answers(client, address(url)));
+        !join_all(ports).await.contains(&true)
+    }
+}
+
+async fn peer_port_answers(client: &Client, port: Endpoint) -> bool {
+    let deadline = Instant::now() + PEER_PORT_TIMEOUT;
+    match client.observe_port(&port, deadline).await {
+        Ok(greeting) if port.tls => greeting.into_handshake().is_some(),
+        Ok(_) => client.peer_page(&port, "/version", deadline).await.is_some(),
+        Err(_) => false,
+    }
+}

@@ -1,0 +1,192 @@
+//! Decides whether a member works: it completes a request through raft now.
+//!
+//! The request is the alarm list. It changes no key and needs no role, but it appends one entry to
+//! the log. A member answers it only after it has applied that entry, and so every earlier one.
+//! It also succeeds during an alarm, so a caller must check the alarms itself.
+//!
+//! Other signs prove less. A member that shuts down still answers heartbeats, one that receives a
+//! snapshot still reports its status, and one that has lost its WAL still serves linearizable reads.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use tokio::time::{Instant, sleep};
+
+use super::probe::{MAX_ATTEMPTS, pause};
+use super::{Evidence, Gap, MemberSurvey, Probe, Reply, Source, lag};
+use crate::client::members::{Location, advertises, display_name, reason};
+use crate::client::{Cause, Client, Error};
+use crate::pb::errors;
+use crate::pb::etcdserverpb::alarm_request::AlarmAction;
+use crate::pb::etcdserverpb::{AlarmRequest, AlarmResponse, Member};
+
+/// The longest wait for a member. It is a client's usual timeout.
+const MAX_WAIT: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+
+/// The result of the raft probe for one member.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Liveness {
+    Works,
+    /// The member did not complete the request, for this reason.
+    Fails(String),
+    /// An address that the user gave for the member refuses connections.
+    Down,
+    /// The member cannot be asked. Only then does an indirect sign count.
+    Unknown(Gap),
+}
+
+impl Liveness {
+    pub(crate) fn failure(&self) -> Option<&str> {
+        match self {
+            Self::Fails(reason) => Some(reason),
+            _ => None,
+        }
+    }
+}
+
+/// Shortens the client's timeout to the longest wait of a probe.
+pub(crate) fn for_probes(client: &Client) -> Client {
+    client.within(client.limit().map_or(MAX_WAIT, |at| MAX_WAIT.min(at - Instant::now())))
+}
+
+impl Probe {
+    /// Sends the probe to a voter.
+    pub(crate) async fn liveness(&self) -> Liveness {
+        let port = match &self.port {
+            Ok(port) => for_probes(port).require_leader(true),
+            Err(why) => return Liveness::Unknown(self.gap(Source::Status, why)),
+        };
+        let request = AlarmRequest { action: AlarmAction::Get.into(), ..AlarmRequest::default() };
+        let mut attempt = 1;
+        loop {
+            let reply = match port.alarm(request).await {
+                Err(error) if is_stalled(&error) => return Liveness::Fails(reason(&error)),
+                reply => reply.map_err(|error| reason(&error)),
+            };
+            let is_misrouted = reply.as_ref().is_ok_and(|reply| {
+                reply.sender().is_some_and(|sender| sender != self.id) && attempt < MAX_ATTEMPTS
+            });
+            match Evidence::new(self.id, &self.name, Source::Raft, reply) {
+                Evidence::Found(_) => return Liveness::Works,
+                Evidence::Missing(_) if is_misrouted => pause(self.id, attempt).await,
+                Evidence::Missing(gap) => return Liveness::Unknown(gap),
+            }
+            attempt += 1;
+        }
+    }
+
+    /// Fails unless a voter has every committed entry. If it rejects the probe, a linearizable read
+    /// decides.
+    pub(crate) async fn confirm_caught_up(&self) -> Result<(), Gap> {
+        match self.liveness().await {
+            Liveness::Works => Ok(()),
+            Liveness::Fails(reason) => Err(self.gap(Source::Raft, reason)),
+            Liveness::Down | Liveness::Unknown(_) => self.read().await.required().map(drop),
+        }
+    }
+
+    /// A learner cannot take the request, so it must apply the entry of a voter's probe instead.
+    async fn follow(&self, committed: u64, until: Instant) -> Liveness {
+        loop {
+            let status = match self.status().await.required() {
+                Ok(status) => status,
+                Err(gap) => return Liveness::Fails(gap.reason),
+            };
+            match lag(&status, committed) {
+                Some(0) => return Liveness::Works,
+                _ if Instant::now() < until => sleep(POLL_INTERVAL).await,
+                _ => return Liveness::Fails("it has not applied the latest entries".to_owned()),
+            }
+        }
+    }
+}
+
+/// Returns whether the member failed, as opposed to rejecting the request before raft. etcd rejects
+/// a call without a login that way.
+fn is_stalled(error: &Error) -> bool {
+    error.is_transient() || error.is(errors::TOO_MANY_REQUESTS)
+}
+
+impl MemberSurvey {
+    /// Probes each member as soon as it is found. `search` has the timeout for finding it.
+    pub(crate) async fn liveness(
+        &self,
+        search: &Client,
+        client: &Client,
+    ) -> BTreeMap<u64, Liveness> {
+        let checks = self.members().iter().map(async |member| {
+            let location = self.locate(search, member).await;
+            let probe = Probe::new(client, member.id, &display_name(member), &location.endpoint);
+            let liveness = match &location.status {
+                Err(why) => Some(self.judge_absence(member, location, &probe, why)),
+                Ok(status) if status.leader == 0 => {
+                    Some(Liveness::Fails("it has no leader".to_owned()))
+                }
+                Ok(status) if status.is_learner => None,
+                Ok(_) => Some(probe.liveness().await),
+            };
+            (probe, location, liveness)
+        });
+        let mut results = join_all(checks).await;
+        let mut refusing: Vec<_> = results
+            .iter_mut()
+            .filter(|(_, at, it)| at.cause == Some(Cause::Refused) && *it != Some(Liveness::Down))
+            .collect();
+        // The user can have another name for a member's address.
+        if refusing.len() <= self.count_unlisted_refusals() {
+            refusing.iter_mut().for_each(|(.., liveness)| *liveness = Some(Liveness::Down));
+        }
+        let voter = results.iter().find(|(.., it)| *it == Some(Liveness::Works));
+        let all = results.iter().map(async |(probe, _, liveness)| {
+            let liveness = match liveness {
+                Some(liveness) => liveness.clone(),
+                None => check_learner(client, probe, voter.map(|(voter, ..)| voter)).await,
+            };
+            (probe.id, liveness)
+        });
+        join_all(all).await.into_iter().collect()
+    }
+
+    /// Judges a member that has reported no status.
+    fn judge_absence(&self, member: &Member, at: &Location, probe: &Probe, why: &str) -> Liveness {
+        let topology = &self.topology;
+        match at.cause {
+            _ if topology
+                .refusals()
+                .any(|it| advertises(member, it) && !topology.is_shared(it)) =>
+            {
+                Liveness::Down
+            }
+            Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_)) => {
+                Liveness::Fails(why.to_owned())
+            }
+            // An advertised URL can be wrong, or closed to this machine.
+            _ => Liveness::Unknown(probe.gap(Source::Status, why)),
+        }
+    }
+
+    fn count_unlisted_refusals(&self) -> usize {
+        let is_listed = |url: &str| self.members().iter().any(|member| advertises(member, url));
+        self.topology.refusals().filter(|url| !is_listed(url)).count()
+    }
+}
+
+/// `voter` has just completed the probe.
+async fn check_learner(client: &Client, learner: &Probe, voter: Option<&Probe>) -> Liveness {
+    let Some(voter) = voter else {
+        return Liveness::Unknown(learner.gap(Source::Raft, "no voter completes a request"));
+    };
+    let until = for_probes(client).limit().unwrap_or_else(Instant::now);
+    match voter.status().await.required() {
+        Ok(status) => learner.follow(status.raft_index, until).await,
+        Err(gap) => Liveness::Unknown(gap),
+    }
+}
+
+impl Reply for AlarmResponse {
+    fn sender(&self) -> Option<u64> {
+        Some(self.header?.member_id)
+    }
+}

@@ -1,0 +1,141 @@
+//! What `member`, `defrag`, `snapshot save` and `downgrade` do about a fault, without any flag.
+
+use std::fs;
+
+use super::bench::Bench;
+use super::scripted_cluster::{Cluster, Loss, State};
+use crate::support::fixtures::read_fixture;
+
+/// Returns a cluster in which the members from `first` on have this state.
+fn cluster_with(state: State, first: usize) -> Cluster {
+    let mut cluster = Cluster::healthy(3);
+    cluster.members[first - 1..].iter_mut().for_each(|member| member.state = state);
+    cluster
+}
+
+/// Returns a cluster in which m1 is cut off, and the others have this state.
+fn cut_off(others: State) -> Cluster {
+    let mut cluster = cluster_with(others, 2);
+    cluster.members[0].state = State::CutOff;
+    cluster
+}
+
+#[tokio::test]
+async fn member_that_only_serves_reads_does_not_count() {
+    let bench = Bench::new();
+    for (command, text) in [
+        ("status", "1 member stalled"),
+        ("status --can-stop m2", "m3 is not completing requests"),
+        ("member remove m2", "nothing was changed: m3 is not completing requests"),
+        ("doctor --sample 0 --skip-hash", "reads work on m3, but a request through raft fails"),
+    ] {
+        let run = bench.run(cluster_with(State::Stalls, 3), &[1], command).await;
+        assert!(run.code == 1 && run.says(text) && run.effects.is_empty(), "{command}: {run:?}");
+    }
+    for command in ["member remove m3", "member remove m2 --force"] {
+        let run = bench.run(cluster_with(State::Stalls, 3), &[1], command).await;
+        assert!(run.code == 0 && run.has("MemberRemove"), "{command}: {run:?}");
+    }
+}
+
+#[tokio::test]
+async fn refused_connection_proves_a_member_down_only_at_a_given_address() {
+    let bench = Bench::new();
+    for (endpoints, text) in [(&[1][..], "cannot tell whether m2"), (&[1, 3], "do not stop m2")] {
+        let mut cluster = cluster_with(State::Down, 3);
+        cluster.losses.extend(["/metrics", "/debug/vars"].map(|it| (0, it, Loss::Removed)));
+        let run = bench.run(cluster, endpoints, "status --can-stop m2").await;
+        assert!(run.code == 1 && run.says(text), "{endpoints:?}: {run:?}");
+    }
+}
+
+#[tokio::test]
+async fn rejected_probe_proves_nothing() {
+    let mut cluster = Cluster::healthy(3);
+    cluster.losses.push((3, "/Alarm", Loss::Removed));
+    let run = Bench::new().run(cluster, &[1], "status").await;
+    assert!(run.code == 0 && run.says("Not checked: whether m3 works"), "{run:?}");
+}
+
+#[tokio::test]
+async fn addition_during_a_downgrade_is_a_risk() {
+    let bench = Bench::new();
+    for (flag, code) in [("", 0), ("--if-safe", 1)] {
+        let mut cluster = Cluster::healthy(3);
+        cluster.is_downgrading = true;
+        let command = format!("member add m4 --learner --peer-urls http://127.0.0.1:1 {flag}");
+        let run = bench.run(cluster, &[1], &command).await;
+        assert!(run.says("a downgrade is in progress, so a new member cannot start"), "{run:?}");
+        assert_eq!((run.code, run.has("MemberAdd")), (code, code == 0), "{run:?}");
+    }
+}
+
+#[tokio::test]
+async fn downgrade_to_3_4_needs_force() {
+    let bench = Bench::new();
+    for (arguments, code) in [("3.4", 1), ("3.4.0", 1), ("3.4 --force", 0), ("3.5", 0)] {
+        let command = format!("downgrade enable {arguments}");
+        let run = bench.run(Cluster::healthy(3), &[1], &command).await;
+        assert_eq!((run.code, run.says("Downgrade enable success")), (code, code == 0), "{run:?}");
+    }
+}
+
+#[tokio::test]
+async fn defragmentation_passes_over_a_member_that_does_not_work() {
+    let bench = Bench::new();
+    for (state, endpoints, flags, code, turns) in [
+        (State::Down, &[3, 2, 1][..], "", 1, 2),
+        (State::Down, &[1], "--cluster", 1, 2),
+        (State::Lags, &[1], "--cluster --command-timeout 3s", 1, 2),
+        (State::Lags, &[3], "--force", 0, 1),
+    ] {
+        let run = bench.run(cluster_with(state, 3), endpoints, &format!("defrag {flags}")).await;
+        let count = run.effects.iter().filter(|it| *it == "Defragment").count();
+        assert_eq!((run.code, count), (code, turns), "{state:?} with {flags}: {run:?}");
+    }
+}
+
+#[tokio::test]
+async fn doubtful_snapshot_succeeds_only_if_the_quorum_is_lost() {
+    let bench = Bench::new();
+    for (others, flag, code) in
+        [(State::Works, "", 7), (State::Works, "--force", 0), (State::Down, "", 0)]
+    {
+        let file = bench.home.path().join("new.db");
+        fs::write(&file, "").unwrap();
+        let run = bench.run(cut_off(others), &[1], &format!("snapshot save new.db {flag}")).await;
+        assert_eq!((run.code, &run.effects[..]), (code, &["Snapshot m1".into()][..]), "{run:?}");
+        assert!(file.metadata().unwrap().len() > 0);
+    }
+}
+
+#[tokio::test]
+async fn lost_quorum_does_not_excuse_an_older_survivor() {
+    let mut cluster = cut_off(State::Down);
+    (cluster.members[1].state, cluster.members[1].revision) = (State::CutOff, 51);
+    let run = Bench::new().run(cluster, &[1], "snapshot save - >/dev/null").await;
+    assert_eq!(run.code, 7, "{run:?}");
+}
+
+#[tokio::test]
+async fn doubtful_snapshot_replaces_only_a_file_that_is_known_to_be_no_newer() {
+    let bench = Bench::new();
+    // etcdutl reports the revision 703 for this file.
+    let snapshot = read_fixture("bolt/compacted-3.6.14.snapshot.db");
+    let packed = zstd::encode_all(&snapshot[..], 1).unwrap();
+    for (old, revision, is_kept) in [
+        (&snapshot[..], 702, true),
+        (&snapshot, 703, false),
+        (&packed, 704, false),
+        (b"unreadable", 705, true),
+    ] {
+        let path = |name: &str| bench.home.path().join(name);
+        fs::write(path("old.db"), old).unwrap();
+        let mut cluster = cut_off(State::Down);
+        cluster.members[0].revision = revision;
+        let run = bench.run(cluster, &[1], "snapshot save old.db").await;
+        assert_eq!(run.code, if is_kept { 7 } else { 0 }, "{run:?}");
+        assert_eq!(fs::read(path("old.db")).unwrap() == old, is_kept, "{run:?}");
+        assert_eq!(path(&format!("old.db.doubtful-{revision}")).exists(), is_kept, "{run:?}");
+    }
+}
