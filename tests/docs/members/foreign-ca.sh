@@ -72,3 +72,20 @@ for tool in $CA_TOOLS; do
   systemctl stop
   rm -r "$work/hosts/1/var/lib/etcd"
 done
+
+# A bundle is left as it is, in the directory and on the host.
+cp ca.crt single.crt
+cat old-ca.crt >>ca.crt
+! (follow certificates#renew-the-ca) || fail "the guide renews a bundle"
+mv ca.crt "$installed/ca.crt" && mv single.crt ca.crt
+! (follow certificates#install-the-renewed-ca) || fail "the guide overwrites a bundle"
+
+# An expired CA can be renewed too.
+: >index.txt
+printf '[ca]\ndefault_ca=old\n[old]\ndatabase=index.txt\nnew_certs_dir=.\nrand_serial=yes\npolicy=names\ncopy_extensions=copy\n[names]\nCN=optional\nO=optional\nC=optional\n' >expired.cnf
+openssl x509 -in ca.crt -x509toreq -key ca.key -copy_extensions copy -out ca.csr
+openssl ca -batch -config expired.cnf -selfsign -keyfile ca.key -md sha256 -preserveDN -notext -in ca.csr \
+  -startdate 20200101000000Z -enddate 20210101000000Z -out ca.crt
+! openssl verify -CAfile ca.crt m1/server.new || fail "the CA has not expired"
+follow certificates#renew-the-ca
+openssl verify -CAfile ca.crt m1/server.new
