@@ -471,8 +471,8 @@ catalog! {
     }
     Fragmentation {
         meaning: "much of the database file is free space",
-        repair: "Run `ekctl defrag --cluster --move-leader --endpoints CLIENT_URLS`. A member \
-            serves no requests while it defragments.",
+        repair: "Run `ekctl defrag --cluster --endpoints CLIENT_URLS`. A member serves no requests \
+            while it defragments.",
         page: "guides/database-full.md",
     }
     ManyLeases {
