@@ -198,6 +198,10 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
             "the quota is unknown; if the database is still full, repeat the defragmentation \
              with --compact, which discards the old revisions",
         ),
+        // Only a compaction makes the size in use outdated.
+        (Need::Compaction, true) if states().all(|state| state.compact_revision < 0) => {
+            finding.then(plan(Remedy::Compact))
+        }
         (Need::Compaction, true) => {
             let smallest = states().filter_map(|state| state.quota).min().unwrap_or(0);
             finding.then(plan(Remedy::CompactAbove(safe_size(smallest))))

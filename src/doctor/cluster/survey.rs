@@ -118,7 +118,7 @@ pub(crate) struct State {
     /// report no applied index.
     pub(crate) lag: Option<u64>,
     pub(crate) quota: Option<i64>,
-    /// 0 if unknown.
+    /// -1 before the first compaction, and 0 if unknown.
     pub(super) compact_revision: i64,
     pub(super) metrics_error: Option<String>,
     pub(super) gateway: Option<Gateway>,

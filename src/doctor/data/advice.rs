@@ -401,7 +401,7 @@ fn make_room(
     // The estimate reads the whole database, so it is made only if it can allow the repair.
     let disk = &mut member.state.disk;
     let lacks_room = disk.free.data.is_some_and(|free| free < disk.in_use);
-    if matches!(remedy, Remedy::CompactAbove(_)) && lacks_room {
+    if matches!(remedy, Remedy::CompactAbove(_) | Remedy::Compact) && lacks_room {
         remedy = Remedy::Compact;
         disk.in_use = subject.size_after_compaction().unwrap_or(disk.in_use);
     }
@@ -433,7 +433,11 @@ fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Procedure> {
         let text =
             "This keeps the quota. If the alarm returns, delete keys and run `ekctl doctor`.";
         let quota = configured.filter(|quota| *quota > 0).unwrap_or(size.cast_signed());
-        steps.push(make_room(subject, text, Remedy::CompactAbove(safe_size(quota)), true));
+        let remedy = match facts.compacted {
+            Some(1..) => Remedy::CompactAbove(safe_size(quota)),
+            _ => Remedy::Compact,
+        };
+        steps.push(make_room(subject, text, remedy, true));
     }
     // Two options can be impossible for the same reason.
     if steps.len() > 1 && steps.first() == steps.last() {

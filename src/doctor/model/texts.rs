@@ -124,7 +124,7 @@ fn single_member_is_not_reached_at_an_outdated_address() {
     settings.set("advertise-client-urls", "http://10.0.1.1:2379");
     let plans = of_node(&situation, &subject(&situation, &settings));
     let addresses = commands(&plans[2]).into_iter().map(|it| it.rsplit(' ').next().unwrap());
-    assert_eq!(Vec::from_iter(addresses), ["http://10.0.1.1:2379"; 5]);
+    assert_eq!(Vec::from_iter(addresses), ["http://10.0.1.1:2379"; 4]);
 }
 
 #[test]

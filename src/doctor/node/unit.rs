@@ -29,6 +29,15 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
             Some(true) => continue,
             None => "the doctor cannot look it up",
             Some(false) if is_elsewhere => "it is missing here, but the node itself may have it",
+            Some(false)
+                if *may_appear && *kind == Requirement::Program && settings.has_host_paths =>
+            {
+                found.is_inconclusive = true;
+                found.warnings.push(format!(
+                    "{name} in {key} {problem}, so systemd fails unless the unit provides it"
+                ));
+                continue;
+            }
             Some(false) if *may_appear => "it is missing, but the unit may create it",
             Some(false) => {
                 let text = format!("systemd cannot start the unit: {name} in {key} {problem}");

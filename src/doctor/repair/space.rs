@@ -11,7 +11,7 @@ pub(crate) enum Remedy {
     /// Defragment, and then compact if a database is still larger than this. etcd updates its size in
     /// use only at a write, so after a compaction under NOSPACE, only a defragmentation measures it.
     CompactAbove(i64),
-    /// Compact at once, because the disk has no room for a copy of the old revisions.
+    /// Compact at once. The size in use is current, or the disk has no room for the old revisions.
     Compact,
 }
 
@@ -51,7 +51,11 @@ impl FreeSpace {
                 let text = format!(
                     "Discard the old revisions only if a database is still too large{alarm}."
                 );
-                (Effect::Compact, defragment(false).then(compact(text, Some(size))))
+                let caution = Plan::note(
+                    "Skip the first defragmentation if a disk lacks room for it. A failed one \
+                     leaves `member/snap/db.tmp*`, which you must delete.",
+                );
+                (Effect::Compact, caution.then(defragment(false)).then(compact(text, Some(size))))
             }
             Remedy::Compact => {
                 let text = format!(

@@ -468,13 +468,17 @@ fn corrupt_alarm_is_cleared_only_when_the_remaining_voters_agree() {
 
 #[test]
 fn nospace_advice_is_the_least_that_suffices() {
-    let cases: [(Fault, _); 5] = [
+    let cases: [(Fault, _); 6] = [
         (|_| {}, "alarm disarm @231"),
         (|m| m.quota = Some(400_000_000), "defrag --disarm @231"),
         (
             |m| m.quota = Some(350_000_000),
             "backup @2, defrag @231, defrag --compact --disarm --if \
              'size>280000000' @231",
+        ),
+        (
+            |m| (m.quota, m.compact_revision) = (Some(350_000_000), -1),
+            "backup @2, defrag --compact --disarm @231",
         ),
         (|m| (m.quota, m.compact_revision) = (Some(350_000_000), 9), "defrag --disarm @231"),
         (|m| m.status.errors.push("alarm:CORRUPT".into()), ""),

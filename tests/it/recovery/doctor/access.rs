@@ -246,12 +246,13 @@ fn unit_needs_its_program_its_user_and_its_paths() {
     for line in [
         "User=no-such-user\nDynamicUser=yes".to_owned(),
         "StateDirectory=absent\nReadWritePaths=/var/lib/absent".to_owned(),
-        run(&format!("{absent}/etcd")) + "\nExecStartPre=/bin/download",
         run(&format!("@{} another-name", program(&work))),
     ] {
         write_unit(&work, &line, flags);
         doctor(&work, 0, UNIT);
     }
+    write_unit(&work, &(run(&format!("{absent}/etcd")) + "\nExecStartPre=/bin/true"), flags);
+    assert_has(&doctor(&work, 2, UNIT)["warnings"], "unless the unit provides it");
 
     let flags = format!("--data-dir {}", work.path("disk/data").display());
     write_unit(&work, &format!("WorkingDirectory=-{absent}"), &flags);

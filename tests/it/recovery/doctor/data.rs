@@ -123,7 +123,10 @@ fn recommended_commands_clear_nospace() {
 fn compaction_follows_a_backup_and_needs_a_confirmed_address() {
     let alarm = WriteRequest::Alarm(AlarmRequest { action: 1, member_id: 1, alarm: 1 });
     let work = Workspace::serving([put("a", "1"), put("a", "2"), alarm]);
-    work.expect(0, "ekd run --data-dir data -- true");
+    let plan =
+        work.json(0, "ekd run --data-dir data -- true; ekutl doctor data")["steps"].to_string();
+    assert!(plan.contains("defrag --compact --disarm --command-timeout"), "{plan}");
+    work.expect(0, "ekd run --data-dir data -- ekctl compaction 2 --physical");
     work.expect(0, "printf 'ETCD_%s\n' DATA_DIR=$PWD/data {LISTEN,ADVERTISE}_CLIENT_URLS=http://127.0.0.1:1 >etcd.env");
     for (input, address) in [("data", "CLIENT_URLS"), ("--config etcd.env", "http://127.0.0.1:1")] {
         let report = work.json(0, &format!("ekutl doctor {input}"));
