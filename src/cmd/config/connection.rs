@@ -127,7 +127,7 @@ pub(crate) fn context_value(flags: &Inherited) -> Option<String> {
 impl Connection {
     fn with(mut self, settings: Layer) -> Self {
         self.sources = settings.sources();
-        self.flags.given.extend(settings.into_untyped());
+        self.flags.given.extend(settings.into_implicit());
         self
     }
 

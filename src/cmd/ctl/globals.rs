@@ -2,14 +2,17 @@
 
 use std::ffi::OsString;
 
+use clap::Parser;
+
 use crate::cmd::Error;
-use crate::cmd::parser::NATIVE_ONLY;
+use crate::cmd::config::flag::Flag;
+use crate::cmd::parser::{Given, NATIVE_ONLY};
 use crate::container::Selector;
 use crate::go::flags::GoDuration;
 use crate::pb::redact::debug_only;
 
 /// Connection, authentication and output flags.
-#[derive(Clone, clap::Args)]
+#[derive(Clone, Parser)]
 pub(crate) struct Globals {
     /// Comma-separated client addresses
     #[arg(long, global = true, value_name = "strings", default_value = "127.0.0.1:2379")]
@@ -205,7 +208,69 @@ pub(crate) struct Globals {
 // Several flags hold a password or a token.
 debug_only!(Globals: context, write_out);
 
+impl Default for Globals {
+    fn default() -> Self {
+        Self::parse_from(["ekctl"])
+    }
+}
+
 impl Globals {
+    /// Adds settings that were not parsed with the command line, such as those of variables.
+    pub(crate) fn with<'g>(
+        mut self,
+        settings: impl IntoIterator<Item = &'g Given>,
+    ) -> Result<Self, Error> {
+        for given in settings {
+            self.set(given).map_err(|reason| {
+                Error::usage(format!("invalid value for --{}: {reason}", given.name))
+            })?;
+        }
+        Ok(self)
+    }
+
+    fn set(&mut self, given: &Given) -> Result<(), String> {
+        let Some(flag) = Flag::named(&given.name) else {
+            match given.name.as_str() {
+                "color" => self.color = Some(given.parse()?),
+                "debug" => self.debug = given.parse()?,
+                "hex" => self.hex = given.parse()?,
+                "write-out" => self.write_out = given.parse()?,
+                // A group of commands can declare more flags, as `endpoint` does.
+                _ => {}
+            }
+            return Ok(());
+        };
+        match flag {
+            Flag::AuthJwtToken => self.auth_jwt_token = given.parse()?,
+            Flag::Cacert => self.cacert = given.values.last().cloned(),
+            Flag::Cert => self.cert = given.values.last().cloned(),
+            Flag::CommandTimeout => self.command_timeout = given.parse()?,
+            Flag::Container => self.container = Some(given.parse()?),
+            Flag::Context => self.context = given.parse()?,
+            Flag::DialTimeout => self.dial_timeout = given.parse()?,
+            Flag::DiscoverySrv => self.discovery_srv = given.parse()?,
+            Flag::DiscoverySrvName => self.discovery_srv_name = given.parse()?,
+            Flag::Endpoints => self.endpoints = given.texts()?,
+            Flag::InsecureDiscovery => self.insecure_discovery = given.parse()?,
+            Flag::InsecureSkipTlsVerify => self.insecure_skip_tls_verify = given.parse()?,
+            Flag::InsecureTransport => self.insecure_transport = given.parse()?,
+            Flag::KeepaliveTime => self.keepalive_time = given.parse()?,
+            Flag::KeepaliveTimeout => self.keepalive_timeout = given.parse()?,
+            Flag::Key => self.key = given.values.last().cloned(),
+            Flag::KubeContext => self.kube_context = Some(given.parse()?),
+            Flag::MaxRecvBytes => self.max_recv_bytes = given.parse()?,
+            Flag::MaxRequestBytes => self.max_request_bytes = given.parse()?,
+            Flag::Member => self.member = given.texts()?,
+            Flag::Password => self.password = given.parse()?,
+            Flag::PasswordFile => self.password_file = Some(given.parse()?),
+            Flag::Pod => self.pod = Some(given.parse()?),
+            Flag::TlsServerName => self.tls_server_name = Some(given.parse()?),
+            Flag::User => self.user = given.parse()?,
+            Flag::WaitForReady => self.wait_for_ready = given.parse()?,
+        }
+        Ok(())
+    }
+
     /// Returns the container or Pod that the flags name.
     pub(crate) fn selector(&self) -> Result<Option<Selector>, Error> {
         let [container, pod, context] =

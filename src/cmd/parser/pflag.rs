@@ -4,7 +4,9 @@
 //! `int`, `uint`, `duration` or `strings`. Any other name is a string, and a switch is a bool.
 
 use std::ffi::{OsStr, OsString};
+use std::fmt::Display;
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
+use std::str::FromStr;
 
 use clap::builder::{PossibleValue, ValueParser};
 use clap::{Arg, ArgAction, Command, ValueHint};
@@ -301,6 +303,17 @@ pub(crate) struct Given {
 debug_only!(Given: name, inherited);
 
 impl Given {
+    /// Returns the items of a list.
+    pub(crate) fn texts(&self) -> Result<Vec<String>, String> {
+        let texts = self.values.iter().map(|value| value.to_str().map(str::to_owned));
+        texts.collect::<Option<_>>().ok_or_else(|| "not UTF-8".to_owned())
+    }
+
+    /// Returns the value of a flag that is no list.
+    pub(crate) fn parse<T: FromStr<Err: Display>>(&self) -> Result<T, String> {
+        self.texts()?.concat().parse().map_err(|error: T::Err| error.to_string())
+    }
+
     /// Returns the arguments for clap: one `--name=value` per value.
     pub(crate) fn canonical(&self) -> Vec<OsString> {
         let with = |value: &OsStr| {

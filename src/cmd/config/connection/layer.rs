@@ -76,7 +76,7 @@ impl Layer {
     }
 
     /// Returns the flags that do not come from the command line.
-    pub(super) fn into_untyped(self) -> impl Iterator<Item = Given> {
+    pub(super) fn into_implicit(self) -> impl Iterator<Item = Given> {
         self.0.into_iter().filter(|entry| entry.source != Source::Flag).map(|entry| entry.given)
     }
 

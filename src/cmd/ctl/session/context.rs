@@ -6,8 +6,6 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Instant;
 
-use clap::{Args, FromArgMatches};
-
 use super::discovery::discover;
 use super::{Behavior, Reach, Session, Setup, empty_target};
 use crate::client::choice::ClusterPin;
@@ -101,7 +99,7 @@ impl Context {
 
     /// Creates a native context that never prompts and never runs a password command.
     pub(crate) fn unattended(inherited: Inherited) -> Result<Self, Error> {
-        let globals = globals_of(&inherited)?;
+        let globals = Globals::default().with(&inherited.given)?;
         Ok(Self {
             may_prompt: false,
             ..Self::new(Mode::Native, &[], globals, inherited, Vec::new())
@@ -117,8 +115,7 @@ impl Context {
 
     /// Creates an isolated context that reaches a member as its own settings describe.
     pub(crate) fn for_member(access: &Access<'_>) -> Result<Self, Error> {
-        let no_flags = Inherited::default();
-        let mut globals = globals_of(&no_flags)?;
+        let mut globals = Globals::default();
         match &access.target {
             Target::Endpoint(url) => globals.endpoints = vec![url.address()],
             Target::Workload(Workload::Container(it)) => globals.container = Some(it.name.clone()),
@@ -131,7 +128,7 @@ impl Context {
         if let Some([cert, key]) = &access.client {
             (globals.cert, globals.key) = (Some(cert.into()), Some(key.into()));
         }
-        Ok(Self::isolated(globals, no_flags))
+        Ok(Self::isolated(globals, Inherited::default()))
     }
 
     /// Creates an isolated context with only the settings of `cluster`.
@@ -141,7 +138,8 @@ impl Context {
         if let Some(password) = password {
             password.read_into(&mut inherited, true)?;
         }
-        Ok(Self { reach: Reach::Any, ..Self::isolated(globals_of(&inherited)?, inherited) })
+        let globals = Globals::default().with(&inherited.given)?;
+        Ok(Self { reach: Reach::Any, ..Self::isolated(globals, inherited) })
     }
 
     /// Returns the start of the command plus `--command-timeout`.
@@ -218,11 +216,8 @@ impl Context {
     pub(crate) fn configure_knowing(&mut self, known: &[&str]) -> Result<Setup, Error> {
         self.check_surplus()?;
         let Connection { flags: inherited, context, guard, origin, .. } = self.resolve(known)?;
-        let globals = if inherited.given == self.inherited.given {
-            self.globals.clone().without_empty()
-        } else {
-            globals_of(&inherited)?
-        };
+        let implicit = inherited.given.iter().filter(|it| !self.inherited.given.contains(it));
+        let mut globals = self.globals.clone().with(implicit)?.without_empty();
         if globals.debug {
             write_stderr(&debug_lines(&inherited, known, self.behavior.uses_saved_settings));
             if self.behavior.traces_calls {
@@ -232,7 +227,6 @@ impl Context {
         if self.behavior.inherits_timeout {
             self.globals.command_timeout = globals.command_timeout;
         }
-        let mut globals = globals;
         // Skip the blanks that stray commas leave. A list of only blanks fails later.
         if globals.endpoints.iter().any(|endpoint| !endpoint.trim().is_empty()) {
             globals.endpoints.retain(|endpoint| !endpoint.trim().is_empty());
@@ -530,23 +524,6 @@ fn debug_lines(inherited: &Inherited, known: &[&str], hides_secrets: bool) -> St
     values.into_iter().map(line).collect()
 }
 
-/// Converts the merged flag values to their typed form.
-fn globals_of(inherited: &Inherited) -> Result<Globals, Error> {
-    let command = Globals::augment_args(clap::Command::new("globals").no_binary_name(true));
-    let command = command.disable_help_flag(true).args_override_self(true).ignore_errors(false);
-    let known: Vec<OsString> = inherited
-        .given
-        .iter()
-        .filter(|given| command.get_arguments().any(|arg| arg.get_long() == Some(&given.name)))
-        .flat_map(Given::canonical)
-        .collect();
-    command
-        .try_get_matches_from(known)
-        .and_then(|found| Globals::from_arg_matches(&found))
-        .map(Globals::without_empty)
-        .map_err(|error| Error::usage(error.to_string().trim_end().to_owned()))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -555,7 +532,7 @@ mod tests {
     fn printed_command_names_the_default_endpoint() {
         let line = Inherited::default();
         let setup =
-            Context::isolated(globals_of(&line).unwrap(), line.clone()).configure().unwrap();
+            Context::isolated(Globals::default(), line.clone()).configure().unwrap();
         assert_eq!(setup.quoted_connection_flags(&line), ["--endpoints=127.0.0.1:2379"]);
     }
 }
