@@ -4,8 +4,8 @@
 //!  {"header":{"ID":9},"put":{"key":"Zm9v","value":"YmFy"}}
 //! ```
 //!
-//! As in `etcdctl -w json`, bytes are base64 and integers are JSON numbers. Enums are names, and
-//! absent fields are omitted. `<value removed>` replaces the new password of a password change.
+//! The [`Encoding`] decides how names, IDs and bytes appear. Enums are names, and absent fields are
+//! omitted. `<value removed>` replaces the new password of a password change.
 //! Unknown fields come last, with their number and wire type. Their `data` is the base64 of a
 //! length-delimited value, or of a group without its tags:
 //!
@@ -18,9 +18,15 @@ use std::io::Write;
 use serde::{Deserialize, Deserializer};
 
 use super::fields::{ETCDSERVERPB_AUTHUSERCHANGEPASSWORDREQUEST as PASSWORD, Field, Kind, Message};
+use super::json_encoding::Encoding;
 use super::json_escape::{Escaped, Escapes};
 use super::text::{decimal, enum_number};
 use super::wire::{BYTES, FIXED32, FIXED64, MAX_DEPTH, VARINT, Wire};
+
+/// Returns whether a number in a request is an ID. Protobuf has no type for that.
+fn is_id(field: &Field) -> bool {
+    matches!(&*Encoding::Plain.name(field.name), "id" | "lease" | "member_id")
+}
 
 /// Deserializes `null` as the default value, because Go writes an empty list as `null`.
 pub(crate) fn null_is_default<'de, D, T>(from: D) -> Result<T, D::Error>
@@ -32,11 +38,17 @@ where
 }
 
 /// Appends a message as JSON. If [`super::wire::check`] rejects it, only the readable part appears.
-pub fn write(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8]) {
-    write_within(out, message, bytes, MAX_DEPTH);
+pub fn write(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8], encoding: Encoding) {
+    write_within(out, message, bytes, MAX_DEPTH, encoding);
 }
 
-fn write_within(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8], depth: usize) {
+fn write_within(
+    out: &mut Vec<u8>,
+    message: &'static Message,
+    bytes: &[u8],
+    depth: usize,
+    encoding: Encoding,
+) {
     out.push(b'{');
     let mut first = true;
     if let Some(depth) = depth.checked_sub(1) {
@@ -49,18 +61,22 @@ fn write_within(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8], dept
             if !std::mem::take(&mut first) {
                 out.push(b',');
             }
-            string(out, field.name);
-            out.push(b':');
-            values(out, message, field, index, bytes, depth);
+            member(out, message, field, index, bytes, depth, encoding);
         }
-        unknown(out, message, bytes, first);
+        unknown(out, message, bytes, first, encoding);
     }
     out.push(b'}');
 }
 
 /// Appends the `unknown` list, if there are unknown fields. No etcd message has a field of that
 /// name.
-fn unknown(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8], first: bool) {
+fn unknown(
+    out: &mut Vec<u8>,
+    message: &'static Message,
+    bytes: &[u8],
+    first: bool,
+    encoding: Encoding,
+) {
     let mut wire = Wire::new(bytes);
     let start = out.len();
     while let Ok(Some(tag)) = wire.tag() {
@@ -81,11 +97,7 @@ fn unknown(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8], first: bo
                 out.extend_from_slice(b"\"number\":");
                 decimal(out, number);
             }
-            Some(Value::Bytes(bytes)) => {
-                out.extend_from_slice(b"\"data\":\"");
-                base64(out, bytes);
-                out.push(b'"');
-            }
+            Some(Value::Bytes(bytes)) => bytes_member(out, "data", bytes, encoding),
             None => out.extend_from_slice(b"\"data\":null"),
         }
         out.push(b'}');
@@ -145,40 +157,57 @@ fn occurrences<'a>(
     })
 }
 
-fn values(
+/// Appends the name and the value of `field`, which is at `index` in `message.fields`.
+fn member(
     out: &mut Vec<u8>,
     message: &'static Message,
     field: &'static Field,
     index: usize,
     bytes: &[u8],
     depth: usize,
+    encoding: Encoding,
 ) {
+    let last = (!field.repeated).then(|| occurrences(message, bytes, index).last()).flatten();
+    if let (Kind::Bytes, Some(Value::Bytes(bytes))) = (field.kind, &last) {
+        return bytes_member(out, field.name, bytes, encoding);
+    }
+    string(out, &encoding.name(field.name));
+    out.push(b':');
     if std::ptr::eq(message, &PASSWORD) && field.name == "password" {
         string(out, "<value removed>");
-    } else if !field.repeated {
-        if let Some(last) = occurrences(message, bytes, index).last() {
-            value(out, field, last, depth);
-        }
+    } else if let Some(last) = last {
+        value(out, field, last, depth, encoding);
     } else {
         out.push(b'[');
         for (nth, each) in occurrences(message, bytes, index).enumerate() {
             if nth > 0 {
                 out.push(b',');
             }
-            value(out, field, each, depth);
+            value(out, field, each, depth, encoding);
         }
         out.push(b']');
     }
 }
 
-fn value(out: &mut Vec<u8>, field: &'static Field, value: Value<'_>, depth: usize) {
+fn value(
+    out: &mut Vec<u8>,
+    field: &'static Field,
+    value: Value<'_>,
+    depth: usize,
+    encoding: Encoding,
+) {
     match (field.kind, value) {
-        (Kind::Message(nested), Value::Bytes(bytes)) => write_within(out, nested, bytes, depth),
+        (Kind::Message(nested), Value::Bytes(bytes)) => {
+            write_within(out, nested, bytes, depth, encoding)
+        }
         (Kind::Text, Value::Bytes(bytes)) => string(out, &String::from_utf8_lossy(bytes)),
         (_, Value::Bytes(bytes)) => {
             out.push(b'"');
-            base64(out, bytes);
+            super::base64::write(out, bytes).expect("writing to a vector");
             out.push(b'"');
+        }
+        (_, Value::Number(id)) if encoding == Encoding::Plain && is_id(field) => {
+            out.extend_from_slice(encoding.id(id).to_string().as_bytes());
         }
         (Kind::Bool, Value::Number(number)) => {
             out.extend_from_slice(if number != 0 { b"true" } else { b"false" });
@@ -199,9 +228,9 @@ pub(crate) fn string(out: &mut Vec<u8>, text: &str) {
     let _ = write!(out, "\"{}\"", Escaped(text, Escapes::Minimal));
 }
 
-/// Appends base64 with padding.
-pub(crate) fn base64(out: &mut Vec<u8>, bytes: &[u8]) {
-    super::base64::write(out, bytes).expect("writing to a vector");
+/// Appends the name and the value of a member that holds bytes.
+pub(crate) fn bytes_member(out: &mut Vec<u8>, name: &str, bytes: &[u8], encoding: Encoding) {
+    encoding.write_bytes(out, name, bytes).expect("writing to a vector");
 }
 
 #[cfg(test)]
@@ -211,7 +240,7 @@ mod tests {
 
     fn json(bytes: &[u8]) -> String {
         let mut out = Vec::new();
-        write(&mut out, &fields::ETCDSERVERPB_INTERNALRAFTREQUEST, bytes);
+        write(&mut out, &fields::ETCDSERVERPB_INTERNALRAFTREQUEST, bytes, Encoding::Etcd);
         String::from_utf8(out).expect("JSON is UTF-8")
     }
 

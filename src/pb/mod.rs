@@ -21,6 +21,7 @@ pub(crate) mod base64;
 pub(crate) mod errors;
 pub(crate) mod fields;
 pub(crate) mod json;
+pub(crate) mod json_encoding;
 pub(crate) mod json_escape;
 pub(crate) mod mask;
 pub(crate) mod nested;

@@ -26,8 +26,7 @@ pub(crate) struct AuthListing {
     pub(crate) partial: bool,
 }
 
-#[derive(Debug, serde::Serialize)]
-#[serde(rename_all = "camelCase")]
+#[derive(Debug)]
 pub(crate) struct User {
     pub(crate) name: String,
     pub(crate) roles: Vec<String>,

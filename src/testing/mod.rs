@@ -61,6 +61,7 @@ pub mod pb {
     }
     pub mod json {
         pub use crate::pb::json::write;
+        pub use crate::pb::json_encoding::Encoding;
     }
     pub mod text {
         pub use crate::pb::text::write_without_password;

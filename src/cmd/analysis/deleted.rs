@@ -134,7 +134,7 @@ impl<R> Show for DeletedView<'_, R> {
                 return Ok(());
             }
             object.flag("more", self.found.more)?;
-            object.always_uint("count", self.found.count as u64)
+            object.value("count", self.found.count as u64)
         })
     }
 }

@@ -376,7 +376,7 @@ impl Show for HistoryView<'_> {
                 let is_delete = event.r#type() == EventType::Delete;
                 let pair = event.kv.unwrap_or_default();
                 json::object(out, |object| {
-                    object.always_int("revision", pair.mod_revision)?;
+                    object.value("revision", pair.mod_revision)?;
                     object.int("type", event.r#type.into())?;
                     if let Some(logged) = self.logged.and_then(|find| find(item)) {
                         object.uint("walIndex", logged.index)?;

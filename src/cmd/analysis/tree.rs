@@ -112,7 +112,7 @@ impl KeyTree {
                 Ok(name) => object.always_text("name", name)?,
                 Err(_) => object.bytes("name_b64", name)?,
             }
-            object.always_uint("keys", self.keys)?;
+            object.value("keys", self.keys)?;
             object.flag("key", self.is_key)?;
             let children: Vec<_> = self.children.iter().collect();
             object.list("children", &children, |out, (name, child)| child.json(name, out))

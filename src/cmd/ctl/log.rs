@@ -84,7 +84,7 @@ impl LogLine<'_> {
         for (name, value) in self.fields {
             match value {
                 Field::Text(value) => text(name, value, &mut object)?,
-                Field::Number(number) => object.always_uint(name, *number)?,
+                Field::Number(number) => object.value(name, *number)?,
             }
         }
         if matches!(self.level, "error" | "fatal") {

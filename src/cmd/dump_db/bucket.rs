@@ -8,10 +8,10 @@ use std::path::Path;
 
 use super::cli::{CheckArgs, GetArgs, KeysArgs};
 use super::format::raw;
-use super::record::{json_bytes, json_name, json_number};
 use super::{DumpError, Form, Job, Name, failure};
 use crate::cmd::number::hex;
-use crate::cmd::output::json as go_json;
+use crate::cmd::output::Encoding;
+use crate::cmd::output::json::{self, Object};
 use crate::go::flags::quoted;
 use crate::inspect::db::{
     self, Bucket, Direction, Finding, Node, Pgid, Row, Stats, Tx, render, structure,
@@ -29,7 +29,7 @@ pub(super) fn list(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
             Form::Text => raw(&mut text, &name, job.is_terminal),
             Form::Json => {
                 text.extend_from_slice(b"{\"name\":");
-                go_json::text(&mut text, &name)?;
+                json::text(&mut text, &name)?;
                 text.push(b'}');
             }
         }
@@ -65,9 +65,7 @@ pub(super) fn keys(job: &Job, args: &KeysArgs, out: &mut dyn Write) -> Result<()
             match job.form {
                 Form::Text => format.write(text, row.key, terminal),
                 Form::Json => {
-                    text.push(b'{');
-                    json_bytes(text, "key", row.key);
-                    text.push(b'}');
+                    json::object_as(job.encoding, text, |it| it.always_bytes("key", row.key))?;
                 }
             }
             text.push(b'\n');
@@ -117,12 +115,10 @@ pub(super) fn get(job: &Job, args: &GetArgs, out: &mut dyn Write) -> Result<(), 
     let mut text = Vec::new();
     match job.form {
         Form::Text => format?.write(&mut text, &value, job.is_terminal),
-        Form::Json => {
-            text.push(b'{');
-            json_bytes(&mut text, "key", &key);
-            json_bytes(&mut text, "value", &value);
-            text.push(b'}');
-        }
+        Form::Json => json::object_as(job.encoding, &mut text, |object| {
+            object.always_bytes("key", &key)?;
+            object.always_bytes("value", &value)
+        })?,
     }
     text.push(b'\n');
     Ok(out.write_all(&text)?)
@@ -178,13 +174,19 @@ pub(super) fn inspect(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
     })?;
     let mut text = Vec::new();
     let pretty = job.form == Form::Text;
-    node(&mut text, &root, 0, pretty)?;
+    node(&mut text, &root, 0, pretty, job.encoding)?;
     text.push(b'\n');
     Ok(out.write_all(&text)?)
 }
 
 /// Appends a bucket as JSON. With `pretty`, the layout is that of Go's `MarshalIndent`.
-fn node(text: &mut Vec<u8>, of: &Node, depth: usize, pretty: bool) -> std::io::Result<()> {
+fn node(
+    text: &mut Vec<u8>,
+    of: &Node,
+    depth: usize,
+    pretty: bool,
+    encoding: Encoding,
+) -> std::io::Result<()> {
     let line = |text: &mut Vec<u8>, depth: usize| {
         if pretty {
             text.push(b'\n');
@@ -195,10 +197,10 @@ fn node(text: &mut Vec<u8>, of: &Node, depth: usize, pretty: bool) -> std::io::R
     text.push(b'{');
     line(text, depth + 1);
     write!(text, "\"name\":{space}")?;
-    go_json::text(text, &of.name)?;
+    json::text(text, &of.name)?;
     text.push(b',');
     line(text, depth + 1);
-    write!(text, "\"keyN\":{space}{}", of.keys)?;
+    write!(text, "\"{}\":{space}{}", encoding.name("keyN"), of.keys)?;
     if !of.buckets.is_empty() {
         text.push(b',');
         line(text, depth + 1);
@@ -208,7 +210,7 @@ fn node(text: &mut Vec<u8>, of: &Node, depth: usize, pretty: bool) -> std::io::R
                 text.push(b',');
             }
             line(text, depth + 2);
-            node(text, bucket, depth + 2, pretty)?;
+            node(text, bucket, depth + 2, pretty, encoding)?;
         }
         line(text, depth + 1);
         text.push(b']');
@@ -332,9 +334,7 @@ pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut dyn Write) -> Result<
         match job.form {
             Form::Text => writeln!(out, "{finding}")?,
             Form::Json => {
-                let mut text = Vec::new();
-                finding_json(&mut text, &job.shown_path(), finding)?;
-                out.write_all(&text)?;
+                json::line(job.encoding, out, |it| finding_json(it, &job.shown_path(), finding))?;
             }
         }
     }
@@ -354,37 +354,15 @@ pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut dyn Write) -> Result<
     }))
 }
 
-fn finding_json(text: &mut Vec<u8>, file: &Path, finding: &Finding) -> std::io::Result<()> {
-    text.push(b'{');
-    json_name(text, "file");
-    go_json::text(text, file.as_os_str().as_bytes())?;
-    if let Some(page) = finding.page {
-        json_number(text, "page", page.0);
-    }
-    if let Some(element) = finding.element {
-        json_number(text, "element", element as u64);
-    }
-    if let Some(byte) = finding.place() {
-        json_number(text, "byte", byte);
-    }
-    json_name(text, "path");
-    let path: Vec<_> = finding.path.iter().map(|page| page.0).collect();
-    write!(text, "{}", serde_json::json!(path))?;
-    json_name(text, "bucket");
-    text.push(b'[');
-    for (index, name) in finding.bucket.iter().enumerate() {
-        if index > 0 {
-            text.push(b',');
-        }
-        go_json::text(text, name)?;
-    }
-    text.push(b']');
-    json_name(text, "inline");
-    write!(text, "{}", finding.inline)?;
-    json_name(text, "finding");
-    go_json::text(text, finding.wrong.to_string().as_bytes())?;
-    text.extend_from_slice(b"}\n");
-    Ok(())
+fn finding_json(object: &mut Object<'_>, file: &Path, finding: &Finding) -> std::io::Result<()> {
+    json::text(object.member("file")?, file.as_os_str().as_bytes())?;
+    object.optional("page", finding.page.map(|page| page.0))?;
+    object.optional("element", finding.element)?;
+    object.optional("byte", finding.place())?;
+    object.value("path", Vec::from_iter(finding.path.iter().map(|page| page.0)))?;
+    json::list(object.member("bucket")?, &finding.bucket, |out, name| json::text(out, name))?;
+    object.value("inline", finding.inline)?;
+    object.always_text("finding", &finding.wrong.to_string())
 }
 
 #[cfg(test)]
@@ -403,7 +381,7 @@ mod tests {
         let leaf = Node { name: b"a<".to_vec(), keys: 3, buckets: vec![] };
         let root = Node { name: b"root".to_vec(), keys: 0, buckets: vec![leaf] };
         let mut text = Vec::new();
-        node(&mut text, &root, 0, true).unwrap();
+        node(&mut text, &root, 0, true, Encoding::Etcd).unwrap();
         assert_eq!(
             String::from_utf8(text).unwrap(),
             "{\n    \"name\": \"root\",\n    \"keyN\": 0,\n    \"buckets\": [\n        \

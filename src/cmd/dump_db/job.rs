@@ -11,6 +11,7 @@ use super::format::Format;
 use super::{DumpError, failure};
 use crate::cmd::Mode;
 use crate::cmd::input::{self, Opened};
+use crate::cmd::output::Encoding;
 use crate::data_dir::layout;
 use crate::go::flags::{GoDuration, quoted};
 use crate::input::{Options, Subject};
@@ -35,8 +36,8 @@ pub(super) enum Form {
 pub(super) struct Job {
     pub(super) name: Name,
     pub(super) form: Form,
-    /// Whether the JSON is converted to NDJSON.
-    pub(super) is_ndjson: bool,
+    /// The encoding of [`Form::Json`].
+    pub(super) encoding: Encoding,
     /// Whether stdout is a terminal.
     pub(super) is_terminal: bool,
     pub(super) opening: Opening,
@@ -126,8 +127,8 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
     };
     let temporary = std::env::temp_dir();
     let opening = Opening { no_mmap: globals.no_mmap, timeout, temporary };
-    let is_ndjson = globals.write_out == "ndjson";
-    Ok(Job { name, form, is_ndjson, is_terminal: io::stdout().is_terminal(), opening, path, input })
+    let encoding = if globals.write_out == "ndjson" { Encoding::Plain } else { Encoding::Etcd };
+    Ok(Job { name, form, encoding, is_terminal: io::stdout().is_terminal(), opening, path, input })
 }
 
 fn etcd_arity(command: &Command, args: &[OsString]) -> Result<(), DumpError> {

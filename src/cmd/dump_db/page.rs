@@ -1,16 +1,16 @@
 //! `pages`, `page`, `page-item` and `dump`: the commands that read individual pages.
 
 use std::ffi::OsString;
-use std::io::Write;
+use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
 use super::cli::{PageArgs, PageItemArgs};
 use super::format::{Format, key, key_in};
 use super::page_rows::PageDecoder;
-use super::record::{json_bytes, json_name, json_number};
 use super::row::Undecoded;
 use super::{DumpError, Form, Job, failure};
 use crate::cmd::number::{decimal, hex};
+use crate::cmd::output::json::{self, Object};
 use crate::cmd::output::stderr;
 use crate::go;
 use crate::go::flags::quoted;
@@ -58,18 +58,13 @@ pub(super) fn list(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
                     text.pop();
                     text.push(b'\n');
                 }
-                Form::Json => {
-                    text.push(b'{');
-                    json_number(&mut text, "id", row.id.0);
-                    json_name(&mut text, "type");
+                Form::Json => json::line(job.encoding, &mut text, |object| {
+                    object.value("id", row.id.0)?;
                     let kind = row.header.map_or_else(|| "free".to_owned(), |h| kind_name(&h));
-                    write!(text, "\"{kind}\"")?;
-                    if let Some(header) = row.header {
-                        json_number(&mut text, "count", header.count);
-                        json_number(&mut text, "overflow", header.overflow);
-                    }
-                    text.extend_from_slice(b"}\n");
-                }
+                    object.value("type", kind)?;
+                    object.optional("count", row.header.map(|header| header.count))?;
+                    object.optional("overflow", row.header.map(|header| header.overflow))
+                })?,
             }
             if text.len() >= 128 * 1024 {
                 out.write_all(&text)?;
@@ -153,13 +148,16 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut dyn Write) -> Result<()
     let mut text = Vec::new();
     with_steady_database(&job.path, &job.opening, |db| {
         let reader = db.reader();
-        let decoder = args.decode.then(|| PageDecoder::new(db.tx(), &undecoded, job.is_ndjson));
+        let decoder = args.decode.then(|| PageDecoder::new(db.tx(), &undecoded));
         let decoder = decoder.as_ref();
         let mut one = |id: Pgid, text: &mut Vec<u8>| -> Result<u64, DumpError> {
             let before = text.len();
             let shown = match job.form {
                 Form::Text => page_text(reader, id, &args.format_value, terminal, decoder, text),
-                Form::Json => page_json(reader, id, decoder, text),
+                Form::Json => read_page(reader, id).map_err(DumpError::from).and_then(|page| {
+                    json::line(job.encoding, text, |it| page_json(reader, &page, decoder, it))?;
+                    Ok(page.header().overflow.into())
+                }),
             };
             let overflow = match (shown, job.form) {
                 (Ok(overflow), _) => overflow,
@@ -341,97 +339,60 @@ fn page_text(
     Ok(header.overflow.into())
 }
 
-/// Appends a page as one JSON object, and returns its number of overflow pages.
 fn page_json(
     reader: &Reader<'_>,
-    id: Pgid,
+    page: &Page<'_>,
     decoder: Option<&PageDecoder<'_, '_>>,
-    text: &mut Vec<u8>,
-) -> Result<u64, DumpError> {
-    let page = read_page(reader, id)?;
+    object: &mut Object<'_>,
+) -> Result<(), DumpError> {
     let header = *page.header();
-    let wrong = fault(reader, &page);
-    text.push(b'{');
-    json_number(text, "id", header.id.0);
-    json_name(text, "type");
-    write!(text, "\"{}\"", kind_name(&header))?;
-    json_number(text, "bytes", page.bytes().len() as u64);
-    json_number(text, "overflow", header.overflow);
-    json_number(text, "count", header.count);
+    let wrong = fault(reader, page);
+    object.value("id", header.id.0)?;
+    object.value("type", kind_name(&header))?;
+    object.value("bytes", page.bytes().len())?;
+    object.value("overflow", header.overflow)?;
+    object.value("count", header.count)?;
     if let Some(decoder) = decoder
-        && let Some(name) = decoder.bucket_of(&page)
+        && let Some(name) = decoder.bucket_of(page)
     {
-        write!(text, r#","bucket":"{name}","reachable":{}"#, decoder.is_reachable(&page))?;
+        object.value("bucket", name)?;
+        object.value("reachable", decoder.is_reachable(page))?;
     }
     match header.kind() {
-        Some(Kind::Meta) => {
-            let meta = page.meta().ok_or_else(|| failure("EOF"))?;
-            meta_json(text, &meta);
-        }
-        Some(Kind::Leaf) => {
-            json_name(text, "items");
-            text.push(b'[');
-            for index in 0..page.count() {
-                let element = page.leaf(index).map_err(&wrong)?;
-                if index > 0 {
-                    text.push(b',');
-                }
-                text.push(b'{');
-                json_bytes(text, "key", element.key);
-                if element.is_bucket() {
-                    let (root, sequence) = page.bucket_header(index).map_err(&wrong)?;
-                    json_number(text, "root", root.0);
-                    json_number(text, "sequence", sequence);
-                } else {
-                    json_bytes(text, "value", element.value);
-                }
-                if let Some(decoder) = decoder {
-                    decoder.json(&page, index, text)?;
-                }
-                text.push(b'}');
+        Some(Kind::Meta) => Ok(meta_json(object, &page.meta().ok_or_else(|| failure("EOF"))?)?),
+        Some(Kind::Leaf) => object.objects("items", 0..page.count(), |item, index| {
+            let element = page.leaf(index).map_err(&wrong)?;
+            item.always_bytes("key", element.key)?;
+            if element.is_bucket() {
+                let (root, sequence) = page.bucket_header(index).map_err(&wrong)?;
+                item.value("root", root.0)?;
+                item.value("sequence", sequence)?;
+            } else {
+                item.always_bytes("value", element.value)?;
             }
-            text.push(b']');
-        }
-        Some(Kind::Branch) => {
-            json_name(text, "items");
-            text.push(b'[');
-            for index in 0..page.count() {
-                let element = page.branch(index).map_err(&wrong)?;
-                if index > 0 {
-                    text.push(b',');
-                }
-                text.push(b'{');
-                json_bytes(text, "key", element.key);
-                json_number(text, "page", element.child.0);
-                text.push(b'}');
-            }
-            text.push(b']');
-        }
+            decoder.map_or(Ok(()), |decoder| decoder.json(page, index, item))
+        }),
+        Some(Kind::Branch) => object.objects("items", 0..page.count(), |item, index| {
+            let element = page.branch(index).map_err(&wrong)?;
+            item.always_bytes("key", element.key)?;
+            Ok(item.value("page", element.child.0)?)
+        }),
         Some(Kind::Freelist) => {
-            json_name(text, "free");
-            text.push(b'[');
-            for (index, id) in page.free_ids().map_err(&wrong)?.enumerate() {
-                if index > 0 {
-                    text.push(b',');
-                }
-                decimal(text, id.0);
-            }
-            text.push(b']');
+            let ids = page.free_ids().map_err(&wrong)?.map(|id| id.0);
+            Ok(object.value("free", Vec::from_iter(ids))?)
         }
-        None => {}
+        None => Ok(()),
     }
-    text.extend_from_slice(b"}\n");
-    Ok(header.overflow.into())
 }
 
-fn meta_json(text: &mut Vec<u8>, meta: &Meta) {
-    json_number(text, "version", meta.version);
-    json_number(text, "page_size", meta.page_size);
-    json_number(text, "root", meta.root.0);
-    json_number(text, "freelist", meta.freelist.0);
-    json_number(text, "hwm", meta.hwm.0);
-    json_number(text, "txid", meta.txid);
-    json_number(text, "checksum", meta.checksum);
+fn meta_json(object: &mut Object<'_>, meta: &Meta) -> io::Result<()> {
+    object.value("version", meta.version)?;
+    object.value("page_size", meta.page_size)?;
+    object.value("root", meta.root.0)?;
+    object.value("freelist", meta.freelist.0)?;
+    object.value("hwm", meta.hwm.0)?;
+    object.value("txid", meta.txid)?;
+    object.id("checksum", meta.checksum)
 }
 
 pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut dyn Write) -> Result<(), DumpError> {
@@ -470,10 +431,10 @@ pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut dyn Write) -> Resul
         let element = page.leaf(index).map_err(fault(db.reader(), &page))?;
         let mut text = Vec::new();
         if job.form == Form::Json {
-            text.push(b'{');
-            json_bytes(&mut text, "key", element.key);
-            json_bytes(&mut text, "value", element.value);
-            text.extend_from_slice(b"}\n");
+            json::line(job.encoding, &mut text, |object| {
+                object.always_bytes("key", element.key)?;
+                object.always_bytes("value", element.value)
+            })?;
             return Ok(text);
         }
         if !args.value_only {
@@ -505,14 +466,11 @@ pub(super) fn dump(job: &Job, args: &[OsString], out: &mut dyn Write) -> Result<
                 .ok_or_else(|| with_location(job, db.reader(), *id, PageError::PastEnd.into()))?;
             match job.form {
                 Form::Text => hex_lines(&mut text, offset, &bytes),
-                Form::Json => {
-                    text.push(b'{');
-                    json_number(&mut text, "id", id.0);
-                    json_number(&mut text, "byte", offset);
-                    text.extend_from_slice(b",\"hex\":\"");
-                    hex(&mut text, &bytes);
-                    text.extend_from_slice(b"\"}\n");
-                }
+                Form::Json => json::line(job.encoding, &mut text, |object| {
+                    object.value("id", id.0)?;
+                    object.value("byte", offset)?;
+                    object.value("hex", hex::encode(&bytes))
+                })?,
             }
             out.write_all(&text)?;
             text.clear();

@@ -1,10 +1,10 @@
 //! `page --decode`: finds the bucket of a page, and decodes its rows as `iterate-bucket` does.
 
 use std::collections::HashMap;
-use std::io::Write;
 
-use super::row::{Undecoded, ndjson_fields};
+use super::row::Undecoded;
 use super::{DumpError, record};
+use crate::cmd::output::json::{self, Object};
 use crate::inspect::db::{
     Bucket, KnownBucket, Page, Pgid, Root, Row, RowKey, RowPlace, Rows, Tx, walk_pages,
 };
@@ -13,12 +13,11 @@ pub(super) struct PageDecoder<'a, 'i> {
     tx: Tx<'i>,
     owners: HashMap<Pgid, KnownBucket>,
     undecoded: &'a Undecoded,
-    is_ndjson: bool,
 }
 
 impl<'a, 'i> PageDecoder<'a, 'i> {
     /// Walks etcd's buckets, because a page does not name its own. Damage elsewhere is ignored.
-    pub(super) fn new(tx: Tx<'i>, undecoded: &'a Undecoded, is_ndjson: bool) -> Self {
+    pub(super) fn new(tx: Tx<'i>, undecoded: &'a Undecoded) -> Self {
         let mut owners = HashMap::new();
         for bucket in KnownBucket::ALL {
             if let Ok(Some(rows)) = Rows::of(&tx, bucket.name().as_bytes())
@@ -29,7 +28,7 @@ impl<'a, 'i> PageDecoder<'a, 'i> {
                 });
             }
         }
-        Self { tx, owners, undecoded, is_ndjson }
+        Self { tx, owners, undecoded }
     }
 
     /// Returns the name of a page's bucket. A freed page of `key` is recognized by its revisions.
@@ -82,35 +81,27 @@ impl<'a, 'i> PageDecoder<'a, 'i> {
             if place.inline {
                 text.extend_from_slice(b"  ");
             }
-            if let Err(error) = record::decoded(text, bucket, row) {
-                self.undecoded.add(place, &error);
-            }
+            record::text(text, row, self.undecoded.decode(bucket, row, || place));
             Ok(())
         })
     }
 
-    /// Appends the member `rows` to the object of an item.
+    /// Writes the member `rows` of an item.
     pub(super) fn json(
         &self,
         page: &Page<'_>,
         index: usize,
-        text: &mut Vec<u8>,
+        item: &mut Object<'_>,
     ) -> Result<(), DumpError> {
-        let mut lines = Vec::new();
+        let (encoding, mut separator) = (item.encoding(), "");
+        let out = item.member("rows")?;
+        out.write_all(b"[")?;
         self.each_row(page, index, |bucket, row, place| {
-            let mut line = Vec::new();
-            if let Err(error) =
-                record::json(&mut line, bucket, row, place.inline.then_some(place), true)
-            {
-                self.undecoded.add(place, &error);
-            }
-            // The conversion depends on the bucket, so it cannot be left to the page's writer.
-            if self.is_ndjson {
-                line = ndjson_fields(bucket).convert(&line)?;
-            }
-            lines.push(String::from_utf8_lossy(line.trim_ascii_end()).into_owned());
-            Ok(())
+            let record = self.undecoded.decode(bucket, row, || place);
+            let place = place.inline.then_some(place);
+            out.write_all(std::mem::replace(&mut separator, ",").as_bytes())?;
+            Ok(json::object_as(encoding, out, |it| record::json(it, row, place, record))?)
         })?;
-        Ok(write!(text, r#","rows":[{}]"#, lines.join(","))?)
+        Ok(out.write_all(b"]")?)
     }
 }

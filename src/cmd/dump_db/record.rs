@@ -1,37 +1,23 @@
 //! Formats a row as etcd-dump-db's text or as a JSON object.
 
+use std::io;
+
+use serde_json::Value;
+
 use crate::cmd::number::{decimal, hex};
-use crate::cmd::output::json as go_json;
+use crate::cmd::output::json::Object;
 use crate::cmd::quote::quote;
-use crate::inspect::db::{KeyValue, Record, Row, RowKey, RowPlace, ScanPlace, decode};
+use crate::inspect::db::{KeyValue, Record, Row, RowKey, RowPlace, ScanPlace};
 
-pub(super) fn raw(out: &mut Vec<u8>, row: &Row<'_>) {
-    out.extend_from_slice(b"key=");
-    quote(out, row.key);
-    out.extend_from_slice(b", value=");
-    quote(out, row.value);
-    out.push(b'\n');
-}
-
-/// Appends a decoded row of `bucket`. If decoding fails, appends the raw row and returns the error.
-pub(super) fn decoded(out: &mut Vec<u8>, bucket: &[u8], row: &Row<'_>) -> Result<(), String> {
-    let record = match decode(bucket, row.key, row.value) {
-        Ok(record) => record,
-        Err(error) => {
-            raw(out, row);
-            return Err(error.to_string());
-        }
-    };
+/// Appends the line of a row, which is raw without a `record`.
+pub(super) fn text(out: &mut Vec<u8>, row: &Row<'_>, record: Option<Record<'_>>) {
     let head = |out: &mut Vec<u8>| {
         out.extend_from_slice(b"key=");
         quote(out, row.key);
         out.extend_from_slice(b", value=");
     };
-    match record {
-        Record::KeyValue(revision, kv) => {
-            key_value(out, revision, &kv);
-            return Ok(());
-        }
+    match record.unwrap_or(Record::Unknown) {
+        Record::KeyValue(revision, kv) => return key_value(out, revision, &kv),
         Record::Lease(lease) => {
             out.extend_from_slice(b"lease ID=");
             hex(out, &lease.id.to_be_bytes());
@@ -121,7 +107,6 @@ pub(super) fn decoded(out: &mut Vec<u8>, bucket: &[u8], row: &Row<'_>) -> Result
         }
     }
     out.push(b'\n');
-    Ok(())
 }
 
 /// Appends the line of a row of bucket `key`.
@@ -169,188 +154,113 @@ fn proto_text(out: &mut Vec<u8>, name: &[u8], bytes: &[u8]) {
     out.extend_from_slice(b"\" ");
 }
 
-/// Appends `"name":"base64"`.
-pub(super) fn json_bytes(out: &mut Vec<u8>, name: &str, bytes: &[u8]) {
-    json_name(out, name);
-    // Writing to a `Vec` cannot fail.
-    let _ = go_json::bytes(out, bytes);
-}
-
-/// Appends `,` where one is needed, and `"name":`.
-pub(super) fn json_name(out: &mut Vec<u8>, name: &str) {
-    if out.last().is_some_and(|last| *last != b'{' && *last != b'[') {
-        out.push(b',');
-    }
-    out.push(b'"');
-    out.extend_from_slice(name.as_bytes());
-    out.extend_from_slice(b"\":");
-}
-
-pub(super) fn json_number(out: &mut Vec<u8>, name: &str, number: impl Into<i128>) {
-    json_name(out, name);
-    decimal(out, number);
-}
-
 const ALARMS: [&str; 3] = ["NONE", "NOSPACE", "CORRUPT"];
 
-/// Appends the name of an enum value, or its number if the value is unknown.
-fn enum_name(out: &mut Vec<u8>, name: &str, names: &[&str], value: i32) {
-    match usize::try_from(value).ok().and_then(|value| names.get(value)) {
-        Some(known) => {
-            json_name(out, name);
-            out.extend_from_slice(format!("\"{known}\"").as_bytes());
-        }
-        None => json_number(out, name, value),
-    }
+/// Returns the name of an enum value, or its number if the value is unknown.
+fn enum_name(names: &[&str], value: i32) -> Value {
+    let name = usize::try_from(value).ok().and_then(|value| names.get(value));
+    name.map_or(value.into(), |name| (*name).into())
 }
 
-/// Appends a row as one line of JSON. As in etcd's JSON, bytes are base64. `place` locates a row of
-/// an inline bucket.
+/// Writes the members of a row, which is raw without a `record`. `place` locates a row of an inline
+/// bucket.
 pub(super) fn json(
-    out: &mut Vec<u8>,
-    bucket: &[u8],
+    object: &mut Object<'_>,
     row: &Row<'_>,
     place: Option<RowPlace>,
-    decode_it: bool,
-) -> Result<(), String> {
-    out.push(b'{');
-    json_number(out, "page", place.map_or(row.page, |place| place.page).0);
-    json_number(out, "element", row.element as u64);
-    if let Some(place) = place {
-        json_inline(out, place.byte);
-    }
-    if !decode_it {
-        json_raw(out, row);
-        return Ok(());
-    }
-    let record = match decode(bucket, row.key, row.value) {
-        Ok(record) => record,
-        Err(error) => {
-            json_raw(out, row);
-            return Err(error.to_string());
-        }
-    };
-    let text = |out: &mut Vec<u8>, name: &str, text: &str| {
-        json_name(out, name);
-        out.extend_from_slice(serde_json::Value::from(text).to_string().as_bytes());
-    };
-    let texts = |out: &mut Vec<u8>, name: &str, texts: &[String]| {
-        json_name(out, name);
-        out.extend_from_slice(serde_json::json!(texts).to_string().as_bytes());
-    };
-    match record {
-        Record::KeyValue(revision, kv) => json_key_value(out, revision, &kv),
+    record: Option<Record<'_>>,
+) -> io::Result<()> {
+    object.value("page", place.map_or(row.page, |place| place.page).0)?;
+    object.value("element", row.element)?;
+    object.optional("byte", place.and_then(|place| place.byte))?;
+    object.flag("inline", place.is_some())?;
+    match record.unwrap_or(Record::Unknown) {
+        Record::KeyValue(revision, kv) => json_key_value(object, revision, &kv),
         Record::Lease(lease) => {
-            json_number(out, "ID", lease.id);
-            json_number(out, "TTL", lease.ttl);
-            json_number(out, "RemainingTTL", lease.remaining_ttl);
+            object.signed_id("ID", lease.id)?;
+            object.value("TTL", lease.ttl)?;
+            object.value("RemainingTTL", lease.remaining_ttl)
         }
-        Record::AuthRevision(number) => json_number(out, "auth_revision", number),
-        Record::ConsistentIndex(number) => json_number(out, "consistent_index", number),
-        Record::Term(number) => json_number(out, "term", number),
-        Record::AuthEnabled(enabled) => {
-            json_name(out, "auth_enabled");
-            out.extend_from_slice(if enabled { b"true" } else { b"false" });
-        }
+        Record::AuthRevision(number) => object.value("auth_revision", number),
+        Record::ConsistentIndex(number) => object.value("consistent_index", number),
+        Record::Term(number) => object.value("term", number),
+        Record::AuthEnabled(enabled) => object.value("auth_enabled", enabled),
         Record::ScheduledCompact(at) => {
-            json_number(out, "scheduled_compact_revision", at.revision.main)
+            object.value("scheduled_compact_revision", at.revision.main)
         }
-        Record::FinishedCompact(at) => {
-            json_number(out, "finished_compact_revision", at.revision.main)
-        }
+        Record::FinishedCompact(at) => object.value("finished_compact_revision", at.revision.main),
         Record::Role(role) => {
-            json_bytes(out, "name", &role.name);
-            json_name(out, "key_permission");
-            out.push(b'[');
-            for permission in &role.key_permission {
-                if out.last() == Some(&b'}') {
-                    out.push(b',');
-                }
-                out.push(b'{');
-                enum_name(out, "permType", &["READ", "WRITE", "READWRITE"], permission.perm_type);
-                json_bytes(out, "key", &permission.key);
-                json_bytes(out, "range_end", &permission.range_end);
-                out.push(b'}');
-            }
-            out.push(b']');
+            object.always_bytes("name", &role.name)?;
+            object.objects("key_permission", &role.key_permission, |object, permission| {
+                let kind = enum_name(&["READ", "WRITE", "READWRITE"], permission.perm_type);
+                object.value("permType", kind)?;
+                object.always_bytes("key", &permission.key)?;
+                object.always_bytes("range_end", &permission.range_end)
+            })
         }
         Record::User(user) => {
-            json_bytes(out, "name", &user.name);
-            texts(out, "roles", &user.roles);
-            json_name(out, "no_password");
-            let no_password = user.options.is_some_and(|options| options.no_password);
-            out.extend_from_slice(if no_password { b"true" } else { b"false" });
+            object.always_bytes("name", &user.name)?;
+            object.value("roles", &user.roles)?;
+            object.value("no_password", user.options.is_some_and(|options| options.no_password))
         }
         Record::Alarm(alarm) => {
-            json_number(out, "memberID", alarm.member_id);
-            enum_name(out, "alarm", &ALARMS, alarm.alarm);
+            object.id("memberID", alarm.member_id)?;
+            object.value("alarm", enum_name(&ALARMS, alarm.alarm))
         }
         Record::Member(_, member) => {
-            json_number(out, "id", member.id);
-            text(out, "name", &member.name);
-            json_name(out, "is_learner");
-            out.extend_from_slice(if member.is_learner { b"true" } else { b"false" });
-            texts(out, "peer_urls", &member.peer_urls);
-            texts(out, "client_urls", &member.client_urls);
+            object.id("id", member.id)?;
+            object.value("name", &member.name)?;
+            object.value("is_learner", member.is_learner)?;
+            object.value("peer_urls", &member.peer_urls)?;
+            object.value("client_urls", &member.client_urls)
         }
-        Record::RemovedMember(id) => json_number(out, "removed_member", id),
-        Record::ClusterVersion(version) => text(out, "cluster_version", &version.to_string()),
-        Record::StorageVersion(version) => text(out, "storage_version", &version.to_string()),
+        Record::RemovedMember(id) => object.id("removed_member", id),
+        Record::ClusterVersion(version) => object.value("cluster_version", version.to_string()),
+        Record::StorageVersion(version) => object.value("storage_version", version.to_string()),
         Record::Downgrade(job) => {
-            text(out, "target_version", &job.target_version);
-            json_name(out, "enabled");
-            out.extend_from_slice(if job.enabled { b"true" } else { b"false" });
+            object.value("target_version", &job.target_version)?;
+            object.value("enabled", job.enabled)
         }
         Record::ConfState(_) => {
-            json_name(out, "conf_state");
-            // The value decoded successfully, so it is valid JSON.
-            out.extend_from_slice(row.value.trim_ascii());
+            // The stored object shows which fields etcd wrote. All its lists hold member IDs.
+            let mut state: Value = serde_json::from_slice(row.value)?;
+            let fields = state.as_object_mut().into_iter().flat_map(|it| it.values_mut());
+            for item in fields.filter_map(Value::as_array_mut).flatten() {
+                if let Some(id) = item.as_u64() {
+                    *item = object.encoding().id(id);
+                }
+            }
+            object.value("conf_state", state)
         }
         Record::Unknown => {
-            json_raw(out, row);
-            return Ok(());
+            object.always_bytes("key", row.key)?;
+            object.always_bytes(if row.is_bucket() { "bucket" } else { "value" }, row.value)
         }
     }
-    out.extend_from_slice(b"}\n");
-    Ok(())
 }
 
-/// Appends the file offset of the row's value, if known, and `"inline":true`.
-fn json_inline(out: &mut Vec<u8>, byte: Option<u64>) {
-    if let Some(byte) = byte {
-        json_number(out, "byte", byte);
-    }
-    json_name(out, "inline");
-    out.extend_from_slice(b"true");
+fn json_key_value(object: &mut Object<'_>, row: RowKey, kv: &KeyValue<'_>) -> io::Result<()> {
+    object.value("main", row.revision.main)?;
+    object.value("sub", row.revision.sub)?;
+    object.value("tombstone", row.tombstone)?;
+    object.always_bytes("key", kv.key)?;
+    object.always_bytes("value", kv.value)?;
+    object.value("create_revision", kv.create)?;
+    object.value("mod_revision", kv.modified)?;
+    object.value("version", kv.version)?;
+    object.signed_id("lease", kv.lease)
 }
 
-fn json_key_value(out: &mut Vec<u8>, row: RowKey, kv: &KeyValue<'_>) {
-    json_number(out, "main", row.revision.main);
-    json_number(out, "sub", row.revision.sub);
-    json_name(out, "tombstone");
-    out.extend_from_slice(if row.tombstone { b"true" } else { b"false" });
-    json_bytes(out, "key", kv.key);
-    json_bytes(out, "value", kv.value);
-    json_number(out, "create_revision", kv.create);
-    json_number(out, "mod_revision", kv.modified);
-    json_number(out, "version", kv.version);
-    json_number(out, "lease", kv.lease);
-}
-
-/// Appends a row of bucket `key` that was found on a page.
-pub(super) fn key_value_json(out: &mut Vec<u8>, place: &ScanPlace, row: RowKey, kv: &KeyValue<'_>) {
-    out.push(b'{');
-    json_number(out, "page", place.page.0);
-    json_number(out, "element", place.index as u64);
-    if place.inline {
-        json_inline(out, Some(place.value));
-    }
-    json_key_value(out, row, kv);
-    out.extend_from_slice(b"}\n");
-}
-
-fn json_raw(out: &mut Vec<u8>, row: &Row<'_>) {
-    json_bytes(out, "key", row.key);
-    json_bytes(out, if row.is_bucket() { "bucket" } else { "value" }, row.value);
-    out.extend_from_slice(b"}\n");
+/// Writes the members of a row of bucket `key` that was found on a page.
+pub(super) fn key_value_json(
+    object: &mut Object<'_>,
+    place: &ScanPlace,
+    row: RowKey,
+    kv: &KeyValue<'_>,
+) -> io::Result<()> {
+    object.value("page", place.page.0)?;
+    object.value("element", place.index)?;
+    object.optional("byte", place.inline.then_some(place.value))?;
+    object.flag("inline", place.inline)?;
+    json_key_value(object, row, kv)
 }

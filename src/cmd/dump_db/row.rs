@@ -1,20 +1,19 @@
 //! The commands that read rows: `iterate-bucket`, `scan-keys` and `hash`.
 
 use std::collections::BTreeSet;
-use std::io::Write;
+use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 use std::sync::Mutex;
 
 use super::cli::{IterateArgs, ScanArgs};
 use super::{DumpError, Form, Job, failure, kubernetes, record};
 use crate::cmd::number::{decimal, hex};
-use crate::cmd::output::ndjson::Fields;
-use crate::cmd::output::stderr;
+use crate::cmd::output::{json, stderr};
 use crate::go;
 use crate::go::flags::quoted;
 use crate::inspect::db::{
-    Direction, KeyValue, PageError, Pgid, Reached, Reader, Row, RowKey, RowPlace, Rows, ScanPlace,
-    Scanned, Tx, database_hash, reachable, render, scan_keys,
+    Direction, KeyValue, PageError, Pgid, Reached, Reader, Record, Row, RowKey, RowPlace, Rows,
+    ScanPlace, Scanned, Tx, database_hash, decode, reachable, render, scan_keys,
 };
 use crate::inspect::{OpenError, with_database, with_steady_database};
 
@@ -26,7 +25,7 @@ const MAX_REPORTED_ROWS: usize = 20;
 pub(super) struct Undecoded(Mutex<(u64, Vec<String>)>);
 
 impl Undecoded {
-    pub(super) fn add(&self, place: RowPlace, error: &str) {
+    fn add(&self, place: RowPlace, error: &str) {
         let mut errors = self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
         errors.0 += 1;
         if errors.1.len() < MAX_REPORTED_ROWS {
@@ -35,6 +34,17 @@ impl Undecoded {
             let inline = if inline { ", inline" } else { "" };
             errors.1.push(format!("{byte}page {page}{inline}, element {element}: {error}"));
         }
+    }
+
+    /// Decodes a row of `bucket`, or records its error.
+    pub(super) fn decode<'r>(
+        &self,
+        bucket: &[u8],
+        row: &Row<'r>,
+        place: impl FnOnce() -> RowPlace,
+    ) -> Option<Record<'r>> {
+        let record = decode(bucket, row.key, row.value);
+        record.inspect_err(|error| self.add(place(), &error.to_string())).ok()
     }
 
     /// Returns the error summary, or `None` if every row decoded.
@@ -61,16 +71,6 @@ pub(super) fn open_rows<'i>(job: &Job, tx: &Tx<'i>, name: &[u8]) -> Result<Rows<
     })
 }
 
-/// Returns how `-w ndjson` converts the rows of a bucket.
-pub(super) fn ndjson_fields(bucket: &[u8]) -> Fields {
-    let bytes: &[&str] = match bucket {
-        // The name of a user or a role is bytes, whereas that of a member is text.
-        b"authUsers" | b"authRoles" => &["key", "value", "bucket", "name", "range_end"],
-        _ => &["key", "value", "bucket"],
-    };
-    Fields { bytes, ids: &["id", "lease"], verbatim: &["object"] }
-}
-
 /// Lists the rows of a bucket, last key first.
 pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut dyn Write) -> Result<(), DumpError> {
     let name = args.args.get(1).map(|name| name.as_bytes()).unwrap_or_default();
@@ -85,22 +85,17 @@ pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut dyn Write) -> Res
             let split =
                 printer.as_ref().and_then(|printer| kubernetes::split_row(printer, row.value));
             let row = &Row { value: split.as_ref().map_or(row.value, |(rest, _)| rest), ..*row };
-            let done = match (job.form, args.decode || printer.is_some()) {
-                (Form::Json, decode) => {
+            let decodes = args.decode || printer.is_some();
+            let record = decodes.then(|| undecoded.decode(name, row, || rows.place(row))).flatten();
+            match job.form {
+                Form::Text => record::text(text, row, record),
+                Form::Json => {
                     let place = rows.is_inline().then(|| rows.place(row));
-                    record::json(text, name, row, place, decode)
+                    json::line(job.encoding, text, |it| record::json(it, row, place, record))?;
                 }
-                (Form::Text, true) => record::decoded(text, name, row),
-                (Form::Text, false) => {
-                    record::raw(text, row);
-                    Ok(())
-                }
-            };
+            }
             if let Some((_, object)) = &split {
                 kubernetes::append(text, job.form == Form::Json, "object", object);
-            }
-            if let Err(error) = done {
-                undecoded.add(rows.place(row), &error);
             }
             Ok(())
         };
@@ -263,7 +258,7 @@ pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut dyn Write) -> Result<()
                 let split =
                     printer.as_ref().and_then(|printer| kubernetes::split_row(printer, value));
                 if let Ok(kv) = KeyValue::decode(split.as_ref().map_or(*value, |(rest, _)| rest)) {
-                    line(job.form, &mut text, place, *row, &kv);
+                    line(job, &mut text, place, *row, &kv)?;
                     if let Some((_, object)) = &split {
                         kubernetes::append(&mut text, job.form == Form::Json, "object", object);
                     }
@@ -297,8 +292,14 @@ pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut dyn Write) -> Result<()
     })
 }
 
-fn line(form: Form, text: &mut Vec<u8>, place: &ScanPlace, row: RowKey, kv: &KeyValue<'_>) {
-    match form {
+fn line(
+    job: &Job,
+    text: &mut Vec<u8>,
+    place: &ScanPlace,
+    row: RowKey,
+    kv: &KeyValue<'_>,
+) -> io::Result<()> {
+    match job.form {
         Form::Text => {
             text.extend_from_slice(b"pageID=");
             decimal(text, place.page.0);
@@ -308,8 +309,11 @@ fn line(form: Form, text: &mut Vec<u8>, place: &ScanPlace, row: RowKey, kv: &Key
             decimal(text, place.count.saturating_sub(1) as u64);
             text.extend_from_slice(b", ");
             record::key_value(text, row, kv);
+            Ok(())
         }
-        Form::Json => record::key_value_json(text, place, row, kv),
+        Form::Json => {
+            json::line(job.encoding, text, |it| record::key_value_json(it, place, row, kv))
+        }
     }
 }
 

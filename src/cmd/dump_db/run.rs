@@ -9,7 +9,6 @@ use super::cli::{BBOLT, Bbolt, Command, DUMP_DB, DumpDb, EtcdDumpDb, Globals, NA
 use super::errors::report;
 use super::{DumpError, Form, Job, Name, bucket, job, locate, page, row, tree};
 use crate::cmd::exit::print_message;
-use crate::cmd::output::ndjson::{Fields, Lines};
 use crate::cmd::output::{color, write_stderr};
 use crate::cmd::parser::{self, Message, Rejection};
 use crate::cmd::{Exit, Mode, Output, Progress, completion};
@@ -69,10 +68,7 @@ fn run(name: Name, line: &[OsString]) -> Exit {
     mode.prepare_stderr();
     let mut out = Output::for_mode(mode);
     let progress = Progress::start_while_printing(mode, "reading");
-    let done = match ndjson_fields(&command).filter(|_| job.is_ndjson) {
-        Some(fields) => job.run(&command, &mut Lines::new(&mut out, fields)),
-        None => job.run(&command, &mut out),
-    };
+    let done = job.run(&command, &mut out);
     // Print partial results before the error.
     let flushed = out.flush().map_err(DumpError::Write);
     drop(progress);
@@ -83,21 +79,6 @@ fn run(name: Name, line: &[OsString]) -> Exit {
             report(name, &command, fail, globals.timeout, job.input.as_deref())
         }
     }
-}
-
-/// Returns how `-w ndjson` converts the JSON of a command, if it prints any.
-fn ndjson_fields(command: &Command) -> Option<Fields> {
-    Some(match (command, command.args()) {
-        (Command::Completion(_), _) => return None,
-        (Command::IterateBucket(_), [_, bucket]) => row::ndjson_fields(bucket.as_encoded_bytes()),
-        (Command::ScanKeys(_), _) => row::ndjson_fields(b"key"),
-        // `page --decode` converts its own `rows`.
-        _ => Fields {
-            bytes: &["key", "value", "first_key"],
-            ids: &["checksum"],
-            verbatim: &["rows"],
-        },
-    })
 }
 
 impl Job {

@@ -5,10 +5,9 @@ use std::os::unix::ffi::OsStrExt;
 
 use super::cli::TreeArgs;
 use super::errors::expect_no_problems;
-use super::record::{json_bytes, json_number};
 use super::row::open_rows;
 use super::{DumpError, Form, Job, format};
-use crate::cmd::output::{Color, fit, table};
+use crate::cmd::output::{Color, Encoding, fit, json, table};
 use crate::go::flags::quoted;
 use crate::inspect::db::{Layout, PageUsage, RowKey, TreePage};
 use crate::inspect::with_database;
@@ -27,7 +26,7 @@ pub(super) fn run(job: &Job, args: &TreeArgs, out: &mut dyn Write) -> Result<(),
     let view = View { tree: &tree, name, is_short: !args.all && tree.pages.len() > MAX_PAGES };
     match job.form {
         Form::Text => view.text(out)?,
-        Form::Json => view.json(out)?,
+        Form::Json => view.json(job.encoding, out)?,
     }
     expect_no_problems(&tree.problems)
 }
@@ -114,7 +113,7 @@ impl View<'_> {
         }
     }
 
-    fn json(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, encoding: Encoding, out: &mut dyn Write) -> io::Result<()> {
         let tree = self.tree;
         let summary = serde_json::json!({
             "type": "summary", "bucket": String::from_utf8_lossy(self.name), "rows": tree.rows,
@@ -123,36 +122,27 @@ impl View<'_> {
             "inline": tree.is_inline, "complete": tree.problems.is_empty(),
         });
         writeln!(out, "{summary}")?;
-        let mut line = Vec::new();
-        for page in &tree.pages {
-            line.clear();
-            write!(
-                line,
-                r#"{{"type":"{}","page":{},"level":{}"#,
-                self.kind(page),
-                page.id,
-                page.level
-            )?;
-            if let Some(parent) = page.parent {
-                json_number(&mut line, "parent", parent.0);
-            }
-            if page.kind.is_some() {
-                json_number(&mut line, "items", page.usage.items);
-                json_number(&mut line, "used_bytes", page.usage.used_bytes);
-                json_number(&mut line, "size_bytes", page.usage.size_bytes);
-                json_number(&mut line, "overflow_pages", page.usage.overflow_pages);
-            }
-            match page.first_key.as_deref().map(|key| (key, RowKey::decode(key))) {
-                Some((_, Ok(row))) if self.name == b"key" => {
-                    write!(line, r#","first_revision":"{}""#, format::revision(row))?;
+        tree.pages.iter().try_for_each(|page| {
+            json::line(encoding, out, |object| {
+                object.value("type", self.kind(page))?;
+                object.value("page", page.id.0)?;
+                object.value("level", page.level)?;
+                object.optional("parent", page.parent.map(|parent| parent.0))?;
+                if page.kind.is_some() {
+                    object.value("items", page.usage.items)?;
+                    object.value("used_bytes", page.usage.used_bytes)?;
+                    object.value("size_bytes", page.usage.size_bytes)?;
+                    object.value("overflow_pages", page.usage.overflow_pages)?;
                 }
-                Some((key, _)) => json_bytes(&mut line, "first_key", key),
-                None => {}
-            }
-            line.extend_from_slice(b"}\n");
-            out.write_all(&line)?;
-        }
-        Ok(())
+                match page.first_key.as_deref().map(|key| (key, RowKey::decode(key))) {
+                    Some((_, Ok(row))) if self.name == b"key" => {
+                        object.value("first_revision", format::revision(row))
+                    }
+                    Some((key, _)) => object.always_bytes("first_key", key),
+                    None => Ok(()),
+                }
+            })
+        })
     }
 }
 

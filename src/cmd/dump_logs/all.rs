@@ -16,7 +16,7 @@ use super::open::{Notes, conf_state_json};
 use super::row::{self, Shape, Types};
 use super::table::RecordTable;
 use super::{Paths, base, json, kubernetes, select};
-use crate::cmd::output::escape_for_terminal;
+use crate::cmd::output::{Encoding, escape_for_terminal};
 
 /// The status of an entry in the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -179,7 +179,8 @@ impl All<'_> {
         self.line.clear();
         let write_line = |content: &Content<'_>, line: &mut Vec<u8>| {
             if self.json {
-                json::record(line, &file, located.at.offset, content, shape, state);
+                let encoding = self.options.format.encoding();
+                json::record(line, encoding, &file, located.at.offset, content, shape, state);
             } else {
                 let place = format!("{file}:{}\t", located.at.offset);
                 let place = if self.options.terminal { escape_for_terminal(&place) } else { place };
@@ -222,8 +223,9 @@ fn text(
         }
         Content::Snapshot(snapshot) => {
             let state = snapshot.conf_state.as_ref();
-            let state =
-                state.map_or(String::new(), |s| format!("confstate={}", conf_state_json(s)));
+            let state = state.map_or(String::new(), |s| {
+                format!("confstate={}", conf_state_json(s, Encoding::Etcd))
+            });
             format!("snapshot\t{}\t{}\t\t{state}", snapshot.term, snapshot.index)
         }
         Content::Unknown(number) => format!("type {number}\t\t\t\t"),

@@ -13,6 +13,7 @@ use clap::{ArgAction, CommandFactory, Parser, ValueEnum};
 use crate::cmd::analysis::KubernetesPrinter;
 use crate::cmd::dump_db::kubernetes::DecodeArgs;
 use crate::cmd::input::InputArgs;
+use crate::cmd::output::Encoding;
 use crate::cmd::output::{help, warn};
 use crate::cmd::parser::{EMPTY_PREFIX, with_switches};
 use crate::cmd::{Exit, Mode};
@@ -151,7 +152,10 @@ pub(super) enum Format {
 }
 
 impl Format {
-    /// Returns whether the dump writes JSON. NDJSON is converted from that.
+    pub(super) fn encoding(self) -> Encoding {
+        if self == Self::Ndjson { Encoding::Plain } else { Encoding::Etcd }
+    }
+
     pub(super) fn is_json(self) -> bool {
         matches!(self, Self::Json | Self::Ndjson)
     }

@@ -1,4 +1,4 @@
-//! `-w json`: prints one object per line.
+//! `-w json` and `-w ndjson`: print one object per line.
 //!
 //! ```text
 //!  {"type":"log","node":"8e9e05c52164694d","cluster":"..","term":2,"commit":24,"entries":24,..}
@@ -13,13 +13,13 @@
 
 use std::io::Write;
 
-use crate::cmd::output::ndjson::Fields;
+use crate::cmd::output::{Encoding, plain};
 use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{
     ConfChange, Content, Entry, EntryKind, Health, try_each_entry, workers,
 };
 use crate::pb::fields::ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST;
-use crate::pb::json::{base64, string, write};
+use crate::pb::json::{bytes_member, string, write};
 
 use super::all::State;
 use super::args::Options;
@@ -28,13 +28,6 @@ use super::normal::{entry_types, finish};
 use super::open::{Notes, conf_state_json, open};
 use super::row::{Shape, V2Request, method};
 use super::{Paths, base, kubernetes, select};
-
-/// How `-w ndjson` converts these objects.
-pub(super) const NDJSON: Fields = Fields {
-    bytes: &["key", "value", "range_end", "data"],
-    ids: &["id", "lease"],
-    verbatim: &["objects", "v2"],
-};
 
 pub(super) fn dump(
     options: &Options,
@@ -48,6 +41,7 @@ pub(super) fn dump(
         let mut notes = Notes { mode: Mode::Native, paths, out, errors };
         open(options, paths, &mut notes, false)?
     };
+    let encoding = options.format.encoding();
     let log = &opened.log;
     let summary = &opened.summary;
     let metadata = summary.metadata.unwrap_or_default();
@@ -57,7 +51,7 @@ pub(super) fn dump(
             r#"{{"term":{},"index":{},"conf_state":{}}}"#,
             snapshot.term,
             snapshot.index,
-            conf_state_json(&snapshot.conf_state.clone().unwrap_or_default())
+            conf_state_json(&snapshot.conf_state.clone().unwrap_or_default(), encoding)
         )
     });
     writeln!(
@@ -85,7 +79,7 @@ pub(super) fn dump(
             if is_committed(entry.index, at) { State::Committed } else { State::Uncommitted };
         kubernetes::write_entry(options, entry, out, |entry, out| {
             let content = Content::Entry(*entry);
-            record(out, &base(log.file(at)), at.offset, &content, shape, Some(state));
+            record(out, encoding, &base(log.file(at)), at.offset, &content, shape, Some(state));
         });
         true
     };
@@ -97,6 +91,7 @@ pub(super) fn dump(
 
 pub(super) fn record(
     out: &mut Vec<u8>,
+    encoding: Encoding,
     segment: &str,
     offset: u64,
     content: &Content<'_>,
@@ -127,7 +122,10 @@ pub(super) fn record(
             r#","term":{},"index":{},"conf_state":{}"#,
             snapshot.term,
             snapshot.index,
-            snapshot.conf_state.as_ref().map_or("null".to_owned(), conf_state_json)
+            snapshot
+                .conf_state
+                .as_ref()
+                .map_or("null".to_owned(), |it| conf_state_json(it, encoding))
         ),
         Content::Unknown(number) => format!(r#","number":{number}"#),
         Content::Entry(entry) => format!(
@@ -139,7 +137,7 @@ pub(super) fn record(
     };
     out.extend_from_slice(more.as_bytes());
     if let Content::Entry(entry) = content {
-        body(out, shape, entry);
+        body(out, encoding, shape, entry);
     }
     out.extend_from_slice(b"}\n");
 }
@@ -166,7 +164,7 @@ fn head(out: &mut Vec<u8>, kind: &str, segment: &str, offset: Option<u64>) {
     }
 }
 
-fn body(out: &mut Vec<u8>, shape: Option<Shape>, entry: &Entry<'_>) {
+fn body(out: &mut Vec<u8>, encoding: Encoding, shape: Option<Shape>, entry: &Entry<'_>) {
     let data = entry.data();
     let change = matches!(shape, Some(Shape::ConfigChange)).then(|| ConfChange::decode(data));
     match (shape, change) {
@@ -175,7 +173,7 @@ fn body(out: &mut Vec<u8>, shape: Option<Shape>, entry: &Entry<'_>) {
         }
         (Some(Shape::Request), _) => {
             out.extend_from_slice(br#","request":"#);
-            write(out, &REQUEST, data);
+            write(out, &REQUEST, data, encoding);
         }
         (Some(Shape::V2), _) => {
             let request = V2Request::of(data);
@@ -196,7 +194,12 @@ fn body(out: &mut Vec<u8>, shape: Option<Shape>, entry: &Entry<'_>) {
             out.extend_from_slice(text.as_bytes());
             // The context is normally a member in JSON. Anything else is printed as a string.
             match serde_json::from_slice::<serde_json::Value>(change.context) {
-                Ok(value) => out.extend_from_slice(value.to_string().as_bytes()),
+                Ok(mut value) => {
+                    if encoding == Encoding::Plain {
+                        value = plain::of_report(value, &[]);
+                    }
+                    out.extend_from_slice(value.to_string().as_bytes());
+                }
                 Err(_) if change.context.is_empty() => out.extend_from_slice(b"null"),
                 Err(_) => string(out, &String::from_utf8_lossy(change.context)),
             }
@@ -209,9 +212,8 @@ fn body(out: &mut Vec<u8>, shape: Option<Shape>, entry: &Entry<'_>) {
                 EntryKind::ConfChangeV2 => r#""EntryConfChangeV2""#.to_owned(),
                 EntryKind::Unknown(number) => number.to_string(),
             };
-            out.extend_from_slice(format!(r#","entry_type":{kind},"data":""#).as_bytes());
-            base64(out, data);
-            out.push(b'"');
+            out.extend_from_slice(format!(r#","entry_type":{kind},"#).as_bytes());
+            bytes_member(out, "data", data, encoding);
         }
     }
 }

@@ -7,6 +7,7 @@ use super::args::Options;
 use super::errors::{DumpError, diagnose, fatal, go_snap};
 use super::{Paths, path_for_mode};
 use crate::cmd::Mode;
+use crate::cmd::output::Encoding;
 use crate::inspect::logs::{
     After, Entries, Found, Log, LogError, Rules, SnapError, SnapshotRecord, Step, Summary,
 };
@@ -181,7 +182,7 @@ fn snapshot_lines(out: &mut dyn Write, snapshot: Option<&SnapshotRecord>) -> Res
             let term = found.term;
             let index = found.index;
             let nodes = nodes.join(" ");
-            let conf_state = conf_state_json(&conf_state);
+            let conf_state = conf_state_json(&conf_state, Encoding::Etcd);
             writeln!(out, "term={term} index={index} nodes=[{nodes}] confstate={conf_state}")?;
         }
     }
@@ -190,7 +191,7 @@ fn snapshot_lines(out: &mut dyn Write, snapshot: Option<&SnapshotRecord>) -> Res
 }
 
 /// Formats a `raftpb.ConfState` as Go's `encoding/json` does, without empty lists.
-pub(super) fn conf_state_json(state: &ConfState) -> String {
+pub(super) fn conf_state_json(state: &ConfState, encoding: Encoding) -> String {
     let mut text = String::from("{");
     for (name, ids) in [
         ("voters", &state.voters),
@@ -199,8 +200,7 @@ pub(super) fn conf_state_json(state: &ConfState) -> String {
         ("learners_next", &state.learners_next),
     ] {
         if !ids.is_empty() {
-            let ids: Vec<String> = ids.iter().map(u64::to_string).collect();
-            text += &format!("\"{name}\":[{}],", ids.join(","));
+            text += &format!("\"{name}\":{},", encoding.ids(ids));
         }
     }
     text + &format!("\"auto_leave\":{}}}", state.auto_leave())

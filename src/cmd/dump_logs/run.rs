@@ -10,7 +10,6 @@ use super::args::{self, Cli, Format, Options, Parsed};
 use super::errors::DumpError;
 use super::{Paths, all, frames, json, normal, raw, table};
 use crate::cmd::output::Escaping;
-use crate::cmd::output::ndjson::{Fields, Lines};
 use crate::cmd::output::{self, OutputOptions, Show};
 use crate::cmd::{Error, Exit, Mode, Output, Progress, completion, input};
 use crate::data_dir::Kind as PathKind;
@@ -109,14 +108,6 @@ fn dump(
     if paths.is_segment && !options.all && !options.frames {
         expect_records(paths, options)?;
     }
-    // The objects of `--frames` are the same in both JSON formats.
-    let mut lines;
-    let out: &mut dyn Write = if options.format == Format::Ndjson && !options.frames {
-        lines = Lines::new(out, json::NDJSON);
-        &mut lines
-    } else {
-        out
-    };
     if options.raw {
         raw::dump(options, mode, paths, out, errors)
     } else if options.frames {
@@ -151,19 +142,15 @@ fn dump_snap(
     let name = paths.input.as_ref().and_then(|input| input.name_of(file));
     let report = SnapReport::read(file, name.as_deref().unwrap_or(file), options.no_mmap)
         .map_err(LogError::Snap)?;
-    match options.format {
-        Format::Simple | Format::Table => {
-            report.simple(&OutputOptions::of(output::Format::Simple), out)?
-        }
-        Format::Json => {
-            report.json(&OutputOptions::of(output::Format::Json), out)?;
-            writeln!(out)?;
-        }
-        Format::Ndjson => {
-            let mut json = Vec::new();
-            report.json(&OutputOptions::of(output::Format::Json), &mut json)?;
-            out.write_all(&Fields::REPORT.convert(&json)?)?;
-        }
+    let format = match options.format {
+        Format::Simple | Format::Table => output::Format::Simple,
+        Format::Json => output::Format::Json,
+        Format::Ndjson => output::Format::Ndjson,
+    };
+    let output = OutputOptions::of(format);
+    match format {
+        output::Format::Simple => report.simple(&output, out)?,
+        _ => output.write_document(out, |out| report.json(&output, out))?,
     }
     report
         .errors

@@ -51,7 +51,7 @@ impl Show for Healths {
         list(out, &self.0, |out, each| {
             json::object(out, |object| {
                 object.always_text("endpoint", &each.endpoint)?;
-                object.always_flag("health", each.healthy)?;
+                object.value("health", each.healthy)?;
                 object.always_text("took", &each.took())?;
                 object.text("error", &each.error)
             })

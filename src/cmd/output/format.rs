@@ -2,8 +2,9 @@
 
 use std::io::{self, Write};
 
-use super::ndjson::Fields;
-use super::plain;
+use serde::Serialize;
+
+use super::{Encoding, plain};
 
 /// The formats of `--write-out`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -174,20 +175,41 @@ impl OutputOptions {
         }
     }
 
-    /// Writes the JSON of an offline tool in the selected format: JSON, NDJSON or YAML.
-    pub(crate) fn write_document(
+    /// Returns the encoding that the `json` method of an offline report uses.
+    pub(crate) fn encoding(&self) -> Encoding {
+        match self.format {
+            Format::Ndjson | Format::Yaml => Encoding::Plain,
+            _ => Encoding::Etcd,
+        }
+    }
+
+    /// Writes `report` in [`Self::encoding`]. See [`plain::of_report`] for `verbatim`.
+    pub(crate) fn serialize(
         &self,
-        json: &[u8],
-        fields: Fields,
+        report: &impl Serialize,
+        verbatim: &[&str],
         out: &mut dyn Write,
     ) -> io::Result<()> {
-        match self.format {
-            Format::Ndjson => out.write_all(&fields.convert(json)?),
-            Format::Yaml => {
-                plain::write_yaml(&serde_json::from_slice(&fields.convert(json)?)?, out)
+        match self.encoding() {
+            Encoding::Etcd => Ok(serde_json::to_writer(out, report)?),
+            Encoding::Plain => {
+                write!(out, "{}", plain::of_report(serde_json::to_value(report)?, verbatim))
             }
-            _ => out.write_all(json).and_then(|()| writeln!(out)),
         }
+    }
+
+    /// Prints the JSON that `write` produces in [`Self::encoding`], as YAML or else as one line.
+    pub(crate) fn write_document(
+        &self,
+        out: &mut dyn Write,
+        write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+    ) -> io::Result<()> {
+        if self.format != Format::Yaml {
+            return write(out).and_then(|()| writeln!(out));
+        }
+        let mut json = Vec::new();
+        write(&mut json)?;
+        plain::write_yaml(&serde_json::from_slice(&json)?, out)
     }
 
     /// Checks that `T` supports the format. Call this before a request with side effects.

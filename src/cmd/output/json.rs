@@ -1,17 +1,21 @@
 //! Writes JSON as Go's `encoding/json` does: compact, with `omitempty`, bytes in base64, and
-//! unquoted 64-bit numbers.
+//! unquoted 64-bit numbers. An object can also have [`Encoding::Plain`].
 
 use std::io::{self, Write};
 
+use serde::Serialize;
+
 use crate::pb::base64;
 use crate::pb::etcdserverpb::ResponseHeader;
+use crate::pb::json_encoding::Encoding;
 use crate::pb::json_escape::{Escaped, Escapes};
 
 /// A JSON object that is being written. Its methods omit zero and empty values, as `omitempty`
-/// does, except for the `always_` methods.
+/// does, except for `value`, `objects`, the IDs and the `always_` methods.
 pub(crate) struct Object<'w> {
     out: &'w mut dyn Write,
     empty: bool,
+    encoding: Encoding,
 }
 
 impl std::fmt::Debug for Object<'_> {
@@ -22,8 +26,16 @@ impl std::fmt::Debug for Object<'_> {
 
 impl<'w> Object<'w> {
     pub(crate) fn open(out: &'w mut dyn Write) -> io::Result<Self> {
+        Self::open_as(Encoding::Etcd, out)
+    }
+
+    pub(crate) fn open_as(encoding: Encoding, out: &'w mut dyn Write) -> io::Result<Self> {
         out.write_all(b"{")?;
-        Ok(Self { out, empty: true })
+        Ok(Self { out, empty: true, encoding })
+    }
+
+    pub(crate) fn encoding(&self) -> Encoding {
+        self.encoding
     }
 
     pub(crate) fn close(self) -> io::Result<()> {
@@ -34,33 +46,39 @@ impl<'w> Object<'w> {
     pub(crate) fn member(&mut self, name: &str) -> io::Result<&mut dyn Write> {
         self.out.write_all(if self.empty { b"\"" } else { b",\"" })?;
         self.empty = false;
-        self.out.write_all(name.as_bytes())?;
+        self.out.write_all(self.encoding.name(name).as_bytes())?;
         self.out.write_all(b"\":")?;
         Ok(self.out)
     }
 
-    pub(crate) fn always_uint(&mut self, name: &str, value: u64) -> io::Result<()> {
-        write!(self.member(name)?, "{value}")
+    /// Writes a value that is the same in both encodings.
+    pub(crate) fn value(&mut self, name: &str, value: impl Serialize) -> io::Result<()> {
+        Ok(serde_json::to_writer(self.member(name)?, &value)?)
+    }
+
+    /// Like [`Self::value`], but omits `None`.
+    pub(crate) fn optional(&mut self, name: &str, value: Option<impl Serialize>) -> io::Result<()> {
+        value.map_or(Ok(()), |value| self.value(name, value))
+    }
+
+    pub(crate) fn id(&mut self, name: &str, id: u64) -> io::Result<()> {
+        self.value(name, self.encoding.id(id))
+    }
+
+    pub(crate) fn signed_id(&mut self, name: &str, id: i64) -> io::Result<()> {
+        self.value(name, self.encoding.signed_id(id))
     }
 
     pub(crate) fn uint(&mut self, name: &str, value: u64) -> io::Result<()> {
-        if value == 0 { Ok(()) } else { self.always_uint(name, value) }
-    }
-
-    pub(crate) fn always_int(&mut self, name: &str, value: i64) -> io::Result<()> {
-        write!(self.member(name)?, "{value}")
+        if value == 0 { Ok(()) } else { self.value(name, value) }
     }
 
     pub(crate) fn int(&mut self, name: &str, value: i64) -> io::Result<()> {
-        if value == 0 { Ok(()) } else { self.always_int(name, value) }
-    }
-
-    pub(crate) fn always_flag(&mut self, name: &str, value: bool) -> io::Result<()> {
-        write!(self.member(name)?, "{value}")
+        if value == 0 { Ok(()) } else { self.value(name, value) }
     }
 
     pub(crate) fn flag(&mut self, name: &str, value: bool) -> io::Result<()> {
-        if value { self.always_flag(name, true) } else { Ok(()) }
+        if value { self.value(name, true) } else { Ok(()) }
     }
 
     pub(crate) fn always_text(&mut self, name: &str, value: &str) -> io::Result<()> {
@@ -71,8 +89,15 @@ impl<'w> Object<'w> {
         if value.is_empty() { Ok(()) } else { self.always_text(name, value) }
     }
 
+    pub(crate) fn always_bytes(&mut self, name: &str, value: &[u8]) -> io::Result<()> {
+        if !std::mem::take(&mut self.empty) {
+            self.out.write_all(b",")?;
+        }
+        self.encoding.write_bytes(self.out, name, value)
+    }
+
     pub(crate) fn bytes(&mut self, name: &str, value: &[u8]) -> io::Result<()> {
-        if value.is_empty() { Ok(()) } else { bytes(self.member(name)?, value) }
+        if value.is_empty() { Ok(()) } else { self.always_bytes(name, value) }
     }
 
     pub(crate) fn object(
@@ -80,7 +105,24 @@ impl<'w> Object<'w> {
         name: &str,
         fill: impl FnOnce(&mut Object<'_>) -> io::Result<()>,
     ) -> io::Result<()> {
-        object(self.member(name)?, fill)
+        object_as(self.encoding, self.member(name)?, fill)
+    }
+
+    /// Writes a list with one object for each item.
+    pub(crate) fn objects<T, E: From<io::Error>>(
+        &mut self,
+        name: &str,
+        items: impl IntoIterator<Item = T>,
+        mut fill: impl FnMut(&mut Object<'_>, T) -> Result<(), E>,
+    ) -> Result<(), E> {
+        self.member(name)?.write_all(b"[")?;
+        for (at, item) in items.into_iter().enumerate() {
+            if at > 0 {
+                self.out.write_all(b",")?;
+            }
+            object_as(self.encoding, self.out, |object| fill(object, item))?;
+        }
+        Ok(self.out.write_all(b"]")?)
     }
 
     /// Writes the member `header`, if the response has one.
@@ -108,9 +150,27 @@ pub(crate) fn object(
     out: &mut dyn Write,
     fill: impl FnOnce(&mut Object<'_>) -> io::Result<()>,
 ) -> io::Result<()> {
-    let mut object = Object::open(out)?;
+    object_as(Encoding::Etcd, out, fill)
+}
+
+pub(crate) fn object_as<E: From<io::Error>>(
+    encoding: Encoding,
+    out: &mut dyn Write,
+    fill: impl FnOnce(&mut Object<'_>) -> Result<(), E>,
+) -> Result<(), E> {
+    let mut object = Object::open_as(encoding, out)?;
     fill(&mut object)?;
-    object.close()
+    Ok(object.close()?)
+}
+
+/// Writes an object and a newline.
+pub(crate) fn line<E: From<io::Error>>(
+    encoding: Encoding,
+    out: &mut dyn Write,
+    fill: impl FnOnce(&mut Object<'_>) -> Result<(), E>,
+) -> Result<(), E> {
+    object_as(encoding, out, fill)?;
+    Ok(out.write_all(b"\n")?)
 }
 
 /// Writes an array. `each` writes one item.

@@ -370,9 +370,9 @@ impl Show for WatchResponse {
                     })
                 })?;
             }
-            object.always_int("CompactRevision", self.compact_revision)?;
-            object.always_flag("Canceled", self.canceled)?;
-            object.always_flag("Created", self.created)?;
+            object.value("CompactRevision", self.compact_revision)?;
+            object.value("Canceled", self.canceled)?;
+            object.value("Created", self.created)?;
             object.always_text("CancelReason", &self.cancel_reason)
         })
     }

@@ -32,8 +32,8 @@ impl Show for LeaseGrantResponse {
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             inlined(self.header.as_ref(), object)?;
-            object.always_int("ID", self.id)?;
-            object.always_int("TTL", self.ttl)?;
+            object.value("ID", self.id)?;
+            object.value("TTL", self.ttl)?;
             object.always_text("Error", &self.error)
         })
     }
@@ -104,8 +104,8 @@ impl Show for LeaseKeepAliveResponse {
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             inlined(self.header.as_ref(), object)?;
-            object.always_int("ID", self.id)?;
-            object.always_int("TTL", self.ttl)
+            object.value("ID", self.id)?;
+            object.value("TTL", self.ttl)
         })
     }
 
@@ -148,9 +148,9 @@ impl Show for TimeToLive {
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             inlined(self.response.header.as_ref(), object)?;
-            object.always_int("id", self.response.id)?;
-            object.always_int("ttl", self.response.ttl)?;
-            object.always_int("granted-ttl", self.response.granted_ttl)?;
+            object.value("id", self.response.id)?;
+            object.value("ttl", self.response.ttl)?;
+            object.value("granted-ttl", self.response.granted_ttl)?;
             let keys = object.member("keys")?;
             if self.response.keys.is_empty() {
                 return keys.write_all(b"null");
@@ -191,7 +191,7 @@ impl Show for LeaseLeasesResponse {
         json::object(out, |object| {
             inlined(self.header.as_ref(), object)?;
             json::list(object.member("leases")?, &self.leases, |out, lease| {
-                json::object(out, |object| object.always_int("id", lease.id))
+                json::object(out, |object| object.value("id", lease.id))
             })
         })
     }

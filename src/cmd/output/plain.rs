@@ -1,13 +1,14 @@
-//! Derives the `ndjson` and `yaml` formats from a response's JSON.
+//! Converts etcdctl's responses and serde's reports from [`Encoding::Etcd`] to [`Encoding::Plain`].
 //!
-//! Keys and values are text if they are UTF-8, and otherwise base64 in a `*_b64` field. 64-bit IDs
-//! are hex strings, because most JSON parsers would round them. Field names are snake_case.
+//! The name of a member decides whether it holds bytes or an ID. The offline tools give one name
+//! several meanings, so they write either encoding themselves, with [`super::json::Object`].
 
 use std::io::{self, Write};
 
 use serde_json::{Map, Value};
 
 use super::{OutputOptions, yaml};
+use crate::pb::json_encoding::Encoding;
 
 /// The JSON members that hold base64, or a list of base64 strings.
 const BYTES: [&str; 4] = ["key", "value", "range_end", "keys"];
@@ -19,20 +20,29 @@ const LISTS: [&str; 6] = ["kvs", "members", "leases", "events", "alarms", "perm"
 /// Converts etcdctl's JSON to the readable form that NDJSON and YAML use.
 pub(super) fn plain(json: &[u8], output: &OutputOptions) -> io::Result<Value> {
     let value = serde_json::from_slice(json).map_err(io::Error::other)?;
-    Ok(of_value(value, output))
+    Ok(of_value(value, Rules { keys_only: output.keys_only, verbatim: &[] }))
 }
 
-fn of_value(value: Value, output: &OutputOptions) -> Value {
+/// Converts a report. The members that `verbatim` names hold maps whose keys are data.
+pub(crate) fn of_report(report: Value, verbatim: &[&str]) -> Value {
+    of_value(report, Rules { keys_only: false, verbatim })
+}
+
+#[derive(Clone, Copy)]
+struct Rules<'a> {
+    keys_only: bool,
+    verbatim: &'a [&'a str],
+}
+
+fn of_value(value: Value, rules: Rules<'_>) -> Value {
     match value {
-        Value::Array(items) => {
-            Value::Array(items.into_iter().map(|item| of_value(item, output)).collect())
-        }
-        Value::Object(members) => Value::Object(of_members(members, output)),
+        Value::Array(items) => items.into_iter().map(|item| of_value(item, rules)).collect(),
+        Value::Object(members) => Value::Object(of_members(members, rules)),
         other => other,
     }
 }
 
-fn of_members(members: Map<String, Value>, output: &OutputOptions) -> Map<String, Value> {
+fn of_members(members: Map<String, Value>, rules: Rules<'_>) -> Map<String, Value> {
     let is_pair = members.contains_key("create_revision") || members.contains_key("mod_revision");
     let is_event = members.contains_key("kv");
     let mut out = Map::new();
@@ -41,14 +51,17 @@ fn of_members(members: Map<String, Value>, output: &OutputOptions) -> Map<String
         out.insert("type".to_owned(), kind.into());
     }
     for (name, value) in members {
-        let name = snake(&name);
+        let name = Encoding::Plain.name(&name).into_owned();
         match (name.as_str(), value) {
+            (data, value) if rules.verbatim.contains(&data) => drop(out.insert(name, value)),
             ("type", Value::Number(_)) if is_event => {}
             (bytes, Value::String(text)) if BYTES.contains(&bytes) => {
                 let (name, text) = text_or_base64(&name, text);
                 out.insert(name, text.into());
             }
-            (bytes, Value::Array(items)) if BYTES.contains(&bytes) => {
+            (bytes, Value::Array(items))
+                if BYTES.contains(&bytes) && items.iter().all(Value::is_string) =>
+            {
                 let (name, items) = all_text_or_base64(&name, items);
                 out.insert(name, items);
             }
@@ -68,46 +81,19 @@ fn of_members(members: Map<String, Value>, output: &OutputOptions) -> Map<String
             ("canceled" | "created", Value::Bool(false)) => {}
             ("events" | "keys", Value::Null) => {}
             (_, value) => {
-                out.insert(name, of_value(value, output));
+                out.insert(name, of_value(value, rules));
             }
         }
     }
     // etcd's JSON omits an empty value, so add it back.
-    let has_value = is_pair && !output.keys_only;
+    let has_value = is_pair && !rules.keys_only;
     if has_value && !out.contains_key("value") && !out.contains_key("value_b64") {
         out.insert("value".to_owned(), "".into());
     }
     out
 }
 
-/// Converts a name such as `memberID` or `granted-ttl` to snake case.
-pub(super) fn snake(name: &str) -> String {
-    let mut out = String::with_capacity(name.len() + 4);
-    let bytes = name.as_bytes();
-    for (at, &byte) in bytes.iter().enumerate() {
-        let upper = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_uppercase);
-        let lower = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_lowercase);
-        match byte {
-            b'-' => out.push('_'),
-            // A word starts after a lowercase letter or a digit, or at the last of several
-            // capitals. `URLs` is one word.
-            _ if byte.is_ascii_uppercase() => {
-                let word = at > 0
-                    && (lower(at - 1)
-                        || bytes[at - 1].is_ascii_digit()
-                        || (upper(at - 1) && lower(at + 1) && at + 2 < bytes.len()));
-                if word {
-                    out.push('_');
-                }
-                out.push(char::from(byte.to_ascii_lowercase()));
-            }
-            _ => out.push(char::from(byte)),
-        }
-    }
-    out
-}
-
-pub(super) fn text_or_base64(name: &str, base64: String) -> (String, String) {
+fn text_or_base64(name: &str, base64: String) -> (String, String) {
     match super::decode_base64(&base64).map(String::from_utf8) {
         Some(Ok(text)) => (name.to_owned(), text),
         _ => (format!("{name}_b64"), base64),
@@ -129,7 +115,7 @@ fn all_text_or_base64(name: &str, items: Vec<Value>) -> (String, Value) {
     }
 }
 
-pub(super) fn hex(number: &serde_json::Number) -> String {
+fn hex(number: &serde_json::Number) -> String {
     match (number.as_u64(), number.as_i64()) {
         (Some(id), _) => format!("{id:x}"),
         (None, Some(id)) => format!("{:x}", id.cast_unsigned()),
@@ -266,26 +252,6 @@ mod tests {
         assert_eq!(read["kvs"][1]["key"], "k: #");
         assert_eq!(read["header"]["revision"], 9);
         assert_eq!(read["kvs"][0]["value"], "true");
-    }
-
-    #[test]
-    fn names_are_snake_case() {
-        for (name, snaked) in [
-            ("ID", "id"),
-            ("memberID", "member_id"),
-            ("granted-ttl", "granted_ttl"),
-            ("peerURLs", "peer_urls"),
-            ("raftAppliedIndex", "raft_applied_index"),
-            ("dbSizeInUse", "db_size_in_use"),
-            ("HashKV", "hash_kv"),
-            ("isLearner", "is_learner"),
-            ("CompactRevision", "compact_revision"),
-            ("raft_term", "raft_term"),
-            ("TTL", "ttl"),
-            ("omittedV2Keys", "omitted_v2_keys"),
-        ] {
-            assert_eq!(snake(name), snaked);
-        }
     }
 
     #[test]

@@ -5,8 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use crate::cmd::offline::Reader;
-use crate::cmd::output::ndjson::Fields;
-use crate::cmd::output::{Format, OutputOptions, Show};
+use crate::cmd::output::{Encoding, Format, OutputOptions, Show};
 use crate::cmd::parser;
 use crate::cmd::{Error, Mode, Output, formats};
 use crate::data_dir::DataDir;
@@ -69,12 +68,13 @@ impl Context {
         output: &OutputOptions,
         answer: &T,
     ) -> Result<(), Error> {
-        if !matches!(output.format, Format::Ndjson | Format::Yaml) {
-            return Ok(output.show(answer, &mut self.out)?);
+        match output.encoding() {
+            Encoding::Etcd => output.show(answer, &mut self.out)?,
+            Encoding::Plain => {
+                output.write_document(&mut self.out, |out| answer.json(output, out))?
+            }
         }
-        let mut json = Vec::new();
-        answer.json(output, &mut json)?;
-        Ok(output.write_document(&json, Fields::REPORT, &mut self.out)?)
+        Ok(())
     }
 
     /// Prints a line on stderr.

@@ -6,7 +6,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 
 use super::super::Progress;
-use super::super::output::{Format, OutputOptions, Show, table};
+use super::super::output::{Format, OutputOptions, Show, json, table};
 use super::Context;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
@@ -62,12 +62,12 @@ impl Show for HashKvReport {
         writeln!(out, "{}", self.row().join(", "))
     }
 
-    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        let Self { hash, revision, compact_revision } = self;
-        write!(
-            out,
-            r#"{{"hash":{hash},"hashRevision":{revision},"compactRevision":{compact_revision}}}"#
-        )
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        json::object_as(output.encoding(), out, |object| {
+            object.value("hash", self.hash)?;
+            object.value("hashRevision", self.revision)?;
+            object.value("compactRevision", self.compact_revision)
+        })
     }
 
     fn fields(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {

@@ -14,7 +14,6 @@ use super::cli::unused_timeout;
 use super::{Context, Exit};
 use crate::cmd::output::Format;
 use crate::cmd::output::fit::terminal_width;
-use crate::cmd::output::ndjson::Fields;
 use crate::cmd::workload::{CONTAINER_HINT, WorkloadArgs, read_cluster_logs};
 use crate::cmd::{Error, Progress, formats, period};
 use crate::os::signals::TerminationHook;
@@ -113,9 +112,8 @@ pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error>
     let report = reader.finish()?;
     drop(progress);
     if format != Format::Simple {
-        let json = serde_json::to_vec(&report).map_err(io::Error::from)?;
-        let fields = Fields { verbatim: &["harmless", "settings", "values"], ..Fields::NONE };
-        output.write_document(&json, fields, &mut context.out)?;
+        let maps = ["harmless", "settings", "values"];
+        output.write_document(&mut context.out, |out| output.serialize(&report, &maps, out))?;
     } else {
         let width = context.out.is_terminal().then(|| terminal_width().unwrap_or(80));
         text::write(&report, options, args.all, width, &mut context.out)?;

@@ -151,12 +151,12 @@ impl Show for MembersReport {
         self.notes(out)
     }
 
-    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        json::object(out, |object| {
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        json::object_as(output.encoding(), out, |object| {
             // Omit unknown IDs, because 0 would look like a real ID.
             if let Some(Metadata { cluster_id, node_id }) = self.writer {
-                object.always_uint("cluster_id", cluster_id)?;
-                object.always_uint("member_id", node_id)?;
+                object.id("cluster_id", cluster_id)?;
+                object.id("member_id", node_id)?;
             }
             for (name, source) in self.sources() {
                 object.object(name.trim_start_matches('.'), |object| match source {
@@ -164,11 +164,7 @@ impl Show for MembersReport {
                     Err(error) => object.always_text("error", error),
                 })?;
             }
-            if !self.left_out.is_empty() {
-                json::list(object.member("damaged")?, &self.left_out, |out, text| {
-                    json::text(out, text.as_bytes())
-                })?;
-            }
+            object.texts("damaged", &self.left_out)?;
             json::list(object.member("disagreements")?, &self.disagreements, |out, text| {
                 json::text(out, text.as_bytes())
             })
@@ -203,16 +199,13 @@ impl Show for FileMembers<'_> {
 
 fn membership(source: &Membership, object: &mut json::Object<'_>) -> io::Result<()> {
     object.always_text("file", &source.file.display().to_string())?;
-    object.always_uint("index", source.index)?;
-    let members: Vec<_> = source.members.iter().collect();
-    json::list(object.member("members")?, &members, |out, (id, facts)| {
-        json::object(out, |object| {
-            object.always_uint("ID", **id)?;
-            object.text("name", facts.name.as_deref().unwrap_or_default())?;
-            object.texts("peerURLs", facts.peer_urls.as_deref().unwrap_or_default())?;
-            object.texts("clientURLs", facts.client_urls.as_deref().unwrap_or_default())?;
-            object.flag("isLearner", facts.is_learner)
-        })
+    object.value("index", source.index)?;
+    object.objects("members", &source.members, |object, (id, facts)| {
+        object.id("ID", *id)?;
+        object.text("name", facts.name.as_deref().unwrap_or_default())?;
+        object.texts("peerURLs", facts.peer_urls.as_deref().unwrap_or_default())?;
+        object.texts("clientURLs", facts.client_urls.as_deref().unwrap_or_default())?;
+        object.flag("isLearner", facts.is_learner)
     })?;
-    json::list(object.member("removed")?, &source.removed, |out, id| write!(out, "{id}"))
+    object.value("removed", object.encoding().ids(&source.removed))
 }

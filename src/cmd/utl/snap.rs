@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value, json};
 
 use super::{Context, Exit};
-use crate::cmd::output::{Format, OutputOptions, Show, escape_controls, humanize, table};
+use crate::cmd::output::{Encoding, Format, OutputOptions, Show, escape_controls, humanize, table};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 use crate::data_dir::Kind as PathKind;
@@ -131,17 +131,19 @@ impl Show for SnapReport {
         Ok(())
     }
 
-    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        let encoding = output.encoding();
         let snap = &self.snap;
         let state = &self.snap.conf_state;
         let store = self.store.as_ref();
         let conf_state = json!({
-            "voters": state.voters,
-            "learners": state.learners,
-            "voters_outgoing": state.voters_outgoing,
-            "learners_next": state.learners_next,
+            "voters": encoding.ids(&state.voters),
+            "learners": encoding.ids(&state.learners),
+            "voters_outgoing": encoding.ids(&state.voters_outgoing),
+            "learners_next": encoding.ids(&state.learners_next),
             "auto_leave": state.auto_leave(),
         });
+        let member = |member| member_json(member, encoding);
         let stored = snap.crc;
         let computed = self.computed_crc;
         let report = json!({
@@ -152,8 +154,8 @@ impl Show for SnapReport {
             "conf_state": self.has_metadata.then_some(conf_state),
             "data_size": snap.json().len(),
             "cluster_version": store.map(|store| &store.version),
-            "members": store.map(|store| Value::from_iter(store.members.iter().map(member_json))),
-            "removed": store.map(|store| &store.removed),
+            "members": store.map(|store| Value::from_iter(store.members.iter().map(member))),
+            "removed": store.map(|store| encoding.ids(&store.removed)),
             "store": self.tree.as_ref().map(node_json),
             "errors": Value::from_iter(self.errors.iter().map(ToString::to_string)),
         });
@@ -176,13 +178,13 @@ fn member_row(member: &Member) -> Vec<String> {
     vec![format!("{:x}", member.id), member.name.clone(), role.to_owned(), peers, clients]
 }
 
-fn member_json(member: &Member) -> Value {
+fn member_json(member: &Member, encoding: Encoding) -> Value {
     json!({
-        "ID": member.id,
+        encoding.name("ID"): encoding.id(member.id),
         "name": member.name,
-        "peerURLs": member.peer_urls,
-        "clientURLs": member.client_urls,
-        "isLearner": member.is_learner,
+        encoding.name("peerURLs"): member.peer_urls,
+        encoding.name("clientURLs"): member.client_urls,
+        encoding.name("isLearner"): member.is_learner,
     })
 }
 

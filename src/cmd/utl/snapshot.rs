@@ -109,14 +109,14 @@ impl Show for Status {
         writeln!(out, "{}", self.row().join(", "))
     }
 
-    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        write!(
-            out,
-            r#"{{"hash":{},"revision":{},"totalKey":{},"totalSize":{},"version":"#,
-            self.hash, self.revision, self.total_key, self.total_size,
-        )?;
-        json::text(out, self.version.as_bytes())?;
-        out.write_all(b"}")
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        json::object_as(output.encoding(), out, |object| {
+            object.value("hash", self.hash)?;
+            object.value("revision", self.revision)?;
+            object.value("totalKey", self.total_key)?;
+            object.value("totalSize", self.total_size)?;
+            object.always_text("version", &self.version)
+        })
     }
 
     fn fields(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {

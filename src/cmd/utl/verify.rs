@@ -309,9 +309,9 @@ impl Show for Answer {
         writeln!(out, "{}: {verdict}", escape_controls(&path))
     }
 
-    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let report = &self.report;
-        let mut object = json::Object::open(out)?;
+        let mut object = json::Object::open_as(output.encoding(), out)?;
         json::text(object.member("path")?, report.path.as_os_str().as_encoded_bytes())?;
         let kind = match report.kind {
             Kind::DataDir => "data-dir",
@@ -322,66 +322,44 @@ impl Show for Answer {
         };
         object.always_text("kind", kind)?;
         object.always_text("verdict", report.verdict().verdict_name())?;
-        object.always_flag("live", report.live)?;
-        json::list(object.member("findings")?, &report.findings, |out, finding| {
-            let mut one = json::Object::open(out)?;
-            json::text(one.member("severity")?, finding.severity.word().as_bytes())?;
+        object.value("live", report.live)?;
+        object.objects("findings", &report.findings, |one, finding| {
+            one.always_text("severity", finding.severity.word())?;
             json::text(one.member("file")?, finding.file.as_os_str().as_encoded_bytes())?;
             let Place { byte, page, element, entry } = finding.place;
-            for (name, number) in
-                [("byte", byte), ("page", page), ("element", element), ("entry", entry)]
-            {
-                if let Some(number) = number {
-                    one.always_uint(name, number)?;
-                }
-            }
-            json::text(one.member("what")?, finding.what.as_bytes())?;
-            one.close()
+            one.optional("byte", byte)?;
+            one.optional("page", page)?;
+            one.optional("element", element)?;
+            one.optional("entry", entry)?;
+            one.always_text("what", &finding.what)
         })?;
         if let Some(facts) = &report.database {
-            let mut one = json::Object::open(object.member("database")?)?;
-            one.always_flag("complete", facts.exact)?;
-            if let Some(version) = &facts.storage_version {
-                json::text(one.member("storageVersion")?, version.to_string().as_bytes())?;
-            }
-            one.always_uint("keys", facts.keys)?;
-            one.always_uint("rows", facts.revisions)?;
-            for (name, number) in
-                [("revision", facts.last_revision), ("compacted", facts.compacted)]
-            {
-                if let Some(number) = number {
-                    one.always_int(name, number)?;
+            object.object("database", |one| {
+                one.value("complete", facts.exact)?;
+                if let Some(version) = &facts.storage_version {
+                    one.always_text("storageVersion", &version.to_string())?;
                 }
-            }
-            for (name, number) in
-                [("consistentIndex", facts.consistent_index), ("term", facts.term)]
-            {
-                if let Some(number) = number {
-                    one.always_uint(name, number)?;
-                }
-            }
-            one.always_uint("pagesInUse", facts.pages_in_use)?;
-            one.always_uint("highWaterMark", facts.high_water_mark)?;
-            if let Some(trailer) = &facts.trailer {
-                json::text(one.member("sha256")?, hex::encode(trailer).as_bytes())?;
-            }
-            one.close()?;
+                one.value("keys", facts.keys)?;
+                one.value("rows", facts.revisions)?;
+                one.optional("revision", facts.last_revision)?;
+                one.optional("compacted", facts.compacted)?;
+                one.optional("consistentIndex", facts.consistent_index)?;
+                one.optional("term", facts.term)?;
+                one.value("pagesInUse", facts.pages_in_use)?;
+                one.value("highWaterMark", facts.high_water_mark)?;
+                one.optional("sha256", facts.trailer.map(hex::encode))
+            })?;
         }
         if let Some(facts) = &report.log {
-            let mut one = json::Object::open(object.member("log")?)?;
-            one.always_flag("complete", facts.exact)?;
-            one.always_uint("segments", facts.segments as u64)?;
-            one.always_uint("records", facts.records)?;
-            for (name, number) in
-                [("firstIndex", facts.first_index), ("lastIndex", facts.last_index)]
-            {
-                if let Some(number) = number {
-                    one.always_uint(name, number)?;
-                }
-            }
-            one.always_uint("commit", facts.commit)?;
-            one.always_uint("snapshotIndex", facts.snapshot_index)?;
-            one.close()?;
+            object.object("log", |one| {
+                one.value("complete", facts.exact)?;
+                one.value("segments", facts.segments)?;
+                one.value("records", facts.records)?;
+                one.optional("firstIndex", facts.first_index)?;
+                one.optional("lastIndex", facts.last_index)?;
+                one.value("commit", facts.commit)?;
+                one.value("snapshotIndex", facts.snapshot_index)
+            })?;
         }
         object.close()
     }

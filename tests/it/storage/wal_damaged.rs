@@ -27,7 +27,7 @@ fn dump(bytes: &[u8]) {
         |entry, _, out| {
             if wire::check(request, entry.data()).is_ok() {
                 text::write_without_password(out, request, entry.data());
-                json::write(out, request, entry.data());
+                json::write(out, request, entry.data(), json::Encoding::Plain);
             }
             true
         },

@@ -531,8 +531,7 @@ mod tests {
     #[test]
     fn printed_command_names_the_default_endpoint() {
         let line = Inherited::default();
-        let setup =
-            Context::isolated(Globals::default(), line.clone()).configure().unwrap();
+        let setup = Context::isolated(Globals::default(), line.clone()).configure().unwrap();
         assert_eq!(setup.quoted_connection_flags(&line), ["--endpoints=127.0.0.1:2379"]);
     }
 }

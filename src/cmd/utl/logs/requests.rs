@@ -7,8 +7,9 @@ use serde_json::{Value, json};
 
 use super::clock;
 use crate::cmd::output::fit::{paragraph, terminal_width};
-use crate::cmd::output::ndjson::Fields;
-use crate::cmd::output::{Format, OutputOptions, humanize, single_line, table, write_note};
+use crate::cmd::output::{
+    Encoding, Format, OutputOptions, humanize, single_line, table, write_note,
+};
 use crate::diagnostic::Diagnostic;
 use crate::server_log::{Coverage, RequestReport, RequestRow};
 use crate::text::count;
@@ -22,17 +23,14 @@ pub(super) fn write(
     all: bool,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let rows = report.rows.iter().map(row_json);
+    let mut rows = report.rows.iter().map(|row| row_json(row, output.encoding()));
     match output.format {
         Format::Simple => write_text(report, all, out),
         Format::Ndjson => {
             for note in notes(report) {
                 write_note(single_line(&note));
             }
-            for row in rows {
-                output.write_document(&serde_json::to_vec(&row)?, Fields::NONE, out)?;
-            }
-            Ok(())
+            rows.try_for_each(|row| writeln!(out, "{row}"))
         }
         _ => {
             let (first, last) = report.period.unzip();
@@ -40,22 +38,22 @@ pub(super) fn write(
                 "coverage": report.coverage, "first": first, "last": last, "notes": notes(report),
             });
             document["requests"] = rows.collect();
-            output.write_document(&serde_json::to_vec(&document)?, Fields::NONE, out)
+            output.write_document(out, |out| write!(out, "{document}"))
         }
     }
 }
 
-fn row_json(row: &RequestRow) -> Value {
+fn row_json(row: &RequestRow, encoding: Encoding) -> Value {
     json!({
         "client": row.client,
         "method": row.method,
         "prefix": row.prefix,
         "merged": row.is_merged,
         "count": row.totals.count,
-        "requestBytes": row.totals.bytes.map(|it| it[0]),
-        "responseBytes": row.totals.bytes.map(|it| it[1]),
-        "totalSeconds": row.totals.time.as_secs_f64(),
-        "longestSeconds": row.totals.longest.as_secs_f64(),
+        encoding.name("requestBytes"): row.totals.bytes.map(|it| it[0]),
+        encoding.name("responseBytes"): row.totals.bytes.map(|it| it[1]),
+        encoding.name("totalSeconds"): row.totals.time.as_secs_f64(),
+        encoding.name("longestSeconds"): row.totals.longest.as_secs_f64(),
     })
 }
 

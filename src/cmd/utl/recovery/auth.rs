@@ -3,21 +3,16 @@
 use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 
-use base64::Engine;
-use base64::prelude::BASE64_STANDARD;
-use serde_json::json;
-
 use super::common::{self, SourceArgs};
 use super::next_restore::Task;
 use super::salvage::Written;
 use super::{Context, Error, Exit};
 use crate::cmd::output::permission::describe_keys;
-use crate::cmd::output::{Format, OutputOptions, Show, stderr, table};
+use crate::cmd::output::{Format, OutputOptions, Show, json, stderr, table};
 use crate::cmd::parser;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Progress, formats, password};
 use crate::key_file::seed::Accounts;
-use crate::pb::authpb::Permission;
 use crate::recovery::auth::{self, AuthListing};
 use crate::store::auth::ROOT;
 
@@ -203,25 +198,24 @@ impl Show for AuthListing {
         table::borderless(out, &["role", "access", "keys"], &rows)
     }
 
-    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        let permission = |grant: &Permission| {
-            json!({
-                "type": grant.perm_type().as_str_name(),
-                "key": BASE64_STANDARD.encode(&grant.key),
-                "rangeEnd": BASE64_STANDARD.encode(&grant.range_end),
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        json::object_as(output.encoding(), out, |object| {
+            object.value("enabled", self.enabled)?;
+            object.value("authRevision", self.revision)?;
+            object.value("complete", !self.partial)?;
+            object.objects("users", &self.users, |object, user| {
+                object.value("name", &user.name)?;
+                object.value("roles", &user.roles)?;
+                object.value("hasPassword", user.has_password)
+            })?;
+            object.objects("roles", &self.roles, |object, role| {
+                object.value("name", String::from_utf8_lossy(&role.name))?;
+                object.objects("permissions", &role.key_permission, |object, grant| {
+                    object.value("type", grant.perm_type().as_str_name())?;
+                    object.always_bytes("key", &grant.key)?;
+                    object.always_bytes("rangeEnd", &grant.range_end)
+                })
             })
-        };
-        let roles = self.roles.iter().map(|role| {
-            let permissions: Vec<_> = role.key_permission.iter().map(permission).collect();
-            json!({ "name": String::from_utf8_lossy(&role.name), "permissions": permissions })
-        });
-        let listing = json!({
-            "enabled": self.enabled,
-            "authRevision": self.revision,
-            "complete": !self.partial,
-            "users": self.users,
-            "roles": roles.collect::<Vec<_>>(),
-        });
-        Ok(serde_json::to_writer(out, &listing)?)
+        })
     }
 }

@@ -295,8 +295,8 @@ impl Show for Written {
         self.write_next_step(out)
     }
 
-    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        Ok(serde_json::to_writer(out, self)?)
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        output.serialize(self, &[], out)
     }
 }
 

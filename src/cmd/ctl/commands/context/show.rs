@@ -52,7 +52,7 @@ impl Show for List<'_> {
         json::list(out, &all, |out, (name, context)| {
             json::object(out, |object| {
                 object.always_text("name", name)?;
-                object.always_flag("current", Some(*name) == current)?;
+                object.value("current", Some(*name) == current)?;
                 object.texts("endpoints", &context.endpoints)?;
                 object.text("container", context.container.as_deref().unwrap_or_default())?;
                 object.text("pod", context.pod.as_deref().unwrap_or_default())?;

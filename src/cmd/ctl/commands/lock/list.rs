@@ -173,11 +173,11 @@ impl Show for Contenders {
         json::list(out, &self.0, |out, each| {
             json::object(out, |object| {
                 object.bytes("name", &each.name)?;
-                object.always_flag("held", each.place == 0)?;
-                object.always_uint("place", each.place as u64)?;
+                object.value("held", each.place == 0)?;
+                object.value("place", each.place as u64)?;
                 object.always_text("lease", &format!("{:x}", each.lease))?;
-                object.always_int("ttl", each.left)?;
-                object.always_int("create_revision", each.since)?;
+                object.value("ttl", each.left)?;
+                object.value("create_revision", each.since)?;
                 object.bytes("value", &each.proposal)
             })
         })
