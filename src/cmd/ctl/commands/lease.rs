@@ -73,7 +73,7 @@ pub(crate) struct LeaseArgs {
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct GrantArgs {
-    /// Use this lease ID instead of one that the server chooses
+    /// Use this lease ID instead of a random one
     #[arg(long, value_name = "hex", help_heading = NATIVE_ONLY)]
     id: Option<OsString>,
     #[arg(hide = true)]
