@@ -3,6 +3,11 @@
 //! Under etcdctl's name, the command sends one request and never asks. Otherwise it parses its
 //! arguments once, into a [`Deletion`]. [`single`] deletes its key or range, and [`selected`] deletes
 //! what a scan finds if a filter narrows it.
+//!
+//! A new flag must take effect in both native paths and in their dry runs, or be rejected. If it
+//! leaves keys out, it belongs in `Scan::is_filtered` as well as in `Scan::read`, because `del`
+//! otherwise deletes whole ranges. If it selects further keys, the undo must cover them. A flag
+//! that etcdctl has too belongs in `DelArgs::request_without_delay`, which `txn` also uses.
 
 mod dry_run;
 mod matching;
