@@ -116,7 +116,7 @@ pub(crate) fn draw_pairs(
     const VALUE: usize = 1;
     const MIN_ROOM: usize = 24;
     let Some(width) = fit::terminal_width().filter(|_| !table::fits(headings, rows)) else {
-        return table::draw(out, headings, rows);
+        return table::borderless(out, headings, rows);
     };
     let widest = |at: usize| rows.iter().map(|row| row[at].width()).max().unwrap_or(0);
     // A narrow table drops its empty columns, and wraps its headings.
@@ -133,14 +133,14 @@ pub(crate) fn draw_pairs(
         shorten(&mut row[VALUE], room);
     }
     if splits {
-        table::draw(out, &headings[..=VALUE], &rows)?;
+        table::borderless(out, &headings[..=VALUE], &rows)?;
         writeln!(out)?;
         headings.remove(VALUE);
         for row in &mut rows {
             row.remove(VALUE);
         }
     }
-    table::draw(out, &headings, &rows)
+    table::borderless(out, &headings, &rows)
 }
 
 /// Shortens a truncated cell to `width`, and keeps the size at its end.

@@ -179,7 +179,7 @@ impl Show for LeaseLeasesResponse {
 
     fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
         let rows: Vec<_> = self.leases.iter().map(|lease| vec![lease_hex(lease.id)]).collect();
-        super::table::draw(out, &["lease"], &rows)
+        super::table::borderless(out, &["lease"], &rows)
     }
 
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {

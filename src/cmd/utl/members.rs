@@ -147,7 +147,7 @@ impl Show for MembersReport {
 
     fn table(&self, out: &mut dyn Write) -> io::Result<()> {
         let headings = ["id", "database", ".snap", "log", "name", "peer addrs", "client addrs"];
-        table::draw(out, &headings, &self.rows())?;
+        table::borderless(out, &headings, &self.rows())?;
         self.notes(out)
     }
 
@@ -185,7 +185,7 @@ impl Show for FileMembers<'_> {
     fn table(&self, out: &mut dyn Write) -> io::Result<()> {
         let rows = self.0.rows();
         let rows: Vec<_> = rows.iter().map(|row| [&row[..2], &row[4..]].concat()).collect();
-        table::draw(out, &["id", "role", "name", "peer addrs", "client addrs"], &rows)?;
+        table::borderless(out, &["id", "role", "name", "peer addrs", "client addrs"], &rows)?;
         self.0
             .left_out
             .iter()

@@ -81,10 +81,9 @@ fn both_tools_show_deleted_keys() {
         [sandbox.ctl("get --deleted kb -w table"), sandbox.utl("get --deleted kb -w table now.db")]
     {
         let table = table.ok();
-        let cells =
-            |line| table.lines().nth(line).unwrap().split('│').map(str::trim).collect::<Vec<_>>();
-        assert_eq!(cells(1)[7], "DELETED REVISION");
-        assert_eq!(cells(3), ["", "kb", "2", "3", "3", "1", "", "6", ""]);
+        let lines = Vec::from_iter(table.lines());
+        assert!(lines[0].ends_with("  DELETED REVISION"), "{table}");
+        assert_eq!(Vec::from_iter(lines[1].split_whitespace()), ["kb", "2", "3", "3", "1", "6"]);
     }
     let earlier = sandbox.ctl("get --deleted k --prefix --rev 5 -w json").json();
     assert_eq!(earlier["header"]["revision"], 6);

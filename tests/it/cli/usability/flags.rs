@@ -30,7 +30,7 @@ fn members_reads_a_snapshot() {
     home.ok("ekctl snapshot save a.db; gzip a.db");
     let live = json("ekctl member ls -w json");
     assert_eq!(json("ekutl members a.db.gz -w json")["database"]["members"], live["members"]);
-    assert!(home.ok("ekutl members a.db.gz").contains("│ voter │   m0 │"));
+    assert!(home.ok("ekutl members a.db.gz").contains("  voter  m0  "));
     assert_eq!(home.run("echo text > text; ekutl members text").code, 1);
 }
 

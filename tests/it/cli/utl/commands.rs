@@ -361,15 +361,12 @@ fn members_reports_where_its_sources_disagree() {
 cluster 3aa32042e932fce, written by member 706535fb64ef728f
 database as of entry 105: DATA/member/snap/db
 log as of entry 105: DATA/member/wal
-┌──────────────────┬──────────┬───────┬─────────┬──────┬────────────────────────┬────────────────────────┐
-│        ID        │ DATABASE │ .SNAP │   LOG   │ NAME │       PEER ADDRS       │      CLIENT ADDRS      │
-├──────────────────┼──────────┼───────┼─────────┼──────┼────────────────────────┼────────────────────────┤
-│  58542a63fb52f6a │    voter │     ? │   voter │   m2 │ http://127.0.0.1:21121 │ http://127.0.0.1:21120 │
-│ 19dd48db4ca2649f │  removed │     ? │ removed │      │                        │                        │
-│ 50112da9b0ba37b2 │  learner │     ? │ learner │      │ http://127.0.0.1:21141 │                        │
-│ 706535fb64ef728f │    voter │     ? │   voter │   m0 │ http://127.0.0.1:21101 │ http://127.0.0.1:21100 │
-│ d71a2a0becdd8a28 │  learner │     ? │   voter │   m3 │ http://127.0.0.1:21131 │ http://127.0.0.1:21130 │
-└──────────────────┴──────────┴───────┴─────────┴──────┴────────────────────────┴────────────────────────┘
+ID                DATABASE  .SNAP  LOG      NAME  PEER ADDRS              CLIENT ADDRS
+58542a63fb52f6a   voter     ?      voter    m2    http://127.0.0.1:21121  http://127.0.0.1:21120
+19dd48db4ca2649f  removed   ?      removed
+50112da9b0ba37b2  learner   ?      learner        http://127.0.0.1:21141
+706535fb64ef728f  voter     ?      voter    m0    http://127.0.0.1:21101  http://127.0.0.1:21100
+d71a2a0becdd8a28  learner   ?      voter    m3    http://127.0.0.1:21131  http://127.0.0.1:21130
 .snap not read: no .snap file in DATA/member/snap
 disagreement: member d71a2a0becdd8a28: role: the database says learner, the log voter
 ";
@@ -401,8 +398,8 @@ fn members_reports_damaged_sources() {
     let data = data.display().to_string();
     let (stdout, stderr, code) = run_as("ekutl", &["members", &data]);
     assert_eq!((stderr.as_str(), code), ("", 1), "{stdout}");
-    let row = stdout.lines().find(|line| line.contains(" 9174365267f7af9 ")).unwrap();
-    assert!(row.starts_with("│ 9174365267f7af9 │        ? │ voter │ voter │"), "{row}");
+    let row = stdout.lines().find(|line| line.starts_with("9174365267f7af9 ")).unwrap();
+    assert!(row.starts_with("9174365267f7af9  ?         voter  voter  "), "{row}");
     let damaged: Vec<&str> = stdout.lines().filter(|line| line.starts_with("damaged: ")).collect();
     let [record, snap] = damaged[..] else { panic!("{stdout}") };
     assert!(record.starts_with(&format!("damaged: {data}/member/snap/db: byte ")), "{record}");

@@ -72,7 +72,7 @@ impl Show for List<'_> {
                 row[ENDPOINTS] = row[ENDPOINTS].replace(',', " ");
             }
         }
-        table::draw(out, &headings, &rows)
+        table::borderless(out, &headings, &rows)
     }
 }
 

@@ -185,7 +185,7 @@ impl Show for Contenders {
 
     fn table(&self, out: &mut dyn Write) -> io::Result<()> {
         let rows: Vec<_> = self.0.iter().map(Contender::row).collect();
-        table::draw(out, &["name", "state", "lease", "ttl", "revision", "value"], &rows)
+        table::borderless(out, &["name", "state", "lease", "ttl", "revision", "value"], &rows)
     }
 }
 
