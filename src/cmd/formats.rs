@@ -1,61 +1,41 @@
 //! The sets of output formats that the commands accept.
 //!
 //! A command declares its set with `#[command(arg = formats::report())]`. Help, completion,
-//! [`check`] and the hint for a rejected `-w` all use that declaration. A test runs every command
+//! [`parse`] and the hint for a rejected `-w` all use that declaration. A test runs every command
 //! in every format.
 
-use clap::Arg;
+use clap::{Arg, ValueEnum};
 
-use self::Name::{Fields, Json, K8sJson, K8sYaml, Ndjson, Protobuf, Raw, Simple, Table, Yaml};
-use super::Error;
-use super::output::{Format, ShowError};
+use super::output::Format::{
+    self, Fields, Json, K8sJson, K8sYaml, Ndjson, Protobuf, Raw, Simple, Table, Yaml,
+};
+use super::output::ShowError;
 pub(super) use super::parser::with_variant;
 use super::parser::{self, Inherited};
+use super::{Error, Mode};
 
-/// A value of `-w`. The released [`Format`] cannot gain the Kubernetes formats.
-#[derive(Debug, Clone, Copy)]
-enum Name {
-    Fields,
-    Json,
-    Protobuf,
-    Simple,
-    Table,
-    Ndjson,
-    Yaml,
-    Raw,
-    K8sJson,
-    K8sYaml,
+fn set(formats: &[Format]) -> Arg {
+    parser::formats(&Vec::from_iter(formats.iter().map(|format| format.name())))
 }
 
-impl Name {
-    const fn as_str(self) -> &'static str {
-        match self {
-            Fields => "fields",
-            Json => "json",
-            Protobuf => "protobuf",
-            Simple => "simple",
-            Table => "table",
-            Ndjson => "ndjson",
-            Yaml => "yaml",
-            Raw => "raw",
-            K8sJson => "k8s-json",
-            K8sYaml => "k8s-yaml",
+/// Parses the value of `--write-out`.
+///
+/// Native mode rejects a format that the command does not declare. etcd's tools fail only when they
+/// print the result.
+pub(super) fn parse(name: &str, mode: Mode, command: &Inherited) -> Result<Format, Error> {
+    let format = Format::value_variants().iter().find(|format| format.name() == name);
+    let format = *format.ok_or_else(Error::unknown_format)?;
+    let declares = |format: Format| command.declares_format(format.name());
+    match mode {
+        Mode::Compat if format.is_in_etcd() => Ok(format),
+        Mode::Native if declares(format) => Ok(format),
+        Mode::Native if !format.is_kubernetes() && declares(Json) => {
+            Err(ShowError::Unsupported(format).into())
         }
+        // A command without JSON prints text in any format, as in etcdctl.
+        Mode::Native if !format.is_kubernetes() => Ok(format),
+        _ => Err(Error::unknown_format()),
     }
-}
-
-fn set(names: &[Name]) -> Arg {
-    parser::formats(&Vec::from_iter(names.iter().map(|name| name.as_str())))
-}
-
-/// Rejects a format that the command does not declare. Only native mode calls this, because etcd's
-/// tools fail after they have done their work.
-pub(super) fn check(name: &str, command: &Inherited) -> Result<(), Error> {
-    if !command.rejects_format(name) {
-        return Ok(());
-    }
-    let format = Format::named_in_native_mode(name).ok_or_else(Error::unknown_format)?;
-    Err(ShowError::Unsupported(format).into())
 }
 
 /// Every value of `ekctl -w` in native mode, apart from the Kubernetes formats.

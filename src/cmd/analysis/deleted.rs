@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use super::{KubernetesPrinter, count, escape};
 use crate::analysis::Selector;
-use crate::cmd::output::{Format, OutputOptions, Show, json, kv, warn, write_note};
+use crate::cmd::output::{Format, OutputOptions, Show, ShowError, json, kv, warn, write_note};
 use crate::inspect::GetRequest;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
 use crate::pb::mvccpb::KeyValue;
@@ -65,8 +65,6 @@ impl<R> DeletedView<'_, R> {
 }
 
 impl<R> Show for DeletedView<'_, R> {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-    const OURS: &'static [Format] = &[Format::Raw, Format::Grid];
     const IS_LIST: bool = true;
 
     fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
@@ -91,9 +89,9 @@ impl<R> Show for DeletedView<'_, R> {
         })
     }
 
-    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn table(&self, _output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         if self.request.count_only {
-            return writeln!(out, "{}", self.found.count);
+            return Ok(writeln!(out, "{}", self.found.count)?);
         }
         let row = |key: &DeletedKey<R>| {
             let mut row = kv::pair_row(&self.pair(key)?);
@@ -102,14 +100,14 @@ impl<R> Show for DeletedView<'_, R> {
             Ok(row)
         };
         let rows = self.keys().iter().map(row).collect::<io::Result<Vec<_>>>()?;
-        kv::draw_pairs(out, &[kv::PAIR_HEADINGS, &["deleted revision"]].concat(), &rows)
+        Ok(kv::draw_pairs(out, &[kv::PAIR_HEADINGS, &["deleted revision"]].concat(), &rows)?)
     }
 
-    fn raw(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn raw(&self, out: &mut dyn Write) -> Result<(), ShowError> {
         if self.request.count_only {
-            return writeln!(out, "{}", self.found.count);
+            return Ok(writeln!(out, "{}", self.found.count)?);
         }
-        self.keys().iter().try_for_each(|key| out.write_all(&self.pair(key)?.value))
+        Ok(self.keys().iter().try_for_each(|key| out.write_all(&self.pair(key)?.value))?)
     }
 
     /// Has the shape of a range response, with `deleted_revision` added to each pair.

@@ -5,9 +5,7 @@ use std::io::{self, IsTerminal, Write};
 
 use serde_json::{Value, json};
 
-use super::{
-    ChecksumArgs, KubernetesArgs, KubernetesFormat, KubernetesPrinter, SummaryFormat, escape,
-};
+use super::{ChecksumArgs, KubernetesArgs, KubernetesPrinter, SummaryFormat, escape};
 use crate::analysis::json::member;
 use crate::analysis::{
     DiffTotals, Fetch, NO_PROGRESS, OnProgress, Selector, Source, SourceError, Stream, Unmatched,
@@ -15,7 +13,7 @@ use crate::analysis::{
 };
 use crate::cmd::Exit;
 use crate::cmd::output::diff::{color_of, write_marked};
-use crate::cmd::output::{Color, warn, write_note, write_stderr_line, yaml};
+use crate::cmd::output::{Color, Format, warn, write_note, write_stderr_line, yaml};
 use crate::cmd::selection::SelectorArgs;
 use crate::inspect::analysis::Divergence;
 use crate::key_file::seed::Verify;
@@ -91,7 +89,7 @@ impl DiffFlags {
         if self.kubernetes.is_set() && !self.values {
             return Err("--encryption-config and --show-secrets need --values".into());
         }
-        let values = self.values.then(|| self.kubernetes.printer(KubernetesFormat::Yaml));
+        let values = self.values.then(|| self.kubernetes.printer(Format::Yaml));
         let values = values.transpose().map_err(|error| error.to_string())?;
         let is_on_screen = format == SummaryFormat::Text && io::stdout().is_terminal();
         let values = values.map(|printer| printer.under(root).hiding_managed_fields(is_on_screen));

@@ -5,12 +5,11 @@ use std::io::{self, IsTerminal, Write};
 
 use super::who::{write_unproven_json, write_unproven_text};
 use super::{
-    ChangeTable, FindWho, KubernetesArgs, KubernetesFormat, KubernetesPrinter, escape, get_hints,
-    load_decoder,
+    ChangeTable, FindWho, KubernetesArgs, KubernetesPrinter, escape, get_hints, load_decoder,
 };
 use crate::analysis::{KeyHistory, Recent, Scope, Selector, SourceError};
 use crate::cmd::output::{
-    Color, Format, OutputOptions, Show, diff, json, kv, warn, write_hint, write_note,
+    Color, Format, OutputOptions, Show, ShowError, diff, json, kv, warn, write_hint, write_note,
     write_stderr_line,
 };
 use crate::cmd::selection::{Positional, SelectorArgs};
@@ -79,57 +78,54 @@ impl HistoryFlags {
     pub(crate) fn style(
         &self,
         selector: &Selector,
-        write_out: &str,
         output: &OutputOptions,
         decodes: bool,
     ) -> Result<HistoryStyle, String> {
-        if self.kubernetes.is_set() && output.format != Format::Simple {
+        if self.kubernetes.is_set() && !can_decode(output) {
             return Err(KubernetesArgs::UNUSED.into());
         }
-        self.choose_style(selector, write_out, output, decodes)
+        self.choose_style(selector, output, decodes)
     }
 
     /// Like [`Self::style`] for `--who`, which decodes objects in every format.
     pub(crate) fn style_with_decoder(
         &self,
         selector: &Selector,
-        write_out: &str,
         output: &OutputOptions,
     ) -> Result<(HistoryStyle, Decoder), String> {
-        if KubernetesFormat::named(write_out).is_some() || is_table(output) {
+        if output.format.is_kubernetes() || output.format == Format::Table {
             return Err("--who needs the default format or -w json".into());
         }
         let decoder = load_decoder(self.kubernetes.encryption_config.as_deref())?;
-        Ok((self.choose_style(selector, write_out, output, true)?, decoder))
+        Ok((self.choose_style(selector, output, true)?, decoder))
     }
 
     fn choose_style(
         &self,
         selector: &Selector,
-        write_out: &str,
         output: &OutputOptions,
         decodes: bool,
     ) -> Result<HistoryStyle, String> {
-        if self.decode && output.format != Format::Simple {
+        if self.decode && !can_decode(output) {
             return Err(
                 "--decode applies to the default format; use -w k8s-json for decoded JSON".into()
             );
         }
-        if is_table(output) && self.diff {
+        if output.format == Format::Table && self.diff {
             return Err("--diff cannot be used with -w table".into());
         }
-        if is_table(output) && output.hex {
+        if output.format == Format::Table && output.hex {
             return Err(ChangeTable::NO_HEX.into());
         }
-        let named = KubernetesFormat::named(write_out);
+        let as_events = output.format.is_kubernetes();
         let decodes =
             (decodes && (self.diff || !output.hex)) || self.decode || self.kubernetes.is_set();
-        let format = named.or(decodes.then_some(KubernetesFormat::Yaml));
-        let printer = format.map(|format| self.kubernetes.printer(format)).transpose();
-        let printer = printer.map_err(|error| error.to_string())?;
+        let format = if as_events { output.format } else { Format::Yaml };
+        let printer = (as_events || decodes).then(|| self.kubernetes.printer(format));
+        let printer = printer.transpose().map_err(|error| error.to_string())?;
         let is_on_screen = io::stdout().is_terminal();
         // Each of these flags asks for the values themselves.
-        let wants_whole = self.decode || self.kubernetes.show_secrets || named.is_some();
+        let wants_whole = self.decode || self.kubernetes.show_secrets || as_events;
         let shortens = is_on_screen && !wants_whole && !output.hex;
         let printer = printer.map(|printer| {
             let hides_managed_fields = shortens || is_on_screen && self.diff;
@@ -140,7 +136,7 @@ impl HistoryFlags {
             diff: self.diff,
             printer,
             root: selector.root().clone(),
-            as_events: named.is_some(),
+            as_events,
             names_keys: !matches!(selector.scopes(), [Scope::Key(_)]),
             is_by_revision: self.is_by_revision(),
             empty_hint: empty_hint(selector, self.since_rev.is_some()),
@@ -158,8 +154,8 @@ fn empty_hint(selector: &Selector, is_since_revision: bool) -> Option<String> {
         .or(may_be_prefix.then(|| "pass --prefix to select every key that starts with it".into()))
 }
 
-fn is_table(output: &OutputOptions) -> bool {
-    matches!(output.format, Format::Table | Format::Grid)
+fn can_decode(output: &OutputOptions) -> bool {
+    output.format == Format::Simple || output.format.is_kubernetes()
 }
 
 #[derive(Debug)]
@@ -259,9 +255,7 @@ impl HistoryView<'_> {
 }
 
 impl Show for HistoryView<'_> {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
-
-    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn table(&self, _output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         self.note_compaction();
         if self.history.len == 0 {
             write_note("no changes match");
@@ -271,7 +265,7 @@ impl Show for HistoryView<'_> {
         for item in 0..self.history.len {
             table.measure(&self.load(item)?);
         }
-        (0..self.history.len).try_for_each(|item| table.write(&self.load(item)?, out))
+        Ok((0..self.history.len).try_for_each(|item| table.write(&self.load(item)?, out))?)
     }
 
     fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {

@@ -13,7 +13,7 @@ use super::escape;
 use super::shorten::{describe_binary, shorten_text};
 use crate::analysis::decode_under;
 use crate::analysis::json::member;
-use crate::cmd::output::{diff, escape_controls, warn, yaml};
+use crate::cmd::output::{Format, diff, escape_controls, warn, yaml};
 use crate::cmd::parser;
 use crate::kubernetes::{
     ConfigError, DecodeError, Decoder, Keyring, Root, hide_managed_fields, mask_secret,
@@ -44,16 +44,14 @@ impl KubernetesArgs {
         self.encryption_config.is_some() || self.show_secrets
     }
 
-    /// Loads the encryption configuration, if any, and returns a printer.
-    pub(crate) fn printer(
-        &self,
-        format: KubernetesFormat,
-    ) -> Result<KubernetesPrinter, ConfigError> {
+    /// Loads the encryption configuration, if any, and returns a printer. It prints JSON for each
+    /// of the JSON formats, and otherwise YAML.
+    pub(crate) fn printer(&self, format: Format) -> Result<KubernetesPrinter, ConfigError> {
         let keyring = self.encryption_config.as_deref().map(Keyring::load).transpose()?;
         Ok(KubernetesPrinter {
             decoder: Decoder::new(keyring.unwrap_or_default()).into(),
             root: Root::default(),
-            format,
+            is_json: matches!(format, Format::Json | Format::Ndjson | Format::K8sJson),
             show_secrets: self.show_secrets,
             hides_managed_fields: false,
             shortens: false,
@@ -64,29 +62,12 @@ impl KubernetesArgs {
     }
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum KubernetesFormat {
-    Json,
-    Yaml,
-}
-
-impl KubernetesFormat {
-    /// Parses the value of `--write-out`.
-    pub(crate) fn named(name: &str) -> Option<Self> {
-        match name {
-            "k8s-json" => Some(Self::Json),
-            "k8s-yaml" => Some(Self::Yaml),
-            _ => None,
-        }
-    }
-}
-
 /// Prints decoded objects. Each distinct decoding problem is reported once on stderr.
 #[derive(Debug)]
 pub(crate) struct KubernetesPrinter {
     decoder: Arc<Decoder>,
     root: Root,
-    format: KubernetesFormat,
+    is_json: bool,
     show_secrets: bool,
     hides_managed_fields: bool,
     shortens: bool,
@@ -140,7 +121,7 @@ impl KubernetesPrinter {
         Self {
             decoder,
             root: Root::default(),
-            format: KubernetesFormat::Yaml,
+            is_json: false,
             show_secrets,
             hides_managed_fields: false,
             shortens: false,
@@ -263,18 +244,12 @@ impl KubernetesPrinter {
     }
 
     pub(super) fn write(&self, document: &Value, out: &mut dyn Write) -> io::Result<()> {
-        match self.format {
-            KubernetesFormat::Json => writeln!(out, "{document}"),
-            KubernetesFormat::Yaml => yaml::write_document(document, out),
-        }
+        if self.is_json { writeln!(out, "{document}") } else { yaml::write_document(document, out) }
     }
 
     /// Renders an object with one field per line.
     fn render(&self, object: &Value) -> io::Result<String> {
-        match self.format {
-            KubernetesFormat::Json => Ok(format!("{object:#}\n")),
-            KubernetesFormat::Yaml => yaml::to_string(object),
-        }
+        if self.is_json { Ok(format!("{object:#}\n")) } else { yaml::to_string(object) }
     }
 
     /// Reports damage once per key, and any other problem once.

@@ -35,7 +35,7 @@ pub(crate) use get::{Get, NO_KEY};
 pub(crate) use grep::{GREP_HELP, GrepFlags};
 pub(crate) use history::{HistoryFlags, HistoryStyle, HistoryView, Logged};
 pub(crate) use key_file::{ChecksumArgs, key_file_hint, may_be_error_message, misnamed_map};
-pub(crate) use kubernetes::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
+pub(crate) use kubernetes::{KubernetesArgs, KubernetesPrinter};
 pub(crate) use live_top::LiveTop;
 pub(crate) use out_file::{OutFile, reject_age_name};
 pub(crate) use tally::note;

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
 use crate::analysis::{Fetch, KeyTree, Scope, Selector, Source, SourceError};
-use crate::cmd::output::{Color, Format, OutputOptions, Show, json, printable_bytes};
+use crate::cmd::output::{Color, OutputOptions, Show, json, printable_bytes};
 use crate::cmd::selection::{Coverage, Positional, SelectorArgs};
 use crate::cmd::{Mode, Progress};
 use crate::diagnostic::Diagnostic;
@@ -121,8 +121,6 @@ impl KeyTree {
 }
 
 impl Show for Tree {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let name = if self.name.is_empty() { &b"."[..] } else { &self.name };
         writeln!(out, "{}", self.root.label(name, self.count))?;
@@ -137,6 +135,7 @@ impl Show for Tree {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cmd::output::Format;
 
     fn drawn(keys: &[&str], depth: usize, count: bool) -> String {
         let mut root = KeyTree::default();

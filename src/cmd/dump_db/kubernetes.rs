@@ -6,7 +6,8 @@
 use prost::Message;
 use serde_json::Value;
 
-use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
+use crate::cmd::analysis::{KubernetesArgs, KubernetesPrinter};
+use crate::cmd::output::Format;
 use crate::cmd::parser;
 use crate::pb::mvccpb::KeyValue;
 
@@ -41,7 +42,7 @@ impl DecodeArgs {
     }
 
     fn load(&self) -> Result<Option<KubernetesPrinter>, String> {
-        let printer = self.k8s.then(|| self.options.printer(KubernetesFormat::Json));
+        let printer = self.k8s.then(|| self.options.printer(Format::Json));
         printer.transpose().map_err(|error| error.to_string())
     }
 }

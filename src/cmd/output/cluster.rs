@@ -4,9 +4,7 @@ use std::io::{self, Write};
 
 use prost::Message;
 
-use super::{
-    COMMON, Format, Headed, Noted, OutputOptions, Show, ShowError, WITH_FIELDS, fields, json,
-};
+use super::{Headed, OutputOptions, Show, ShowError, fields, json};
 use crate::pb::etcdserverpb::{
     AlarmMember, AlarmResponse, AlarmType, DowngradeResponse, MoveLeaderResponse, ResponseHeader,
 };
@@ -30,7 +28,6 @@ fn alarm_text(member: &AlarmMember) -> String {
 
 impl Show for AlarmResponse {
     const IS_LIST: bool = true;
-    const FORMATS: &'static [Format] = WITH_FIELDS;
 
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.alarms.iter().try_for_each(|alarm| writeln!(out, "{}", alarm_text(alarm)))
@@ -48,7 +45,7 @@ impl Show for AlarmResponse {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.header.as_ref(), output, out)?;
         for alarm in &self.alarms {
             fields::id(out, "MemberID", alarm.member_id, output)?;
@@ -69,10 +66,6 @@ impl Headed for MoveLeaderResponse {
     }
 }
 
-impl Noted for MoveLeaderResponse {
-    const FORMATS: &'static [Format] = COMMON;
-}
-
 impl Headed for DowngradeResponse {
     fn header(&self) -> Option<&ResponseHeader> {
         self.header.as_ref()
@@ -81,8 +74,4 @@ impl Headed for DowngradeResponse {
     fn members(&self, object: &mut json::Object<'_>) -> io::Result<()> {
         object.text("version", &self.version)
     }
-}
-
-impl Noted for DowngradeResponse {
-    const FORMATS: &'static [Format] = COMMON;
 }

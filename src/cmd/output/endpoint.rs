@@ -2,11 +2,9 @@
 
 use std::io::{self, Write};
 
-use super::{Format, OutputOptions, Show, fields, humanize, json, table};
+use super::{OutputOptions, Show, ShowError, fields, humanize, json, table};
 use crate::go::flags::GoDuration;
 use crate::pb::etcdserverpb::{HashKvResponse, StatusResponse};
-
-const FORMATS: &[Format] = &[Format::Simple, Format::Json, Format::Fields, Format::Table];
 
 /// The result of an endpoint's health check.
 #[derive(Debug)]
@@ -35,8 +33,6 @@ impl Health {
 pub(crate) struct Healths(pub Vec<Health>);
 
 impl Show for Healths {
-    const FORMATS: &'static [Format] = FORMATS;
-
     /// Prints the healthy endpoints. The command reports the others on stderr.
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         for each in self.0.iter().filter(|each| each.error.is_empty()) {
@@ -58,7 +54,7 @@ impl Show for Healths {
         })
     }
 
-    fn fields(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, _output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         for each in &self.0 {
             fields::quoted(out, "Endpoint", each.endpoint.as_bytes())?;
             fields::plain(out, "Health", each.healthy)?;
@@ -69,24 +65,15 @@ impl Show for Healths {
         Ok(())
     }
 
-    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        draw_health(self, table::draw_full_width, out)
-    }
-
-    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
-        draw_health(self, table::draw, out)
+    fn table(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        let row = |each: &Health| {
+            vec![each.endpoint.clone(), each.healthy.to_string(), each.took(), each.error.clone()]
+        };
+        let rows: Vec<_> = self.0.iter().map(row).collect();
+        Ok(table::draw(out, output.mode, &["endpoint", "health", "took", "error"], &rows)?)
     }
 }
 
-fn draw_health(list: &Healths, draw: table::Draw, out: &mut dyn Write) -> io::Result<()> {
-    let row = |each: &Health| {
-        vec![each.endpoint.clone(), each.healthy.to_string(), each.took(), each.error.clone()]
-    };
-    let rows: Vec<_> = list.0.iter().map(row).collect();
-    draw(out, &["endpoint", "health", "took", "error"], &rows)
-}
-
-/// Writes a JSON list. An empty list is `null`, as Go encodes a nil slice.
 fn list<T>(
     out: &mut dyn Write,
     items: &[T],
@@ -160,8 +147,6 @@ fn status_row(each: &Status) -> Vec<String> {
 }
 
 impl Show for Statuses {
-    const FORMATS: &'static [Format] = FORMATS;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.0.iter().try_for_each(|each| writeln!(out, "{}", status_row(each).join(", ")))
     }
@@ -175,7 +160,7 @@ impl Show for Statuses {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         for each in &self.0 {
             let response = &each.response;
             let downgrade = response.downgrade_info.clone().unwrap_or_default();
@@ -198,18 +183,10 @@ impl Show for Statuses {
         Ok(())
     }
 
-    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        draw_statuses(self, table::draw_full_width, out)
+    fn table(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        let rows: Vec<_> = self.0.iter().map(status_row).collect();
+        Ok(table::draw(out, output.mode, &STATUS_HEADINGS, &rows)?)
     }
-
-    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
-        draw_statuses(self, table::draw, out)
-    }
-}
-
-fn draw_statuses(list: &Statuses, draw: table::Draw, out: &mut dyn Write) -> io::Result<()> {
-    let rows: Vec<_> = list.0.iter().map(status_row).collect();
-    draw(out, &STATUS_HEADINGS, &rows)
 }
 
 fn json_status(response: &StatusResponse, object: &mut json::Object<'_>) -> io::Result<()> {
@@ -253,8 +230,6 @@ fn hash_row(each: &Hash) -> Vec<String> {
 }
 
 impl Show for Hashes {
-    const FORMATS: &'static [Format] = FORMATS;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.0.iter().try_for_each(|each| writeln!(out, "{}", hash_row(each).join(", ")))
     }
@@ -273,7 +248,7 @@ impl Show for Hashes {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         for each in &self.0 {
             fields::header(each.response.header.as_ref(), output, out)?;
             fields::quoted(out, "Endpoint", each.endpoint.as_bytes())?;
@@ -284,16 +259,8 @@ impl Show for Hashes {
         Ok(())
     }
 
-    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        draw_hashes(self, table::draw_full_width, out)
+    fn table(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        let rows: Vec<_> = self.0.iter().map(hash_row).collect();
+        Ok(table::draw(out, output.mode, &["endpoint", "hash", "hash_revision"], &rows)?)
     }
-
-    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
-        draw_hashes(self, table::draw, out)
-    }
-}
-
-fn draw_hashes(list: &Hashes, draw: table::Draw, out: &mut dyn Write) -> io::Result<()> {
-    let rows: Vec<_> = list.0.iter().map(hash_row).collect();
-    draw(out, &["endpoint", "hash", "hash_revision"], &rows)
 }

@@ -5,60 +5,49 @@ use std::io::{self, Write};
 use serde::Serialize;
 
 use super::{Encoding, plain};
+use crate::cmd::Mode;
 
-/// The formats of `--write-out`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// The values of `--write-out`. etcd's tools have the first five.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Format {
     Simple,
     Json,
     Fields,
     Table,
     Protobuf,
-    /// One JSON object per item, with keys and values as text. Native mode only.
+    /// One JSON object per item, with keys and values as text.
     Ndjson,
-    /// The same fields as a YAML document. Native mode only.
+    /// The same fields as a YAML document.
     Yaml,
-    /// Values with no separators. Native mode only.
+    /// Values with no separators.
     Raw,
-    /// `table` in native mode, which supports more responses than etcdctl's.
-    Grid,
+    /// Decoded Kubernetes objects.
+    K8sJson,
+    K8sYaml,
 }
 
 impl Format {
-    /// Parses a format name in native mode.
-    pub(crate) fn named_in_native_mode(name: &str) -> Option<Self> {
-        Some(match name {
-            "ndjson" => Self::Ndjson,
-            "yaml" => Self::Yaml,
-            "raw" => Self::Raw,
-            "table" => Self::Grid,
-            _ => return Self::named(name),
-        })
-    }
-
-    /// Parses a format name in compatibility mode.
-    pub(crate) fn named(name: &str) -> Option<Self> {
-        Some(match name {
-            "simple" => Self::Simple,
-            "json" => Self::Json,
-            "fields" => Self::Fields,
-            "table" => Self::Table,
-            "protobuf" => Self::Protobuf,
-            _ => return None,
-        })
-    }
-
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Simple => "simple",
             Self::Json => "json",
             Self::Fields => "fields",
-            Self::Table | Self::Grid => "table",
+            Self::Table => "table",
             Self::Protobuf => "protobuf",
             Self::Ndjson => "ndjson",
             Self::Yaml => "yaml",
             Self::Raw => "raw",
+            Self::K8sJson => "k8s-json",
+            Self::K8sYaml => "k8s-yaml",
         }
+    }
+
+    pub(crate) fn is_in_etcd(self) -> bool {
+        matches!(self, Self::Simple | Self::Json | Self::Fields | Self::Table | Self::Protobuf)
+    }
+
+    pub(crate) fn is_kubernetes(self) -> bool {
+        matches!(self, Self::K8sJson | Self::K8sYaml)
     }
 }
 
@@ -66,6 +55,7 @@ impl Format {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct OutputOptions {
     pub format: Format,
+    pub mode: Mode,
     /// `--hex`. Depending on the format, it applies to keys and values or to IDs.
     pub hex: bool,
     /// `--print-value-only`.
@@ -83,46 +73,31 @@ pub(crate) enum ShowError {
     Io(#[from] io::Error),
 }
 
-/// The formats that nearly every response supports.
-pub(crate) const COMMON: &[Format] = &[Format::Simple, Format::Json, Format::Protobuf];
-/// [`COMMON`] plus the `fields` format.
-pub(crate) const WITH_FIELDS: &[Format] =
-    &[Format::Simple, Format::Json, Format::Fields, Format::Protobuf];
-
-/// A response that can be printed.
+/// A response that can be printed. It has the formats whose methods it implements.
+///
+/// JSON implies NDJSON and YAML. In native mode, [`crate::cmd::formats`] has already rejected the
+/// other formats. Under etcd's names they fail here, after the request, as in etcd's tools.
 pub(crate) trait Show {
-    /// The supported formats. JSON implies NDJSON and YAML.
-    const FORMATS: &'static [Format];
-    /// Additional formats in native mode.
-    const OURS: &'static [Format] = &[];
     /// Whether the response is a list. An empty list prints no NDJSON lines.
     const IS_LIST: bool = false;
 
+    /// Writes text. A response that holds a Kubernetes printer also writes its formats here.
     fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()>;
 
     fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()>;
 
-    /// Writes the `fields` format. Called only if `FORMATS` lists it.
-    fn fields(&self, _output: &OutputOptions, _out: &mut dyn Write) -> io::Result<()> {
-        unreachable!("fields are not among the formats")
+    fn fields(&self, _output: &OutputOptions, _out: &mut dyn Write) -> Result<(), ShowError> {
+        Err(ShowError::Unsupported(Format::Fields))
     }
 
-    /// Writes the `table` format. Called only if `FORMATS` lists it.
-    fn table(&self, _out: &mut dyn Write) -> io::Result<()> {
-        unreachable!("a table is not among the formats")
+    fn table(&self, _output: &OutputOptions, _out: &mut dyn Write) -> Result<(), ShowError> {
+        Err(ShowError::Unsupported(Format::Table))
     }
 
-    /// Writes the table in native mode.
-    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
-        self.table(out)
+    fn raw(&self, _out: &mut dyn Write) -> Result<(), ShowError> {
+        Err(ShowError::Unsupported(Format::Raw))
     }
 
-    /// Writes the `raw` format. Called only if `OURS` lists it.
-    fn raw(&self, _out: &mut dyn Write) -> io::Result<()> {
-        unreachable!("raw is not among the formats")
-    }
-
-    /// Returns the protobuf encoding. Called only if `FORMATS` lists it.
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
         Err(ShowError::Unsupported(Format::Protobuf))
     }
@@ -134,22 +109,21 @@ pub(crate) trait Show {
 }
 
 impl OutputOptions {
-    /// Returns the default options for `format`.
+    /// Returns the default options for `format` in native mode.
     pub(crate) fn of(format: Format) -> Self {
-        Self { format, hex: false, value_only: false, keys_only: false }
+        Self { format, mode: Mode::Native, hex: false, value_only: false, keys_only: false }
     }
 
     /// Writes `answer` in the selected format. JSON ends with a newline, and protobuf does not.
     pub(crate) fn show<T: Show>(&self, answer: &T, out: &mut dyn Write) -> Result<(), ShowError> {
-        self.allows::<T>()?;
         match self.format {
-            Format::Simple => answer.simple(self, out)?,
+            Format::Simple | Format::K8sJson | Format::K8sYaml => answer.simple(self, out)?,
             Format::Json => {
                 answer.json(self, out)?;
                 out.write_all(b"\n")?;
             }
             Format::Fields => answer.fields(self, out)?,
-            Format::Table => answer.table(out)?,
+            Format::Table => answer.table(self, out)?,
             Format::Protobuf => answer.write_protobuf(out)?,
             Format::Ndjson | Format::Yaml => {
                 let mut json = Vec::new();
@@ -160,7 +134,6 @@ impl OutputOptions {
                     _ => plain::write_yaml(&value, out)?,
                 }
             }
-            Format::Grid => answer.grid(out)?,
             Format::Raw => answer.raw(out)?,
         }
         Ok(())
@@ -212,14 +185,13 @@ impl OutputOptions {
         plain::write_yaml(&serde_json::from_slice(&json)?, out)
     }
 
-    /// Checks that `T` supports the format. Call this before a request with side effects.
-    pub(crate) fn allows<T: Show>(&self) -> Result<(), ShowError> {
-        let has = |format| T::FORMATS.contains(&format) || T::OURS.contains(&format);
-        let allowed = match self.format {
-            Format::Ndjson | Format::Yaml => has(Format::Json),
-            Format::Grid => has(Format::Table) || has(Format::Grid),
-            format => has(format),
-        };
-        if allowed { Ok(()) } else { Err(ShowError::Unsupported(self.format)) }
+    /// Returns whether the format is a table in native mode, which has more tables than etcdctl.
+    pub(crate) fn is_native_table(&self) -> bool {
+        self.format == Format::Table && self.mode == Mode::Native
+    }
+
+    /// Rejects the format under etcd's names, for a response that has it only in native mode.
+    pub(super) fn expect_native(&self) -> Result<(), ShowError> {
+        if self.mode == Mode::Native { Ok(()) } else { Err(ShowError::Unsupported(self.format)) }
     }
 }

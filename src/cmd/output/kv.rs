@@ -7,7 +7,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::super::quote::quote;
 use super::columns::GAP;
-use super::{OutputOptions, Show, ShowError, WITH_FIELDS, fields, fit, json, table};
+use super::{OutputOptions, Show, ShowError, fields, fit, json, table};
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{
     DeleteRangeResponse, PutResponse, RangeResponse, TxnResponse, WatchResponse,
@@ -168,16 +168,15 @@ fn cell(bytes: &[u8]) -> String {
 
 impl Show for RangeResponse {
     const IS_LIST: bool = true;
-    const FORMATS: &'static [super::Format] = WITH_FIELDS;
-    const OURS: &'static [super::Format] = &[super::Format::Grid, super::Format::Raw];
 
-    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn table(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        output.expect_native()?;
         let rows: Vec<_> = self.kvs.iter().map(pair_row).collect();
-        draw_pairs(out, PAIR_HEADINGS, &rows)
+        Ok(draw_pairs(out, PAIR_HEADINGS, &rows)?)
     }
 
-    fn raw(&self, out: &mut dyn Write) -> io::Result<()> {
-        self.kvs.iter().try_for_each(|pair| out.write_all(&pair.value))
+    fn raw(&self, out: &mut dyn Write) -> Result<(), ShowError> {
+        Ok(self.kvs.iter().try_for_each(|pair| out.write_all(&pair.value))?)
     }
 
     fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
@@ -193,13 +192,13 @@ impl Show for RangeResponse {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.header.as_ref(), output, out)?;
         for pair in &self.kvs {
             fields_pair("", pair, output, out)?;
         }
         fields::plain(out, "More", self.more)?;
-        fields::plain(out, "Count", self.count)
+        Ok(fields::plain(out, "Count", self.count)?)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
@@ -208,8 +207,6 @@ impl Show for RangeResponse {
 }
 
 impl Show for PutResponse {
-    const FORMATS: &'static [super::Format] = WITH_FIELDS;
-
     fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         out.write_all(b"OK\n")?;
         self.prev_kv.iter().try_for_each(|pair| simple_pair(pair, output, out))
@@ -225,9 +222,9 @@ impl Show for PutResponse {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.header.as_ref(), output, out)?;
-        self.prev_kv.iter().try_for_each(|pair| fields_pair("Prev", pair, output, out))
+        Ok(self.prev_kv.iter().try_for_each(|pair| fields_pair("Prev", pair, output, out))?)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
@@ -236,8 +233,6 @@ impl Show for PutResponse {
 }
 
 impl Show for DeleteRangeResponse {
-    const FORMATS: &'static [super::Format] = WITH_FIELDS;
-
     fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "{}", self.deleted)?;
         self.prev_kvs.iter().try_for_each(|pair| simple_pair(pair, output, out))
@@ -251,10 +246,10 @@ impl Show for DeleteRangeResponse {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.header.as_ref(), output, out)?;
         fields::plain(out, "Deleted", self.deleted)?;
-        self.prev_kvs.iter().try_for_each(|pair| fields_pair("Prev", pair, output, out))
+        Ok(self.prev_kvs.iter().try_for_each(|pair| fields_pair("Prev", pair, output, out))?)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
@@ -263,8 +258,6 @@ impl Show for DeleteRangeResponse {
 }
 
 impl Show for TxnResponse {
-    const FORMATS: &'static [super::Format] = WITH_FIELDS;
-
     fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         out.write_all(if self.succeeded { b"SUCCESS\n" } else { b"FAILURE\n" })?;
         for response in &self.responses {
@@ -306,7 +299,7 @@ impl Show for TxnResponse {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.header.as_ref(), output, out)?;
         fields::plain(out, "Succeeded", self.succeeded)?;
         for response in &self.responses {
@@ -333,7 +326,6 @@ pub(crate) fn event_name(event: &Event) -> &'static str {
 
 impl Show for WatchResponse {
     const IS_LIST: bool = true;
-    const FORMATS: &'static [super::Format] = WITH_FIELDS;
 
     fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         for event in &self.events {
@@ -377,7 +369,7 @@ impl Show for WatchResponse {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.header.as_ref(), output, out)?;
         for event in &self.events {
             fields::plain(out, "Type", event_name(event))?;

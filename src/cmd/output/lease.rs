@@ -6,7 +6,7 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::fields::lease_hex;
-use super::{Format, OutputOptions, Show, ShowError, WITH_FIELDS, fields, json};
+use super::{OutputOptions, Show, ShowError, fields, json};
 use crate::pb::etcdserverpb::{
     LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse,
     LeaseTimeToLiveResponse, ResponseHeader,
@@ -23,8 +23,6 @@ fn inlined(header: Option<&ResponseHeader>, object: &mut json::Object<'_>) -> io
 }
 
 impl Show for LeaseGrantResponse {
-    const FORMATS: &'static [Format] = WITH_FIELDS;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "lease {} granted with TTL({}s)", lease_hex(self.id), self.ttl)
     }
@@ -38,10 +36,10 @@ impl Show for LeaseGrantResponse {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.header.as_ref(), output, out)?;
         fields::lease(out, "ID", self.id, output)?;
-        fields::plain(out, "TTL", self.ttl)
+        Ok(fields::plain(out, "TTL", self.ttl)?)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
@@ -79,8 +77,6 @@ impl Revoked {
 }
 
 impl Show for Revoked {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Fields];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "lease {} revoked", lease_hex(self.id))
     }
@@ -89,14 +85,12 @@ impl Show for Revoked {
         json::object(out, |object| object.header(self.response.header.as_ref()))
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.response.header.as_ref(), output, out)
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        Ok(fields::header(self.response.header.as_ref(), output, out)?)
     }
 }
 
 impl Show for LeaseKeepAliveResponse {
-    const FORMATS: &'static [Format] = WITH_FIELDS;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "lease {} keepalived with TTL({})", lease_hex(self.id), self.ttl)
     }
@@ -109,10 +103,10 @@ impl Show for LeaseKeepAliveResponse {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.header.as_ref(), output, out)?;
         fields::lease(out, "ID", self.id, output)?;
-        fields::plain(out, "TTL", self.ttl)
+        Ok(fields::plain(out, "TTL", self.ttl)?)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
@@ -128,8 +122,6 @@ pub(crate) struct TimeToLive {
 }
 
 impl Show for TimeToLive {
-    const FORMATS: &'static [Format] = WITH_FIELDS;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let LeaseTimeToLiveResponse { id, ttl, granted_ttl, keys, .. } = &self.response;
         let id = lease_hex(*id);
@@ -159,12 +151,12 @@ impl Show for TimeToLive {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.response.header.as_ref(), output, out)?;
         fields::lease(out, "ID", self.response.id, output)?;
         fields::plain(out, "TTL", self.response.ttl)?;
         fields::plain(out, "GrantedTTL", self.response.granted_ttl)?;
-        self.response.keys.iter().try_for_each(|key| fields::quoted(out, "Key", key))
+        Ok(self.response.keys.iter().try_for_each(|key| fields::quoted(out, "Key", key))?)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
@@ -174,12 +166,11 @@ impl Show for TimeToLive {
 
 impl Show for LeaseLeasesResponse {
     const IS_LIST: bool = true;
-    const FORMATS: &'static [Format] = WITH_FIELDS;
-    const OURS: &'static [Format] = &[Format::Grid];
 
-    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn table(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        output.expect_native()?;
         let rows: Vec<_> = self.leases.iter().map(|lease| vec![lease_hex(lease.id)]).collect();
-        super::table::borderless(out, &["lease"], &rows)
+        Ok(super::table::borderless(out, &["lease"], &rows)?)
     }
 
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
@@ -196,9 +187,9 @@ impl Show for LeaseLeasesResponse {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.header.as_ref(), output, out)?;
-        self.leases.iter().try_for_each(|lease| fields::lease(out, "ID", lease.id, output))
+        Ok(self.leases.iter().try_for_each(|lease| fields::lease(out, "ID", lease.id, output))?)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use prost::Message;
 
-use super::{COMMON, Format, OutputOptions, Show, ShowError, fields, json, table};
+use super::{OutputOptions, Show, ShowError, fields, json, table};
 use crate::pb::etcdserverpb::{
     Member, MemberAddResponse, MemberListResponse, MemberPromoteResponse, MemberRemoveResponse,
     MemberUpdateResponse, ResponseHeader,
@@ -59,8 +59,6 @@ fn json_answer(
 }
 
 impl Show for MemberAddResponse {
-    const FORMATS: &'static [Format] = COMMON;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let member = self.member.clone().unwrap_or_default();
         let learner = if member.is_learner { " as learner " } else { " " };
@@ -118,8 +116,6 @@ impl Change for MemberPromoteResponse {
 }
 
 impl<M: Change> Show for Changed<M> {
-    const FORMATS: &'static [Format] = COMMON;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let cluster = self.response.parts().0.copied().unwrap_or_default().cluster_id;
         writeln!(out, "Member {:16x} {} cluster {cluster:16x}", self.id, M::WHAT)
@@ -149,8 +145,6 @@ fn row(member: &Member) -> Vec<String> {
 
 impl Show for MemberListResponse {
     const IS_LIST: bool = true;
-    const FORMATS: &'static [Format] =
-        &[Format::Simple, Format::Json, Format::Fields, Format::Table, Format::Protobuf];
 
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.members.iter().try_for_each(|member| writeln!(out, "{}", row(member).join(", ")))
@@ -160,7 +154,7 @@ impl Show for MemberListResponse {
         json_answer(self.header.as_ref(), None, &self.members, output, out)
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.header.as_ref(), output, out)?;
         for member in &self.members {
             fields::id(out, "ID", member.id, output)?;
@@ -177,25 +171,13 @@ impl Show for MemberListResponse {
         Ok(())
     }
 
-    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        draw_members(self, table::draw_full_width, out)
-    }
-
-    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
-        draw_members(self, table::draw, out)
+    fn table(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        let rows: Vec<_> = self.members.iter().map(row).collect();
+        let headings = ["ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"];
+        Ok(table::draw(out, output.mode, &headings, &rows)?)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
         Ok(self.encode_to_vec())
     }
-}
-
-fn draw_members(
-    list: &MemberListResponse,
-    draw: table::Draw,
-    out: &mut dyn Write,
-) -> io::Result<()> {
-    let rows: Vec<_> = list.members.iter().map(row).collect();
-    let headings = ["ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"];
-    draw(out, &headings, &rows)
 }

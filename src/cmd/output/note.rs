@@ -15,6 +15,9 @@ pub(crate) struct Note<'a, M, L = String> {
 
 /// A response that has a header and a JSON form.
 pub(crate) trait Headed: prost::Message {
+    /// Whether etcdctl prints a [`Note`] of this response as `fields`.
+    const HAS_FIELDS: bool = false;
+
     fn header(&self) -> Option<&ResponseHeader>;
 
     /// Writes the JSON members after the header. By default there are none.
@@ -23,15 +26,7 @@ pub(crate) trait Headed: prost::Message {
     }
 }
 
-/// The formats of a [`Note`]. Role and user responses support `fields`, and cluster responses do
-/// not.
-pub(crate) trait Noted: Headed {
-    const FORMATS: &'static [Format];
-}
-
-impl<M: Noted, L: AsRef<[u8]>> Show for Note<'_, M, L> {
-    const FORMATS: &'static [Format] = M::FORMATS;
-
+impl<M: Headed, L: AsRef<[u8]>> Show for Note<'_, M, L> {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         out.write_all(self.line.as_ref())?;
         out.write_all(b"\n")
@@ -41,8 +36,11 @@ impl<M: Noted, L: AsRef<[u8]>> Show for Note<'_, M, L> {
         headed(self.message, output, out)
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(self.message.header(), output, out)
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        if !M::HAS_FIELDS {
+            return Err(ShowError::Unsupported(Format::Fields));
+        }
+        Ok(fields::header(self.message.header(), output, out)?)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {

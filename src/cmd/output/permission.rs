@@ -4,9 +4,7 @@ use std::io::{self, Write};
 
 use prost::Message;
 
-use super::{
-    COMMON, Format, Headed, Noted, OutputOptions, Show, ShowError, WITH_FIELDS, fields, json,
-};
+use super::{Headed, OutputOptions, Show, ShowError, fields, json};
 use crate::pb::authpb::Permission;
 use crate::pb::authpb::permission::Type;
 use crate::pb::etcdserverpb::{
@@ -21,13 +19,11 @@ use crate::store::{End, KeyRange};
 macro_rules! header_alone {
     ($($message:ident)*) => { $(
         impl Headed for $message {
+            const HAS_FIELDS: bool = true;
+
             fn header(&self) -> Option<&ResponseHeader> {
                 self.header.as_ref()
             }
-        }
-
-        impl Noted for $message {
-            const FORMATS: &'static [Format] = WITH_FIELDS;
         }
     )* };
 }
@@ -45,8 +41,6 @@ header_alone! {
 }
 
 impl Show for AuthStatusResponse {
-    const FORMATS: &'static [Format] = COMMON;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "Authentication Status: {}", self.enabled)?;
         writeln!(out, "AuthRevision: {}", self.auth_revision)
@@ -96,7 +90,6 @@ pub(crate) fn prefix_end(prefix: &[u8]) -> Vec<u8> {
 
 impl Show for RoleView<'_> {
     const IS_LIST: bool = true;
-    const FORMATS: &'static [Format] = WITH_FIELDS;
 
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "Role {}", self.role)?;
@@ -129,7 +122,7 @@ impl Show for RoleView<'_> {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.response.header.as_ref(), output, out)?;
         for permission in &self.response.perm {
             let kind = Type::try_from(permission.perm_type)
@@ -148,8 +141,6 @@ impl Show for RoleView<'_> {
 }
 
 impl Show for AuthRoleListResponse {
-    const FORMATS: &'static [Format] = WITH_FIELDS;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.roles.iter().try_for_each(|role| writeln!(out, "{role}"))
     }
@@ -161,7 +152,7 @@ impl Show for AuthRoleListResponse {
         })
     }
 
-    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         fields::header(self.header.as_ref(), output, out)?;
         let mut line = b"\"Roles\" :".to_vec();
         for role in &self.roles {
@@ -169,7 +160,7 @@ impl Show for AuthRoleListResponse {
             super::super::quote::quote(&mut line, role.as_bytes());
         }
         line.push(b'\n');
-        out.write_all(&line)
+        Ok(out.write_all(&line)?)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
@@ -185,8 +176,6 @@ pub(crate) struct UserView<'a> {
 }
 
 impl Show for UserView<'_> {
-    const FORMATS: &'static [Format] = COMMON;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         write!(out, "User: {}\nRoles:", self.user)?;
         self.response.roles.iter().try_for_each(|role| write!(out, " {role}"))?;
@@ -206,8 +195,6 @@ impl Show for UserView<'_> {
 }
 
 impl Show for AuthUserListResponse {
-    const FORMATS: &'static [Format] = COMMON;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.users.iter().try_for_each(|user| writeln!(out, "{user}"))
     }

@@ -58,7 +58,9 @@ impl RangeWriter {
 
     fn pair(&mut self, pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
         match self.output.format {
-            Format::Simple => simple_pair(pair, &self.output, out),
+            Format::Simple | Format::K8sJson | Format::K8sYaml => {
+                simple_pair(pair, &self.output, out)
+            }
             Format::Json => {
                 out.write_all(if self.any { &b","[..] } else { b",\"kvs\":[" })?;
                 json_pair(pair, out)
@@ -82,7 +84,7 @@ impl RangeWriter {
                 let part = RangeResponse { kvs: vec![pair.clone()], ..Default::default() };
                 out.write_all(&part.encode_to_vec())
             }
-            Format::Table | Format::Grid => {
+            Format::Table => {
                 self.rows.push(pair_row(pair));
                 Ok(())
             }
@@ -118,10 +120,8 @@ impl RangeWriter {
                 let tail = RangeResponse { more, count, ..Default::default() };
                 out.write_all(&tail.encode_to_vec())
             }
-            Format::Table | Format::Grid => {
-                super::kv::draw_pairs(out, super::kv::PAIR_HEADINGS, &self.rows)
-            }
-            Format::Simple | Format::Ndjson | Format::Raw => Ok(()),
+            Format::Table => super::kv::draw_pairs(out, super::kv::PAIR_HEADINGS, &self.rows),
+            _ => Ok(()),
         }
     }
 }
@@ -133,9 +133,11 @@ pub(crate) fn write_count(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     match output.format {
-        Format::Simple | Format::Raw | Format::Table | Format::Grid => writeln!(out, "{count}"),
         Format::Ndjson => writeln!(out, "{{\"count\":{count}}}"),
-        _ => RangeWriter::begin(*output, header, out)?.end(false, count, out),
+        Format::Json | Format::Yaml | Format::Fields | Format::Protobuf => {
+            RangeWriter::begin(*output, header, out)?.end(false, count, out)
+        }
+        _ => writeln!(out, "{count}"),
     }
 }
 
@@ -177,7 +179,7 @@ mod tests {
                 Format::Ndjson,
                 Format::Yaml,
                 Format::Raw,
-                Format::Grid,
+                Format::Table,
             ] {
                 for hex in [false, true] {
                     let output = OutputOptions { hex, ..OutputOptions::of(format) };

@@ -9,6 +9,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::columns::Columns;
 use super::{color, fit};
+use crate::cmd::Mode;
 
 const BOX: TableStyle = TableStyle::new()
     .top_border(LineStyle::new('┌', '─', '┬', '┐'))
@@ -21,9 +22,14 @@ const BOX: TableStyle = TableStyle::new()
 ///
 /// Headings are upper-cased, and their underscores become spaces.
 ///
-/// If stdout is a terminal, the table has no borders and is rearranged to fit.
-pub(crate) fn draw(out: &mut dyn Write, headings: &[&str], rows: &[Vec<String>]) -> io::Result<()> {
-    if io::stdout().is_terminal() {
+/// On a terminal in native mode, the table has no borders and is rearranged to fit.
+pub(crate) fn draw(
+    out: &mut dyn Write,
+    mode: Mode,
+    headings: &[&str],
+    rows: &[Vec<String>],
+) -> io::Result<()> {
+    if mode == Mode::Native && io::stdout().is_terminal() {
         return borderless(out, headings, rows);
     }
     draw_full_width(out, headings, rows)
@@ -37,9 +43,6 @@ pub(crate) fn draw_full_width(
 ) -> io::Result<()> {
     writeln!(out, "{}", etcd_layout(headings, rows))
 }
-
-/// [`draw`] or [`draw_full_width`].
-pub(super) type Draw = fn(&mut dyn Write, &[&str], &[Vec<String>]) -> io::Result<()>;
 
 fn etcd_layout(headings: &[&str], rows: &[Vec<String>]) -> Table {
     let mut table = boxed(headings, rows);

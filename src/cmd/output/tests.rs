@@ -15,7 +15,7 @@ const HEX: bool = true;
 
 fn render<T: Show>(answer: &T, format: Format, hex: bool) -> String {
     let mut out = Vec::new();
-    let look = OutputOptions { hex, ..OutputOptions::of(format) };
+    let look = OutputOptions { hex, mode: crate::cmd::Mode::Compat, ..OutputOptions::of(format) };
     match look.show(answer, &mut out) {
         Ok(()) => String::from_utf8(out).unwrap(),
         Err(error) => format!("error: {error}"),

@@ -78,11 +78,6 @@ impl Inherited {
         self.formats.names.iter().any(|each| each == name)
     }
 
-    /// A command without JSON prints text in any other format, as etcdctl does. The rest reject it.
-    pub(crate) fn rejects_format(&self, name: &str) -> bool {
-        self.declares_format("json") && !self.declares_format(name)
-    }
-
     /// Returns the flag names in sorted order.
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
         self.flags.iter().map(|flag| flag.name.as_str())

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use crate::cmd::offline::Reader;
-use crate::cmd::output::{Encoding, Format, OutputOptions, Show};
+use crate::cmd::output::{Encoding, OutputOptions, Show};
 use crate::cmd::parser;
 use crate::cmd::{Error, Mode, Output, formats};
 use crate::data_dir::DataDir;
@@ -13,7 +13,7 @@ use crate::inspect;
 
 pub(super) struct Context {
     pub(super) mode: Mode,
-    /// Commands read this through [`Context::format_name`], which checks it.
+    /// Commands read this through [`Context::output`], which checks it.
     pub(super) write_out: String,
     pub(super) inherited: parser::Inherited,
     pub(super) reader: Reader,
@@ -44,22 +44,10 @@ impl Context {
         }
     }
 
-    /// Returns the value of `--write-out`. Native mode rejects one that the command does not declare.
-    pub(super) fn format_name(&self) -> Result<&str, Error> {
-        if self.mode == Mode::Native {
-            formats::check(&self.write_out, &self.inherited)?;
-        }
-        Ok(&self.write_out)
-    }
-
     /// Returns the format that `--write-out` names.
     pub(super) fn output(&self) -> Result<OutputOptions, Error> {
-        let format = match (self.mode, self.format_name()?) {
-            (Mode::Native, "ndjson") => Some(Format::Ndjson),
-            (Mode::Native, "yaml") => Some(Format::Yaml),
-            (_, name) => Format::named(name),
-        };
-        format.map(OutputOptions::of).ok_or_else(Error::unknown_format)
+        let format = formats::parse(&self.write_out, self.mode, &self.inherited)?;
+        Ok(OutputOptions { mode: self.mode, ..OutputOptions::of(format) })
     }
 
     /// Prints a report. The caller must have replaced its temporary paths with the inputs' names.

@@ -6,7 +6,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 
 use super::super::Progress;
-use super::super::output::{Format, OutputOptions, Show, json, table};
+use super::super::output::{OutputOptions, Show, ShowError, json, table};
 use super::Context;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
@@ -55,9 +55,6 @@ impl HashKvReport {
 }
 
 impl Show for HashKvReport {
-    const FORMATS: &'static [Format] =
-        &[Format::Simple, Format::Json, Format::Fields, Format::Table];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "{}", self.row().join(", "))
     }
@@ -70,13 +67,17 @@ impl Show for HashKvReport {
         })
     }
 
-    fn fields(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, _output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         writeln!(out, "\"Hash\" : {}", self.hash)?;
         writeln!(out, "\"Hash revision\" : {}", self.revision)?;
-        writeln!(out, "\"Compact revision\" : {}", self.compact_revision)
+        Ok(writeln!(out, "\"Compact revision\" : {}", self.compact_revision)?)
     }
 
-    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        table::draw_full_width(out, &["hash", "hash revision", "compact revision"], &[self.row()])
+    fn table(&self, _output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        Ok(table::draw_full_width(
+            out,
+            &["hash", "hash revision", "compact revision"],
+            &[self.row()],
+        )?)
     }
 }

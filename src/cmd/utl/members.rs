@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
-use super::super::output::{Format, OutputOptions, Show, escape_controls, json, table};
+use super::super::output::{OutputOptions, Show, ShowError, escape_controls, json, table};
 use super::{Context, Exit};
 use crate::cmd::output::write_note;
 use crate::cmd::utl::cli::reader_timeout;
@@ -110,7 +110,9 @@ impl MembersReport {
         self.ids().into_iter().map(row).collect()
     }
 
-    fn notes(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn write_table(&self, out: &mut dyn Write) -> io::Result<()> {
+        let headings = ["id", "database", ".snap", "log", "name", "peer addrs", "client addrs"];
+        table::borderless(out, &headings, &self.rows())?;
         for (name, source) in self.sources() {
             if let Err(error) = source {
                 writeln!(out, "{name} not read: {}", escape_controls(error))?;
@@ -124,8 +126,6 @@ impl MembersReport {
 }
 
 impl Show for MembersReport {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         match self.writer {
             Some(Metadata { cluster_id, node_id }) => {
@@ -142,13 +142,11 @@ impl Show for MembersReport {
                 writeln!(out, "{name} as of entry {index}: {}", escape_controls(&file))?;
             }
         }
-        self.table(out)
+        self.write_table(out)
     }
 
-    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        let headings = ["id", "database", ".snap", "log", "name", "peer addrs", "client addrs"];
-        table::borderless(out, &headings, &self.rows())?;
-        self.notes(out)
+    fn table(&self, _output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        Ok(self.write_table(out)?)
     }
 
     fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
@@ -176,13 +174,7 @@ impl Show for MembersReport {
 struct FileMembers<'a>(&'a MembersReport);
 
 impl Show for FileMembers<'_> {
-    const FORMATS: &'static [Format] = MembersReport::FORMATS;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        self.table(out)
-    }
-
-    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
         let rows = self.0.rows();
         let rows: Vec<_> = rows.iter().map(|row| [&row[..2], &row[4..]].concat()).collect();
         table::borderless(out, &["id", "role", "name", "peer addrs", "client addrs"], &rows)?;
@@ -190,6 +182,10 @@ impl Show for FileMembers<'_> {
             .left_out
             .iter()
             .try_for_each(|text| writeln!(out, "damaged: {}", escape_controls(text)))
+    }
+
+    fn table(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        Ok(self.simple(output, out)?)
     }
 
     fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value, json};
 
 use super::{Context, Exit};
-use crate::cmd::output::{Encoding, Format, OutputOptions, Show, escape_controls, humanize, table};
+use crate::cmd::output::{Encoding, OutputOptions, Show, escape_controls, humanize, table};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 use crate::data_dir::Kind as PathKind;
@@ -90,8 +90,6 @@ fn reject_other_files(path: &Path, context: &Context) -> Result<(), Error> {
 }
 
 impl Show for SnapReport {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let snap = &self.snap;
         let state = &self.snap.conf_state;
@@ -225,8 +223,6 @@ fn node_json(node: &Node) -> Value {
 }
 
 impl Show for SnapListing {
-    const FORMATS: &'static [Format] = SnapReport::FORMATS;
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let number = |number: Option<u64>| number.map_or("-".to_owned(), |n| n.to_string());
         let row = |file: &SnapFile| {

@@ -7,7 +7,7 @@ use std::io::{self, Write};
 use std::time::Duration;
 
 use super::super::Progress;
-use super::super::output::{Format, OutputOptions, Show, humanize, json, table};
+use super::super::output::{OutputOptions, Show, ShowError, humanize, json, table};
 use super::{Context, Mode, restore};
 use crate::cmd::parser::timeout_help;
 use crate::cmd::utl::cli::reader_timeout;
@@ -102,9 +102,6 @@ impl Status {
 }
 
 impl Show for Status {
-    const FORMATS: &'static [Format] =
-        &[Format::Simple, Format::Json, Format::Fields, Format::Table];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "{}", self.row().join(", "))
     }
@@ -119,16 +116,16 @@ impl Show for Status {
         })
     }
 
-    fn fields(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+    fn fields(&self, _output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         writeln!(out, "\"Hash\" : {}", self.hash)?;
         writeln!(out, "\"Revision\" : {}", self.revision)?;
         writeln!(out, "\"Keys\" : {}", self.total_key)?;
         writeln!(out, "\"Size\" : {}", self.total_size)?;
-        writeln!(out, "\"Version\" : {}", self.version)
+        Ok(writeln!(out, "\"Version\" : {}", self.version)?)
     }
 
-    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn table(&self, _output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         let headings = ["hash", "revision", "total keys", "total size", "version"];
-        table::draw_full_width(out, &headings, &[self.row()])
+        Ok(table::draw_full_width(out, &headings, &[self.row()])?)
     }
 }

@@ -153,8 +153,6 @@ struct Unopened<'a> {
 }
 
 impl Show for Unopened<'_> {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let text = format!("{}\n{}", self.reason, self.path.display());
         let word = if self.verdict == Severity::Damaged { "damaged" } else { "cannot tell" };
@@ -266,8 +264,6 @@ fn log(facts: &LogFacts) -> String {
 }
 
 impl Show for Answer {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let report = &self.report;
         let printed = if self.all { report.findings.len() } else { PRINTED };

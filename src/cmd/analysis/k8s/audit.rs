@@ -36,11 +36,10 @@ impl Task for AuditFlags {
         &self,
         source: &dyn Source,
         selector: &Selector,
-        format: &str,
+        format: Format,
         out: &mut dyn Write,
     ) -> Result<Exit, TaskError> {
-        let format =
-            Format::named_in_native_mode(format).map_or(SummaryFormat::Text, SummaryFormat::of);
+        let format = SummaryFormat::of(format);
         let decoder = load_decoder(self.encryption_config.as_deref()).map_err(Error::usage)?;
         let progress = Progress::start(Mode::Native, "decoding");
         let expects_keys = self.encryption_config.is_some();

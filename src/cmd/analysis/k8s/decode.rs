@@ -7,9 +7,9 @@ use std::io::{self, IsTerminal, Read, Write};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 
 use super::TaskError;
-use super::task::object_format;
 use crate::analysis::audit::NOT_AN_OBJECT;
 use crate::cmd::analysis::KubernetesArgs;
+use crate::cmd::output::Format;
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit};
 use crate::kubernetes::{Warning, mask_secret};
@@ -32,8 +32,8 @@ impl DecodeArgs {
     pub(crate) const HELP: &str = "The input is one value: as stored, in base64 or hexadecimal, or \
         as `etcdctl get KEY` prints it.";
 
-    pub(crate) fn run(&self, format: &str, out: &mut dyn Write) -> Result<Exit, TaskError> {
-        let printer = self.kubernetes.printer(object_format(format))?;
+    pub(crate) fn run(&self, format: Format, out: &mut dyn Write) -> Result<Exit, TaskError> {
+        let printer = self.kubernetes.printer(format)?;
         let input = match &self.args[..] {
             [] => read(OsStr::new("-"))?,
             [file] => read(file)?,

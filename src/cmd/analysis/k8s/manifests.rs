@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::io::Write;
 
-use super::task::{no_objects, object_format};
+use super::task::no_objects;
 use super::{Selected, Task, TaskError};
 use crate::analysis::manifests::{Collector, Manifest, Manifests};
 use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{KubernetesArgs, count, escape, note};
+use crate::cmd::output::Format;
 use crate::cmd::output::{warn, write_hint};
 use crate::cmd::selection::{Keys, find_mistakes};
 use crate::cmd::{Error, Exit, Mode, Progress};
@@ -51,7 +52,7 @@ impl Task for ManifestFlags {
         &self,
         source: &dyn Source,
         selector: &Selector,
-        format: &str,
+        format: Format,
         out: &mut dyn Write,
     ) -> Result<Exit, TaskError> {
         if self.no_dependencies && self.only_dependencies {
@@ -60,7 +61,7 @@ impl Task for ManifestFlags {
         if self.skip_secrets && self.kubernetes.show_secrets {
             return Err(Error::usage("choose --show-secrets or --skip-secrets").into());
         }
-        let printer = self.kubernetes.printer(object_format(format))?;
+        let printer = self.kubernetes.printer(format)?;
         let progress = Progress::start(Mode::Native, "decoding");
         let mut found = Collector {
             source,

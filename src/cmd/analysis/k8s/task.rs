@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 
 use crate::analysis::{Selector, Source, SourceError};
-use crate::cmd::analysis::KubernetesFormat;
+use crate::cmd::output::Format;
 use crate::cmd::selection::SelectorArgs;
 use crate::cmd::{Error, Exit};
 use crate::kubernetes::ConfigError;
@@ -71,20 +71,11 @@ pub(crate) struct Selected {
 pub(crate) trait Task {
     fn selected(&self) -> &Selected;
 
-    /// `format` is the value of `--write-out`.
     fn run(
         &self,
         source: &dyn Source,
         selector: &Selector,
-        format: &str,
+        format: Format,
         out: &mut dyn Write,
     ) -> Result<Exit, TaskError>;
-}
-
-/// Parses `--write-out` for a command that prints objects.
-pub(super) fn object_format(name: &str) -> KubernetesFormat {
-    match name {
-        "json" | "ndjson" => KubernetesFormat::Json,
-        _ => KubernetesFormat::named(name).unwrap_or(KubernetesFormat::Yaml),
-    }
 }

@@ -10,11 +10,11 @@ use super::skipped::{Hints, list_skipped, report_skipped};
 use super::{BulkArgs, EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, add_volumes};
 use crate::analysis::Selector;
 use crate::client::Client;
-use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, SummaryFormat, count, escape};
+use crate::cmd::analysis::{KubernetesPrinter, SummaryFormat, count, escape};
 use crate::cmd::ctl::confirm::{can_ask, cluster_name};
 use crate::cmd::ctl::findings::{Approved, Consent, Findings};
 use crate::cmd::ctl::session::Session;
-use crate::cmd::output::write_note;
+use crate::cmd::output::{Format, write_note};
 use crate::cmd::{Error, Exit, Progress};
 use crate::diagnostic::Diagnostic;
 use crate::key_file::seed::KeyFile;
@@ -64,7 +64,7 @@ impl<'a> Bulk<'a> {
         current: i64,
         undo: UndoCommand,
     ) -> Result<Self, Error> {
-        let printer = args.kubernetes.printer(KubernetesFormat::Yaml);
+        let printer = args.kubernetes.printer(Format::Yaml);
         let printer = printer.map_err(Error::usage)?;
         let format = SummaryFormat::of(session.output.format);
         let is_on_screen = format == SummaryFormat::Text && io::stdout().is_terminal();

@@ -90,10 +90,10 @@ impl GetArgs {
 
     fn check_format(&self, output: OutputOptions) -> Result<(), Error> {
         let OutputOptions { format, hex, .. } = output;
-        if hex && matches!(format, Format::Grid | Format::Ndjson | Format::Yaml | Format::Raw) {
+        if hex && (output.is_native_table() || !format.is_in_etcd()) {
             return Err(Error::usage("--hex requires -w simple, fields or json"));
         }
-        if self.range.print_value_only && format != Format::Simple {
+        if self.range.print_value_only && format != Format::Simple && !format.is_kubernetes() {
             return Err(Error::usage("print-value-only is only for `--write-out=simple`"));
         }
         if self.range.keys_only && format == Format::Raw {

@@ -22,7 +22,7 @@ pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Res
     let session = context.connect()?;
     // Scripts rely on the stored bytes in a pipe.
     let decodes = context.out.is_terminal();
-    let style = args.flags.style(&selector, &session.globals.write_out, &session.output, decodes);
+    let style = args.flags.style(&selector, &session.output, decodes);
     let style = &style.map_err(Error::usage)?;
     let source = session.source(&selector, 0)?.on_long_replay(FOR_HISTORY);
     let history = match args.flags.recent(style, source.revision()) {

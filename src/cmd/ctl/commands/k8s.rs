@@ -55,10 +55,7 @@ pub(in crate::cmd::ctl) fn run(args: &K8sArgs, context: &mut Context) -> Result<
     let exit = match &args.command {
         Command::Manifests(flags) => read(flags, context)?,
         Command::Audit(flags) => read(flags, context)?,
-        Command::Decode(args) => {
-            formats::check(&context.globals.write_out, &context.inherited)?;
-            args.run(&context.globals.write_out, &mut context.out)?
-        }
+        Command::Decode(args) => args.run(context.output()?.format, &mut context.out)?,
         Command::Encode(args) => args.run(&mut context.out)?,
     };
     context.out.flush()?;
@@ -71,7 +68,7 @@ fn read(task: &dyn Task, context: &mut Context) -> Result<Exit, Error> {
     let revision = check_revision(*rev).map_err(Error::usage)?;
     let session = context.connect()?;
     let source = session.source(&selector, revision)?;
-    match task.run(&source, &selector, &session.globals.write_out, &mut context.out) {
+    match task.run(&source, &selector, session.output.format, &mut context.out) {
         Err(TaskError::Source(error)) => Err(session.explain_read(error, &selector)),
         result => Ok(result?),
     }

@@ -182,7 +182,7 @@ fn with_members(configured: &[String], overview: &Overview) -> Vec<String> {
 }
 
 fn is_text(session: &Session) -> bool {
-    matches!(session.output.format, Format::Simple | Format::Grid)
+    matches!(session.output.format, Format::Simple | Format::Table)
 }
 
 fn print(report: &Report<'_>, session: &Session, context: &mut Context) -> io::Result<()> {

@@ -20,7 +20,7 @@ use crate::cmd::ctl::parse::watch_args::{self, Named, Split};
 use crate::cmd::ctl::reader::Reader;
 use crate::cmd::ctl::session::{Behavior, Context, Session, monitor_leader};
 use crate::cmd::output::permission::prefix_end;
-use crate::cmd::output::{Format, warn, write_stderr};
+use crate::cmd::output::{warn, write_stderr};
 use crate::cmd::parser::{self, NATIVE_ONLY};
 use crate::cmd::selection::{KeyArgs, prefixes_hint};
 use crate::cmd::{Error, config, formats};
@@ -154,7 +154,7 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
 fn connect(args: &WatchArgs, context: &mut Context) -> Result<Session, Error> {
     let setup = context.configure_knowing(&[KEY, RANGE_END])?;
     context.select_kubernetes_printer(&args.kubernetes, &setup)?;
-    if setup.output.format == Format::Grid && setup.output.hex {
+    if setup.output.is_native_table() && setup.output.hex {
         return Err(Error::usage(ChangeTable::NO_HEX));
     }
     setup.connect(&setup.globals.endpoints)
@@ -256,7 +256,7 @@ impl Watches {
             progress: Arc::new(Notify::new()),
             reader: Arc::new(Reader::of_stdout()),
             needs_prev_kv: context.kubernetes.is_some(),
-            table: (session.output.format == Format::Grid).then(|| ChangeTable::streaming(root)),
+            table: session.output.is_native_table().then(|| ChangeTable::streaming(root)),
         }
     }
 
@@ -367,7 +367,7 @@ fn print(
             .iter()
             .try_for_each(|event| printer.write_event(event, &mut context.out))?);
     }
-    if notice && matches!(session.output.format, Format::Ndjson | Format::Yaml | Format::Grid) {
+    if notice && (session.output.is_native_table() || !session.output.format.is_in_etcd()) {
         // The line is not a record of these formats.
         write_stderr(&format!("progress notify: {revision}\n"));
     } else if notice {

@@ -27,10 +27,6 @@ pub(crate) struct Behavior {
     pub(crate) traces_calls: bool,
     /// Endpoints lose their logins before any use. etcdctl prints them as they were given.
     pub(crate) removes_logins: bool,
-    /// `-w` accepts the formats that etcdctl lacks.
-    pub(crate) has_extra_formats: bool,
-    /// An unsupported format fails before the request. etcdctl fails after it.
-    pub(crate) checks_format_early: bool,
     /// `lock` and `elect` revoke their lease on exit. etcdctl lets it expire.
     pub(crate) revokes_leases: bool,
     /// `watch KEY -- COMMAND` never reads an argument of the command as a key.
@@ -56,8 +52,6 @@ impl Behavior {
             requires_srv_record: is_native,
             traces_calls: is_native,
             removes_logins: is_native,
-            has_extra_formats: is_native,
-            checks_format_early: is_native,
             revokes_leases: is_native,
             excludes_command_from_watch_keys: is_native,
             inherits_timeout: is_native,

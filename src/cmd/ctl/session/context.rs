@@ -10,7 +10,7 @@ use super::discovery::discover;
 use super::{Behavior, Reach, Session, Setup, empty_target};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Identity, Tls};
-use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
+use crate::cmd::analysis::{KubernetesArgs, KubernetesPrinter};
 use crate::cmd::config::PREFIX;
 use crate::cmd::config::connection::{self, Connection, Setting, Sources};
 use crate::cmd::config::contexts::{ClusterContext, SavedContexts};
@@ -114,7 +114,7 @@ impl Context {
     }
 
     /// Creates an isolated context that reaches a member as its own settings describe.
-    pub(crate) fn for_member(access: &Access<'_>) -> Result<Self, Error> {
+    pub(crate) fn for_member(access: &Access<'_>) -> Self {
         let mut globals = Globals::default();
         match &access.target {
             Target::Endpoint(url) => globals.endpoints = vec![url.address()],
@@ -128,7 +128,7 @@ impl Context {
         if let Some([cert, key]) = &access.client {
             (globals.cert, globals.key) = (Some(cert.into()), Some(key.into()));
         }
-        Ok(Self::isolated(globals, Inherited::default()))
+        Self::isolated(globals, Inherited::default())
     }
 
     /// Creates an isolated context with only the settings of `cluster`.
@@ -163,27 +163,17 @@ impl Context {
     /// Returns whether a native command line has `-w ndjson`. `-w json` does not count for a command
     /// that prints text with that flag in etcdctl, because scripts read that text.
     pub(crate) fn asks_for_ndjson(&self) -> bool {
-        self.behavior.has_extra_formats && self.globals.write_out == "ndjson"
+        self.mode == Mode::Native && self.globals.write_out == "ndjson"
     }
 
     /// Returns the output options of a command that does not call `configure`.
     pub(crate) fn output(&self) -> Result<OutputOptions, Error> {
-        self.format(&self.globals.write_out).map(OutputOptions::of)
+        self.output_in(&self.globals.write_out)
     }
 
-    /// Checks and parses the value of `--write-out`. A Kubernetes format counts as `Simple`.
-    fn format(&self, name: &str) -> Result<Format, Error> {
-        if self.behavior.checks_format_early {
-            formats::check(name, &self.inherited)?;
-        }
-        let format = if !self.behavior.has_extra_formats {
-            Format::named(name)
-        } else if KubernetesFormat::named(name).is_some() && self.inherited.declares_format(name) {
-            Some(Format::Simple)
-        } else {
-            Format::named_in_native_mode(name)
-        };
-        format.ok_or_else(Error::unknown_format)
+    fn output_in(&self, format: &str) -> Result<OutputOptions, Error> {
+        let format = formats::parse(format, self.mode, &self.inherited)?;
+        Ok(OutputOptions { mode: self.mode, ..OutputOptions::of(format) })
     }
 
     /// Creates the printer for a Kubernetes format. Any other format rejects the decoding flags.
@@ -192,7 +182,7 @@ impl Context {
         args: &KubernetesArgs,
         setup: &Setup,
     ) -> Result<(), Error> {
-        self.kubernetes = match KubernetesFormat::named(&setup.globals.write_out) {
+        self.kubernetes = match Some(setup.output.format).filter(|it| it.is_kubernetes()) {
             Some(_) if setup.output.hex => {
                 return Err(Error::usage("--hex cannot be used with -w k8s-json or k8s-yaml"));
             }
@@ -239,8 +229,7 @@ impl Context {
                 .map_err(|error| error.suspect(&[Setting::Endpoints]))?;
         }
         let identity = self.identity(&globals)?;
-        let format = self.format(&globals.write_out)?;
-        let output = OutputOptions { hex: globals.hex, ..OutputOptions::of(format) };
+        let output = OutputOptions { hex: globals.hex, ..self.output_in(&globals.write_out)? };
         let pin = ClusterPin::strict(|message| warn(message));
         let mut setup = Setup {
             mode: self.mode,

@@ -7,9 +7,7 @@ use super::source::{SourceArgs, explain_order, one_input};
 use super::who::WhoFinder;
 use crate::analysis::{KeyHistory, Selector, Source};
 use crate::backup::WriteTimes;
-use crate::cmd::analysis::{
-    FindWho, HistoryFlags, HistoryStyle, HistoryView, KubernetesFormat, Logged,
-};
+use crate::cmd::analysis::{FindWho, HistoryFlags, HistoryStyle, HistoryView, Logged};
 use crate::cmd::offline::{KeyInput, file_source};
 use crate::cmd::output::{Format, OutputOptions};
 use crate::cmd::utl::Context;
@@ -40,16 +38,12 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
         return Err(Error::usage("--last and --since-rev cannot be used with --who or --from-wal")
             .hint("list the changes first, and then pass one of their keys"));
     }
-    let is_table = context.format_name()? == "table";
-    let as_events = KubernetesFormat::named(context.format_name()?).is_some();
-    let output = if as_events { OutputOptions::of(Format::Simple) } else { context.output()? };
+    let output = context.output()?;
     let (style, decoder) = if args.who {
-        let found = args.flags.style_with_decoder(&selector, context.format_name()?, &output);
+        let found = args.flags.style_with_decoder(&selector, &output);
         found.map(|(style, decoder)| (style, Some(decoder)))
     } else {
-        args.flags
-            .style(&selector, context.format_name()?, &output, true)
-            .map(|style| (style, None))
+        args.flags.style(&selector, &output, true).map(|style| (style, None))
     }
     .map_err(Error::usage)?;
     let explain = |failure| explain_order(failure, args.flags.arguments(), "history KEY");
@@ -67,8 +61,9 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
     if args.from_wal {
         return args.source.open_wal_history(&path, usage, context, |wal, context| {
             let changes = wal.changes(&selector)?;
+            let cannot_mark = output.format.is_kubernetes() || output.format == Format::Table;
             for (change, number) in changes.iter().zip(1..) {
-                if (as_events || is_table) && !change.is_proven {
+                if cannot_mark && !change.is_proven {
                     let text = format_args!("the outcome of event {number} is unknown");
                     context.note(Diagnostic::warning(text));
                 }

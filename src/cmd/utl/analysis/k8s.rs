@@ -69,10 +69,7 @@ pub(super) fn run(args: &K8sArgs, context: &mut Context) -> Result<Exit, Error> 
     match &args.command {
         Command::Manifests { flags, source } => read("k8s manifests", flags, source, context),
         Command::Audit { flags, source } => read("k8s audit", flags, source, context),
-        Command::Decode(args) => {
-            let format = context.format_name()?.to_owned();
-            Ok(args.run(&format, &mut context.out)?)
-        }
+        Command::Decode(args) => Ok(args.run(context.output()?.format, &mut context.out)?),
         Command::Encode(args) => Ok(args.run(&mut context.out)?),
     }
 }
@@ -86,9 +83,9 @@ fn read(
     let Selected { selector, rev, args } = task.selected();
     let (selector, inputs) = selector.with_inputs(args, 1).map_err(Error::usage)?;
     let revision = check_revision(*rev).map_err(Error::usage)?;
-    let format = context.format_name()?.to_owned();
+    let format = context.output()?.format;
     let input = source.input(one_input(name, &inputs)?, context)?;
     source.read(&input, revision, context, |keys, context| {
-        Ok(task.run(keys.source(), &selector, &format, &mut context.out)?)
+        Ok(task.run(keys.source(), &selector, format, &mut context.out)?)
     })
 }

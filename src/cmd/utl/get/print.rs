@@ -5,7 +5,7 @@ use std::slice;
 
 use super::{Context, Error, GetArgs};
 use crate::analysis::{Selector, Source};
-use crate::cmd::analysis::{Get, KubernetesFormat, KubernetesPrinter, get_hints};
+use crate::cmd::analysis::{Get, KubernetesPrinter, get_hints};
 use crate::cmd::offline::file_source;
 use crate::cmd::output::{Format, OutputOptions, RangeWriter, write_count};
 use crate::cmd::utl::analysis::{show_deleted, show_deleted_in_wal};
@@ -41,23 +41,18 @@ impl Printer {
         selector: Option<Selector>,
         context: &mut Context,
     ) -> Result<Self, Error> {
-        let name = context.format_name()?;
-        let kubernetes = KubernetesFormat::named(name);
-        let format = match kubernetes {
-            // The Kubernetes formats conflict with the same flags as ndjson.
-            Some(_) => Format::Ndjson,
-            None => Format::named_in_native_mode(name).ok_or_else(Error::unknown_format)?,
-        };
+        let format = context.output()?.format;
+        let name = format.name();
         let invalid = |text: &str| Err(Error::usage(text));
         if args.range.print_value_only && format != Format::Simple {
             return invalid("print-value-only is only for `--write-out=simple`");
         }
-        if args.range.keys_only && (format == Format::Raw || kubernetes.is_some()) {
+        if args.range.keys_only && (format == Format::Raw || format.is_kubernetes()) {
             return invalid(&format!(
                 "--keys-only cannot be used with -w {name}, which prints values"
             ));
         }
-        if args.kubernetes.is_set() && kubernetes.is_none() {
+        if args.kubernetes.is_set() && !format.is_kubernetes() {
             return invalid("--encryption-config and --show-secrets need -w k8s-json or k8s-yaml");
         }
         match format {
@@ -68,8 +63,8 @@ impl Printer {
             }
             _ => return invalid(&format!("--hex cannot be used with -w {name}")),
         }
-        let kubernetes = kubernetes.map(|format| args.kubernetes.printer(format)).transpose();
-        let kubernetes = kubernetes.map_err(Error::usage)?;
+        let kubernetes = format.is_kubernetes().then(|| args.kubernetes.printer(format));
+        let kubernetes = kubernetes.transpose().map_err(Error::usage)?;
         let kubernetes = kubernetes.map(|printer| match &selector {
             Some(selector) => printer.under(selector.root()),
             None => printer,
@@ -78,12 +73,7 @@ impl Printer {
         let value_only = args.range.print_value_only;
         let keys_only = args.range.keys_only;
         Ok(Self {
-            output: OutputOptions {
-                format: if kubernetes.is_some() { Format::Simple } else { format },
-                hex,
-                value_only,
-                keys_only,
-            },
+            output: OutputOptions { hex, value_only, keys_only, ..OutputOptions::of(format) },
             kubernetes,
             deleted: args.deleted,
             has_range_end: args.args.len() > 2,

@@ -92,8 +92,8 @@ fn show(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
 }
 
 fn export(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
-    let write = match context.format_name()? {
-        "json" | "ndjson" => Accounts::write_json,
+    let write = match context.output()?.format {
+        Format::Json | Format::Ndjson => Accounts::write_json,
         _ => Accounts::write_seed,
     };
     list(source, context, |listing, context| Ok(write(&Accounts::from(listing), &mut context.out)?))
@@ -161,8 +161,6 @@ fn new_password() -> io::Result<Vec<u8>> {
 }
 
 impl Show for AuthListing {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let state = if self.enabled { "enabled" } else { "disabled" };
         writeln!(out, "Auth is {state} (auth revision {}).", self.revision)?;

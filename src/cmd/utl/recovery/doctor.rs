@@ -73,7 +73,7 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Erro
     };
     let causes = diagnosis.causes.iter_mut().map(|cause| &mut cause.message);
     context.reader.name_inputs(causes.chain(&mut diagnosis.warnings));
-    show(&output, &diagnosis, context)?;
+    context.show(&output, &diagnosis)?;
     Ok(match (diagnosis.damaged || diagnosis.has_fault, diagnosis.start) {
         (false, Start::Starts) if !diagnosis.is_inconclusive => Exit::Success,
         (false, Start::Starts | Start::Unknown) => Exit::CannotTell,
@@ -170,7 +170,7 @@ fn compare(
     drop(progress);
     let causes = diagnosis.members.iter_mut().flat_map(|member| &mut member.causes);
     context.reader.name_inputs(causes.chain(&mut diagnosis.warnings));
-    show(&output, &diagnosis, context)?;
+    context.show(&output, &diagnosis)?;
     Ok(match (diagnosis.has_problem(), diagnosis.is_incomplete) {
         (true, _) => Exit::Error,
         (false, true) => Exit::CannotTell,
@@ -180,24 +180,11 @@ fn compare(
 
 /// Accepts the formats of `ekctl doctor`.
 fn output(context: &Context) -> Result<OutputOptions, Error> {
-    match context.format_name()? {
-        "table" => Ok(OutputOptions::of(Format::Simple)),
-        _ => context.output(),
-    }
-}
-
-fn show(output: &OutputOptions, report: &impl Show, context: &mut Context) -> Result<(), Error> {
-    if !matches!(output.format, Format::Ndjson | Format::Yaml) {
-        return context.show(output, report);
-    }
-    let mut json = Vec::new();
-    report.json(output, &mut json)?;
-    Ok(output.convert_report(&json, &mut context.out)?)
+    let output = context.output()?;
+    Ok(if output.format == Format::Table { OutputOptions::of(Format::Simple) } else { output })
 }
 
 impl Show for Diagnosis {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let outcome = match self.start {
             Start::Starts if self.damaged => "would start, despite the damage",
@@ -230,8 +217,8 @@ impl Show for Diagnosis {
         self.node.iter().try_for_each(|node| write_checks(out, self, node))
     }
 
-    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        Ok(serde_json::to_writer(out, self)?)
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        output.serialize(self, &[], out)
     }
 }
 
@@ -260,8 +247,6 @@ fn write_file_heading(out: &mut dyn Write, diagnosis: &Diagnosis, outcome: &str)
 }
 
 impl Show for ClusterDiagnosis {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let headings =
             ["directory", "member", "state", "term", "last index", "applied", "revision"];
@@ -287,8 +272,8 @@ impl Show for ClusterDiagnosis {
         write_steps(out, &self.steps)
     }
 
-    fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        Ok(serde_json::to_writer(out, self)?)
+    fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
+        output.serialize(self, &[], out)
     }
 }
 

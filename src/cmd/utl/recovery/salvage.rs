@@ -8,7 +8,7 @@ use super::next_restore::{self, Task};
 use super::{Context, Error, Exit};
 use crate::cmd::Progress;
 use crate::cmd::offline::input_flags;
-use crate::cmd::output::{Format, OutputOptions, Show, escape_controls};
+use crate::cmd::output::{OutputOptions, Show, escape_controls};
 use crate::cmd::parser;
 use crate::doctor::repair::Procedure;
 use crate::recovery::{
@@ -233,8 +233,6 @@ impl Written {
 }
 
 impl Show for Written {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let report = &self.report;
         let SalvageReport { revision, keys, leases, users, roles, rows, .. } = report;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use crate::cmd::ctl::load::{Samples, Second};
-use crate::cmd::output::{Format, OutputOptions, Show};
+use crate::cmd::output::{OutputOptions, Show};
 
 const PERCENTILES: [f64; 9] = [10.0, 25.0, 50.0, 75.0, 90.0, 95.0, 99.0, 99.9, 99.99];
 const ROWS: u32 = 12;
@@ -37,8 +37,6 @@ pub(super) struct Loads {
 }
 
 impl Show for Loads {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         for (at, load) in self.loads.iter().enumerate() {
             if at > 0 {
@@ -274,6 +272,7 @@ mod tests {
     use std::time::Instant;
 
     use super::*;
+    use crate::cmd::output::Format;
 
     fn output(format: Format) -> OutputOptions {
         OutputOptions::of(format)

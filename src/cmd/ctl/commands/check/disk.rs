@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use crate::cmd::ctl::load::Samples;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::{Format, OutputOptions, Show};
+use crate::cmd::output::{OutputOptions, Show};
 use crate::cmd::{Error, Exit};
 use crate::go::flags::GoDuration;
 use crate::maintain::{DiskTimings, Probe, measure};
@@ -145,8 +145,6 @@ fn millis(seconds: f64) -> f64 {
 }
 
 impl Show for Report {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(
             out,
@@ -219,6 +217,7 @@ impl Show for Report {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cmd::output::Format;
 
     fn report(sync: Duration) -> Report {
         let args = DiskArgs { dir: "/d".into(), size: 2300, count: 200, time: GoDuration(1) };

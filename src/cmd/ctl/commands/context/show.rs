@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::cmd::Error;
 use crate::cmd::config::contexts::{ClusterContext, Contexts};
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::{Format, OutputOptions, Show, json, table};
+use crate::cmd::output::{OutputOptions, Show, ShowError, json, table};
 
 /// Prints `answer`. These commands never call `configure`, so the format is validated here.
 pub(super) fn show<T: Show>(answer: &T, context: &mut Context) -> Result<(), Error> {
@@ -32,14 +32,24 @@ impl List<'_> {
         };
         self.0.contexts.iter().map(row).collect()
     }
+
+    fn write_table(&self, out: &mut dyn Write) -> io::Result<()> {
+        const ENDPOINTS: usize = 2;
+        let (headings, mut rows) = (["current", "name", "endpoints", "user"], self.rows());
+        if !table::fits(&headings, &rows) {
+            // A cell wraps at spaces.
+            for row in &mut rows {
+                row[ENDPOINTS] = row[ENDPOINTS].replace(',', " ");
+            }
+        }
+        table::borderless(out, &headings, &rows)
+    }
 }
 
 impl Show for List<'_> {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         if io::stdout().is_terminal() && !self.0.contexts.is_empty() {
-            return self.table(out);
+            return self.write_table(out);
         }
         self.rows()
             .iter()
@@ -63,16 +73,8 @@ impl Show for List<'_> {
         })
     }
 
-    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        const ENDPOINTS: usize = 2;
-        let (headings, mut rows) = (["current", "name", "endpoints", "user"], self.rows());
-        if !table::fits(&headings, &rows) {
-            // A cell wraps at spaces.
-            for row in &mut rows {
-                row[ENDPOINTS] = row[ENDPOINTS].replace(',', " ");
-            }
-        }
-        table::borderless(out, &headings, &rows)
+    fn table(&self, _output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        Ok(self.write_table(out)?)
     }
 }
 
@@ -102,8 +104,6 @@ impl Details<'_> {
 }
 
 impl Show for Details<'_> {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "name: {}", self.name)?;
         self.rows().iter().try_for_each(|(key, value)| writeln!(out, "{key}: {value}"))
@@ -124,6 +124,7 @@ impl Show for Details<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cmd::output::Format;
 
     #[test]
     fn stored_password_is_masked() {

@@ -39,7 +39,7 @@ pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> An
         upgrade: None,
     };
     let mut failures = Vec::new();
-    match Context::for_member(access).and_then(|mut it| examine(options, &mut it, &mut failures)) {
+    match examine(options, &mut Context::for_member(access), &mut failures) {
         Ok(report) => answer(&report, connection),
         Err(error) => {
             let text = error.diagnostic().reason();
@@ -58,7 +58,7 @@ pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> An
 
 /// `/health` names an active alarm, and needs no login.
 fn read_alarm(access: &Access<'_>) -> Option<&'static str> {
-    let session = Context::for_member(access).and_then(|mut it| it.connect()).ok()?;
+    let session = Context::for_member(access).connect().ok()?;
     let client = session.client.within(session.timeout());
     let client = access.metrics_url.as_ref().map_or(client.clone(), |it| client.at(&it.address()));
     let page =

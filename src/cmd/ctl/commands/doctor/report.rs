@@ -5,7 +5,9 @@ use std::io::{self, IsTerminal as _, Write};
 use serde_json::{Value, json};
 
 use crate::cmd::ctl::globals::Globals;
-use crate::cmd::output::{Color, Format, OutputOptions, Show, fit, humanize, single_line, table};
+use crate::cmd::output::{
+    Color, OutputOptions, Show, ShowError, fit, humanize, single_line, table,
+};
 use crate::container::Routes;
 use crate::doctor::cluster::{self, Finding, Member, Survey};
 use crate::doctor::repair::{Fix, Kind, Procedure, Route};
@@ -110,13 +112,7 @@ impl Report {
 }
 
 impl Show for Report {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
-
     fn simple(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        self.table(out)
-    }
-
-    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
         let (is_terminal, width) =
             (io::stdout().is_terminal(), fit::terminal_width().unwrap_or(usize::MAX));
         let urgent = cluster::most_urgent(&self.findings);
@@ -188,6 +184,10 @@ impl Show for Report {
             verdict(out)?;
         }
         Ok(())
+    }
+
+    fn table(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
+        Ok(self.simple(output, out)?)
     }
 
     fn json(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {

@@ -7,7 +7,7 @@ use std::os::unix::ffi::OsStrExt;
 use crate::client::{self, Client};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::printable_bytes;
-use crate::cmd::output::{Format, OutputOptions, Show, json, table};
+use crate::cmd::output::{Format, OutputOptions, Show, ShowError, json, table};
 use crate::cmd::{Error, formats};
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
@@ -77,7 +77,7 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
     })?;
     let mut output = session.output;
     if output.format == Format::Simple && context.out.is_terminal() && !found.is_empty() {
-        output.format = Format::Grid;
+        output.format = Format::Table;
     }
     context.show(&output, &Contenders(found))
 }
@@ -160,8 +160,6 @@ impl Contender {
 }
 
 impl Show for Contenders {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
-
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         for each in &self.0 {
             writeln!(out, "{}", each.row().join(", "))?;
@@ -183,9 +181,9 @@ impl Show for Contenders {
         })
     }
 
-    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn table(&self, _output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         let rows: Vec<_> = self.0.iter().map(Contender::row).collect();
-        table::borderless(out, &["name", "state", "lease", "ttl", "revision", "value"], &rows)
+        Ok(table::borderless(out, &["name", "state", "lease", "ttl", "revision", "value"], &rows)?)
     }
 }
 

@@ -11,7 +11,7 @@ use crate::client::members::{display_name, reason};
 use crate::cmd::ctl::catch_up;
 use crate::cmd::ctl::findings::{Consent, Findings};
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{Format, OutputOptions, Show, single_line, warn};
+use crate::cmd::output::{OutputOptions, Show, single_line, warn};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit};
 use crate::diagnostic::Diagnostic;
@@ -323,8 +323,6 @@ impl<'a> Report<'a> {
 }
 
 impl Show for Report<'_> {
-    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
-
     fn simple(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let Forecast { voters, risks, mislisted, .. } = &self.forecast;
         let names = voters.iter().map(|voter| {
