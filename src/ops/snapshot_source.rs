@@ -70,6 +70,8 @@ pub(crate) struct Sources {
     revisions: Vec<(u64, i64)>,
     /// Why the other endpoints have reported no revision.
     gaps: Vec<Gap>,
+    /// The members that have answered at the endpoints.
+    member_ids: Vec<u64>,
     /// The endpoints that come from the member list.
     added: Vec<String>,
 }
@@ -121,7 +123,15 @@ impl Sources {
         }
         // A member that never responded would block the command, and its cluster is unknown.
         candidates.retain(|it| !matches!(it.standing, Standing::Silent | Standing::Unreachable(_)));
-        Ok(Self { client: client.clone(), candidates, revisions, gaps, added: Vec::new() })
+        let member_ids = candidates.iter().map(|it| it.view.member_id).collect();
+        Ok(Self {
+            client: client.clone(),
+            candidates,
+            revisions,
+            gaps,
+            member_ids,
+            added: Vec::new(),
+        })
     }
 
     /// Like [`Sources::take_best`], but compares a doubtful endpoint with the other voters.
@@ -154,11 +164,13 @@ impl Sources {
     async fn widen(&self, census: &Census) -> Option<Self> {
         let given = self.client.endpoints();
         let mut all = given.clone();
-        // Another cluster with the same IDs can listen at a loopback address.
-        let is_new = |url: &&String| {
-            !Endpoint::parse(url, false).is_local() && !given.iter().any(|it| same_address(it, url))
-        };
-        all.extend(census.voters.iter().map(|(url, _)| url).filter(is_new).cloned());
+        let others = census.voters.iter().filter(|(url, status)| {
+            // Another cluster with the same IDs can listen at a loopback address.
+            !Endpoint::parse(url, false).is_local()
+                && !self.member_ids.contains(&header(status).member_id)
+                && !given.iter().any(|it| same_address(it, url))
+        });
+        all.extend(others.map(|(url, _)| url.clone()));
         if all.len() == given.len() {
             return None;
         }

@@ -10,7 +10,12 @@ use crate::cmd::output::single_line;
 use crate::ops::survey::Lag;
 use crate::pb::etcdserverpb::Member;
 
-pub(super) const WAIT_HINT: &str = "try again later, or wait for the voters with --wait 10m";
+pub(super) fn advise(lagging: &[(&Member, Lag)]) -> &'static str {
+    match lagging.iter().all(|(_, lag)| *lag == Lag::Stalled) {
+        true => "run `ekctl doctor`",
+        false => "try again later, or wait for the voters with --wait 10m",
+    }
+}
 
 /// Returns a clause such as "m3 is receiving a snapshot".
 pub(super) fn describe(lagging: &[(&Member, Lag)]) -> String {

@@ -5,12 +5,14 @@ use tokio::time::Instant;
 
 use super::leadership::is_leader;
 use super::report::{DefragError, Event, Report};
-use super::rolling::DefragOptions;
+use super::rolling::{DefragOptions, PROBE_TIMEOUT};
 use crate::client::choice::Candidate;
 use crate::client::members::header;
-use crate::client::{Cause, Client, Error};
+use crate::client::{Cause, Client, Error, Failure};
 use crate::ops::survey::Probe;
 use crate::pb::etcdserverpb::StatusResponse;
+
+const NO_LEADER: &str = "it has no leader";
 
 /// Returns the statuses and endpoints of the voters in processing order, and reports the others.
 pub(super) async fn plan(
@@ -25,7 +27,7 @@ pub(super) async fn plan(
             return Err(DefragError::Stray(doubt));
         }
     }
-    let mut members = find_voters(client, report).await?;
+    let mut members = find_voters(client, options.force, report).await?;
     members.sort_by_key(|(status, _)| (is_leader(status), header(status).member_id));
     let is_alone = members.len() == 1 && !options.needs_cluster();
     if !is_alone && !options.force {
@@ -33,7 +35,7 @@ pub(super) async fn plan(
             return Err(DefragError::NoLeader);
         }
         for (_, endpoint) in members.extract_if(.., |(status, _)| status.leader == 0) {
-            report(Event::Behind { endpoint: &endpoint, reason: "it has no leader" })?;
+            report(Event::Behind { endpoint: &endpoint, reason: NO_LEADER })?;
         }
     }
     // A load balancer can lead to another member than it did when the endpoints were chosen.
@@ -52,6 +54,7 @@ pub(super) async fn plan(
 
 async fn find_voters(
     client: &Client,
+    force: bool,
     report: Report<'_>,
 ) -> Result<Vec<(StatusResponse, String)>, DefragError> {
     let started = Instant::now();
@@ -62,7 +65,14 @@ async fn find_voters(
     let (mut members, mut proxies) = (Vec::new(), Vec::new());
     for (status, took, endpoint) in join_all(replies).await {
         match status {
-            Err(error) if is_dead(&error) => {
+            // A member without a leader blocks on a new login token.
+            Err(error) if is_pending(&error) && is_leaderless(client, &endpoint).await => {
+                report(Event::Behind { endpoint: &endpoint, reason: NO_LEADER })?;
+            }
+            Err(error) if is_pending(&error) && !force => {
+                return Err(DefragError::Busy { endpoint });
+            }
+            Err(error @ (Error::Unreachable(_) | Error::Deadline { .. })) => {
                 report(Event::Unreachable { endpoint: &endpoint, took, error: &error })?;
             }
             Err(error) => return Err(error.into()),
@@ -80,10 +90,14 @@ async fn find_voters(
     Ok(members)
 }
 
-/// A member that takes the request and does not answer may still be defragmenting, so it is not dead.
-fn is_dead(error: &Error) -> bool {
-    let is_busy = error.failures().iter().any(|it| matches!(it.cause, Cause::Pending(_)));
-    matches!(error, Error::Unreachable(_) | Error::Deadline { .. }) && !is_busy
+/// Returns whether the member took the request and did not answer, as during a defragmentation.
+fn is_pending(error: &Error) -> bool {
+    let is_pending = |it: &Failure| matches!(it.cause, Cause::Pending(_));
+    matches!(error, Error::Deadline { failures, .. } if failures.iter().any(is_pending))
+}
+
+async fn is_leaderless(client: &Client, endpoint: &str) -> bool {
+    client.at(endpoint).within(PROBE_TIMEOUT).is_leaderless().await
 }
 
 /// The next member stops serving, so all must still answer and have a leader, as at the start.

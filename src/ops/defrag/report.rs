@@ -88,6 +88,8 @@ pub(crate) enum DefragError {
     Stray(String),
     #[error("{one} and {other} lead to the same member, so another member was not reached")]
     SameMember { one: String, other: String },
+    #[error("{endpoint} does not answer, and may still be defragmenting")]
+    Busy { endpoint: String },
     #[error("the cluster has no leader")]
     NoLeader,
     #[error("{endpoint} has no leader, although other members have one")]

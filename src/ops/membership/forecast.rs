@@ -32,6 +32,8 @@ pub(crate) enum Risk {
         can_stop: bool,
     },
     Zombie(String),
+    /// The learner to promote has started before, and does not work now.
+    FailedLearner(String),
     /// No new member can start during a downgrade.
     Downgrading,
     /// A release in the cluster lists an updated learner as a voter, which then never votes.
@@ -108,6 +110,16 @@ impl Forecast {
         }
         if let Proposal::Remove(id) = proposal {
             forecast.check_links(cluster, id);
+        }
+        // etcd itself rejects the promotion of a learner that has never started.
+        let promoted = listed().find(|it| it.is_learner && proposal == Proposal::Promote(it.id));
+        if let Some(learner) = promoted.filter(|it| !it.name.is_empty())
+            && matches!(
+                cluster.readiness(learner.id),
+                Readiness::Disconnected | Readiness::Lagging(_)
+            )
+        {
+            forecast.risks.push(Risk::FailedLearner(display_name(learner)));
         }
         if let Proposal::Remove(id) | Proposal::Update(id, _) = proposal {
             let target = cluster.members.iter().find(|(member, _)| member.id == id);

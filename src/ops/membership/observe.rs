@@ -77,7 +77,11 @@ pub(crate) async fn observe(client: &Client, metrics_urls: &[Url]) -> Result<Obs
         let mut own = liveness.remove(&member.id);
         // etcd checks the connections of the voters itself, but it promotes a learner that has died.
         let is_unknown = seen.is_none() && matches!(own, Some(Liveness::Unknown(_)));
-        if is_unknown && member.is_learner && survey.has_stopped(client, member).await {
+        if is_unknown
+            && member.is_learner
+            && (survey.has_stopped(client, member).await
+                || survey.has_closed_ports(client, member).await)
+        {
             own = Some(Liveness::Down);
         }
         let presence = match (&zombies, &own, seen) {

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use futures_util::future::join_all;
+use futures_util::future::{join, join_all};
 use tokio::time::Instant;
 
 use super::{Liveness, MemberSurvey, for_probes};
@@ -74,9 +74,26 @@ impl MemberSurvey {
         if !is_local || !has_no_listener(&address(&location.endpoint), location.cause.as_ref()) {
             return false;
         }
-        let ports = member.peer_ur_ls.iter().map(|url| peer_port_answers(client, address(url)));
-        !join_all(ports).await.contains(&true)
+        !answers_peers(client, member).await
     }
+
+    /// Returns whether both ports of a member are closed, although this machine reaches the peer port
+    /// of a voter. A firewall that lets it replicate would hardly cause that.
+    pub(crate) async fn has_closed_ports(&self, client: &Client, member: &Member) -> bool {
+        let location = self.locate(client, member).await;
+        if !location.is_out_of_reach() || client.service_at(&location.endpoint).is_some() {
+            return false;
+        }
+        let voters = self.members().iter().filter(|it| !it.is_learner);
+        let voters = join_all(voters.map(|voter| answers_peers(client, voter)));
+        let (answers, voters) = join(answers_peers(client, member), voters).await;
+        !answers && voters.contains(&true)
+    }
+}
+
+async fn answers_peers(client: &Client, member: &Member) -> bool {
+    let ports = member.peer_ur_ls.iter().map(|url| Endpoint::parse(url, false));
+    join_all(ports.map(|port| peer_port_answers(client, port))).await.contains(&true)
 }
 
 async fn peer_port_answers(client: &Client, port: Endpoint) -> bool {

@@ -158,19 +158,16 @@ fn run_rolling(
     for learner in targets.extract_if(.., |it| it.is_learner() && it.check().is_err()) {
         print_event(&Event::Learner { endpoint: &learner.endpoint }, args, &mut context.out)?;
     }
-    if let Some(Err(busy)) = targets.iter().find(|it| it.is_busy && !args.force).map(Target::check)
-    {
-        let hint =
-            "it may still be defragmenting; run `ekctl doctor`, or pass over it with --force";
-        return Err(busy.map_text(|text| format!("nothing was defragmented: {text}")).hint(hint));
+    let (mut endpoints, mut is_complete) = (Vec::new(), true);
+    for target in targets {
+        match target.check() {
+            Err(failure) if !target.is_busy => {
+                is_complete = false;
+                failure.hint("run `ekctl doctor`").report(setup.mode);
+            }
+            _ => endpoints.push(target.endpoint),
+        }
     }
-    let mut is_complete = true;
-    for failure in targets.iter().filter_map(|target| target.check().err()) {
-        is_complete = false;
-        failure.hint("run `ekctl doctor`").report(setup.mode);
-    }
-    let reached = targets.into_iter().filter(|target| target.check().is_ok());
-    let endpoints: Vec<_> = reached.map(|target| target.endpoint).collect();
     if endpoints.is_empty() && !is_complete {
         return Err(Error::reported(Exit::Error));
     }
@@ -247,6 +244,10 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
             hinted(&error, "before 3.6, etcd reports it only at /metrics; use --if 'size>LIMIT'")
                 .hint(METRICS_HINT)
         }
+        DefragError::Busy { .. } => hinted(
+            &error,
+            "try again later, or list only the other members in --endpoints, without --cluster",
+        ),
         DefragError::NoLeader => hinted(
             &error,
             "run `ekctl doctor`; without a quorum, name one member, and pass no other flag",

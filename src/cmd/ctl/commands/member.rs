@@ -292,7 +292,7 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Error> {
         && !session.block_on(Census::take(&session.client_with_timeout())).is_quorum_lost
     {
         let text = "the other voters may have a quorum, and a newer list";
-        let hint = "list them in --endpoints, or accept this list with --consistency s";
+        let hint = "to accept this list, pass --consistency s";
         return Err(Error::with(Exit::Conflict, text).hint(hint));
     }
     Ok(())

@@ -99,7 +99,7 @@ pub(crate) struct SaveArgs {
     /// Encrypt to this age recipient, or to those in this file; repeatable
     #[arg(long, value_name = "recipient", help_heading = NATIVE_ONLY)]
     pub(crate) encrypt_to: Vec<PathBuf>,
-    /// Use only the given endpoints, and accept a doubtful snapshot
+    /// Use only the given endpoints, and accept a doubtful snapshot, even over a newer file
     #[arg(long, help_heading = NATIVE_ONLY)]
     force: bool,
     /// Print the result as JSON, as -w ndjson does
@@ -266,6 +266,7 @@ impl Job<'_> {
         };
         let scope =
             if session.globals.member.is_empty() { Scope::Cluster } else { Scope::Endpoints };
+        let has_one_endpoint = scope == Scope::Cluster && session.globals.endpoints.len() == 1;
         let mut given = client.endpoints().into_iter();
         let mut next = || match &mut sources {
             Some(sources) if force => session.block_on(sources.take_best()),
@@ -290,7 +291,12 @@ impl Job<'_> {
             match session.block_on(fetch(&client.at(endpoint), &log)) {
                 Ok(saved) => {
                     drop(log);
-                    return Ok(Download { saved, path, warning: doubt::report(&choice), verdict });
+                    return Ok(Download {
+                        saved,
+                        path,
+                        warning: doubt::report(&choice, has_one_endpoint),
+                        verdict,
+                    });
                 }
                 Err(SaveError::Refused(error)) => {
                     log.refused(session, &error);

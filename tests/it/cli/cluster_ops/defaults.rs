@@ -58,6 +58,18 @@ async fn rejected_probe_proves_nothing() {
 }
 
 #[tokio::test]
+async fn dead_learner_is_a_risk_even_if_the_quorum_holds() {
+    let bench = Bench::new();
+    for (flag, code) in [("", 0), ("--if-safe", 1), ("--wait 1s", 1)] {
+        let mut cluster = cluster_with(State::Down, 3);
+        cluster.members[2].is_listed_as_learner = true;
+        let run = bench.run(cluster, &[1], &format!("member promote m3 {flag}")).await;
+        assert!(run.says("the learner m3 is down or behind"), "{run:?}");
+        assert_eq!((run.code, run.has("MemberPromote")), (code, code == 0), "{run:?}");
+    }
+}
+
+#[tokio::test]
 async fn addition_during_a_downgrade_is_a_risk() {
     let bench = Bench::new();
     for (flag, code) in [("", 0), ("--if-safe", 1)] {
@@ -135,6 +147,7 @@ async fn doubtful_snapshot_replaces_only_a_file_that_is_known_to_be_no_newer() {
         cluster.members[0].revision = revision;
         let run = bench.run(cluster, &[1], "snapshot save old.db").await;
         assert_eq!(run.code, if is_kept { 7 } else { 0 }, "{run:?}");
+        assert!(!run.says("--force"), "that would replace the better file: {run:?}");
         assert_eq!(fs::read(path("old.db")).unwrap() == old, is_kept, "{run:?}");
         assert_eq!(path(&format!("old.db.doubtful-{revision}")).exists(), is_kept, "{run:?}");
     }

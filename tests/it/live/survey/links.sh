@@ -8,14 +8,15 @@ for n in 1 2; do
     ekd cluster start m$n
 done
 # A member that replays its log can connect to an old peer URL for a moment. One end then still
-# reports the link, and the answer must say so. Another restart resets the metrics of m2.
+# reports the link, and the answer must say so. Another restart resets the metrics of m2, and a
+# raft snapshot keeps the next one from replaying the old URL.
 for _ in {1..10}; do
     exits 0 ekctl status --can-stop m1 --wait 1m "${METRICS[@]}"
     exits 1 ekctl status --can-stop m0 "${METRICS[@]}"
     if grep 'do not stop m0' err; then break; fi
     grep 'cannot tell .*only one of them reports their link' err
     ekd cluster kill m2
-    ekd cluster start m2
+    ekd cluster start m2 -- --snapshot-count=1
 done
 grep 'cannot elect a leader, because m1 has no peer connection to m2' err
 exits 0 ekctl member remove m0 --dry-run -w json "${METRICS[@]}"

@@ -2,6 +2,7 @@
 # A user without any role sees every member, also one that cannot accept a new token.
 export ETCDCTL_DIAL_TIMEOUT=30s
 ekctl user add app:secret
+root=$ETCDCTL_USER
 unset ETCDCTL_PASSWORD
 export ETCDCTL_USER=app:secret
 
@@ -14,6 +15,9 @@ ekd cluster isolate m2
 exits 1 ekctl status -w json --command-timeout 3s
 is '.members | map(.error != null) == [false, false, true] and (.[2].error | test("no leader"))'
 exits 0 ekctl member remove m2 --dry-run --if-safe --endpoints "$ALL"
+exits 1 env ETCDCTL_USER="$root" ekctl defrag --cluster --move-leader=false --command-timeout 3s
+[ "$(grep -c ^Finished out)" = 2 ]
+grep 'was not defragmented: it has no leader' err
 
 # A watch logs in once, so it outlasts the quorum.
 ekd cluster kill m2 --no-wait

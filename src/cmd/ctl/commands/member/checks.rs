@@ -98,7 +98,9 @@ impl CheckArgs {
             false => Report::by_default(proposal, observe(false)),
         };
         let skipped = match report {
-            Ok(report) => report.decide(self.if_safe).map(|()| Skipped::default())?,
+            Ok(report) => {
+                report.decide(self.if_safe, until.is_some()).map(|()| Skipped::default())?
+            }
             Err(skipped) => skipped,
         };
         context.extend_deadline(started.elapsed());
@@ -122,7 +124,8 @@ fn examine(
         _ => false,
     };
     let may_improve = |forecast: Forecast| {
-        forecast.needs_catch_up() || awaits_start && forecast.risks.contains(&Risk::LosesQuorum)
+        let lacks_member = |risk: &Risk| matches!(risk, Risk::LosesQuorum | Risk::FailedLearner(_));
+        forecast.needs_catch_up() || awaits_start && forecast.risks.iter().any(lacks_member)
     };
     session.block_on(catch_up::repeat(until, check, |cluster| match cluster {
         Ok(it) => !it.has_leader || Forecast::new(it, proposal).is_ok_and(may_improve),
@@ -170,12 +173,13 @@ impl<'a> Report<'a> {
     }
 
     /// Refuses the change, or prints its warnings.
-    fn decide(&self, if_safe: bool) -> Result<(), Error> {
+    fn decide(&self, if_safe: bool, has_waited: bool) -> Result<(), Error> {
         let mut findings = Findings::default();
         for risk in &self.forecast.risks {
             let finding = self.explain(risk);
             match risk {
                 _ if if_safe || self.is_harm(risk) => findings.refuse(finding),
+                Risk::FailedLearner(_) if has_waited => findings.refuse(finding),
                 Risk::StillConnected { .. } => findings.warn(finding.text.into()),
                 _ => findings.warn(finding),
             }
@@ -186,8 +190,7 @@ impl<'a> Report<'a> {
         }
         if let Some(doubt) = &self.forecast.doubt {
             let text = format!("{CANNOT_TELL}: {}", single_line(doubt));
-            let remedy =
-                "add the leader's client URL to --endpoints, or its metrics URL to --metrics-urls";
+            let remedy = "list every member in --endpoints, or add the leader's metrics URL to --metrics-urls";
             match if_safe {
                 true => findings.refuse(Diagnostic::new(text).hints([
                     remedy,
@@ -247,7 +250,7 @@ impl<'a> Report<'a> {
             ))
             .hint(match self.proposal {
                 Proposal::Update(..) => "try again when the voters have caught up",
-                _ => catch_up::WAIT_HINT,
+                _ => catch_up::advise(&forecast.lagging()),
             }),
             Risk::LosesQuorum => Diagnostic::new(format!(
                 "the change leaves {running} of {} running, but a quorum needs {}",
@@ -292,6 +295,11 @@ impl<'a> Report<'a> {
                 Diagnostic::new(format!("{} already has that peer URL", single_line(owner)))
                     .hint(hint)
             }
+            Risk::FailedLearner(name) => Diagnostic::new(format!(
+                "the learner {} is down or behind, so as a voter it would count as a failure",
+                single_line(name)
+            ))
+            .hint("start it, and let it catch up; `ekctl doctor` shows its state"),
             Risk::Downgrading => {
                 Diagnostic::new("a downgrade is in progress, so a new member cannot start")
                     .hint("finish the downgrade first, or end it with `ekctl downgrade cancel`")
@@ -377,6 +385,7 @@ impl Show for Report<'_> {
                 Risk::StillConnected { .. } => "still-connected",
                 Risk::Zombie(_) => "zombie",
                 Risk::Downgrading => "downgrading",
+                Risk::FailedLearner(_) => "failed-learner",
                 Risk::BreaksLearner(_) => "breaks-learner",
                 Risk::DuplicateUrl { .. } => "duplicate-peer-url",
             };

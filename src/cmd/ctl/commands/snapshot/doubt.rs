@@ -11,18 +11,16 @@ use crate::diagnostic::Diagnostic;
 use crate::inspect::{self, Opening, StatusError};
 use crate::ops::snapshot_source::{Choice, Flaw};
 
-const FORCE_HINT: &str = "to accept a doubtful snapshot, pass --force";
-
 /// Returns the path for a doubtful snapshot, and the result of the command that saves it.
 pub(super) fn place(path: &Path, choice: &Choice) -> (PathBuf, Result<(), Error>) {
-    let doubt = |text: String| Err(Error::with(Exit::Conflict, text).hint(FORCE_HINT));
     let Some(reason) = reason_to_keep(path, choice.revision) else {
-        let text = "the snapshot was saved, but it is doubtful".to_owned();
-        return (path.to_owned(), if choice.is_last_resort { Ok(()) } else { doubt(text) });
+        let doubt = Error::with(Exit::Conflict, "the snapshot was saved, but it is doubtful");
+        return (path.to_owned(), if choice.is_last_resort { Ok(()) } else { Err(doubt) });
     };
     let mut beside = path.to_owned();
     beside.as_mut_os_string().push(format!(".doubtful-{}", choice.revision));
-    (beside, doubt(format!("{} was not replaced, because {reason}", path.display())))
+    let text = format!("{} was not replaced, because {reason}", path.display());
+    (beside, Err(Error::with(Exit::Conflict, text)))
 }
 
 /// Says why the file at `path` may be better than a doubtful snapshot with this revision.
@@ -57,9 +55,11 @@ fn read_revision(path: &Path) -> Option<i64> {
 }
 
 /// Prints why the snapshot may be unsound, or which members were avoided. Returns the warning.
-pub(super) fn report(choice: &Choice) -> Option<String> {
-    const HINT: &str = "list all members in --endpoints, including those that are down; `ekctl \
-                        doctor` shows their state";
+pub(super) fn report(choice: &Choice, has_one_endpoint: bool) -> Option<String> {
+    let hint = match has_one_endpoint {
+        true => "list all members in --endpoints, including those that are down",
+        false => "`ekctl doctor` shows the state of the members",
+    };
     let Choice { endpoint, avoided, .. } = choice;
     if choice.flaw.is_none() && !avoided.is_empty() {
         write_note(format_args!(
@@ -74,10 +74,10 @@ pub(super) fn report(choice: &Choice) -> Option<String> {
     let warning = match choice.flaw.as_ref()? {
         Flaw::NotChecked(question) => Diagnostic::new(format!("not checked: {question}")),
         Flaw::AnyMember(reason) | Flaw::MayBeOutdated(reason) => {
-            Diagnostic::new(format!("the snapshot may be outdated: {reason}")).hint(HINT)
+            Diagnostic::new(format!("the snapshot may be outdated: {reason}")).hint(hint)
         }
         Flaw::MayBeCorrupt(sign) => {
-            Diagnostic::new(format!("the snapshot may be corrupt: {sign}")).hint(HINT)
+            Diagnostic::new(format!("the snapshot may be corrupt: {sign}")).hint(hint)
         }
     };
     warn(&warning);

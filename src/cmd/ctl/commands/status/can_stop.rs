@@ -106,7 +106,7 @@ pub(super) fn run(
     };
     if !can_stop {
         let hint = match others + lagging.len() >= quorum {
-            true => catch_up::WAIT_HINT,
+            true => catch_up::advise(&lagging),
             false => "`ekctl doctor` names any voter that is down; if none is, add a voter first",
         };
         return Err(Error::new(format!("do not stop {name}: {reason}")).hint(hint));
