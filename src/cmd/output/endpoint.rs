@@ -74,6 +74,7 @@ impl Show for Healths {
     }
 }
 
+/// Writes a JSON list. An empty list is `null`, as Go encodes a nil slice.
 fn list<T>(
     out: &mut dyn Write,
     items: &[T],
