@@ -21,9 +21,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use etcdkit::disk::{OnDisk, Storage};
-use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest, RangeResponse};
+use etcdkit::pb::etcdserverpb::PutRequest;
 use etcdkit::testing::server::{Node, Options, WriteRequest, start};
-use etcdkit::testing::store::{self, View};
 use tokio::task::LocalSet;
 
 #[global_allocator]
@@ -31,10 +30,6 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const RUNTIMES: usize = 2;
 const TASKS: usize = 500;
-
-fn range(_: &View, _: &RangeRequest) -> Result<RangeResponse, store::Error> {
-    Ok(RangeResponse::default())
-}
 
 /// Returns the CPU seconds of this process.
 fn cpu() -> f64 {
@@ -126,7 +121,7 @@ fn main() {
     let keys: u64 = args.next().and_then(|text| text.parse().ok()).unwrap_or(100_000);
     let dir = dir.join(format!("node-bench-{}", std::process::id()));
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    let options = Options::new(&dir, range);
+    let options = Options::new(&dir);
     let begun = Instant::now();
     let parts = start(&storage, &options).expect("a start");
     let (node, running) = parts.run(storage).expect("threads");

@@ -54,7 +54,7 @@ pub(crate) use bootstrap::seed_file::read_seed;
 pub(crate) use metrics::MetricsText;
 pub(crate) use net::listener::ServerBuilder;
 pub(crate) use net::supervisor::{Launch, Supervisor};
-pub(crate) use net::tls::TlsListener;
+pub(crate) use net::tls::{Security, TlsListener};
 pub(crate) use options::GRPC_OVERHEAD_BYTES;
 pub(crate) use paths::{is_snap_file, is_wal_file, wal_member_id};
 pub(crate) use request_log::{Entry as RequestEntry, RequestLine, RequestSink};
@@ -68,7 +68,7 @@ pub(crate) use self::{
     error::Refused,
     maintenance::auto_compact::Retention,
     net::context::Rules as LocalRules,
-    net::listener::{GRACE, Listen, RESERVED_FILES, file_limit, on_disk},
+    net::listener::{GRACE, RESERVED_FILES, file_limit, on_disk},
     net::listener_kind::ListenerKind,
     net::socket::{Address, Socket},
     node::Node,

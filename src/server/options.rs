@@ -4,9 +4,9 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use super::auth::AuthOptions;
 use super::cluster::features::{FEATURES, Feature};
 use super::cluster::members::Rules;
-use super::write::batch::{LeaseHook, RangeFn};
 use crate::calendar::unix_time;
 use crate::pb::write::Release;
 use crate::{bolt, data_dir, store, wal};
@@ -25,6 +25,7 @@ pub struct Options {
     /// `--advertise-client-urls`.
     pub client_urls: Vec<String>,
     pub rules: Rules,
+    pub auth: AuthOptions,
     /// `--quota-backend-bytes`, or `None` for no limit.
     pub quota: Option<u64>,
     /// `--max-request-bytes`, which limits the size of an encoded WAL entry.
@@ -42,10 +43,10 @@ pub struct Options {
     pub force_new_cluster: bool,
     /// Whether `force_new_cluster` applies the uncommitted end of the WAL, which etcd discards.
     pub keeps_uncommitted: bool,
-    /// Evaluates the ranges inside transactions.
-    pub ranges: RangeFn,
-    /// An additional observer of lease changes.
-    pub leases: Option<LeaseHook>,
+    /// Whether the directory is a private copy of a backup.
+    pub is_copy: bool,
+    /// How long to wait for another process to unlock the database, or `None` for no limit.
+    pub lock_timeout: Option<Duration>,
     /// The `LeaseCheckpoint` feature gate, which periodically stores the TTL left on long leases.
     pub lease_checkpoint: bool,
     /// The state of each feature gate, for the metrics.
@@ -110,8 +111,8 @@ pub(crate) const MAX_REQUEST_BYTES: usize = 1536 * 1024;
 pub(crate) const GRPC_OVERHEAD_BYTES: usize = 512 << 10;
 
 impl Options {
-    /// Returns etcd's defaults. `ranges` evaluates the ranges inside transactions.
-    pub fn new(data_dir: impl Into<PathBuf>, ranges: RangeFn) -> Self {
+    /// Returns etcd's defaults.
+    pub fn new(data_dir: impl Into<PathBuf>) -> Self {
         Self {
             data_dir: data_dir.into(),
             wal_dir: None,
@@ -119,6 +120,7 @@ impl Options {
             name: None,
             client_urls: vec!["http://localhost:2379".to_owned()],
             rules: Rules::default(),
+            auth: AuthOptions::default(),
             quota: Some(QUOTA),
             max_request_bytes: MAX_REQUEST_BYTES,
             snapshot_count: None,
@@ -128,8 +130,8 @@ impl Options {
             now: unix_millis(),
             force_new_cluster: false,
             keeps_uncommitted: false,
-            ranges,
-            leases: None,
+            is_copy: false,
+            lock_timeout: None,
             lease_checkpoint: false,
             features: FEATURES.map(|feature| (feature, feature.is_open(&[]))).to_vec(),
             warn_apply: Duration::from_millis(100),

@@ -22,7 +22,7 @@ use super::metrics::Counters;
 use super::sync::lock;
 use super::write::propose::{Outcome, Unanswered, Waiter};
 use crate::server::options::Options;
-use crate::server::write::batch::{BatchResult, Changes, LeaseChange, LeaseHook};
+use crate::server::write::batch::{BatchResult, Changes, LeaseChange};
 
 /// The membership and alarms that readers see.
 #[derive(Debug, Default)]
@@ -64,7 +64,6 @@ pub struct State {
     pub(super) runtimes: Mutex<Vec<Runtime>>,
     pub(super) auth: Auth,
     pub(super) lessor: Lessor,
-    pub(super) leases: Option<LeaseHook>,
     pub(super) hashes: Arc<Hashes>,
     pub(super) workers: Workers,
     pub(super) counters: Counters,
@@ -124,7 +123,6 @@ impl State {
             runtimes: Mutex::default(),
             auth,
             lessor: Lessor::new(options.lease_checkpoint),
-            leases: options.leases.clone(),
             hashes: Arc::default(),
             workers: Workers::default(),
             counters: Counters::default(),
@@ -189,14 +187,10 @@ impl State {
         });
     }
 
-    /// Passes lease changes to the lessor and to the optional hook.
+    /// Passes lease changes to the lessor.
     pub(super) fn update_leases(&self, leases: &[LeaseChange]) {
-        if leases.is_empty() {
-            return;
-        }
-        self.lessor.follow(leases, Instant::now());
-        if let Some(hook) = &self.leases {
-            hook(leases);
+        if !leases.is_empty() {
+            self.lessor.follow(leases, Instant::now());
         }
     }
 

@@ -81,9 +81,10 @@ pub mod server {
     pub use crate::server::cluster::downgrade::{Downgrade, Refused as DowngradeRefused};
     pub use crate::server::cluster::members::MemberChange;
     pub use crate::server::error::{Refused, texts};
-    pub use crate::server::net::listener::{Listen, Serving, serve};
+    pub use crate::server::net::listener::{ServerBuilder, Serving};
     pub use crate::server::net::listener_kind::ListenerKind;
     pub use crate::server::net::socket::{Address, Socket};
+    pub use crate::server::net::tls::Security;
     pub use crate::server::node::Node;
     pub use crate::server::options::Options;
     pub use crate::server::state::RunState;

@@ -135,7 +135,7 @@ fn start(
     if is_new_store && plan.command.is_some() {
         ready::note_new_store(data_dir);
     }
-    launch.builder = launch.builder.log_requests(plan.request_sink.clone());
+    launch.builder.request_sink.clone_from(&plan.request_sink);
     let is_stored = temporary.is_none() && !is_new_store;
     // `ekd env` needs the password of an earlier `--auto-auth`.
     let needs_login = settings.auto_auth || guard.is_some() && mode == Mode::Native;

@@ -7,7 +7,7 @@ use super::background::port_owner;
 use super::error::Error;
 use super::settings::Listener;
 use crate::cmd::Mode;
-use crate::server::{Address, Listen, ListenerKind, ServerBuilder, Socket, TlsListener};
+use crate::server::{Address, ListenerKind, Security, Socket, TlsListener};
 
 /// Binds a listener, and replaces its port 0 with the port that the system chose.
 pub(super) fn bind(listener: &mut Listener, reuse_port: bool, mode: Mode) -> Result<Socket, Error> {
@@ -24,21 +24,19 @@ pub(super) fn bind(listener: &mut Listener, reuse_port: bool, mode: Mode) -> Res
     Ok(socket)
 }
 
-/// Adds the sockets to a server. `tls` must be set if any listener uses TLS.
-pub(super) fn attach<'a>(
-    mut listen: Listen,
-    sockets: impl Iterator<Item = (&'a Listener, Socket)>,
+/// Returns a socket as the server takes it. `tls` must be set if the listener uses TLS.
+pub(super) fn attach(
+    listener: &Listener,
+    socket: Socket,
     tls: Option<&TlsListener>,
-) -> ServerBuilder {
-    let (secure, plain): (Vec<_>, Vec<_>) = sockets.partition(|(listener, _)| listener.tls);
-    listen.sockets.extend(plain.into_iter().map(|(listener, socket)| (listener.kind, socket)));
-    secure.into_iter().fold(ServerBuilder::new(listen), |builder, (listener, socket)| {
-        let tls = tls.expect("the settings require a certificate for a TLS listener").clone();
-        match listener.plaintext {
-            true => builder.mixed_socket(listener.kind, socket, tls),
-            false => builder.tls_socket(listener.kind, socket, tls),
-        }
-    })
+) -> (ListenerKind, Socket, Security) {
+    let tls = || tls.expect("the settings require a certificate for a TLS listener").clone();
+    let security = match (listener.tls, listener.plaintext) {
+        (false, _) => Security::Plaintext,
+        (true, false) => Security::Tls(tls()),
+        (true, true) => Security::Mixed(tls()),
+    };
+    (listener.kind, socket, security)
 }
 
 /// Returns the URL at which a client on this machine reaches a listener.

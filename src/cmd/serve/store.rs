@@ -11,7 +11,7 @@ use super::{data_dir, sockets};
 use crate::cmd::{Mode, Progress};
 use crate::input::Input;
 use crate::server::{
-    self, Data, Launch, Listen, Node, OwnedDirectory, Running, Socket, TlsListener,
+    self, Data, Launch, Node, OwnedDirectory, Running, ServerBuilder, Socket, TlsListener,
 };
 use crate::server_config::image::bitnami::ROOT_PASSWORD;
 
@@ -51,7 +51,7 @@ pub(super) fn seed(
     };
     let _progress = Progress::start(mode, "loading the seed");
     let storage = server::guarded(server::on_disk(settings.fsync, false), guard);
-    server::create_seeded(&storage, &settings.options, &settings.auth, seed, inherited)
+    server::create_seeded(&storage, &settings.options, seed, inherited)
         .map_err(|error| file.error(error.describe(file.path.as_deref())))
 }
 
@@ -83,14 +83,15 @@ pub(super) fn prepare(
         cluster_id = format!("{:x}", node.ids().cluster),
         "published local member to cluster through raft"
     );
-    let listen = Listen {
+    let attach = |(listener, socket)| sockets::attach(listener, socket, tls);
+    let builder = ServerBuilder {
+        sockets: settings.listeners.iter().zip(sockets).map(attach).collect(),
         limits: settings.limits.clone(),
         rules: settings.rules.clone(),
         retention: settings.retention,
-        ..Listen::new(Vec::new())
+        gateway: settings.gateway,
+        ..ServerBuilder::default()
     };
-    let builder = sockets::attach(listen, settings.listeners.iter().zip(sockets), tls)
-        .gateway(settings.gateway);
     Ok(Launch { builder, data, node, running, test_controls: settings.test_controls })
 }
 
@@ -138,20 +139,19 @@ fn open(
     mode: Mode,
 ) -> Result<(Data, Node, Running), Error> {
     let _progress = Progress::start(mode, "loading the database");
-    let (mut options, auth) = (settings.options.clone(), settings.auth.clone());
-    let mut data = match settings.backup.as_ref().zip(backup) {
+    let mut options = settings.options.clone();
+    let data = match settings.backup.as_ref().zip(backup) {
         Some((backup, input)) => {
             if backup.default_quota {
                 options.fit_quota_to(input.path());
             }
-            Data::from_backup(input, server::on_disk(false, settings.mlock), options, auth)?
+            Data::from_backup(input, server::on_disk(false, settings.mlock), options)?
         }
         None => {
             let storage = server::on_disk(settings.fsync, settings.mlock);
-            Data::new(server::guarded(storage, guard), options, auth)
+            Data { storage: server::guarded(storage, guard), options }
         }
     };
-    data.lock_timeout = settings.lock_timeout;
     if settings.test_controls {
         data.save_initial().map_err(|error| Error::Seed(error.to_string()))?;
     }

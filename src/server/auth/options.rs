@@ -10,7 +10,7 @@ use crate::store::auth::DEFAULT_BCRYPT_COST;
 const DEFAULT_TOKEN_TTL: Duration = Duration::from_secs(300);
 
 #[derive(Debug, Clone)]
-pub(crate) struct AuthOptions {
+pub struct AuthOptions {
     pub(crate) tokens: TokenProvider,
     /// The cost of new password hashes. A value outside 4 to 31 selects the default.
     pub(crate) bcrypt_cost: u32,

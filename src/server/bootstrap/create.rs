@@ -146,11 +146,10 @@ pub(crate) fn create(
     storage: &Arc<dyn Storage>,
     options: &Options,
     paths: &Paths,
-    lock_timeout: Option<Duration>,
 ) -> Result<OpenedDir, Error> {
     let release = options.new.release;
     let Identity { member, cluster_id } = Identity::new(&options.new);
-    let db = database(&**storage, &paths.db, &options.bolt, lock_timeout)?;
+    let db = database(&**storage, &paths.db, &options.bolt, options.lock_timeout)?;
     let Loaded { mut writer, mut committer, .. } = store::load(db, options.bolt)?;
     writer.set_least_ttl(options.least_ttl);
     committer.set_stores_term(release >= Release::V3_5);
@@ -161,7 +160,6 @@ pub(crate) fn create(
     let apply_options = ApplyOptions {
         release,
         member: member.id,
-        ranges: options.ranges,
         max_learners: options.rules.max_learners,
         quota: options.quota,
     };

@@ -2,16 +2,13 @@
 
 use std::fs;
 use std::sync::Arc;
-use std::time::Duration;
 
 use super::error::Error;
 use super::from_backup::{self, at, copy_backup, copy_directory};
-use super::start::{Parts, start_with_auth};
+use super::start::{Parts, start};
 use crate::data_dir::layout;
 use crate::disk::{OnDisk, Storage};
 use crate::input::Input;
-use crate::release::{READABLE, WRITABLE};
-use crate::server::auth::AuthOptions;
 use crate::server::options::Options;
 
 /// The copy of the initial `member` directory, next to the original.
@@ -22,43 +19,25 @@ const INITIAL_DIR: &str = "member.initial";
 pub(crate) struct Data {
     pub(crate) storage: Arc<dyn Storage>,
     pub(crate) options: Options,
-    /// How long to wait for another process to unlock the database, or `None` for no limit.
-    pub(crate) lock_timeout: Option<Duration>,
-    auth: AuthOptions,
-    /// Whether the directory is a private copy of a backup.
-    is_copy: bool,
 }
 
 impl Data {
-    /// Uses the data directory of `options`.
-    pub(crate) fn new(storage: Arc<dyn Storage>, options: Options, auth: AuthOptions) -> Self {
-        Self { storage, options, auth, is_copy: false, lock_timeout: None }
-    }
-
     /// Copies `backup` to the data directory of `options`, which must be empty.
     pub(crate) fn from_backup(
         backup: &Input,
         storage: Arc<dyn Storage>,
         mut options: Options,
-        auth: AuthOptions,
     ) -> Result<Self, from_backup::Error> {
         // A backup may come from a cluster with several members.
         (options.force_new_cluster, options.keeps_uncommitted) = (true, true);
+        options.is_copy = true;
         copy_backup(backup, &storage, &options)?;
-        Ok(Self { is_copy: true, ..Self::new(storage, options, auth) })
+        Ok(Self { storage, options })
     }
 
     /// Opens or creates the data directory.
     pub(crate) fn open(&self) -> Result<Parts, Error> {
-        // The format of an unreleased etcd is not final, so only a temporary copy may be modified.
-        let versions = if self.is_copy { READABLE } else { WRITABLE };
-        start_with_auth(
-            &self.storage,
-            &self.options,
-            self.auth.clone(),
-            versions,
-            self.lock_timeout,
-        )
+        start(&self.storage, &self.options)
     }
 
     /// Copies the seed or the backup for [`Data::reset`]. Must run before the first [`Data::open`].

@@ -15,7 +15,6 @@ mod replay;
 mod uncommitted;
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use crate::bolt::Db;
 use crate::disk::Storage;
@@ -88,9 +87,8 @@ pub(crate) fn recover(
     options: &Options,
     paths: &Paths,
     versions: Minors,
-    lock_timeout: Option<Duration>,
 ) -> Result<Option<OpenedDir>, Error> {
-    let found = create::open(&**storage, &paths.db, &options.bolt, lock_timeout)?;
+    let found = create::open(&**storage, &paths.db, &options.bolt, options.lock_timeout)?;
     let wal = wal::open_read_only_if_exists(&**storage, &paths.wal)?;
     match (found, wal) {
         (None, None) => Ok(None),
@@ -102,7 +100,7 @@ pub(crate) fn recover(
                 let db = paths.db.clone();
                 return Err(Refused::NoDatabase { db, snapshot: newest, wanted }.into());
             }
-            let db = create::database(&**storage, &paths.db, &options.bolt, lock_timeout)?;
+            let db = create::database(&**storage, &paths.db, &options.bolt, options.lock_timeout)?;
             open_existing(storage, options, paths, db, &wal, versions).map(Some)
         }
         (Some(mut db), None) => {
@@ -419,7 +417,6 @@ impl Recovery<'_> {
         let apply_options = ApplyOptions {
             release,
             member: metadata.node_id,
-            ranges: options.ranges,
             max_learners: options.rules.max_learners,
             quota: options.quota,
         };

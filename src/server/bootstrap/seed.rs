@@ -11,14 +11,13 @@ use std::sync::Arc;
 use futures_util::future::try_join_all;
 
 use super::create::DIR_MODE;
-use super::start::start_with_auth;
+use super::start::start;
 use crate::data_dir::layout;
 use crate::disk::{self, AtomicFile, Storage, parent_of};
 use crate::key_file::seed::{self, Password, Role, Seed, User};
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb as pb;
-use crate::release::WRITABLE;
-use crate::server::auth::{AuthOptions, random_secret};
+use crate::server::auth::random_secret;
 use crate::server::blocking::block_on;
 use crate::server::bootstrap::error::Error;
 use crate::server::error::{Refused, texts};
@@ -69,7 +68,6 @@ fn at(path: &Path) -> impl FnOnce(io::Error) -> SeedError {
 pub(crate) fn create_seeded(
     storage: &Arc<dyn Storage>,
     options: &Options,
-    auth: &AuthOptions,
     mut seed: Seed,
     reused_password: Option<&str>,
 ) -> Result<Option<String>, SeedError> {
@@ -110,7 +108,7 @@ pub(crate) fn create_seeded(
 
     let staged =
         Options { data_dir: staging.clone(), ahead: wal::Preallocation::Never, ..options.clone() };
-    let built = build(storage, &staged, auth, &seed).and_then(|()| {
+    let built = build(storage, &staged, &seed).and_then(|()| {
         storage.rename(&staging.join(layout::MEMBER), &member)?;
         Ok(storage.sync_dir(directory)?)
     });
@@ -164,13 +162,8 @@ fn add_root_role(seed: &mut Seed) {
     }
 }
 
-fn build(
-    storage: &Arc<dyn Storage>,
-    options: &Options,
-    auth: &AuthOptions,
-    seed: &Seed,
-) -> Result<(), SeedError> {
-    let parts = start_with_auth(storage, options, auth.clone(), WRITABLE, None)?;
+fn build(storage: &Arc<dyn Storage>, options: &Options, seed: &Seed) -> Result<(), SeedError> {
+    let parts = start(storage, options)?;
     let (node, running) = parts.run(Arc::clone(storage))?;
     let applied = block_on(apply(&node, seed));
     drop(node);

@@ -9,12 +9,12 @@
 //! Crash simulations drive [`Parts`] directly, without the threads.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use crate::data_dir::DataDir;
 use crate::disk::Storage;
 use crate::pb::write::Release;
-use crate::release::{Minors, WRITABLE};
+use crate::release::{READABLE, WRITABLE};
 use crate::snap;
 use crate::store::Committer;
 
@@ -22,7 +22,7 @@ use super::create::{self, DIR_MODE};
 use super::directory::OpenedDir;
 use super::error::Error;
 use super::recover;
-use crate::server::auth::{Auth, AuthOptions};
+use crate::server::auth::Auth;
 use crate::server::cluster::version::version_of;
 use crate::server::maintenance::snapshot::Snapshots;
 use crate::server::options::Options;
@@ -49,27 +49,16 @@ pub struct Parts {
 /// On success, the member is the leader and every previously acknowledged write is visible. Fails
 /// if the directory cannot be read, written or served.
 pub fn start(storage: &Arc<dyn Storage>, options: &Options) -> Result<Parts, Error> {
-    start_with_auth(storage, options, AuthOptions::default(), WRITABLE, None)
-}
-
-/// Like [`start`], with explicit token and password settings. It rejects data after `versions`.
-pub(crate) fn start_with_auth(
-    storage: &Arc<dyn Storage>,
-    options: &Options,
-    auth: AuthOptions,
-    versions: Minors,
-    lock_timeout: Option<Duration>,
-) -> Result<Parts, Error> {
+    // The format of an unreleased etcd is not final, so only a temporary copy may be modified.
+    let versions = if options.is_copy { READABLE } else { WRITABLE };
     let data = DataDir::at(&options.data_dir).with_wal_in(options.wal_dir.as_deref());
     let paths = Paths { db: data.database(), snap: data.snap(), wal: data.wal().to_owned() };
     storage.create_dir_all(&paths.snap, DIR_MODE)?;
-    let opened = match (
-        recover::recover(storage, options, &paths, versions, lock_timeout)?,
-        &options.new.refused,
-    ) {
+    let opened = match (recover::recover(storage, options, &paths, versions)?, &options.new.refused)
+    {
         (Some(opened), _) => opened,
         (None, Some(reason)) => return Err(Error::NotMade { reason: reason.clone() }),
-        (None, None) => create::create(storage, options, &paths, lock_timeout)?,
+        (None, None) => create::create(storage, options, &paths)?,
     };
     // The database lock is held, so no other server can be writing these files.
     snap::remove_leftovers(&**storage, &paths.snap)?;
@@ -95,7 +84,7 @@ pub(crate) fn start_with_auth(
     let (encoder, appender) = log.split();
     let term = encoder.hard_state().term().max(applier.writer.applied().1) + 1;
     let shared = applier.writer.shared();
-    let auth = Auth::new(auth, &applier.auth);
+    let auth = Auth::new(options.auth.clone(), &applier.auth);
     let state = Arc::new(State::new(member, cluster_id, term, release, shared, options, auth));
     let persister = Persister::new(encoder, appender, member, term);
     let mut parts = Parts { state, persister, applier, committer, snapshots };

@@ -15,10 +15,9 @@ use crate::client::{Config, Identity, Tls};
 use crate::data_dir::layout;
 use crate::input;
 use crate::key_file::seed::Seed;
-use crate::server::auth::AuthOptions;
 use crate::server::{
-    self, Address, Data, GRPC_OVERHEAD_BYTES, Launch, Listen, ListenerKind, Options, ServerBuilder,
-    Socket, Supervisor, TlsListener,
+    self, Address, Data, GRPC_OVERHEAD_BYTES, Launch, ListenerKind, Options, Security,
+    ServerBuilder, Socket, Supervisor, TlsListener,
 };
 use crate::store::auth::ROOT;
 use crate::tls::{self, ClientAuth, MutualTlsFiles, Protocol};
@@ -160,22 +159,22 @@ impl Builder {
         let (root, temporary) = self.directory()?;
         // A reset replaces a temporary data directory, so the certificates stay outside it.
         let data_dir = if temporary.is_some() { root.join("data") } else { root.clone() };
-        let mut options = Options::new(data_dir, server::read::range);
+        let mut options = Options::new(data_dir);
         options.client_urls = vec![endpoint.clone()];
         options.max_request_bytes = self.max_request_bytes.unwrap_or(options.max_request_bytes);
         if temporary.is_some() {
             options.minimize_preallocation();
             std::fs::create_dir(&options.data_dir).map_err(Error::TempDir)?;
         }
-        let mut auth = AuthOptions { client_cert_auth: self.auto_mtls, ..AuthOptions::default() };
-        auth.bcrypt_cost = self.bcrypt_cost.unwrap_or(auth.bcrypt_cost);
-        let mut data = self.data(options, auth.clone())?;
+        options.auth.client_cert_auth = self.auto_mtls;
+        options.auth.bcrypt_cost = self.bcrypt_cost.unwrap_or(options.auth.bcrypt_cost);
+        let mut data = self.data(options)?;
         data.options.quota = self.quota_bytes.or(data.options.quota);
         let tls = self.auto_mtls.then(|| mutual_tls(&root)).transpose();
         let tls = tls.map_err(|error| Error::Tls(error.into()))?;
         let password = seed
             .map_or(Ok(None), |seed| {
-                server::create_seeded(&data.storage, &data.options, &auth, seed, None)
+                server::create_seeded(&data.storage, &data.options, seed, None)
             })
             .map_err(|error| Error::Seed(error.describe(self.seed.as_deref())))?;
         if self.test_controls {
@@ -191,26 +190,27 @@ impl Builder {
         if let Some(password) = password.filter(|_| node.auth_enabled()) {
             config.identity = Identity::Password { user: ROOT.to_owned(), password };
         }
-        let listen = |sockets| ServerBuilder::new(self.listen(sockets, &data.options));
-        let builder = match tls {
+        let security = match tls {
             Some((listener, client)) => {
                 config.tls = client;
-                listen(Vec::new()).tls_socket(ListenerKind::Client, socket, listener)
+                Security::Tls(listener)
             }
-            None => listen(vec![(ListenerKind::Client, socket)]),
+            None => Security::Plaintext,
         };
+        let builder = self.listen(socket, security, &data.options);
         let launch = Launch { builder, data, node, running, test_controls: self.test_controls };
         let supervisor = Some(Supervisor::start(launch, || {})?);
         Ok(Server { endpoint, config, supervisor, _temporary: temporary })
     }
 
-    fn listen(&self, sockets: Vec<(ListenerKind, Socket)>, options: &Options) -> Listen {
-        let mut listen = Listen { runtimes: self.threads, ..Listen::new(sockets) };
-        listen.limits.receive = options.max_request_bytes.saturating_add(GRPC_OVERHEAD_BYTES);
-        (listen.rules.cors, listen.rules.rejects_other_origins) = (Vec::new(), true);
-        listen.rules.max_request_bytes = options.max_request_bytes;
-        listen.rules.notify_interval = self.progress_interval.unwrap_or(server::NOTIFY_INTERVAL);
-        listen
+    fn listen(&self, socket: Socket, security: Security, options: &Options) -> ServerBuilder {
+        let sockets = vec![(ListenerKind::Client, socket, security)];
+        let mut server = ServerBuilder { sockets, runtimes: self.threads, ..Default::default() };
+        server.limits.receive = options.max_request_bytes.saturating_add(GRPC_OVERHEAD_BYTES);
+        (server.rules.cors, server.rules.rejects_other_origins) = (Vec::new(), true);
+        server.rules.max_request_bytes = options.max_request_bytes;
+        server.rules.notify_interval = self.progress_interval.unwrap_or(server::NOTIFY_INTERVAL);
+        server
     }
 
     fn read_seed(&self) -> Result<Option<Seed>, Error> {
@@ -220,13 +220,12 @@ impl Builder {
         server::read_seed(self.seed.as_deref(), self.auto_auth, None).map_err(Error::Seed)
     }
 
-    fn data(&self, options: Options, auth: AuthOptions) -> Result<Data, Error> {
+    fn data(&self, options: Options) -> Result<Data, Error> {
         let Source::Backup(path) = &self.data else {
             let storage = server::on_disk(matches!(self.data, Source::Directory(_)), false);
-            return Ok(Data::new(storage, options, auth));
+            return Ok(Data { storage, options });
         };
-        open_backup(path, options, auth)
-            .map_err(|source| Error::Backup { path: path.clone(), source })
+        open_backup(path, options).map_err(|source| Error::Backup { path: path.clone(), source })
     }
 
     fn directory(&self) -> Result<(PathBuf, Option<TempDir>), Error> {
@@ -276,12 +275,11 @@ fn stays_locked(database: &Path) -> bool {
 fn open_backup(
     path: &Path,
     mut options: Options,
-    auth: AuthOptions,
 ) -> Result<Data, Box<dyn std::error::Error + Send + Sync>> {
     let input = input::open(path, &input::Options::default(), &|_, _| ControlFlow::Continue(()))?;
     input.log_warnings();
     options.fit_quota_to(input.path());
-    Ok(Data::from_backup(&input, server::on_disk(false, false), options, auth)?)
+    Ok(Data::from_backup(&input, server::on_disk(false, false), options)?)
 }
 
 #[cfg(test)]

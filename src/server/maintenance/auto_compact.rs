@@ -13,7 +13,7 @@ use crate::store::Refusal;
 
 /// `--auto-compaction-mode` and `--auto-compaction-retention`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Retention {
+pub(crate) enum Retention {
     /// Keeps the history of this period.
     Time(Duration),
     /// Keeps this many revisions.

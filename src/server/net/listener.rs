@@ -11,7 +11,7 @@ use super::context::Rules;
 use super::listener_kind::ListenerKind;
 use super::runtime::{Balancer, Runtime};
 use super::socket::Socket;
-use super::tls::{Security, TlsListener};
+use super::tls::Security;
 use crate::disk::{InheritOwner, OnDisk, Storage, Unsynced};
 use crate::os::parallel;
 use crate::server::bootstrap::error::Error;
@@ -28,31 +28,6 @@ pub(crate) const GRACE: Duration = Duration::from_secs(7);
 /// The file descriptors reserved for uses other than connections. The value is etcd's.
 pub(crate) const RESERVED_FILES: u64 = 150;
 
-/// The sockets and request limits of a server.
-#[derive(Debug)]
-pub struct Listen {
-    pub sockets: Vec<(ListenerKind, Socket)>,
-    /// The number of runtime threads. Zero means one.
-    pub runtimes: usize,
-    pub limits: Limits,
-    pub rules: Rules,
-    /// The automatic compaction policy, if any.
-    pub retention: Option<Retention>,
-}
-
-impl Listen {
-    /// Uses etcd's defaults and one runtime per core.
-    pub fn new(sockets: Vec<(ListenerKind, Socket)>) -> Self {
-        Self {
-            sockets,
-            runtimes: parallel::cores(usize::MAX),
-            limits: Limits::default(),
-            rules: Rules::default(),
-            retention: None,
-        }
-    }
-}
-
 /// Returns disk storage. `syncs` enables fsync, and `locks` locks the database in RAM.
 ///
 /// A file that root creates gets the owner of its directory.
@@ -61,75 +36,45 @@ pub(crate) fn on_disk(syncs: bool, locks: bool) -> Arc<dyn Storage> {
     if syncs { Arc::new(disk) } else { Arc::new(Unsynced(disk)) }
 }
 
-/// Serves the plaintext sockets of `listen`. Fails if a thread or a runtime cannot be created.
-pub fn serve(listen: Listen, node: Node, running: Running) -> Result<Serving, Error> {
-    let mut builder = ServerBuilder::new(listen);
-    let sockets = std::mem::take(&mut builder.sockets);
-    builder.serve(sockets, None, node, running)
+/// The sockets and request limits of a server. The default has etcd's limits and no socket.
+#[derive(Debug)]
+pub struct ServerBuilder {
+    pub sockets: Vec<(ListenerKind, Socket, Security)>,
+    /// The number of runtime threads. Zero means one.
+    pub runtimes: usize,
+    pub limits: Limits,
+    pub rules: Rules,
+    /// The automatic compaction policy, if any.
+    pub(crate) retention: Option<Retention>,
+    /// Whether to serve the JSON API.
+    pub(crate) gateway: bool,
+    /// Gets an entry for every call.
+    pub(crate) request_sink: Option<RequestSink>,
+    pub(crate) controls: Option<Arc<Controls>>,
 }
 
-/// Extends [`Listen`] with TLS listeners, the gateway switch and the request log.
-#[derive(Debug)]
-pub(crate) struct ServerBuilder {
-    listen: Listen,
-    pub(super) sockets: Vec<(ListenerKind, Socket, Security)>,
-    gateway: bool,
-    pub(super) request_sink: Option<RequestSink>,
+impl Default for ServerBuilder {
+    fn default() -> Self {
+        Self {
+            sockets: Vec::new(),
+            runtimes: parallel::cores(usize::MAX),
+            limits: Limits::default(),
+            rules: Rules::default(),
+            retention: None,
+            gateway: true,
+            request_sink: None,
+            controls: None,
+        }
+    }
 }
 
 impl ServerBuilder {
-    /// Starts with the plaintext sockets of `listen` and the JSON gateway enabled.
-    pub(crate) fn new(mut listen: Listen) -> Self {
-        let plaintext = |(kind, socket)| (kind, socket, Security::Plaintext);
-        let sockets = listen.sockets.drain(..).map(plaintext).collect();
-        Self { listen, sockets, gateway: true, request_sink: None }
-    }
-
-    /// Adds an `https` or `unixs` listener.
-    pub(crate) fn tls_socket(
-        mut self,
-        kind: ListenerKind,
-        socket: Socket,
-        tls: TlsListener,
-    ) -> Self {
-        self.sockets.push((kind, socket, Security::Tls(tls)));
-        self
-    }
-
-    /// Adds a listener that accepts both TLS and plaintext.
-    pub(crate) fn mixed_socket(
-        mut self,
-        kind: ListenerKind,
-        socket: Socket,
-        tls: TlsListener,
-    ) -> Self {
-        self.sockets.push((kind, socket, Security::Mixed(tls)));
-        self
-    }
-
-    pub(crate) fn gateway(mut self, enabled: bool) -> Self {
-        self.gateway = enabled;
-        self
-    }
-
-    /// Sends an entry for every call to `sink`.
-    pub(crate) fn log_requests(self, sink: Option<RequestSink>) -> Self {
-        Self { request_sink: sink, ..self }
-    }
-
-    /// Starts the runtime threads, which accept from `sockets`.
-    pub(super) fn serve(
-        &self,
-        mut sockets: Vec<(ListenerKind, Socket, Security)>,
-        controls: Option<&Arc<Controls>>,
-        node: Node,
-        running: Running,
-    ) -> Result<Serving, Error> {
-        let listen = &self.listen;
-        node.lessor().promote(Instant::now(), listen.rules.election_timeout);
+    /// Starts the runtime threads, which take the sockets. Fails if a thread cannot be created.
+    pub fn serve(&mut self, node: Node, running: Running) -> Result<Serving, Error> {
+        node.lessor().promote(Instant::now(), self.rules.election_timeout);
         let (stop, shutdown) = watch::channel(None);
         let (senders, queues): (Vec<_>, Vec<_>) =
-            (0..listen.runtimes.max(1)).map(|_| mpsc::unbounded_channel()).unzip();
+            (0..self.runtimes.max(1)).map(|_| mpsc::unbounded_channel()).unzip();
         let balancer = Arc::new(Balancer::new(senders, max_connections()));
         let mut serving = Serving { node, running, runtimes: Vec::new(), stop };
         for (index, queue) in queues.into_iter().enumerate() {
@@ -138,13 +83,13 @@ impl ServerBuilder {
                 node,
                 inbox,
                 index,
-                sockets: std::mem::take(&mut sockets),
-                limits: listen.limits.clone(),
-                rules: listen.rules.clone(),
-                retention: listen.retention,
+                sockets: std::mem::take(&mut self.sockets),
+                limits: self.limits.clone(),
+                rules: self.rules.clone(),
+                retention: self.retention,
                 gateway: self.gateway,
                 request_sink: self.request_sink.clone(),
-                controls: controls.cloned(),
+                controls: self.controls.clone(),
                 balancer: Arc::clone(&balancer),
                 queue,
                 shutdown: shutdown.clone(),

@@ -80,15 +80,9 @@ impl Supervisor {
             .map(|(kind, socket, security)| Ok((kind, Port::new(socket)?, security)))
             .collect::<Result<_, _>>()
             .map_err(failed)?;
-        let mut server = Supervised {
-            builder,
-            ports,
-            data,
-            controls: controls.clone(),
-            serving: None,
-            has_failed: false,
-            back_at: None,
-        };
+        builder.controls.clone_from(&controls);
+        let mut server =
+            Supervised { builder, ports, data, serving: None, has_failed: false, back_at: None };
         server.serve(node, running)?;
         let executor = tokio::runtime::Builder::new_current_thread().enable_time().build();
         let executor = executor.map_err(failed)?;
@@ -128,7 +122,6 @@ struct Supervised {
     builder: ServerBuilder,
     ports: Vec<(ListenerKind, Port, Security)>,
     data: Data,
-    controls: Option<Arc<Controls>>,
     /// `None` while the server is away.
     serving: Option<Serving>,
     has_failed: bool,
@@ -233,14 +226,14 @@ impl Supervised {
             let socket = port.open().map_err(cannot(&format!("listen on {}", port.address())))?;
             Ok((*kind, socket, security.clone()))
         };
-        let sockets = match self.ports.iter_mut().map(open).collect() {
+        self.builder.sockets = match self.ports.iter_mut().map(open).collect() {
             Ok(sockets) => sockets,
             Err(error) => return running.stop().and(Err(error)),
         };
-        if let Some(controls) = &self.controls {
+        if let Some(controls) = &self.builder.controls {
             controls.begin_run();
         }
-        self.serving = Some(self.builder.serve(sockets, self.controls.as_ref(), node, running)?);
+        self.serving = Some(self.builder.serve(node, running)?);
         Ok(())
     }
 }

@@ -22,7 +22,7 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 const HANDSHAKE_RECORD: u8 = 0x16;
 
 #[derive(Debug, Clone)]
-pub(crate) struct TlsListener {
+pub struct TlsListener {
     /// Must verify every client certificate that it accepts.
     pub(crate) config: Arc<ServerConfig>,
     /// Extracts the common name from a client certificate.
@@ -32,7 +32,7 @@ pub(crate) struct TlsListener {
 }
 
 #[derive(Debug, Clone)]
-pub(super) enum Security {
+pub enum Security {
     Plaintext,
     Tls(TlsListener),
     /// The client's first byte selects TLS or plaintext.

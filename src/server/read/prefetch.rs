@@ -150,7 +150,7 @@ mod tests {
     fn next_page_of_a_listing_is_prefetched() {
         let storage: Arc<dyn Storage> = Arc::new(InMemory::default());
         storage.create_dir_all(Path::new("data"), 0o700).unwrap();
-        let options = Options::new("data", read::range);
+        let options = Options::new("data");
         let (node, running) = start(&storage, &options).unwrap().run(storage).unwrap();
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         runtime.block_on(tokio::task::LocalSet::new().run_until(async {

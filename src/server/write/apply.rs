@@ -9,18 +9,19 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::pb::etcdserverpb::{AlarmType, RangeRequest};
+use crate::pb::etcdserverpb::AlarmType;
 use crate::pb::write::Release;
 use crate::store::auth::{AuthChange, AuthError, AuthState, Identity};
-use crate::store::{self, Alarms, Applied, Failure, Refusal, View, Writer};
+use crate::store::{self, Alarms, Applied, Failure, Refusal, Writer};
 
-use super::batch::{BatchResult, Changes, LeaseChange, RangeFn};
+use super::batch::{BatchResult, Changes, LeaseChange};
 use super::persist::Durable;
 use super::propose::{
     ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, WriteRequest,
 };
 use crate::server::cluster::members::{Cluster, ClusterRows};
 use crate::server::metrics::Tally;
+use crate::server::read;
 use crate::server::state::State;
 
 /// The settings of an [`Applier`].
@@ -29,7 +30,6 @@ pub(crate) struct ApplyOptions {
     /// The etcd release whose format the data directory uses.
     pub release: Release,
     pub member: u64,
-    pub ranges: RangeFn,
     pub max_learners: usize,
     /// The database size limit in bytes, or `None` for no limit.
     pub quota: Option<u64>,
@@ -219,8 +219,7 @@ impl Applier {
             .check_op(who, request.op(), Some(self.writer.leases()))
             .map_err(ApplyError::Denied)?;
         let exceeds_quota = respond && self.exceeds_quota(request.cost());
-        let ranges = self.options.ranges;
-        let mut answer = move |view: &View, range: &RangeRequest| ranges(view, range);
+        let mut answer = read::range;
         let ranges: store::Ranges<'_> = if respond { Some(&mut answer) } else { None };
         // From 3.6 on, etcd persists lease checkpoints and enforces NOSPACE in nested transactions.
         let checkpoints = self.options.release >= Release::V3_6;

@@ -1,15 +1,10 @@
-//! What the apply stage reports about a batch, and the callbacks that it takes.
+//! What the apply stage reports about a batch.
 
 use std::sync::Arc;
 
 use super::propose::{Outcome, Unanswered, Waiter, WriteRequest};
-use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 use crate::server::metrics::Tally;
-use crate::store::{self, PublishedRows, View};
-
-/// Evaluates a range operation of a transaction, and returns a response without a header. The
-/// server uses `read::range`.
-pub(crate) type RangeFn = fn(&View, &RangeRequest) -> Result<RangeResponse, store::Error>;
+use crate::store::{PublishedRows, View};
 
 /// The changes that one batch made to the key space.
 #[derive(Debug)]
@@ -38,10 +33,6 @@ pub enum LeaseChange {
         remaining: i64,
     },
 }
-
-/// A callback for lease changes. It runs in the apply stage, after the view is published and
-/// before the replies are sent, so it must not block.
-pub(crate) type LeaseHook = Arc<dyn Fn(&[LeaseChange]) + Send + Sync>;
 
 /// The results of a batch, before they are delivered to clients.
 #[derive(Debug)]

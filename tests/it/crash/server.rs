@@ -29,7 +29,7 @@ use rustix::io::Errno;
 
 use crate::support::effort::{quick_or_long, seeds};
 use crate::support::faulty_fs::{Action, FaultInjector, is_database, is_wal, with_faults};
-use crate::support::node::{put, range};
+use crate::support::node::put;
 use crate::support::runtime::block_on;
 
 const KEYS: u64 = 12;
@@ -38,7 +38,7 @@ const KEYS: u64 = 12;
 const FULL_RUN_STEPS: u64 = 50;
 
 fn options(release: Release) -> Options {
-    let mut options = Options::new("/data", range);
+    let mut options = Options::new("/data");
     options.new.release = release;
     options.now = 1_700_000_000_000;
     options.ahead = etcdkit::testing::wal::Preallocation::Steps;
@@ -673,7 +673,7 @@ fn writes_wait_for_a_database_that_is_far_behind() {
     let dir = tempfile::tempdir().unwrap();
     let gate = Arc::new(BlockedDatabaseSync::default());
     let storage = with_faults(Arc::new(Unsynced(OnDisk::default())), gate.clone());
-    let mut options = Options::new(dir.path().join("data"), range);
+    let mut options = Options::new(dir.path().join("data"));
     options.snapshot_count = Some(1_000_000);
     let parts = start(&storage, &options).unwrap();
     let (node, running) = parts.run(storage).unwrap();

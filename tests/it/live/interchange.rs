@@ -21,7 +21,7 @@ use tokio::task::JoinSet;
 
 use crate::support::archive::Archive;
 use crate::support::etcd;
-use crate::support::node::{put, range, serve};
+use crate::support::node::{put, serve};
 use crate::support::process::until;
 use crate::support::recorded_responses::{holds, number};
 use crate::support::runtime::block_on;
@@ -29,7 +29,7 @@ use crate::support::sandbox;
 use crate::support::scenarios::{Etcd, Fixture, each_fixture, release};
 
 fn options(fixture: &Fixture, data_dir: &Path) -> Options {
-    let mut options = Options::new(data_dir.to_owned(), range);
+    let mut options = Options::new(data_dir.to_owned());
     options.ahead = etcdkit::testing::wal::Preallocation::Never;
     options.new.release = Release::V3_7;
     options.new.name = "m0".to_owned();

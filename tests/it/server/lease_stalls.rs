@@ -6,7 +6,7 @@ use std::sync::mpsc;
 use std::time::Instant;
 
 use etcdkit::pb::etcdserverpb::*;
-use etcdkit::testing::server::{self, Listen, Node, WriteRequest};
+use etcdkit::testing::server::{Node, ServerBuilder, WriteRequest};
 use futures_util::FutureExt as _;
 use prost::Message;
 
@@ -61,7 +61,7 @@ async fn lease_starts_over_when_a_slow_start_begins_to_serve() {
     grant(&node, 1, 2).await;
     until_overdue(&node, 1).await;
     let began = Instant::now();
-    let serving = server::serve(Listen::new(Vec::new()), node, running).unwrap();
+    let serving = ServerBuilder::default().serve(node, running).unwrap();
     // etcd adds one election timeout.
     assert!(serving.node().lessor().left(1, began).unwrap().seconds >= 3);
     serving.stop().unwrap();

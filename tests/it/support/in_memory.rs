@@ -5,7 +5,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use etcdkit::testing::disk::{InMemory, Storage};
-use etcdkit::testing::server::{self, Address, Listen, Node, Options, Serving, Socket};
+use etcdkit::testing::server::{
+    self, Address, ListenerKind, Node, Options, Security, ServerBuilder, Serving, Socket,
+};
 
 /// Listens on a random port. Dropping it stops the server, unless the test is panicking.
 pub(crate) struct InMemoryServer {
@@ -18,22 +20,23 @@ impl InMemoryServer {
         Self::start_with(|_, _| {})
     }
 
-    pub(crate) fn start_with(change: impl FnOnce(&mut Options, &mut Listen)) -> Self {
+    pub(crate) fn start_with(change: impl FnOnce(&mut Options, &mut ServerBuilder)) -> Self {
         let storage: Arc<dyn Storage> = Arc::new(InMemory::default());
-        let mut options = Options::new("data", server::read::range);
+        let mut options = Options::new("data");
         options.segment_bytes = 1 << 20;
         let any = Address::Tcp("127.0.0.1:0".parse().unwrap());
         let socket = Socket::bind(&any, false).unwrap();
         let Address::Tcp(address) = socket.address().unwrap() else {
             unreachable!("the socket is TCP")
         };
-        let mut listen =
-            Listen { runtimes: 2, ..Listen::new(vec![(server::ListenerKind::Client, socket)]) };
-        change(&mut options, &mut listen);
+        let mut builder = ServerBuilder::default();
+        builder.runtimes = 2;
+        builder.sockets.push((ListenerKind::Client, socket, Security::Plaintext));
+        change(&mut options, &mut builder);
         storage.create_dir_all(Path::new("data"), 0o700).unwrap();
         let parts = server::start(&storage, &options).unwrap();
         let (node, running) = parts.run(storage).unwrap();
-        let serving = Some(server::serve(listen, node, running).unwrap());
+        let serving = Some(builder.serve(node, running).unwrap());
         Self { address, serving }
     }
 

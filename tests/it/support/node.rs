@@ -3,23 +3,12 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest, RangeResponse};
+use etcdkit::pb::etcdserverpb::PutRequest;
 use etcdkit::testing::disk::{OnDisk, Storage, Unsynced};
 use etcdkit::testing::server::{Node, Options, Running, WriteRequest, start};
-use etcdkit::testing::store::{self, KeyRange, View};
-
-/// A minimal range handler that only counts keys.
-pub(crate) fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse, store::Error> {
-    let range = KeyRange::new(&request.key, &request.range_end);
-    let count = view.count(range, request.revision)?.cast_signed();
-    Ok(RangeResponse { count, ..RangeResponse::default() })
-}
 
 pub(crate) fn options(dir: &Path) -> Options {
-    Options {
-        ahead: etcdkit::testing::wal::Preallocation::Never,
-        ..Options::new(dir.join("data"), range)
-    }
+    Options { ahead: etcdkit::testing::wal::Preallocation::Never, ..Options::new(dir.join("data")) }
 }
 
 /// Starts a node without fsync, which can outlast the proposal timeout on a busy disk. The crash

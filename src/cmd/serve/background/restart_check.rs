@@ -72,7 +72,7 @@ impl Predecessor {
         }
         settings.take_over(self.handover.clone());
         check_outputs(values, &settings)?;
-        if let TokenProvider::Unusable(reason) = &settings.auth.tokens {
+        if let TokenProvider::Unusable(reason) = &settings.options.auth.tokens {
             return Err(format!("--auth-token is unusable: {reason}"));
         }
         let describe = |error: Error| error.diagnostic().to_string();

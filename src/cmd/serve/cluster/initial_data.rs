@@ -14,7 +14,6 @@ use crate::cmd::{Mode, Progress};
 use crate::input;
 use crate::local_cluster::{self, Directory, Etcd, flags};
 use crate::maintain::AtomicFile;
-use crate::server::auth::AuthOptions;
 use crate::server::{self, Options, PASSWORD_FILE, QUOTA};
 
 /// Fails if the cluster's directory is in the backup, which must not be modified.
@@ -61,7 +60,7 @@ pub(super) fn restore(
         return Ok(());
     }
     let input = backup.unpack(scratch, Mode::Native)?;
-    let mut options = Options::new(scratch, server::read::range);
+    let mut options = Options::new(scratch);
     options.fit_quota_to(input.path());
     directory.set_origin(origin, options.quota.filter(|quota| *quota > QUOTA));
     let _progress = Progress::start(Mode::Native, "restoring the members");
@@ -98,9 +97,8 @@ pub(super) fn seed(
             let _progress = Progress::start(Mode::Native, "loading the seed");
             let options = seed_options(&scratch.join("seed"), etcd, &args.etcd_flags);
             let storage = server::on_disk(false, false);
-            let password =
-                server::create_seeded(&storage, &options, &AuthOptions::default(), seed, None)
-                    .map_err(|error| file.error(error.describe(file.path.as_deref())))?;
+            let password = server::create_seeded(&storage, &options, seed, None)
+                .map_err(|error| file.error(error.describe(file.path.as_deref())))?;
             let is_generated = options.data_dir.join(PASSWORD_FILE).exists();
             save_password(directory.root(), password.as_deref().filter(|_| is_generated))?;
             let seeded = input::open(&options.data_dir, &input::Options::default(), &|_, _| {
@@ -125,7 +123,7 @@ pub(super) fn seed(
 /// Returns the options of the server that applies the seed, in the format that `etcd` reads.
 fn seed_options(data_dir: &Path, etcd: &Etcd, etcd_flags: &[String]) -> Options {
     let limit = |name| flags::value(etcd_flags, name)?.parse::<i64>().ok().filter(|it| *it != 0);
-    let mut options = Options::new(data_dir, server::read::range);
+    let mut options = Options::new(data_dir);
     options.minimize_preallocation();
     options.new.release = etcd.release;
     if let Some(bytes) = limit("quota-backend-bytes") {

@@ -11,7 +11,6 @@ use crate::cmd::serve::background::DATABASE_TIMEOUT;
 use crate::cmd::serve::background::restart::Handover;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::seed::SeedFile;
-use crate::server::auth::AuthOptions;
 use crate::server::grpc::Limits;
 use crate::server::{self, FEATURES, GRPC_OVERHEAD_BYTES, LocalRules, Options, Retention};
 use crate::server_config::Values;
@@ -27,15 +26,12 @@ pub(crate) struct Settings {
     pub(crate) may_change_ports: bool,
     pub(crate) reuse_port: bool,
     pub(crate) tls: Option<TlsSettings>,
-    pub(crate) auth: AuthOptions,
     pub(crate) gateway: bool,
     pub(crate) limits: Limits,
     pub(crate) rules: LocalRules,
     pub(crate) options: Options,
     pub(crate) fsync: bool,
     pub(crate) mlock: bool,
-    /// A background start must end, even if etcd takes the directory at the same moment.
-    pub(crate) lock_timeout: Option<Duration>,
     pub(crate) retention: Option<Retention>,
     pub(crate) backup: Option<Backup>,
     pub(crate) ephemeral: bool,
@@ -78,12 +74,13 @@ impl Settings {
         development::check(values, &listeners)?;
         let election_ms = election_timeout(values)?;
         check_unused(values)?;
-        let options = options(values, election_ms)?;
+        let mut options = options(values, election_ms)?;
         let ephemeral = values.boolean("ephemeral");
         if !matches!(values.text("metrics"), "" | "basic" | "extensive") {
             values.warn("--metrics must be basic or extensive; using basic".to_owned());
         }
         let tls = TlsSettings::new(values, &listeners)?;
+        options.auth = auth::options(values)?;
         let is_exposed_by_default = values.default_host.is_some_and(|host| !host.is_loopback())
             && !tls.as_ref().is_some_and(TlsSettings::requires_certificate);
         Ok(Self {
@@ -92,14 +89,12 @@ impl Settings {
             may_change_ports: false,
             listeners,
             reuse_port: values.boolean("socket-reuse-port"),
-            auth: auth::options(values)?,
             gateway: values.boolean("enable-grpc-gateway"),
             limits: limits(values),
             rules: rules(values, &options, election_ms, mode),
             options,
             fsync: !values.boolean("unsafe-no-fsync") && !ephemeral,
             mlock: values.boolean("memory-mlock"),
-            lock_timeout: values.boolean("detach").then_some(DATABASE_TIMEOUT),
             retention: retention(values)?,
             backup: Backup::new(values)?,
             ephemeral,
@@ -184,6 +179,8 @@ fn options(values: &Values, election_ms: u64) -> Result<Options, String> {
     options.features = FEATURES.map(|feature| (feature, values.gate(feature.name))).to_vec();
     options.lease_checkpoint = values.gate("LeaseCheckpoint");
     options.warn_apply = values.duration("warning-apply-duration");
+    // A background start must end, even if etcd takes the directory at the same moment.
+    options.lock_timeout = values.boolean("detach").then_some(DATABASE_TIMEOUT);
     Ok(options)
 }
 

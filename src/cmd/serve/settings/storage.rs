@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::server::{self, Options, QUOTA};
+use crate::server::{Options, QUOTA};
 use crate::server_config::Values;
 use crate::server_config::environment;
 use crate::store::Pace;
@@ -18,7 +18,7 @@ pub(super) fn options(values: &Values) -> Result<Options, String> {
             "{flag} uses a temporary directory; remove --{directory} or {variable}"
         ));
     }
-    let mut options = Options::new(values.data_dir(), server::read::range);
+    let mut options = Options::new(values.data_dir());
     if from || ephemeral {
         options.minimize_preallocation();
     }
