@@ -1,4 +1,4 @@
-//! gRPC message framing and percent decoding.
+//! gRPC message framing.
 //!
 //! The DATA frames of a gRPC stream carry any number of messages in this layout:
 //!
@@ -87,26 +87,6 @@ impl Frames {
     }
 }
 
-/// Decodes `%XX` escapes. Invalid escapes are left unchanged.
-pub(crate) fn percent_decoded(text: &[u8]) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text;
-    while let Some((&first, after)) = rest.split_first() {
-        let digit = |at: usize| after.get(at).and_then(|c| char::from(*c).to_digit(16));
-        match (first, digit(0), digit(1)) {
-            (b'%', Some(high), Some(low)) => {
-                bytes.push(u8::try_from(high * 16 + low).expect("two hex digits"));
-                rest = &after[2..];
-            }
-            _ => {
-                bytes.push(first);
-                rest = after;
-            }
-        }
-    }
-    bytes
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -162,10 +142,5 @@ mod tests {
         frames.push(Bytes::from_static(&[0, 11, 7]));
         assert_eq!((frames.head(), frames.len(), frames.copied()), (Some((1, 11)), 6, 6));
         assert_eq!(frames.take(), None);
-    }
-
-    #[test]
-    fn invalid_percent_escapes_are_left_unchanged() {
-        assert_eq!(percent_decoded(b"a%20b%C3%A9 %zz%"), "a b\u{e9} %zz%".as_bytes());
     }
 }

@@ -217,7 +217,7 @@ fn value(
             None => out.extend_from_slice(enum_number(number).to_string().as_bytes()),
         },
         (Kind::Int, Value::Number(number)) => {
-            out.extend_from_slice(number.cast_signed().to_string().as_bytes());
+            decimal(out, number.cast_signed());
         }
         (_, Value::Number(number)) => decimal(out, number),
     }

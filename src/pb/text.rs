@@ -163,10 +163,10 @@ impl Writer<'_> {
                 let number = enum_number(number);
                 match list.name(number) {
                     Some(name) => self.out.extend_from_slice(name.as_bytes()),
-                    None => signed(self.out, number.into()),
+                    None => decimal(self.out, number),
                 }
             }
-            (Kind::Int, Value::Number(number)) => signed(self.out, number.cast_signed()),
+            (Kind::Int, Value::Number(number)) => decimal(self.out, number.cast_signed()),
             (_, Value::Number(number)) => decimal(self.out, number),
         }
         self.out.push(b' ');
@@ -212,7 +212,7 @@ fn unknown_field(out: &mut Vec<u8>, bytes: &[u8]) -> Option<()> {
             out.extend_from_slice(b"} ");
             continue;
         }
-        decimal(out, number.into());
+        decimal(out, number);
         match kind {
             VARINT => {
                 out.push(b':');
@@ -237,7 +237,7 @@ fn unknown_field(out: &mut Vec<u8>, bytes: &[u8]) -> Option<()> {
             other => {
                 out.push(b':');
                 out.extend_from_slice(b"/* unknown wire type ");
-                decimal(out, other.into());
+                decimal(out, other);
                 out.extend_from_slice(b" */");
             }
         }
@@ -312,26 +312,8 @@ pub(crate) fn quoted(out: &mut Vec<u8>, bytes: &[u8]) {
 }
 
 /// Appends a number.
-#[expect(clippy::indexing_slicing, reason = "a u64 has at most 20 digits")]
-pub(crate) fn decimal(out: &mut Vec<u8>, mut number: u64) {
-    let mut digits = [0; 20];
-    let mut start = digits.len();
-    loop {
-        start -= 1;
-        digits[start] = b'0' + (number % 10) as u8;
-        number /= 10;
-        if number == 0 {
-            break;
-        }
-    }
-    out.extend_from_slice(&digits[start..]);
-}
-
-fn signed(out: &mut Vec<u8>, number: i64) {
-    if number < 0 {
-        out.push(b'-');
-    }
-    decimal(out, number.unsigned_abs());
+pub(crate) fn decimal(out: &mut Vec<u8>, number: impl itoa::Integer) {
+    out.extend_from_slice(itoa::Buffer::new().format(number).as_bytes());
 }
 
 #[cfg(test)]
@@ -474,17 +456,5 @@ mod tests {
         let mut out = Vec::new();
         quoted(&mut out, &[0xff; 1000]);
         assert_eq!(out.len(), 4002);
-    }
-
-    #[test]
-    fn numbers_are_printed_whole() {
-        for number in [0, 1, 9, 10, 12345, u64::MAX] {
-            let mut out = Vec::new();
-            decimal(&mut out, number);
-            assert_eq!(out, number.to_string().as_bytes());
-        }
-        let mut out = Vec::new();
-        signed(&mut out, i64::MIN);
-        assert_eq!(out, i64::MIN.to_string().as_bytes());
     }
 }

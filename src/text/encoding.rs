@@ -2,12 +2,19 @@
 
 use std::io::{self, Cursor, Read};
 
+use encoding_rs::{Encoding, UTF_8};
+
+/// Returns whether `bytes` start with the byte order mark of UTF-16.
+pub(crate) fn is_utf16(bytes: &[u8]) -> bool {
+    Encoding::for_bom(bytes).is_some_and(|(encoding, _)| encoding != UTF_8)
+}
+
 /// Converts UTF-16 with a byte order mark to UTF-8 in memory, and passes other input through.
 pub(crate) fn to_utf8<'a>(mut input: Box<dyn Read + 'a>) -> io::Result<Box<dyn Read + 'a>> {
     const MAX_BYTES: u64 = 1 << 30;
     let mut bytes = Vec::new();
     input.by_ref().take(2).read_to_end(&mut bytes)?;
-    if !matches!(bytes[..], [0xff, 0xfe] | [0xfe, 0xff]) {
+    if !is_utf16(&bytes) {
         return Ok(Box::new(Cursor::new(bytes).chain(input)));
     }
     if input.take(MAX_BYTES).read_to_end(&mut bytes)? as u64 == MAX_BYTES {
@@ -20,13 +27,6 @@ pub(crate) fn to_utf8<'a>(mut input: Box<dyn Read + 'a>) -> io::Result<Box<dyn R
 
 /// Decodes UTF-8 with or without a byte order mark, or UTF-16 with one.
 pub(crate) fn decode_text(bytes: &[u8]) -> Option<String> {
-    let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        let (pairs, []) = bytes.as_chunks::<2>() else { return None };
-        char::decode_utf16(pairs.iter().copied().map(unit)).collect::<Result<String, _>>().ok()
-    };
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        [0xef, 0xbb, 0xbf, rest @ ..] | rest => String::from_utf8(rest.to_vec()).ok(),
-    }
+    let (encoding, mark) = Encoding::for_bom(bytes).unwrap_or((UTF_8, 0));
+    encoding.decode_without_bom_handling_and_without_replacement(&bytes[mark..]).map(String::from)
 }

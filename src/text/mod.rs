@@ -9,5 +9,5 @@ pub(crate) mod shell;
 pub(crate) mod size;
 pub(crate) mod yaml;
 
-pub(crate) use encoding::{decode_text, to_utf8};
+pub(crate) use encoding::{decode_text, is_utf16, to_utf8};
 pub(crate) use plural::{and_list, count};

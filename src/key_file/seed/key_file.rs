@@ -48,8 +48,7 @@ impl KeyFile {
         }
         // The probe may end inside a character.
         let is_utf8 = str::from_utf8(&head).err().is_none_or(|error| error.error_len().is_none());
-        let is_utf16 = matches!(head[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..]);
-        is_utf16 || is_utf8 && !head.contains(&0)
+        crate::text::is_utf16(&head) || is_utf8 && !head.contains(&0)
     }
 
     /// Reads a file that is not compressed.

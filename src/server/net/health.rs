@@ -4,7 +4,6 @@ use hyper::{Response, StatusCode};
 
 use super::context::Local;
 use super::http::{PLAIN, error, with_body};
-use crate::framing::percent_decoded;
 use crate::pb::etcdserverpb::{AlarmType, RangeRequest};
 use crate::server::error::Refused;
 use crate::server::grpc::Body;
@@ -15,13 +14,7 @@ pub(crate) struct Query(Vec<(String, String)>);
 
 impl Query {
     pub(crate) fn parse(query: &str) -> Self {
-        let parts = query.split('&').filter(|part| !part.is_empty());
-        Self(
-            parts
-                .map(|part| part.split_once('=').unwrap_or((part, "")))
-                .map(|(name, value)| (form_decoded(name), form_decoded(value)))
-                .collect(),
-        )
+        Self(form_urlencoded::parse(query.as_bytes()).into_owned().collect())
     }
 
     /// Returns the value of each of `names`, and rejects unknown or repeated parameters.
@@ -45,12 +38,6 @@ impl Query {
     fn all<'q>(&'q self, name: &'q str) -> impl Iterator<Item = &'q str> {
         self.0.iter().filter(move |(own, _)| own == name).map(|(_, value)| value.as_str())
     }
-}
-
-fn form_decoded(text: &str) -> String {
-    // As in a form: a plus is a space, unless it is written as %2B.
-    let text = percent_decoded(text.replace('+', " ").as_bytes());
-    String::from_utf8_lossy(&text).into_owned()
 }
 
 pub(super) async fn health(local: &Local, query: &Query) -> Response<Body> {

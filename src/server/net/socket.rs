@@ -18,7 +18,6 @@ use std::time::Duration;
 use rustix::io::Errno;
 use rustix::net::{self, AddressFamily, SocketAddrUnix, SocketType, sockopt};
 
-use crate::framing::percent_decoded;
 use crate::server::grpc::transport::connection::Io;
 
 /// The idle time before the first TCP keepalive probe, and between probes. The value is etcd's.
@@ -34,7 +33,7 @@ pub enum Address {
 impl Address {
     /// Returns the Unix socket address for a percent-encoded URL path.
     pub(crate) fn file(path: &str) -> Self {
-        Self::Unix(OsString::from_vec(percent_decoded(path.as_bytes())).into())
+        Self::Unix(OsString::from_vec(percent_encoding::percent_decode_str(path).collect()).into())
     }
 
     /// Returns Go's name for the network.

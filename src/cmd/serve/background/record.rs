@@ -7,6 +7,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
+use walkdir::WalkDir;
 
 use super::env::Variables;
 use super::given::{is_path, map_paths};
@@ -206,20 +207,14 @@ pub(super) fn input_version(values: &Values) -> Option<String> {
 /// can keep the modification time, but not the change time.
 fn backup_version(path: &Path) -> Option<String> {
     /// Keeps the start quick. A file in `member/snap` has the depth 3.
-    const MAX_DEPTH: u8 = 4;
-    let root = path.metadata().ok().filter(|it| it.is_file() || it.is_dir())?;
+    const MAX_DEPTH: usize = 4;
+    let root = path.canonicalize().ok().filter(|it| it.is_file() || it.is_dir())?;
     let (mut bytes, mut newest) = (0_u64, (0, 0));
-    let mut pending = vec![(path.to_owned(), root, 0)];
-    while let Some((path, metadata, depth)) = pending.pop() {
-        if metadata.is_file() {
-            bytes = bytes.wrapping_add(metadata.len());
-            newest = newest.max((metadata.ctime(), metadata.ctime_nsec()));
-        } else if metadata.is_dir() && depth < MAX_DEPTH {
-            // An entry can vanish while a recorder writes the backup.
-            for entry in fs::read_dir(path).into_iter().flatten().flatten() {
-                pending.extend(entry.metadata().map(|found| (entry.path(), found, depth + 1)));
-            }
-        }
+    // An entry can vanish while a recorder writes the backup.
+    let entries = WalkDir::new(root).max_depth(MAX_DEPTH).into_iter().flatten();
+    for file in entries.filter_map(|it| it.metadata().ok()).filter(fs::Metadata::is_file) {
+        bytes = bytes.wrapping_add(file.len());
+        newest = newest.max((file.ctime(), file.ctime_nsec()));
     }
     Some(format!("{bytes} {}.{}", newest.0, newest.1))
 }

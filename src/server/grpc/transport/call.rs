@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use hyper::header::{AUTHORIZATION, HeaderMap, HeaderName, HeaderValue};
+use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 use tokio::time::Instant;
 
 use super::frame::Encoding;
@@ -165,17 +166,8 @@ fn base64_error_offset(text: &[u8]) -> Option<usize> {
 
 /// Encodes a `grpc-message` value. `%` and bytes outside printable ASCII become `%XX`.
 pub(crate) fn percent_encoded(text: &str) -> HeaderValue {
-    let plain = |byte: u8| matches!(byte, b' '..=b'~') && byte != b'%';
-    let mut out = Vec::with_capacity(text.len());
-    for byte in text.bytes() {
-        if plain(byte) {
-            out.push(byte);
-        } else {
-            let digit = |value: u8| b"0123456789ABCDEF"[usize::from(value)];
-            out.extend([b'%', digit(byte >> 4), digit(byte & 15)]);
-        }
-    }
-    HeaderValue::from_maybe_shared(Bytes::from(out)).expect("printable ASCII")
+    const ESCAPED: &AsciiSet = &CONTROLS.add(b'%');
+    HeaderValue::try_from(utf8_percent_encode(text, ESCAPED).to_string()).expect("printable ASCII")
 }
 
 #[cfg(test)]
