@@ -8,7 +8,7 @@ use super::error::Error;
 use crate::data_dir::layout;
 use crate::disk::{OnDisk, Storage};
 use crate::inspect::{self, Database, OpenError, Opening};
-use crate::maintain::{InitialCluster, Restore, RestoreOptions, RestoreSource, SEGMENT_BYTES};
+use crate::maintain::{self, InitialCluster, Restore, SEGMENT_BYTES};
 use crate::recovery::source::Source;
 use crate::schema::{Bucket, Version, keys};
 
@@ -84,23 +84,20 @@ impl<'a> InitialData<'a> {
         etcd: &Etcd,
     ) -> Result<(), Error> {
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-        let mut options = RestoreOptions::default();
-        if let Some(replayed) = self.0.replayed() {
-            options.source = RestoreSource::Image(replayed.image.clone());
-        }
         let plan = Restore {
-            snapshot: self.0.database_file(),
+            source: self.0.for_restore(),
             name,
             cluster,
             token,
             data_dir,
             wal_dir: None,
-            // The checks have verified it.
-            skip_hash_check: true,
+            adopts_directory: false,
             bump_revision: 0,
             release: etcd.release,
             segment_bytes: SEGMENT_BYTES,
         };
-        options.restore(&storage, &plan).map(drop).map_err(|error| Error::Restore(Box::new(error)))
+        maintain::restore(&storage, &plan)
+            .map(drop)
+            .map_err(|error| Error::Restore(Box::new(error)))
     }
 }

@@ -18,19 +18,19 @@
 //! ```
 //! use std::path::Path;
 //! use std::sync::Arc;
-//! use etcdkit::maintain::{self, InitialCluster, OnDisk, Release, Restore, Storage};
+//! use etcdkit::maintain::{self, InitialCluster, OnDisk, Release, Restore, RestoreSource, Storage};
 //!
 //! let directory = tempfile::tempdir()?;
 //! let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
 //! let plan = Restore {
-//!     snapshot: Path::new("tests/fixtures/data-3.6/member/snap/db"),
-//!     // A member's own database has no checksum. Use `false` for a saved snapshot.
-//!     skip_hash_check: true,
+//!     // A member's own database has no checksum. Use `Snapshot` for a saved snapshot.
+//!     source: RestoreSource::Unverified(Path::new("tests/fixtures/data-3.6/member/snap/db")),
 //!     name: "default",
 //!     cluster: &InitialCluster::parse("default=http://localhost:2380")?,
 //!     token: "etcd-cluster",
 //!     data_dir: &directory.path().join("data"),
 //!     wal_dir: None,
+//!     adopts_directory: false,
 //!     bump_revision: 0,
 //!     release: Release::V3_6,
 //!     segment_bytes: maintain::SEGMENT_BYTES,
@@ -62,9 +62,9 @@ pub use lock::LockError;
 pub use migrate::{MigrateError, Migrated, OLDEST_TARGET_VERSION, Obstacle, Plan, migrate, plan};
 pub use peer_url::PeerUrl;
 pub(crate) use restore::{
-    InPlaceError, Marker, RestoreOptions, RestoreSource, expect_hash, expect_stopped,
-    undo_interrupted, wal_segments,
+    InPlaceError, Marker, expect_hash, expect_stopped, restore_in_place, undo_interrupted,
+    wal_segments,
 };
 pub use restore::{
-    Occupant, Restore, RestoreError, Restored, SEGMENT_BYTES, check_target, restore,
+    Occupant, Restore, RestoreError, RestoreSource, Restored, SEGMENT_BYTES, check_target, restore,
 };

@@ -18,6 +18,7 @@ mod in_place;
 mod separate_wal;
 mod target;
 
+use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -35,16 +36,15 @@ use crate::wal::{
 use super::cluster::{ClusterError, InitialCluster, cluster_id};
 
 use copy::{SnapshotFile, Source};
-pub(crate) use in_place::{InPlaceError, expect_stopped, undo_interrupted};
+pub(crate) use in_place::{InPlaceError, expect_stopped, restore_in_place, undo_interrupted};
 pub(crate) use separate_wal::{Marker, wal_segments};
 pub use target::Occupant;
 use target::Target;
 
 /// The source and the target of a restore.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Copy)]
 pub struct Restore<'a> {
-    /// The saved snapshot, or a database copied from a data directory.
-    pub snapshot: &'a Path,
+    pub source: RestoreSource<'a>,
     /// The name of the member to create, which must be in `cluster`.
     pub name: &'a str,
     /// The new cluster. The caller must check it with [`InitialCluster::verify`].
@@ -55,8 +55,10 @@ pub struct Restore<'a> {
     pub data_dir: &'a Path,
     /// The WAL directory, which must not exist. The default is `<data-dir>/member/wal`.
     pub wal_dir: Option<&'a Path>,
-    /// Whether to skip verifying the SHA-256, and to accept a file without one.
-    pub skip_hash_check: bool,
+    /// Whether to treat an existing data directory as a mounted volume. The directory then counts
+    /// as empty if it holds only `lost+found` and the files of `ekd start`. A restore that runs as
+    /// root also chowns the new files to the directory's owner.
+    pub adopts_directory: bool,
     /// If not 0, raises the revision by this amount and marks all earlier revisions as compacted.
     pub bump_revision: u64,
     /// The etcd release whose WAL and `.snap` encodings are written.
@@ -66,57 +68,28 @@ pub struct Restore<'a> {
 }
 
 /// Where a restore gets its database.
-#[derive(Default)]
-pub(crate) enum RestoreSource {
-    /// The file [`Restore::snapshot`].
-    #[default]
-    File,
-    /// A database image, which has no SHA-256.
-    Image(Arc<dyn Image>),
+#[derive(Clone, Copy)]
+pub enum RestoreSource<'a> {
+    /// A saved snapshot, whose SHA-256 must be correct.
+    Snapshot(&'a Path),
+    /// A snapshot or a member's database. Its SHA-256 is ignored, and may be missing.
+    Unverified(&'a Path),
+    /// An open database, which has no SHA-256.
+    Image(&'a dyn Image),
 }
 
-/// Restore options that etcdutl does not have.
-#[derive(Default)]
-pub(crate) struct RestoreOptions {
-    pub(crate) source: RestoreSource,
-    /// Whether to treat an existing data directory as a mounted volume. The directory then counts
-    /// as empty if it holds only `lost+found` and the files of `ekd start`. A restore that runs as
-    /// root also chowns the new files to the directory's owner.
-    pub(crate) adopt_directory: bool,
+impl RestoreSource<'_> {
+    fn path(&self) -> &Path {
+        match self {
+            Self::Snapshot(path) | Self::Unverified(path) => path,
+            Self::Image(image) => image.path(),
+        }
+    }
 }
 
-impl RestoreOptions {
-    /// Like [`check_target`], with these options.
-    pub(crate) fn check_target(
-        &self,
-        storage: &dyn Storage,
-        plan: &Restore<'_>,
-    ) -> Result<(), RestoreError> {
-        Target::check(storage, plan, self.adopt_directory).map(drop)
-    }
-
-    /// Like [`restore`], with these options.
-    pub(crate) fn restore(
-        &self,
-        storage: &Arc<dyn Storage>,
-        plan: &Restore<'_>,
-    ) -> Result<Restored, RestoreError> {
-        let mut target = Target::check(&**storage, plan, self.adopt_directory)?;
-        let source = self.open_source(&**storage, plan)?;
-        build_member(storage, plan, &source, &mut target).inspect_err(|_| target.undo())
-    }
-
-    fn open_source(
-        &self,
-        storage: &dyn Storage,
-        plan: &Restore<'_>,
-    ) -> Result<Source, RestoreError> {
-        Ok(match &self.source {
-            RestoreSource::File => {
-                Source::File(SnapshotFile::open(storage, plan.snapshot, plan.skip_hash_check)?)
-            }
-            RestoreSource::Image(image) => Source::Image(image.clone()),
-        })
+impl fmt::Debug for RestoreSource<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.path().fmt(f)
     }
 }
 
@@ -196,7 +169,7 @@ impl From<bolt::Error> for RestoreError {
 
 /// Checks that the target directories are available. [`restore`] also does this first.
 pub fn check_target(storage: &dyn Storage, plan: &Restore<'_>) -> Result<(), RestoreError> {
-    RestoreOptions::default().check_target(storage, plan)
+    Target::check(storage, plan).map(drop)
 }
 
 /// Checks that a file ends with a SHA-256, as [`restore`] requires. This does not verify the hash.
@@ -208,13 +181,15 @@ pub(crate) fn expect_hash(storage: &dyn Storage, snapshot: &Path) -> Result<(), 
 ///
 /// On success, all files are durable. On failure, the unfinished files are removed.
 pub fn restore(storage: &Arc<dyn Storage>, plan: &Restore<'_>) -> Result<Restored, RestoreError> {
-    RestoreOptions::default().restore(storage, plan)
+    let mut target = Target::check(&**storage, plan)?;
+    let source = Source::open(&**storage, plan.source)?;
+    build_member(storage, plan, &source, &mut target).inspect_err(|_| target.undo())
 }
 
 fn build_member(
     storage: &Arc<dyn Storage>,
     plan: &Restore<'_>,
-    source: &Source,
+    source: &Source<'_>,
     target: &mut Target<'_>,
 ) -> Result<Restored, RestoreError> {
     let ids = plan.cluster.ids(plan.token)?;
@@ -236,7 +211,7 @@ fn build_member(
     let copy = target.create()?;
     source.copy_to(&*copy)?;
     let revision = update_database(copy.clone(), &target.db(), &members, plan)
-        .map_err(|error| blame_snapshot(error, plan.snapshot))?;
+        .map_err(|error| blame_snapshot(error, plan.source.path()))?;
 
     let metadata = Metadata { node_id: member_id, cluster_id };
     write_wal_and_snap(storage, &target.wal(), &target.snap(), metadata, &members, plan)?;

@@ -26,8 +26,8 @@ use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Progress};
 use crate::data_dir::layout;
 use crate::maintain::{
-    ClusterError, InitialCluster, PeerUrl, Release, Resolver, Restore, RestoreError, Restored,
-    SEGMENT_BYTES,
+    ClusterError, InitialCluster, PeerUrl, Release, Resolver, Restore, RestoreError, RestoreSource,
+    Restored, SEGMENT_BYTES,
 };
 use crate::recovery::preflight::{Decision, NewTarget, Request, TargetError};
 use crate::text::shell::quote_path;
@@ -231,13 +231,16 @@ fn plan<'a>(
     wal_dir: Option<&'a Path>,
 ) -> Restore<'a> {
     Restore {
-        snapshot,
+        source: match args.skip_hash_check {
+            true => RestoreSource::Unverified(snapshot),
+            false => RestoreSource::Snapshot(snapshot),
+        },
         name,
         cluster,
         token: &args.initial_cluster_token,
         data_dir,
         wal_dir,
-        skip_hash_check: args.skip_hash_check,
+        adopts_directory: false,
         bump_revision: args.bump_revision,
         release: Release::V3_7,
         segment_bytes: SEGMENT_BYTES,

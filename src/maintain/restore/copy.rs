@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::{Arc, mpsc};
 use std::thread;
 
-use super::RestoreError;
+use super::{RestoreError, RestoreSource};
 use crate::bolt::{Reader, trailer};
 use crate::disk::{self, Handle, Image, Lock, Open, Storage};
 
@@ -15,17 +15,28 @@ const COPY_CHUNK: u64 = 4 << 20;
 /// time, so a normal database has fewer unused bytes than this.
 const MAX_UNUSED: u64 = 32 << 20;
 
-pub(super) enum Source {
+pub(super) enum Source<'a> {
     File(SnapshotFile),
-    Image(Arc<dyn Image>),
+    Image(&'a dyn Image),
 }
 
-impl Source {
+impl<'a> Source<'a> {
+    pub(super) fn open(
+        storage: &dyn Storage,
+        source: RestoreSource<'a>,
+    ) -> Result<Self, RestoreError> {
+        Ok(match source {
+            RestoreSource::Snapshot(path) => Self::File(SnapshotFile::open(storage, path, false)?),
+            RestoreSource::Unverified(path) => Self::File(SnapshotFile::open(storage, path, true)?),
+            RestoreSource::Image(image) => Self::Image(image),
+        })
+    }
+
     /// Copies the database to an empty file and syncs it.
     pub(super) fn copy_to(&self, target: &dyn Handle) -> Result<(), RestoreError> {
         let image = match self {
             Self::File(file) => return file.copy_to(target),
-            Self::Image(image) => &**image,
+            Self::Image(image) => *image,
         };
         let end = useful_length(image)?;
         for offset in (0..end).step_by(COPY_CHUNK as usize) {

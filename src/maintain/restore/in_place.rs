@@ -18,7 +18,7 @@ use std::time::Duration;
 
 use super::separate_wal::{self, SeparateWal, wal_segments};
 use super::target::Target;
-use super::{Restore, RestoreError, RestoreOptions, Restored, build_member};
+use super::{Restore, RestoreError, Restored, Source, build_member};
 use crate::data_dir::{DataDir, layout};
 use crate::disk::{self, Exchange, Handle, Lock, Open, Storage, parent_of, unused_path};
 use crate::maintain::lock::{Access, LockError, lock_database};
@@ -103,46 +103,43 @@ pub(crate) fn undo_interrupted(
     separate_wal::undo(disk, data_dir, wal_dir)
 }
 
-impl RestoreOptions {
-    /// Restores into a data directory that may hold a member. Also returns the name under which the
-    /// old files are kept, in the data directory and in a separate WAL directory.
-    ///
-    /// [`Restore::wal_dir`] must be `None` if the WAL is in `member/wal`.
-    pub(crate) fn restore_in_place(
-        &self,
-        disk: &(impl Exchange + Clone + 'static),
-        plan: &Restore<'_>,
-    ) -> Result<(Restored, PathBuf), InPlaceError> {
-        let storage: Arc<dyn Storage> = Arc::new(disk.clone());
-        let (data_dir, member) = (plan.data_dir, plan.data_dir.join(layout::MEMBER));
-        let is_taken = |name: &Path| {
-            let mut directories = [data_dir].into_iter().chain(plan.wal_dir);
-            directories.any(|directory| disk.exists(&directory.join(name)).unwrap_or(false))
-        };
-        let old_name = unused_path(Path::new(layout::MEMBER), layout::OLD_SUFFIX, is_taken);
-        let source = self.open_source(disk, plan)?;
-        let build = |mut target: Target<'_>| {
-            let built = build_member(&storage, plan, &source, &mut target);
-            built.inspect_err(|_| target.undo())
-        };
-        let restored = match plan.wal_dir {
-            Some(wal_dir) => {
-                let target = separate_wal::target(disk, data_dir, wal_dir);
-                let owner = target.owner();
-                let restored = build(target)?;
-                SeparateWal { disk, data_dir, wal_dir, old_name: &old_name }.swap(owner)?;
-                restored
-            }
-            None if disk.exists(&member)? => {
-                let old = data_dir.join(&old_name);
-                let restored = build(Target::inside(disk, data_dir, &old))?;
-                swap(disk, &member, &old)?;
-                restored
-            }
-            None => build(Target::inside(disk, data_dir, &member))?,
-        };
-        Ok((restored, old_name))
-    }
+/// Restores into a data directory that may hold a member. Also returns the name under which the
+/// old files are kept, in the data directory and in a separate WAL directory.
+///
+/// [`Restore::wal_dir`] must be `None` if the WAL is in `member/wal`.
+pub(crate) fn restore_in_place(
+    disk: &(impl Exchange + Clone + 'static),
+    plan: &Restore<'_>,
+) -> Result<(Restored, PathBuf), InPlaceError> {
+    let storage: Arc<dyn Storage> = Arc::new(disk.clone());
+    let (data_dir, member) = (plan.data_dir, plan.data_dir.join(layout::MEMBER));
+    let is_taken = |name: &Path| {
+        let mut directories = [data_dir].into_iter().chain(plan.wal_dir);
+        directories.any(|directory| disk.exists(&directory.join(name)).unwrap_or(false))
+    };
+    let old_name = unused_path(Path::new(layout::MEMBER), layout::OLD_SUFFIX, is_taken);
+    let source = Source::open(disk, plan.source)?;
+    let build = |mut target: Target<'_>| {
+        let built = build_member(&storage, plan, &source, &mut target);
+        built.inspect_err(|_| target.undo())
+    };
+    let restored = match plan.wal_dir {
+        Some(wal_dir) => {
+            let target = separate_wal::target(disk, data_dir, wal_dir);
+            let owner = target.owner();
+            let restored = build(target)?;
+            SeparateWal { disk, data_dir, wal_dir, old_name: &old_name }.swap(owner)?;
+            restored
+        }
+        None if disk.exists(&member)? => {
+            let old = data_dir.join(&old_name);
+            let restored = build(Target::inside(disk, data_dir, &old))?;
+            swap(disk, &member, &old)?;
+            restored
+        }
+        None => build(Target::inside(disk, data_dir, &member))?,
+    };
+    Ok((restored, old_name))
 }
 
 /// Exchanges `member` with the restored directory `other`.

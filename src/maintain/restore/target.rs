@@ -125,8 +125,8 @@ impl<'s> Target<'s> {
     pub(super) fn check(
         storage: &'s dyn Storage,
         plan: &Restore<'_>,
-        adopt: bool,
     ) -> Result<Self, RestoreError> {
+        let adopt = plan.adopts_directory;
         let data_dir = clean(plan.data_dir);
         let mut target = Self {
             requested: plan.data_dir.to_owned(),

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::{Content, Decision, InPlaceTarget, NewTarget};
 use crate::inspect::{OpenError, Opening};
 use crate::maintain::{
-    InPlaceError, OnDisk, Restore, RestoreError, RestoreOptions, RestoreSource, Restored, Storage,
+    self, InPlaceError, OnDisk, Restore, RestoreError, RestoreSource, Restored, Storage,
 };
 use crate::recovery::source::Source;
 
@@ -39,8 +39,7 @@ impl CheckedSource {
         decision: &Decision,
     ) -> Result<Restored, RestoreError> {
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-        let plan = self.complete(target.plan(), decision);
-        self.options(target.adopts_directory()).restore(&storage, &plan)
+        maintain::restore(&storage, &self.complete(target.plan(), decision))
     }
 
     /// Also returns the name under which the old files are kept. The paths in `plan` are ignored.
@@ -52,26 +51,28 @@ impl CheckedSource {
     ) -> Result<(Restored, PathBuf), InPlaceError> {
         let (data_dir, wal_dir) = (target.data_dir(), target.separate_wal());
         let plan = Restore { data_dir, wal_dir, ..self.complete(plan, decision) };
-        self.options(true).restore_in_place(&OnDisk::default(), &plan)
+        maintain::restore_in_place(&OnDisk::default(), &plan)
     }
 
     fn complete<'a>(&'a self, plan: &Restore<'a>, decision: &'a Decision) -> Restore<'a> {
-        let (snapshot, skip_hash_check) = match self {
-            // Opening the source has verified the hash.
-            Self::Opened(source) => (source.database_file(), true),
-            Self::AsEtcdutl(path) => (&**path, plan.skip_hash_check),
+        let source = match (self, plan.source) {
+            (Self::Opened(source), _) => source.for_restore(),
+            (Self::AsEtcdutl(path), RestoreSource::Unverified(_)) => {
+                RestoreSource::Unverified(path)
+            }
+            (Self::AsEtcdutl(path), _) => RestoreSource::Snapshot(path),
         };
         let Decision { bump, token } = decision;
-        Restore { snapshot, skip_hash_check, token, bump_revision: *bump, ..*plan }
+        Restore { source, token, bump_revision: *bump, ..*plan }
     }
+}
 
-    fn options(&self, adopt_directory: bool) -> RestoreOptions {
-        let replayed = match self {
-            Self::Opened(source) => source.replayed(),
-            Self::AsEtcdutl(_) => None,
-        };
-        let source =
-            replayed.map_or(RestoreSource::File, |it| RestoreSource::Image(it.image.clone()));
-        RestoreOptions { source, adopt_directory }
+impl Source {
+    /// Returns the database with its WAL applied. Opening the source has verified the hash.
+    pub(crate) fn for_restore(&self) -> RestoreSource<'_> {
+        match self.replayed() {
+            Some(replayed) => RestoreSource::Image(&*replayed.image),
+            None => RestoreSource::Unverified(self.database_file()),
+        }
     }
 }

@@ -11,7 +11,7 @@ use rustix::process::{FlockType, fcntl_getlk, geteuid};
 use crate::data_dir::{LOCK_FILE, layout};
 use crate::disk::{OnDisk, Storage as _, parent_of};
 use crate::maintain::{
-    InPlaceError, Marker, Occupant, Restore, RestoreError, RestoreOptions, expect_stopped,
+    InPlaceError, Marker, Occupant, Restore, RestoreError, check_target, expect_stopped,
     undo_interrupted,
 };
 
@@ -49,7 +49,6 @@ pub(crate) enum TargetError {
 /// The free directories of one new member.
 pub(crate) struct NewTarget<'a> {
     plan: Restore<'a>,
-    adopts_directory: bool,
 }
 
 impl<'a> NewTarget<'a> {
@@ -65,18 +64,13 @@ impl<'a> NewTarget<'a> {
     }
 
     fn check_free(plan: Restore<'a>, adopts_directory: bool) -> Result<Self, TargetError> {
-        let options =
-            RestoreOptions { adopt_directory: adopts_directory, ..RestoreOptions::default() };
-        options.check_target(&OnDisk::default(), &plan)?;
-        Ok(Self { plan, adopts_directory })
+        let plan = Restore { adopts_directory, ..plan };
+        check_target(&OnDisk::default(), &plan)?;
+        Ok(Self { plan })
     }
 
     pub(crate) fn plan(&self) -> &Restore<'a> {
         &self.plan
-    }
-
-    pub(super) fn adopts_directory(&self) -> bool {
-        self.adopts_directory
     }
 }
 

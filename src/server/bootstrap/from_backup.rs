@@ -14,7 +14,7 @@ use crate::data_dir::layout;
 use crate::disk::{self, AtomicFile, Storage};
 use crate::input::Input;
 use crate::inspect::Opening;
-use crate::maintain::{self, InitialCluster, Restore, RestoreOptions, RestoreSource};
+use crate::maintain::{self, InitialCluster, Restore};
 use crate::pb::write::Release;
 use crate::recovery;
 use crate::recovery::source::{self, Checks, Source, SourceError, Usage};
@@ -101,21 +101,18 @@ fn restore(source: &Source, storage: &Arc<dyn Storage>, options: &Options) -> Re
     let pairs: Vec<String> = peer_urls.iter().map(|url| format!("{name}={url}")).collect();
     let cluster = InitialCluster::parse(&pairs.join(","))?;
     let plan = Restore {
-        snapshot: source.database_file(),
+        source: source.for_restore(),
         name,
         cluster: &cluster,
         token,
         data_dir: &options.data_dir,
         wal_dir: None,
-        // The checks have verified it.
-        skip_hash_check: true,
+        adopts_directory: false,
         bump_revision: 0,
         release: Release::V3_7,
         segment_bytes: options.segment_bytes,
     };
-    let source = source.replayed().map(|it| RestoreSource::Image(it.image.clone()));
-    RestoreOptions { source: source.unwrap_or_default(), ..RestoreOptions::default() }
-        .restore(storage, &plan)?;
+    maintain::restore(storage, &plan)?;
     Ok(())
 }
 

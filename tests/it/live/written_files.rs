@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use etcdkit::disk::{OnDisk, Open, Storage};
 use etcdkit::maintain::{
-    InitialCluster, PeerUrl, Resolver, Restore, Restored, SEGMENT_BYTES, restore,
+    InitialCluster, PeerUrl, Resolver, Restore, RestoreSource, Restored, SEGMENT_BYTES, restore,
 };
 use etcdkit::pb::etcdserverpb::{
     CompactionRequest, DeleteRangeRequest, HashKvRequest, InternalRaftRequest, LeaseGrantRequest,
@@ -283,13 +283,13 @@ fn restored(dir: &Path, peer: &str) -> Restored {
     let resolver = Resolver { lookup: &nobody, patience: Duration::ZERO };
     cluster.verify("m0", &urls, &resolver).unwrap();
     let plan = Restore {
-        snapshot: &source,
+        source: RestoreSource::Snapshot(&source),
         name: "m0",
         cluster: &cluster,
         token: "etcd-cluster",
         data_dir: dir,
         wal_dir: None,
-        skip_hash_check: false,
+        adopts_directory: false,
         bump_revision: 1000,
         release: Release::V3_7,
         segment_bytes: SEGMENT_BYTES,

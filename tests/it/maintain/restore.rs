@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Barrier, Mutex, Once};
 
 use etcdkit::maintain::{
-    InitialCluster, Occupant, Release, Restore, RestoreError, Restored, restore,
+    InitialCluster, Occupant, Release, Restore, RestoreError, RestoreSource, Restored, restore,
 };
 use etcdkit::testing::bolt::{Bulk, Db, Options, check};
 use etcdkit::testing::disk::simulator::{Fault, Random, each_seed};
@@ -58,19 +58,25 @@ fn run_in(
     let (snapshot, data_dir) = (dir.join("s.db"), dir.join("data"));
     let cluster = InitialCluster::parse(CLUSTER).unwrap();
     let mut plan = Restore {
-        snapshot: &snapshot,
+        source: RestoreSource::Snapshot(&snapshot),
         name: "m1",
         cluster: &cluster,
         token: "tok1",
         data_dir: &data_dir,
         wal_dir: None,
-        skip_hash_check: false,
+        adopts_directory: false,
         bump_revision: 0,
         release: Release::V3_6,
         segment_bytes: 4096,
     };
     change(&mut plan);
     restore(storage, &plan)
+}
+
+fn skip_hash_check(plan: &mut Restore<'_>) {
+    if let RestoreSource::Snapshot(path) = plan.source {
+        plan.source = RestoreSource::Unverified(path);
+    }
 }
 
 fn rows(storage: &Arc<dyn Storage>, bucket: &str) -> Vec<(Vec<u8>, Vec<u8>)> {
@@ -226,7 +232,7 @@ fn rejected_restore_leaves_nothing() {
     }
     for content in [bare, flipped] {
         let (_, storage) = with_snapshot(&content);
-        run(&storage, |plan| plan.skip_hash_check = true).unwrap();
+        run(&storage, skip_hash_check).unwrap();
         assert_whole(&storage);
     }
     let storage: Arc<dyn Storage> = Arc::new(InMemory::new());

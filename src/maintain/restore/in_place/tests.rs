@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::*;
 use crate::disk::Simulator;
 use crate::disk::simulator::{Fault, each_seed};
-use crate::maintain::{InitialCluster, Release, restore};
+use crate::maintain::{InitialCluster, Release, RestoreSource, restore};
 
 const SNAPSHOT: &[u8] =
     include_bytes!("../../../../tests/fixtures/bolt/compacted-3.6.14.snapshot.db");
@@ -19,13 +19,13 @@ fn with_plan<T>(
     run: impl Fn(&Restore<'_>) -> T,
 ) -> T {
     run(&Restore {
-        snapshot: Path::new("/backup"),
+        source: RestoreSource::Snapshot(Path::new("/backup")),
         name: "m",
         cluster: &InitialCluster::parse("m=http://m:2380").unwrap(),
         token: &bump_revision.to_string(),
         data_dir: Path::new(data_dir),
         wal_dir: wal_dir.map(Path::new),
-        skip_hash_check: false,
+        adopts_directory: false,
         bump_revision,
         release: Release::V3_7,
         segment_bytes: 4096,
@@ -46,9 +46,7 @@ fn prepared(seed: u64) -> Simulator {
 }
 
 fn replace(disk: &Simulator) -> Result<(), InPlaceError> {
-    with_plan("/data", None, 7, |plan| {
-        RestoreOptions::default().restore_in_place(disk, plan).map(drop)
-    })
+    with_plan("/data", None, 7, |plan| restore_in_place(disk, plan).map(drop))
 }
 
 fn files(disk: &Simulator, member: &str) -> Files {
@@ -85,7 +83,7 @@ fn prepared_with_separate_wal(seed: u64) -> Simulator {
 
 fn replace_both(disk: &Simulator) -> Result<(), InPlaceError> {
     undo_interrupted(disk, Path::new("/data"), Some(Path::new("/log")))?;
-    let restore = |plan: &Restore<'_>| RestoreOptions::default().restore_in_place(disk, plan);
+    let restore = |plan: &Restore<'_>| restore_in_place(disk, plan);
     with_plan("/data", Some("/log"), 7, restore).map(drop)
 }
 
