@@ -4,6 +4,8 @@ use std::fmt;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use h2::Reason;
+
 pub(super) use super::Code;
 use super::rpc::rpc_errors;
 use crate::excerpt::Url;
@@ -33,6 +35,7 @@ impl fmt::Display for Outcome {
 
 /// Why one attempt at one endpoint failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
 pub enum Cause {
     /// The endpoint is not a valid address.
     #[error("{0}")]
@@ -46,9 +49,15 @@ pub enum Cause {
     /// The connection was not established within this time.
     #[error("could not connect within {}", seconds(.0))]
     ConnectTimedOut(Duration),
-    /// Another socket error, or a failure of the HTTP proxy.
+    /// Another socket error.
     #[error("{0}")]
     Socket(String),
+    /// The HTTP proxy failed, or its URL is invalid.
+    #[error("proxy {0}")]
+    Proxy(String),
+    /// Another member answers, or may answer, at the address of a container or a Pod.
+    #[error("{0}")]
+    OtherMember(String),
     /// The server accepted the connection but sent nothing for this long.
     #[error("accepted the connection but sent nothing for {}", seconds(.0))]
     Silent(Duration),
@@ -73,9 +82,16 @@ pub enum Cause {
     /// The server certificate is not valid yet. Holds the date if it is known.
     #[error("the server certificate is not valid yet{}", dated(.0))]
     NotYetValid(Option<String>),
-    /// The server rejected the client certificate, or requires one.
+    /// The server rejected the client certificate.
     #[error("client certificate rejected: {0}")]
     ClientCertificate(String),
+    /// The server requires a client certificate, and got none.
+    #[error("client certificate rejected: the server asked for one and none was configured")]
+    NoClientCertificate,
+    /// The server closed the connection without a TLS alert. A port forwarder without a backend
+    /// does so too.
+    #[error("tls: it closed the connection during the handshake")]
+    HandshakeClosed,
     /// Another TLS error.
     #[error("tls: {0}")]
     Tls(String),
@@ -86,8 +102,8 @@ pub enum Cause {
     #[error("connection lost: {0}")]
     Lost(String),
     /// The server reset the stream with this HTTP/2 error code. The connection stays open.
-    #[error("the server ended the call (RST_STREAM, {0})")]
-    Reset(String),
+    #[error("the server ended the call (RST_STREAM, {:?})", Reason::from(*.0))]
+    Reset(u32),
     /// The server reported with GOAWAY or REFUSED_STREAM that it did not process the request.
     #[error("the server did not process the request: {0}")]
     Unprocessed(String),
@@ -112,21 +128,26 @@ pub enum Cause {
 impl Cause {
     /// Returns whether the client may have ended the handshake because of the server's certificate.
     pub(crate) fn is_bad_server_certificate(&self) -> bool {
-        match self {
+        matches!(
+            self,
             Self::WrongName { .. }
-            | Self::UnknownAuthority
-            | Self::Expired(_)
-            | Self::NotYetValid(_) => true,
-            // A port forwarder without a backend also closes the connection during the handshake.
-            Self::Tls(_) => !self.is_closed_handshake(),
-            _ => false,
-        }
+                | Self::UnknownAuthority
+                | Self::Expired(_)
+                | Self::NotYetValid(_)
+                | Self::Tls(_)
+        )
+    }
+
+    /// Returns whether the server rejected the client certificate, or its absence.
+    pub(crate) fn is_bad_client_certificate(&self) -> bool {
+        matches!(self, Self::ClientCertificate(_) | Self::NoClientCertificate)
     }
 
     /// Returns whether a server answered, but the two sides did not agree on TLS.
     pub(crate) fn is_tls_failure(&self) -> bool {
         self.is_bad_server_certificate()
-            || matches!(self, Self::ClientCertificate(_) | Self::SpeaksTls | Self::SpeaksPlaintext)
+            || self.is_bad_client_certificate()
+            || matches!(self, Self::SpeaksTls | Self::SpeaksPlaintext)
     }
 }
 
@@ -256,7 +277,7 @@ pub enum Error {
     RequestTooLarge { size: usize, limit: usize },
     /// The reply is invalid, or exceeds [`Config::max_reply`](super::Config::max_reply).
     #[error("{}: {reason}", Url::new(endpoint))]
-    Reply { endpoint: String, reason: String, outcome: Outcome },
+    Reply { endpoint: String, code: Code, reason: String, outcome: Outcome },
     /// The login failed, so the request was not applied.
     #[error("{0}")]
     Login(Box<Error>),
@@ -350,15 +371,12 @@ impl Error {
         match self {
             Self::Status { status, .. } => status.upstream_code(),
             Self::Lost { failure: Failure { cause: Cause::Reset(reason), .. }, .. } => {
-                reset_code(reason)
+                reset_code(Reason::from(*reason))
             }
             Self::Unreachable(_) | Self::Lost { .. } => Code::Unavailable,
             Self::Deadline { .. } => Code::DeadlineExceeded,
             Self::RequestTooLarge { .. } => Code::ResourceExhausted,
-            Self::Reply { reason, .. } if reason.starts_with(rpc_errors::MESSAGE_TOO_LARGE) => {
-                Code::ResourceExhausted
-            }
-            Self::Reply { .. } => Code::Internal,
+            Self::Reply { code, .. } => *code,
             Self::Login(error) => error.code(),
             Self::Config(_) => Code::InvalidArgument,
             Self::OldCluster { .. }
@@ -403,8 +421,9 @@ impl Error {
             Self::Status { status, .. } => status.upstream_text(),
             Self::Unreachable(_) | Self::Deadline { .. } => "context deadline exceeded".to_owned(),
             Self::Lost { failure: Failure { cause: Cause::Reset(reason), .. }, .. } => format!(
-                "rpc error: code = {} desc = stream terminated by RST_STREAM with error code: {reason}",
-                reset_code(reason)
+                "rpc error: code = {} desc = stream terminated by RST_STREAM with error code: {:?}",
+                self.code(),
+                Reason::from(*reason)
             ),
             Self::Lost { failure, .. } => {
                 format!("rpc error: code = Unavailable desc = {}", failure.cause)
@@ -412,9 +431,7 @@ impl Error {
             Self::RequestTooLarge { .. } => {
                 format!("rpc error: code = ResourceExhausted desc = {self}")
             }
-            Self::Reply { reason, .. } => {
-                format!("rpc error: code = {} desc = {reason}", self.code())
-            }
+            Self::Reply { code, reason, .. } => format!("rpc error: code = {code} desc = {reason}"),
             Self::Login(error) => error.upstream_text(),
             Self::Config(_)
             | Self::MixedClusters(_)
@@ -452,11 +469,11 @@ impl Error {
 }
 
 /// Maps the reason of a stream reset to a status code, as grpc-go does.
-fn reset_code(reason: &str) -> Code {
+fn reset_code(reason: Reason) -> Code {
     match reason {
-        "CANCEL" => Code::Canceled,
-        "ENHANCE_YOUR_CALM" | "FLOW_CONTROL_ERROR" => Code::ResourceExhausted,
-        "INADEQUATE_SECURITY" => Code::PermissionDenied,
+        Reason::CANCEL => Code::Canceled,
+        Reason::ENHANCE_YOUR_CALM | Reason::FLOW_CONTROL_ERROR => Code::ResourceExhausted,
+        Reason::INADEQUATE_SECURITY => Code::PermissionDenied,
         _ => Code::Internal,
     }
 }

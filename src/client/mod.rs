@@ -100,6 +100,5 @@ pub use transport::dial::Peer;
 pub use transport::endpoint::Endpoint;
 pub(crate) use transport::endpoint::remove_logins;
 pub use transport::proxy::Proxy;
-pub(crate) use transport::tls::NO_CLIENT_CERTIFICATE;
 pub(crate) use watch::{ConnectionId, PinnedWatch};
 pub use watch::{WatchError, Watcher};

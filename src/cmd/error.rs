@@ -49,6 +49,8 @@ pub(crate) enum ErrorKind {
     ConditionFailed,
     /// Servers rejected the request with these messages.
     Rejected(Vec<String>),
+    /// The address of a container or a Pod leads to another member.
+    OtherMember,
 }
 
 impl Error {

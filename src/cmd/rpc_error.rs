@@ -3,20 +3,27 @@
 use super::config::connection::Setting;
 use super::{Error, ErrorKind};
 use crate::analysis::SourceError;
-use crate::client::{self, Cause, Code, NO_CLIENT_CERTIFICATE, Outcome, WatchError};
+use crate::client::{self, Cause, Code, Outcome, WatchError};
 use crate::inspect::HistoryError;
 use crate::ops::analysis::AnalysisError;
 use crate::pb::errors;
 
 impl From<&client::Error> for Error {
     fn from(error: &client::Error) -> Self {
-        let messages = error.failures().into_iter().filter_map(|failure| match failure.cause {
+        let failures = error.failures();
+        let is_misrouted = failures.iter().any(|it| matches!(it.cause, Cause::OtherMember(_)));
+        let messages = failures.into_iter().filter_map(|failure| match failure.cause {
             Cause::Status(status) => Some(status.message),
             _ => None,
         });
+        let kind = if is_misrouted {
+            ErrorKind::OtherMember
+        } else {
+            ErrorKind::Rejected(messages.collect())
+        };
         Self::new(error)
             .with_compat_text(error.upstream_text())
-            .with_kind(ErrorKind::Rejected(messages.collect()))
+            .with_kind(kind)
             .hints(hint(error))
             .suspect(suspects(error))
     }
@@ -34,6 +41,8 @@ pub(crate) fn suspects(error: &client::Error) -> &'static [Setting] {
                 | Cause::Refused
                 | Cause::ConnectTimedOut(_)
                 | Cause::Socket(_)
+                | Cause::Proxy(_)
+                | Cause::OtherMember(_)
                 | Cause::Silent(_)
                 | Cause::NotHttp2(_)
         )
@@ -213,9 +222,7 @@ fn hint(error: &client::Error) -> Option<&'static str> {
             "use one of the certificate's names in --endpoints, or pass it with \
              --tls-server-name",
         ),
-        Cause::ClientCertificate(text) if text == NO_CLIENT_CERTIFICATE => {
-            Some("pass a client certificate with --cert and --key")
-        }
+        Cause::NoClientCertificate => Some("pass a client certificate with --cert and --key"),
         Cause::ClientCertificate(_) => Some(
             "--cert must allow clientAuth and be signed by a CA in the server's --trusted-ca-file",
         ),

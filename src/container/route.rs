@@ -2,7 +2,6 @@
 //!
 //! The client asks before every connection, so a route follows a restart or a replacement.
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -37,8 +36,6 @@ pub(crate) struct Route {
     link: Mutex<Link>,
     unconfirmed: Unconfirmed,
     warned: Once,
-    /// This is not in `link`, whose lock is held while a program runs.
-    leads_to_other_etcd: AtomicBool,
 }
 
 #[derive(Debug)]
@@ -63,13 +60,7 @@ impl Route {
         let updated = Instant::now();
         let link =
             Link { service: service.clone(), logged: None, updated, address: None, forward: None };
-        Self {
-            service,
-            link: Mutex::new(link),
-            unconfirmed,
-            warned: Once::new(),
-            leads_to_other_etcd: false.into(),
-        }
+        Self { service, link: Mutex::new(link), unconfirmed, warned: Once::new() }
     }
 
     fn link(&self) -> MutexGuard<'_, Link> {
@@ -78,18 +69,7 @@ impl Route {
 
     /// Returns the address to connect to. This call blocks while it runs a program.
     pub(crate) fn address(&self) -> Result<Address, Error> {
-        self.link().recent_address(MAX_AGE).inspect_err(|_| self.set_other_etcd(false))
-    }
-
-    /// Returns whether the latest check of the address found, or refused to risk, another member there.
-    ///
-    /// The client's public `Cause` cannot get a new variant, so the route keeps this fact.
-    pub(crate) fn leads_to_other_etcd(&self) -> bool {
-        self.leads_to_other_etcd.load(Ordering::Relaxed)
-    }
-
-    fn set_other_etcd(&self, is_other: bool) {
-        self.leads_to_other_etcd.store(is_other, Ordering::Relaxed);
+        self.link().recent_address(MAX_AGE)
     }
 
     /// Examines a new connection from our port `client` to `address`. This call can block.
@@ -152,12 +132,6 @@ impl Guess {
     ///
     /// Fails if it is another member.
     pub(crate) fn check(&self, found: &Identity) -> Result<bool, Error> {
-        let verdict = self.compare(found);
-        self.route.set_other_etcd(matches!(verdict, Err(Error::OtherMember { .. })));
-        verdict
-    }
-
-    fn compare(&self, found: &Identity) -> Result<bool, Error> {
         let link = &mut *self.route.link();
         let Service { workload, identity, read_log, .. } = &link.service;
         // Two servers on one host cannot have the same client URLs. Those of two engines can.
@@ -190,7 +164,6 @@ impl Guess {
         let doubt =
             format!("cannot confirm that the etcd at {} is that of {workload}", self.address);
         let Unconfirmed::Warn(warn) = unconfirmed else {
-            self.route.set_other_etcd(true);
             return Err(format!("{doubt}, so no change was sent"));
         };
         warned.call_once(|| warn(&doubt));

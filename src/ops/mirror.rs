@@ -276,6 +276,8 @@ fn is_outage(error: &Error) -> bool {
                 | Cause::ConnectTimedOut(_)
                 | Cause::Silent(_)
                 | Cause::Socket(_)
+                | Cause::Proxy(_)
+                | Cause::OtherMember(_)
                 | Cause::Lost(_)
                 | Cause::Reset(_)
                 | Cause::Unprocessed(_)

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::members::Topology;
-use crate::client::{Client, Error, Outcome};
+use crate::client::{Cause, Client, Error, Outcome};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     MemberListRequest, MemberListResponse, MemberPromoteRequest, MemberPromoteResponse,
@@ -65,9 +65,9 @@ async fn leader_endpoint(client: &Client) -> Option<String> {
 /// Returns whether a retry may succeed. For example, etcd returns "unhealthy cluster" only until
 /// its members have been connected for five seconds.
 pub(crate) fn is_temporary(error: &Error) -> bool {
-    let text = error.to_string();
     let rejections = [errors::UNHEALTHY, errors::NO_LEADER, errors::LEARNER_NOT_READY];
-    rejections.iter().any(|rejection| text.contains(rejection))
+    let is_rejection = |cause: &Cause| matches!(cause, Cause::Status(status) if rejections.iter().any(|it| status.message.contains(it)));
+    error.failures().iter().any(|failure| is_rejection(&failure.cause))
         || is_unanswered(error)
         || matches!(error, Error::Deadline { .. })
 }

@@ -2,7 +2,7 @@
 
 use std::error::Error as _;
 
-use crate::client::error::{Cause, Error, Failure, Outcome, Status};
+use crate::client::error::{Cause, Code, Error, Failure, Outcome, Status};
 use crate::client::rpc::rpc_errors;
 use crate::client::transport::conn::Broken;
 
@@ -20,7 +20,7 @@ pub(crate) enum AttemptError {
     /// The request was not sent, because a member may be unable to apply it.
     ClusterTooOld { method: &'static str, needed: u64, found: Option<u64> },
     /// The reply was invalid or too large. `outcome` applies if the request was a write.
-    Reply { reason: String, outcome: Outcome },
+    Reply { code: Code, reason: String, outcome: Outcome },
 }
 
 impl AttemptError {
@@ -31,7 +31,8 @@ impl AttemptError {
 
     /// A reply that violates the gRPC protocol.
     pub(super) fn protocol(reason: &str) -> Self {
-        Self::Reply { reason: format!("invalid gRPC reply: {reason}"), outcome: Outcome::Unknown }
+        let reason = format!("invalid gRPC reply: {reason}");
+        Self::Reply { code: Code::Internal, reason, outcome: Outcome::Unknown }
     }
 
     /// Converts the error of a generated client whose receive limit is `max_reply`.
@@ -43,17 +44,18 @@ impl AttemptError {
             return error.clone();
         }
         let message = status.message();
-        let reason = if status.code() == tonic::Code::OutOfRange {
+        let (code, reason) = if status.code() == tonic::Code::OutOfRange {
             // Use grpc-go's wording, which scripts match. The size is only in tonic's message text.
             let size = message.split(' ').find(|word| word.parse::<u64>().is_ok()).unwrap_or("?");
-            format!("{} ({size} vs. {max_reply})", rpc_errors::MESSAGE_TOO_LARGE)
+            let reason = format!("{} ({size} vs. {max_reply})", rpc_errors::MESSAGE_TOO_LARGE);
+            (Code::ResourceExhausted, reason)
         } else if message.starts_with("failed to decode Protobuf") {
-            format!("the reply does not decode: {message}")
+            (Code::Internal, format!("the reply does not decode: {message}"))
         } else {
             return Self::protocol(message);
         };
         // A server sends a reply message only after it has applied the request.
-        Self::Reply { reason, outcome: Outcome::Applied }
+        Self::Reply { code, reason, outcome: Outcome::Applied }
     }
 
     /// Returns the server's error message without the `etcdserver: ` prefix.
@@ -79,7 +81,7 @@ impl AttemptError {
         let endpoint = endpoint.to_owned();
         match self {
             Self::Status(status) => Error::Status { endpoint, status, outcome },
-            Self::Reply { reason, .. } => Error::Reply { endpoint, reason, outcome },
+            Self::Reply { code, reason, .. } => Error::Reply { endpoint, code, reason, outcome },
             Self::ClusterTooOld { method, needed, found } => Error::ClusterTooOld {
                 method,
                 needed: format!("3.{needed}"),

@@ -219,7 +219,9 @@ pub(crate) fn is_own_deadline(deadline: Option<Instant>, error: &AttemptError) -
             Code::Unknown => rpc_errors::bare(message).starts_with("context "),
             _ => false,
         },
-        AttemptError::Broken(Broken { cause: Cause::Reset(reason), .. }) => reason == "CANCEL",
+        AttemptError::Broken(Broken { cause: Cause::Reset(reason), .. }) => {
+            h2::Reason::from(*reason) == h2::Reason::CANCEL
+        }
         _ => false,
     }
 }

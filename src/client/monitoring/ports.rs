@@ -22,12 +22,6 @@ impl Client {
         Some(&self.core.balancer.shared.route(&Endpoint::parse(endpoint, false))?.service)
     }
 
-    /// Returns whether another member answered at the guessed address of a container or a Pod.
-    pub(crate) fn leads_to_other_etcd(&self, endpoint: &str) -> bool {
-        let route = self.core.balancer.shared.route(&Endpoint::parse(endpoint, false));
-        route.is_some_and(|route| route.leads_to_other_etcd())
-    }
-
     /// Connects to a port, and returns its TLS handshake if it makes one before `deadline`.
     ///
     /// The server gets no client certificate and no request.

@@ -25,7 +25,7 @@ use super::conn::{self, Conn, Health, Times};
 use super::dial::{Peer, answers_to_tls, dial};
 use super::endpoint::Endpoint;
 use super::proxy::Proxy;
-use super::tls::{CLOSED_AFTER_CERTIFICATE, NO_CLIENT_CERTIFICATE, Trust};
+use super::tls::Trust;
 use crate::client::config::Identity;
 use crate::client::error::{Cause, Failure};
 use crate::client::state::tasks::Tasks;
@@ -332,7 +332,7 @@ impl Channel {
         let has_certificate = self.shared.trust.has_certificate();
         let stream = match dial(&self.endpoint, &self.shared, || {}).await {
             Ok((stream, _)) => stream,
-            Err(cause) => return matches!(cause, Cause::ClientCertificate(_)).then_some(cause),
+            Err(cause) => return cause.is_bad_client_certificate().then_some(cause),
         };
         let end = match conn::open(stream, self.shared.times, has_certificate).await {
             Ok((conn, driver)) => tokio::select! {
@@ -341,11 +341,13 @@ impl Channel {
             },
             Err(cause) => cause,
         };
-        let text = if has_certificate { CLOSED_AFTER_CERTIFICATE } else { NO_CLIENT_CERTIFICATE };
         match end {
-            Cause::ClientCertificate(_) => Some(end),
-            Cause::Lost(_) => Some(Cause::ClientCertificate(text.to_owned())),
-            _ => None,
+            Cause::Lost(_) if has_certificate => {
+                let reason = "the server closed the connection after receiving it";
+                Some(Cause::ClientCertificate(reason.to_owned()))
+            }
+            Cause::Lost(_) => Some(Cause::NoClientCertificate),
+            _ => end.is_bad_client_certificate().then_some(end),
         }
     }
 
@@ -410,6 +412,8 @@ fn never_worked(cause: &Cause) -> bool {
             | Cause::SpeaksPlaintext
             | Cause::NotHttp2(_)
             | Cause::ClientCertificate(_)
+            | Cause::NoClientCertificate
+            | Cause::HandshakeClosed
             | Cause::Tls(_)
     )
 }

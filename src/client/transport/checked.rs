@@ -55,7 +55,7 @@ pub(super) async fn check(
         let verdict = run_on_thread(move || guess.check(&found)).await;
         verdict
             .map_err(|it| Cause::Socket(it.to_string()))?
-            .map_err(|it| Cause::Socket(it.to_string()))
+            .map_err(|it| Cause::OtherMember(it.to_string()))
     };
     let is_unconfirmed = async {
         if let Some(found) = ask_entry(&stub).await? {
@@ -80,7 +80,7 @@ pub(super) async fn check(
     };
     let limit = dialing.times.connect;
     if timeout(limit, is_unconfirmed).await.map_err(|_| Cause::Silent(limit))?? {
-        guess.accept_unconfirmed().map_err(Cause::Socket)?;
+        guess.accept_unconfirmed().map_err(Cause::OtherMember)?;
     }
     Ok(Checked(conn))
 }

@@ -312,7 +312,7 @@ impl Shared {
             || reset.is_some_and(|reason| reason == Reason::REFUSED_STREAM);
         let cause = match (self.end.get(), error.get_io()) {
             _ if unprocessed => Cause::Unprocessed(error.to_string()),
-            _ if reset.is_some() => Cause::Reset(format!("{:?}", reset.unwrap_or(Reason::CANCEL))),
+            _ if reset.is_some() => Cause::Reset(reset.unwrap_or(Reason::CANCEL).into()),
             // Prefer a recorded protocol or TLS error, which is more specific than the `h2` error.
             (Some(cause), _) => cause.clone(),
             (None, Some(io)) => Cause::Lost(lost_text(io)),
@@ -640,6 +640,6 @@ mod tests {
         );
         server.unwrap_err();
         let cause = failure(Stream::Tls(Box::new(client.unwrap()), true)).await;
-        assert_eq!(cause, Cause::ClientCertificate(tls::NO_CLIENT_CERTIFICATE.to_owned()));
+        assert_eq!(cause, Cause::NoClientCertificate);
     }
 }

@@ -115,14 +115,14 @@ pub(crate) async fn dial(
                 && asked.load(Ordering::Relaxed)
                 && !trust.has_certificate() =>
         {
-            Err(Cause::ClientCertificate(tls::NO_CLIENT_CERTIFICATE.to_owned()))
+            Err(Cause::NoClientCertificate)
         }
         Ok(Err(error)) => match handshake_cause(&error, trust.has_certificate()) {
             // A plaintext etcd closes the connection when it receives a TLS hello.
-            cause if cause.is_closed_handshake() => {
+            Cause::HandshakeClosed => {
                 let by = by.min(Instant::now() + Duration::from_secs(2));
                 let plain = answers_to_plaintext(endpoint, dialing, by, limit).await;
-                Err(if plain { Cause::SpeaksPlaintext } else { cause })
+                Err(if plain { Cause::SpeaksPlaintext } else { Cause::HandshakeClosed })
             }
             cause => Err(cause),
         },
@@ -206,18 +206,6 @@ async fn routed(
     let guess =
         guess.map_err(|_| Cause::ConnectTimedOut(limit))?.map_err(|it| socket_cause(&it))?;
     Ok((Stream::Tcp(stream), guess.map_err(Cause::Socket)?))
-}
-
-/// The message for a server that closes the connection without a TLS alert.
-const CLOSED: &str = "it closed the connection during the handshake";
-
-// A handshake that the server closed is recognized by its message, because a new `Cause` variant
-// would break the public API.
-impl Cause {
-    /// Returns whether the server closed the connection during the TLS handshake.
-    pub(crate) fn is_closed_handshake(&self) -> bool {
-        matches!(self, Self::Tls(text) if text == CLOSED)
-    }
 }
 
 /// Returns whether an endpoint answers a plaintext HTTP/2 preface with a SETTINGS frame.
@@ -311,9 +299,7 @@ fn socket_cause(error: &io::Error) -> Cause {
 
 fn handshake_cause(error: &io::Error, has_certificate: bool) -> Cause {
     tls::cause(error, has_certificate).unwrap_or_else(|| match error.kind() {
-        io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset => {
-            Cause::Tls(CLOSED.to_owned())
-        }
+        io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset => Cause::HandshakeClosed,
         _ => Cause::Socket(io_text(error)),
     })
 }

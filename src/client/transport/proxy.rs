@@ -14,15 +14,6 @@ use tokio::net::TcpStream;
 use crate::client::error::Cause;
 use crate::text::host::is_loopback;
 
-const ERROR_PREFIX: &str = "proxy ";
-
-impl Cause {
-    /// Returns whether the HTTP proxy failed, as opposed to the server.
-    pub(crate) fn is_proxy_failure(&self) -> bool {
-        matches!(self, Self::Socket(text) if text.starts_with(ERROR_PREFIX))
-    }
-}
-
 /// HTTP proxy settings for [`ClientBuilder::proxy`](crate::client::ClientBuilder::proxy).
 ///
 /// The client opens a `CONNECT` tunnel to each endpoint, with or without TLS. Unix sockets,
@@ -69,8 +60,7 @@ impl Proxy {
             return Ok(None);
         }
         // The error messages omit the URL, which may contain a password.
-        let invalid =
-            |reason| Cause::Socket(format!("{ERROR_PREFIX}URL {reason}; use http://HOST:PORT"));
+        let invalid = |reason| Cause::Proxy(format!("URL {reason}; use http://HOST:PORT"));
         let matcher = Matcher::builder().https(escape_login(&self.url)).build_lossy();
         let proxy = matcher.intercept(&Uri::from_static("https://endpoint"));
         let proxy = proxy.ok_or_else(|| invalid("is invalid"))?;
@@ -169,7 +159,7 @@ impl Tunnel {
 
     /// Attributes a failure to the proxy rather than to the endpoint.
     pub(super) fn error(&self, reason: impl fmt::Display) -> Cause {
-        Cause::Socket(format!("{ERROR_PREFIX}{}: {reason}", authority(&self.host, self.port)))
+        Cause::Proxy(format!("{}: {reason}", authority(&self.host, self.port)))
     }
 }
 

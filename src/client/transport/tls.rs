@@ -20,12 +20,6 @@ use crate::pb::redact::debug_only;
 pub(crate) use crate::tls::io_text;
 use crate::tls::{self, PemFile, Roots, ServerVerifier};
 
-/// The message for a server that requested a client certificate, got none and disconnected.
-pub(crate) const NO_CLIENT_CERTIFICATE: &str = "the server asked for one and none was configured";
-/// The message for a server that disconnected after it received the client certificate.
-pub(crate) const CLOSED_AFTER_CERTIFICATE: &str =
-    "the server closed the connection after receiving it";
-
 /// One client's TLS configuration, cached while its files are unchanged.
 pub(crate) struct Trust {
     options: Tls,
@@ -171,8 +165,7 @@ pub(crate) fn cause(error: &io::Error, has_certificate: bool) -> Option<Cause> {
             InvalidMessage::InvalidContentType | InvalidMessage::UnknownProtocolVersion,
         ) => Some(Cause::SpeaksPlaintext),
         rustls::Error::InvalidCertificate(error) => server_certificate_cause(error),
-        rustls::Error::AlertReceived(alert) => client_certificate_problem(*alert, has_certificate)
-            .map(|text| Cause::ClientCertificate(text.to_owned())),
+        rustls::Error::AlertReceived(alert) => client_certificate_cause(*alert, has_certificate),
         _ => None,
     };
     Some(specific.unwrap_or_else(|| Cause::Tls(tls::describe(error, "server"))))
@@ -184,16 +177,15 @@ pub(crate) fn is_alert(error: &io::Error) -> bool {
     matches!(error, Some(rustls::Error::AlertReceived(_) | rustls::Error::NoApplicationProtocol))
 }
 
-fn client_certificate_problem(
-    alert: AlertDescription,
-    has_certificate: bool,
-) -> Option<&'static str> {
-    Some(match alert {
+fn client_certificate_cause(alert: AlertDescription, has_certificate: bool) -> Option<Cause> {
+    let reason = match alert {
         // Without a certificate, the client gets either this alert or a connection reset. Report
-        // the same message in both cases.
-        AlertDescription::CertificateRequired => NO_CLIENT_CERTIFICATE,
+        // the same cause in both cases.
+        AlertDescription::CertificateRequired => return Some(Cause::NoClientCertificate),
         // Older Go servers, such as etcd 3.5.1, send this alert instead.
-        AlertDescription::BadCertificate if !has_certificate => NO_CLIENT_CERTIFICATE,
+        AlertDescription::BadCertificate if !has_certificate => {
+            return Some(Cause::NoClientCertificate);
+        }
         // `DecryptError` means that the client certificate's issuer has the same name as a trusted
         // CA but a different key.
         AlertDescription::UnknownCA | AlertDescription::DecryptError => {
@@ -207,7 +199,8 @@ fn client_certificate_problem(
         | AlertDescription::CertificateUnknown
         | AlertDescription::AccessDenied => "the server's log has the reason",
         _ => return None,
-    })
+    };
+    Some(Cause::ClientCertificate(reason.to_owned()))
 }
 
 fn server_certificate_cause(error: &CertificateError) -> Option<Cause> {
@@ -248,7 +241,7 @@ mod tests {
         let alert =
             io::Error::other(rustls::Error::AlertReceived(AlertDescription::BadCertificate));
         let rejected = |text: &str| Some(Cause::ClientCertificate(text.to_owned()));
-        assert_eq!(cause(&alert, false), rejected(NO_CLIENT_CERTIFICATE));
+        assert_eq!(cause(&alert, false), Some(Cause::NoClientCertificate));
         assert_eq!(cause(&alert, true), rejected("the server's log has the reason"));
     }
 

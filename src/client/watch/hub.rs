@@ -573,7 +573,7 @@ impl Hub {
 /// Returns whether a response may have exceeded the limit of the client, the server or a proxy.
 fn is_too_large(error: &AttemptError) -> bool {
     match error {
-        AttemptError::Reply { reason, .. } => reason.starts_with(rpc_errors::MESSAGE_TOO_LARGE),
+        AttemptError::Reply { code, .. } => *code == Code::ResourceExhausted,
         AttemptError::Status(status) => status.upstream_code() == Code::ResourceExhausted,
         _ => false,
     }

@@ -62,9 +62,13 @@ impl Trouble {
             Some(Cause::Status(_)) => Self::Rejected,
             _ if is_running => Self::WrongAddress,
             Some(Cause::Refused) => Self::Refused,
-            Some(Cause::ConnectTimedOut(_) | Cause::Socket(_) | Cause::Resolve { .. }) => {
-                Self::NoRoute
-            }
+            Some(
+                Cause::ConnectTimedOut(_)
+                | Cause::Socket(_)
+                | Cause::Proxy(_)
+                | Cause::OtherMember(_)
+                | Cause::Resolve { .. },
+            ) => Self::NoRoute,
             _ => Self::Unknown,
         }
     }
@@ -166,7 +170,7 @@ impl Trouble {
                  doctor` on its node shows which"
             }
             Self::Tls => match member.cause {
-                Some(Cause::ClientCertificate(_)) => {
+                Some(Cause::ClientCertificate(_) | Cause::NoClientCertificate) => {
                     "compare its --trusted-ca-file and its clock with those of the other members"
                 }
                 Some(Cause::SpeaksTls | Cause::SpeaksPlaintext) => {

@@ -88,7 +88,7 @@ async fn disconnect_is_not_blamed_on_a_certificate_that_was_never_requested() {
     .await;
     let asking = format!("https://{}", asking.endpoint());
     let client = client(&asking, Tls { ca, ..Tls::default() });
-    assert!(matches!(cause(&client).await, Cause::ClientCertificate(_)));
+    assert_eq!(cause(&client).await, Cause::NoClientCertificate);
     let other = cause(&client.at(&format!("https://{}", closing.endpoint()))).await;
     assert!(matches!(other, Cause::Lost(_)), "{other}");
 }
@@ -123,7 +123,7 @@ async fn client_certificate_is_reloaded_for_each_connection() {
     let mut fake = FakeServer::start_with(Some(server), reply_ok).await;
     let url = format!("https://{}", fake.endpoint());
     let without = client(&url, Tls { ca: ca.clone(), ..Tls::default() });
-    assert!(matches!(cause(&without).await, Cause::ClientCertificate(_)));
+    assert_eq!(cause(&without).await, Cause::NoClientCertificate);
 
     let wrong = theirs.issue(&["client"]);
     let cert = Some(write_file(dir.path(), "client.crt", &wrong.cert));

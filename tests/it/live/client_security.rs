@@ -105,9 +105,8 @@ async fn each_tls_mismatch_has_its_own_cause() {
         let right = server.client_files(&server.ours, "right");
         server.ready(right.clone()).await;
         let without = Tls { ca: server.ca(), ..Tls::default() };
-        let missing = "the server asked for one and none was configured";
         let refused = cause(&server.client("https://", without.clone())).await;
-        assert_eq!(refused, Cause::ClientCertificate(missing.into()), "etcd {version}");
+        assert_eq!(refused, Cause::NoClientCertificate, "etcd {version}");
         // Unlike a write, a read is sent before the server's first frame.
         let read = server.client("https://", without).range(get("k")).await.unwrap_err();
         assert_eq!(read.failures().remove(0).cause, refused, "etcd {version}");

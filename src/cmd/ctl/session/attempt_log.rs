@@ -113,7 +113,7 @@ pub(super) fn balancer_text(endpoint: &str, cause: &Cause) -> String {
         Cause::Socket(text) if is_unix(endpoint) => {
             format!("dial unix {}: connect: {text}", host_of(endpoint))
         }
-        Cause::Socket(text) if cause.is_proxy_failure() => text.clone(),
+        Cause::Proxy(_) => cause.to_string(),
         Cause::BadAddress(text) if is_unix(endpoint) => format!("dial unix: {text}"),
         Cause::BadAddress(text) => format!("dial tcp: {text}"),
         Cause::Resolve { host, .. } => format!("dial tcp: lookup {host}: no such host"),
@@ -122,10 +122,7 @@ pub(super) fn balancer_text(endpoint: &str, cause: &Cause) -> String {
                     preface: EOF\""
                 .to_owned();
         }
-        Cause::SpeaksPlaintext => return TLS_HANDSHAKE_EOF.to_owned(),
-        _ if cause.is_closed_handshake() => {
-            return TLS_HANDSHAKE_EOF.to_owned();
-        }
+        Cause::SpeaksPlaintext | Cause::HandshakeClosed => return TLS_HANDSHAKE_EOF.to_owned(),
         other => {
             return format!(
                 "latest balancer error: connection error: desc = \"transport: authentication \

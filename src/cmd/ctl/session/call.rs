@@ -269,7 +269,7 @@ impl Session {
             ));
         }
         let failures = error.failures();
-        failures.iter().find(|it| matches!(it.cause, Cause::ClientCertificate(_)))?;
+        failures.iter().find(|it| it.cause.is_bad_client_certificate())?;
         let now = Timestamp::now().unix_seconds();
         (read()?.not_after < now)
             .then(|| format!("the client certificate {} has expired; renew it", path.display()))

@@ -151,7 +151,7 @@ impl Session {
         let (workload, tls) = (&service.workload, &self.client.config().tls);
         let lacks_certificate = service.requires_client_certificate && tls.cert.is_none();
         Some(match &failure.cause {
-            Cause::Socket(_) if self.client.leads_to_other_etcd(&failure.endpoint) => {
+            Cause::OtherMember(_) => {
                 format!(
                     "if you know an address that leads to {workload}, pass that with --endpoints"
                 )

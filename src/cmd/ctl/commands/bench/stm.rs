@@ -196,6 +196,7 @@ fn to_client_error(error: RecipeError) -> client::Error {
         RecipeError::Call(error) => error,
         other => client::Error::Reply {
             endpoint: String::new(),
+            code: client::Code::Internal,
             reason: other.to_string(),
             outcome: crate::client::Outcome::Unknown,
         },

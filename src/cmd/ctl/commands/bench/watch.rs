@@ -183,6 +183,7 @@ fn to_client_error(error: WatchError) -> client::Error {
         WatchError::Failed(error) => error,
         other => client::Error::Reply {
             endpoint: String::new(),
+            code: client::Code::Internal,
             reason: other.to_string(),
             outcome: crate::client::Outcome::NotApplied,
         },

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use crate::cmd::Error;
 use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::{Error, ErrorKind};
 use crate::container::Identity;
 use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::MemberListRequest;
@@ -27,10 +27,9 @@ pub(super) fn connect(
         Ok(session) => session,
         Err(error) => return Ok(warning(error)),
     };
-    let is_other = |endpoint: &String| session.client.leads_to_other_etcd(endpoint);
     let (found, lacks_login) = match ask(cluster, &session) {
         Ok(answer) => answer,
-        Err(error) if session.globals.endpoints.iter().any(is_other) => return Err(error),
+        Err(error) if *error.kind() == ErrorKind::OtherMember => return Err(error),
         Err(error) => return Ok(warning(error)),
     };
     let who = if found.name.is_some() { found.to_string() } else { "etcd".to_owned() };

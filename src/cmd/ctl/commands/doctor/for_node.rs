@@ -72,14 +72,14 @@ fn failed(cause: Option<&Cause>, text: String, connection: Connection) -> Reply 
         Some(Cause::Refused | Cause::ConnectTimedOut(_)) if connection.is_direct => {
             Reply::None(text)
         }
-        Some(Cause::ClientCertificate(_)) if connection.has_accepted_certificate => {
+        Some(cause) if cause.is_bad_client_certificate() && connection.has_accepted_certificate => {
             Reply::Rejected(text)
         }
         // etcd applies its revocation list after the handshake, and then closes the connection.
         Some(Cause::Lost(_)) if connection.is_direct && connection.has_accepted_certificate => {
             Reply::Rejected(text)
         }
-        Some(Cause::Tls(_) | Cause::Lost(_) | Cause::SpeaksPlaintext)
+        Some(Cause::Tls(_) | Cause::HandshakeClosed | Cause::Lost(_) | Cause::SpeaksPlaintext)
             if connection.is_direct && connection.has_ca =>
         {
             Reply::FailedHandshake(text)
