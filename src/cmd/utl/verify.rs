@@ -132,9 +132,9 @@ fn check(
         Error::from(error).hints(is_foreign.then_some("use --as db to check it as a database"))
     })?;
     drop(progress);
-    let unread = assessment.unread_files();
+    let unread = assessment.report.unread_files();
     let is_cut =
-        assessment.causes.iter().any(|cause| matches!(cause, Cause::Wal(Fault::Cut { .. })));
+        assessment.report.causes().any(|cause| matches!(cause, Cause::Wal(Fault::Cut { .. })));
     let mut report = assessment.report;
     report.path = context.reader.name_of(&report.path);
     for finding in &mut report.findings {

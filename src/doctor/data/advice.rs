@@ -162,7 +162,7 @@ fn find_wal_end(subject: &Subject<'_>) -> Procedure {
 }
 
 fn set_snap_files_aside(subject: &Subject<'_>) -> Procedure {
-    let mut files: Vec<_> = subject.evidence.damage().map(|(finding, _)| &finding.file).collect();
+    let mut files: Vec<_> = subject.evidence.damage().map(|finding| &finding.file).collect();
     files.dedup();
     let commands = files.into_iter().map(|file| rename(file, &unused(file, ".broken")));
     let text = "Set the damaged .snap file aside. etcd can start without it.";

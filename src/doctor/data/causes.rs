@@ -31,12 +31,12 @@ impl<'a> Causes<'a> {
             boot.accept_next_version();
         }
         let mut findings = Vec::new();
-        for (finding, cause) in evidence.findings() {
-            let effect = boot.effect(finding, cause);
+        for finding in evidence.findings() {
+            let effect = boot.effect(finding);
             if effect != Start::Starts || finding.severity > Severity::Note {
                 let mut text = describe(finding, subject.input.path);
-                text.extend(boot.consequence(finding, cause).map(|it| format!("; {it}")));
-                findings.push(Finding::fault(identify(finding, cause), effect, text));
+                text.extend(boot.consequence(finding).map(|it| format!("; {it}")));
+                findings.push(Finding::fault(identify(finding), effect, text));
             }
         }
         let by_files = worst(&findings);
@@ -71,7 +71,7 @@ fn worst(findings: &[Finding]) -> Start {
 fn removal(evidence: &Evidence) -> Option<Finding> {
     let id = evidence.own_id?;
     let (effect, text) = match evidence.removal()? {
-        _ if evidence.findings().any(|(_, cause)| *cause == Cause::MemberRemoved) => return None,
+        _ if evidence.has(&Cause::MemberRemoved) => return None,
         Removal::Committed => {
             (Start::Fails, format!("this member ({id:x}) was removed from the cluster"))
         }
@@ -86,9 +86,9 @@ fn removal(evidence: &Evidence) -> Option<Finding> {
     Some(Finding::fault(CauseId::RemovedMember, effect, text))
 }
 
-fn identify(finding: &verify::Finding, cause: &Cause) -> CauseId {
+fn identify(finding: &verify::Finding) -> CauseId {
     use Cause::*;
-    match cause {
+    match &finding.cause {
         Version | UnknownVersion => CauseId::WrongVersion,
         _ if finding.severity == Severity::Unread => CauseId::IncompleteCheck,
         DatabaseMissing | IndexBelowSnapshot => CauseId::MissingDatabase,

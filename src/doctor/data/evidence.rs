@@ -19,7 +19,6 @@ use crate::schema::{Bucket, Row};
 
 pub(crate) struct Evidence {
     pub(crate) report: Report,
-    pub(in crate::doctor) causes: Vec<Cause>,
     pub(crate) has_unread_file: bool,
     pub(crate) directory: Option<DataDir>,
     pub(crate) start_files: Option<StartFiles>,
@@ -49,9 +48,8 @@ pub(crate) enum Removal {
 impl Evidence {
     pub(crate) fn gather(input: Input<'_>, depth: Depth) -> Result<Self, Error> {
         let directory = input.directory()?;
-        let assessment = assess(input, None, depth)?;
-        let has_unread_file = assessment.unread_files() > 0;
-        let Examination { report, causes, start_files } = assessment;
+        let Examination { report, start_files } = assess(input, None, depth)?;
+        let has_unread_file = report.unread_files() > 0;
         let content = input.open(|image, log| {
             let mut buckets = read_buckets(image);
             let applied = buckets.meta().consistent_index;
@@ -66,7 +64,6 @@ impl Evidence {
         let mut evidence = Self {
             own_id: wal.writer.map(|writer| writer.node_id),
             report,
-            causes,
             has_unread_file,
             directory,
             start_files,
@@ -162,22 +159,21 @@ impl Evidence {
         self.own_id = Some(*id);
     }
 
-    pub(crate) fn findings(&self) -> impl Iterator<Item = (&Finding, &Cause)> {
-        self.report.findings.iter().zip(&self.causes)
+    pub(crate) fn findings(&self) -> impl Iterator<Item = &Finding> {
+        self.report.findings.iter()
     }
 
-    pub(crate) fn damage(&self) -> impl Iterator<Item = (&Finding, &Cause)> {
-        self.findings().filter(|(finding, _)| finding.severity == Severity::Damaged)
+    pub(crate) fn damage(&self) -> impl Iterator<Item = &Finding> {
+        self.findings().filter(|finding| finding.severity == Severity::Damaged)
     }
 
     pub(crate) fn has(&self, cause: &Cause) -> bool {
-        self.causes.contains(cause)
+        self.report.has(cause)
     }
 
     /// Returns whether a server runs on the data, and has its WAL in a directory that was not given.
     pub(crate) fn has_unseen_wal(&self) -> bool {
-        let mut unread = self.findings().filter(|(it, _)| it.severity == Severity::Unread);
-        unread.any(|(_, cause)| *cause == Cause::WalMissing)
+        self.findings().any(|it| it.severity == Severity::Unread && it.cause == Cause::WalMissing)
     }
 
     /// Returns whether this is the directory of a member that never joined, or that was wiped.
@@ -200,7 +196,7 @@ impl Evidence {
             && self.wal.newest_snap_file == 0
             && self.report.log.as_ref().is_none_or(|log| log.snapshot_index == 0)
             && self.report.database.as_ref().is_none_or(|facts| facts.revisions == 0)
-            && self.damage().all(|(_, cause)| is_absence(cause))
+            && self.damage().all(|it| is_absence(&it.cause))
     }
 
     /// Returns the stored version that is newer than any known one.
@@ -222,9 +218,7 @@ impl Evidence {
     /// Returns whether there is damage, and all of it is in `.snap` files.
     pub(crate) fn only_snap_files_damaged(&self) -> bool {
         self.damage().next().is_some()
-            && self
-                .damage()
-                .all(|(_, cause)| matches!(cause, Cause::SnapFile | Cause::SnapStore(_)))
+            && self.damage().all(|it| matches!(it.cause, Cause::SnapFile | Cause::SnapStore(_)))
     }
 
     /// Returns the highest index that a checksummed file shows to be committed.
@@ -258,7 +252,7 @@ impl Evidence {
     /// Returns whether the database is gone. A failed start then creates an empty one.
     pub(crate) fn has_lost_database(&self) -> bool {
         let has_no_rows = self.report.database.as_ref().is_none_or(|it| it.revisions == 0);
-        self.damage().any(|(_, cause)| match cause {
+        self.damage().any(|it| match it.cause {
             Cause::DatabaseMissing | Cause::Structure(Problem::Empty) => true,
             Cause::IndexBelowSnapshot => has_no_rows,
             _ => false,

@@ -6,7 +6,7 @@ use crate::inspect::verify::{Cause, Severity};
 use crate::recovery::v2_keys;
 
 pub(super) fn risk(evidence: &Evidence) -> String {
-    let has = |matches: fn(&Cause) -> bool| evidence.damage().any(|(_, cause)| matches(cause));
+    let has = |matches: fn(&Cause) -> bool| evidence.damage().any(|it| matches(&it.cause));
     let database_is_damaged = has(|cause| match cause {
         Cause::Structure(Problem::Short { in_use, .. }) => !in_use.is_empty(),
         Cause::Structure(_)

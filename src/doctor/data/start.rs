@@ -68,10 +68,11 @@ impl<'e> Boot<'e> {
     }
 
     /// Returns how a finding affects this start.
-    pub(super) fn effect(&self, finding: &Finding, cause: &Cause) -> Start {
+    pub(super) fn effect(&self, finding: &Finding) -> Start {
         let minor = self.minor;
         let damaged = finding.severity == Severity::Damaged;
         let has_peers = !self.evidence.other_voters().is_empty();
+        let cause = &finding.cause;
         let fails = match cause {
             Cause::WalEnd | Cause::DiffersFromWal => false,
             _ if finding.severity == Severity::Unread => return Start::Unknown,
@@ -136,9 +137,9 @@ impl<'e> Boot<'e> {
     }
 
     /// Says how a server that starts despite a finding misbehaves.
-    pub(super) fn consequence(&self, finding: &Finding, cause: &Cause) -> Option<String> {
-        let drops_writes = self.skipped_entries(cause) > QUICKLY_SKIPPED
-            && self.effect(finding, cause) == Start::Starts;
+    pub(super) fn consequence(&self, finding: &Finding) -> Option<String> {
+        let drops_writes = self.skipped_entries(&finding.cause) > QUICKLY_SKIPPED
+            && self.effect(finding) == Start::Starts;
         drops_writes
             .then(|| format!("etcd 3.{} serves reads, but its first writes time out", self.minor))
     }
@@ -372,8 +373,9 @@ impl<'e> Boot<'e> {
         blockers.extend(self.version_blockers());
         let mut block =
             |reason, remedy| blockers.push(Blocker { reason, remedy, effect: Start::Fails });
-        let is_cut = evidence.findings().any(|(finding, cause)| {
-            finding.severity == Severity::Torn && matches!(cause, Cause::Wal(Fault::Cut { .. }))
+        let is_cut = evidence.findings().any(|finding| {
+            finding.severity == Severity::Torn
+                && matches!(finding.cause, Cause::Wal(Fault::Cut { .. }))
         });
         if is_cut && matches!((minor, patch), (5, Some(5 | 6))) {
             block(

@@ -25,17 +25,17 @@ impl V2Content {
         }
         let evidence = Evidence::gather(input, Depth::WithoutReplay)?;
         let database = evidence.directory.as_ref().map(|directory| directory.database());
-        let mut faults = evidence.findings().filter(|(finding, cause)| {
+        let mut faults = evidence.findings().filter(|finding| {
             finding.severity >= Severity::Unread
                 && Some(&finding.file) != database.as_ref()
-                && !matches!(cause, Cause::WalEnd | Cause::Membership(_))
+                && !matches!(finding.cause, Cause::WalEnd | Cause::Membership(_))
         });
         match (faults.next(), &evidence.start_files) {
             (None, Some(files)) => Ok(Self {
                 in_store: !files.v2_content.is_empty(),
                 in_wal: evidence.wal.last_unconvertible_v2 > files.snap_index,
             }),
-            (Some((finding, _)), _) => {
+            (Some(finding), _) => {
                 Err(Error::Unchecked(format!("{}: {}", finding.file.display(), finding.what)))
             }
             (None, None) => Err(Error::NoWal(input.path.to_owned())),

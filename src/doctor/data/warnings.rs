@@ -110,8 +110,8 @@ pub(super) fn upgrade_blockers(evidence: &Evidence, current: EtcdVersion) -> Vec
         lines.extend(
             evidence
                 .findings()
-                .filter(|(_, cause)| applies_from_here(cause))
-                .map(|(finding, _)| finding.what.clone()),
+                .filter(|finding| applies_from_here(&finding.cause))
+                .map(|finding| finding.what.clone()),
         );
     }
     let newest = next.unwrap_or(current);

@@ -248,7 +248,8 @@ fn evidence(situation: &Situation) -> Evidence {
         Fault::Emptied => vec![Cause::DatabaseMissing, Cause::WalMissing],
         _ => Vec::new(),
     };
-    let finding = |_| Finding {
+    let finding = |cause| Finding {
+        cause,
         severity: Severity::Damaged,
         file: path.clone(),
         place: None.into(),
@@ -265,7 +266,7 @@ fn evidence(situation: &Situation) -> Evidence {
     let mut evidence = Evidence {
         directory: Some(DataDir::at(&path)),
         report: Report {
-            findings: causes.iter().map(finding).collect(),
+            findings: causes.into_iter().map(finding).collect(),
             path,
             kind: Kind::DataDir,
             without_hash: false,
@@ -273,7 +274,6 @@ fn evidence(situation: &Situation) -> Evidence {
             database,
             log: None,
         },
-        causes,
         has_unread_file: false,
         start_files: None,
         buckets: Default::default(),

@@ -197,7 +197,7 @@ impl DirectoryCheck<'_> {
                         // etcd never generates this file name, and skips a `.snap` file that it
                         // cannot read. Damage in this file is therefore only a note.
                         Ok(None) if name.is_none() => {
-                            for (finding, _) in &mut self.findings.0[before..] {
+                            for finding in &mut self.findings.0[before..] {
                                 finding.severity = Severity::Note;
                                 finding.what.push_str(
                                     " (etcd never uses this name, and does not need the file)",
@@ -329,9 +329,9 @@ impl DirectoryCheck<'_> {
     /// A WAL that the running server has not locked can be an old copy, and need not fit the database.
     fn excuse_unused_wal(&mut self, folder: &Path) {
         let count = self.findings.0.len();
-        self.findings.0.retain(|(finding, cause)| {
+        self.findings.0.retain(|finding| {
             finding.severity != Severity::Damaged
-                || !matches!(cause, Cause::IndexBeyondWal(_) | Cause::OtherCluster)
+                || !matches!(finding.cause, Cause::IndexBeyondWal(_) | Cause::OtherCluster)
         });
         if self.findings.0.len() < count {
             let what = "this WAL does not fit the database, and the running server has not locked \
@@ -665,7 +665,7 @@ mod tests {
             let (report, facts) = walk.log(&wal);
             let raft = RaftFiles { snaps: Snaps::default(), wal, is_written: false, report, facts };
             let (facts, _) = walk.all(&directory, raft, false);
-            let findings: Vec<_> = findings.0.into_iter().map(|(finding, _)| finding).collect();
+            let findings = findings.0;
             let messages: Vec<_> = findings.iter().map(ToString::to_string).collect();
             assert_eq!(messages.len(), 1, "{end}: {messages:#?}");
             assert_eq!(findings[0].severity, Severity::Unread, "{messages:#?}");

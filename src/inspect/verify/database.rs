@@ -239,7 +239,7 @@ mod tests {
     fn check_image(image: &AgedImage) -> (DatabaseFacts, Vec<String>) {
         let mut findings = Findings::default();
         let facts = check_content(image, &mut findings).unwrap();
-        let all = findings.0.into_iter().map(|(finding, _)| finding.what);
+        let all = findings.0.into_iter().map(|finding| finding.what);
         (facts, all.filter(|what| !what.ends_with(" is missing")).collect())
     }
 

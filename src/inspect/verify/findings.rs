@@ -68,7 +68,7 @@ impl Cause {
 
 /// Findings in the order in which they were made.
 #[derive(Debug, Default)]
-pub(super) struct Findings(pub(super) Vec<(Finding, Cause)>);
+pub(super) struct Findings(pub(super) Vec<Finding>);
 
 impl Findings {
     pub(super) fn add(
@@ -80,7 +80,7 @@ impl Findings {
         what: String,
     ) {
         let (file, place) = (file.to_owned(), place.into());
-        self.0.push((Finding { severity, file, place, what }, cause));
+        self.0.push(Finding { severity, file, place, what, cause });
     }
 
     /// Adds damage that concerns a whole file.
@@ -96,11 +96,11 @@ impl Findings {
     /// If the data is from an unknown release, turns each finding about its content into a doubt.
     /// A wrong checksum or a broken page is damage in any release.
     pub(super) fn allow_for_unknown_version(&mut self) {
-        if !self.0.iter().any(|(_, cause)| *cause == Cause::UnknownVersion) {
+        if !self.0.iter().any(|finding| finding.cause == Cause::UnknownVersion) {
             return;
         }
-        for (finding, cause) in &mut self.0 {
-            let is_physical = match cause {
+        for finding in &mut self.0 {
+            let is_physical = match finding.cause {
                 Cause::Wal(Fault::Request { .. } | Fault::Unserved { .. })
                 | Cause::Wal(Fault::EntryType { .. } | Fault::UnknownType { .. }) => false,
                 Cause::Wal(_) | Cause::WalMissing | Cause::SnapshotHash | Cause::Structure(_) => {
@@ -110,7 +110,7 @@ impl Findings {
             };
             if finding.severity == Severity::Damaged && !is_physical {
                 finding.severity = Severity::Unread;
-                *cause = Cause::UnknownVersion;
+                finding.cause = Cause::UnknownVersion;
             }
         }
     }

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::path::PathBuf;
 
+use super::Cause;
 use crate::bolt::check;
 use crate::schema::{Member, Version};
 use crate::wal;
@@ -105,6 +106,7 @@ pub struct Finding {
     pub place: Place,
     /// A description for people. Its wording can change between releases.
     pub what: String,
+    pub(crate) cause: Cause,
 }
 
 impl fmt::Display for Finding {
@@ -238,5 +240,20 @@ impl Report {
     /// Returns the highest severity, or [`Severity::Note`] if there are no findings.
     pub fn verdict(&self) -> Severity {
         self.findings.iter().map(|finding| finding.severity).max().unwrap_or(Severity::Note)
+    }
+
+    /// Returns the cause of each finding.
+    pub(crate) fn causes(&self) -> impl Iterator<Item = &Cause> {
+        self.findings.iter().map(|finding| &finding.cause)
+    }
+
+    pub(crate) fn has(&self, cause: &Cause) -> bool {
+        self.causes().any(|own| own == cause)
+    }
+
+    /// Returns the number of files that could not be read.
+    pub(crate) fn unread_files(&self) -> usize {
+        let unread = self.findings.iter().filter(|finding| finding.severity == Severity::Unread);
+        unread.filter(|finding| !finding.cause.is_doubt()).count()
     }
 }

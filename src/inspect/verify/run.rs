@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::cross_check::{RaftFiles, StartFiles};
 use super::findings::{Cause, Findings};
-use super::{As, DatabaseFacts, Finding, Kind, Report, Severity, database, single_file};
+use super::{As, DatabaseFacts, Kind, Report, database, single_file};
 use crate::data_dir::{self, DataDir};
 use crate::disk::Image;
 use crate::inspect::{OpenError, Opening, with_steady_image};
@@ -53,33 +53,8 @@ pub(super) fn is_missing(path: &Path) -> Result<bool, VerifyError> {
 #[derive(Debug)]
 pub(crate) struct Examination {
     pub(crate) report: Report,
-    /// The cause of each finding in `report`, in the same order.
-    pub(crate) causes: Vec<Cause>,
     /// Present if the input is a data directory with a readable WAL.
     pub(crate) start_files: Option<StartFiles>,
-}
-
-impl Examination {
-    pub(crate) fn findings(&self) -> impl Iterator<Item = (&Finding, &Cause)> {
-        self.report.findings.iter().zip(&self.causes)
-    }
-
-    /// Returns the number of files that could not be read.
-    pub(crate) fn unread_files(&self) -> usize {
-        let unread = self.findings().filter(|(finding, _)| finding.severity == Severity::Unread);
-        unread.filter(|(_, cause)| !cause.is_doubt()).count()
-    }
-
-    pub(crate) fn add(&mut self, finding: Finding, cause: Cause) {
-        self.report.findings.push(finding);
-        self.causes.push(cause);
-    }
-
-    pub(crate) fn retain(&mut self, keep: impl Fn(&Cause) -> bool) {
-        let mut causes = self.causes.iter();
-        self.report.findings.retain(|_| causes.next().is_some_and(&keep));
-        self.causes.retain(keep);
-    }
 }
 
 /// Takes the database after it is verified, so that a further check sees the same commit. The last
@@ -138,9 +113,8 @@ pub(crate) fn examine(
         }
     }
     findings.allow_for_unknown_version();
-    let causes;
-    (report.findings, causes) = findings.0.into_iter().unzip();
-    Ok(Examination { report, causes, start_files })
+    report.findings = findings.0;
+    Ok(Examination { report, start_files })
 }
 
 /// Checks the database on this thread, and the other files on a second one.

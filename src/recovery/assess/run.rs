@@ -58,21 +58,21 @@ pub(crate) fn assess(
             faults = check_last_commit(image, facts, wal_end);
         },
     )?;
-    if result.causes.contains(&Cause::UnknownVersion) {
+    if result.report.has(&Cause::UnknownVersion) {
         return Ok(result);
     }
-    for (finding, cause) in faults {
+    for finding in faults {
         // A row that does not decode has a more precise finding.
-        if cause == Cause::StaleRoot || result.report.verdict() < Severity::Damaged {
-            result.add(finding, cause);
+        if finding.cause == Cause::StaleRoot || result.report.verdict() < Severity::Damaged {
+            result.report.findings.push(finding);
         }
     }
     let is_zeroed = |cause: &Cause| matches!(cause, Cause::ZeroedValue(_));
-    let is_settled = result.findings().any(|(finding, cause)| {
-        finding.severity >= Severity::Unread && !is_zeroed(cause) && !cause.is_doubt()
+    let is_settled = result.report.findings.iter().any(|Finding { severity, cause, .. }| {
+        *severity >= Severity::Unread && !is_zeroed(cause) && !cause.is_doubt()
     });
     if !is_settled && depth == Depth::Full {
-        compare_with_wal(input, &mut result);
+        compare_with_wal(input, &mut result.report);
     }
     Ok(result)
 }
@@ -80,26 +80,38 @@ pub(crate) fn assess(
 /// Adds the differences between the database and the WAL of a data directory.
 ///
 /// Returns whether the database may lack logged writes.
-pub(in crate::recovery) fn compare_with_wal(input: Input<'_>, result: &mut Examination) -> bool {
-    if result.report.kind != Kind::DataDir || result.causes.contains(&Cause::UnknownVersion) {
+pub(in crate::recovery) fn compare_with_wal(input: Input<'_>, report: &mut Report) -> bool {
+    if report.kind != Kind::DataDir || report.has(&Cause::UnknownVersion) {
         return false;
     }
-    replay(input, result).unwrap_or_else(|error| {
+    replay(input, report).unwrap_or_else(|error| {
         let what = format!("the WAL could not be replayed for a comparison: {error}");
-        result.add(finding(Severity::Unread, input.path, None, what), Cause::DiffersFromWal);
+        report.findings.push(finding(
+            Severity::Unread,
+            Cause::DiffersFromWal,
+            input.path,
+            None,
+            what,
+        ));
         false
     })
 }
 
-fn finding(severity: Severity, file: &Path, byte: Option<u64>, what: String) -> Finding {
-    Finding { severity, file: file.to_owned(), place: Place::from(byte), what }
+fn finding(
+    severity: Severity,
+    cause: Cause,
+    file: &Path,
+    byte: Option<u64>,
+    what: String,
+) -> Finding {
+    Finding { severity, file: file.to_owned(), place: Place::from(byte), what, cause }
 }
 
 fn check_last_commit(
     image: &dyn Image,
     facts: &DatabaseFacts,
     wal_end: Option<u64>,
-) -> Vec<(Finding, Cause)> {
+) -> Vec<Finding> {
     if !facts.exact {
         return Vec::new();
     }
@@ -110,35 +122,38 @@ fn check_last_commit(
     };
     examine_last_commit(image, reach, wal_end)
         .into_iter()
-        .map(|(cause, byte, what)| (finding(Severity::Damaged, image.path(), byte, what), cause))
+        .map(|(cause, byte, what)| finding(Severity::Damaged, cause, image.path(), byte, what))
         .collect()
 }
 
 /// Reads the input as salvage does, and adds every difference between the database and the WAL.
-fn replay(input: Input<'_>, result: &mut Examination) -> Result<bool, Error> {
+fn replay(input: Input<'_>, report: &mut Report) -> Result<bool, Error> {
     Sources::open(input, &[], Distrust::None, None, |sources| {
         let journal = Journal::read(&sources, &input.opening.temporary, None)?;
         let timeline = solve(&journal)?;
-        if result.causes.iter().any(|cause| matches!(cause, Cause::ZeroedValue(_))) {
+        if report.causes().any(|cause| matches!(cause, Cause::ZeroedValue(_))) {
             // A checksummed entry with the same zeros shows that a client wrote them.
             let rows = sources.table.rows.iter().zip(&timeline.replay.findings.confirmed);
             let logged: BTreeSet<_> = rows
                 .filter(|(_, is_confirmed)| **is_confirmed)
                 .map(|(row, _)| row.revision())
                 .collect();
-            result.retain(|cause| !matches!(cause, Cause::ZeroedValue(at) if logged.contains(at)));
+            report
+                .findings
+                .retain(|it| !matches!(&it.cause, Cause::ZeroedValue(at) if logged.contains(at)));
         }
         let file = sources.table.files[0].path();
         // `source` also compares a database with harmless damage.
-        let is_explained = result.findings().any(|(finding, cause)| {
+        let is_explained = report.findings.iter().any(|finding| {
             finding.severity == Severity::Damaged
                 && matches!(
-                    cause,
+                    finding.cause,
                     Cause::Structure(_) | Cause::Undecodable(_) | Cause::Inconsistent(_)
                 )
         });
-        let mut add =
-            |cause, byte, what| result.add(finding(Severity::Damaged, file, byte, what), cause);
+        let mut add = |cause, byte, what| {
+            report.findings.push(finding(Severity::Damaged, cause, file, byte, what))
+        };
         let mut differences = timeline.differences()?;
         if sources.damaged && !is_explained && differences.is_empty() {
             add(Cause::Other, None, "the database holds rows that etcd cannot have written".into());

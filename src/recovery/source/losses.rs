@@ -60,7 +60,8 @@ impl Loss {
         Self { kind, text: format!("cannot replay the WAL: {error}") }
     }
 
-    fn of_finding(finding: &Finding, cause: &Cause) -> Self {
+    fn of_finding(finding: &Finding) -> Self {
+        let cause = &finding.cause;
         let kind = match cause {
             Cause::WalMissing => {
                 let text = format!("{}: no WAL found", finding.file.display());
@@ -139,30 +140,30 @@ pub(super) struct Findings {
 impl Findings {
     pub(super) fn of(input: Input<'_>, usage: Usage) -> Result<Self, VerifyError> {
         let mut found = assess(input, Some(As::Database), Depth::WithoutReplay)?;
-        let lacks_writes = needs_comparison(&found, usage) && compare_with_wal(input, &mut found);
+        let lacks_writes =
+            needs_comparison(&found, usage) && compare_with_wal(input, &mut found.report);
         let (harmful, harmless): (Vec<_>, Vec<_>) = found
-            .findings()
-            .filter(|(finding, _)| finding.severity >= Severity::Unread)
-            .filter(|(_, cause)| usage != Usage::Defragment || !concerns_wal(cause))
-            .partition(|(finding, cause)| match cause {
+            .report
+            .findings
+            .iter()
+            .filter(|finding| finding.severity >= Severity::Unread)
+            .filter(|finding| usage != Usage::Defragment || !concerns_wal(&finding.cause))
+            .partition(|finding| match finding.cause {
                 Cause::DiffersFromWal if usage == Usage::Defragment => lacks_writes,
-                _ => is_loss(&found, finding, cause, usage),
+                _ => is_loss(&found, finding, usage),
             });
         let applied = found.report.database.as_ref().and_then(|facts| facts.consistent_index);
         let log = found.report.log.as_ref().filter(|log| log.exact);
         let last = log.map(|log| log.last_index.unwrap_or(0).max(log.snapshot_index));
-        let losses = harmful.iter().map(|(finding, cause)| Loss::of_finding(finding, cause));
+        let losses = harmful.into_iter().map(Loss::of_finding);
         Ok(Self {
             path: input.path.to_owned(),
             losses: losses.collect(),
-            warnings: warnings(harmless.iter().map(|(finding, _)| *finding).collect(), usage),
-            is_behind_wal: last.map_or(!lacks_wal(&found), |last| last > applied.unwrap_or(0)),
+            warnings: warnings(harmless, usage),
+            is_behind_wal: last
+                .map_or(!found.report.has(&Cause::WalMissing), |last| last > applied.unwrap_or(0)),
         })
     }
-}
-
-fn lacks_wal(found: &Examination) -> bool {
-    found.causes.contains(&Cause::WalMissing)
 }
 
 /// Returns whether to compare the rows with their WAL entries, which finds a changed value.
@@ -170,14 +171,14 @@ fn needs_comparison(found: &Examination, usage: Usage) -> bool {
     let (Some(database), Some(log)) = (&found.report.database, &found.report.log) else {
         return false;
     };
-    let is_settled = found.findings().any(|(finding, cause)| match cause {
+    let is_settled = found.report.findings.iter().any(|finding| match &finding.cause {
         _ if finding.severity != Severity::Damaged => false,
         // The WAL can show that a client wrote the zeros.
         Cause::ZeroedValue(_) => false,
         // A broken or foreign WAL proves nothing about the rows.
         Cause::IndexBelowSnapshot => usage == Usage::Defragment,
-        _ if concerns_wal(cause) => is_loss(found, finding, cause, Usage::Restore),
-        _ => is_loss(found, finding, cause, usage),
+        cause if concerns_wal(cause) => is_loss(found, finding, Usage::Restore),
+        _ => is_loss(found, finding, usage),
     });
     let is_cheap = database.revisions.max(log.records) <= MAX_COMPARED;
     let is_suspect = found.report.verdict() == Severity::Damaged;
@@ -185,7 +186,8 @@ fn needs_comparison(found: &Examination, usage: Usage) -> bool {
 }
 
 /// Returns whether a finding can affect the keys and leases, or the users that `usage` needs.
-fn is_loss(found: &Examination, finding: &Finding, cause: &Cause, usage: Usage) -> bool {
+fn is_loss(found: &Examination, finding: &Finding, usage: Usage) -> bool {
+    let cause = &finding.cause;
     if finding.severity != Severity::Damaged {
         return *cause == Cause::WalEnd;
     }
