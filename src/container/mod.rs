@@ -6,6 +6,9 @@
 //! Each reply is deserialized once, into the types of `inspect`, `manifest` and `pod_status`. The
 //! choice of a container, an address or a volume is a function of those types, and runs no program.
 //!
+//! `engines` has the code for Docker and Podman, and `pods` that for Kubernetes. A field of the
+//! wrong type is an error in an engine's reply. It is skipped in a manifest, which a user may write.
+//!
 //! A name leads to an address, and another etcd can answer there. The runtime vouches for some
 //! addresses. Any other one is a [`Guess`], which the client must check before its first request.
 //!
