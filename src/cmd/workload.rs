@@ -6,6 +6,7 @@ use crate::cmd::output::write_note;
 use crate::container::{self, Container, Origin, Runner, Selector, Service, Workload};
 use crate::deployment;
 use crate::diagnostic::Diagnostic;
+use crate::server_config::Flag;
 use crate::server_log::LogReader;
 use crate::text::shell::quote_path;
 
@@ -101,7 +102,7 @@ fn warn_about_log_file(workload: &Workload) {
     let settings = deployment::connection_settings(workload);
     let files = settings.log_files();
     let Some(file) = files.first() else { return };
-    if files.len() < settings.list("log-outputs").len() {
+    if files.len() < settings.list(Flag::LogOutputs).len() {
         return;
     }
     let local = deployment::load_workload(workload).ok().and_then(|it| it.locate(file).ok());

@@ -7,6 +7,7 @@ use super::{Installer, Settings, UNKNOWN, service};
 use crate::client::Endpoint;
 use crate::container::Workload;
 use crate::excerpt::Url;
+use crate::server_config::Flag;
 use crate::server_log::Time;
 use crate::text::host::{is_loopback, is_wildcard};
 use crate::tls::{Chain, PemFile, Revoked, Roots, Usage, read_certificates};
@@ -38,28 +39,30 @@ impl Credentials {
 }
 
 pub(crate) fn credentials(settings: &Settings) -> Credentials {
-    let server = file(settings, "cert-file");
+    let server = file(settings, Flag::CertFile);
     let stems = settings.installer.map(Installer::client_certificates).unwrap_or_default();
-    let mut authorities =
-        ["trusted-ca-file", "peer-trusted-ca-file"].into_iter().filter_map(|it| file(settings, it));
+    let mut authorities = [Flag::TrustedCaFile, Flag::PeerTrustedCaFile]
+        .into_iter()
+        .filter_map(|it| file(settings, it));
     // An installer's certificates are valid again after the repair that these files will check.
     let issuer = authorities.find(|ca| {
         !stems.is_empty() || server.as_ref().is_some_and(|it| is_trusted(it, ca, Usage::Server))
     });
     let installed = stems.iter().filter_map(|stem| {
-        let ca = file(settings, "trusted-ca-file")?;
+        let ca = file(settings, Flag::TrustedCaFile)?;
         let pair = ["crt", "key"].map(|end| ca.with_file_name(format!("{stem}.{end}")));
         pair.iter().all(|it| it.is_file()).then_some(pair)
     });
-    let own = ["", "peer-"].into_iter().filter_map(|role| {
-        let [cert, key] = ["cert", "key"].map(|it| file(settings, &format!("{role}{it}-file")));
+    let pairs = [[Flag::CertFile, Flag::KeyFile], [Flag::PeerCertFile, Flag::PeerKeyFile]];
+    let own = pairs.into_iter().filter_map(|pair| {
+        let [cert, key] = pair.map(|flag| file(settings, flag));
         Some([cert?, key?]).filter(|[cert, _]| accepts(settings, cert))
     });
     let rank = |[cert, key]: &[PathBuf; 2]| (!accepts(settings, cert), File::open(key).is_err());
     Credentials {
         server_name: server.as_ref().and_then(|it| other_server_name(settings, it)),
         ca: issuer.or(server),
-        needs_client: settings.is_set("trusted-ca-file") || settings.is_on("client-cert-auth"),
+        needs_client: settings.is_set(Flag::TrustedCaFile) || settings.is_on(Flag::ClientCertAuth),
         client: installed.chain(own).min_by_key(rank),
     }
 }
@@ -78,7 +81,7 @@ pub(crate) fn tls_flags(settings: &Settings) -> Option<Vec<String>> {
 }
 
 /// Returns the file on this machine that a flag names, if it exists.
-fn file(settings: &Settings, flag: &str) -> Option<PathBuf> {
+fn file(settings: &Settings, flag: Flag) -> Option<PathBuf> {
     settings.path(flag).ok()?.filter(|it| it.is_file())
 }
 
@@ -86,10 +89,11 @@ fn file(settings: &Settings, flag: &str) -> Option<PathBuf> {
 pub(crate) fn accepts(settings: &Settings, certificate: &Path) -> bool {
     let is_revoked = || {
         let list =
-            Revoked::parse(&PemFile::read(&file(settings, "client-crl-file")?).ok()?).ok()?;
+            Revoked::parse(&PemFile::read(&file(settings, Flag::ClientCrlFile)?).ok()?).ok()?;
         Some(list.check(read_certificates(certificate).ok()?.first()?).is_err())
     };
-    file(settings, "trusted-ca-file").is_some_and(|ca| is_trusted(certificate, &ca, Usage::Client))
+    file(settings, Flag::TrustedCaFile)
+        .is_some_and(|ca| is_trusted(certificate, &ca, Usage::Client))
         && is_revoked() != Some(true)
 }
 
@@ -128,12 +132,12 @@ impl<'a> Access<'a> {
             Some(workload) => (Target::Workload(workload), None),
             None => {
                 let metrics =
-                    settings.urls("listen-metrics-urls").into_iter().find(|it| !it.is_https());
+                    settings.urls(Flag::ListenMetricsUrls).into_iter().find(|it| !it.is_https());
                 (Target::Endpoint(local_endpoint(settings)?), metrics.map(|url| on_this_host(&url)))
             }
         };
         let uses_tls = match &target {
-            Target::Workload(_) => settings.urls("listen-client-urls").iter().any(Url::is_https),
+            Target::Workload(_) => settings.urls(Flag::ListenClientUrls).iter().any(Url::is_https),
             Target::Endpoint(url) => url.is_https(),
         };
         let mut access = Self { target, uses_tls, metrics_url, ca: None, client: None };
@@ -147,7 +151,7 @@ impl<'a> Access<'a> {
     fn add_certificates(&mut self, settings: &Settings) {
         let found = credentials(settings);
         // Without a client certificate, the CA still makes the error name what is missing.
-        let has_issuer = found.ca.is_some() && found.ca != file(settings, "cert-file");
+        let has_issuer = found.ca.is_some() && found.ca != file(settings, Flag::CertFile);
         if found.are_complete() || has_issuer {
             self.ca = found.ca;
             self.client = found.client.filter(|_| found.needs_client);
@@ -159,13 +163,13 @@ impl<'a> Access<'a> {
 ///
 /// Prefers a listener that the certificate names. An advertised URL can lead to a load balancer.
 pub(crate) fn local_endpoint(settings: &Settings) -> Option<Url> {
-    let certificate = file(settings, "cert-file").and_then(|it| Chain::read(&it).ok());
+    let certificate = file(settings, Flag::CertFile).and_then(|it| Chain::read(&it).ok());
     let listeners =
-        settings.values.get("listen-client-urls").into_iter().flat_map(|it| it.split(','));
+        settings.values.get(&Flag::ListenClientUrls).into_iter().flat_map(|it| it.split(','));
     let listeners = listeners.filter(|url| !url.contains(UNKNOWN));
     let mut urls: Vec<_> = listeners.map(|url| on_this_host(&Url::new(url))).collect();
     urls.sort_by_key(|url| !is_loopback(&Endpoint::of(url).name));
-    urls.extend(settings.urls("advertise-client-urls"));
+    urls.extend(settings.urls(Flag::AdvertiseClientUrls));
     urls.into_iter().filter(|url| url.is_http() || url.is_https()).min_by_key(|url| {
         let url = Endpoint::of(url);
         url.tls && certificate.as_ref().is_some_and(|it| !it.leaf.is_valid_for(&url.name))

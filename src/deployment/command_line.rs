@@ -4,9 +4,9 @@ use std::ffi::OsString;
 
 use super::UNKNOWN;
 use crate::go::args::GoArgs;
-use crate::server_config::Kind;
 use crate::server_config::environment::etcd_flag;
 use crate::server_config::legacy::{self, Legacy};
+use crate::server_config::{Flag, Kind};
 
 /// The arguments of etcd. Their values can hold passwords, so this type has no `Debug`.
 #[derive(Default)]
@@ -44,7 +44,7 @@ impl CommandLine {
                 continue;
             };
             let name = flag.name.to_string();
-            let kind = etcd_flag(&name).map(|it| it.kind).or(legacy::find(&name).map(Legacy::kind));
+            let kind = etcd_flag(&name).map(Flag::kind).or(legacy::find(&name).map(Legacy::kind));
             let has_no_value = words.get(position).is_none_or(|next| next.starts_with('-'));
             let value = rest.value(&flag, kind.map_or(has_no_value, |kind| kind == Kind::Bool));
             let value = value.ok().map(|bytes| String::from_utf8_lossy(bytes).into_owned());

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use super::config::unit;
 use super::error::unreadable;
 use super::{Error, Installer, Root, Settings, load};
+use crate::server_config::Flag;
 
 /// The file of a second etcd on the node.
 pub(crate) struct OtherConfiguration(PathBuf);
@@ -33,7 +34,9 @@ pub(crate) fn discover(root: &Root) -> Result<Settings, Error> {
         && ["/etc/kubernetes/pki/etcd/peer.crt", "/etc/kubernetes/etcd.yaml"]
             .iter()
             .any(|file| root.locate(file).exists())
-        && found.first().is_none_or(|file| load(file, root).is_ok_and(|it| !it.is_set("cert-file")))
+        && found
+            .first()
+            .is_none_or(|file| load(file, root).is_ok_and(|it| !it.is_set(Flag::CertFile)))
     {
         return Err(Error::MissingManifest(places[0].clone()));
     }

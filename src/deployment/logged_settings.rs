@@ -7,15 +7,16 @@ use crate::data_dir::layout;
 use crate::excerpt::Url;
 use crate::inspect::restored::stored_members;
 use crate::inspect::{self, Opening};
+use crate::server_config::Flag;
 use crate::server_log::{Member, Report};
 
-const ADDRESSES: [&str; 6] = [
-    "initial-cluster",
-    "initial-advertise-peer-urls",
-    "listen-peer-urls",
-    "advertise-client-urls",
-    "listen-client-urls",
-    "listen-metrics-urls",
+const ADDRESSES: [Flag; 6] = [
+    Flag::InitialCluster,
+    Flag::InitialAdvertisePeerUrls,
+    Flag::ListenPeerUrls,
+    Flag::AdvertiseClientUrls,
+    Flag::ListenClientUrls,
+    Flag::ListenMetricsUrls,
 ];
 
 /// `data_dir` is the directory that the user gave.
@@ -29,10 +30,10 @@ pub(crate) fn add_logged_settings(
     let is_open = |settings: &Settings, flag| {
         !settings.is_known(flag) && (!settings.is_complete || settings.is_set(flag))
     };
-    let (data, wal) = (value(member, "data-dir"), value(member, "wal-dir"));
+    let (data, wal) = (value(member, Flag::DataDir), value(member, Flag::WalDir));
     let directory = match data_dir {
         Some(given) => Some((given.to_owned(), logged_wal_dir(settings, log, given))),
-        None if is_open(settings, "data-dir") => {
+        None if is_open(settings, Flag::DataDir) => {
             let locate = |path| settings.locate(path).ok();
             data.and_then(locate).map(|data| (data, wal.and_then(locate)))
         }
@@ -48,11 +49,11 @@ pub(crate) fn add_logged_settings(
             data.unwrap_or_default(),
             member.name
         )),
-        (Some(true), None) => flags.extend(["data-dir", "wal-dir"]),
+        (Some(true), None) => flags.extend([Flag::DataDir, Flag::WalDir]),
         _ => {}
     }
     let values = flags.into_iter().filter_map(|flag| Some((flag, flag_value(member, flag)?)));
-    for (flag, value) in values.chain([("name", member.name.clone())]) {
+    for (flag, value) in values.chain([(Flag::Name, member.name.clone())]) {
         if is_open(settings, flag) {
             settings.values.insert(flag, value);
         }
@@ -65,13 +66,14 @@ pub(crate) fn logged_wal_dir(
     log: &Report,
     data_dir: &Path,
 ) -> Option<PathBuf> {
-    if settings.is_complete || settings.is_set("wal-dir") || data_dir.join(layout::WAL).exists() {
+    if settings.is_complete || settings.is_set(Flag::WalDir) || data_dir.join(layout::WAL).exists()
+    {
         return None;
     }
     let member = logged_member(settings, log)?;
-    let wal = value(member, "wal-dir")?;
+    let wal = value(member, Flag::WalDir)?;
     // etcd may know the data directory by another path.
-    Some(match Path::new(wal).strip_prefix(value(member, "data-dir")?) {
+    Some(match Path::new(wal).strip_prefix(value(member, Flag::DataDir)?) {
         Ok(inside) => data_dir.join(inside),
         Err(_) => settings.locate(wal).unwrap_or(wal.into()),
     })
@@ -81,7 +83,7 @@ pub(crate) fn logged_wal_dir(
 pub(crate) fn is_of_another_etcd(settings: &Settings, log: &Report) -> bool {
     let [member] = &log.members[..] else { return false };
     let (Some(name), Some(data_dir), Some(logged)) =
-        (settings.member_facts().name, settings.own_data_dir(), value(member, "data-dir"))
+        (settings.member_facts().name, settings.own_data_dir(), value(member, Flag::DataDir))
     else {
         return false;
     };
@@ -89,21 +91,21 @@ pub(crate) fn is_of_another_etcd(settings: &Settings, log: &Report) -> bool {
 }
 
 fn logged_member<'a>(settings: &Settings, log: &'a Report) -> Option<&'a Member> {
-    let name = settings.text("name");
+    let name = settings.text(Flag::Name);
     let mut members = log.members.iter().filter(|it| name.is_none_or(|name| it.name == name));
-    members.next().filter(|it| members.next().is_none() && value(it, "data-dir").is_some())
+    members.next().filter(|it| members.next().is_none() && value(it, Flag::DataDir).is_some())
 }
 
-fn flag_value(member: &Member, flag: &str) -> Option<String> {
-    member.last_start.as_ref()?.flag_value(flag).filter(|it| !it.is_empty())
+fn flag_value(member: &Member, flag: Flag) -> Option<String> {
+    member.last_start.as_ref()?.flag_value(flag.name()).filter(|it| !it.is_empty())
 }
 
-fn value<'a>(member: &'a Member, setting: &str) -> Option<&'a str> {
+fn value(member: &Member, flag: Flag) -> Option<&str> {
     member
         .last_start
         .as_ref()?
         .settings
-        .get(setting)
+        .get(flag.name())
         .map(String::as_str)
         .filter(|it| !it.is_empty())
 }
@@ -122,7 +124,7 @@ fn belongs_to(member: &Member, data: &Path, wal: Option<&Path>, opening: &Openin
         }
         None => {
             let logged =
-                Url::list(&flag_value(member, "initial-advertise-peer-urls").unwrap_or_default());
+                Url::list(&flag_value(member, Flag::InitialAdvertisePeerUrls).unwrap_or_default());
             let stored = facts.peer_url_list();
             has_name == Some(true)
                 && stored.iter().map(Url::address).eq(logged.iter().map(Url::address))

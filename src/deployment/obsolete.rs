@@ -5,6 +5,7 @@
 
 use crate::go;
 use crate::release::READABLE;
+use crate::server_config::Flag;
 use crate::server_config::environment::variable;
 use crate::server_config::legacy::{self, Legacy};
 
@@ -62,9 +63,8 @@ impl Obsolete {
             Source::Flag if is_whole_setting => Some(Fate::Rejected(spelled)),
             _ if is_whole_setting => self.has_effect().then_some(Fate::Ignored(spelled)),
             // etcd validates no other of these values in its file.
-            Source::FileKey => {
-                (self.name == "logger").then(|| Fate::Rejected(format!("`{spelled}: {value}`")))
-            }
+            Source::FileKey => (self.name == Flag::Logger.name())
+                .then(|| Fate::Rejected(format!("`{spelled}: {value}`"))),
             _ => Some(Fate::Rejected(format!("{spelled}={value}"))),
         }
     }
@@ -84,12 +84,12 @@ impl Obsolete {
     /// `gates` is the form in which the member already sets feature gates. etcd rejects a second one.
     pub(crate) fn successor(&self, gates: Option<Source>) -> Option<Successor> {
         let (flag, text) = match legacy::find(&self.name)? {
-            Legacy::Renamed(flag) => (flag.name, self.source.spell(flag.name)),
+            Legacy::Renamed(flag) => (flag, self.source.spell(flag.name())),
             Legacy::Gate(gate) => {
-                let (flag, on) = ("feature-gates", self.boolean()?);
+                let (flag, on) = (Flag::FeatureGates, self.boolean()?);
                 let text = match gates.unwrap_or(self.source) {
                     Source::Flag => format!("--{flag}={gate}={on}"),
-                    source => format!("{gate}={on} in {}", source.spell(flag)),
+                    source => format!("{gate}={on} in {}", source.spell(flag.name())),
                 };
                 (flag, text)
             }

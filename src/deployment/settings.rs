@@ -12,6 +12,7 @@ use crate::inspect::MemberFacts;
 use crate::release::EtcdVersion;
 use crate::server_config::file_keys::Mismatch;
 use crate::server_config::image::default_data_dir;
+use crate::server_config::{Flag, Kind};
 use crate::text::initial_cluster;
 
 /// Stands for a part of a value that only the running system knows. No argument can contain it.
@@ -41,9 +42,9 @@ pub(crate) struct Settings {
     pub(super) config_file: Option<String>,
     /// That file, if it is on this machine.
     pub(crate) config_path: Option<PathBuf>,
-    /// The values that apply, by flag name. A boolean is `true` or `false`.
-    pub(super) values: BTreeMap<&'static str, String>,
-    pub(super) sources: BTreeMap<&'static str, Source>,
+    /// The values that apply, by flag. A boolean is `true` or `false`.
+    pub(super) values: BTreeMap<Flag, String>,
+    pub(super) sources: BTreeMap<Flag, Source>,
     /// Every source of settings was read, so a flag without a value has its default.
     pub(crate) is_complete: bool,
     /// The names of the flags on the command line, if that is known.
@@ -98,7 +99,7 @@ pub(crate) enum Rejection {
         similar: Option<&'static str>,
     },
     /// A flag that etcd 3.6 introduced.
-    TooNew(&'static str),
+    TooNew(Flag),
     /// `peer-transport-security` has no keys, which etcd rejects since 3.6.
     EmptyPeerSection,
     /// A key of the config file has the wrong type, lacks a value, or conflicts with its successor.
@@ -108,13 +109,13 @@ pub(crate) enum Rejection {
         variable: String,
     },
     Invalid {
-        flag: &'static str,
+        flag: Flag,
         source: String,
         expected: &'static str,
     },
     /// etcd rejects the known settings, unless a source that was not read sets `missing`.
     Incomplete {
-        missing: &'static str,
+        missing: Flag,
         rule: String,
     },
     /// The argument at this position, from 1, is not a flag with a value.
@@ -133,55 +134,60 @@ impl Settings {
     pub(crate) fn installed_by(self, installer: Installer, root: &Root) -> Self {
         let mut settings =
             Self { installer: Some(installer), root: root.clone(), mounts: Vec::new(), ..self };
-        let ca = settings.path("trusted-ca-file").ok().flatten();
+        let ca = settings.path(Flag::TrustedCaFile).ok().flatten();
         if !ca.is_some_and(|file| file.try_exists().unwrap_or(true)) {
             settings
                 .values
-                .extend(installer.authority().map(|it| ("trusted-ca-file", it.to_owned())));
+                .extend(installer.authority().map(|it| (Flag::TrustedCaFile, it.to_owned())));
         }
         settings
     }
 
     #[cfg(test)]
-    pub(crate) fn set(&mut self, flag: &'static str, value: &str) {
+    pub(crate) fn set(&mut self, flag: Flag, value: &str) {
         self.values.insert(flag, value.to_owned());
     }
 
-    pub(crate) fn is_set(&self, flag: &str) -> bool {
-        self.values.contains_key(flag)
+    pub(crate) fn is_set(&self, flag: Flag) -> bool {
+        self.values.contains_key(&flag)
     }
 
     /// Returns whether the command line has the flag, as opposed to a variable or a file.
-    pub(crate) fn has_argument(&self, flag: &str) -> bool {
-        self.command_line.as_ref().is_some_and(|line| line.contains(flag))
+    pub(crate) fn has_argument(&self, name: &str) -> bool {
+        self.command_line.as_ref().is_some_and(|line| line.contains(name))
     }
 
     /// Returns the form in which a setting is written, if it is set.
-    pub(crate) fn source(&self, flag: &str) -> Option<Source> {
-        self.sources.get(flag).copied().filter(|_| self.is_set(flag))
+    pub(crate) fn source(&self, flag: Flag) -> Option<Source> {
+        self.sources.get(&flag).copied().filter(|_| self.is_set(flag))
     }
 
-    /// Returns the names of the flags that are set.
-    pub(crate) fn flags(&self) -> impl Iterator<Item = &'static str> {
-        self.values.keys().copied()
+    /// Returns the flags that are set, in the order of their names.
+    pub(crate) fn flags(&self) -> impl Iterator<Item = Flag> {
+        let mut flags = Vec::from_iter(self.values.keys().copied());
+        flags.sort_by_key(|flag| flag.name());
+        flags.into_iter()
     }
 
-    pub(crate) fn is_known(&self, flag: &str) -> bool {
+    pub(crate) fn is_known(&self, flag: Flag) -> bool {
         self.raw(flag).is_some()
     }
 
     /// Returns a value that is set and known, with any secret in it.
-    pub(super) fn raw(&self, flag: &str) -> Option<&str> {
-        self.values.get(flag).map(String::as_str).filter(|value| !value.contains(UNKNOWN))
+    pub(super) fn raw(&self, flag: Flag) -> Option<&str> {
+        self.values.get(&flag).map(String::as_str).filter(|value| !value.contains(UNKNOWN))
     }
 
     /// Returns a value that is set and known. It must not be one that holds URLs.
-    pub(crate) fn text(&self, flag: &str) -> Option<&str> {
-        debug_assert!(!flag.ends_with("-urls") && flag != "initial-cluster", "--{flag} holds URLs");
+    pub(crate) fn text(&self, flag: Flag) -> Option<&str> {
+        debug_assert!(
+            flag.kind() != Kind::Urls && flag != Flag::InitialCluster,
+            "--{flag} holds URLs"
+        );
         self.raw(flag)
     }
 
-    pub(crate) fn urls(&self, flag: &str) -> Vec<Url> {
+    pub(crate) fn urls(&self, flag: Flag) -> Vec<Url> {
         Url::list(self.raw(flag).unwrap_or_default())
     }
 
@@ -192,27 +198,27 @@ impl Settings {
 
     /// A folded line in YAML leaves a space after each comma.
     fn cluster_entries(&self) -> impl Iterator<Item = (&str, Option<&str>)> {
-        let text = self.raw("initial-cluster").unwrap_or_default().trim_end();
+        let text = self.raw(Flag::InitialCluster).unwrap_or_default().trim_end();
         initial_cluster::entries(text).map(|(name, url)| (name.trim_start(), url))
     }
 
     /// Returns whether other machines use TLS, even if the member also has a plaintext listener.
     pub(crate) fn advertises_tls(&self) -> bool {
-        self.urls("advertise-client-urls").iter().any(Url::is_https)
+        self.urls(Flag::AdvertiseClientUrls).iter().any(Url::is_https)
     }
 
-    pub(crate) fn is_on(&self, flag: &str) -> bool {
+    pub(crate) fn is_on(&self, flag: Flag) -> bool {
         self.text(flag) == Some("true")
     }
 
-    pub(crate) fn list(&self, flag: &str) -> Vec<String> {
+    pub(crate) fn list(&self, flag: Flag) -> Vec<String> {
         let items = self.text(flag).unwrap_or_default().split(',').map(str::trim);
         items.filter(|item| !item.is_empty()).map(str::to_owned).collect()
     }
 
     /// Returns the files among the values of `--log-outputs`, as etcd sees them.
     pub(crate) fn log_files(&self) -> Vec<String> {
-        let mut outputs = self.list("log-outputs");
+        let mut outputs = self.list(Flag::LogOutputs);
         outputs.retain(|it| {
             !["default", "stderr", "stdout", "systemd/journal"].contains(&it.as_str())
                 && !["/dev/", "/proc/"].iter().any(|start| it.starts_with(start))
@@ -222,8 +228,8 @@ impl Settings {
     }
 
     /// Returns the local path that a flag names, or the reason why it is unknown.
-    pub(crate) fn path(&self, flag: &str) -> Result<Option<PathBuf>, String> {
-        let path = self.values.get(flag).map(|value| self.locate(value)).transpose();
+    pub(crate) fn path(&self, flag: Flag) -> Result<Option<PathBuf>, String> {
+        let path = self.values.get(&flag).map(|value| self.locate(value)).transpose();
         path.map_err(|reason| format!("--{flag} {reason}"))
     }
 
@@ -280,7 +286,7 @@ impl Settings {
     }
 
     pub(crate) fn data_dir(&self) -> Result<PathBuf, String> {
-        match self.path("data-dir")? {
+        match self.path(Flag::DataDir)? {
             _ if self.has_temporary_data => Err("ekd uses a temporary directory".to_owned()),
             Some(path) => Ok(path),
             None if self.is_complete => self
@@ -302,25 +308,26 @@ impl Settings {
             return None;
         }
         let default = || self.is_complete.then(|| self.default_data_dir());
-        let value = self.values.get("data-dir").cloned().or_else(default)?;
+        let value = self.values.get(&Flag::DataDir).cloned().or_else(default)?;
         let path = self.working_directory.as_deref().unwrap_or(Path::new("")).join(&value);
         (path.is_absolute() && !value.contains(UNKNOWN)).then_some(path)
     }
 
     fn default_data_dir(&self) -> String {
-        default_data_dir(self.values.get("name").map_or("default", String::as_str))
+        default_data_dir(self.values.get(&Flag::Name).map_or("default", String::as_str))
     }
 
     /// Returns the configured name and peer URLs, or etcd's defaults if they apply.
     ///
     /// Like those of a stored member, these URLs are exact, for comparisons.
     pub(crate) fn member_facts(&self) -> MemberFacts {
-        let value = |flag, default| {
-            self.raw(flag).or((self.is_complete && !self.is_set(flag)).then_some(default))
+        let value = |flag: Flag| {
+            self.raw(flag)
+                .or((self.is_complete && !self.is_set(flag)).then_some(flag.default_value()))
         };
-        let urls = value("initial-advertise-peer-urls", "http://localhost:2380");
+        let urls = value(Flag::InitialAdvertisePeerUrls);
         MemberFacts {
-            name: value("name", "default").map(str::to_owned),
+            name: value(Flag::Name).map(str::to_owned),
             peer_urls: urls.map(|urls| urls.split(',').map(|it| it.trim().to_owned()).collect()),
             ..MemberFacts::default()
         }
@@ -328,20 +335,20 @@ impl Settings {
 
     /// Returns whether a member without data would look for other members.
     pub(crate) fn has_peers(&self) -> bool {
-        self.names_other_members() || self.text("initial-cluster-state") == Some("existing")
+        self.names_other_members() || self.text(Flag::InitialClusterState) == Some("existing")
     }
 
     /// Returns whether `--initial-cluster` is known to have no other member, and nothing replaces it.
     pub(crate) fn lists_only_itself(&self) -> bool {
-        let is_default = self.is_complete && !self.is_set("initial-cluster");
-        (is_default || self.is_known("initial-cluster")) && !self.names_other_members()
+        let is_default = self.is_complete && !self.is_set(Flag::InitialCluster);
+        (is_default || self.is_known(Flag::InitialCluster)) && !self.names_other_members()
     }
 
     fn names_other_members(&self) -> bool {
         let mut names = self.cluster_entries().map(|(name, _)| name);
         names.next().is_some_and(|first| names.any(|name| name != first))
             || self.uses_v2_discovery
-            || ["discovery-srv", "discovery-token"].iter().any(|flag| self.is_set(flag))
+            || [Flag::DiscoverySrv, Flag::DiscoveryToken].into_iter().any(|flag| self.is_set(flag))
     }
 
     /// Names the files in which the user changes a setting.

@@ -5,6 +5,7 @@
 use std::fmt;
 
 use crate::calendar::utc_minute;
+use crate::server_config::Flag;
 use crate::text::count;
 use crate::tls::{Chain, Distrust, Roots, Usage};
 
@@ -65,7 +66,7 @@ pub(super) enum Defect {
     UnknownAuthority,
     /// It has none of the names in a flag such as `--peer-cert-allowed-cn`.
     NotAllowed {
-        flag: &'static str,
+        flag: Flag,
         names: Vec<String>,
     },
     Other(String),

@@ -3,7 +3,7 @@
 use crate::deployment::CommandLine;
 use crate::release::patches::UPGRADE_MINIMUMS;
 use crate::release::{EtcdVersion, UPGRADE_TARGETS, Version, skipped_minor};
-use crate::server_config::legacy;
+use crate::server_config::{Flag, legacy};
 
 /// Parses the release that a cluster is to be upgraded to: `3.6`, `3.6.14` or `v3.6.14`.
 pub(crate) fn parse_target(text: &str) -> Option<EtcdVersion> {
@@ -43,7 +43,7 @@ pub(super) fn find_flags(line: &CommandLine, target: EtcdVersion) -> Flags {
     let removed = flags.filter_map(|(name, value)| legacy::removed_by(target.minor(), name, value));
     Flags {
         removed: removed.map(|flag| format!("--{flag}")).collect(),
-        has_config_file: line.has("config-file"),
+        has_config_file: line.has(Flag::ConfigFile.name()),
     }
 }
 

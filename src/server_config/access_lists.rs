@@ -5,36 +5,38 @@
 
 use serde_json::Value;
 
-use super::Values;
+use super::{Flag, Values};
 
-pub(crate) const ALLOWED_CN: &str = "client-cert-allowed-cn";
-pub(crate) const ALLOWED_HOSTNAME: &str = "client-cert-allowed-hostname";
-
-pub(crate) const ACCESS_LISTS: [&str; 5] =
-    ["client-crl-file", ALLOWED_CN, ALLOWED_HOSTNAME, "host-whitelist", "cors"];
+pub(crate) const ACCESS_LISTS: [Flag; 5] = [
+    Flag::ClientCrlFile,
+    Flag::ClientCertAllowedCn,
+    Flag::ClientCertAllowedHostname,
+    Flag::HostWhitelist,
+    Flag::Cors,
+];
 
 /// Parts of an unknown key's name, and the flags that they suggest.
-const NAME_PARTS: [(&str, &str); 4] = [
-    ("crl", "client-crl-file"),
-    ("allowedcn", ALLOWED_CN),
-    ("allowedhost", ALLOWED_HOSTNAME),
-    ("whitelist", "host-whitelist"),
+const NAME_PARTS: [(&str, Flag); 4] = [
+    ("crl", Flag::ClientCrlFile),
+    ("allowedcn", Flag::ClientCertAllowedCn),
+    ("allowedhost", Flag::ClientCertAllowedHostname),
+    ("whitelist", Flag::HostWhitelist),
 ];
 
 /// Whether `applied` could admit a client that the `ignored` entries of `flag` would reject.
-pub(crate) fn is_lost(applied: &Values, flag: &'static str, ignored: &[impl AsRef<str>]) -> bool {
+pub(crate) fn is_lost(applied: &Values, flag: Flag, ignored: &[impl AsRef<str>]) -> bool {
     let has = |entry: &str| ignored.iter().any(|each| each.as_ref() == entry);
-    if ignored.is_empty() || matches!(flag, "cors" | "host-whitelist") && has("*") {
+    if ignored.is_empty() || matches!(flag, Flag::Cors | Flag::HostWhitelist) && has("*") {
         return false;
     }
     let entries = applied.list(flag);
     // A shorter allow-list is stricter, but every revocation list must be read.
-    let required = if flag == "client-crl-file" { ignored.len() } else { 1 };
+    let required = if flag == Flag::ClientCrlFile { ignored.len() } else { 1 };
     entries.len() < required || !entries.iter().all(|entry| has(entry))
 }
 
 /// Like [`is_lost`], for the comma-separated value of a flag or a variable.
-pub(crate) fn is_text_lost(applied: &Values, flag: &'static str, text: &str) -> bool {
+pub(crate) fn is_text_lost(applied: &Values, flag: Flag, text: &str) -> bool {
     let text = text.trim().trim_matches(['"', '\'']);
     is_lost(applied, flag, &text.split_terminator(',').map(str::trim).collect::<Vec<_>>())
 }

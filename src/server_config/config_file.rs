@@ -9,47 +9,47 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Number, Value};
 use serde_saphyr::{DuplicateKeyPolicy, Spanned};
 
-use super::access_lists::{ACCESS_LISTS, ALLOWED_CN, ALLOWED_HOSTNAME, holds_lost_list, is_lost};
+use super::access_lists::{ACCESS_LISTS, holds_lost_list, is_lost};
 use super::ignored::flag_in_key;
 use super::legacy::{self, Legacy};
-use super::{FLAGS, Flag, Kind, Support, Values, closest, file_keys, flag};
+use super::{Flag, Kind, Support, Values, closest, file_keys};
 use crate::go;
 use crate::go::flags::quoted;
 
 /// Keys inside sections, and the flags they set.
-const NESTED_KEYS: [(&str, &str); 26] = [
-    ("client-transport-security.cert-file", "cert-file"),
-    ("client-transport-security.key-file", "key-file"),
-    ("client-transport-security.client-cert-file", "client-cert-file"),
-    ("client-transport-security.client-key-file", "client-key-file"),
-    ("client-transport-security.client-cert-auth", "client-cert-auth"),
-    ("client-transport-security.trusted-ca-file", "trusted-ca-file"),
-    ("client-transport-security.auto-tls", "auto-tls"),
-    ("client-transport-security.allowed-cn", "client-cert-allowed-cn"),
-    ("client-transport-security.allowed-hostname", "client-cert-allowed-hostname"),
-    ("peer-transport-security.cert-file", "peer-cert-file"),
-    ("peer-transport-security.key-file", "peer-key-file"),
-    ("peer-transport-security.client-cert-file", "peer-client-cert-file"),
-    ("peer-transport-security.client-key-file", "peer-client-key-file"),
-    ("peer-transport-security.client-cert-auth", "peer-client-cert-auth"),
-    ("peer-transport-security.trusted-ca-file", "peer-trusted-ca-file"),
-    ("peer-transport-security.auto-tls", "peer-auto-tls"),
-    ("peer-transport-security.allowed-cn", "peer-cert-allowed-cn"),
-    ("peer-transport-security.allowed-hostname", "peer-cert-allowed-hostname"),
-    ("peer-transport-security.skip-client-san-verification", "peer-skip-client-san-verification"),
-    ("socket-options.reuse-port", "socket-reuse-port"),
-    ("socket-options.reuse-address", "socket-reuse-address"),
-    ("discovery-config.token", "discovery-token"),
-    ("discovery-config.client.endpoints", "discovery-endpoints"),
+const NESTED_KEYS: [(&str, Flag); 26] = [
+    ("client-transport-security.cert-file", Flag::CertFile),
+    ("client-transport-security.key-file", Flag::KeyFile),
+    ("client-transport-security.client-cert-file", Flag::ClientCertFile),
+    ("client-transport-security.client-key-file", Flag::ClientKeyFile),
+    ("client-transport-security.client-cert-auth", Flag::ClientCertAuth),
+    ("client-transport-security.trusted-ca-file", Flag::TrustedCaFile),
+    ("client-transport-security.auto-tls", Flag::AutoTls),
+    ("client-transport-security.allowed-cn", Flag::ClientCertAllowedCn),
+    ("client-transport-security.allowed-hostname", Flag::ClientCertAllowedHostname),
+    ("peer-transport-security.cert-file", Flag::PeerCertFile),
+    ("peer-transport-security.key-file", Flag::PeerKeyFile),
+    ("peer-transport-security.client-cert-file", Flag::PeerClientCertFile),
+    ("peer-transport-security.client-key-file", Flag::PeerClientKeyFile),
+    ("peer-transport-security.client-cert-auth", Flag::PeerClientCertAuth),
+    ("peer-transport-security.trusted-ca-file", Flag::PeerTrustedCaFile),
+    ("peer-transport-security.auto-tls", Flag::PeerAutoTls),
+    ("peer-transport-security.allowed-cn", Flag::PeerCertAllowedCn),
+    ("peer-transport-security.allowed-hostname", Flag::PeerCertAllowedHostname),
+    ("peer-transport-security.skip-client-san-verification", Flag::PeerSkipClientSanVerification),
+    ("socket-options.reuse-port", Flag::SocketReusePort),
+    ("socket-options.reuse-address", Flag::SocketReuseAddress),
+    ("discovery-config.token", Flag::DiscoveryToken),
+    ("discovery-config.client.endpoints", Flag::DiscoveryEndpoints),
     // etcd reads these under their Go field names.
-    ("ClientTLSInfo.CRLFile", "client-crl-file"),
-    ("ClientTLSInfo.AllowedCN", ALLOWED_CN),
-    ("ClientTLSInfo.AllowedHostname", ALLOWED_HOSTNAME),
+    ("ClientTLSInfo.CRLFile", Flag::ClientCrlFile),
+    ("ClientTLSInfo.AllowedCN", Flag::ClientCertAllowedCn),
+    ("ClientTLSInfo.AllowedHostname", Flag::ClientCertAllowedHostname),
 ];
 
 /// Flags that have no effect in a file. etcd's sample file gives the first an invalid value.
-const FLAG_ONLY: [&str; 4] =
-    ["discovery-fallback", "raft-read-timeout", "raft-write-timeout", "v2-deprecation"];
+const FLAG_ONLY: [Flag; 4] =
+    [Flag::DiscoveryFallback, Flag::RaftReadTimeout, Flag::RaftWriteTimeout, Flag::V2Deprecation];
 
 /// Parses YAML as etcd does. An error quotes no line of the file.
 pub(crate) fn document(text: &str) -> Result<Value, String> {
@@ -57,11 +57,11 @@ pub(crate) fn document(text: &str) -> Result<Value, String> {
 }
 
 /// Returns the flags that a real etcd takes from a file.
-pub(crate) fn etcd_settings(document: &Value) -> Vec<(&'static Flag, &Value)> {
-    let flags = FLAGS.iter().filter(|flag| {
-        !matches!(flag.support, Support::Own | Support::Obsolete) && !FLAG_ONLY.contains(&flag.name)
+pub(crate) fn etcd_settings(document: &Value) -> Vec<(Flag, &Value)> {
+    let flags = Flag::all().filter(|flag| {
+        !matches!(flag.support(), Support::Own | Support::Obsolete) && !FLAG_ONLY.contains(flag)
     });
-    let setting = |flag: &'static Flag| {
+    let setting = |flag| {
         let key = etcd_key(flag);
         let value = key.split('.').try_fold(document, |section, name| {
             Some(section.as_object()?.iter().rfind(|(key, _)| key.eq_ignore_ascii_case(name))?.1)
@@ -72,25 +72,25 @@ pub(crate) fn etcd_settings(document: &Value) -> Vec<(&'static Flag, &Value)> {
 }
 
 /// Returns the key under which etcd would read a flag, after the names of its sections.
-pub(crate) fn etcd_key(flag: &Flag) -> &'static str {
-    nested_key(flag.name).unwrap_or(flag.name)
+pub(crate) fn etcd_key(flag: Flag) -> &'static str {
+    nested_key(flag).unwrap_or(flag.name())
 }
 
 /// Returns a setting as one line of a config file.
-pub(super) fn line_for(flag: &Flag, value: &str) -> String {
-    let value = match (flag.kind, go::flags::boolean(value.as_bytes())) {
+pub(super) fn line_for(flag: Flag, value: &str) -> String {
+    let value = match (flag.kind(), go::flags::boolean(value.as_bytes())) {
         (Kind::Bool, Ok(is_on)) => Value::from(is_on),
         (Kind::List, _) => value.split(',').collect(),
         _ => value.into(),
     };
     match etcd_key(flag).split_once('.') {
         Some((section, key)) => format!("{section}: {{{key}: {value}}}"),
-        None => format!("{}: {value}", flag.name),
+        None => format!("{flag}: {value}"),
     }
 }
 
 /// Returns each flag that an unknown key, or a key below it, is probably meant to set.
-fn meant_settings(key: &str, value: &Value) -> Vec<(&'static Flag, String)> {
+fn meant_settings(key: &str, value: &Value) -> Vec<(Flag, String)> {
     let key = key.to_lowercase();
     if key.contains("peer") || key.contains("discovery") {
         return Vec::new();
@@ -103,8 +103,10 @@ fn meant_settings(key: &str, value: &Value) -> Vec<(&'static Flag, String)> {
         _ => flag_text(Kind::List, value),
     };
     let name = key.rsplit('.').next().unwrap_or(&key);
-    let meant = closest(name, FLAGS.iter().map(|flag| flag.name)).or_else(|| flag_in_key(name));
-    Vec::from_iter(meant.and_then(flag).zip(text))
+    let meant = closest(name, Flag::all().map(Flag::name))
+        .and_then(Flag::from_name)
+        .or_else(|| flag_in_key(name));
+    Vec::from_iter(meant.zip(text))
 }
 
 fn yaml<T: serde::de::DeserializeOwned>(
@@ -159,7 +161,7 @@ pub(crate) fn parse(name: &str, text: &str) -> Result<Values, String> {
         for (flag, value) in meant_settings(&key, &value) {
             let line = line_for(flag, &value);
             let text = format!("{source} is not a known setting; did you mean `{line}`?");
-            is_harmful |= values.ignore(flag.name, &value, &text);
+            is_harmful |= values.ignore(flag, &value, &text);
         }
         if !is_harmful {
             values.warn(format!("{source} is not a known setting and is ignored{hint}"));
@@ -172,7 +174,7 @@ pub(crate) fn parse(name: &str, text: &str) -> Result<Values, String> {
         let mut first = Reader { name, ..Reader::default() };
         // An invalid value that was replaced is not an error.
         let _ = first.section("", &yaml(text, DuplicateKeyPolicy::FirstWins).unwrap_or_default());
-        let is_discarded = |list: &&'static str| is_lost(&values, list, &first.values.list(list));
+        let is_discarded = |&list: &Flag| is_lost(&values, list, &first.values.list(list));
         if let Some(list) = ACCESS_LISTS.into_iter().find(is_discarded) {
             return Err(format!("{name}: a repeated key discards {list}; merge the repeated keys"));
         }
@@ -180,15 +182,15 @@ pub(crate) fn parse(name: &str, text: &str) -> Result<Values, String> {
         for (flag, value) in first.values.iter() {
             let line = line_for(flag, value);
             let text = format!("{name}: a repeated key discards `{line}`; merge the repeated keys");
-            is_harmful |= values.ignore(flag.name, value, &text);
+            is_harmful |= values.ignore(flag, value, &text);
         }
         if !is_harmful {
             values.warn(format!("{name}: {key} is repeated; only its last value applies"));
         }
     }
     // etcd requires this flag on the command line, but not in a file.
-    if values.is_set("listen-client-urls") && !values.is_set("advertise-client-urls") {
-        values.put("advertise-client-urls", "");
+    if values.is_set(Flag::ListenClientUrls) && !values.is_set(Flag::AdvertiseClientUrls) {
+        values.put(Flag::AdvertiseClientUrls, "");
     }
     Ok(values)
 }
@@ -237,21 +239,20 @@ impl Reader<'_> {
             return self.section(&prefix, value.as_object().ok_or_else(invalid)?);
         }
         let nested = NESTED_KEYS.iter().find(|(nested, _)| nested.eq_ignore_ascii_case(&key));
-        match (flag(nested.map_or(&key, |(_, flag)| flag)), legacy::find(&key)) {
-            (Some(flag), _)
-                if flag.support == Support::Obsolete || FLAG_ONLY.contains(&flag.name) =>
-            {
+        let flag = nested.map(|(_, flag)| *flag).or_else(|| Flag::from_name(&key));
+        match (flag, legacy::find(&key)) {
+            (Some(flag), _) if flag.support() == Support::Obsolete || FLAG_ONLY.contains(&flag) => {
                 self.values.notes.push(format!("{source} has no effect"));
             }
             // As in etcd, an empty Go field is unset.
             (Some(_), _) if key.starts_with("clienttlsinfo.") && value == "" => {}
             (Some(flag), _) => {
                 // The same file would leave a real etcd without these security settings.
-                if let Some(proper) = nested_key(&key) {
+                if let Some(proper) = nested_key(flag).filter(|_| nested.is_none()) {
                     self.values
                         .warn(format!("{source} applies to ekd only; etcd needs it as {proper}"));
                 }
-                if ACCESS_LISTS.contains(&flag.name) {
+                if ACCESS_LISTS.contains(&flag) {
                     self.set_access_list(&source, flag, value)?;
                 } else {
                     self.set(&source, flag, value)?;
@@ -268,44 +269,40 @@ impl Reader<'_> {
     }
 
     /// Like [`Self::set`], but never splits a name, empties the list or replaces an earlier one.
-    fn set_access_list(
-        &mut self,
-        source: &str,
-        flag: &'static Flag,
-        value: &Value,
-    ) -> Result<(), String> {
-        let earlier = self.values.is_set(flag.name).then(|| self.values.list(flag.name));
+    fn set_access_list(&mut self, source: &str, flag: Flag, value: &Value) -> Result<(), String> {
+        let earlier = self.values.is_set(flag).then(|| self.values.list(flag));
         self.set(source, flag, value)?;
-        let is_empty = flag_text(flag.kind, value).is_some_and(|text| text.is_empty());
-        match (flag.name, value) {
+        let is_empty = flag_text(flag.kind(), value).is_some_and(|text| text.is_empty());
+        let has_names = matches!(flag, Flag::ClientCertAllowedCn | Flag::ClientCertAllowedHostname);
+        match value {
             // As in etcd, `[]` is no restriction, but `[""]` is one.
-            (ALLOWED_CN | ALLOWED_HOSTNAME, Value::Array(names)) if names.is_empty() => {}
-            (ALLOWED_CN | ALLOWED_HOSTNAME, Value::Array(names)) => {
+            Value::Array(names) if has_names && names.is_empty() => {}
+            Value::Array(names) if has_names => {
                 let names = names.iter().filter_map(Value::as_str).map(str::to_owned);
-                self.values.set_exact_list(flag.name, names.collect());
+                self.values.set_exact_list(flag, names.collect());
             }
-            (ALLOWED_CN | ALLOWED_HOSTNAME, _) | (_, Value::Array(_)) if is_empty => {
+            _ if is_empty && (has_names || value.is_array()) => {
                 return Err(format!("{source} is empty; give it a value or remove it"));
             }
-            (ALLOWED_CN | ALLOWED_HOSTNAME, Value::String(name)) => {
+            Value::String(name) if has_names => {
                 if name.contains(',') {
                     self.values.warn(format!("{source} is one name; write several as [a, b]"));
                 }
-                self.values.set_exact_list(flag.name, vec![name.clone()]);
+                self.values.set_exact_list(flag, vec![name.clone()]);
             }
             _ => {}
         }
-        if earlier.is_some_and(|earlier| earlier != self.values.list(flag.name)) {
-            return Err(format!("{source} conflicts with another key for {}; keep one", flag.name));
+        if earlier.is_some_and(|earlier| earlier != self.values.list(flag)) {
+            return Err(format!("{source} conflicts with another key for {flag}; keep one"));
         }
         Ok(())
     }
 
-    fn set(&mut self, source: &str, flag: &'static Flag, value: &Value) -> Result<(), String> {
-        let kind = if flag.name == "auto-compaction-retention" && value.is_number() {
+    fn set(&mut self, source: &str, flag: Flag, value: &Value) -> Result<(), String> {
+        let kind = if flag == Flag::AutoCompactionRetention && value.is_number() {
             Kind::Int
         } else {
-            flag.kind
+            flag.kind()
         };
         let mismatch = || format!("{source} must be {}, found {value}", expected(kind));
         let text = flag_text(kind, value).ok_or_else(mismatch)?;
@@ -342,18 +339,18 @@ impl Reader<'_> {
 }
 
 /// Returns the flag of a key such as `client-transport-security.cert-file`.
-pub(super) fn nested_flag(key: &str) -> Option<&'static Flag> {
-    flag(NESTED_KEYS.iter().find(|(nested, _)| *nested == key)?.1)
+pub(super) fn nested_flag(key: &str) -> Option<Flag> {
+    NESTED_KEYS.iter().find(|(nested, _)| *nested == key).map(|(_, flag)| *flag)
 }
 
 /// Returns the key inside a section that sets this flag.
-fn nested_key(flag: &str) -> Option<&'static str> {
-    NESTED_KEYS.iter().find(|(_, name)| *name == flag).map(|(key, _)| *key)
+fn nested_key(flag: Flag) -> Option<&'static str> {
+    NESTED_KEYS.iter().find(|(_, own)| *own == flag).map(|(key, _)| *key)
 }
 
 /// Returns the key that an unknown one probably stands for.
 fn suggest(key: &str) -> Option<String> {
-    let flags = FLAGS.iter().map(|flag| flag.name);
+    let flags = Flag::all().map(Flag::name);
     let nested = NESTED_KEYS.iter().filter_map(|(key, _)| key.split_once('.'));
     let Some((section, key)) = key.split_once('.') else {
         return closest(key, flags.chain(nested.map(|(section, _)| section))).map(str::to_owned);
@@ -361,7 +358,8 @@ fn suggest(key: &str) -> Option<String> {
     let siblings = nested.filter(|(own, _)| own.eq_ignore_ascii_case(section)).map(|(_, key)| key);
     // `ca-file` stands for `trusted-ca-file`, although `cert-file` is closer.
     let extends = |name: &&str| *name == key || name.ends_with(&format!("-{key}"));
-    (nested_key(key).or_else(|| siblings.clone().find(extends)).map(str::to_owned))
+    let own_key = Flag::from_name(key).and_then(nested_key);
+    (own_key.or_else(|| siblings.clone().find(extends)).map(str::to_owned))
         .or_else(|| flags.clone().find(extends).map(|name| format!("{name} at the top level")))
         .or_else(|| closest(key, siblings).map(str::to_owned))
 }

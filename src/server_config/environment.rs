@@ -3,9 +3,8 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
-use super::access_lists::ALLOWED_CN;
 use super::ignored::{Ignored, flag_in_variable, harm};
-use super::{Flag, Support, Values, flag, legacy};
+use super::{Flag, Support, Values, legacy};
 use crate::go::flags::quoted;
 
 const PREFIX: &str = "ETCD_";
@@ -30,8 +29,8 @@ pub(crate) fn flag_name(name: &str) -> String {
 }
 
 /// Our own flags have no `ETCD_` variable: Kubernetes sets `ETCD_PORT` for a service named etcd.
-pub(crate) fn etcd_flag(name: &str) -> Option<&'static Flag> {
-    flag(name).filter(|flag| flag.support != Support::Own)
+pub(crate) fn etcd_flag(name: &str) -> Option<Flag> {
+    Flag::from_name(name).filter(|flag| flag.support() != Support::Own)
 }
 
 /// Adds the settings in `environment` to `values`.
@@ -54,13 +53,16 @@ pub(crate) fn read(
             set(values, name, flag, raw)?;
         } else if let Some(old) = legacy::find(&flag) {
             // etcd 3.7 does not know these variables, so a bad value must not stop the server.
-            let applied = values.unquote(name, &flag, raw).and_then(|value| match value {
+            let applied = values.unquote(name, None, raw).and_then(|value| match value {
                 "" => Ok(()),
                 value => old.apply(values, name, value),
             });
             applied.unwrap_or_else(|error| values.warn(format!("{name} is ignored: {error}")));
-        } else if flag == ALLOWED_CN && !raw.is_empty() && !values.is_set(ALLOWED_CN) {
-            return Err(format!("{name} is not supported; use --{ALLOWED_CN}"));
+        } else if flag == Flag::ClientCertAllowedCn.name()
+            && !raw.is_empty()
+            && !values.is_set(Flag::ClientCertAllowedCn)
+        {
+            return Err(format!("{name} is not supported; use --{flag}"));
         } else {
             values.unknown_variables.push(describe_unknown(name, raw));
         }
@@ -74,23 +76,26 @@ pub(crate) fn read(
 /// Call this for an unknown variable, after all settings have been read.
 pub(super) fn note_misspelling(values: &mut Values, name: &str, value: &str) {
     let Some(flag) = flag_in_variable(name) else { return };
-    let correct = etcd_flag(flag).map_or_else(|| format!("--{flag}"), |_| variable(flag));
+    let correct = match flag.support() {
+        Support::Own => format!("--{flag}"),
+        _ => variable(flag.name()),
+    };
     let text = format!("{name} is not a known variable; did you mean {correct}?");
     let found = harm(values, flag, value).map(|harm| Ignored { text, harm });
     values.misspelled_variables.extend(found);
 }
 
-fn set(values: &mut Values, name: &str, flag: &'static Flag, raw: &[u8]) -> Result<(), String> {
-    if flag.support == Support::Obsolete {
+fn set(values: &mut Values, name: &str, flag: Flag, raw: &[u8]) -> Result<(), String> {
+    if flag.support() == Support::Obsolete {
         return Ok(());
     }
     let invalid = |error| format!("invalid value {} for {name}: {error}", quoted(raw));
-    match values.unquote(name, flag.name, raw).map_err(invalid)? {
+    match values.unquote(name, Some(flag), raw).map_err(invalid)? {
         "" => {
-            values.empty_variables.push(flag.name);
+            values.empty_variables.push(flag);
             Ok(())
         }
-        _ if values.is_set(flag.name) => Err(format!(
+        _ if values.is_set(flag) => Err(format!(
             "conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag): {name}"
         )),
         value => values.set(flag, value).map_err(invalid),
@@ -129,8 +134,8 @@ mod tests {
             ("ETCD_DATA_DIR", ""),
         ];
         let values = load("", &pairs).unwrap();
-        assert_eq!(values.uint("max-wals"), 7);
-        assert!(!values.is_set("data-dir") && !values.is_set("port"));
+        assert_eq!(values.uint(Flag::MaxWals), 7);
+        assert!(!values.is_set(Flag::DataDir) && !values.is_set(Flag::Port));
         let expected = [
             ("ETCD_FOO=a", "unrecognized environment variable"),
             ("ETCD_PORT=tcp://10.0.0.1:2379", "unrecognized environment variable"),
@@ -158,7 +163,7 @@ mod tests {
             ("ETCD_PROXY", "on"),
         ];
         let values = load("", &pairs).unwrap();
-        assert_eq!((values.int("compaction-batch-limit"), values.int("max-learners")), (7, 3));
+        assert_eq!((values.int(Flag::CompactionBatchLimit), values.int(Flag::MaxLearners)), (7, 3));
         assert_eq!(values.warnings.len(), 3, "{:?}", values.warnings);
     }
 }

@@ -6,6 +6,7 @@
 
 use serde_json::Value;
 
+use super::Flag;
 use super::config_file::{etcd_key, integer};
 use super::legacy::{self, Legacy};
 use crate::release::{EtcdVersion, RELEASED};
@@ -175,7 +176,7 @@ fn has_successor(key: &str, document: &Value) -> bool {
         Some(Legacy::Renamed(flag)) => {
             document.pointer(&format!("/{}", etcd_key(flag).replace('.', "/"))).is_some()
         }
-        Some(Legacy::Gate(gate)) => document["feature-gates"]
+        Some(Legacy::Gate(gate)) => document[Flag::FeatureGates.name()]
             .as_str()
             .is_some_and(|gates| gates.contains(&format!("{gate}="))),
         _ => false,

@@ -5,47 +5,47 @@
 
 use std::path::{Path, PathBuf};
 
-use super::Values;
 use super::image::default_data_dir;
 use super::rules::{bind_ip, is_tcp};
+use super::{Flag, Values};
 use crate::go;
 
 /// The flags that are useless without a TLS listener. etcd's sample file sets the versions and the
 /// cipher suites beside plaintext URLs, so those are not among them.
-pub(crate) const TLS_FLAGS: [&str; 8] = [
-    "cert-file",
-    "key-file",
-    "trusted-ca-file",
-    "auto-tls",
-    "client-cert-auth",
-    "client-crl-file",
-    "client-cert-allowed-hostname",
-    "client-cert-allowed-cn",
+pub(crate) const TLS_FLAGS: [Flag; 8] = [
+    Flag::CertFile,
+    Flag::KeyFile,
+    Flag::TrustedCaFile,
+    Flag::AutoTls,
+    Flag::ClientCertAuth,
+    Flag::ClientCrlFile,
+    Flag::ClientCertAllowedHostname,
+    Flag::ClientCertAllowedCn,
 ];
 
-const OTHER_PROTECTION: [&str; 7] = [
-    "auto-mtls",
-    "auto-auth",
-    "auth-token",
-    "cipher-suites",
-    "tls-min-version",
-    "cors",
-    "host-whitelist",
+const OTHER_PROTECTION: [Flag; 7] = [
+    Flag::AutoMtls,
+    Flag::AutoAuth,
+    Flag::AuthToken,
+    Flag::CipherSuites,
+    Flag::TlsMinVersion,
+    Flag::Cors,
+    Flag::HostWhitelist,
 ];
 
 /// Parts of a name in any spelling, and the flags that they suggest.
-const NAME_PARTS: [(&str, &str); 11] = [
-    ("datadir", "data-dir"),
-    ("datapath", "data-dir"),
-    ("waldir", "wal-dir"),
-    ("certauth", "client-cert-auth"),
-    ("cafile", "trusted-ca-file"),
-    ("cacert", "trusted-ca-file"),
-    ("certfile", "cert-file"),
-    ("keyfile", "key-file"),
-    ("autotls", "auto-tls"),
-    ("automtls", "auto-mtls"),
-    ("autoauth", "auto-auth"),
+const NAME_PARTS: [(&str, Flag); 11] = [
+    ("datadir", Flag::DataDir),
+    ("datapath", Flag::DataDir),
+    ("waldir", Flag::WalDir),
+    ("certauth", Flag::ClientCertAuth),
+    ("cafile", Flag::TrustedCaFile),
+    ("cacert", Flag::TrustedCaFile),
+    ("certfile", Flag::CertFile),
+    ("keyfile", Flag::KeyFile),
+    ("autotls", Flag::AutoTls),
+    ("automtls", Flag::AutoMtls),
+    ("autoauth", Flag::AutoAuth),
 ];
 
 /// A setting without effect. The text says how to correct it.
@@ -66,25 +66,25 @@ pub(crate) enum Harm {
 }
 
 /// Returns the harm of serving with `applied`, although the user has also given `flag` this value.
-pub(crate) fn harm(applied: &Values, flag: &'static str, value: &str) -> Option<Harm> {
+pub(crate) fn harm(applied: &Values, flag: Flag, value: &str) -> Option<Harm> {
     let own = applied.text(flag);
     let other_directory = |path: PathBuf| {
         (!is_same_path(&path, &applied.data_dir())).then_some(Harm::OtherDirectory(path))
     };
     match flag {
         _ if value.is_empty() || value == own => None,
-        "data-dir" => other_directory(value.into()),
-        "name" if !applied.is_set("data-dir") && !applied.is_temporary() => {
+        Flag::DataDir => other_directory(value.into()),
+        Flag::Name if !applied.is_set(Flag::DataDir) && !applied.is_temporary() => {
             other_directory(default_data_dir(value).into())
         }
-        "initial-cluster-state" => (value == "existing").then_some(Harm::NewStore),
-        "listen-client-urls" => (exposure(own) > exposure(value)).then_some(Harm::Always),
+        Flag::InitialClusterState => (value == "existing").then_some(Harm::NewStore),
+        Flag::ListenClientUrls => (exposure(own) > exposure(value)).then_some(Harm::Always),
         _ if is_same_path(own.as_ref(), value.as_ref()) => None,
-        "wal-dir" | "seed" => Some(Harm::NewStore),
-        "from" => Some(Harm::Always),
+        Flag::WalDir | Flag::Seed => Some(Harm::NewStore),
+        Flag::From => Some(Harm::Always),
         _ if !TLS_FLAGS.contains(&flag) && !OTHER_PROTECTION.contains(&flag) => None,
         // A default value, or a switch that is off, protects nothing.
-        _ if super::flag(flag).is_some_and(|it| it.default == value) || value == "*" => None,
+        _ if value == flag.default_value() || value == "*" => None,
         _ => match [value, own].map(|text| go::flags::boolean(text.as_bytes())) {
             [Ok(false), _] | [Ok(true), Ok(true)] => None,
             _ => Some(Harm::Always),
@@ -108,7 +108,7 @@ pub(crate) fn is_same_path(one: &Path, other: &Path) -> bool {
 }
 
 /// Returns the flag for data or protection that an unknown config key contains the name of.
-pub(super) fn flag_in_key(key: &str) -> Option<&'static str> {
+pub(super) fn flag_in_key(key: &str) -> Option<Flag> {
     let letters = letters(key);
     NAME_PARTS.iter().find(|(part, _)| letters.contains(part)).map(|(_, flag)| *flag)
 }
@@ -116,12 +116,14 @@ pub(super) fn flag_in_key(key: &str) -> Option<&'static str> {
 /// Returns the flag for data or protection that an unknown variable misspells.
 ///
 /// This allows only one wrong letter, because applications have `ETCD_` variables of their own.
-pub(super) fn flag_in_variable(name: &str) -> Option<&'static str> {
+pub(super) fn flag_in_variable(name: &str) -> Option<Flag> {
     let name = name.strip_prefix("ETCD_")?;
     let name = letters(name.strip_prefix("CFG_").unwrap_or(name));
-    let mut flags = ["data-dir", "wal-dir"].into_iter().chain(TLS_FLAGS).chain(OTHER_PROTECTION);
+    let mut flags =
+        [Flag::DataDir, Flag::WalDir].into_iter().chain(TLS_FLAGS).chain(OTHER_PROTECTION);
     flags.find(|flag| {
-        strsim::damerau_levenshtein(&name, &letters(flag)) <= usize::from(flag.len() > 4)
+        strsim::damerau_levenshtein(&name, &letters(flag.name()))
+            <= usize::from(flag.name().len() > 4)
     })
 }
 
@@ -137,22 +139,22 @@ mod tests {
     fn only_a_lost_directory_or_protection_is_a_harm() {
         let directory = |path: &str| Some(Harm::OtherDirectory(path.into()));
         for (applied, flag, value, expected) in [
-            ("", "data-dir", "d", directory("d")),
-            ("", "data-dir", "./default.etcd", None),
-            ("--data-dir=d", "data-dir", "./d/", None),
-            ("", "name", "a", directory("a.etcd")),
-            ("--data-dir=d", "name", "a", None),
-            ("", "wal-dir", "w", Some(Harm::NewStore)),
-            ("", "client-cert-auth", "1", Some(Harm::Always)),
-            ("--client-cert-auth", "client-cert-auth", "1", None),
-            ("--client-cert-auth", "client-cert-auth", "0", None),
-            ("--cert-file=a", "cert-file", "b", Some(Harm::Always)),
-            ("--cert-file=a", "cert-file", "./a", None),
-            ("", "cert-file", "", None),
-            ("", "peer-cert-file", "a", None),
-            ("", "max-wals", "1", None),
-            ("", "listen-client-urls", "https://127.0.0.1:1", Some(Harm::Always)),
-            ("", "listen-client-urls", "http://0.0.0.0:1", None),
+            ("", Flag::DataDir, "d", directory("d")),
+            ("", Flag::DataDir, "./default.etcd", None),
+            ("--data-dir=d", Flag::DataDir, "./d/", None),
+            ("", Flag::Name, "a", directory("a.etcd")),
+            ("--data-dir=d", Flag::Name, "a", None),
+            ("", Flag::WalDir, "w", Some(Harm::NewStore)),
+            ("", Flag::ClientCertAuth, "1", Some(Harm::Always)),
+            ("--client-cert-auth", Flag::ClientCertAuth, "1", None),
+            ("--client-cert-auth", Flag::ClientCertAuth, "0", None),
+            ("--cert-file=a", Flag::CertFile, "b", Some(Harm::Always)),
+            ("--cert-file=a", Flag::CertFile, "./a", None),
+            ("", Flag::CertFile, "", None),
+            ("", Flag::PeerCertFile, "a", None),
+            ("", Flag::MaxWals, "1", None),
+            ("", Flag::ListenClientUrls, "https://127.0.0.1:1", Some(Harm::Always)),
+            ("", Flag::ListenClientUrls, "http://0.0.0.0:1", None),
         ] {
             let found = harm(&Values::from_line(applied), flag, value);
             assert_eq!(found, expected, "{applied}: {flag}={value}");
@@ -162,9 +164,9 @@ mod tests {
     #[test]
     fn variables_of_applications_are_no_misspellings() {
         for (name, flag) in [
-            ("ETCD_DATADIR", Some("data-dir")),
-            ("ETCD_CLIENT_CERT_AUHT", Some("client-cert-auth")),
-            ("ETCD_CFG_CERT_FILE", Some("cert-file")),
+            ("ETCD_DATADIR", Some(Flag::DataDir)),
+            ("ETCD_CLIENT_CERT_AUHT", Some(Flag::ClientCertAuth)),
+            ("ETCD_CFG_CERT_FILE", Some(Flag::CertFile)),
             ("ETCD_CA_FILE", None),
             ("ETCD_CERT", None),
             ("ETCD_PORT", None),

@@ -3,36 +3,36 @@
 //! `ekd` serves the data directories of those versions, so it also takes their command lines.
 
 use super::rules::LOG_LEVELS;
-use super::table::{Flag, Kind, Support, flag};
+use super::table::{Flag, Kind, Support};
 use super::values::Values;
 use crate::go;
 
 /// Flags that only lost their `experimental-` prefix, in etcd 3.6.
-const GRADUATED: [&str; 18] = [
-    "bootstrap-defrag-threshold-megabytes",
-    "compact-hash-check-time",
-    "compaction-batch-limit",
-    "compaction-sleep-interval",
-    "corrupt-check-time",
-    "distributed-tracing-address",
-    "distributed-tracing-instance-id",
-    "distributed-tracing-sampling-rate",
-    "distributed-tracing-service-name",
-    "downgrade-check-time",
-    "enable-distributed-tracing",
-    "max-learners",
-    "memory-mlock",
-    "peer-skip-client-san-verification",
-    "snapshot-catchup-entries",
-    "warning-apply-duration",
-    "warning-unary-request-duration",
-    "watch-progress-notify-interval",
+const GRADUATED: [Flag; 18] = [
+    Flag::BootstrapDefragThresholdMegabytes,
+    Flag::CompactHashCheckTime,
+    Flag::CompactionBatchLimit,
+    Flag::CompactionSleepInterval,
+    Flag::CorruptCheckTime,
+    Flag::DistributedTracingAddress,
+    Flag::DistributedTracingInstanceId,
+    Flag::DistributedTracingSamplingRate,
+    Flag::DistributedTracingServiceName,
+    Flag::DowngradeCheckTime,
+    Flag::EnableDistributedTracing,
+    Flag::MaxLearners,
+    Flag::MemoryMlock,
+    Flag::PeerSkipClientSanVerification,
+    Flag::SnapshotCatchupEntries,
+    Flag::WarningApplyDuration,
+    Flag::WarningUnaryRequestDuration,
+    Flag::WatchProgressNotifyInterval,
 ];
 
 /// What became of an old flag.
 #[derive(Clone, Copy)]
 pub(crate) enum Legacy {
-    Renamed(&'static Flag),
+    Renamed(Flag),
     Gate(&'static str),
     /// `--debug`, now `--log-level=debug`.
     Debug,
@@ -48,7 +48,7 @@ const REMOVED_VALUES: [(&str, i64); 3] =
     [("logger=capnslog", 5), ("discovery-fallback=proxy", 6), ("v2-deprecation=not-yet", 6)];
 
 /// The flags of etcd 3.7 that 3.8 rejects. `ekd` still has them.
-const REMOVED_IN_3_8: [&str; 2] = ["max-snapshots", "v2-deprecation"];
+const REMOVED_IN_3_8: [&str; 2] = [Flag::MaxSnapshots.name(), Flag::V2Deprecation.name()];
 
 pub(crate) fn find(name: &str) -> Option<Legacy> {
     history(name).map(|(_, legacy)| legacy)
@@ -78,10 +78,8 @@ fn history(name: &str) -> Option<(i64, Legacy)> {
     use Legacy::{Clustered, Gate, Removed, Renamed};
     Some(match name {
         "debug" => (5, Legacy::Debug),
-        "experimental-backend-bbolt-freelist-type" => {
-            (5, Renamed(flag("backend-bbolt-freelist-type")?))
-        }
-        "log-output" => (5, Renamed(flag("log-outputs")?)),
+        "experimental-backend-bbolt-freelist-type" => (5, Renamed(Flag::BackendBboltFreelistType)),
+        "log-output" => (5, Renamed(Flag::LogOutputs)),
         "log-package-levels" => (5, Removed(Kind::Text)),
         "next-cluster-version-compatible" => (5, Removed(Kind::Bool)),
         "enable-v2" => (6, Legacy::V2),
@@ -104,9 +102,8 @@ fn history(name: &str) -> Option<(i64, Legacy)> {
             (7, Gate("TxnModeWriteWithSharedBuffer"))
         }
         _ => {
-            let name =
-                name.strip_prefix("experimental-").filter(|name| GRADUATED.contains(name))?;
-            (7, Renamed(flag(name)?))
+            let flag = Flag::from_name(name.strip_prefix("experimental-")?)?;
+            GRADUATED.contains(&flag).then_some((7, Renamed(flag)))?
         }
     })
 }
@@ -114,20 +111,20 @@ fn history(name: &str) -> Option<(i64, Legacy)> {
 /// Returns the minor and patch version from which every release has this flag. An older release
 /// may ignore its variable and its YAML key. Some keys came later than their flags, so `file_keys`
 /// has its own releases for them.
-pub(crate) fn first_release(name: &str) -> (i64, i64) {
-    match name {
-        _ if is_new_in_3_6(name) => (6, 0),
-        "tls-min-version" | "tls-max-version" | "listen-client-http-urls" => (5, 8),
-        "max-concurrent-streams" => (5, 5),
-        "backend-bbolt-freelist-type"
-        | "enable-log-rotation"
-        | "log-rotation-config-json"
-        | "raft-read-timeout"
-        | "raft-write-timeout"
-        | "self-signed-cert-validity"
-        | "socket-reuse-address"
-        | "socket-reuse-port"
-        | "v2-deprecation" => (5, 0),
+pub(crate) fn first_release(flag: Flag) -> (i64, i64) {
+    match flag {
+        _ if is_new_in_3_6(flag) => (6, 0),
+        Flag::TlsMinVersion | Flag::TlsMaxVersion | Flag::ListenClientHttpUrls => (5, 8),
+        Flag::MaxConcurrentStreams => (5, 5),
+        Flag::BackendBboltFreelistType
+        | Flag::EnableLogRotation
+        | Flag::LogRotationConfigJson
+        | Flag::RaftReadTimeout
+        | Flag::RaftWriteTimeout
+        | Flag::SelfSignedCertValidity
+        | Flag::SocketReuseAddress
+        | Flag::SocketReusePort
+        | Flag::V2Deprecation => (5, 0),
         _ => (0, 0),
     }
 }
@@ -145,19 +142,19 @@ pub(crate) fn newer_log_level(level: &str) -> Option<(i64, &'static str)> {
     }
 }
 
-/// Returns whether etcd 3.5 and older lack this flag of the table.
-pub(crate) fn is_new_in_3_6(name: &str) -> bool {
-    match name {
-        "discovery-fallback" | "discovery-srv" | "discovery-srv-name" => false,
-        "feature-gates" | "log-format" => true,
-        _ => GRADUATED.contains(&name) || name.starts_with("discovery-"),
+/// Returns whether etcd 3.5 and older lack this flag.
+pub(crate) fn is_new_in_3_6(flag: Flag) -> bool {
+    match flag {
+        Flag::DiscoveryFallback | Flag::DiscoverySrv | Flag::DiscoverySrvName => false,
+        Flag::FeatureGates | Flag::LogFormat => true,
+        _ => GRADUATED.contains(&flag) || flag.name().starts_with("discovery-"),
     }
 }
 
 impl Legacy {
     pub(crate) fn kind(self) -> Kind {
         match self {
-            Self::Renamed(flag) => flag.kind,
+            Self::Renamed(flag) => flag.kind(),
             Self::Gate(_) | Self::Debug | Self::V2 => Kind::Bool,
             Self::Removed(kind) => kind,
             Self::Clustered(_) => Kind::Text,
@@ -173,27 +170,30 @@ impl Legacy {
     ) -> Result<(), String> {
         let enabled = || go::flags::boolean(value.as_bytes());
         match self {
-            Self::Renamed(Flag { name, .. }) if values.is_set(name) => {
-                values.warn(format!("{source} is ignored because --{name} is also set"));
+            Self::Renamed(flag) if values.is_set(flag) => {
+                values.warn(format!("{source} is ignored because --{flag} is also set"));
             }
             // These can fail the start, which a variable or a key that etcd 3.7 ignores must not do.
-            Self::Renamed(Flag { name: name @ ("memory-mlock" | "log-outputs"), .. })
+            Self::Renamed(flag @ (Flag::MemoryMlock | Flag::LogOutputs))
                 if !source.starts_with("--") =>
             {
-                return Err(format!("the setting is now named {name}"));
+                return Err(format!("the setting is now named {flag}"));
             }
-            Self::Renamed(flag) if flag.support != Support::NoEffect => {
+            Self::Renamed(flag) if flag.support() != Support::NoEffect => {
                 values.set(flag, value)?;
-                values.notes.push(format!("{source} is applied as --{}", flag.name));
+                values.notes.push(format!("{source} is applied as --{flag}"));
             }
             Self::Gate(gate) => {
                 let gate = format!("{gate}={}", enabled()?);
                 // The last mention of a gate wins.
-                values.put("feature-gates", &format!("{gate},{}", values.text("feature-gates")));
+                values.put(
+                    Flag::FeatureGates,
+                    &format!("{gate},{}", values.text(Flag::FeatureGates)),
+                );
                 values.notes.push(format!("{source} is applied as --feature-gates={gate}"));
             }
-            Self::Debug if enabled()? && !values.is_set("log-level") => {
-                values.put("log-level", "debug");
+            Self::Debug if enabled()? && !values.is_set(Flag::LogLevel) => {
+                values.put(Flag::LogLevel, "debug");
             }
             Self::V2 if enabled()? => {
                 values.warn(format!("{source} is ignored: ekd serves only the v3 API"));
@@ -219,9 +219,9 @@ mod tests {
         let values = Values::from_line(
             "--experimental-compaction-batch-limit 7 --experimental-enable-lease-checkpoint --debug --proxy=off --enable-v2=false",
         );
-        assert_eq!(values.int("compaction-batch-limit"), 7);
+        assert_eq!(values.int(Flag::CompactionBatchLimit), 7);
         assert_eq!(values.gates(), [("LeaseCheckpoint", true)]);
-        assert_eq!(values.text("log-level"), "debug");
+        assert_eq!(values.text(Flag::LogLevel), "debug");
         assert_eq!(values.warnings, [""; 0]);
     }
 
@@ -232,7 +232,7 @@ mod tests {
             "--max-learners=3 --experimental-max-learners=2",
         ] {
             let values = Values::from_line(line);
-            assert_eq!(values.int("max-learners"), 3);
+            assert_eq!(values.int(Flag::MaxLearners), 3);
             let warning =
                 "--experimental-max-learners is ignored because --max-learners is also set";
             assert_eq!(values.warnings, [warning]);

@@ -32,7 +32,7 @@ pub(crate) fn merge(
     image: &OwnImage,
     files: &dyn Files,
 ) -> Result<Values, String> {
-    if !values.is_set("config-file") {
+    if !values.is_set(Flag::ConfigFile) {
         let named = variables.extract_if(.., |(name, _)| *name == *"ETCD_CONFIG_FILE");
         environment::read(&mut values, named)?;
     }
@@ -41,11 +41,11 @@ pub(crate) fn merge(
         cfg_variables = CfgVariables::take(&mut variables);
         drop_in::choose_sources(&mut values, &mut cfg_variables, files)?;
     }
-    let config_file = values.path("config-file");
+    let config_file = values.path(Flag::ConfigFile);
     if let Some(path) = &config_file {
         values = from_file(path, &files.read(path)?, &values, &variables)?;
     }
-    let has_fixed_data_dir = values.is_set("data-dir");
+    let has_fixed_data_dir = values.is_set(Flag::DataDir);
     own_variables::read(&mut values, &variables)?;
     if config_file.is_none() {
         environment::read(&mut values, variables)?;
@@ -74,31 +74,30 @@ fn from_file(
     let mut values = config_file::parse(&path.display().to_string(), text)?;
     values.warnings.extend_from_slice(&command_line.warnings);
     let (own, mut replaced): (Vec<_>, Vec<_>) =
-        command_line.iter().partition(|(flag, _)| flag.support == Support::Own);
+        command_line.iter().partition(|(flag, _)| flag.support() == Support::Own);
     for (flag, value) in own {
         values.set(flag, value)?;
     }
     check_access_lists(&values, command_line, variables)?;
-    replaced.retain(|(flag, value)| match flag.name {
-        "config-file" => false,
-        "data-dir" => !is_same_path(value.as_ref(), &values.data_dir()),
-        name => values.text(name) != *value,
+    replaced.retain(|(flag, value)| match flag {
+        Flag::ConfigFile => false,
+        Flag::DataDir => !is_same_path(value.as_ref(), &values.data_dir()),
+        _ => values.text(*flag) != *value,
     });
     let mut ignored = Vec::new();
-    let mut ignore =
-        |values: &mut Values, source: String, flag: Option<&'static Flag>, value: &str| {
-            let is_harmful = flag.is_some_and(|flag| {
-                let (file, line) = (path.display(), config_file::line_for(flag, value));
-                let text = format!(
-                    "{source} is ignored, because the config file replaces flags and variables; \
+    let mut ignore = |values: &mut Values, source: String, flag: Option<Flag>, value: &str| {
+        let is_harmful = flag.is_some_and(|flag| {
+            let (file, line) = (path.display(), config_file::line_for(flag, value));
+            let text = format!(
+                "{source} is ignored, because the config file replaces flags and variables; \
                  remove it, or put `{line}` into {file}"
-                );
-                values.ignore(flag.name, value, &text)
-            });
-            ignored.extend((!is_harmful).then_some(source));
-        };
+            );
+            values.ignore(flag, value, &text)
+        });
+        ignored.extend((!is_harmful).then_some(source));
+    };
     for (flag, value) in replaced {
-        ignore(&mut values, format!("--{}", flag.name), Some(flag), value);
+        ignore(&mut values, format!("--{flag}"), Some(flag), value);
     }
     for (name, value) in variables.iter().filter(|(_, value)| !value.is_empty()) {
         let (name, value) = (name.to_string_lossy(), value.to_string_lossy());
@@ -128,7 +127,7 @@ fn check_access_lists(
 ) -> Result<(), String> {
     for flag in ACCESS_LISTS {
         let is_lost = |value: &str| value != file.text(flag) && is_text_lost(file, flag, value);
-        let variable = environment::variable(flag);
+        let variable = environment::variable(flag.name());
         let source = if is_lost(command_line.text(flag)) {
             format!("--{flag}")
         } else if variables

@@ -20,5 +20,5 @@ mod values;
 
 pub(crate) use merge::{Files, merge};
 pub(crate) use parse::{Parsed, parse};
-pub(crate) use table::{DEPRECATED, FLAGS, Flag, Kind, Support, closest, flag, may_show_value};
+pub(crate) use table::{DEPRECATED, Flag, Kind, Support, closest, may_show_value};
 pub(crate) use values::Values;

@@ -2,8 +2,9 @@
 
 use std::ffi::OsString;
 
+use super::Flag;
 use super::legacy::{self, Legacy};
-use super::table::{FLAGS, Kind, closest, flag};
+use super::table::{Kind, closest};
 use super::values::Values;
 use crate::diagnostic::Diagnostic;
 use crate::go;
@@ -34,27 +35,27 @@ fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
     let mut args = GoArgs(args);
     while let Some(given) = args.next_flag()? {
         let name = given.name.to_string();
-        let current = flag(&name);
+        let current = Flag::from_name(&name);
         let old = legacy::find(&name);
         let kind = match name.as_str() {
             "h" => return Ok(Parsed::ShortHelp),
             "help" => return Ok(Parsed::Help),
             "version" | "V" => Some(Kind::Bool),
-            _ => current.map(|flag| flag.kind).or(old.map(Legacy::kind)),
+            _ => current.map(Flag::kind).or(old.map(Legacy::kind)),
         };
         let kind = kind.ok_or_else(|| undefined(&name))?;
         let raw = args.value(&given, kind == Kind::Bool)?;
         let fail = |error: String| invalid(&name, kind == Kind::Bool, raw, &error);
-        let value = values.unquote(&format!("--{name}"), &name, raw).map_err(fail)?;
+        let value = values.unquote(&format!("--{name}"), current, raw).map_err(fail)?;
         if let Some(flag) = current {
-            let earlier = values.is_set(flag.name).then(|| values.text(flag.name).to_owned());
+            let earlier = values.is_set(flag).then(|| values.text(flag).to_owned());
             // Go adds up repeated feature gates, and replaces every other flag.
             if let (Some(earlier), Kind::Gates) = (&earlier, kind) {
                 values.set(flag, &format!("{earlier},{value}")).map_err(fail)?;
                 continue;
             }
             values.set(flag, value).map_err(fail)?;
-            if earlier.is_some_and(|earlier| earlier != values.text(flag.name)) {
+            if earlier.is_some_and(|earlier| earlier != values.text(flag)) {
                 values.warn(format!("--{name} is repeated; only its last value applies"));
             }
         } else if let Some(old) = old {
@@ -75,7 +76,7 @@ fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
 }
 
 fn undefined(name: &str) -> String {
-    let similar = closest(name, FLAGS.iter().map(|flag| flag.name));
+    let similar = closest(name, Flag::all().map(Flag::name));
     let hint = similar.map(|similar| format!("did you mean --{similar}?"));
     Diagnostic::new(go::args::undefined(name)).hints(hint).to_string()
 }
@@ -95,11 +96,11 @@ mod tests {
         ) else {
             panic!("these are flags")
         };
-        assert_eq!((values.text("name"), values.text("data-dir")), ("a", "b"));
-        assert!(values.boolean("unsafe-no-fsync") && !values.boolean("strict-reconfig-check"));
-        assert_eq!((values.uint("max-wals"), values.uint("max-snapshots")), (16, 5));
-        assert_eq!(values.duration("grpc-keepalive-interval").as_secs(), 7200);
-        assert!(values.is_set("name") && !values.is_set("wal-dir"));
+        assert_eq!((values.text(Flag::Name), values.text(Flag::DataDir)), ("a", "b"));
+        assert!(values.boolean(Flag::UnsafeNoFsync) && !values.boolean(Flag::StrictReconfigCheck));
+        assert_eq!((values.uint(Flag::MaxWals), values.uint(Flag::MaxSnapshots)), (16, 5));
+        assert_eq!(values.duration(Flag::GrpcKeepaliveInterval).as_secs(), 7200);
+        assert!(values.is_set(Flag::Name) && !values.is_set(Flag::WalDir));
     }
 
     #[test]
@@ -191,8 +192,8 @@ mod tests {
             ("--listen-client-urls=http://a:1 --listen-client-urls=", "http://a:1"),
         ] {
             let Parsed::Values(values) = parsed(line) else { panic!("{line}: these are flags") };
-            assert!(values.is_set("listen-client-urls"), "{line}");
-            assert_eq!(values.text("listen-client-urls"), wanted, "{line}");
+            assert!(values.is_set(Flag::ListenClientUrls), "{line}");
+            assert_eq!(values.text(Flag::ListenClientUrls), wanted, "{line}");
         }
         for stages in ["write-only-skip-check", "gone,write-only"] {
             assert!(matches!(parsed(&format!("--v2-deprecation={stages}")), Parsed::Values(_)));
@@ -201,13 +202,13 @@ mod tests {
 
     #[test]
     fn defaults_are_valid_and_names_unique() {
-        for flag in FLAGS.iter().filter(|flag| flag.name != "cors") {
-            assert_eq!(Values::default().set(flag, flag.default), Ok(()), "{}", flag.name);
+        for flag in Flag::all().filter(|flag| *flag != Flag::Cors) {
+            assert_eq!(Values::default().set(flag, flag.default_value()), Ok(()), "{flag}");
         }
-        let mut names: Vec<_> = FLAGS.iter().map(|flag| flag.name).collect();
+        let mut names: Vec<_> = Flag::all().map(Flag::name).collect();
         names.sort_unstable();
         names.dedup();
-        assert_eq!(names.len(), FLAGS.len());
+        assert_eq!(names.len(), Flag::all().count());
     }
 
     #[test]
@@ -216,6 +217,9 @@ mod tests {
         else {
             panic!("these are flags")
         };
-        assert_eq!(values.without_effect().collect::<Vec<_>>(), ["listen-peer-urls", "pre-vote"]);
+        assert_eq!(
+            values.without_effect().collect::<Vec<_>>(),
+            [Flag::ListenPeerUrls, Flag::PreVote]
+        );
     }
 }

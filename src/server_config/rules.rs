@@ -6,7 +6,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use serde_json::error::Category;
 use tracing::Level;
 
-use super::Values;
+use super::{Flag, Values};
 use crate::go;
 use crate::go::flags::{GoDuration, quoted};
 use crate::server::Retention;
@@ -19,32 +19,35 @@ pub(crate) const NO_ADVERTISED_URL: &str =
 
 /// Returns the URLs on which `ekd` listens for clients.
 pub(crate) fn client_urls(values: &Values) -> Result<Vec<String>, &'static str> {
-    let explicit = values.is_set("listen-client-urls");
-    if explicit && !values.is_set("advertise-client-urls") && !values.advertises_listeners {
+    let explicit = values.is_set(Flag::ListenClientUrls);
+    if explicit && !values.is_set(Flag::AdvertiseClientUrls) && !values.advertises_listeners {
         return Err(NO_ADVERTISED_URL);
     }
-    if !values.is_set("port") {
-        return Ok(values.list("listen-client-urls"));
+    if !values.is_set(Flag::Port) {
+        return Ok(values.list(Flag::ListenClientUrls));
     }
     if explicit {
         return Err("--port cannot be combined with --listen-client-urls");
     }
-    let port = u16::try_from(values.uint("port")).map_err(|_| "--port must be at most 65535")?;
+    let port =
+        u16::try_from(values.uint(Flag::Port)).map_err(|_| "--port must be at most 65535")?;
     let scheme = if is_tls_requested(values) { "https" } else { "http" };
     let host = values.default_host.unwrap_or(Ipv4Addr::LOCALHOST.into());
     Ok(vec![format!("{scheme}://{}", SocketAddr::new(host, port))])
 }
 
 pub(crate) fn is_tls_requested(values: &Values) -> bool {
-    ["cert-file", "key-file", "trusted-ca-file"].iter().any(|flag| values.path(flag).is_some())
-        || values.boolean("auto-tls")
-        || values.boolean("auto-mtls")
-        || values.boolean("client-cert-auth")
+    [Flag::CertFile, Flag::KeyFile, Flag::TrustedCaFile]
+        .into_iter()
+        .any(|flag| values.path(flag).is_some())
+        || values.boolean(Flag::AutoTls)
+        || values.boolean(Flag::AutoMtls)
+        || values.boolean(Flag::ClientCertAuth)
 }
 
 /// Validates the flags that have no effect in `ekd`, so that it rejects what etcd would reject.
 pub(crate) fn check_unused(values: &Values) -> Result<(), String> {
-    match values.text("logger") {
+    match values.text(Flag::Logger) {
         "zap" => {}
         "capnslog" => return Err("--logger=capnslog is removed in v3.5".to_owned()),
         other => return Err(format!("unknown logger option {}", quoted(other.as_bytes()))),
@@ -54,20 +57,20 @@ pub(crate) fn check_unused(values: &Values) -> Result<(), String> {
                     LeaseCheckpoint"
             .to_owned());
     }
-    let check = values.text("compact-hash-check-time");
+    let check = values.text(Flag::CompactHashCheckTime);
     if let Ok(time) = check.parse::<GoDuration>()
         && time.0 <= 0
     {
         return Err(format!("--compact-hash-check-time must be >0 (set to {time})"));
     }
-    let rate = values.int("distributed-tracing-sampling-rate");
-    if values.boolean("enable-distributed-tracing") && !(0..=1_000_000).contains(&rate) {
+    let rate = values.int(Flag::DistributedTracingSamplingRate);
+    if values.boolean(Flag::EnableDistributedTracing) && !(0..=1_000_000).contains(&rate) {
         let what = if rate < 0 { "positive" } else { "less than 1000000" };
         return Err(format!(
             "distributed tracing configurition is not valid: (tracing sampling rate must be {what})"
         ));
     }
-    if values.boolean("enable-log-rotation") {
+    if values.boolean(Flag::EnableLogRotation) {
         let outputs = log_outputs(values);
         let files = outputs.iter().filter(|to| !["default", "stderr", "stdout"].contains(to));
         if files.count() != 1 {
@@ -77,7 +80,7 @@ pub(crate) fn check_unused(values: &Values) -> Result<(), String> {
                     .to_owned(),
             );
         }
-        serde_json::from_str::<Rotation>(values.text("log-rotation-config-json")).map_err(
+        serde_json::from_str::<Rotation>(values.text(Flag::LogRotationConfigJson)).map_err(
             |error| match error.classify() {
                 Category::Data => format!("invalid log rotation config: {error}"),
                 _ => format!("improperly formatted log rotation config: {error}"),
@@ -101,8 +104,8 @@ struct Rotation {
 /// Returns `--election-timeout` in milliseconds.
 pub(crate) fn election_timeout(values: &Values) -> Result<u64, String> {
     let (heartbeat, election) =
-        (values.uint("heartbeat-interval"), values.uint("election-timeout"));
-    for (flag, time) in [("heartbeat-interval", heartbeat), ("election-timeout", election)] {
+        (values.uint(Flag::HeartbeatInterval), values.uint(Flag::ElectionTimeout));
+    for (flag, time) in [(Flag::HeartbeatInterval, heartbeat), (Flag::ElectionTimeout, election)] {
         if time == 0 {
             return Err(format!("--{flag} must be >0 (set to 0ms)"));
         }
@@ -123,8 +126,8 @@ pub(crate) fn election_timeout(values: &Values) -> Result<u64, String> {
 
 /// How much history automatic compaction keeps. In periodic mode, a bare number means hours.
 pub(crate) fn retention(values: &Values) -> Result<Option<Retention>, String> {
-    let mode = values.text("auto-compaction-mode");
-    let text = values.text("auto-compaction-retention");
+    let mode = values.text(Flag::AutoCompactionMode);
+    let text = values.text(Flag::AutoCompactionRetention);
     let number: Option<i64> = text.parse().ok().filter(|number| *number >= 0);
     // etcd would overflow here.
     let hours = |hours: i64| hours.saturating_mul(3_600_000_000_000);
@@ -146,7 +149,7 @@ pub(crate) fn retention(values: &Values) -> Result<Option<Retention>, String> {
 
 /// Returns the TLS versions and cipher suites.
 pub(crate) fn tls_protocol(values: &mut Values) -> Result<Protocol, String> {
-    let (min, max) = (values.text("tls-min-version"), values.text("tls-max-version"));
+    let (min, max) = (values.text(Flag::TlsMinVersion), values.text(Flag::TlsMaxVersion));
     if let Some(version) = [min, max].iter().find(|it| !["", "TLS1.2", "TLS1.3"].contains(it)) {
         let version = quoted(version.as_bytes());
         return Err(format!("unexpected TLS version {version} (must be one of: TLS1.2, TLS1.3)"));
@@ -156,11 +159,11 @@ pub(crate) fn tls_protocol(values: &mut Values) -> Result<Protocol, String> {
         return Err(format!("min version ({min}) is greater than max version ({max})"));
     }
     let (mut cipher_suites, mut legacy) = (Vec::new(), Vec::new());
-    if values.is_set("cipher-suites") {
+    if values.is_set(Flag::CipherSuites) {
         if !tls12 {
             return Err("cipher suites cannot be configured when only TLS1.3 is enabled".to_owned());
         }
-        for name in values.text("cipher-suites").split(',').map(str::trim) {
+        for name in values.text(Flag::CipherSuites).split(',').map(str::trim) {
             let unknown = || format!("unexpected TLS cipher suite {}", quoted(name.as_bytes()));
             let suite = CipherSuite::from_name(name).ok_or_else(unknown)?;
             legacy.extend((suite == CipherSuite::Legacy).then_some(name));
@@ -199,9 +202,9 @@ pub(crate) fn bind_ip(url: &str) -> Result<IpAddr, String> {
 
 pub(crate) fn check_advertised_hosts(values: &Values) -> Result<(), String> {
     for (flag, form) in [
-        ("initial-advertise-peer-urls", "must be \"host:port\""),
+        (Flag::InitialAdvertisePeerUrls, "must be \"host:port\""),
         (
-            "advertise-client-urls",
+            Flag::AdvertiseClientUrls,
             "must be in the format \"host:port\", \"unix:/path/to/socket\" or \
              \"unixs:/path/to/socket\"",
         ),
@@ -228,7 +231,7 @@ pub(crate) fn is_token_spec(spec: &str) -> bool {
 
 /// The distinct log destinations. As in etcd, an empty item is an invalid file name.
 pub(crate) fn log_outputs(values: &Values) -> BTreeSet<&str> {
-    values.text("log-outputs").split(',').collect()
+    values.text(Flag::LogOutputs).split(',').collect()
 }
 
 /// etcd's log levels in ascending severity.
@@ -237,7 +240,7 @@ pub(crate) const LOG_LEVELS: [&str; 7] =
 
 /// As in zap, case is ignored and the empty level is info.
 pub(crate) fn log_level(values: &Values) -> Option<Level> {
-    match values.text("log-level").to_lowercase().as_str() {
+    match values.text(Flag::LogLevel).to_lowercase().as_str() {
         "debug" => Some(Level::DEBUG),
         "info" | "" => Some(Level::INFO),
         "warn" | "warning" => Some(Level::WARN),
@@ -248,7 +251,7 @@ pub(crate) fn log_level(values: &Values) -> Option<Level> {
 
 /// Validates the format and the destinations of the log.
 pub(crate) fn check_log(values: &Values) -> Result<(), String> {
-    let (format, outputs) = (values.text("log-format"), log_outputs(values));
+    let (format, outputs) = (values.text(Flag::LogFormat), log_outputs(values));
     if !["", "json", "console"].contains(&format) {
         return Err(format!("unknown log format: {format}, supported values json, console"));
     }

@@ -7,6 +7,7 @@ use std::process::{ChildStdout, Command, Stdio};
 
 use crate::cmd::workload::read_logs;
 use crate::deployment::{Installer, Root, Settings};
+use crate::server_config::Flag;
 use crate::server_log::{self, LogReader, Options, Report, StarterError, Time};
 use crate::tls::io_text;
 
@@ -61,7 +62,7 @@ pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report,
 fn read_first_source(settings: &Settings, now: Time) -> Result<Report, NoLog> {
     let root = &settings.root;
     let mut reader = LogReader::new(Options::new(now));
-    let outputs = settings.list("log-outputs");
+    let outputs = settings.list(Flag::LogOutputs);
     let mut files =
         outputs.iter().filter(|it| !it.starts_with("/dev/")).flat_map(|it| settings.locate(it));
     let place = match (files.find(|it| it.is_file()), &settings.workload, settings.installer) {

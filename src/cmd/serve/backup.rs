@@ -12,7 +12,7 @@ use crate::data_dir::layout;
 use crate::input::{self, Input};
 use crate::recovery::source::SourceError;
 use crate::server::{self, FromError};
-use crate::server_config::Values;
+use crate::server_config::{Flag, Values};
 use crate::text::shell::quote;
 
 /// The backup to serve, and the limits for unpacking it.
@@ -26,29 +26,29 @@ pub(super) struct Backup {
     flags: String,
 }
 
-const UNPACKING_FLAGS: [&str; 4] =
-    ["archive-path", "max-unpacked-size", "max-archive-entries", "identity"];
+const UNPACKING_FLAGS: [Flag; 4] =
+    [Flag::ArchivePath, Flag::MaxUnpackedSize, Flag::MaxArchiveEntries, Flag::Identity];
 
 impl Backup {
     pub(super) fn new(values: &Values) -> Result<Option<Self>, String> {
-        let Some(path) = values.path("from") else {
-            let stray = UNPACKING_FLAGS.into_iter().find(|flag| values.is_set(flag));
+        let Some(path) = values.path(Flag::From) else {
+            let stray = UNPACKING_FLAGS.into_iter().find(|&flag| values.is_set(flag));
             return stray.map_or(Ok(None), |flag| Err(format!("--{flag} requires --from")));
         };
-        let select = values.path("archive-path");
-        let identities = identities(values.path("identity").as_slice());
+        let select = values.path(Flag::ArchivePath);
+        let identities = identities(values.path(Flag::Identity).as_slice());
         let mut unpacking = input::Options { select, identities, ..input::Options::default() };
-        if values.is_set("max-unpacked-size") {
-            unpacking.max_bytes = parse_size(values.text("max-unpacked-size"))
+        if values.is_set(Flag::MaxUnpackedSize) {
+            unpacking.max_bytes = parse_size(values.text(Flag::MaxUnpackedSize))
                 .map_err(|error| format!("--max-unpacked-size: {error}"))?;
         }
-        if values.is_set("max-archive-entries") {
-            unpacking.max_entries = (values.text("max-archive-entries").parse())
+        if values.is_set(Flag::MaxArchiveEntries) {
+            unpacking.max_entries = (values.text(Flag::MaxArchiveEntries).parse())
                 .map_err(|_| "--max-archive-entries must be a non-negative integer")?;
         }
-        let given = UNPACKING_FLAGS.into_iter().filter(|flag| values.is_set(flag));
+        let given = UNPACKING_FLAGS.into_iter().filter(|&flag| values.is_set(flag));
         let flags = given.map(|flag| format!(" --{flag} {}", quote(values.text(flag)))).collect();
-        let default_quota = values.int("quota-backend-bytes") == 0;
+        let default_quota = values.int(Flag::QuotaBackendBytes) == 0;
         Ok(Some(Self { path, default_quota, unpacking, flags }))
     }
 

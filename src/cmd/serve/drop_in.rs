@@ -9,7 +9,7 @@ use crate::cmd::compat::go_error;
 use crate::password::{self, Origin};
 use crate::server_config::image::bitnami::{ALLOW_NONE, ROOT_PASSWORD};
 use crate::server_config::image::cfg_variables;
-use crate::server_config::{Values, environment};
+use crate::server_config::{Flag, Values, environment};
 
 type Variables = Vec<(OsString, OsString)>;
 
@@ -38,7 +38,7 @@ impl DropIn {
 
     /// Checks the complete settings. Returns the password that root must have.
     pub(super) fn apply(self, values: &mut Values) -> Result<Option<String>, String> {
-        if self.root_password.is_some() && values.boolean("test-controls") {
+        if self.root_password.is_some() && values.boolean(Flag::TestControls) {
             return Err(format!(
                 "a reset by --test-controls would disable authentication; replace {ROOT_PASSWORD} with --seed or --auto-auth"
             ));

@@ -27,7 +27,7 @@ use crate::cmd::{Exit, Mode, Output, completion};
 use crate::diagnostic::Diagnostic;
 use crate::server::{self, RequestSink};
 use crate::server_config::rules::NO_ADVERTISED_URL;
-use crate::server_config::{self, Values};
+use crate::server_config::{self, Flag, Values};
 
 /// Runs `ekd` until it is stopped, and calls `on_ready` once the server accepts requests.
 ///
@@ -61,7 +61,7 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
         }
         Invocation::StrayArgument(form, arg) => Err(reject(stray_argument(&arg), form)),
         Invocation::Serve(form, values) => {
-            let detaches = values.boolean("detach");
+            let detaches = values.boolean(Flag::Detach);
             if detaches && !detach::is_server() {
                 return Ok(detach::launch(program, args));
             }
@@ -155,14 +155,14 @@ impl Startup<'_> {
         // This fails only if the calling program has its own subscriber.
         let _ = tracing::subscriber::set_global_default(Arc::clone(&log));
         log_configuration(&values, self.as_etcd());
-        if values.boolean("exit-with-parent") {
+        if values.boolean(Flag::ExitWithParent) {
             parent::terminate_after(self.parent)
                 .map_err(|error| reject(Error::Thread(error).to_string()))?;
         }
 
         let plain = self.reports_as_text(&values, &log);
         let plan = Plan {
-            request_sink: values.boolean("log-requests").then(|| request_sink(Arc::clone(&log))),
+            request_sink: values.boolean(Flag::LogRequests).then(|| request_sink(Arc::clone(&log))),
             quiet: command.is_some() || log.uses_stdout() || self.as_etcd() || detaches,
             settings,
             root_password,
@@ -210,7 +210,7 @@ impl Startup<'_> {
         values: &mut Values,
         root_password: Option<&str>,
     ) -> Result<Settings, String> {
-        if values.boolean("detach") && !self.detaches {
+        if values.boolean(Flag::Detach) && !self.detaches {
             return Err("a config file cannot set detach; pass --detach".to_owned());
         }
         values.advertises_listeners |= self.form == Form::Start;
@@ -240,7 +240,7 @@ impl Startup<'_> {
 
     /// Returns whether a failure is printed as text instead of being logged.
     fn reports_as_text(&self, values: &Values, log: &Log) -> bool {
-        let has_log_flags = values.is_set("log-format") || values.is_set("log-outputs");
+        let has_log_flags = values.is_set(Flag::LogFormat) || values.is_set(Flag::LogOutputs);
         log.is_plain_text() || self.detaches || self.form.command().is_some() && !has_log_flags
     }
 
@@ -278,7 +278,7 @@ fn log_configuration(values: &Values, as_etcd: bool) {
         };
         tracing::warn!(environment_variable = variable, "{message}");
     }
-    for (_, warning) in server_config::DEPRECATED.iter().filter(|(name, _)| values.is_set(name)) {
+    for (_, warning) in server_config::DEPRECATED.iter().filter(|(flag, _)| values.is_set(*flag)) {
         tracing::warn!("{warning}");
     }
     for warning in &values.warnings {
@@ -288,7 +288,7 @@ fn log_configuration(values: &Values, as_etcd: bool) {
         tracing::info!("{note}");
     }
     for flag in values.without_effect() {
-        tracing::info!(flag, "flag has no effect in ekd");
+        tracing::info!(flag = flag.name(), "flag has no effect in ekd");
     }
 }
 

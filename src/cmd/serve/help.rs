@@ -1,7 +1,7 @@
 //! The help, usage and version texts.
 
 use crate::server::VERSION;
-use crate::server_config::{FLAGS, Flag, Kind, Support, flag};
+use crate::server_config::{Flag, Kind, Support};
 
 pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd start|stop|restart|rm|status|logs|env [INSTANCE] [OPTIONS]\n       \
                                 ekd list\n       \
@@ -9,12 +9,24 @@ pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd start|stop|restart|rm|
                                 ekd cluster [OPTIONS] [-- COMMAND...]";
 
 /// The flags that `-h` shows for `ekd`, `ekd start` and `ekd run`.
-const DEVELOPMENT: [&str; 7] =
-    ["port", "seed", "from", "auto-auth", "auto-mtls", "log-requests", "test-controls"];
+const DEVELOPMENT: [Flag; 7] = [
+    Flag::Port,
+    Flag::Seed,
+    Flag::From,
+    Flag::AutoAuth,
+    Flag::AutoMtls,
+    Flag::LogRequests,
+    Flag::TestControls,
+];
 
 /// The other flags that `ekd -h` shows.
-const COMMON: [&str; 5] =
-    ["data-dir", "ephemeral", "listen-client-urls", "advertise-client-urls", "config-file"];
+const COMMON: [Flag; 5] = [
+    Flag::DataDir,
+    Flag::Ephemeral,
+    Flag::ListenClientUrls,
+    Flag::AdvertiseClientUrls,
+    Flag::ConfigFile,
+];
 
 const ABOUT: &str = "Run a single-node etcd server
 
@@ -60,7 +72,7 @@ pub(crate) fn command() -> clap::Command {
         .version(env!("CARGO_PKG_VERSION"))
         .override_usage(USAGE)
         .after_help(EXAMPLES)
-        .args(FLAGS.iter().filter(|flag| flag.name != "forget").map(argument))
+        .args(Flag::all().filter(|flag| *flag != Flag::Forget).map(argument))
         .subcommand(super::background::help::start_command())
         .subcommands(super::background::help::control_commands())
         .subcommand(run_command())
@@ -72,7 +84,7 @@ pub(crate) fn command() -> clap::Command {
 pub(super) fn run_command() -> clap::Command {
     let command = clap::Arg::new("command").last(true).num_args(1..).required(true);
     described("run", RUN_ABOUT)
-        .args(development_flags(&["data-dir"]))
+        .args(development_flags(&[Flag::DataDir]))
         .mut_arg("data-dir", |arg| arg.help("Keep the data here [default: a temporary directory]"))
         .mut_arg("port", |arg| arg.default_value("0"))
         .override_usage("ekd run [OPTIONS] -- COMMAND...")
@@ -81,8 +93,8 @@ pub(super) fn run_command() -> clap::Command {
 }
 
 /// Returns the flags `first`, and then those that a development server usually needs.
-pub(super) fn development_flags(first: &[&'static str]) -> Vec<clap::Arg> {
-    let flags = first.iter().chain(&DEVELOPMENT).filter_map(|name| flag(name));
+pub(super) fn development_flags(first: &[Flag]) -> Vec<clap::Arg> {
+    let flags = first.iter().chain(&DEVELOPMENT).copied();
     flags.map(|flag| argument(flag).help_heading(None).hide_short_help(false)).collect()
 }
 
@@ -90,31 +102,34 @@ pub(super) fn described(name: &'static str, about: &'static str) -> clap::Comman
     clap::Command::new(name).about(about.lines().next().unwrap_or(about)).long_about(about)
 }
 
-pub(super) fn argument(flag: &'static Flag) -> clap::Arg {
-    let arg = clap::Arg::new(flag.name)
-        .long(flag.name)
-        .help(flag.help)
-        .help_heading(flag.heading)
+pub(super) fn argument(flag: Flag) -> clap::Arg {
+    let arg = clap::Arg::new(flag.name())
+        .long(flag.name())
+        .help(flag.help())
+        .help_heading(flag.heading())
         .value_name(value_name(flag))
-        .hide(flag.support == Support::Obsolete)
-        .hide_short_help(!COMMON.contains(&flag.name) && !DEVELOPMENT.contains(&flag.name));
-    let arg = match flag.name {
-        "test-controls" => {
-            arg.help("Let tests inject faults and reset the data").long_help(flag.help)
+        .hide(flag.support() == Support::Obsolete)
+        .hide_short_help(!COMMON.contains(&flag) && !DEVELOPMENT.contains(&flag));
+    let arg = match flag {
+        Flag::TestControls => {
+            arg.help("Let tests inject faults and reset the data").long_help(flag.help())
         }
-        "log-requests" => arg.help("Log one line for each call").long_help(flag.help),
+        Flag::LogRequests => arg.help("Log one line for each call").long_help(flag.help()),
         _ => arg,
     };
-    let arg =
-        if matches!(flag.default, "" | "false") { arg } else { arg.default_value(flag.default) };
-    match flag.kind {
+    let arg = if matches!(flag.default_value(), "" | "false") {
+        arg
+    } else {
+        arg.default_value(flag.default_value())
+    };
+    match flag.kind() {
         Kind::Bool => arg.num_args(0..=1).require_equals(true).default_missing_value("true"),
         _ => arg,
     }
 }
 
-fn value_name(flag: &Flag) -> &'static str {
-    match (flag.kind, flag.name.rsplit('-').next().unwrap_or_default()) {
+fn value_name(flag: Flag) -> &'static str {
+    match (flag.kind(), flag.name().rsplit('-').next().unwrap_or_default()) {
         (Kind::Bool, _) => "BOOL",
         (Kind::Duration, _) => "DURATION",
         (_, "bytes") => "SIZE",

@@ -8,7 +8,7 @@ use crate::cmd::Mode;
 use crate::cmd::output::help::{learn_more, overview};
 use crate::cmd::parser::with_switches;
 use crate::diagnostic::Diagnostic;
-use crate::server_config::{self, Parsed, Values};
+use crate::server_config::{self, Flag, Parsed, Values};
 
 /// The three ways to start a server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,7 +33,7 @@ impl<'a> Form<'a> {
     /// An empty value, as from an unset variable, must not select the default data directory.
     /// Only the plain form accepts one, as etcd does.
     pub(super) fn check_selectors(self, flags: &Values) -> Result<(), String> {
-        for flag in ["data-dir", "name", "config-file"] {
+        for flag in [Flag::DataDir, Flag::Name, Flag::ConfigFile] {
             if self != Self::Plain && flags.is_set(flag) && flags.text(flag).is_empty() {
                 return Err(format!("--{flag} is empty; give it a value or remove it"));
             }
@@ -86,12 +86,12 @@ impl<'a> Invocation<'a> {
 
     fn serve(form: Form<'a>, mut values: Values) -> Result<Self, String> {
         if form == Form::Start {
-            values.put("detach", "true");
+            values.put(Flag::Detach, "true");
         }
-        if form != Form::Start && values.boolean("forget") {
+        if form != Form::Start && values.boolean(Flag::Forget) {
             return Err("only `ekd start` remembers settings; remove --forget".into());
         }
-        if form.command().is_some() && values.boolean("detach") {
+        if form.command().is_some() && values.boolean(Flag::Detach) {
             return Err("`ekd run` stops its server when the command exits; remove --detach".into());
         }
         Ok(Self::Serve(form, Box::new(values)))

@@ -13,47 +13,47 @@ use crate::cmd::config;
 use crate::cmd::config::local_server::ENDPOINT_VARIABLES;
 use crate::input::decode_text;
 use crate::server_config::image::OwnImage;
-use crate::server_config::{Files, Values, environment, merge};
+use crate::server_config::{Files, Flag, Values, environment, merge};
 
 /// `ekd run` ignores the variables of these flags, since they may describe a production server.
-const LOCATION_FLAGS: [&str; 7] = [
-    "data-dir",
-    "wal-dir",
-    "listen-client-urls",
-    "listen-client-http-urls",
-    "listen-metrics-urls",
-    "advertise-client-urls",
-    "config-file",
+const LOCATION_FLAGS: [Flag; 7] = [
+    Flag::DataDir,
+    Flag::WalDir,
+    Flag::ListenClientUrls,
+    Flag::ListenClientHttpUrls,
+    Flag::ListenMetricsUrls,
+    Flag::AdvertiseClientUrls,
+    Flag::ConfigFile,
 ];
 
 /// `ekd run` also ignores these, with a warning. They describe another member's cluster, keys and
 /// log files, and would stop the server.
 const MEMBER_FLAGS: [&str; 14] = [
-    "initial-cluster",
-    "initial-cluster-state",
-    "initial-advertise-peer-urls",
-    "listen-peer-urls",
+    Flag::InitialCluster.name(),
+    Flag::InitialClusterState.name(),
+    Flag::InitialAdvertisePeerUrls.name(),
+    Flag::ListenPeerUrls.name(),
     "proxy",
     "discovery",
-    "discovery-token",
-    "discovery-endpoints",
-    "discovery-srv",
-    "discovery-fallback",
-    "auth-token",
-    "log-outputs",
+    Flag::DiscoveryToken.name(),
+    Flag::DiscoveryEndpoints.name(),
+    Flag::DiscoverySrv.name(),
+    Flag::DiscoveryFallback.name(),
+    Flag::AuthToken.name(),
+    Flag::LogOutputs.name(),
     "log-output",
-    "enable-log-rotation",
+    Flag::EnableLogRotation.name(),
 ];
 
 /// `ekd run` ignores these too, because they would turn on TLS and lock the command out. They apply
 /// with `--listen-client-urls` or `--cert-file`, because the command line then decides on TLS.
-const TLS_FLAGS: [&str; 6] = [
-    "cert-file",
-    "key-file",
-    "trusted-ca-file",
-    "client-cert-auth",
-    "client-crl-file",
-    "client-cert-allowed-hostname",
+const TLS_FLAGS: [Flag; 6] = [
+    Flag::CertFile,
+    Flag::KeyFile,
+    Flag::TrustedCaFile,
+    Flag::ClientCertAuth,
+    Flag::ClientCrlFile,
+    Flag::ClientCertAllowedHostname,
 ];
 
 /// Reads the config file only once, because it can be a pipe.
@@ -97,10 +97,10 @@ impl Loader {
 }
 
 fn remove_server_variables(variables: &mut Vec<(OsString, OsString)>, values: &mut Values) {
-    remove_variables(variables, &LOCATION_FLAGS);
+    remove_variables(variables, &LOCATION_FLAGS.map(Flag::name));
     let mut ignored = remove_variables(variables, &MEMBER_FLAGS);
-    if !values.is_set("listen-client-urls") && !values.is_set("cert-file") {
-        ignored.extend(remove_variables(variables, &TLS_FLAGS));
+    if !values.is_set(Flag::ListenClientUrls) && !values.is_set(Flag::CertFile) {
+        ignored.extend(remove_variables(variables, &TLS_FLAGS.map(Flag::name)));
     }
     if !ignored.is_empty() {
         let ignored = ignored.join(", ");
@@ -155,11 +155,11 @@ impl Files for Loader {
 fn apply_run_defaults(values: &mut Values) {
     values.advertises_listeners = true;
     for (flag, default, alternatives) in [
-        ("port", "0", &["listen-client-urls"][..]),
-        ("ephemeral", "true", &["data-dir", "from"]),
-        ("log-level", "warn", &["log-outputs"]),
+        (Flag::Port, "0", &[Flag::ListenClientUrls][..]),
+        (Flag::Ephemeral, "true", &[Flag::DataDir, Flag::From]),
+        (Flag::LogLevel, "warn", &[Flag::LogOutputs]),
     ] {
-        if !values.is_set(flag) && !alternatives.iter().any(|name| values.is_set(name)) {
+        if !values.is_set(flag) && !alternatives.iter().any(|&other| values.is_set(other)) {
             values.put(flag, default);
         }
     }
@@ -174,7 +174,7 @@ mod tests {
         for (line, expected) in [("", (0, true)), ("--data-dir=x --port=7", (7, false))] {
             let mut values = Values::from_line(line);
             apply_run_defaults(&mut values);
-            assert_eq!((values.uint("port"), values.boolean("ephemeral")), expected);
+            assert_eq!((values.uint(Flag::Port), values.boolean(Flag::Ephemeral)), expected);
         }
     }
 }

@@ -24,8 +24,8 @@ use tracing::{Event, Level, Metadata, Subscriber};
 
 use crate::cmd::compat::{go_error, zap};
 use crate::server::RequestEntry;
-use crate::server_config::Values;
 use crate::server_config::rules::{check_log, log_level, log_outputs};
+use crate::server_config::{Flag, Values};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
@@ -61,15 +61,16 @@ impl Log {
     /// A flag's value is invalid, or a file cannot be opened.
     pub(super) fn new(values: &Values, as_etcd: bool) -> Result<Self, LogError> {
         let terminal = io::stderr().is_terminal() && !as_etcd;
-        let asked = ["log-level", "log-format", "log-outputs"].map(|flag| values.is_set(flag));
+        let asked =
+            [Flag::LogLevel, Flag::LogFormat, Flag::LogOutputs].map(|flag| values.is_set(flag));
         let min_level = match log_level(values) {
             _ if terminal && asked == [false; 3] => Level::WARN,
             Some(level) => level,
-            None => return Err(LogError::Level(values.text("log-level").to_owned())),
+            None => return Err(LogError::Level(values.text(Flag::LogLevel).to_owned())),
         };
         check_log(values)?;
         let outputs = log_outputs(values);
-        let form = match values.text("log-format") {
+        let form = match values.text(Flag::LogFormat) {
             "console" => Form::Console,
             _ if asked[1] || !terminal || !outputs.iter().eq(&["default"]) => Form::Json,
             _ => Form::Text,

@@ -7,7 +7,7 @@ use super::error::Error;
 use crate::cmd::config;
 use crate::key_file::seed::Seed;
 use crate::server;
-use crate::server_config::{Values, own_variables};
+use crate::server_config::{Flag, Values, own_variables};
 use crate::store::auth::ROOT;
 
 #[derive(Debug)]
@@ -20,9 +20,9 @@ pub(super) struct SeedFile {
 impl SeedFile {
     pub(super) fn new(values: &Values) -> Self {
         Self {
-            path: values.path("seed"),
+            path: values.path(Flag::Seed),
             is_from_variable: values.is_seed_from_variable,
-            is_remembered: values.remembered.contains(&"seed"),
+            is_remembered: values.remembered.contains(&Flag::Seed),
         }
     }
 

@@ -5,53 +5,58 @@
 
 use crate::deployment::{Rejection, Settings};
 use crate::excerpt::Url;
-use crate::server_config::environment::etcd_flag;
-use crate::server_config::{Values, legacy, rules};
+use crate::server_config::{Flag, Values, legacy, rules};
 
 /// The flags that a rule reads, what the first of them must be, and the rule.
-type Check = (&'static [&'static str], &'static str, fn(&mut Values) -> bool);
+type Check = (&'static [Flag], &'static str, fn(&mut Values) -> bool);
 
-const LISTENERS: [&str; 4] =
-    ["listen-client-urls", "listen-client-http-urls", "listen-peer-urls", "listen-metrics-urls"];
+const LISTENERS: [Flag; 4] = [
+    Flag::ListenClientUrls,
+    Flag::ListenClientHttpUrls,
+    Flag::ListenPeerUrls,
+    Flag::ListenMetricsUrls,
+];
 
 /// A check of several flags follows the checks of each one.
 const CHECKS: &[Check] = &[
-    (&["heartbeat-interval"], "greater than 0", |it| it.uint("heartbeat-interval") > 0),
+    (&[Flag::HeartbeatInterval], "greater than 0", |it| it.uint(Flag::HeartbeatInterval) > 0),
     (
-        &["election-timeout", "heartbeat-interval"],
+        &[Flag::ElectionTimeout, Flag::HeartbeatInterval],
         "at least five times --heartbeat-interval, and at most 50000",
         |it| rules::election_timeout(it).is_ok(),
     ),
-    (&["auto-compaction-mode"], "periodic or revision", |it| rules::retention(it).is_ok()),
-    (&["auto-compaction-retention"], "a number, or a duration in h, m or s, such as 168h", |it| {
-        rules::retention(it).is_ok()
-    }),
-    (&["tls-min-version"], "TLS1.2 or TLS1.3", has_valid_tls),
-    (&["tls-max-version"], "TLS1.2 or TLS1.3", has_valid_tls),
+    (&[Flag::AutoCompactionMode], "periodic or revision", |it| rules::retention(it).is_ok()),
     (
-        &["cipher-suites"],
+        &[Flag::AutoCompactionRetention],
+        "a number, or a duration in h, m or s, such as 168h",
+        |it| rules::retention(it).is_ok(),
+    ),
+    (&[Flag::TlsMinVersion], "TLS1.2 or TLS1.3", has_valid_tls),
+    (&[Flag::TlsMaxVersion], "TLS1.2 or TLS1.3", has_valid_tls),
+    (
+        &[Flag::CipherSuites],
         "a list of IANA names, such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
         has_valid_tls,
     ),
-    (&["tls-min-version", "tls-max-version"], "at most --tls-max-version", has_valid_tls),
-    (&["tls-min-version", "cipher-suites"], "TLS1.2 if --cipher-suites is set", has_valid_tls),
-    (&["advertise-client-urls"], "a list of URLs with a host", has_hosts),
-    (&["initial-advertise-peer-urls"], "a list of URLs with a host", has_hosts),
-    (&["auth-token"], "simple, or jwt with NAME=VALUE options that include sign-method", |it| {
-        rules::is_token_spec(it.text("auth-token"))
+    (&[Flag::TlsMinVersion, Flag::TlsMaxVersion], "at most --tls-max-version", has_valid_tls),
+    (&[Flag::TlsMinVersion, Flag::CipherSuites], "TLS1.2 if --cipher-suites is set", has_valid_tls),
+    (&[Flag::AdvertiseClientUrls], "a list of URLs with a host", has_hosts),
+    (&[Flag::InitialAdvertisePeerUrls], "a list of URLs with a host", has_hosts),
+    (&[Flag::AuthToken], "simple, or jwt with NAME=VALUE options that include sign-method", |it| {
+        rules::is_token_spec(it.text(Flag::AuthToken))
     }),
-    (&["logger"], "zap", |it| rules::check_unused(it).is_ok()),
-    (&["log-level"], "debug, info, warn, error, panic or fatal", |it| {
+    (&[Flag::Logger], "zap", |it| rules::check_unused(it).is_ok()),
+    (&[Flag::LogLevel], "debug, info, warn, error, panic or fatal", |it| {
         rules::log_level(it).is_some()
     }),
-    (&["log-format"], "json or console", |it| rules::check_log(it).is_ok()),
-    (&["log-outputs"], "default alone, or a list without it", |it| rules::check_log(it).is_ok()),
+    (&[Flag::LogFormat], "json or console", |it| rules::check_log(it).is_ok()),
+    (&[Flag::LogOutputs], "default alone, or a list without it", |it| rules::check_log(it).is_ok()),
     (
-        &["enable-log-rotation", "log-outputs"],
+        &[Flag::EnableLogRotation, Flag::LogOutputs],
         "false unless --log-outputs names exactly one file",
         |it| rules::check_unused(it).is_ok(),
     ),
-    (&["compact-hash-check-time"], "greater than 0", |it| rules::check_unused(it).is_ok()),
+    (&[Flag::CompactHashCheckTime], "greater than 0", |it| rules::check_unused(it).is_ok()),
 ];
 
 fn has_valid_tls(values: &mut Values) -> bool {
@@ -64,16 +69,16 @@ fn has_hosts(values: &mut Values) -> bool {
 
 /// Adds the defaults that the doctor needs, and rejects the values that break a rule.
 pub(super) fn finish(settings: &mut Settings) {
-    const DEFAULTED: [&str; 5] = [
-        "listen-client-urls",
-        "listen-peer-urls",
-        "listen-metrics-urls",
-        "heartbeat-interval",
-        "election-timeout",
+    const DEFAULTED: [Flag; 5] = [
+        Flag::ListenClientUrls,
+        Flag::ListenPeerUrls,
+        Flag::ListenMetricsUrls,
+        Flag::HeartbeatInterval,
+        Flag::ElectionTimeout,
     ];
     if settings.is_complete {
-        for flag in DEFAULTED.into_iter().filter_map(etcd_flag) {
-            settings.values.entry(flag.name).or_insert_with(|| flag.default.to_owned());
+        for flag in DEFAULTED {
+            settings.values.entry(flag).or_insert_with(|| flag.default_value().to_owned());
         }
     }
     for flag in LISTENERS {
@@ -93,7 +98,7 @@ pub(super) fn finish(settings: &mut Settings) {
         if !is_broken {
             continue;
         }
-        match flags.iter().find(|flag| !settings.is_complete && !settings.is_set(flag)) {
+        match flags.iter().copied().find(|&flag| !settings.is_complete && !settings.is_set(flag)) {
             Some(missing) => reject_unless_set(missing, flags[0], expected, settings),
             None => reject(flags[0], &format!("--{}", flags[0]), expected, settings),
         }
@@ -103,29 +108,25 @@ pub(super) fn finish(settings: &mut Settings) {
 
 /// Returns the values of `flags` or their defaults, unless one is unknown or is valid only in some
 /// versions.
-fn known_values(flags: &[&str], settings: &Settings) -> Option<Values> {
+fn known_values(flags: &[Flag], settings: &Settings) -> Option<Values> {
     let mut values = Values::default();
-    for name in flags.iter().filter(|name| settings.is_set(name)) {
-        let value = settings.raw(name).filter(|value| legacy::removal(name, value).is_none())?;
-        values.set(etcd_flag(name)?, value).ok()?;
+    for &flag in flags.iter().filter(|flag| settings.is_set(**flag)) {
+        let value =
+            settings.raw(flag).filter(|value| legacy::removal(flag.name(), value).is_none())?;
+        values.set(flag, value).ok()?;
     }
     Some(values)
 }
 
 /// Records that `flag` has an invalid value. `source` is the subject of the message.
-pub(super) fn reject(
-    flag: &'static str,
-    source: &str,
-    expected: &'static str,
-    settings: &mut Settings,
-) {
+pub(super) fn reject(flag: Flag, source: &str, expected: &'static str, settings: &mut Settings) {
     settings.rejections.push(Rejection::Invalid { flag, source: source.to_owned(), expected });
 }
 
 /// Records that `flag` breaks a rule as long as `missing` has its default.
 pub(super) fn reject_unless_set(
-    missing: &'static str,
-    flag: &str,
+    missing: Flag,
+    flag: Flag,
     expected: &str,
     settings: &mut Settings,
 ) {

@@ -11,7 +11,7 @@ use crate::data_dir::layout;
 use crate::deployment::command_line::Argument;
 use crate::deployment::{CommandLine, Settings, UNKNOWN};
 use crate::server_config::image::OwnImage;
-use crate::server_config::{Files, Kind, Parsed, Support, Values, flag, merge, parse, rules};
+use crate::server_config::{Files, Flag, Kind, Parsed, Support, Values, merge, parse, rules};
 
 /// Returns `None` and changes nothing if a setting is unknown, or if `ekd` rejects it.
 pub(super) fn read(
@@ -31,10 +31,10 @@ pub(super) fn read(
     let config_file = files.config_file.into_inner();
     settings.files.extend(config_file);
     copy_etcd_flags(&values, settings);
-    settings.values.insert("listen-client-urls", listeners.join(","));
-    if values.boolean("auto-mtls") {
+    settings.values.insert(Flag::ListenClientUrls, listeners.join(","));
+    if values.boolean(Flag::AutoMtls) {
         // This flag of etcd also serves TLS without a configured certificate.
-        settings.values.insert("auto-tls", true.to_string());
+        settings.values.insert(Flag::AutoTls, true.to_string());
     }
     settings.has_temporary_data = values.is_temporary();
     settings.is_complete = true;
@@ -46,7 +46,7 @@ pub(super) fn rejected_flags(line: &CommandLine) -> impl Iterator<Item = (&str, 
     // `ekd run` and `ekd cluster` have other flags.
     let has_subcommand = matches!(line.0.first(), Some(Argument::Stray(_)));
     line.flags().filter(move |(name, value)| {
-        let is_own = flag(name).is_some_and(|flag| flag.support == Support::Own);
+        let is_own = Flag::from_name(name).is_some_and(|flag| flag.support() == Support::Own);
         let is_rejected = matches!(parse(&[format!("--{name}={value}").into()]), Parsed::Usage(_));
         is_rejected && !is_own && !has_subcommand && !value.contains(UNKNOWN)
     })
@@ -63,12 +63,12 @@ pub(super) fn copy_valid_flags(line: &CommandLine, settings: &mut Settings) {
 
 fn copy_etcd_flags(values: &Values, settings: &mut Settings) {
     for (flag, text) in values.iter() {
-        let value = match flag.kind {
-            _ if flag.support == Support::Own || text.is_empty() => continue,
-            Kind::Bool => values.boolean(flag.name).to_string(),
+        let value = match flag.kind() {
+            _ if flag.support() == Support::Own || text.is_empty() => continue,
+            Kind::Bool => values.boolean(flag).to_string(),
             _ => text.to_owned(),
         };
-        settings.values.insert(flag.name, value);
+        settings.values.insert(flag, value);
     }
 }
 

@@ -17,16 +17,16 @@ use crate::server_config::config_file::{etcd_key, etcd_settings, expected, flag_
 use crate::server_config::environment::{etcd_flag, flag_name};
 use crate::server_config::image::{OwnImage, bitnami, cfg_variables};
 use crate::server_config::legacy;
-use crate::server_config::{FLAGS, Flag, Kind, Support, Values, closest, file_keys};
+use crate::server_config::{Flag, Kind, Support, Values, closest, file_keys};
 
 /// The flags that [`Launch::guess`] also looks for in a start script.
-const CONNECTION_FLAGS: [&str; 6] = [
-    "name",
-    "listen-client-urls",
-    "advertise-client-urls",
-    "initial-advertise-peer-urls",
-    "initial-cluster",
-    "trusted-ca-file",
+const CONNECTION_FLAGS: [Flag; 6] = [
+    Flag::Name,
+    Flag::ListenClientUrls,
+    Flag::AdvertiseClientUrls,
+    Flag::InitialAdvertisePeerUrls,
+    Flag::InitialCluster,
+    Flag::TrustedCaFile,
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -64,7 +64,9 @@ impl Launch {
         }
         let flags = CONNECTION_FLAGS.into_iter().filter(|_| self.arguments.is_none());
         let guesses: Vec<_> = flags
-            .filter_map(|flag| Some((flag, script_flag(&self.command, flag, &self.environment)?)))
+            .filter_map(|flag| {
+                Some((flag, script_flag(&self.command, flag.name(), &self.environment)?))
+            })
             .collect();
         // A configuration file that cannot be parsed leaves the settings unknown.
         let _ = self.read(settings);
@@ -109,7 +111,7 @@ impl Launch {
         if image.is_drop_in {
             self.environment.remove("ETCD_DATA_DIR");
             let flags = self.environment.keys().filter_map(|name| cfg_variables::flag_of(name));
-            let overridden: Vec<_> = flags.map(|flag| flag.name).collect();
+            let overridden: Vec<_> = flags.map(Flag::name).collect();
             self.environment.retain(|name, _| !overridden.contains(&flag_name(name).as_str()));
         }
         false
@@ -126,17 +128,19 @@ impl Launch {
         if bitnami::runs_script(&self.command)
             && settings.locate(bitnami::CONFIG_FILE).is_ok_and(|file| file.is_file())
         {
-            settings.values.insert("config-file", bitnami::CONFIG_FILE.into());
+            settings.values.insert(Flag::ConfigFile, bitnami::CONFIG_FILE.into());
         }
         if let Some(file) = self.environment.get("ETCD_CONFIG_FILE").filter(|it| !it.is_empty()) {
-            settings.values.entry("config-file").or_insert_with(|| file.clone());
+            settings.values.entry(Flag::ConfigFile).or_insert_with(|| file.clone());
         }
-        if let Some(file) = settings.path("config-file").transpose() {
+        if let Some(file) = settings.path(Flag::ConfigFile).transpose() {
             let copy = file.is_err().then(|| copy_config_file(settings)).flatten();
             // etcd then ignores all other flags and variables.
             let flags = std::mem::take(&mut settings.values);
             // It checks these values later than the names of its flags.
-            settings.obsolete.retain(|it| !["logger", "discovery-fallback"].contains(&&*it.name));
+            settings.obsolete.retain(|it| {
+                ![Flag::Logger, Flag::DiscoveryFallback].map(Flag::name).contains(&&*it.name)
+            });
             settings.is_complete = false;
             match file.map(|path| (read_named(&path), path)) {
                 Ok((Ok(text), path)) => {
@@ -170,10 +174,10 @@ impl Launch {
                 set_removed(&flag, Source::Variable, &value, settings);
             }
         }
-        let flag = "advertise-client-urls";
-        if settings.is_set("listen-client-urls")
+        let flag = Flag::AdvertiseClientUrls;
+        if settings.is_set(Flag::ListenClientUrls)
             && !settings.is_set(flag)
-            && !settings.has_argument(flag)
+            && !settings.has_argument(flag.name())
         {
             let expected = "set if --listen-client-urls is set";
             match settings.is_complete {
@@ -185,13 +189,17 @@ impl Launch {
     }
 
     /// Warns about the flags and variables whose values the config file does not repeat.
-    fn note_ignored(&self, flags: &BTreeMap<&str, String>, file: String, settings: &mut Settings) {
-        let flags = flags.iter().map(|(flag, value)| (format!("--{flag}"), *flag, value));
+    fn note_ignored(&self, flags: &BTreeMap<Flag, String>, file: String, settings: &mut Settings) {
+        let mut flags = Vec::from_iter(flags);
+        flags.sort_by_key(|(flag, _)| flag.name());
+        let flags = flags.into_iter().map(|(flag, value)| (format!("--{flag}"), *flag, value));
         let variables = self.environment.iter().filter_map(|(variable, value)| {
-            Some((variable.clone(), etcd_flag(&flag_name(variable))?.name, value))
+            Some((variable.clone(), etcd_flag(&flag_name(variable))?, value))
         });
         let is_lost = |flag, value: &String| {
-            flag != "config-file" && !value.is_empty() && settings.values.get(flag) != Some(value)
+            flag != Flag::ConfigFile
+                && !value.is_empty()
+                && settings.values.get(&flag) != Some(value)
         };
         let lost = flags.chain(variables).filter(|(_, flag, value)| is_lost(*flag, value));
         let names: Vec<_> = lost.map(|(name, ..)| name).collect();
@@ -217,13 +225,13 @@ pub(super) fn apply_yaml(document: &Value, settings: &mut Settings) {
         settings.rejections.push(Rejection::EmptyPeerSection);
     }
     for (flag, value) in etcd_settings(document) {
-        let text = flag_text(flag.kind, value).unwrap_or_else(|| UNKNOWN.to_owned());
+        let text = flag_text(flag.kind(), value).unwrap_or_else(|| UNKNOWN.to_owned());
         if file_keys::can_decode(etcd_key(flag), value) {
             set(flag, Source::FileKey, &text, settings);
         } else {
             // The wrong type is the only fault to report. The other checks use what was meant.
             let meant = checked_value(flag, &text).unwrap_or_else(|| UNKNOWN.to_owned());
-            settings.values.insert(flag.name, meant);
+            settings.values.insert(flag, meant);
         }
     }
     // `ekd` accepts more types than etcd.
@@ -252,13 +260,13 @@ fn apply_argument(argument: &Argument, settings: &mut Settings) {
 
 fn apply_flag(name: &str, value: &str, settings: &mut Settings) {
     if let Some(flag) = etcd_flag(name) {
-        let is_new = legacy::is_new_in_3_6(flag.name);
-        settings.rejections.extend(is_new.then_some(Rejection::TooNew(flag.name)));
+        let is_new = legacy::is_new_in_3_6(flag);
+        settings.rejections.extend(is_new.then_some(Rejection::TooNew(flag)));
         set(flag, Source::Flag, value, settings);
     } else if legacy::find(name).is_some() {
         set_removed(name, Source::Flag, value, settings);
     } else {
-        let names = FLAGS.iter().filter(|it| it.support != Support::Own).map(|it| it.name);
+        let names = Flag::all().filter(|it| it.support() != Support::Own).map(Flag::name);
         // The flag that was meant must not count as unset.
         settings.is_complete = false;
         let similar = closest(name, names);
@@ -280,17 +288,17 @@ fn set_removed(name: &str, source: Source, value: &str, settings: &mut Settings)
     }
 }
 
-fn set(flag: &'static Flag, source: Source, value: &str, settings: &mut Settings) {
+fn set(flag: Flag, source: Source, value: &str, settings: &mut Settings) {
     // etcd 3.4 rejects an empty level, and only the command line passes one on.
-    if value.is_empty() && (flag.name, source) != ("log-level", Source::Flag) {
-        settings.values.remove(flag.name);
+    if value.is_empty() && (flag, source) != (Flag::LogLevel, Source::Flag) {
+        settings.values.remove(&flag);
         return;
     }
-    settings.sources.insert(flag.name, source);
-    settings.obsolete.extend(Obsolete::of(flag.name, value, source));
+    settings.sources.insert(flag, source);
+    settings.obsolete.extend(Obsolete::of(flag.name(), value, source));
     let checked = checked_value(flag, value);
     if checked.is_none() {
-        let expected = match flag.kind {
+        let expected = match flag.kind() {
             Kind::Urls => "a list of URLs with a scheme and a port, and without a path",
             Kind::Origins => "* or a list of URLs with a scheme and a port",
             Kind::Gates => "a list of NAME=true or NAME=false, with names from `etcd --help`",
@@ -300,19 +308,19 @@ fn set(flag: &'static Flag, source: Source, value: &str, settings: &mut Settings
             Kind::Text => "on one line; look for an unclosed quote",
             kind => expected(kind),
         };
-        reject(flag.name, &source.spell(flag.name), expected, settings);
+        reject(flag, &source.spell(flag.name()), expected, settings);
     }
-    settings.values.insert(flag.name, checked.unwrap_or_else(|| UNKNOWN.to_owned()));
+    settings.values.insert(flag, checked.unwrap_or_else(|| UNKNOWN.to_owned()));
 }
 
 /// Returns `None` if etcd rejects the value. A boolean becomes `true` or `false`.
-fn checked_value(flag: &'static Flag, value: &str) -> Option<String> {
+fn checked_value(flag: Flag, value: &str) -> Option<String> {
     let bytes = value.as_bytes();
     let keep = |is_valid: bool| is_valid.then(|| value.to_owned());
-    match flag.kind {
+    match flag.kind() {
         _ if value.contains(UNKNOWN) => keep(true),
         // After an unclosed quote, the value holds the next lines, which may have a password.
-        Kind::Text if ["name", "-dir", "-file"].iter().any(|end| flag.name.ends_with(end)) => {
+        Kind::Text if ["name", "-dir", "-file"].iter().any(|end| flag.name().ends_with(end)) => {
             keep(!value.contains('\n'))
         }
         Kind::Bool => go::flags::boolean(bytes).ok().map(|it| it.to_string()),
@@ -320,7 +328,7 @@ fn checked_value(flag: &'static Flag, value: &str) -> Option<String> {
         Kind::Int => keep(go::flags::int(bytes, 0).is_ok()),
         Kind::Uint => keep(go::flags::uint(bytes, 0).is_ok()),
         // Only some versions reject these values, so they are among the obsolete settings.
-        _ if legacy::removal(flag.name, value).is_some() => keep(true),
+        _ if legacy::removal(flag.name(), value).is_some() => keep(true),
         Kind::Text | Kind::List => keep(true),
         _ => keep(Values::default().set(flag, value).is_ok()),
     }

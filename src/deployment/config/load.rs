@@ -13,6 +13,7 @@ use crate::container::{State, Workload};
 use crate::deployment::error::unreadable;
 use crate::deployment::{Error, Installer, Process, Root, Settings};
 use crate::input::decode_text;
+use crate::server_config::Flag;
 use crate::server_config::config_file::{document, etcd_settings};
 use crate::server_config::file_keys::mismatches;
 
@@ -133,7 +134,7 @@ pub(crate) fn read_named(file: &Path) -> io::Result<String> {
 
 /// Reads the file of `--config-file` out of a container. Returns its path there, and its text.
 pub(super) fn copy_config_file(settings: &Settings) -> Option<(PathBuf, String)> {
-    let path = settings.working_directory.as_ref()?.join(settings.text("config-file")?);
+    let path = settings.working_directory.as_ref()?.join(settings.text(Flag::ConfigFile)?);
     if let Some(process) = &settings.process {
         return read_named(&process.current_path(&path)).ok().map(|text| (path, text));
     }

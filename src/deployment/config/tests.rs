@@ -9,6 +9,7 @@ use crate::container::Workload;
 use crate::container::manifest::Manifest;
 use crate::container::recorded::{ENGINES, container, pod};
 use crate::deployment::{Installer, Rejection, Root, Settings};
+use crate::server_config::Flag;
 
 #[test]
 fn every_engine_gives_the_listener_and_the_data_directory() {
@@ -94,7 +95,7 @@ fn image_decides_the_listener() {
         (DROP_IN, "etcd --listen-client-urls http://0.0.0.0:7", Some("http://0.0.0.0:7")),
     ] {
         let settings = diagnose(image, command, "", &[]);
-        assert_eq!(settings.raw("listen-client-urls"), expected, "{image} {command}");
+        assert_eq!(settings.raw(Flag::ListenClientUrls), expected, "{image} {command}");
         assert_eq!(settings.rejections.len(), usize::from(expected.is_none()), "{image} {command}");
     }
 }
@@ -116,7 +117,7 @@ fn drop_in_image_on_the_host_network_is_no_more_open_than_the_replaced_image() {
             json!({"Path": "etcd", "Config": {"Env": all}, "HostConfig": {"NetworkMode": "host"}});
         let mut settings = Settings::default();
         docker::read(&serde_json::from_value(inspect).unwrap(), &mut settings).guess(&mut settings);
-        assert_eq!(settings.raw("listen-client-urls"), Some(expected), "{all:?}");
+        assert_eq!(settings.raw(Flag::ListenClientUrls), Some(expected), "{all:?}");
     }
 }
 
@@ -124,14 +125,14 @@ fn drop_in_image_on_the_host_network_is_no_more_open_than_the_replaced_image() {
 fn cfg_variables_override_the_other_variables_and_the_file() {
     let config = &[("/opt/bitnami/etcd/conf/etcd.yaml", "name: file")][..];
     for (variables, command, files, flag, expected) in [
-        ("ETCD_CFG_NAME=cfg ETCD_NAME=plain", "etcd --log-requests", &[][..], "name", "cfg"),
-        ("ETCD_CFG_NAME= ETCD_NAME=plain", "etcd", &[], "name", "plain"),
-        ("ETCD_CFG_NAME=cfg", "etcd", config, "name", "cfg"),
-        ("ETCD_CFG_NAME=cfg", "etcd --name flag", &[], "name", "flag"),
-        ("ETCD_CFG_CLIENT_CERT_FILE=/crt", "etcd", &[], "cert-file", "/crt"),
-        ("ETCD_CFG_CLIENT_CERT_AUTH=true", "etcd", &[], "client-cert-auth", "true"),
-        ("ETCD_CFG_GRPC_KEEPALIVE_TIMEOUT=5", "etcd", &[], "grpc-keepalive-timeout", "5ns"),
-        ("ETCD_CFG_EXPERIMENTAL_MAX_LEARNERS=2", "etcd", &[], "max-learners", "2"),
+        ("ETCD_CFG_NAME=cfg ETCD_NAME=plain", "etcd --log-requests", &[][..], Flag::Name, "cfg"),
+        ("ETCD_CFG_NAME= ETCD_NAME=plain", "etcd", &[], Flag::Name, "plain"),
+        ("ETCD_CFG_NAME=cfg", "etcd", config, Flag::Name, "cfg"),
+        ("ETCD_CFG_NAME=cfg", "etcd --name flag", &[], Flag::Name, "flag"),
+        ("ETCD_CFG_CLIENT_CERT_FILE=/crt", "etcd", &[], Flag::CertFile, "/crt"),
+        ("ETCD_CFG_CLIENT_CERT_AUTH=true", "etcd", &[], Flag::ClientCertAuth, "true"),
+        ("ETCD_CFG_GRPC_KEEPALIVE_TIMEOUT=5", "etcd", &[], Flag::GrpcKeepaliveTimeout, "5ns"),
+        ("ETCD_CFG_EXPERIMENTAL_MAX_LEARNERS=2", "etcd", &[], Flag::MaxLearners, "2"),
     ] {
         let settings = diagnose(&format!("{DROP_IN} {variables}"), command, "/opt", files);
         assert_eq!(settings.raw(flag), Some(expected), "{variables} {command}");

@@ -7,6 +7,7 @@ use crate::client::Endpoint;
 use crate::container::{Identity, Service, Workload};
 use crate::deployment::{Error, Installer, Mount, Settings, UNKNOWN, peers};
 use crate::excerpt::Url;
+use crate::server_config::Flag;
 use crate::server_log::{LogReader, Member, Options, Time};
 use crate::text::host::{is_loopback, is_wildcard};
 
@@ -59,16 +60,17 @@ pub(crate) fn service(workload: Workload) -> Service {
 ///
 /// On the host's network, a guessed port can be that of another etcd, so the log supplies it.
 pub(crate) fn target_service(workload: Workload) -> Service {
-    const FLAGS: [&str; 3] =
-        ["listen-client-urls", "advertise-client-urls", "initial-advertise-peer-urls"];
+    const FLAGS: [Flag; 3] =
+        [Flag::ListenClientUrls, Flag::AdvertiseClientUrls, Flag::InitialAdvertisePeerUrls];
     let mut settings = running_settings(&workload);
     if workload.uses_host_network()
         && !settings.is_complete
         && !settings.is_known(FLAGS[0])
         && let Some(Member { name, last_start: Some(start), .. }) = logged_member(&workload)
     {
-        let logged = FLAGS.into_iter().filter_map(|flag| Some((flag, start.flag_value(flag)?)));
-        settings.values.extend(logged.chain([("name", name)]));
+        let logged =
+            FLAGS.into_iter().filter_map(|flag| Some((flag, start.flag_value(flag.name())?)));
+        settings.values.extend(logged.chain([(Flag::Name, name)]));
         // etcd 3.4 and ekd log only the advertised URLs.
         let advertised = settings.urls(FLAGS[1]).first().map(Endpoint::of);
         if let Some((url, port)) = advertised.and_then(|url| url.port().map(|port| (url, port))) {
@@ -110,11 +112,11 @@ fn describe(settings: &Settings, workload: Workload) -> Service {
         Some(url) => url.name.clone(),
         None => cluster_name(&workload).unwrap_or("localhost".to_owned()),
     };
-    let peer_urls = settings.urls("initial-advertise-peer-urls");
+    let peer_urls = settings.urls(Flag::InitialAdvertisePeerUrls);
     let initial_urls = settings.initial_cluster().into_iter().map(|(_, url)| url);
     // A setting that cannot be read may name other members.
     let is_list_unknown =
-        settings.is_set("initial-cluster") && !settings.is_known("initial-cluster");
+        settings.is_set(Flag::InitialCluster) && !settings.is_known(Flag::InitialCluster);
     Service {
         identity: identity(settings),
         listener: host,
@@ -122,7 +124,7 @@ fn describe(settings: &Settings, workload: Workload) -> Service {
         uses_tls: listener.or(advertised).map(|url| url.tls),
         server_name,
         // With a CA, etcd asks for a certificate even without `--client-cert-auth`.
-        requires_client_certificate: settings.is_set("trusted-ca-file"),
+        requires_client_certificate: settings.is_set(Flag::TrustedCaFile),
         initial_peers: initial_urls.filter(|url| !url.is_among(&peer_urls)).collect(),
         starts_alone: settings.is_complete && !is_list_unknown && !settings.has_peers(),
         peer_urls,
@@ -137,27 +139,28 @@ fn best_listener(settings: &Settings, workload: &Workload) -> Option<Endpoint> {
     // A forward arrives on the loopback interface, and a connection to a container does not.
     let is_pod = matches!(workload, Workload::Pod(_));
     let is_reachable = |host: &str| is_wildcard(host) || is_loopback(host) == is_pod;
-    tcp_urls(settings, "listen-client-urls").min_by_key(|url| (!is_reachable(&url.name), !url.tls))
+    tcp_urls(settings, Flag::ListenClientUrls)
+        .min_by_key(|url| (!is_reachable(&url.name), !url.tls))
 }
 
 /// Returns an advertised URL that names a host, and prefers one with TLS.
 fn best_advertised_url(settings: &Settings) -> Option<Endpoint> {
     let names_host = |url: &Endpoint| !url.name.contains(UNKNOWN) && !is_wildcard(&url.name);
-    tcp_urls(settings, "advertise-client-urls").filter(names_host).min_by_key(|url| !url.tls)
+    tcp_urls(settings, Flag::AdvertiseClientUrls).filter(names_host).min_by_key(|url| !url.tls)
 }
 
 /// Returns the URLs of a flag whose port is known, even if their host is not.
-fn tcp_urls(settings: &Settings, flag: &str) -> impl Iterator<Item = Endpoint> {
-    let list = settings.values.get(flag).into_iter().flat_map(|list| list.split(','));
+fn tcp_urls(settings: &Settings, flag: Flag) -> impl Iterator<Item = Endpoint> {
+    let list = settings.values.get(&flag).into_iter().flat_map(|list| list.split(','));
     list.map(|url| Endpoint::parse(url, false)).filter(|url| url.port().is_some())
 }
 
 /// Returns the name and the client URLs that a member with these settings publishes.
 pub(crate) fn identity(settings: &Settings) -> Identity {
-    let mut client_urls = settings.urls("advertise-client-urls");
+    let mut client_urls = settings.urls(Flag::AdvertiseClientUrls);
     // With these two settings, etcd publishes the address of its default route, if it has one.
     if client_urls == [Url::new("http://localhost:2379")]
-        && settings.raw("listen-client-urls").is_none_or(|urls| urls.contains("//0.0.0.0:"))
+        && settings.raw(Flag::ListenClientUrls).is_none_or(|urls| urls.contains("//0.0.0.0:"))
     {
         client_urls.clear();
     }
@@ -169,14 +172,15 @@ fn logged_member(workload: &Workload) -> Option<Member> {
     let mut reader = LogReader::new(Options::new(Time::now()));
     reader.read(workload.name(), &workload.log_start()[..]);
     let members = reader.finish().ok()?.members.into_iter();
-    let mut started = members
-        .filter(|it| it.last_start.as_ref().is_some_and(|it| it.settings.contains_key("data-dir")));
+    let mut started = members.filter(|it| {
+        it.last_start.as_ref().is_some_and(|it| it.settings.contains_key(Flag::DataDir.name()))
+    });
     started.next().filter(|_| started.next().is_none())
 }
 
 fn logged_identity(workload: &Workload) -> Option<Identity> {
     let Member { name, id, cluster_id, last_start, .. } = logged_member(workload)?;
-    let urls = last_start?.urls.remove("advertise-client-urls").unwrap_or_default();
+    let urls = last_start?.urls.remove(Flag::AdvertiseClientUrls.name()).unwrap_or_default();
     Some(Identity {
         name: Some(name),
         // The log reader replaces an overlong value with a placeholder.

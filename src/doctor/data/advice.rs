@@ -15,6 +15,7 @@ use crate::inspect::verify::{Cause, Severity};
 use crate::ops::space::{fits, is_fragmented, safe_size};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::schema::quorum;
+use crate::server_config::Flag;
 
 /// Chooses the advice for the most serious problem. Adds a warning if no cause explains that advice.
 pub(super) fn choose(
@@ -416,7 +417,7 @@ fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Procedure> {
     if let Some(obstacle) = space_obstacle(subject) {
         return vec![obstacle];
     }
-    let configured = subject.settings.text("quota-backend-bytes").and_then(|it| it.parse().ok());
+    let configured = subject.settings.text(Flag::QuotaBackendBytes).and_then(|it| it.parse().ok());
     if configured.is_some_and(|quota| fits(size.cast_signed(), quota)) {
         let text = "Make sure that every member runs with the configured quota.";
         return vec![make_room(subject, text, Remedy::Disarm, true)];

@@ -10,6 +10,7 @@ use crate::deployment::{Settings, local_endpoint, tls_flags};
 use crate::doctor::repair::{Fix, Identity, Member, MemberState, Plan, Presence, Procedure, Route};
 use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
+use crate::server_config::Flag;
 use crate::text::shell::quote;
 
 #[derive(Clone, Copy)]
@@ -83,7 +84,7 @@ impl<'a> Connection<'a> {
 
     fn own_target(self) -> Target {
         let mut urls = self.urls(self.evidence().map(|it| &it.own_facts).as_slice());
-        let configured = self.settings.urls("advertise-client-urls");
+        let configured = self.settings.urls(Flag::AdvertiseClientUrls);
         if !configured.is_empty() && !urls.iter().any(|url| url.is_among(&configured)) {
             urls = configured[..1].to_vec();
         }
@@ -115,9 +116,9 @@ impl<'a> Connection<'a> {
 
     fn is_confirmed(self, url: &Url) -> bool {
         let settings = self.settings;
-        let mut configured = settings.urls("advertise-client-urls");
+        let mut configured = settings.urls(Flag::AdvertiseClientUrls);
         configured.extend(local_endpoint(settings));
-        if settings.is_complete && !settings.is_set("advertise-client-urls") {
+        if settings.is_complete && !settings.is_set(Flag::AdvertiseClientUrls) {
             configured.push(Url::new("http://localhost:2379"));
         }
         self.is_local && url.is_among(&configured)
@@ -240,7 +241,7 @@ impl<'a> Connection<'a> {
     fn credentials(self, target: &Target) -> (String, Option<String>) {
         let urls = match target {
             Target::Urls(urls) => urls.clone(),
-            _ => self.settings.urls("listen-client-urls"),
+            _ => self.settings.urls(Flag::ListenClientUrls),
         };
         let uses_tls = urls.iter().any(Url::is_https);
         let (mut flags, note) = match uses_tls.then(|| tls_flags(self.settings)) {

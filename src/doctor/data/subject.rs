@@ -19,6 +19,7 @@ use crate::inspect::analysis::{Rows, top};
 use crate::pb::etcdserverpb as pb;
 use crate::recovery::preflight::{Content, REVISION_BUMP, new_token};
 use crate::recovery::{Depth, Error, Input};
+use crate::server_config::Flag;
 use crate::wal;
 
 /// An input and what is known about it.
@@ -88,17 +89,17 @@ impl<'a> Subject<'a> {
         ClusterFacts {
             voters: self.evidence.voters().len(),
             needs_login: seen.needs_login || self.evidence.buckets.auth_enabled(),
-            hides_metrics: self.settings.is_set("listen-client-http-urls"),
+            hides_metrics: self.settings.is_set(Flag::ListenClientHttpUrls),
             ..seen
         }
     }
 
     /// Returns the peer URLs in the settings, if the member has moved there.
     fn configured_peer_urls(&self) -> Option<Vec<Url>> {
-        let urls = self.settings.urls("initial-advertise-peer-urls");
+        let urls = self.settings.urls(Flag::InitialAdvertisePeerUrls);
         let mut stored = self.evidence.members.values().flat_map(MemberFacts::peer_url_list);
         let is_own = self.is_configured()
-            || self.settings.text("name") == self.evidence.own_facts.name.as_deref();
+            || self.settings.text(Flag::Name) == self.evidence.own_facts.name.as_deref();
         (is_own && !urls.is_empty() && !stored.any(|url| url.is_among(&urls))).then_some(urls)
     }
 

@@ -27,6 +27,7 @@ use crate::inspect::verify::{Cause, DatabaseFacts, Finding, Kind, Report, Severi
 use crate::inspect::{MemberFacts, Opening};
 use crate::pb::etcdserverpb::AlarmRequest;
 use crate::recovery::Input;
+use crate::server_config::Flag;
 use crate::server_log::Time;
 use crate::tls::Chain;
 
@@ -123,13 +124,13 @@ fn data_dir(situation: &Situation) -> &'static str {
 pub(super) fn settings(situation: &Situation) -> Settings {
     let mut settings = Settings::default();
     settings.is_complete = true;
-    settings.set("name", "m1");
-    settings.set("data-dir", data_dir(situation));
-    settings.set("listen-client-urls", "http://0.0.0.0:2379");
-    settings.set("advertise-client-urls", "http://10.0.0.1:2379");
-    settings.set("initial-advertise-peer-urls", "http://10.0.0.1:2380");
+    settings.set(Flag::Name, "m1");
+    settings.set(Flag::DataDir, data_dir(situation));
+    settings.set(Flag::ListenClientUrls, "http://0.0.0.0:2379");
+    settings.set(Flag::AdvertiseClientUrls, "http://10.0.0.1:2379");
+    settings.set(Flag::InitialAdvertisePeerUrls, "http://10.0.0.1:2380");
     if situation.hides_metrics {
-        settings.set("listen-client-http-urls", "http://127.0.0.1:2382");
+        settings.set(Flag::ListenClientHttpUrls, "http://127.0.0.1:2382");
     }
     match situation.supervisor {
         Supervisor::Unknown => settings.files.push("/model/etcd.env".into()),
@@ -151,7 +152,7 @@ pub(super) fn settings(situation: &Situation) -> Settings {
             })));
         }
         Supervisor::StatefulSet => {
-            settings.set("data-dir", "/data");
+            settings.set(Flag::DataDir, "/data");
             settings.workload = Some(Workload::Pod(POD.clone()));
         }
     }

@@ -6,6 +6,7 @@ use super::situation::Fault::{Damaged, Diverged, Expired, Full, LostFile, Moved,
 use super::situation::{ROOMS, Situation, Supervisor, Upgraded};
 use crate::doctor::cluster::tests::situation::{findings, survey};
 use crate::doctor::repair::{Kind, Procedure, Route};
+use crate::server_config::Flag;
 
 pub(super) fn render(plan: &Procedure) -> String {
     let mut text = String::new();
@@ -120,8 +121,8 @@ fn member_with_a_shared_name_is_stopped_by_its_url() {
 fn single_member_is_not_reached_at_an_outdated_address() {
     let situation = Situation::new(Config, Full, "a");
     let mut settings = settings(&situation);
-    settings.set("listen-client-urls", "http://10.0.1.1:2379");
-    settings.set("advertise-client-urls", "http://10.0.1.1:2379");
+    settings.set(Flag::ListenClientUrls, "http://10.0.1.1:2379");
+    settings.set(Flag::AdvertiseClientUrls, "http://10.0.1.1:2379");
     let plans = of_node(&situation, &subject(&situation, &settings));
     let addresses = commands(&plans[2]).into_iter().map(|it| it.rsplit(' ').next().unwrap());
     assert_eq!(Vec::from_iter(addresses), ["http://10.0.1.1:2379"; 4]);

@@ -18,6 +18,7 @@ use crate::data_dir::layout;
 use crate::deployment::Settings;
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
+use crate::server_config::Flag;
 use crate::text::count;
 use crate::text::shell::quote_path;
 
@@ -126,7 +127,7 @@ fn needs(member: &Member<'_>, is_exact: bool) -> Vec<(PathBuf, Need)> {
 
     // An argument can name the data by another path than etcd does.
     let data_dir = settings.data_dir().ok();
-    let wal_dir = settings.path("wal-dir").ok().flatten();
+    let wal_dir = settings.path(Flag::WalDir).ok().flatten();
     let inside = [layout::DATABASE, layout::WAL].into_iter().filter_map(|path| {
         data_dir.as_ref().map(|data_dir| settings.root.confine(&data_dir.join(path)))
     });

@@ -12,6 +12,7 @@ use crate::causes::CauseId;
 use crate::doctor::cluster::Check;
 use crate::doctor::repair::{Fix, Plan, Procedure, QuorumView};
 use crate::doctor::{Diagnosis, Finding, Start};
+use crate::server_config::Flag;
 
 /// What came of asking the member.
 pub(crate) struct Answer {
@@ -196,7 +197,7 @@ fn trust_again(member: &Member<'_>) -> Procedure {
     if member.has_peers() {
         text += " Before a restart, make sure that the other members trust its peer certificate.";
     }
-    if member.settings.is_set("client-crl-file") {
+    if member.settings.is_set(Flag::ClientCrlFile) {
         text.insert_str(0, "First check that --client-crl-file is a valid list in DER form. ");
     }
     Procedure::new(text, [])

@@ -15,9 +15,8 @@ use crate::doctor::certificate::{Defect, Expiry, Requirements, defects};
 use crate::doctor::repair::Procedure;
 use crate::excerpt::{Url, is_key_data};
 use crate::release::EtcdVersion;
+use crate::server_config::Flag;
 use crate::tls::{self, Chain, PemFile, Revoked, Roots, Usage};
-
-const REVOCATION_LIST: &str = "client-crl-file";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Role {
@@ -37,12 +36,12 @@ impl Role {
     }
 
     /// Returns the flags of the certificate, the key and the CA.
-    fn flags(self) -> [&'static str; 3] {
+    fn flags(self) -> [Flag; 3] {
         match self {
-            Self::Server => ["cert-file", "key-file", "trusted-ca-file"],
-            Self::Peer => ["peer-cert-file", "peer-key-file", "peer-trusted-ca-file"],
+            Self::Server => [Flag::CertFile, Flag::KeyFile, Flag::TrustedCaFile],
+            Self::Peer => [Flag::PeerCertFile, Flag::PeerKeyFile, Flag::PeerTrustedCaFile],
             Self::PeerClient => {
-                ["peer-client-cert-file", "peer-client-key-file", "peer-trusted-ca-file"]
+                [Flag::PeerClientCertFile, Flag::PeerClientKeyFile, Flag::PeerTrustedCaFile]
             }
         }
     }
@@ -52,13 +51,13 @@ pub(super) fn check(member: &Member<'_>, version: Option<EtcdVersion>, found: &m
     let Member { name, settings, .. } = member;
     let skipped = found.skipped.len();
     for (role, listeners, auto) in [
-        (Role::Peer, "listen-peer-urls", "peer-auto-tls"),
-        (Role::PeerClient, "listen-peer-urls", "peer-auto-tls"),
-        (Role::Server, "listen-client-urls", "auto-tls"),
+        (Role::Peer, Flag::ListenPeerUrls, Flag::PeerAutoTls),
+        (Role::PeerClient, Flag::ListenPeerUrls, Flag::PeerAutoTls),
+        (Role::Server, Flag::ListenClientUrls, Flag::AutoTls),
     ] {
         let [cert, key, _] = role.flags();
         let uses_tls = !tls_hosts(&settings.urls(listeners)).is_empty();
-        match [cert, key].into_iter().find(|flag| !settings.is_set(flag)) {
+        match [cert, key].into_iter().find(|&flag| !settings.is_set(flag)) {
             None if uses_tls || !settings.is_known(listeners) => {
                 Check { member, version, role, found }.run()
             }
@@ -115,7 +114,7 @@ impl Check<'_> {
             let is_ekd = start.is_some_and(|it| it.settings.contains_key("ekd-version"))
                 || member.lock_holder.as_ref().is_some_and(|it| it.name == "ekd");
             let needs_der = !is_ekd && self.version.is_some_and(|it| it.minor() >= 6);
-            self.load(REVOCATION_LIST, |path| match PemFile::read(path)? {
+            self.load(Flag::ClientCrlFile, |path| match PemFile::read(path)? {
                 list if needs_der && list.has_blocks() => Err(tls::Error::Unusable {
                     file: path.to_owned(),
                     reason: "etcd 3.6 and later read a revocation list only in DER form",
@@ -160,7 +159,7 @@ impl Check<'_> {
     /// Reads the file that a flag names, and reports why that fails.
     fn load<T>(
         &mut self,
-        flag: &str,
+        flag: Flag,
         read: impl FnOnce(&Path) -> Result<T, tls::Error>,
     ) -> Option<(PathBuf, T)> {
         let Member { name, settings, .. } = self.member;
@@ -201,13 +200,13 @@ impl Check<'_> {
                 let text = format!("{name} cannot load its --{flag}: {error}");
                 // etcd reads a CA only at its start.
                 self.found.fails_handshakes |=
-                    self.role == Role::Server && !flag.ends_with("ca-file");
+                    self.role == Role::Server && flag != Flag::TrustedCaFile;
                 let mut repair = format!(
                     "Put the right file at {}, or correct --{flag} in {}.",
                     path.display(),
                     settings.place()
                 );
-                let (role, is_list) = (self.role.name(), flag == REVOCATION_LIST);
+                let (role, is_list) = (self.role.name(), flag == Flag::ClientCrlFile);
                 if !is_list
                     && reissue::kubeadm_can_sign(settings, role, &path.with_extension("crt"))
                 {
@@ -231,9 +230,9 @@ impl Check<'_> {
     fn usages(&self) -> &'static [Usage] {
         let settings = self.member.settings;
         let is_mutual =
-            settings.is_set("peer-trusted-ca-file") || settings.is_on("peer-client-cert-auth");
+            settings.is_set(Flag::PeerTrustedCaFile) || settings.is_on(Flag::PeerClientCertAuth);
         match self.role {
-            Role::Peer if is_mutual && !settings.is_set("peer-client-cert-file") => {
+            Role::Peer if is_mutual && !settings.is_set(Flag::PeerClientCertFile) => {
                 &[Usage::Server, Usage::Client]
             }
             Role::PeerClient => &[Usage::Client],
@@ -245,12 +244,12 @@ impl Check<'_> {
     fn hosts(&mut self) -> Vec<String> {
         let settings = self.member.settings;
         let (flag, mut urls) = match self.role {
-            Role::Server => ("advertise-client-urls", Vec::new()),
-            Role::Peer => ("initial-advertise-peer-urls", self.member.peer_urls()),
+            Role::Server => (Flag::AdvertiseClientUrls, Vec::new()),
+            Role::Peer => (Flag::InitialAdvertisePeerUrls, self.member.peer_urls()),
             Role::PeerClient => return Vec::new(),
         };
         // The data of a member that has moved still has its old URLs.
-        let listeners = settings.urls("listen-peer-urls");
+        let listeners = settings.urls(Flag::ListenPeerUrls);
         urls.retain(|url| listeners.is_empty() || listeners.iter().any(|it| may_serve(it, url)));
         if urls.is_empty() {
             urls = settings.urls(flag);
@@ -270,15 +269,15 @@ impl Check<'_> {
     /// Applies the member's own list of allowed peers to itself. Its peers can have other lists,
     /// so this counts only if it has no quorum.
     fn disallowed_name(&self, chain: &Chain) -> Option<Defect> {
-        let is_allowed = |flag: &&str| {
+        let is_allowed = |&flag: &Flag| {
             let names = self.member.settings.list(flag);
             names.is_empty()
-                || names.iter().any(|name| match flag.ends_with("-cn") {
+                || names.iter().any(|name| match flag == Flag::PeerCertAllowedCn {
                     true => chain.leaf.common_name.as_ref() == Some(name),
                     false => chain.leaf.is_valid_for(name),
                 })
         };
-        let flag = ["peer-cert-allowed-cn", "peer-cert-allowed-hostname"]
+        let flag = [Flag::PeerCertAllowedCn, Flag::PeerCertAllowedHostname]
             .into_iter()
             .find(|it| !is_allowed(it))?;
         (self.role != Role::Server && self.member.lacks_quorum())

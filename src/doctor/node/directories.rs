@@ -13,6 +13,7 @@ use crate::doctor::Start;
 use crate::doctor::data::subject::{Subject, adjacent_wal};
 use crate::doctor::repair::{Procedure, linked_wal};
 use crate::recovery::Input;
+use crate::server_config::Flag;
 use crate::wal;
 
 pub(super) struct Directories {
@@ -45,7 +46,10 @@ pub(super) fn locate_data(node: &Node<'_>, found: &mut Findings) -> Result<Direc
     let wal = match node.wal_dir {
         Some(path) => path.to_owned(),
         None => {
-            match settings.path("wal-dir").map_err(|reason| format!("{reason}; pass --wal-dir"))? {
+            match settings
+                .path(Flag::WalDir)
+                .map_err(|reason| format!("{reason}; pass --wal-dir"))?
+            {
                 Some(wal) if may_have_segments(&wal) || !may_have_segments(&inside) => wal,
                 Some(wal) => {
                     let text = format!(

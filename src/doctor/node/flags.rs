@@ -7,6 +7,7 @@ use crate::deployment::{Fate, Installer, NEXT_VERSION_FLAG, Obsolete, Rejection,
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
 use crate::release::{EtcdVersion, RELEASED};
+use crate::server_config::Flag;
 use crate::server_config::file_keys::Mismatch;
 use crate::server_config::legacy::{first_release, newer_log_level};
 
@@ -103,7 +104,7 @@ impl NextStart<'_> {
 
     fn judge_obsolete(&self, setting: &Obsolete) -> Option<Verdict> {
         let (settings, minor) = (self.member.settings, self.minor()?);
-        let successor = setting.successor(settings.source("feature-gates"));
+        let successor = setting.successor(settings.source(Flag::FeatureGates));
         let old = match setting.fate(minor)? {
             Fate::Rejected(old) => old,
             // k3s and RKE2 write their own settings for the etcd that they embed.
@@ -159,9 +160,9 @@ impl NextStart<'_> {
                 ),
             ),
             Rejection::Invalid { flag, source, expected }
-                if may_ignore(flag, member, self.version) =>
+                if may_ignore(*flag, member, self.version) =>
             {
-                let (minor, patch) = first_release(flag);
+                let (minor, patch) = first_release(*flag);
                 Verdict::Warning(format!(
                     "{source} must be {expected}, or etcd 3.{minor}.{patch} and later do not start"
                 ))
@@ -220,7 +221,7 @@ impl NextStart<'_> {
     }
 
     fn judge_log_level(&self) -> Option<Verdict> {
-        let (since, level) = newer_log_level(self.member.settings.text("log-level")?)?;
+        let (since, level) = newer_log_level(self.member.settings.text(Flag::LogLevel)?)?;
         if self.minor() >= Some(since) {
             return None;
         }
@@ -236,16 +237,16 @@ impl NextStart<'_> {
 
 /// Returns whether `version` may be too old to read a flag's variable or YAML key. No version
 /// ignores an argument.
-fn may_ignore(flag: &str, member: &Member<'_>, version: Option<EtcdVersion>) -> bool {
+fn may_ignore(flag: Flag, member: &Member<'_>, version: Option<EtcdVersion>) -> bool {
     let oldest = |it: EtcdVersion| (it.minor(), it.patch().unwrap_or(0));
     version.is_some_and(|it| oldest(it) < first_release(flag))
-        && !member.settings.has_argument(flag)
+        && !member.settings.has_argument(flag.name())
 }
 
 fn check_forced_cluster(member: &Member<'_>, found: &mut Findings) {
     let Member { name, settings, .. } = member;
     let is_regenerated = settings.installer.and_then(Installer::supervisor).is_some();
-    if !settings.is_on("force-new-cluster") || is_regenerated {
+    if !settings.is_on(Flag::ForceNewCluster) || is_regenerated {
         return;
     }
     let text =

@@ -12,19 +12,20 @@ use crate::client::Endpoint;
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
 use crate::excerpt::Url;
+use crate::server_config::Flag;
 use crate::text::host::is_loopback;
 
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(super) fn check(member: &Member<'_>, answer: Option<&Answer>, found: &mut Findings) {
     let Member { name, settings, .. } = member;
-    let flag = "listen-client-urls";
+    let flag = Flag::ListenClientUrls;
     // The default is localhost.
     let is_known = settings.is_known(flag) || settings.is_complete && !settings.is_set(flag);
     if !is_known || !settings.urls(flag).iter().all(|url| is_loopback(&Endpoint::of(url).name)) {
         return;
     }
-    let advertised = settings.urls("advertise-client-urls");
+    let advertised = settings.urls(Flag::AdvertiseClientUrls);
     let Some(url) = advertised.iter().find(|url| !Endpoint::of(url).is_local()) else { return };
     let text = format!("{name} advertises {url}, but --{flag} has only loopback addresses");
 

@@ -17,6 +17,7 @@ use crate::doctor::data::process::observe;
 use crate::doctor::data::subject::Subject;
 use crate::doctor::repair::{self, Identity, Presence, find_site};
 use crate::excerpt::Url;
+use crate::server_config::Flag;
 use crate::server_log::Time;
 
 pub(super) struct Member<'a> {
@@ -75,7 +76,7 @@ impl<'a> Member<'a> {
             }
         };
         let evidence = subject.map(|subject| &subject.evidence);
-        let name = settings.text("name").or_else(|| evidence?.own_facts.name.as_deref());
+        let name = settings.text(Flag::Name).or_else(|| evidence?.own_facts.name.as_deref());
         let name = name.filter(|name| !name.is_empty()).unwrap_or("this member");
 
         let reply = node.answer.map(|answer| &answer.reply);
@@ -194,7 +195,7 @@ impl<'a> Member<'a> {
         self.is_empty
             && !self.is_running()
             && !self.settings.is_ekd
-            && self.settings.text("initial-cluster-state") == Some("existing")
+            && self.settings.text(Flag::InitialClusterState) == Some("existing")
             && self.settings.lists_only_itself()
     }
 
@@ -202,7 +203,7 @@ impl<'a> Member<'a> {
     pub(super) fn peer_urls(&self) -> Vec<Url> {
         let stored =
             self.data().map(|data| data.own_facts.peer_url_list()).filter(|urls| !urls.is_empty());
-        stored.unwrap_or_else(|| self.settings.urls("initial-advertise-peer-urls"))
+        stored.unwrap_or_else(|| self.settings.urls(Flag::InitialAdvertisePeerUrls))
     }
 
     /// Returns whether the content, owner or mode of a file is known to have changed after `time`.
@@ -222,8 +223,8 @@ impl<'a> Member<'a> {
 
     /// Returns the certificates and keys that the settings name.
     pub(super) fn tls_files(&self) -> Vec<PathBuf> {
-        let is_tls = |flag: &&str| {
-            ["cert-file", "key-file", "ca-file"].iter().any(|end| flag.ends_with(end))
+        let is_tls = |flag: &Flag| {
+            ["cert-file", "key-file", "ca-file"].iter().any(|end| flag.name().ends_with(end))
         };
         let flags = self.settings.flags().filter(is_tls);
         flags.filter_map(|flag| self.settings.path(flag).ok()?).collect()

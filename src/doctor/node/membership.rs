@@ -12,6 +12,7 @@ use crate::doctor::data::advice::{compare_first, rejoin};
 use crate::doctor::repair::{Effect, Fix, Plan, Presence, Procedure, Repair, Restore};
 use crate::excerpt::Url;
 use crate::recovery::preflight::revision_bump;
+use crate::server_config::Flag;
 use crate::text::host;
 
 pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings) {
@@ -19,8 +20,8 @@ pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings)
     let has_wal = !member.wal_files().is_empty();
     if member.is_empty
         && !has_wal
-        && settings.text("name").is_some()
-        && settings.is_known("initial-cluster")
+        && settings.text(Flag::Name).is_some()
+        && settings.is_known(Flag::InitialCluster)
         && settings.initial_cluster().iter().all(|(listed, _)| listed != name)
     {
         let text = format!("--initial-cluster has no entry for {name}");
@@ -63,8 +64,8 @@ pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings)
 fn other_owner(member: &Member<'_>) -> Option<String> {
     let (data, settings) = (member.data()?, member.settings);
     let own = data.own_id.filter(|id| data.members.contains_key(id))?;
-    let listeners = settings.urls("listen-peer-urls");
-    let mut urls = settings.urls("initial-advertise-peer-urls");
+    let listeners = settings.urls(Flag::ListenPeerUrls);
+    let mut urls = settings.urls(Flag::InitialAdvertisePeerUrls);
     urls.retain(|url| listeners.iter().any(|it| may_serve(it, url)));
     let others = data
         .members
@@ -125,8 +126,8 @@ fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) 
         return;
     };
     let stored = member.peer_urls();
-    let listeners = settings.urls("listen-peer-urls");
-    let advertised = settings.urls("initial-advertise-peer-urls");
+    let listeners = settings.urls(Flag::ListenPeerUrls);
+    let advertised = settings.urls(Flag::InitialAdvertisePeerUrls);
     if stored.is_empty() || listeners.is_empty() {
         return;
     }

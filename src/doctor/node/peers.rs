@@ -12,6 +12,7 @@ use crate::doctor::Start;
 use crate::doctor::repair::{Fix, Plan, Procedure, rescue};
 use crate::excerpt::Url;
 use crate::schema::quorum;
+use crate::server_config::Flag;
 use crate::server_log::{Problem, Span};
 use crate::text::shell::quote_path;
 
@@ -143,7 +144,7 @@ fn failed_tls(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
     let peer = problem.peer.clone().unwrap_or_else(|| problem.addresses.join(", "));
     let is_distrust = problem.kind == CauseId::OwnCertificateRejected
         || problem.detail.as_ref().is_some_and(|it| it.contains("unknown authority"));
-    let (text, repair) = match settings.path("peer-trusted-ca-file") {
+    let (text, repair) = match settings.path(Flag::PeerTrustedCaFile) {
         Ok(Some(ca)) if is_valid && is_distrust => (
             format!(
                 "{name} probably has another CA than its peers: its peer certificate is valid \

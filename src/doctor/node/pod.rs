@@ -13,6 +13,7 @@ use crate::disk::parent_of;
 use crate::doctor::Start;
 use crate::doctor::repair::{Kubeadm, Procedure, rename, unused};
 use crate::excerpt::Url;
+use crate::server_config::Flag;
 
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
     check_mounts(member, found);
@@ -24,10 +25,10 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
 /// etcd answers between the restarts that such a probe causes, and logs each one as a normal stop.
 fn check_probes(member: &Member<'_>, found: &mut Findings) {
     let settings = member.settings;
-    let flags = ["listen-metrics-urls", "listen-client-urls", "listen-client-http-urls"];
+    let flags = [Flag::ListenMetricsUrls, Flag::ListenClientUrls, Flag::ListenClientHttpUrls];
     let is_unknown = |flag| settings.is_set(flag) && !settings.is_known(flag);
     if !settings.is_complete
-        || !settings.is_set("listen-client-urls")
+        || !settings.is_set(Flag::ListenClientUrls)
         || flags.into_iter().any(is_unknown)
     {
         return;
@@ -58,7 +59,10 @@ fn check_mounts(member: &Member<'_>, found: &mut Findings) {
             && (has_volumes || settings.workload.is_some())
             && !settings.mounts.iter().any(|mount| Path::new(path).starts_with(&mount.container))
     };
-    for flag in settings.flags().filter(|flag| flag.ends_with("-dir") || flag.ends_with("-file")) {
+    for flag in settings
+        .flags()
+        .filter(|flag| flag.name().ends_with("-dir") || flag.name().ends_with("-file"))
+    {
         let Some(path) = settings.text(flag).filter(is_outside) else { continue };
         let text = format!("--{flag} is {path}, which is outside the Pod's volumes");
         let repair = format!(
@@ -67,13 +71,13 @@ fn check_mounts(member: &Member<'_>, found: &mut Findings) {
         );
         // Docker keeps a container's files at a restart, and a Pod without volumes is disposable.
         if !has_volumes || matches!(settings.workload, Some(Workload::Container(_))) {
-            found.warnings.extend(flag.ends_with("-dir").then(|| {
+            found.warnings.extend(flag.name().ends_with("-dir").then(|| {
                 format!(
                     "--{flag} is {path}, which is on no volume, so a new container starts \
                      without it"
                 )
             }));
-        } else if flag.ends_with("-dir") {
+        } else if flag.name().ends_with("-dir") {
             let text = format!("{text}, so etcd loses that directory at every restart");
             let repair =
                 format!("If etcd runs, first save its data with `ekctl snapshot save`. {repair}");

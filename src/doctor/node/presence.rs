@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::{Node, Reply, runtime};
 use crate::doctor::repair::{ClusterFacts, MemberState, Presence};
 use crate::release::Version;
+use crate::server_config::Flag;
 
 /// etcd warns about a long snapshot transfer every 30 seconds.
 const MAX_WARNING_AGE: Duration = Duration::from_secs(60);
@@ -39,7 +40,7 @@ pub(in crate::doctor) fn refine(seen: MemberState, node: &Node<'_>) -> MemberSta
     };
     let cluster = ClusterFacts {
         needs_login: node.answer.is_some_and(|it| it.needs_login),
-        hides_metrics: node.settings.is_set("listen-client-http-urls"),
+        hides_metrics: node.settings.is_set(Flag::ListenClientHttpUrls),
         view: match node.answer.map(|it| &it.reply) {
             Some(Reply::Status { quorum, .. }) if presence == Presence::Answers => Some(*quorum),
             _ => None,

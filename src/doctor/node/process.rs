@@ -14,6 +14,7 @@ use crate::deployment::Settings;
 use crate::doctor::Start;
 use crate::doctor::data::subject::Subject;
 use crate::doctor::repair::Procedure;
+use crate::server_config::Flag;
 use crate::server_log::Time;
 use crate::text::count;
 use crate::tls::io_text;
@@ -151,7 +152,7 @@ fn proxy_variable<'a>(
 fn check_tls_files(member: &Member<'_>, process: &Process, request: Request, found: &mut Findings) {
     let Some(started) = process.started(Time::now()) else { return };
     let is_failing = !found.faults.is_empty() || found.is_inconclusive;
-    let flags = ["trusted-ca-file", "peer-trusted-ca-file"];
+    let flags = [Flag::TrustedCaFile, Flag::PeerTrustedCaFile];
     let authorities = flags.map(|flag| member.settings.path(flag).ok().flatten());
     let changed = member.tls_files().into_iter().filter(|file| member.has_changed(file, started));
     for file in BTreeSet::from_iter(changed) {

@@ -5,6 +5,7 @@ use std::path::Path;
 use crate::deployment::{Installer, Settings};
 use crate::doctor::certificate::Defect;
 use crate::doctor::repair::{Deployment, Kubeadm, Member, Plan, as_one, set_aside};
+use crate::server_config::Flag;
 use crate::text::shell::quote_path;
 use crate::tls::Chain;
 
@@ -39,7 +40,11 @@ pub(in crate::doctor) fn plan(
                  usages. A running etcd loads it without a restart.",
             file.display(),
             names.join(" or "),
-            if flag.ends_with("-cn") { "its common name" } else { "an alternative name" }
+            if *flag == Flag::PeerCertAllowedCn {
+                "its common name"
+            } else {
+                "an alternative name"
+            }
         )),
         // kubeadm issues its certificates together, so they usually expire together.
         (Defect::Expiry(expiry), _) if is_kubeadms && client_has_expired(expiry.now) => {

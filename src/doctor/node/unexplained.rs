@@ -7,6 +7,7 @@ use super::log::{Log, cite, on};
 use super::member::Member;
 use super::supervisor;
 use crate::causes::CauseId;
+use crate::server_config::Flag;
 use crate::server_log::{Phase, Problem};
 use crate::text::count;
 
@@ -46,7 +47,7 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found:
 /// etcd uses the common name of a client certificate as the user name. It logs an error if that
 /// user does not exist.
 fn may_be_own_request(member: &Member<'_>, problem: &Problem) -> bool {
-    member.settings.is_on("client-cert-auth") && problem.detail.as_deref() == Some(UNKNOWN_USER)
+    member.settings.is_on(Flag::ClientCertAuth) && problem.detail.as_deref() == Some(UNKNOWN_USER)
 }
 
 fn describe(name: &str, problem: &Problem) -> String {

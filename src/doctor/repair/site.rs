@@ -6,6 +6,7 @@ use super::{Deployment, Files, Kubeadm, Rancher, Site};
 use crate::container::Workload;
 use crate::data_dir::layout;
 use crate::deployment::Settings;
+use crate::server_config::Flag;
 
 /// `data` and `wal` are the examined directories, if a command can change them.
 pub(crate) fn find_site(settings: &Settings, data: Option<&Path>, wal: Option<&Path>) -> Site {
@@ -54,7 +55,7 @@ fn deployment(settings: &Settings, data: Option<&Path>) -> Deployment {
 }
 
 fn container_files(settings: &Settings) -> Files {
-    let wal = settings.text("wal-dir").map(PathBuf::from);
+    let wal = settings.text(Flag::WalDir).map(PathBuf::from);
     settings.own_data_dir().map_or(Files::Elsewhere, |data| Files::Container { data, wal })
 }
 

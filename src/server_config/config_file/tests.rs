@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::input::decode_text;
+use crate::server_config::Flag;
 
 fn read(text: &str) -> Result<Values, String> {
     parse("f", text)
@@ -16,18 +17,18 @@ fn keys_set_flags() {
          client-transport-security:\n  cert-file: c\n  auto-tls: true\n",
     )
     .unwrap();
-    assert_eq!((values.text("name"), values.uint("max-wals")), ("a", 7));
-    assert_eq!((values.int("quota-backend-bytes"), values.boolean("pre-vote")), (-1, false));
-    assert_eq!(values.duration("grpc-keepalive-interval").as_secs(), 10);
-    assert_eq!(values.list("log-outputs"), ["stderr", "/tmp/log"]);
-    assert_eq!(values.list("listen-client-urls").len(), 2);
-    assert_eq!((values.text("cert-file"), values.boolean("auto-tls")), ("c", true));
+    assert_eq!((values.text(Flag::Name), values.uint(Flag::MaxWals)), ("a", 7));
+    assert_eq!((values.int(Flag::QuotaBackendBytes), values.boolean(Flag::PreVote)), (-1, false));
+    assert_eq!(values.duration(Flag::GrpcKeepaliveInterval).as_secs(), 10);
+    assert_eq!(values.list(Flag::LogOutputs), ["stderr", "/tmp/log"]);
+    assert_eq!(values.list(Flag::ListenClientUrls).len(), 2);
+    assert_eq!((values.text(Flag::CertFile), values.boolean(Flag::AutoTls)), ("c", true));
 }
 
 #[test]
 fn misplaced_security_keys_name_their_section() {
     let values = read("client-cert-auth: true").unwrap();
-    assert!(values.boolean("client-cert-auth"));
+    assert!(values.boolean(Flag::ClientCertAuth));
     assert!(values.warnings[0].ends_with("as client-transport-security.client-cert-auth"));
     let error = read("client-transport-security: {client-cert-allowed-cn: web}").unwrap_err();
     assert!(error.ends_with("mean client-transport-security.allowed-cn?"));
@@ -38,7 +39,7 @@ fn obsolete_keys_of_the_sample_file_are_skipped() {
     let old = "discovery-fallback: 'proxy'\ndiscovery-proxy:\nproxy: 'off'\nproxy-read-timeout: 0\n\
                enable-pprof: true\nraft-read-timeout: 5s\nsnapshot: 5\nv2-deprecation: foo\n";
     let values = read(old).unwrap();
-    assert_eq!(values.iter().map(|(flag, _)| flag.name).collect::<Vec<_>>(), ["enable-pprof"]);
+    assert_eq!(values.iter().map(|(flag, _)| flag.name()).collect::<Vec<_>>(), ["enable-pprof"]);
     assert_eq!(values.warnings, [""; 0]);
 }
 
@@ -54,13 +55,13 @@ fn keys_ignore_case_and_the_last_wins() {
         ("# nothing", "default"),
         ("client-transport-security:", "default"),
     ] {
-        assert_eq!(read(text).unwrap().text("name"), name, "{text}");
+        assert_eq!(read(text).unwrap().text(Flag::Name), name, "{text}");
     }
     let values = read("Client-Transport-Security:\n  Cert-File: c\n  AUTO-TLS: true").unwrap();
-    assert_eq!((values.text("cert-file"), values.boolean("auto-tls")), ("c", true));
+    assert_eq!((values.text(Flag::CertFile), values.boolean(Flag::AutoTls)), ("c", true));
     let values = read("Discovery-Config: {Token: t, Client: {Endpoints: [a, b]}}").unwrap();
-    assert_eq!(values.text("discovery-token"), "t");
-    assert_eq!(values.list("discovery-endpoints"), ["a", "b"]);
+    assert_eq!(values.text(Flag::DiscoveryToken), "t");
+    assert_eq!(values.list(Flag::DiscoveryEndpoints), ["a", "b"]);
 }
 
 #[test]
@@ -77,37 +78,37 @@ fn numbers_are_read_as_etcd_reads_them() {
         ("1e19", 10_000_000_000_000_000_000),
     ] {
         let values = read(&format!("max-txn-ops: {number}")).unwrap();
-        assert_eq!(values.uint("max-txn-ops"), wanted, "{number}");
+        assert_eq!(values.uint(Flag::MaxTxnOps), wanted, "{number}");
     }
-    assert_eq!(read("quota-backend-bytes: -1e3").unwrap().int("quota-backend-bytes"), -1000);
+    assert_eq!(read("quota-backend-bytes: -1e3").unwrap().int(Flag::QuotaBackendBytes), -1000);
     let values = read("grpc-keepalive-interval: 1e9").unwrap();
-    assert_eq!(values.duration("grpc-keepalive-interval").as_secs(), 1);
+    assert_eq!(values.duration(Flag::GrpcKeepaliveInterval).as_secs(), 1);
 }
 
 #[test]
 fn advertised_urls_are_optional() {
     let values = read("listen-client-urls: HTTP://127.0.0.1:5").unwrap();
-    assert!(values.is_set("advertise-client-urls"));
-    assert_eq!(values.text("advertise-client-urls"), "http://localhost:2379");
-    assert_eq!(values.text("listen-client-urls"), "http://127.0.0.1:5");
+    assert!(values.is_set(Flag::AdvertiseClientUrls));
+    assert_eq!(values.text(Flag::AdvertiseClientUrls), "http://localhost:2379");
+    assert_eq!(values.text(Flag::ListenClientUrls), "http://127.0.0.1:5");
 }
 
 #[test]
 fn json_is_yaml_too() {
-    assert_eq!(read(r#"{"name": "b", "max-wals": 0}"#).unwrap().text("name"), "b");
+    assert_eq!(read(r#"{"name": "b", "max-wals": 0}"#).unwrap().text(Flag::Name), "b");
     assert_eq!(read("").unwrap(), Values::default());
-    assert!(!read("name: a").unwrap().is_set("listen-client-urls"));
+    assert!(!read("name: a").unwrap().is_set(Flag::ListenClientUrls));
 }
 
 #[test]
 fn natural_value_forms_are_accepted() {
     for (flag, value, expected) in [
-        ("snapshot-count", "'5000'", "5000"),
-        ("pre-vote", "\"false\"", "false"),
-        ("watch-progress-notify-interval", "10m", "10m"),
-        ("auto-compaction-retention", "1", "1"),
-        ("log-outputs", "stderr", "stderr"),
-        ("listen-metrics-urls", "['http://a:1', 'http://b:1']", "http://a:1,http://b:1"),
+        (Flag::SnapshotCount, "'5000'", "5000"),
+        (Flag::PreVote, "\"false\"", "false"),
+        (Flag::WatchProgressNotifyInterval, "10m", "10m"),
+        (Flag::AutoCompactionRetention, "1", "1"),
+        (Flag::LogOutputs, "stderr", "stderr"),
+        (Flag::ListenMetricsUrls, "['http://a:1', 'http://b:1']", "http://a:1,http://b:1"),
     ] {
         assert_eq!(read(&format!("{flag}: {value}")).unwrap().text(flag), expected);
     }
@@ -138,13 +139,13 @@ fn ignored_settings_cause_warnings() {
 #[test]
 fn misspelled_data_or_protection_shows_a_line_that_works() {
     for (text, flag, value) in [
-        ("data_dir: d", "data-dir", "d"),
-        ("dataDirectory: d", "data-dir", "d"),
-        ("etcd: {wal-dir: w}", "wal-dir", "w"),
-        ("data-dir: d\ndata-dir: e", "data-dir", "d"),
-        ("client_transport_security: {cert-file: c}", "cert-file", "c"),
-        ("client-transport-security: {ca-file: c}", "trusted-ca-file", "c"),
-        ("client-transport-security: {client-cert-auht: true}", "client-cert-auth", "true"),
+        ("data_dir: d", Flag::DataDir, "d"),
+        ("dataDirectory: d", Flag::DataDir, "d"),
+        ("etcd: {wal-dir: w}", Flag::WalDir, "w"),
+        ("data-dir: d\ndata-dir: e", Flag::DataDir, "d"),
+        ("client_transport_security: {cert-file: c}", Flag::CertFile, "c"),
+        ("client-transport-security: {ca-file: c}", Flag::TrustedCaFile, "c"),
+        ("client-transport-security: {client-cert-auht: true}", Flag::ClientCertAuth, "true"),
     ] {
         let ignored = read(text).unwrap().ignored;
         assert_eq!(ignored.len(), 1, "{text}");

@@ -35,15 +35,15 @@ impl CfgVariables {
     }
 
     /// Returns the name of the variable that sets `flag`.
-    pub(crate) fn name_for(&self, flag: &str) -> Option<&str> {
+    pub(crate) fn name_for(&self, flag: Flag) -> Option<&str> {
         let mut names = self.0.iter().map(|(name, _)| name.as_str());
-        names.rfind(|name| flag_of(name).is_some_and(|it| it.name == flag))
+        names.rfind(|name| flag_of(name) == Some(flag))
     }
 
     /// Discards every variable with a warning. Fails if one can restrict access.
     pub(crate) fn discard(&mut self, values: &mut Values, reason: &str) -> Result<(), String> {
         self.0.drain(..).try_for_each(|(name, value)| {
-            let is_in_effect = flag_of(&name).is_some_and(|it| value == values.text(it.name));
+            let is_in_effect = flag_of(&name).is_some_and(|it| value == values.text(it));
             if is_in_effect { Ok(()) } else { ignore(values, &name, reason) }
         })
     }
@@ -55,7 +55,7 @@ impl CfgVariables {
         values: &Values,
         uses_host_network: bool,
     ) -> Result<(), String> {
-        let flag = "listen-client-urls";
+        let flag = Flag::ListenClientUrls;
         match self.0.iter().find(|(name, _)| uses_host_network || may_restrict(name)) {
             Some((name, _)) if values.is_set(flag) && self.name_for(flag).is_none() => {
                 Err(format!(
@@ -72,14 +72,15 @@ impl CfgVariables {
             let (key, raw) = (key_of(name), raw.as_bytes());
             let invalid = |error| format!("invalid value {} for {name}: {error}", quoted(raw));
             if let Some(flag) = flag_of(name) {
-                let value = values.unquote(name, flag.name, raw).map_err(invalid)?;
+                let value = values.unquote(name, Some(flag), raw).map_err(invalid)?;
                 // As in a config file, a duration without a unit is in nanoseconds.
-                if let Some(text) = flag_text(flag.kind, &value.into()).filter(|it| !it.is_empty())
+                if let Some(text) =
+                    flag_text(flag.kind(), &value.into()).filter(|it| !it.is_empty())
                 {
                     values.set(flag, &text).map_err(invalid)?;
                 }
             } else if let Some(old) = legacy::find(&key) {
-                let value = values.unquote(name, &key, raw).map_err(invalid)?;
+                let value = values.unquote(name, None, raw).map_err(invalid)?;
                 let text = flag_text(old.kind(), &value.into()).unwrap_or_default();
                 if let Err(error) = old.apply(values, name, &text) {
                     ignore(values, name, &error)?;
@@ -98,11 +99,11 @@ fn key_of(name: &str) -> String {
 
 /// Returns the flag that a variable sets. `CLIENT_` and `PEER_` select a section of the config file,
 /// so `ETCD_CFG_CLIENT_CERT_FILE` is `--cert-file`.
-pub(crate) fn flag_of(name: &str) -> Option<&'static Flag> {
+pub(crate) fn flag_of(name: &str) -> Option<Flag> {
     let key = key_of(name);
     let in_section = |(side, rest)| nested_flag(&format!("{side}-transport-security.{rest}"));
     let flag = key.split_once('-').and_then(in_section).or_else(|| etcd_flag(&key));
-    flag.filter(|flag| flag.name != "config-file")
+    flag.filter(|flag| *flag != Flag::ConfigFile)
 }
 
 fn may_restrict(name: &str) -> bool {

@@ -3,29 +3,29 @@
 //! An image cannot use etcd's flags or variables for this. Setting both a flag and its variable is
 //! an error, so either choice would conflict with the settings of some users.
 
-use crate::server_config::Values;
 use crate::server_config::rules::is_tls_requested;
+use crate::server_config::{Flag, Values};
 
 pub(super) const VARIABLE: &str = "EKD_DEFAULT_HOST";
 /// Setting one of these flags or its variable, even to an empty value, shows that the user expects
 /// TLS.
-const TLS_FLAGS: [&str; 11] = [
-    "cert-file",
-    "key-file",
-    "trusted-ca-file",
-    "client-cert-file",
-    "client-key-file",
-    "client-crl-file",
-    "client-cert-allowed-cn",
-    "client-cert-allowed-hostname",
-    "cipher-suites",
-    "tls-min-version",
-    "tls-max-version",
+const TLS_FLAGS: [Flag; 11] = [
+    Flag::CertFile,
+    Flag::KeyFile,
+    Flag::TrustedCaFile,
+    Flag::ClientCertFile,
+    Flag::ClientKeyFile,
+    Flag::ClientCrlFile,
+    Flag::ClientCertAllowedCn,
+    Flag::ClientCertAllowedHostname,
+    Flag::CipherSuites,
+    Flag::TlsMinVersion,
+    Flag::TlsMaxVersion,
 ];
 
 /// Makes `host` the default address. Call this after every source of settings has been read.
 pub(crate) fn apply(values: &mut Values, host: &str, has_config_file: bool) -> Result<(), String> {
-    if values.is_set("listen-client-urls") {
+    if values.is_set(Flag::ListenClientUrls) {
         return Ok(());
     }
     if let Some(reason) = reason_for_loopback(values, has_config_file) {
@@ -35,8 +35,8 @@ pub(crate) fn apply(values: &mut Values, host: &str, has_config_file: bool) -> R
     let invalid = |_| format!("{VARIABLE} must be an IP address, found {host:?}");
     values.default_host = Some(host.parse().map_err(invalid)?);
     // Unlike the default listen URL, `--port` uses TLS if a certificate is configured.
-    if !values.is_set("port") {
-        values.put("port", "2379");
+    if !values.is_set(Flag::Port) {
+        values.put(Flag::Port, "2379");
     }
     Ok(())
 }
@@ -45,11 +45,11 @@ pub(crate) fn apply(values: &mut Values, host: &str, has_config_file: bool) -> R
 fn reason_for_loopback(values: &Values, has_config_file: bool) -> Option<&'static str> {
     let is_present = |flag| values.is_set(flag) || values.empty_variables.contains(&flag);
     let expects_tls = TLS_FLAGS.into_iter().any(is_present)
-        || values.text("advertise-client-urls").contains("https://");
+        || values.text(Flag::AdvertiseClientUrls).contains("https://");
     if has_config_file {
         // The file discards TLS flags and variables, and ignores its own misspelled keys.
         Some("with a config file; set listen-client-urls in the file")
-    } else if values.boolean("test-controls") {
+    } else if values.boolean(Flag::TestControls) {
         Some("with --test-controls")
     } else if expects_tls && !is_tls_requested(values) {
         Some("to TLS settings without a certificate; set --cert-file and --key-file")

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::cfg_variables::{CfgVariables, PREFIX};
 use super::{OwnImage, bitnami};
 use crate::server_config::rules::is_tls_requested;
-use crate::server_config::{Files, Support, Values};
+use crate::server_config::{Files, Flag, Support, Values};
 
 /// Only that image sets this variable. Without it, `ekd` obeys none of Bitnami's variables or paths.
 pub(super) const VARIABLE: &str = "EKD_DROP_IN";
@@ -18,13 +18,12 @@ pub(crate) fn choose_sources(
     cfg_variables: &mut CfgVariables,
     files: &dyn Files,
 ) -> Result<(), String> {
-    let flag = values.iter().map(|(flag, _)| flag).find(|flag| flag.support != Support::Own);
+    let flag = values.iter().map(|(flag, _)| flag).find(|flag| flag.support() != Support::Own);
     if let Some(flag) = flag {
-        return cfg_variables
-            .discard(values, &format!("the server is started with --{}", flag.name));
+        return cfg_variables.discard(values, &format!("the server is started with --{flag}"));
     }
     if files.is_file(bitnami::CONFIG_FILE.as_ref()) {
-        values.put("config-file", bitnami::CONFIG_FILE);
+        values.put(Flag::ConfigFile, bitnami::CONFIG_FILE);
     }
     Ok(())
 }
@@ -60,11 +59,11 @@ pub(crate) fn apply(
     cfg_variables: &CfgVariables,
     files: &dyn Files,
 ) {
-    if values.is_set("listen-client-urls") && !values.is_set("advertise-client-urls") {
-        values.put("advertise-client-urls", bitnami::ADVERTISED_URL);
+    if values.is_set(Flag::ListenClientUrls) && !values.is_set(Flag::AdvertiseClientUrls) {
+        values.put(Flag::AdvertiseClientUrls, bitnami::ADVERTISED_URL);
     }
     if !values.is_temporary() {
-        let variable = cfg_variables.name_for("data-dir").unwrap_or("ETCD_DATA_DIR");
+        let variable = cfg_variables.name_for(Flag::DataDir).unwrap_or("ETCD_DATA_DIR");
         choose_data_dir(values, is_fixed, plain, variable, files);
     }
 }
@@ -99,13 +98,13 @@ fn choose_data_dir(
                 own.display()
             ));
         }
-        if let Some(wal) = values.path("wal-dir").filter(|it| it.is_relative())
+        if let Some(wal) = values.path(Flag::WalDir).filter(|it| it.is_relative())
             && Path::new(best) != plain
         {
-            values.put("wal-dir", &format!("/{}", wal.display()));
+            values.put(Flag::WalDir, &format!("/{}", wal.display()));
         }
-    } else if values.is_set("data-dir") {
+    } else if values.is_set(Flag::DataDir) {
         values.warn(format!("ignoring {variable}: the data is in Bitnami's directory, {best}"));
     }
-    values.put("data-dir", best);
+    values.put(Flag::DataDir, best);
 }

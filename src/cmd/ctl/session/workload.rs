@@ -13,6 +13,7 @@ use crate::cmd::{Error, Exit, Mode};
 use crate::container::{self, Origin, Selector, Service, Unconfirmed, Workload};
 use crate::deployment::{self, PATIENCE, Root, Settings};
 use crate::excerpt::Url;
+use crate::server_config::Flag as ServerFlag;
 use crate::text::host::is_loopback;
 use crate::text::shell::quote;
 
@@ -201,7 +202,8 @@ impl Session {
         };
         let is_own = match deployment::discover(&Root::default()) {
             Ok(it) => {
-                it.is_set("cert-file") && it.urls("advertise-client-urls").iter().any(is_used)
+                it.is_set(ServerFlag::CertFile)
+                    && it.urls(ServerFlag::AdvertiseClientUrls).iter().any(is_used)
             }
             Err(error) => {
                 matches!(error, deployment::Error::Unreadable { .. }) && is_loopback(&used.name)

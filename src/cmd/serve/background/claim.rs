@@ -19,7 +19,7 @@ use super::start_command::StartCommand;
 use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
 use crate::maintain::{AtomicFile, Owner, is_at};
 use crate::server::{self, OwnedDirectory};
-use crate::server_config::Values;
+use crate::server_config::{Flag, Values};
 
 /// The directory is usually in a project, and can hold a password.
 const IGNORE_ALL: &str = "# Created by `ekd start`.\n*\n";
@@ -155,7 +155,7 @@ impl Drop for Claim {
 
 /// A repeated start must not pass off an earlier version of `--from` as the current one.
 fn check_current(values: &Values, record: &Record) -> Result<(), Error> {
-    let Some(input) = values.path("from") else { return Ok(()) };
+    let Some(input) = values.path(Flag::From) else { return Ok(()) };
     let reason = match (&record.input_version, input_version(values)) {
         (Some(loaded), Some(current)) if !is_stream(&input) => match *loaded == current {
             true => return Ok(()),
@@ -197,7 +197,7 @@ pub(super) fn remove_unused(directory: &Path) {
 
 /// `--from` must not modify its input.
 fn check_backup(values: &Values, directory: &Path) -> Result<(), Error> {
-    let backup = values.path("from").and_then(|path| path.canonicalize().ok());
+    let backup = values.path(Flag::From).and_then(|path| path.canonicalize().ok());
     let own = directory.canonicalize().or_else(|_| std::path::absolute(directory));
     if backup.zip(own.ok()).is_some_and(|(backup, own)| own.starts_with(backup)) {
         return Err(Error::Flags(format!(

@@ -95,7 +95,7 @@ fn parse_and_restart(args: &[OsString], command: clap::Command) -> Exit {
     if let Err(error) = Form::Start.check_selectors(&flags) {
         return usage_error(&error);
     }
-    let directory = select::by_flags(|name| flags.is_set(name).then(|| flags.text(name)));
+    let directory = select::by_flags(|flag| flags.is_set(flag).then(|| flags.text(flag)));
     directory.and_then(|it| restart(&it, &args, &flags)).unwrap_or_else(|error| report(&error))
 }
 
@@ -108,7 +108,7 @@ fn asks_for_plain(args: &[OsString]) -> bool {
 fn directory(matches: &ArgMatches) -> Result<PathBuf, Error> {
     match matches.get_one::<String>("instance") {
         Some(word) => select::by_word(word),
-        None => select::by_flags(|name| matches.get_one::<String>(name).map(String::as_str)),
+        None => select::by_flags(|flag| matches.get_one::<String>(flag.name()).map(String::as_str)),
     }
 }
 

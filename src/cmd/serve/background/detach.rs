@@ -30,8 +30,8 @@ use crate::cmd::serve::{context_note, data_dir};
 use crate::cmd::{Exit, config};
 use crate::diagnostic::Diagnostic;
 use crate::server::{GRACE, OwnedDirectory};
-use crate::server_config::Values;
 use crate::server_config::rules::log_outputs;
+use crate::server_config::{Flag, Values};
 use crate::text::shell::quote_path;
 
 /// Marks the second process.
@@ -140,7 +140,7 @@ impl Detached {
         }
         // The flag cannot name a path with a comma, so `attach` passes the open file instead.
         let outputs = if own_log.is_some() { "/dev/null".to_owned() } else { log_files.join(",") };
-        values.put("log-outputs", &outputs);
+        values.put(Flag::LogOutputs, &outputs);
         let grace = if is_start { SHORT_GRACE } else { GRACE };
         Ok(Prepared::New(Box::new(Self {
             inherited,
@@ -229,7 +229,8 @@ impl Detached {
 
 /// Returns a warning if the running server has loaded another version of the seed.
 pub(super) fn changed_seed(values: &Values, record: &Record) -> Option<Diagnostic> {
-    let file = quote_path(&values.path("seed").filter(|_| !values.remembered.contains(&"seed"))?);
+    let file =
+        quote_path(&values.path(Flag::Seed).filter(|_| !values.remembered.contains(&Flag::Seed))?);
     if *record.input_version.as_ref()? == input_version(values)? {
         return None;
     }

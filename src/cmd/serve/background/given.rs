@@ -7,13 +7,13 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::detach::STREAMS;
-use crate::server_config::{Values, environment, flag, own_variables};
+use crate::server_config::{Flag, Values, environment, own_variables};
 
 /// These flags only select an instance.
-pub(super) const SELECTORS: [&str; 2] = ["data-dir", "name"];
+pub(super) const SELECTORS: [Flag; 2] = [Flag::DataDir, Flag::Name];
 
 /// Two ways to give the address, which cannot be combined.
-pub(super) const ADDRESS_FLAGS: [&str; 2] = ["port", "listen-client-urls"];
+pub(super) const ADDRESS_FLAGS: [Flag; 2] = [Flag::Port, Flag::ListenClientUrls];
 
 /// Maps the name of a flag to its value.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,7 +21,7 @@ pub(super) struct Given(pub(super) BTreeMap<String, String>);
 
 impl Given {
     pub(super) fn of_flags(flags: &Values) -> Self {
-        Self(flags.iter().map(|(flag, value)| (flag.name.to_owned(), value.to_owned())).collect())
+        Self(flags.iter().map(|(flag, value)| (flag.name().to_owned(), value.to_owned())).collect())
     }
 
     /// # Errors
@@ -33,14 +33,14 @@ impl Given {
         Ok(Self::of_flags(&values))
     }
 
-    pub(super) fn has(&self, name: &str) -> bool {
-        self.0.contains_key(name)
+    pub(super) fn has(&self, flag: Flag) -> bool {
+        self.0.contains_key(flag.name())
     }
 
     /// Returns whether one of these settings takes the place of the flag `name`.
     pub(super) fn replaces(&self, name: &str) -> bool {
-        self.has(name)
-            || ADDRESS_FLAGS.contains(&name) && ADDRESS_FLAGS.iter().any(|it| self.has(it))
+        self.0.contains_key(name)
+            || is_among(name, &ADDRESS_FLAGS) && ADDRESS_FLAGS.iter().any(|it| self.has(*it))
     }
 
     pub(super) fn map_paths(&mut self, map: impl Fn(&str) -> String) {
@@ -55,11 +55,12 @@ impl Given {
     }
 
     /// Stores the settings in `flags`, and returns their names.
-    pub(super) fn apply(&self, flags: &mut Values) -> Result<Vec<&'static str>, String> {
+    pub(super) fn apply(&self, flags: &mut Values) -> Result<Vec<Flag>, String> {
         let apply = |(name, value): (&String, &String)| {
-            let flag = flag(name).ok_or_else(|| format!("--{name} is not a flag of this ekd"))?;
+            let flag = Flag::from_name(name)
+                .ok_or_else(|| format!("--{name} is not a flag of this ekd"))?;
             flags.set(flag, value).map_err(|error| format!("--{name}: {error}"))?;
-            Ok(flag.name)
+            Ok(flag)
         };
         self.0.iter().map(apply).collect()
     }
@@ -67,6 +68,11 @@ impl Given {
     pub(super) fn to_args(&self) -> impl Iterator<Item = String> {
         self.0.iter().map(|(name, value)| format!("--{name}={value}"))
     }
+}
+
+/// Returns whether a stored name is one of `flags`. Another release may have stored an unknown one.
+pub(super) fn is_among(name: &str, flags: &[Flag]) -> bool {
+    flags.iter().any(|flag| flag.name() == name)
 }
 
 /// Returns whether the whole value of a flag is a path.
@@ -86,9 +92,9 @@ pub(super) fn map_paths(flag: &str, value: &str, map: impl Fn(&str) -> String) -
         let is_local = !["", "-"].contains(&value) && !value.contains("://");
         return if is_local { map(value) } else { value.to_owned() };
     }
-    let prefixes: &[&str] = match flag {
-        "log-outputs" => &[""],
-        "auth-token" => &["priv-key=", "pub-key="],
+    let prefixes: &[&str] = match Flag::from_name(flag) {
+        Some(Flag::LogOutputs) => &[""],
+        Some(Flag::AuthToken) => &["priv-key=", "pub-key="],
         _ if flag.starts_with("listen-") => &["unix://", "unixs://", "unix:", "unixs:"],
         _ => return value.to_owned(),
     };

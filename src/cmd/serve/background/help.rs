@@ -5,6 +5,7 @@ use clap::{Arg, ArgAction, Command, value_parser};
 
 use super::script::Syntax;
 use crate::cmd::serve::help::{described, development_flags};
+use crate::server_config::Flag;
 
 const START_ABOUT: &str = "Start a server in the background, and print its endpoint
 
@@ -75,7 +76,7 @@ pub(in crate::cmd::serve) fn start_command() -> Command {
     described("start", START_ABOUT)
         .override_usage("ekd start [INSTANCE] [OPTIONS]")
         .arg(instance())
-        .args(development_flags(&["data-dir", "name", "ephemeral", "forget"]))
+        .args(development_flags(&[Flag::DataDir, Flag::Name, Flag::Ephemeral, Flag::Forget]))
         .after_help(START_EXAMPLES)
 }
 
@@ -105,7 +106,7 @@ pub(in crate::cmd::serve) fn control_commands() -> [Command; 7] {
         described("restart", RESTART_ABOUT)
             .override_usage("ekd restart [INSTANCE] [OPTIONS]")
             .arg(instance())
-            .args(development_flags(&["data-dir", "name", "forget"]))
+            .args(development_flags(&[Flag::DataDir, Flag::Name, Flag::Forget]))
             .after_help(
                 "All options of `ekd --help` apply.\n\n\
                  Examples:\n  ekd restart\n  ekd restart --name ci --log-requests",

@@ -11,7 +11,7 @@ use std::sync::LazyLock;
 use regex::Regex;
 
 use super::error::FORGET;
-use super::given::{ADDRESS_FLAGS, Given, SELECTORS, is_path, is_stream};
+use super::given::{ADDRESS_FLAGS, Given, SELECTORS, is_among, is_path, is_stream};
 use super::instance::{Instance, Stored, Unsynced};
 use super::record::{Relocation, absolute};
 use crate::cmd::config;
@@ -22,12 +22,18 @@ use crate::data_dir::{INSTANCE_FILE, layout};
 use crate::diagnostic::Diagnostic;
 use crate::server::PASSWORD_FILE;
 use crate::server_config::ignored::{self, Harm, is_same_path};
-use crate::server_config::{Kind, Support, Values, flag};
+use crate::server_config::{Flag, Kind, Support, Values};
 use crate::text::shell::{quote, quote_path};
 
 /// These flags describe one run. The last two are unsafe to repeat unasked.
-const FOR_ONE_RUN: [&str; 6] =
-    ["detach", "ephemeral", "exit-with-parent", "forget", "force-new-cluster", "unsafe-no-fsync"];
+const FOR_ONE_RUN: [Flag; 6] = [
+    Flag::Detach,
+    Flag::Ephemeral,
+    Flag::ExitWithParent,
+    Flag::Forget,
+    Flag::ForceNewCluster,
+    Flag::UnsafeNoFsync,
+];
 
 /// The settings of one `ekd start`.
 pub(in crate::cmd::serve) struct Memory {
@@ -44,7 +50,7 @@ pub(in crate::cmd::serve) struct Memory {
 
 /// Returns whether a flag outlasts a stop. The discovery flags can hold a password.
 fn is_remembered(name: &str) -> bool {
-    !SELECTORS.contains(&name) && !FOR_ONE_RUN.contains(&name) && !name.starts_with("discovery")
+    !is_among(name, &SELECTORS) && !is_among(name, &FOR_ONE_RUN) && !name.starts_with("discovery")
 }
 
 impl Memory {
@@ -64,7 +70,7 @@ impl Memory {
             given.0.extend(Given::of_variable(name, value).unwrap_or_default().0);
         }
         given.0.extend(Given::of_flags(&flags).0);
-        let forgets = flags.boolean("forget");
+        let forgets = flags.boolean(Flag::Forget);
         let last = match forgets {
             true => Instance::default(),
             false => read(&directory, &given, values, &mut flags)?,
@@ -72,13 +78,14 @@ impl Memory {
         let has_own_store = last.has_created(&directory.join(layout::SNAP));
         let Instance { settings: mut recalled, working_dir, ports, .. } = last;
         recalled.0.retain(|name, _| is_remembered(name) && !given.replaces(name));
-        if given.has("config-file") && ADDRESS_FLAGS.into_iter().any(|name| values.is_set(name)) {
-            recalled.0.retain(|name, _| !ADDRESS_FLAGS.contains(&&**name));
+        if given.has(Flag::ConfigFile) && ADDRESS_FLAGS.into_iter().any(|name| values.is_set(name))
+        {
+            recalled.0.retain(|name, _| !is_among(name, &ADDRESS_FLAGS));
         }
         check_streams(&recalled)?;
 
         let (here, there) = (std::env::current_dir().unwrap_or_default(), Path::new(&working_dir));
-        if here != there && recalled.has("config-file") && there.is_dir() {
+        if here != there && recalled.has(Flag::ConfigFile) && there.is_dir() {
             given.resolve_in(&here);
             let mut own = Given::of_flags(&flags);
             own.resolve_in(&here);
@@ -106,11 +113,12 @@ impl Memory {
 
     /// Returns the remembered settings as flags, if there are any.
     pub(in crate::cmd::serve) fn describe(&self) -> Option<String> {
-        let describe = |(name, value): (&String, &String)| match flag(name).map(|it| it.kind) {
-            Some(Kind::Bool) if value == "true" => format!("--{name}"),
-            Some(Kind::Bool) => format!("--{name}={value}"),
-            _ => format!("--{name} {}", quote(value)),
-        };
+        let describe =
+            |(name, value): (&String, &String)| match Flag::from_name(name).map(Flag::kind) {
+                Some(Kind::Bool) if value == "true" => format!("--{name}"),
+                Some(Kind::Bool) => format!("--{name}={value}"),
+                _ => format!("--{name} {}", quote(value)),
+            };
         let flags = Vec::from_iter(self.recalled.0.iter().map(describe));
         (!flags.is_empty()).then(|| flags.join(" "))
     }
@@ -121,7 +129,7 @@ impl Memory {
         // The user may have disabled authentication, but another store must not lose its login.
         settings.is_auto_auth_repeated &= self.has_own_store;
         settings.keep_ports(&self.ports);
-        let mut sources = ADDRESS_FLAGS.into_iter().chain(["config-file"]);
+        let mut sources = ADDRESS_FLAGS.into_iter().chain([Flag::ConfigFile]);
         settings.may_change_ports = !sources.any(|name| self.recalled.has(name));
     }
 
@@ -209,17 +217,20 @@ fn read(
                 .as_ref()
                 .is_some_and(|it| is_same_path(&working_dir.join(own), it.as_ref()))
         };
-        last.settings.0.retain(|name, value| name != "wal-dir" || !is_shared(value));
+        last.settings.0.retain(|name, value| name != Flag::WalDir.name() || !is_shared(value));
     }
     Ok(last)
 }
 
-fn lost_protection(claimed: &Given, given: &Given, values: &Values) -> Option<&'static str> {
-    let is_lost = |name: &'static str, value| {
-        name == "config-file" || ignored::harm(values, name, value) == Some(Harm::Always)
+fn lost_protection(claimed: &Given, given: &Given, values: &Values) -> Option<Flag> {
+    let is_lost = |flag, value| {
+        flag == Flag::ConfigFile || ignored::harm(values, flag, value) == Some(Harm::Always)
     };
-    let mut settings = claimed.0.iter().filter_map(|(name, value)| Some((flag(name)?.name, value)));
-    settings.find(|(name, value)| !given.replaces(name) && is_lost(name, value)).map(|it| it.0)
+    let mut settings =
+        claimed.0.iter().filter_map(|(name, value)| Some((Flag::from_name(name)?, value)));
+    settings
+        .find(|&(flag, value)| !given.replaces(flag.name()) && is_lost(flag, value))
+        .map(|it| it.0)
 }
 
 /// A start must not go on without a certificate or a config file that came from a pipe.
@@ -236,12 +247,12 @@ fn check_streams(recalled: &Given) -> Result<(), String> {
 fn worth_keeping(mut settings: Given) -> Given {
     static LOGIN: LazyLock<Regex> =
         LazyLock::new(|| Regex::new("(https?://)[^/,]*@").expect("the pattern is valid"));
-    let has_config_file = settings.has("config-file");
+    let has_config_file = settings.has(Flag::ConfigFile);
     settings.0.retain(|name, value| {
-        let is_own = flag(name).is_some_and(|flag| flag.support == Support::Own);
-        let is_replaced = has_config_file && !is_own && name != "config-file";
+        let is_own = Flag::from_name(name).is_some_and(|flag| flag.support() == Support::Own);
+        let is_replaced = has_config_file && !is_own && name != Flag::ConfigFile.name();
         // The store exists by the next start, so it does not need its seed.
-        let is_used_up = name == "seed" && is_stream(value.as_ref());
+        let is_used_up = name == Flag::Seed.name() && is_stream(value.as_ref());
         *value = LOGIN.replace_all(value, "$1").into_owned();
         is_remembered(name) && !is_replaced && !is_used_up
     });

@@ -15,7 +15,7 @@ use super::restart::Handover;
 use super::start_command::StartCommand;
 use crate::backup::split_location;
 use crate::server_config::ignored::is_same_path;
-use crate::server_config::{FLAGS, Flag, Kind, Values, flag, may_show_value};
+use crate::server_config::{Flag, Kind, Values, may_show_value};
 use crate::sha256::Sha256;
 use crate::text::shell::quote;
 
@@ -118,9 +118,9 @@ pub(super) struct Flags(BTreeMap<String, String>);
 
 impl Flags {
     pub(super) fn new(values: &Values) -> Self {
-        let flags =
-            FLAGS.iter().filter(|flag| !["data-dir", "config-file", "forget"].contains(&flag.name));
-        Self(flags.map(|flag| (flag.name.to_owned(), normalize(flag, values))).collect())
+        let flags = Flag::all()
+            .filter(|flag| ![Flag::DataDir, Flag::ConfigFile, Flag::Forget].contains(flag));
+        Self(flags.map(|flag| (flag.name().to_owned(), normalize(flag, values))).collect())
     }
 
     pub(super) fn get(&self, flag: &str) -> Option<&str> {
@@ -129,8 +129,8 @@ impl Flags {
 
     /// Names the source of the initial data.
     pub(super) fn input(&self) -> Option<&'static str> {
-        let is_set = |flag: &str| self.0.get(flag).is_some_and(|value| !value.is_empty());
-        [("from", "the backup"), ("seed", "the seed")]
+        let is_set = |flag: Flag| self.get(flag.name()).is_some_and(|value| !value.is_empty());
+        [(Flag::From, "the backup"), (Flag::Seed, "the seed")]
             .into_iter()
             .find(|it| is_set(it.0))
             .map(|it| it.1)
@@ -151,16 +151,16 @@ impl Flags {
     pub(super) fn differences(&self, values: &Values) -> Vec<String> {
         let wanted = &Self::new(values);
         // These do not describe a server that already runs, so a start need not repeat them.
-        let is_left_out = |name: &str| {
-            let is_used_up = ["name", "force-new-cluster"].contains(&name)
-                || name.starts_with("discovery")
-                || name == "seed" && !values.is_temporary();
-            is_used_up && flag(name).is_some_and(|flag| !values.is_set(flag.name))
+        let is_left_out = |flag: Flag| {
+            let is_used_up = matches!(flag, Flag::Name | Flag::ForceNewCluster)
+                || flag.name().starts_with("discovery")
+                || flag == Flag::Seed && !values.is_temporary();
+            is_used_up && !values.is_set(flag)
         };
         let describe = |name: &str| {
             let (own, wanted) = (self.0.get(name)?, wanted.0.get(name)?);
             let has_login = own.contains('@') || wanted.contains('@');
-            Some(if (may_show_value(name) || name == "seed") && !has_login {
+            Some(if (may_show_value(name) || name == Flag::Seed.name()) && !has_login {
                 format!("--{name} is {}, not {}", quote(own), quote(wanted))
             } else {
                 format!("--{name} differs")
@@ -168,19 +168,19 @@ impl Flags {
         };
         self.changed(wanted)
             .into_iter()
-            .filter(|name| !is_left_out(name))
+            .filter(|name| !Flag::from_name(name).is_some_and(is_left_out))
             .filter_map(describe)
             .collect()
     }
 }
 
-fn normalize(flag: &Flag, values: &Values) -> String {
-    let text = values.text(flag.name);
-    match flag.kind {
+fn normalize(flag: Flag, values: &Values) -> String {
+    let text = values.text(flag);
+    match flag.kind() {
         _ if text.is_empty() => String::new(),
-        Kind::Bool => values.boolean(flag.name).to_string(),
-        Kind::Duration => format!("{:?}", values.duration(flag.name)),
-        _ => map_paths(flag.name, text, |path| absolute(path)),
+        Kind::Bool => values.boolean(flag).to_string(),
+        Kind::Duration => format!("{:?}", values.duration(flag)),
+        _ => map_paths(flag.name(), text, |path| absolute(path)),
     }
 }
 
@@ -188,8 +188,8 @@ fn normalize(flag: &Flag, values: &Values) -> String {
 ///
 /// Returns `None` for a URL, and for a pipe, which can be read only once.
 pub(super) fn input_version(values: &Values) -> Option<String> {
-    let Some(seed) = values.path("seed") else {
-        return backup_version(split_location(&values.path("from")?).0);
+    let Some(seed) = values.path(Flag::Seed) else {
+        return backup_version(split_location(&values.path(Flag::From)?).0);
     };
     // On macOS, opening a path in /dev/fd shares the position with the server's own read.
     if !seed.is_file() || seed.starts_with("/dev") {

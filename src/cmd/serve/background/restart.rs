@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use super::detach::{launch, run_server};
 use super::error::{Error, at};
 use super::find::{Server, ready_server};
-use super::given::{ADDRESS_FLAGS, Given, SELECTORS};
+use super::given::{ADDRESS_FLAGS, Given, SELECTORS, is_among};
 use super::instance::Instance;
 use super::record::{Record, absolute};
 use super::restart_check::{CHECK_VARIABLE, Predecessor};
@@ -27,7 +27,7 @@ use crate::cmd::serve::temporary_dir::TemporaryDir;
 use crate::cmd::{Exit, config};
 use crate::diagnostic::Diagnostic;
 use crate::os::signals::{SignalTrap, is_default};
-use crate::server_config::Values;
+use crate::server_config::{Flag, Values};
 use crate::text::shell::quote_path;
 
 /// Holds the [`Handover`] as JSON.
@@ -55,17 +55,17 @@ pub(super) fn restart(directory: &Path, args: &[OsString], flags: &Values) -> Re
     let mut command = repeatable_command(directory, &server, &record)?;
     let mut new = command.new_variables().map_err(Error::Flags)?;
     new.0.extend(Given::of_flags(flags).0);
-    new.0.retain(|name, _| !SELECTORS.contains(&&**name) && name != "forget");
+    new.0.retain(|name, _| !is_among(name, &SELECTORS) && name != Flag::Forget.name());
     let here = std::env::current_dir().unwrap_or_default();
     if here != Path::new(&command.working_dir) {
         new.resolve_in(&here);
     }
-    command.change(&new, flags.boolean("forget")).map_err(Error::Flags)?;
+    command.change(&new, flags.boolean(Flag::Forget)).map_err(Error::Flags)?;
 
     let mut handover = record.handover.clone();
     let is_new =
         |flag: &str| new.0.get(flag).is_some_and(|value| record.flags.get(flag) != Some(value));
-    if ADDRESS_FLAGS.into_iter().any(is_new) {
+    if ADDRESS_FLAGS.map(Flag::name).into_iter().any(is_new) {
         handover.ports.iter_mut().take(1).for_each(|port| *port = 0);
     }
     let hold = |path: &str| {

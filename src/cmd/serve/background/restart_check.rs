@@ -23,15 +23,21 @@ use crate::diagnostic::Diagnostic;
 use crate::server::Address;
 use crate::server::auth::TokenProvider;
 use crate::server_config::ignored::is_same_path;
-use crate::server_config::{Values, environment};
+use crate::server_config::{Flag, Values, environment};
 use crate::text::shell::quote_path;
 
 /// Holds the [`Predecessor`] as JSON.
 pub(super) const CHECK_VARIABLE: &str = "EKD_RESTART_CHECK";
 
 /// The files that every start reads, apart from the config file and the seed.
-const INPUT_FLAGS: [&str; 6] =
-    ["from", "identity", "cert-file", "key-file", "trusted-ca-file", "client-crl-file"];
+const INPUT_FLAGS: [Flag; 6] = [
+    Flag::From,
+    Flag::Identity,
+    Flag::CertFile,
+    Flag::KeyFile,
+    Flag::TrustedCaFile,
+    Flag::ClientCrlFile,
+];
 
 /// The running server.
 #[derive(Serialize, Deserialize)]
@@ -52,9 +58,10 @@ impl Predecessor {
 
     /// Must run before the config file is read. `flags` is the command line.
     pub(in crate::cmd::serve) fn check_config_file(&self, flags: &Values) -> Result<(), String> {
-        let variable = || config::variable(&environment::variable("config-file")).map(Into::into);
-        let path = flags.path("config-file").or_else(variable);
-        path.map_or(Ok(()), |path| self.check_rereadable("config-file", &path))
+        let variable =
+            || config::variable(&environment::variable(Flag::ConfigFile.name())).map(Into::into);
+        let path = flags.path(Flag::ConfigFile).or_else(variable);
+        path.map_or(Ok(()), |path| self.check_rereadable(Flag::ConfigFile, &path))
     }
 
     /// Does as much of a start as the running server allows.
@@ -67,7 +74,7 @@ impl Predecessor {
     ) -> Result<(), String> {
         let changed = self.check_changes(values)?;
         // A store that exists does not need its seed.
-        for flag in INPUT_FLAGS.into_iter().chain(settings.is_temporary().then_some("seed")) {
+        for flag in INPUT_FLAGS.into_iter().chain(settings.is_temporary().then_some(Flag::Seed)) {
             values.path(flag).map_or(Ok(()), |path| self.check_rereadable(flag, &path))?;
         }
         settings.take_over(self.handover.clone());
@@ -84,7 +91,8 @@ impl Predecessor {
         store::load_tls(&settings, root, mode).map_err(describe)?;
         if settings.backup.is_some() || settings.ephemeral && settings.seed.path.is_some() {
             let password = load_trial_store(settings, root_password, mode).map_err(describe)?;
-            let is_asked_for = changed.contains(&"seed") || changed.contains(&"auto-auth");
+            let is_asked_for =
+                changed.contains(&Flag::Seed.name()) || changed.contains(&Flag::AutoAuth.name());
             if password != self.record.handover.root_password && !is_asked_for {
                 return Err(self.refuse("the seed now gives root another login"));
             }
@@ -112,14 +120,14 @@ impl Predecessor {
         } else if values.is_temporary() != self.record.is_temporary {
             Some("ephemeral or --from")
         } else {
-            changed.contains(&"wal-dir").then_some("wal-dir")
+            changed.contains(&Flag::WalDir.name()).then_some("wal-dir")
         };
-        let adds_seed = changed.contains(&"seed") && values.path("seed").is_some();
-        let adds_login = changed.contains(&"auto-auth")
-            && values.boolean("auto-auth")
+        let adds_seed = changed.contains(&Flag::Seed.name()) && values.path(Flag::Seed).is_some();
+        let adds_login = changed.contains(&Flag::AutoAuth.name())
+            && values.boolean(Flag::AutoAuth)
             && self.record.handover.root_password.is_none();
         if !values.is_temporary() && (adds_seed || adds_login) {
-            let flag = if adds_seed { "seed" } else { "auto-auth" };
+            let flag = if adds_seed { Flag::Seed } else { Flag::AutoAuth };
             return Err(format!("--{flag} applies only to a new store; remove it"));
         }
         match fixed {
@@ -128,7 +136,7 @@ impl Predecessor {
         }
     }
 
-    fn check_rereadable(&self, flag: &str, path: &Path) -> Result<(), String> {
+    fn check_rereadable(&self, flag: Flag, path: &Path) -> Result<(), String> {
         if is_stream(path) {
             let path = quote_path(path);
             return Err(self.refuse(&format!("--{flag} {path} can be read only once")));

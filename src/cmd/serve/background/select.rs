@@ -10,19 +10,17 @@ use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::load::Loader;
 use crate::data_dir::{INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
 use crate::server_config::image::default_data_dir;
-use crate::server_config::{self, Parsed, Values};
+use crate::server_config::{self, Flag, Parsed, Values};
 
-/// Chooses the directory as the server does. `flag` returns the value of a flag.
-pub(super) fn by_flags<'a>(
-    flag: impl Fn(&'static str) -> Option<&'a str>,
-) -> Result<PathBuf, Error> {
-    if let Some(directory) = flag("data-dir") {
+/// Chooses the directory as the server does.
+pub(super) fn by_flags<'a>(value_of: impl Fn(Flag) -> Option<&'a str>) -> Result<PathBuf, Error> {
+    if let Some(directory) = value_of(Flag::DataDir) {
         return Ok(directory.into());
     }
     let mut values = Values::default();
-    for name in ["name", "config-file"] {
-        if let Some(value) = flag(name) {
-            values.put(name, value);
+    for flag in [Flag::Name, Flag::ConfigFile] {
+        if let Some(value) = value_of(flag) {
+            values.put(flag, value);
         }
     }
     Ok(Loader::new(false).load(values).map_err(Error::Flags)?.values.data_dir())
@@ -78,7 +76,7 @@ pub(in crate::cmd::serve) fn respell_instance(args: &[OsString]) -> Result<Vec<O
     let Parsed::Values(flags) = server_config::parse(&others) else {
         return Ok([&args[..1], &others].concat());
     };
-    if flags.is_set("name") || flags.is_set("data-dir") {
+    if flags.is_set(Flag::Name) || flags.is_set(Flag::DataDir) {
         return Err(format!("{word} selects the instance; remove --name and --data-dir"));
     }
     // Flags change what an instance remembers, so they need more than a name from elsewhere.
@@ -90,7 +88,7 @@ pub(in crate::cmd::serve) fn respell_instance(args: &[OsString]) -> Result<Vec<O
     };
     let directory = directory.map_err(|error| error.diagnostic().to_string())?;
     // Either of these would override the directory that a name implies.
-    let has_other_source = flags.is_set("config-file")
+    let has_other_source = flags.is_set(Flag::ConfigFile)
         || ["ETCD_DATA_DIR", "ETCD_CONFIG_FILE"]
             .iter()
             .any(|name| config::variable(name).is_some());

@@ -9,23 +9,23 @@ use std::process::Command;
 use serde::{Deserialize, Serialize};
 
 use super::detach::SERVER_VARIABLE;
-use super::given::Given;
+use super::given::{Given, is_among};
 use crate::cmd::config;
 use crate::cmd::serve::load::own_image;
 use crate::server_config::image::OwnImage;
-use crate::server_config::{self, Parsed, environment, own_variables};
+use crate::server_config::{self, Flag, Parsed, environment, own_variables};
 
 /// These flags say which data a server has, so `ekd restart --forget` keeps them.
-const TARGET_FLAGS: [&str; 9] = [
-    "data-dir",
-    "name",
-    "detach",
-    "ephemeral",
-    "from",
-    "archive-path",
-    "identity",
-    "max-unpacked-size",
-    "max-archive-entries",
+const TARGET_FLAGS: [Flag; 9] = [
+    Flag::DataDir,
+    Flag::Name,
+    Flag::Detach,
+    Flag::Ephemeral,
+    Flag::From,
+    Flag::ArchivePath,
+    Flag::Identity,
+    Flag::MaxUnpackedSize,
+    Flag::MaxArchiveEntries,
 ];
 
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -64,8 +64,8 @@ impl StartCommand {
             return Err("this ekd does not accept the flags of the running server".to_owned());
         };
         let is_kept = |name: &str| {
-            let is_forgotten = forgets && !TARGET_FLAGS.contains(&name);
-            !new.replaces(name) && !is_forgotten && name != "force-new-cluster"
+            let is_forgotten = forgets && !is_among(name, &TARGET_FLAGS);
+            !new.replaces(name) && !is_forgotten && name != Flag::ForceNewCluster.name()
         };
         let mut flags = Given::of_flags(&flags);
         flags.0.retain(|name, _| is_kept(name));
@@ -89,7 +89,7 @@ impl StartCommand {
             }
         }
         // A background server ignores this one.
-        settings.0.remove("exit-with-parent");
+        settings.0.remove(Flag::ExitWithParent.name());
         Ok(settings)
     }
 

@@ -11,7 +11,7 @@ use crate::cmd::serve::entry::{print_help, print_short_help, usage_error};
 use crate::cmd::serve::error::stray_argument;
 use crate::diagnostic::Diagnostic;
 use crate::local_cluster;
-use crate::server_config::{self, Kind, Parsed, Values};
+use crate::server_config::{self, Flag, Kind, Parsed, Values};
 
 const SIZES: RangeInclusive<usize> = 1..=9;
 
@@ -78,7 +78,7 @@ fn parse(args: &[OsString]) -> Result<Invocation<'_>, String> {
             return Ok(Invocation::Help { long: name == "help" });
         }
         // An unknown flag is assumed to take a value, unless another flag follows it.
-        let kind = server_config::flag(name).map(|flag| flag.kind);
+        let kind = Flag::from_name(name).map(Flag::kind);
         let takes = |next: &OsString| match kind {
             _ if arg.contains('=') || name == "no-wait" => false,
             Some(kind) => kind != Kind::Bool && next != "--",
@@ -94,7 +94,7 @@ fn parse(args: &[OsString]) -> Result<Invocation<'_>, String> {
             "size" => run.size = Some(size(value()?)?),
             "port" => run.port = port(value()?)?,
             "etcd" => run.etcd = Some(value()?.into()),
-            _ if SHARED_FLAGS.iter().any(|(shared, _)| *shared == name) => {
+            _ if SHARED_FLAGS.iter().any(|(shared, _)| shared.name() == name) => {
                 // An unset shell variable must not turn into an empty or temporary cluster.
                 if kind != Some(Kind::Bool) {
                     value()?;
@@ -157,7 +157,7 @@ mod tests {
             run.etcd_flags.join(" "),
             "--pre-vote --experimental-x 1s --quota-backend-bytes -1 --debug"
         );
-        assert!(run.values.boolean("auto-auth") && run.values.text("data-dir") == "d");
+        assert!(run.values.boolean(Flag::AutoAuth) && run.values.text(Flag::DataDir) == "d");
         assert_eq!(run.command.unwrap(), words("sh -- --size"));
     }
 

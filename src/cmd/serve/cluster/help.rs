@@ -5,20 +5,20 @@ use clap::{Arg, ArgAction, Command, ValueHint, value_parser};
 use crate::cmd::parser::as_switch;
 use crate::cmd::serve::help::{argument, described};
 use crate::release::READABLE;
-use crate::server_config::flag;
+use crate::server_config::Flag;
 
 /// The flags that `ekd cluster` shares with `ekd`, with their help if it differs.
-pub(super) const SHARED_FLAGS: [(&str, Option<&str>); 10] = [
-    ("data-dir", Some("Keep the members' data and logs here [default: a temporary directory]")),
-    ("seed", Some("Load a YAML, JSON or export file into a new cluster")),
-    ("from", Some("Start a new cluster with a copy of a backup or a data directory")),
-    ("archive-path", None),
-    ("max-unpacked-size", None),
-    ("max-archive-entries", None),
-    ("identity", None),
-    ("auto-auth", None),
-    ("auto-mtls", None),
-    ("ready-file", Some("Write the endpoints to this file when the cluster is ready")),
+pub(super) const SHARED_FLAGS: [(Flag, Option<&str>); 10] = [
+    (Flag::DataDir, Some("Keep the members' data and logs here [default: a temporary directory]")),
+    (Flag::Seed, Some("Load a YAML, JSON or export file into a new cluster")),
+    (Flag::From, Some("Start a new cluster with a copy of a backup or a data directory")),
+    (Flag::ArchivePath, None),
+    (Flag::MaxUnpackedSize, None),
+    (Flag::MaxArchiveEntries, None),
+    (Flag::Identity, None),
+    (Flag::AutoAuth, None),
+    (Flag::AutoMtls, None),
+    (Flag::ReadyFile, Some("Write the endpoints to this file when the cluster is ready")),
 ];
 
 const ABOUT: &str = "Run a cluster of real etcd processes on this machine
@@ -57,13 +57,10 @@ const START_EXAMPLES: &str = "Examples:
   ekd cluster start m1 -- --data-dir m1.restored";
 
 pub(in crate::cmd::serve) fn command() -> Command {
-    let shared = SHARED_FLAGS.iter().filter_map(|(name, help)| {
-        let flag = flag(name)?;
-        let arg = as_switch(argument(flag).help(help.unwrap_or(flag.help)));
-        Some(
-            arg.help_heading(None)
-                .hide_short_help(name.contains("archive") || name.contains("max")),
-        )
+    let shared = SHARED_FLAGS.map(|(flag, help)| {
+        let arg = as_switch(argument(flag).help(help.unwrap_or(flag.help())));
+        let is_rare = flag.name().contains("archive") || flag.name().contains("max");
+        arg.help_heading(None).hide_short_help(is_rare)
     });
     let size = Arg::new("size").long("size").value_name("N");
     let port = Arg::new("port").long("port").value_name("PORT");

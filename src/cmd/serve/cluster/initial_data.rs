@@ -15,6 +15,7 @@ use crate::input;
 use crate::local_cluster::{self, Directory, Etcd, flags};
 use crate::maintain::AtomicFile;
 use crate::server::{self, Options, PASSWORD_FILE, QUOTA};
+use crate::server_config::Flag;
 
 /// Fails if the cluster's directory is in the backup, which must not be modified.
 pub(super) fn check_paths(backup: &Backup, data_dir: &Path) -> Result<(), Error> {
@@ -86,7 +87,7 @@ pub(super) fn seed(
     scratch: &Path,
 ) -> Result<Option<String>, Error> {
     let file = SeedFile::new(&args.values);
-    let auto_auth = args.values.boolean("auto-auth");
+    let auto_auth = args.values.boolean(Flag::AutoAuth);
     let seed = file.read(auto_auth, !directory.is_new())?;
     let password = match seed {
         _ if !directory.is_new() => {

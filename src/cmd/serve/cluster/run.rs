@@ -29,7 +29,7 @@ use crate::diagnostic::Diagnostic;
 use crate::local_cluster::{
     self, Cluster, ControlSocket, Directory, Etcd, Options, Registry, Status, Watchdog, flags,
 };
-use crate::server_config::own_variables;
+use crate::server_config::{Flag, own_variables};
 use crate::text::shell::quote_path;
 use crate::tls::MutualTlsFiles;
 
@@ -66,7 +66,7 @@ fn check(args: &RunArgs<'_>) -> Result<Option<Backup>, Error> {
     check_development_flags(&args.values, &[]).map_err(Error::Flags)?;
     flags::check_for_cluster(&args.etcd_flags)?;
     let backup = Backup::new(&args.values).map_err(Error::Flags)?;
-    if let Some(data_dir) = args.values.path("data-dir") {
+    if let Some(data_dir) = args.values.path(Flag::DataDir) {
         if data_dir.is_file() {
             return Err(Error::NotDirectory(data_dir));
         }
@@ -85,13 +85,13 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let signals = signals::block(true).map_err(|error| Error::Thread(error.into()))?;
     crate::os::signals::discard_nonfatal_signals();
     file_limit::raise();
-    args.values.put("log-level", "warn");
+    args.values.put(Flag::LogLevel, "warn");
     let log = Log::new(&args.values, false).map_err(|error| Error::Flags(error.to_string()))?;
     // This fails only if the calling program has its own subscriber.
     let _ = tracing::subscriber::set_global_default(log);
     args.values.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
 
-    let ready_file = args.values.path("ready-file").map(ReadyFile::new).transpose()?;
+    let ready_file = args.values.path(Flag::ReadyFile).map(ReadyFile::new).transpose()?;
     let entry = open_registry()?.new_entry();
     // This is dropped after the temporary directory, and then leaves the index.
     let mut index_entry = IndexEntry::default();
@@ -104,7 +104,7 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let hidden_variables: Vec<_> = names.filter(|name| flags::is_hidden_variable(name)).collect();
     let etcd = Etcd::probe(etcd, &hidden_variables, &watchdog)?;
 
-    let data_dir = args.values.path("data-dir");
+    let data_dir = args.values.path(Flag::DataDir);
     let mut directory =
         Directory::open(data_dir.as_deref().unwrap_or(temporary.path()), args.size)?;
     let (root, is_new) = (directory.root().to_owned(), directory.is_new());
@@ -117,11 +117,11 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
         initial_data::restore(backup, &mut directory, &etcd, &args.etcd_flags, temporary.path())?;
     }
     let password = initial_data::seed(&args, &mut directory, &etcd, temporary.path())?;
-    let tls = args.values.boolean("auto-mtls").then(|| MutualTlsFiles::below(directory.root()));
+    let tls = args.values.boolean(Flag::AutoMtls).then(|| MutualTlsFiles::below(directory.root()));
     if let Some(tls) = &tls {
         tls.generate(
             &LOOPBACK_HOSTS.map(str::to_owned),
-            args.values.uint("self-signed-cert-validity"),
+            args.values.uint(Flag::SelfSignedCertValidity),
         )?;
     }
     let certificates = tls.is_some().then(|| MutualTlsFiles::directory(Path::new("")));

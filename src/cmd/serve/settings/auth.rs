@@ -4,15 +4,15 @@ use std::time::Duration;
 
 use crate::go::flags::GoDuration;
 use crate::server::auth::{AuthOptions, TokenProvider};
-use crate::server_config::Values;
 use crate::server_config::rules::is_token_spec;
+use crate::server_config::{Flag, Values};
 
 pub(super) fn options(values: &mut Values) -> Result<AuthOptions, String> {
-    let spec = values.text("auth-token");
+    let spec = values.text(Flag::AuthToken);
     if !is_token_spec(spec) {
         return Err("auth: invalid auth options".to_owned());
     }
-    let ttl = Duration::from_secs(values.uint("auth-token-ttl"));
+    let ttl = Duration::from_secs(values.uint(Flag::AuthTokenTtl));
     let duration = |text: &str| text.parse::<GoDuration>().ok().map(|parsed| parsed.wait());
     // A server without auth needs no keys, and only its data says whether auth is enabled.
     let tokens = TokenProvider::parse(spec, ttl, duration).unwrap_or_else(|error| {
@@ -21,7 +21,7 @@ pub(super) fn options(values: &mut Values) -> Result<AuthOptions, String> {
     });
     Ok(AuthOptions {
         tokens,
-        bcrypt_cost: u32::try_from(values.int("bcrypt-cost")).unwrap_or(u32::MAX),
-        client_cert_auth: values.boolean("client-cert-auth"),
+        bcrypt_cost: u32::try_from(values.int(Flag::BcryptCost)).unwrap_or(u32::MAX),
+        client_cert_auth: values.boolean(Flag::ClientCertAuth),
     })
 }

@@ -13,8 +13,8 @@ use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::seed::SeedFile;
 use crate::server::grpc::Limits;
 use crate::server::{self, FEATURES, GRPC_OVERHEAD_BYTES, LocalRules, Options, Retention};
-use crate::server_config::Values;
 use crate::server_config::rules::{check_unused, election_timeout, retention};
+use crate::server_config::{Flag, Values};
 
 /// Everything that starting the server needs.
 #[derive(Debug)]
@@ -75,8 +75,8 @@ impl Settings {
         let election_ms = election_timeout(values)?;
         check_unused(values)?;
         let mut options = options(values, election_ms)?;
-        let ephemeral = values.boolean("ephemeral");
-        if !matches!(values.text("metrics"), "" | "basic" | "extensive") {
+        let ephemeral = values.boolean(Flag::Ephemeral);
+        if !matches!(values.text(Flag::Metrics), "" | "basic" | "extensive") {
             values.warn("--metrics must be basic or extensive; using basic".to_owned());
         }
         let tls = TlsSettings::new(values, &listeners)?;
@@ -88,24 +88,24 @@ impl Settings {
             has_free_port: listeners.iter().map(|it| it.port() == Some(0)).collect(),
             may_change_ports: false,
             listeners,
-            reuse_port: values.boolean("socket-reuse-port"),
-            gateway: values.boolean("enable-grpc-gateway"),
+            reuse_port: values.boolean(Flag::SocketReusePort),
+            gateway: values.boolean(Flag::EnableGrpcGateway),
             limits: limits(values),
             rules: rules(values, &options, election_ms, mode),
             options,
-            fsync: !values.boolean("unsafe-no-fsync") && !ephemeral,
-            mlock: values.boolean("memory-mlock"),
+            fsync: !values.boolean(Flag::UnsafeNoFsync) && !ephemeral,
+            mlock: values.boolean(Flag::MemoryMlock),
             retention: retention(values)?,
             backup: Backup::new(values)?,
             ephemeral,
             seed: SeedFile::new(values),
-            auto_auth: values.boolean("auto-auth"),
-            is_auto_auth_repeated: values.remembered.contains(&"auto-auth"),
-            test_controls: values.boolean("test-controls"),
-            ready_file: values.path("ready-file"),
-            pid_file: values.path("pid-file"),
+            auto_auth: values.boolean(Flag::AutoAuth),
+            is_auto_auth_repeated: values.remembered.contains(&Flag::AutoAuth),
+            test_controls: values.boolean(Flag::TestControls),
+            ready_file: values.path(Flag::ReadyFile),
+            pid_file: values.path(Flag::PidFile),
             is_exposed_by_default,
-            catchup_entries: values.uint("snapshot-catchup-entries"),
+            catchup_entries: values.uint(Flag::SnapshotCatchupEntries),
             is_restart: false,
             inherited_dir: None,
             inherited_password: None,
@@ -157,39 +157,40 @@ impl Settings {
 fn options(values: &Values, election_ms: u64) -> Result<Options, String> {
     let mut options = storage::options(values)?;
     options.new = cluster::new_member(values)?;
-    options.name = values.is_set("name").then(|| options.new.name.clone());
-    options.client_urls = values.list("advertise-client-urls");
+    options.name = values.is_set(Flag::Name).then(|| options.new.name.clone());
+    options.client_urls = values.list(Flag::AdvertiseClientUrls);
     options.client_urls.sort();
-    let follows_listeners = values.advertises_listeners && values.is_set("listen-client-urls");
-    if (values.is_set("port") || follows_listeners) && !values.is_set("advertise-client-urls") {
+    let follows_listeners = values.advertises_listeners && values.is_set(Flag::ListenClientUrls);
+    if (values.is_set(Flag::Port) || follows_listeners) && !values.is_set(Flag::AdvertiseClientUrls)
+    {
         // Filled in once the port is bound.
         options.client_urls.clear();
     }
-    options.rules.strict = values.boolean("strict-reconfig-check");
-    options.rules.guard = values.boolean("guard-membership");
-    options.rules.max_learners = usize::try_from(values.int("max-learners"))
+    options.rules.strict = values.boolean(Flag::StrictReconfigCheck);
+    options.rules.guard = values.boolean(Flag::GuardMembership);
+    options.rules.max_learners = usize::try_from(values.int(Flag::MaxLearners))
         .map_err(|_| "membership: too many learner members in cluster")?;
-    options.max_request_bytes = match values.count("max-request-bytes") {
+    options.max_request_bytes = match values.count(Flag::MaxRequestBytes) {
         0 => return Err("--max-request-bytes must be greater than 0".to_owned()),
         bytes => bytes,
     };
     // As in etcd: 1.5 election timeouts, rounded up to seconds.
     options.least_ttl = (3 * election_ms).div_ceil(2000).cast_signed();
-    options.force_new_cluster = values.boolean("force-new-cluster");
+    options.force_new_cluster = values.boolean(Flag::ForceNewCluster);
     options.features = FEATURES.map(|feature| (feature, values.gate(feature.name))).to_vec();
     options.lease_checkpoint = values.gate("LeaseCheckpoint");
-    options.warn_apply = values.duration("warning-apply-duration");
+    options.warn_apply = values.duration(Flag::WarningApplyDuration);
     // A background start must end, even if etcd takes the directory at the same moment.
-    options.lock_timeout = values.boolean("detach").then_some(DATABASE_TIMEOUT);
+    options.lock_timeout = values.boolean(Flag::Detach).then_some(DATABASE_TIMEOUT);
     Ok(options)
 }
 
 fn limits(values: &Values) -> Limits {
-    let interval = values.duration("grpc-keepalive-interval");
-    let timeout = values.duration("grpc-keepalive-timeout");
-    let streams = u32::try_from(values.uint("max-concurrent-streams")).ok();
+    let interval = values.duration(Flag::GrpcKeepaliveInterval);
+    let timeout = values.duration(Flag::GrpcKeepaliveTimeout);
+    let streams = u32::try_from(values.uint(Flag::MaxConcurrentStreams)).ok();
     Limits {
-        receive: values.count("max-request-bytes").saturating_add(GRPC_OVERHEAD_BYTES),
+        receive: values.count(Flag::MaxRequestBytes).saturating_add(GRPC_OVERHEAD_BYTES),
         // As in etcd, both extremes mean no limit.
         streams: streams.filter(|max| ![0, u32::MAX].contains(max)),
         ping_after: (!interval.is_zero() && !timeout.is_zero()).then_some(interval),
@@ -199,21 +200,21 @@ fn limits(values: &Values) -> Limits {
 }
 
 fn rules(values: &Values, options: &Options, election_ms: u64, mode: Mode) -> LocalRules {
-    let allows_all = mode == Mode::Compat && !values.is_set("cors");
+    let allows_all = mode == Mode::Compat && !values.is_set(Flag::Cors);
     LocalRules {
-        max_txn_ops: values.count("max-txn-ops"),
+        max_txn_ops: values.count(Flag::MaxTxnOps),
         max_request_bytes: options.max_request_bytes,
-        cors: if allows_all { vec!["*".to_owned()] } else { values.list("cors") },
+        cors: if allows_all { vec!["*".to_owned()] } else { values.list(Flag::Cors) },
         rejects_other_origins: mode == Mode::Native,
         // As in etcd, an empty value allows no host.
-        hosts: values.text("host-whitelist").split(',').map(|host| host.trim().into()).collect(),
+        hosts: values.text(Flag::HostWhitelist).split(',').map(|host| host.trim().into()).collect(),
         least_ttl: options.least_ttl,
-        notify_interval: match values.duration("watch-progress-notify-interval") {
+        notify_interval: match values.duration(Flag::WatchProgressNotifyInterval) {
             Duration::ZERO => server::NOTIFY_INTERVAL,
             interval => interval,
         },
-        warn_from: values.duration("warning-unary-request-duration"),
-        timed: values.text("metrics") == "extensive",
+        warn_from: values.duration(Flag::WarningUnaryRequestDuration),
+        timed: values.text(Flag::Metrics) == "extensive",
         election_timeout: Duration::from_millis(election_ms),
     }
 }

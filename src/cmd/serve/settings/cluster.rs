@@ -6,18 +6,18 @@ use std::time::Duration;
 use crate::go::flags::quoted;
 use crate::maintain::{ClusterError, InitialCluster, PeerUrl, Resolver};
 use crate::server::NewMember;
-use crate::server_config::{Support, Values};
+use crate::server_config::{Flag, Support, Values};
 
 /// Describes the member for a new data directory. As in etcd, an existing directory keeps its own
 /// member, so a mismatch is recorded in `refused` instead of being an error.
 pub(super) fn new_member(values: &Values) -> Result<NewMember, String> {
     check_no_discovery(values)?;
-    let name = values.text("name");
+    let name = values.text(Flag::Name);
     let invalid = |error: ClusterError| format!("error setting up initial cluster: {error}");
-    let advertised = values.text("initial-advertise-peer-urls").split(',');
+    let advertised = values.text(Flag::InitialAdvertisePeerUrls).split(',');
     let advertised = PeerUrl::parse_all(advertised).map_err(invalid)?;
-    let cluster = if values.is_set("initial-cluster") {
-        values.text("initial-cluster").to_owned()
+    let cluster = if values.is_set(Flag::InitialCluster) {
+        values.text(Flag::InitialCluster).to_owned()
     } else {
         let name = if name.is_empty() { "default" } else { name };
         advertised.iter().map(|url| format!("{name}={url}")).collect::<Vec<_>>().join(",")
@@ -34,7 +34,7 @@ pub(super) fn new_member(values: &Values) -> Result<NewMember, String> {
     }
     // etcd stores the URLs of --initial-cluster, and derives the member ID from them.
     let peer_urls = texts(own.unwrap_or(&advertised));
-    let refused = if values.text("initial-cluster-state") == "existing" {
+    let refused = if values.text(Flag::InitialClusterState) == "existing" {
         Some(
             "cannot fetch cluster info from peer urls: could not retrieve cluster information \
              from the given URLs: ekd cannot join a cluster; use --initial-cluster-state=new"
@@ -52,7 +52,7 @@ pub(super) fn new_member(values: &Values) -> Result<NewMember, String> {
     } else {
         None
     };
-    let (name, token) = (name.to_owned(), values.text("initial-cluster-token").to_owned());
+    let (name, token) = (name.to_owned(), values.text(Flag::InitialClusterToken).to_owned());
     Ok(NewMember { name, peer_urls, token, refused, ..NewMember::default() })
 }
 
@@ -74,17 +74,17 @@ fn resolves_equal(cluster: &InitialCluster, name: &str, advertised: &[PeerUrl]) 
 
 fn check_no_discovery(values: &Values) -> Result<(), String> {
     for (flag, value) in values.iter() {
-        if flag.support == Support::Rejected && !value.is_empty() {
-            return Err(format!("--{} is not supported: ekd runs a single node", flag.name));
+        if flag.support() == Support::Rejected && !value.is_empty() {
+            return Err(format!("--{flag} is not supported: ekd runs a single node"));
         }
     }
-    let bootstraps = ["initial-cluster", "discovery-srv", "discovery-endpoints"];
-    if bootstraps.iter().filter(|flag| values.is_set(flag)).count() > 1 {
+    let bootstraps = [Flag::InitialCluster, Flag::DiscoverySrv, Flag::DiscoveryEndpoints];
+    if bootstraps.iter().filter(|flag| values.is_set(**flag)).count() > 1 {
         return Err("multiple discovery or bootstrap flags are set. Choose one of \
                     \"initial-cluster\", \"discovery-endpoints\" or \"discovery-srv\""
             .to_owned());
     }
-    if values.text("discovery-fallback") == "proxy" {
+    if values.text(Flag::DiscoveryFallback) == "proxy" {
         return Err(
             "v2 proxy is deprecated, and --discovery-fallback can't be configured as \"proxy\""
                 .to_owned(),

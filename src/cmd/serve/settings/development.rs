@@ -3,38 +3,38 @@
 use super::listeners::Listener;
 use crate::diagnostic::Diagnostic;
 use crate::server::{Address, ListenerKind};
-use crate::server_config::{Values, own_variables};
+use crate::server_config::{Flag, Values, own_variables};
 
 /// Sets the flags that `--auto-mtls` implies.
 pub(super) fn expand_auto_mtls(values: &mut Values) -> Result<(), String> {
-    if !values.boolean("auto-mtls") {
+    if !values.boolean(Flag::AutoMtls) {
         return Ok(());
     }
-    for flag in ["cert-file", "key-file", "trusted-ca-file"] {
+    for flag in [Flag::CertFile, Flag::KeyFile, Flag::TrustedCaFile] {
         if values.path(flag).is_some() {
             return Err(format!("--auto-mtls generates its own certificates; remove --{flag}"));
         }
     }
-    if !values.is_set("client-cert-auth") {
-        values.put("client-cert-auth", "true");
+    if !values.is_set(Flag::ClientCertAuth) {
+        values.put(Flag::ClientCertAuth, "true");
     }
     // The default listen URL is plaintext.
-    if !values.is_set("port") && !values.is_set("listen-client-urls") {
-        values.put("port", "2379");
+    if !values.is_set(Flag::Port) && !values.is_set(Flag::ListenClientUrls) {
+        values.put(Flag::Port, "2379");
     }
     Ok(())
 }
 
 pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), String> {
-    let (seed, from) = (values.path("seed").is_some(), values.path("from").is_some());
-    if values.is_set("seed") && !seed {
+    let (seed, from) = (values.path(Flag::Seed).is_some(), values.path(Flag::From).is_some());
+    if values.is_set(Flag::Seed) && !seed {
         return Err("--seed is empty; give it a file or remove it".to_owned());
     }
     // Without a backup, the server would open the default data directory for writing.
-    if values.is_set("from") && !from {
+    if values.is_set(Flag::From) && !from {
         return Err("--from is empty; give it a backup or remove it".to_owned());
     }
-    if seed || values.boolean("auto-auth") {
+    if seed || values.boolean(Flag::AutoAuth) {
         let flag = match seed {
             true if values.is_seed_from_variable => own_variables::SEED,
             true => "--seed",
@@ -46,15 +46,15 @@ pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), Strin
                         `ekutl auth reset-root BACKUP --out FILE` writes";
             return Err(Diagnostic::new(text).hints((!seed).then_some(hint)).to_string());
         }
-        if values.path("wal-dir").is_some() {
+        if values.path(Flag::WalDir).is_some() {
             return Err(format!("{flag} needs the WAL in the data directory; remove --wal-dir"));
         }
     }
-    if values.boolean("detach") && values.boolean("exit-with-parent") {
+    if values.boolean(Flag::Detach) && values.boolean(Flag::ExitWithParent) {
         return Err("a background server outlives its parent; remove --exit-with-parent".to_owned());
     }
-    let controls = values.boolean("test-controls");
-    if controls && !from && !values.boolean("ephemeral") {
+    let controls = values.boolean(Flag::TestControls);
+    if controls && !from && !values.boolean(Flag::Ephemeral) {
         return Err(
             "--test-controls requires a temporary server; use --ephemeral or --from".to_owned()
         );
@@ -65,7 +65,7 @@ pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), Strin
         if controls && matches!(address, Address::Tcp(address) if !address.ip().is_loopback()) {
             return Err(format!("--test-controls requires loopback addresses, found {address}"));
         }
-        if *plaintext && values.boolean("auto-mtls") {
+        if *plaintext && values.boolean(Flag::AutoMtls) {
             return Err(format!("--auto-mtls requires an https:// or unixs:// URL for {address}"));
         }
     }

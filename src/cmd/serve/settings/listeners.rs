@@ -3,10 +3,10 @@
 use std::net::SocketAddr;
 
 use crate::server::{Address, ListenerKind};
-use crate::server_config::Values;
 use crate::server_config::rules::{
     bind_ip, check_advertised_hosts, client_urls, host_and_port, is_tcp,
 };
+use crate::server_config::{Flag, Values};
 
 /// One socket. It accepts both plaintext and TLS if its address was given with both schemes.
 #[derive(Debug, PartialEq, Eq)]
@@ -40,13 +40,13 @@ impl Listener {
 }
 
 pub(super) fn listeners(values: &Values) -> Result<Vec<Listener>, String> {
-    let http_urls = values.list("listen-client-http-urls");
+    let http_urls = values.list(Flag::ListenClientHttpUrls);
     let client_kind = if http_urls.is_empty() { ListenerKind::Client } else { ListenerKind::Grpc };
     let mut listeners: Vec<Listener> = Vec::new();
     for (kind, urls) in [
         (client_kind, client_urls(values)?),
         (ListenerKind::Http, http_urls),
-        (ListenerKind::Metrics, values.list("listen-metrics-urls")),
+        (ListenerKind::Metrics, values.list(Flag::ListenMetricsUrls)),
     ] {
         for url in urls {
             let address = address(&url)?;
@@ -65,7 +65,7 @@ pub(super) fn listeners(values: &Values) -> Result<Vec<Listener>, String> {
             }
         }
     }
-    for url in values.list("listen-peer-urls").iter().filter(|url| is_tcp(url)) {
+    for url in values.list(Flag::ListenPeerUrls).iter().filter(|url| is_tcp(url)) {
         bind_ip(url)?;
     }
     check_advertised_hosts(values)?;

@@ -3,17 +3,17 @@
 use std::time::Duration;
 
 use crate::server::{Options, QUOTA};
-use crate::server_config::Values;
 use crate::server_config::environment;
+use crate::server_config::{Flag, Values};
 use crate::store::Pace;
 
 /// Returns the server's options with the storage flags applied.
 pub(super) fn options(values: &Values) -> Result<Options, String> {
-    let (from, ephemeral) = (values.path("from").is_some(), values.boolean("ephemeral"));
-    let directory = ["data-dir", "wal-dir"].into_iter().find(|flag| values.is_set(flag));
+    let (from, ephemeral) = (values.path(Flag::From).is_some(), values.boolean(Flag::Ephemeral));
+    let directory = [Flag::DataDir, Flag::WalDir].into_iter().find(|&flag| values.is_set(flag));
     if let Some(directory) = directory.filter(|_| from || ephemeral) {
         let flag = if ephemeral { "--ephemeral" } else { "--from" };
-        let variable = environment::variable(directory);
+        let variable = environment::variable(directory.name());
         return Err(format!(
             "{flag} uses a temporary directory; remove --{directory} or {variable}"
         ));
@@ -22,16 +22,17 @@ pub(super) fn options(values: &Values) -> Result<Options, String> {
     if from || ephemeral {
         options.minimize_preallocation();
     }
-    options.wal_dir = values.path("wal-dir");
-    options.quota = match values.int("quota-backend-bytes") {
+    options.wal_dir = values.path(Flag::WalDir);
+    options.quota = match values.int(Flag::QuotaBackendBytes) {
         0 => Some(QUOTA),
         quota => u64::try_from(quota).ok(),
     };
-    options.snapshot_count = values.is_set("snapshot-count").then(|| values.uint("snapshot-count"));
-    options.max_wals = values.count("max-wals");
-    options.max_snapshots = values.count("max-snapshots");
+    options.snapshot_count =
+        values.is_set(Flag::SnapshotCount).then(|| values.uint(Flag::SnapshotCount));
+    options.max_wals = values.count(Flag::MaxWals);
+    options.max_snapshots = values.count(Flag::MaxSnapshots);
     options.pace = pace(values);
-    options.defrag_from = Some(values.uint("bootstrap-defrag-threshold-megabytes"))
+    options.defrag_from = Some(values.uint(Flag::BootstrapDefragThresholdMegabytes))
         .filter(|megabytes| *megabytes > 0)
         .map(|megabytes| megabytes.saturating_mul(1 << 20));
     Ok(options)
@@ -50,9 +51,9 @@ fn pace(values: &Values) -> Pace {
     };
     let defaults = Pace::default();
     Pace {
-        rows: rows("backend-batch-limit", defaults.rows),
-        time: time("backend-batch-interval", defaults.time),
-        compact_rows: rows("compaction-batch-limit", defaults.compact_rows),
-        compact_pause: time("compaction-sleep-interval", defaults.compact_pause),
+        rows: rows(Flag::BackendBatchLimit, defaults.rows),
+        time: time(Flag::BackendBatchInterval, defaults.time),
+        compact_rows: rows(Flag::CompactionBatchLimit, defaults.compact_rows),
+        compact_pause: time(Flag::CompactionSleepInterval, defaults.compact_pause),
     }
 }

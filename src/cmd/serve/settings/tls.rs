@@ -6,10 +6,9 @@ use super::listeners::Listener;
 use crate::cmd::config::local_server::TLS_VARIABLES;
 use crate::excerpt::Url;
 use crate::server::{Address, ListenerKind, TlsListener};
-use crate::server_config::access_lists::{ALLOWED_CN, ALLOWED_HOSTNAME};
 use crate::server_config::ignored::{Harm, Ignored, TLS_FLAGS};
 use crate::server_config::rules::{host_and_port, is_tcp, is_tls_requested, tls_protocol};
-use crate::server_config::{Kind, Values, flag};
+use crate::server_config::{Flag, Kind, Values};
 use crate::tls::{self, ClientAuth, KeyPairFiles, MutualTlsFiles, Protocol};
 
 /// Where etcd keeps the `--auto-tls` files, below the data directory.
@@ -69,7 +68,7 @@ impl TlsSettings {
                 secure.address
             ),
         })?;
-        let client_cert_auth = values.boolean("client-cert-auth");
+        let client_cert_auth = values.boolean(Flag::ClientCertAuth);
         Ok(Some(Self { identity, client_auth, client_cert_auth, protocol }))
     }
 
@@ -129,32 +128,32 @@ impl TlsSettings {
 
 /// Reports the TLS settings of a server that has only plaintext listeners.
 fn unused(values: &Values, listeners: &[Listener]) -> Option<Ignored> {
-    let is_given = |name: &&'static str| match flag(name).map(|flag| flag.kind) {
-        Some(Kind::Bool) => values.boolean(name),
-        _ => !values.text(name).is_empty(),
+    let is_given = |&flag: &Flag| match flag.kind() {
+        Kind::Bool => values.boolean(flag),
+        _ => !values.text(flag).is_empty(),
     };
     let given = Vec::from_iter(TLS_FLAGS.into_iter().filter(is_given));
     let first = listeners.first().filter(|_| !given.is_empty())?;
-    let correction = if values.is_set("listen-client-urls") {
-        let urls = values.list("listen-client-urls");
+    let correction = if values.is_set(Flag::ListenClientUrls) {
+        let urls = values.list(Flag::ListenClientUrls);
         let secure = urls.iter().map(|url| Url::new(url).to_string().replacen(':', "s:", 1));
         format!("set listen-client-urls to {}", Vec::from_iter(secure).join(","))
-    } else if values.is_set("port") {
+    } else if values.is_set(Flag::Port) {
         "add --cert-file, --key-file and --trusted-ca-file".to_owned()
     } else {
         "add --port 2379".to_owned()
     };
     let text = format!(
         "no listener uses --{}, so {} accepts plaintext clients without certificates; to use TLS, {correction}",
-        given.join(", --"),
+        Vec::from_iter(given.into_iter().map(Flag::name)).join(", --"),
         first.address
     );
     Some(Ignored { text, harm: Harm::Always })
 }
 
 fn identity(values: &mut Values, listeners: &[Listener]) -> Result<Option<Identity>, String> {
-    let (auto, mutual) = (values.boolean("auto-tls"), values.boolean("auto-mtls"));
-    match (values.path("cert-file"), values.path("key-file")) {
+    let (auto, mutual) = (values.boolean(Flag::AutoTls), values.boolean(Flag::AutoMtls));
+    match (values.path(Flag::CertFile), values.path(Flag::KeyFile)) {
         (Some(cert), Some(key)) => {
             if auto {
                 values.warn("--auto-tls is ignored because --cert-file is set".to_owned());
@@ -164,7 +163,7 @@ fn identity(values: &mut Values, listeners: &[Listener]) -> Result<Option<Identi
         (Some(_), None) => Err("--cert-file requires --key-file".to_owned()),
         (None, Some(_)) => Err("--key-file requires --cert-file".to_owned()),
         (None, None) if !auto && !mutual => Ok(None),
-        (None, None) => match values.uint("self-signed-cert-validity") {
+        (None, None) => match values.uint(Flag::SelfSignedCertValidity) {
             0 => Err("--self-signed-cert-validity must be at least 1 year".to_owned()),
             years if mutual => {
                 Ok(Some(Identity::Mutual { hosts: hosts(values, listeners), years }))
@@ -177,7 +176,7 @@ fn identity(values: &mut Values, listeners: &[Listener]) -> Result<Option<Identi
 /// Every name under which a client may reach this server.
 fn hosts(values: &Values, listeners: &[Listener]) -> Vec<String> {
     let mut hosts = LOOPBACK_HOSTS.map(str::to_owned).to_vec();
-    for url in values.list("advertise-client-urls").iter().filter(|url| is_tcp(url)) {
+    for url in values.list(Flag::AdvertiseClientUrls).iter().filter(|url| is_tcp(url)) {
         hosts.push(host_and_port(url).0.trim_matches(['[', ']']).to_owned());
     }
     hosts.extend(listeners.iter().filter_map(|listener| match &listener.address {
@@ -193,10 +192,12 @@ fn hosts(values: &Values, listeners: &[Listener]) -> Vec<String> {
 
 /// As in etcd, either `--trusted-ca-file` or `--client-cert-auth` makes certificates mandatory.
 fn client_auth(values: &mut Values, listeners: &[Listener]) -> Result<Option<ClientAuth>, String> {
-    let ca = values.path("trusted-ca-file");
-    let has_ca = ca.is_some() || values.boolean("auto-mtls");
-    if !has_ca && !values.boolean("client-cert-auth") {
-        for flag in ["client-crl-file", ALLOWED_HOSTNAME, ALLOWED_CN] {
+    let ca = values.path(Flag::TrustedCaFile);
+    let has_ca = ca.is_some() || values.boolean(Flag::AutoMtls);
+    if !has_ca && !values.boolean(Flag::ClientCertAuth) {
+        for flag in
+            [Flag::ClientCrlFile, Flag::ClientCertAllowedHostname, Flag::ClientCertAllowedCn]
+        {
             if values.text(flag).is_empty() {
                 continue;
             }
@@ -212,21 +213,25 @@ fn client_auth(values: &mut Values, listeners: &[Listener]) -> Result<Option<Cli
         let text = "--client-cert-auth would trust every CA of the operating system; add --trusted-ca-file FILE";
         values.ignored.push(Ignored { text: text.to_owned(), harm: Harm::Always });
     }
-    let allowed_common_names = values.list(ALLOWED_CN);
-    if values.is_set(ALLOWED_CN) && allowed_common_names.is_empty() {
-        return Err(format!("--{ALLOWED_CN} is empty; give it a value or remove it"));
+    let allowed_common_names = values.list(Flag::ClientCertAllowedCn);
+    if values.is_set(Flag::ClientCertAllowedCn) && allowed_common_names.is_empty() {
+        return Err("--client-cert-allowed-cn is empty; give it a value or remove it".to_owned());
     }
     if allowed_common_names.iter().any(String::is_empty) {
         values.warn(
             "the empty entry in allowed-cn matches certificates without a common name".to_owned(),
         );
     }
-    let mut allowed_hostnames = values.list(ALLOWED_HOSTNAME);
-    if values.is_set(ALLOWED_HOSTNAME) && allowed_hostnames.iter().all(String::is_empty) {
-        values.warn(format!("--{ALLOWED_HOSTNAME} is empty, so every TLS client is rejected"));
+    let mut allowed_hostnames = values.list(Flag::ClientCertAllowedHostname);
+    if values.is_set(Flag::ClientCertAllowedHostname)
+        && allowed_hostnames.iter().all(String::is_empty)
+    {
+        values.warn(
+            "--client-cert-allowed-hostname is empty, so every TLS client is rejected".to_owned(),
+        );
         // As in etcd. No certificate is valid for this host.
         allowed_hostnames = vec![String::new()];
     }
-    let crl = values.path("client-crl-file");
+    let crl = values.path(Flag::ClientCrlFile);
     Ok(Some(ClientAuth { ca, crl, allowed_hostnames, allowed_common_names }))
 }

@@ -7,6 +7,7 @@ use crate::cmd::Error;
 use crate::data_dir::layout;
 use crate::deployment::{self, Installer, Root};
 use crate::recovery::preflight::Directories;
+use crate::server_config::Flag;
 
 #[derive(Default)]
 pub(super) struct Member {
@@ -63,14 +64,14 @@ impl Member {
         let is_other_directory = !has_configured_path && settings.data_dir().is_ok();
         let wal_dir = match self.wal_dir {
             // The configured member would be left with its old database and the new WAL.
-            None if is_other_directory && settings.is_set("wal-dir") => {
+            None if is_other_directory && settings.is_set(Flag::WalDir) => {
                 return Err(Error::usage(format!(
                     "the WAL directory in {} belongs to another --data-dir",
                     file.display()
                 ))
                 .hint("leave out --data-dir, or also pass --wal-dir"));
             }
-            None => settings.path("wal-dir").map_err(unknown("--wal-dir"))?,
+            None => settings.path(Flag::WalDir).map_err(unknown("--wal-dir"))?,
             given => given,
         };
         let facts = settings.member_facts();

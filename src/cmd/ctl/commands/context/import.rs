@@ -15,6 +15,7 @@ use crate::cmd::workload::{CONTAINER_HINT, runner};
 use crate::container::Origin;
 use crate::deployment::{self, Installer, Process, Root, Settings};
 use crate::excerpt::Url;
+use crate::server_config::Flag;
 
 /// Returns the default name and the settings of the context.
 pub(super) fn import(
@@ -61,7 +62,7 @@ pub(super) fn import(
         cluster.endpoints.push(endpoint(&settings));
     }
     let is_plaintext = match &cluster.endpoints[..] {
-        [] => installer.is_none() && !settings.is_set("cert-file"),
+        [] => installer.is_none() && !settings.is_set(Flag::CertFile),
         endpoints => endpoints.iter().all(|url| Url::new(url).is_http()),
     };
     if !is_plaintext {
@@ -107,7 +108,7 @@ fn read_config(file: &Path, root: &Root) -> Result<Settings, Error> {
 fn check_listeners(settings: &Settings) -> Result<(), Error> {
     let Some(process) = &settings.process else { return Ok(()) };
     // An advertised URL can lead to the process through a proxy, so only its listeners count.
-    let listeners = settings.urls("listen-client-urls");
+    let listeners = settings.urls(Flag::ListenClientUrls);
     let mut tcp = listeners.iter().filter(|url| url.is_http() || url.is_https());
     let Some(url) = tcp.find(|url| process.listens_elsewhere(url)) else { return Ok(()) };
     Err(Error::new(format!(
@@ -123,7 +124,7 @@ fn process_hint(pid: u32) -> String {
     let command = format!("ekctl context import --pid {pid}");
     match deployment::load_process(pid) {
         Ok(settings) => {
-            let name = settings.text("name").unwrap_or("default");
+            let name = settings.text(Flag::Name).unwrap_or("default");
             let url =
                 deployment::local_endpoint(&settings).map(|url| format!(" at {}", url.address()));
             format!("for the running etcd {name:?}{}, run `{command}`", url.unwrap_or_default())
@@ -188,7 +189,7 @@ fn explain(error: deployment::Error) -> Error {
 
 fn endpoint(settings: &Settings) -> String {
     deployment::local_endpoint(settings).map(|url| url.address()).unwrap_or_else(|| {
-        let uses_tls = settings.is_set("cert-file") || settings.is_set("trusted-ca-file");
+        let uses_tls = settings.is_set(Flag::CertFile) || settings.is_set(Flag::TrustedCaFile);
         let default = format!("{}://127.0.0.1:2379", if uses_tls { "https" } else { "http" });
         write_note(format_args!("found no client URL; assuming {default}"));
         default
@@ -203,11 +204,12 @@ fn add_certificates(cluster: &mut ClusterContext, settings: &Settings) -> Result
     let found = deployment::credentials(settings);
     let lacks = |what: &str, flags: &str| {
         // The reason why a configured file cannot be used says more than its absence.
-        let reason =
-            ["cert-file", "trusted-ca-file"].iter().find_map(|flag| match settings.path(flag) {
+        let reason = [Flag::CertFile, Flag::TrustedCaFile].into_iter().find_map(|flag| {
+            match settings.path(flag) {
                 Ok(path) => path.and_then(|path| readable_path(&path).err()),
                 Err(reason) => Some(Error::new(reason).hint(format!("pass {flags}"))),
-            });
+            }
+        });
         reason
             .unwrap_or_else(|| Error::new(format!("found no {what}")).hint(format!("pass {flags}")))
     };

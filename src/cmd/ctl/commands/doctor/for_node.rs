@@ -10,6 +10,7 @@ use crate::deployment::{Access, Settings, accepts};
 use crate::doctor::cluster::{Member, SurveyOptions, urgency};
 use crate::doctor::node::{Answer, Reply};
 use crate::pb::errors;
+use crate::server_config::Flag;
 
 /// What the doctor knows about its own connection, which decides what a failure proves.
 #[derive(Clone, Copy)]
@@ -30,7 +31,7 @@ pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> An
         has_ca: access.uses_tls && access.ca.is_some(),
         has_accepted_certificate: access.uses_tls
             && access.client.as_ref().is_some_and(|[cert, _]| accepts(settings, cert))
-            && !settings.is_set("client-cert-allowed-hostname"),
+            && !settings.is_set(Flag::ClientCertAllowedHostname),
     };
     let options = SurveyOptions {
         compare_hashes: true,
