@@ -52,8 +52,10 @@ fn three_healthy_members_fit_one_screen() {
         assert_eq!(rows.iter().map(|row| &row[..2]).collect::<Vec<_>>(), ["m0", "m1", "m2"]);
         assert!(rows.iter().all(|row| row.len() <= columns.into()), "{screen}");
         assert_eq!(rows[0].contains(&cluster.url(0)), has_endpoints, "{screen}");
-        // An old release or a busy machine causes a warning.
-        assert!(screen.lines().count() <= 8 || screen.contains("\nwarning "), "{screen}");
+        // An old release gets a paragraph or a warning, and a busy machine gets a warning.
+        let paragraphs = screen.split("\n\n").filter(|it| !it.contains("later patch releases"));
+        let report = Vec::from_iter(paragraphs).join("\n\n");
+        assert!(report.lines().count() <= 8 || screen.contains("\nwarning "), "{screen}");
     }
 }
 
