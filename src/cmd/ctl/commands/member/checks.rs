@@ -302,7 +302,7 @@ impl<'a> Report<'a> {
             .hint("start it, and let it catch up; `ekctl doctor` shows its state"),
             Risk::Downgrading => {
                 Diagnostic::new("a downgrade is in progress, so a new member cannot start")
-                    .hint("finish the downgrade first, or end it with `ekctl downgrade cancel`")
+                    .hint("finish the downgrade first; `ekctl doctor` shows how to cancel it")
             }
             Risk::Zombie(name) => Diagnostic::new(format!(
                 "{} is listed, but the leader's raft status lacks it; changing this zombie \
