@@ -120,7 +120,8 @@ fn downgrade_from_3_5_warns_and_can_be_canceled() {
     let run = |command| run_at(&cluster, &cluster.url(0), command);
     run("ekctl downgrade validate 3.4.0").exits(0).warns("members cannot restart");
     assert_eq!(run("exec -a etcdctl ekctl downgrade validate 3.4").exits(0).stderr, "");
-    run("ekctl downgrade enable 3.4").warns(" downgrade cancel` before any member stops");
+    run("ekctl downgrade enable 3.4").exits(1).warns("pass --force");
+    run("ekctl downgrade enable 3.4 --force").warns(" downgrade cancel` before any member stops");
     run("ekctl downgrade validate 3.4").warns("downgrade job in progress");
     run("ekctl downgrade cancel").warns("timed out");
     upgrade(&cluster, 2, &etcd);

@@ -8,7 +8,7 @@ node_says() { node_doctor && is "(.warnings | tostring | test(\"downgrade cancel
 
 eventually ekctl downgrade validate "$older"
 # etcd 3.5 applies `enable` and `cancel`, but does not answer them. The proposal stays pending meanwhile.
-ekctl downgrade enable "$older" --command-timeout 1m &
+ekctl downgrade enable "$older" --force --command-timeout 1m &
 eventually node_says true
 
 cluster_doctor --etcd-version "$newer"
