@@ -58,10 +58,9 @@ impl Probe {
             Ok(port) => for_probes(port).require_leader(true),
             Err(why) => return Liveness::Unknown(self.gap(Source::Status, why)),
         };
-        let request = AlarmRequest { action: AlarmAction::Get.into(), ..AlarmRequest::default() };
         let mut attempt = 1;
         loop {
-            let reply = match port.alarm(request).await {
+            let reply = match list_alarms(&port).await {
                 Err(error) if is_stalled(&error) => return Liveness::Fails(reason(&error)),
                 reply => reply.map_err(|error| reason(&error)),
             };
@@ -101,6 +100,17 @@ impl Probe {
             }
         }
     }
+}
+
+/// etcd 3.4 sends this reply without a header. The status on the same connection then names the
+/// sender.
+async fn list_alarms(port: &Client) -> Result<AlarmResponse, Error> {
+    let request = AlarmRequest { action: AlarmAction::Get.into(), ..AlarmRequest::default() };
+    let mut reply = port.alarm(request).await?;
+    if reply.sender().is_none_or(|sender| sender == 0) {
+        reply.header = port.status().await?.header;
+    }
+    Ok(reply)
 }
 
 /// Returns whether the member failed, as opposed to rejecting the request before raft. etcd rejects

@@ -83,6 +83,12 @@ fn frozen_cut_off_or_stopping_member_does_not_count() {
 }
 
 #[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn probe_decides_although_3_4_names_no_sender() {
+    run("3.4", &[], "probe.sh");
+}
+
+#[test]
 #[ignore = "needs etcd 3.6 in ETCDKIT_LIVE"]
 fn manual_probe_decides_behind_grpc_only_ports() {
     run_in(Layout::Production, "3.6", &[], "probe.sh");
