@@ -7,11 +7,8 @@ ekctl snapshot save before.db
 ekctl put /app/db/host db2.internal
 ekctl del /app/color
 for i in $(seq 20); do seq 1000 | ekctl put /jobs/report/state; done
-SCRIPT
-ekd run --data-dir data -- sh -e writes.sh >/dev/null
 
-# A data directory in which one user registered a key, and another revoked its lease.
-cat >writes.sh <<'SCRIPT'
+# One user registers a key, and another revokes its lease.
 for user in root registrar cleaner; do
     ekctl user add $user:pw
     ekctl user grant-role $user root
@@ -21,4 +18,4 @@ lease=$(ekctl --user registrar:pw lease grant 3600 | cut -d' ' -f2)
 ekctl --user registrar:pw put /services/web up --lease "$lease"
 ekctl --user cleaner:pw lease revoke "$lease"
 SCRIPT
-ekd run --data-dir m1.etcd -- sh -e writes.sh >/dev/null
+ekd run --data-dir data -- sh -e writes.sh >/dev/null
