@@ -79,7 +79,7 @@ const INVALID: [(&str, &str); 33] = [
 /// The members of [`INVALID`] that a client may use.
 const CLIENT_ONLY: [&str; 3] = ["v1", "wrong-name", "client-only"];
 
-/// The differences that docs/reference/differences.md lists, and whether etcd accepts each. We do
+/// The differences that tests/differences/README.md lists, and whether etcd accepts each. We do
 /// the opposite.
 const DIFFERENCES: [(&str, bool); 4] = [
     ("permitted-subdomain", true),
