@@ -3,7 +3,9 @@
 use std::error::Error;
 use std::io;
 
-use super::{OnProgress, Selector};
+use bytes::Bytes;
+
+use super::{NO_PROGRESS, OnProgress, Selector};
 use crate::pb::mvccpb::{Event, KeyValue};
 
 /// A failed analysis.
@@ -138,7 +140,20 @@ pub(crate) trait Source {
         progress: OnProgress<'a>,
     ) -> Result<Deletions<'a>, SourceError>;
 
+    /// Like [`Source::deleted`], without the values.
+    fn deleted_keys<'a>(
+        &'a self,
+        selector: &'a Selector,
+    ) -> Result<Stream<'a, Bytes>, SourceError> {
+        Ok(Box::new(self.deleted(selector, NO_PROGRESS)?.keys.map(|it| Ok(it?.last.pair.key))))
+    }
+
     /// Returns the granted TTL in seconds, or `None` if the lease is gone. Leases have no history,
     /// so the result does not depend on the source's revision.
     fn lease_ttl(&self, id: i64) -> Result<Option<i64>, SourceError>;
+
+    /// Like [`Source::lease_ttl`], for each of `ids`. A cluster looks them up concurrently.
+    fn lease_ttls(&self, ids: &[i64]) -> Result<Vec<Option<i64>>, SourceError> {
+        ids.iter().map(|id| self.lease_ttl(*id)).collect()
+    }
 }

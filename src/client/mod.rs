@@ -91,6 +91,7 @@ pub(crate) use kv::range_cursor::RangeCursor;
 pub(crate) use kv::range_reader::RangeReader;
 pub use kv::syncer::Syncer;
 pub(crate) use monitoring::prometheus;
+pub(crate) use rpc::pipeline::{MAX_IN_FLIGHT, Pipeline};
 pub use rpc::stream::Messages;
 pub use rpc::unary::Client;
 pub use snapshot::{SaveError, Saved, Saving};

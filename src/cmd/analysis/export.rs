@@ -19,7 +19,7 @@ use crate::cmd::output::{warn, write_hint};
 use crate::cmd::selection::{Keys, Positional, SelectionError, SelectorArgs};
 use crate::cmd::{Error, Mode, Progress};
 use crate::diagnostic::Diagnostic;
-use crate::key_file::export::{ExportSummary, Extent, LeaseTtl, SIGNATURE, Writer};
+use crate::key_file::export::{ExportSummary, Extent, LeaseTtls, SIGNATURE, Writer};
 use crate::key_file::seed::MapWriter;
 use crate::kubernetes::Decoder;
 use crate::pb::mvccpb::KeyValue;
@@ -184,7 +184,7 @@ impl Export<'_> {
             findings.hints = self.hints(source, &findings.missing).unwrap_or_default();
             Ok(())
         };
-        self.write(source.revision(), &|id| source.lease_ttl(id), fill, format, stdout)
+        self.write(source.revision(), &|ids| source.lease_ttls(ids), fill, format, stdout)
     }
 
     /// Records a selected key, and returns whether to export it.
@@ -205,7 +205,7 @@ impl Export<'_> {
         deletions: Deletions<'_>,
         all: Keys<'_>,
         revision: i64,
-        lease_ttl: LeaseTtl<'_>,
+        lease_ttls: LeaseTtls<'_>,
         format: SummaryFormat,
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, TaskError> {
@@ -213,14 +213,14 @@ impl Export<'_> {
         let fill = |write_key: WriteKey<'_>, findings: &mut Findings| {
             self.write_deleted(deletions, write_key, findings)
         };
-        self.write(revision, lease_ttl, fill, format, stdout)
+        self.write(revision, lease_ttls, fill, format, stdout)
     }
 
     /// Writes the export. If it goes to a file, stdout gets a summary.
     fn write(
         &self,
         revision: i64,
-        lease_ttl: LeaseTtl<'_>,
+        lease_ttls: LeaseTtls<'_>,
         fill: impl FnOnce(WriteKey<'_>, &mut Findings) -> Result<(), SourceError>,
         format: SummaryFormat,
         stdout: &mut dyn Write,
@@ -246,11 +246,12 @@ impl Export<'_> {
                 true => Extent::none(),
                 false => self.of_source.clone().narrowed_to(&self.selector),
             };
-            let mut writer = Writer::begin(out, revision, extent, lease_ttl)?;
+            let mut writer = Writer::begin(out, revision, extent, lease_ttls)?;
             fill(
                 &mut |pair, deleted, unproven| writer.key(pair, deleted, unproven),
                 &mut findings,
             )?;
+            writer.write_pending()?;
             // A failure leaves out the end record, so that an import in the same pipe fails too.
             self.report(&findings)?;
             Ok(ExportSummary { compacted_keys: findings.compacted, ..writer.finish()? })
@@ -344,8 +345,8 @@ impl Export<'_> {
             let live = source.scan(&selector, Fetch::Keys, NO_PROGRESS)?;
             return live.map(|pair| Ok(hint(&pair?.key, "exists; omit"))).collect();
         }
-        let deleted = source.deleted(&selector, NO_PROGRESS)?.keys;
-        deleted.map(|key| Ok(hint(&key?.last.pair.key, "was deleted; pass"))).collect()
+        let deleted = source.deleted_keys(&selector)?;
+        deleted.map(|key| Ok(hint(&key?, "was deleted; pass"))).collect()
     }
 
     fn report(&self, findings: &Findings) -> Result<(), Error> {

@@ -19,4 +19,4 @@ pub(crate) use get_output::GetOutput;
 pub(crate) use line::SIGNATURE;
 pub(crate) use reader::{MAX_RECORD_BYTES, ReadError, fuzz};
 pub(crate) use validated::{Pairs, ValidatedExport};
-pub(crate) use writer::{ExportSummary, LeaseTtl, Writer};
+pub(crate) use writer::{ExportSummary, LeaseTtls, Writer};

@@ -202,7 +202,8 @@ mod tests {
 
     fn export(pair: &KeyValue) -> String {
         let mut out = Vec::new();
-        let mut writer = Writer::begin(&mut out, 5, Extent::default(), &|_| Ok(None)).unwrap();
+        let mut writer =
+            Writer::begin(&mut out, 5, Extent::default(), &|_| Ok(Vec::new())).unwrap();
         writer.key(pair, None, false).unwrap();
         writer.finish().unwrap();
         String::from_utf8(out).unwrap()

@@ -1,7 +1,7 @@
 //! Finds out which keys a user may read.
 
 use crate::analysis::Selector;
-use crate::client::{Client, prefix_end};
+use crate::client::{Client, Pipeline, prefix_end};
 use crate::pb::authpb::permission::Type;
 use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
 
@@ -32,9 +32,13 @@ pub(crate) async fn readable_keys(client: &Client) -> Option<(Selector, u64)> {
     let mut prefixes = Vec::new();
     let mut keys = Vec::new();
     let mut others = 0;
-    for role in client.user_get(AuthUserGetRequest { name }).await.ok()?.roles {
-        let granted = client.role_get(AuthRoleGetRequest { role }).await.ok()?.perm;
-        for grant in granted.iter().filter(|grant| grant.perm_type() != Type::Write) {
+    let roles = client.user_get(AuthUserGetRequest { name }).await.ok()?.roles;
+    for role in Pipeline::default()
+        .call_each(roles, |role| client.role_get(AuthRoleGetRequest { role }))
+        .await
+        .ok()?
+    {
+        for grant in role.perm.iter().filter(|grant| grant.perm_type() != Type::Write) {
             if grant.range_end.is_empty() {
                 keys.push(grant.key.to_vec());
             } else if grant.range_end == prefix_end(&grant.key) {

@@ -6,8 +6,10 @@ mod access;
 #[cfg(feature = "browse")]
 pub(crate) mod browse;
 mod churn;
+mod deleted_values;
 mod error;
 mod history;
+mod leases;
 mod load;
 mod merged_watch;
 mod recent;
@@ -19,6 +21,7 @@ pub(crate) use access::readable_keys;
 pub(crate) use churn::watch_writes;
 pub(crate) use error::AnalysisError;
 pub(crate) use history::{deleted_between, visit_changes, visit_deletions};
+pub(crate) use leases::granted_ttls;
 pub(crate) use load::LongReplay;
 pub(crate) use merged_watch::MergedWatch;
 pub(crate) use scan::{may_read, range_of, readable_scopes, scopes_to_watch};

@@ -25,7 +25,7 @@ use super::AnalysisError;
 use super::load::{BATCH_REVISIONS, Load};
 use super::scan::{enclosing, may_read, probe, range_of, readable_scopes};
 use crate::analysis::{Scope, Selector};
-use crate::client::{Client, WatchError, Watcher};
+use crate::client::{Client, Pipeline, WatchError, Watcher};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::watch_create_request::FilterType;
 use crate::pb::etcdserverpb::{RangeRequest, StatusResponse, WatchCreateRequest, WatchResponse};
@@ -81,15 +81,17 @@ impl<'a> Replay<'a> {
         revision: i64,
         mut load: Load,
     ) -> Result<Self, AnalysisError> {
-        let mut parts = Vec::new();
-        for scope in readable_scopes(client, selector).await? {
+        let part_of = async |scope| {
             let mut part = Part { scope, newest: None };
             if matches!(part.scope, Scope::Key(_)) {
                 let reply = client.range(RangeRequest { revision, ..probe(&part.scope) }).await?;
                 part.newest = reply.kvs.first().map(|pair| pair.mod_revision);
             }
-            parts.push(part);
-        }
+            Ok::<_, AnalysisError>(part)
+        };
+        let mut parts = Pipeline::default()
+            .call_each(readable_scopes(client, selector).await?, |it| part_of(it))
+            .await?;
         // Some releases show the status only to root.
         let status = match client.status().await {
             Err(error) if error.is_transient() => return Err(error.into()),

@@ -1,26 +1,21 @@
 //! Implements [`Source`] for a running cluster.
 
 use bytes::Bytes;
-use futures_util::future::try_join_all;
 use tokio::runtime::Runtime;
 
+use super::deleted_values::{DeletedValues, pair_before};
 use super::history::{changes, deletions};
 use super::load::Load;
 use super::recent::recent_changes;
 use super::replay::Replay;
 use super::scan::{Scan, probe};
-use super::{AnalysisError, LongReplay};
+use super::{AnalysisError, LongReplay, granted_ttls};
 use crate::analysis::{
-    Deletion, Deletions, Fetch, KeyHistory, OnProgress, PastValue, Recent, Scope, Selector, Source,
-    SourceError, Stream,
+    Deletions, Fetch, KeyHistory, OnProgress, Recent, Scope, Selector, Source, SourceError, Stream,
 };
-use crate::client::{Client, Error};
-use crate::pb::errors;
-use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest, ResponseHeader};
+use crate::client::{Client, Error, MAX_IN_FLIGHT, Pipeline};
+use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader};
 use crate::pb::mvccpb::{Event, KeyValue};
-
-/// The number of concurrent requests for earlier values.
-const CONCURRENT_READS: usize = 32;
 
 impl From<AnalysisError> for SourceError {
     fn from(error: AnalysisError) -> Self {
@@ -102,10 +97,9 @@ impl<'r> ClusterSource<'r> {
         let (compact_revision, mut events) =
             self.runtime.block_on(recent_changes(&self.replay(selector)?, recent))?;
         if recent.needs_previous {
-            for batch in events.chunks_mut(CONCURRENT_READS) {
-                let reads = batch.iter_mut().map(|event| self.add_previous(event));
-                self.runtime.block_on(try_join_all(reads))?;
-            }
+            self.runtime.block_on(
+                Pipeline::eager().call_each(&mut events, |event| self.add_previous(event)),
+            )?;
         }
         Ok(KeyHistory {
             compact_revision,
@@ -116,27 +110,9 @@ impl<'r> ClusterSource<'r> {
 
     async fn add_previous(&self, event: &mut Event) -> Result<(), Error> {
         if let Some(pair) = event.kv.as_ref().filter(|pair| pair.version != 1) {
-            let previous = self.value_before(pair.key.clone(), pair.mod_revision).await?;
-            event.prev_kv = previous.map(|value| value.pair);
+            event.prev_kv = pair_before(&self.client, pair.key.clone(), pair.mod_revision).await?;
         }
         Ok(())
-    }
-
-    async fn value_before(&self, key: Bytes, revision: i64) -> Result<Option<PastValue>, Error> {
-        let request = RangeRequest { key, revision: revision - 1, ..RangeRequest::default() };
-        Ok(self.client.range(request).await?.kvs.pop().map(PastValue::stored))
-    }
-
-    fn values_before(&self, last: &KeyValue) -> Stream<'_, PastValue> {
-        let mut newer = Some(last.clone());
-        Box::new(std::iter::from_fn(move || {
-            let pair = newer.take().filter(|pair| pair.version > 1)?;
-            match self.runtime.block_on(self.value_before(pair.key, pair.mod_revision)) {
-                Ok(value) => value.inspect(|value| newer = Some(value.pair.clone())).map(Ok),
-                Err(error) if error.is(errors::COMPACTED) => None,
-                Err(error) => Some(Err(error.into())),
-            }
-        }))
     }
 }
 
@@ -203,33 +179,33 @@ impl Source for ClusterSource<'_> {
         progress: OnProgress<'a>,
     ) -> Result<Deletions<'a>, SourceError> {
         let deleted = self.runtime.block_on(deletions(&self.replay(selector)?))?;
+        let values = DeletedValues::new(&self.client, self.runtime);
         let mut done = 0;
         let keys = batches(move || {
-            let Some(batch) = deleted[done..].chunks(CONCURRENT_READS).next() else {
+            let Some(batch) = deleted[done..].chunks(MAX_IN_FLIGHT).next() else {
                 return Ok(None);
             };
-            let reads =
-                batch.iter().map(|(key, revision)| self.value_before(key.clone(), *revision));
-            let values = self.runtime.block_on(try_join_all(reads))?;
+            let found = values.read_batch(batch)?;
             done += batch.len();
             progress(done as u64, deleted.len() as u64);
-            let found = values.into_iter().zip(batch).filter_map(|(last, (_, revision))| {
-                let last = last?;
-                Some(Deletion {
-                    earlier: self.values_before(&last.pair),
-                    last,
-                    deleted_revision: Some(*revision),
-                })
-            });
-            Ok(Some(found.collect()))
+            Ok(Some(found))
         });
         Ok(Deletions { keys, compacted: 0 })
     }
 
+    fn deleted_keys<'a>(
+        &'a self,
+        selector: &'a Selector,
+    ) -> Result<Stream<'a, Bytes>, SourceError> {
+        let deleted = self.runtime.block_on(deletions(&self.replay(selector)?))?;
+        Ok(Box::new(deleted.into_iter().map(|(key, _)| Ok(key))))
+    }
+
     fn lease_ttl(&self, id: i64) -> Result<Option<i64>, SourceError> {
-        let request = LeaseTimeToLiveRequest { id, keys: false };
-        let reply =
-            self.runtime.block_on(async { self.client.lease_time_to_live(request).await })?;
-        Ok(Some(reply.granted_ttl).filter(|ttl| *ttl > 0))
+        Ok(self.lease_ttls(&[id])?[0])
+    }
+
+    fn lease_ttls(&self, ids: &[i64]) -> Result<Vec<Option<i64>>, SourceError> {
+        Ok(self.runtime.block_on(granted_ttls(&self.client, &Pipeline::default(), ids))?)
     }
 }

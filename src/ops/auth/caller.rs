@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::is_auth_enabled;
-use crate::client::{Client, Error, Identity};
+use crate::client::{Client, Error, Identity, Pipeline};
 use crate::pb::authpb::{Permission, permission::Type};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest, RangeRequest};
@@ -65,8 +65,7 @@ async fn read_roles(
     client: &Client,
     names: Vec<String>,
 ) -> Result<BTreeMap<String, Vec<Permission>>, Error> {
-    let mut roles = BTreeMap::new();
-    for role in names {
+    let read = async |role: String| {
         // The root role permits everything, even if it was never created.
         let permissions = if role == ROOT {
             let RangeRequest { key, range_end, .. } = RangeRequest::prefix(b"");
@@ -74,7 +73,7 @@ async fn read_roles(
         } else {
             client.role_get(AuthRoleGetRequest { role: role.clone() }).await?.perm
         };
-        roles.insert(role, permissions);
-    }
-    Ok(roles)
+        Ok::<_, Error>((role, permissions))
+    };
+    Ok(Pipeline::default().call_each(names, |role| read(role)).await?.into_iter().collect())
 }

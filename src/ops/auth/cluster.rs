@@ -2,15 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use futures_util::{StreamExt as _, stream};
-
-use crate::client::{Client, Code, Error, LoggedIn};
+use crate::client::{Client, Code, Error, LoggedIn, Pipeline};
 use crate::key_file::seed::Accounts;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
-
-/// etcd sends each of these reads through raft, so concurrent ones share an fsync.
-const CONCURRENT_READS: usize = 64;
 
 /// Reads every user and role. If auth is enabled, the caller needs the root role.
 pub(crate) async fn read_accounts(client: &Client) -> Result<Accounts, Error> {
@@ -30,14 +25,8 @@ async fn read_each<T>(
     names: Vec<String>,
     read: impl AsyncFn(String) -> Result<T, Error>,
 ) -> Result<BTreeMap<String, T>, Error> {
-    let mut replies = stream::iter(names)
-        .map(|name| async { (name.clone(), read(name).await) })
-        .buffer_unordered(CONCURRENT_READS);
-    let mut found = BTreeMap::new();
-    while let Some((name, reply)) = replies.next().await {
-        found.insert(name, reply?);
-    }
-    Ok(found)
+    let found = Pipeline::eager().call_each(&names, |name| read(name.clone())).await?;
+    Ok(names.into_iter().zip(found).collect())
 }
 
 pub(crate) async fn is_auth_enabled(client: &Client) -> Result<bool, Error> {

@@ -11,9 +11,7 @@ mod risk;
 mod survey;
 mod volumes;
 
-use std::collections::HashMap;
 use std::mem;
-use std::ops::ControlFlow;
 
 use tokio::runtime::Runtime;
 
@@ -23,13 +21,12 @@ pub(crate) use encryption::Unreadable;
 pub(crate) use risk::Risk;
 pub(crate) use volumes::{Exposure, VolumesAtRisk};
 
-use self::locks::{is_lock, mark_permanent_lock};
+use self::locks::{is_lock, mark_permanent_lock, prefix_of};
 use self::object_review::ObjectReview;
 use self::orphans::Ownership;
 use self::survey::Survey;
 use super::{Action, Change, EditError, Plan};
-use crate::analysis::{Fetch, Selector, SourceError};
-use crate::client::Client;
+use crate::client::{Client, Error};
 use crate::kubernetes::{Decoder, Location, Root};
 use crate::pb::mvccpb::KeyValue;
 
@@ -53,8 +50,6 @@ pub(crate) struct Review<'a> {
     options: ReviewOptions<'a>,
     pub(super) survey: Survey<'a>,
     objects: ObjectReview<'a>,
-    /// Whether a lock is held, by the prefix of its keys.
-    held_locks: HashMap<Vec<u8>, bool>,
     exposure: Exposure,
     traces: Traces,
     plan: Plan,
@@ -70,11 +65,26 @@ impl<'a> Review<'a> {
             options,
             survey: Survey::new(client, runtime, options.decoder),
             objects: ObjectReview::new(options.root, options.decoder),
-            held_locks: HashMap::new(),
             exposure: Exposure::default(),
             traces: Traces::default(),
             plan: Plan::default(),
         }
+    }
+
+    /// Reads concurrently what [`Review::add`] needs to know about a batch of pairs that get their
+    /// leases from an import. Otherwise, each lease and each lock costs a round trip.
+    pub(super) fn read_ahead(&mut self, wanted: &[&KeyValue]) -> Result<(), Error> {
+        if self.options.skip_leased {
+            return Ok(());
+        }
+        self.survey.read_leases(wanted.iter().map(|pair| pair.lease))?;
+        let mut locks = Vec::new();
+        for pair in wanted.iter().filter(|pair| is_lock(pair)) {
+            if !self.survey.has_lease(pair.lease)? {
+                locks.push(prefix_of(&pair.key).to_vec());
+            }
+        }
+        self.survey.read_locks(locks)
     }
 
     /// Reviews a change and adds it to the plan.
@@ -186,8 +196,10 @@ impl<'a> Review<'a> {
         let has_lock = [replaced, written, source.as_ref()].into_iter().flatten().any(is_lock);
         // A lock key that nobody holds or waits for is restored with a new grant of its lease. It
         // expires unless its client returns.
-        let is_idle_lock =
-            has_lock && !is_leased && change.lease != 0 && !self.is_lock_held(&change.key)?;
+        let is_idle_lock = has_lock
+            && !is_leased
+            && change.lease != 0
+            && !self.survey.is_lock_held(prefix_of(&change.key))?;
         if has_lock && !is_idle_lock {
             risks.push(Risk::Lock);
         }
@@ -222,21 +234,6 @@ impl<'a> Review<'a> {
         }
         self.objects.record(&change.key, found.effect, change.writes());
         Ok(())
-    }
-
-    /// Returns whether the cluster has a key of the same lock as `key`, or may have one.
-    fn is_lock_held(&mut self, key: &[u8]) -> Result<bool, SourceError> {
-        let name = &key[..key.iter().rposition(|byte| *byte == b'/').map_or(0, |slash| slash + 1)];
-        if let Some(is_held) = self.held_locks.get(name) {
-            return Ok(*is_held);
-        }
-        let mut is_held = false;
-        let is_readable =
-            self.survey.scan(&Selector::prefix(name), Fetch::Values, &mut |pair| {
-                is_held = is_lock(&pair);
-                if is_held { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-            })?;
-        Ok(*self.held_locks.entry(name.to_vec()).or_insert(is_held || !is_readable))
     }
 }
 

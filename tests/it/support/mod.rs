@@ -34,6 +34,7 @@ pub(crate) mod runtime;
 pub(crate) mod sandbox;
 pub(crate) mod scenarios;
 pub(crate) mod shell;
+pub(crate) mod slow_link;
 pub(crate) mod slow_machine;
 pub(crate) mod stop_flag;
 pub(crate) mod terminal;

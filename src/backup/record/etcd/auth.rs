@@ -4,7 +4,7 @@ use prost::Message;
 
 use super::member::EtcdMember;
 use crate::backup::Error;
-use crate::client::{self, Code, LoggedIn};
+use crate::client::{self, Code, LoggedIn, Pipeline};
 use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
 use crate::sha256::Sha256;
 
@@ -27,19 +27,24 @@ impl EtcdMember {
     /// Hashes the users and roles. etcd 3.4 has no auth revision, and does not reveal passwords.
     pub(super) async fn hash_accounts(&self) -> Result<Vec<u8>, Error> {
         let client = &self.client;
+        let pipeline = Pipeline::default();
         let mut hash = Sha256::new();
-        for name in client.user_list().await?.users {
-            let request = AuthUserGetRequest { name };
+        let names = client.user_list().await?.users;
+        let requests = Vec::from_iter(names.into_iter().map(|name| AuthUserGetRequest { name }));
+        let users =
+            pipeline.call_each(requests.clone(), |request| client.user_get(request)).await?;
+        for (request, mut user) in requests.into_iter().zip(users) {
             hash.update(request.encode_length_delimited_to_vec());
-            let mut user = client.user_get(request).await?;
             user.header = None;
             hash.update(user.encode_length_delimited_to_vec());
         }
         hash.update([u8::from(client.log_in().await? == LoggedIn::Yes)]);
-        for role in client.role_list().await?.roles {
-            let request = AuthRoleGetRequest { role };
+        let names = client.role_list().await?.roles;
+        let requests = Vec::from_iter(names.into_iter().map(|role| AuthRoleGetRequest { role }));
+        let roles =
+            pipeline.call_each(requests.clone(), |request| client.role_get(request)).await?;
+        for (request, mut role) in requests.into_iter().zip(roles) {
             hash.update(request.encode_length_delimited_to_vec());
-            let mut role = client.role_get(request).await?;
             role.header = None;
             hash.update(role.encode_length_delimited_to_vec());
         }

@@ -4,23 +4,21 @@ use std::fs::File;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use futures_util::{StreamExt, TryStreamExt, stream};
-
 use super::events::watch_after;
 use crate::backup::Error;
 use crate::backup::format::Hash;
 use crate::backup::record::source::{Events, Member, SCAN_TIMEOUT, STALL_TIMEOUT, add_row};
 use crate::client::choice::revision_read;
-use crate::client::{self, Client, Code, ConnectionId, PinnedWatch, SaveError, Saving};
+use crate::client::{self, Client, Code, ConnectionId, PinnedWatch, Pipeline, SaveError, Saving};
 use crate::diagnostic::Diagnostic;
+use crate::ops::analysis::granted_ttls;
 use crate::pb::errors;
-use crate::pb::etcdserverpb::{HashKvRequest, LeaseTimeToLiveRequest, RangeRequest};
+use crate::pb::etcdserverpb::{HashKvRequest, RangeRequest};
 use crate::release::Version;
 use crate::release::patches::KEPT_TOMBSTONES;
 
 /// A slower read says too little about when the cluster had its revision.
 const MAX_PROBE_TIME: Duration = Duration::from_secs(2);
-const CONCURRENT_LOOKUPS: usize = 32;
 
 #[derive(Clone)]
 pub(in crate::backup::record) struct EtcdMember {
@@ -174,13 +172,9 @@ impl Member for EtcdMember {
     }
 
     async fn lease_ttls(&self, ids: &[i64]) -> Result<Vec<i64>, Error> {
-        let lookups = stream::iter(ids).map(|&id| async move {
-            let request = LeaseTimeToLiveRequest { id, keys: false };
-            self.client.lease_time_to_live(request).await.map(|reply| reply.granted_ttl)
-        });
-        let ttls = lookups.buffered(CONCURRENT_LOOKUPS).try_collect().await?;
+        let ttls = granted_ttls(&self.client, &Pipeline::eager(), ids).await?;
         self.check_connection().await?;
-        Ok(ttls)
+        Ok(ttls.into_iter().map(|ttl| ttl.unwrap_or(0)).collect())
     }
 
     async fn download(

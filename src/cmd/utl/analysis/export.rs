@@ -62,7 +62,7 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
                 })?;
                 note_wal_limit(history);
                 let ttls = history.lease_ttls();
-                let ttl = |id| Ok(ttls.get(&id).copied());
+                let ttl = |ids: &[i64]| Ok(ids.iter().map(|id| ttls.get(id).copied()).collect());
                 let mut all = Vec::new();
                 if !export.selector.patterns().exclusions.is_empty() {
                     for deletion in

@@ -103,6 +103,7 @@ pub(crate) fn plan_copy(
         let lease = if options.ignore_leases { 0 } else { copy.lease };
         let mut change = Change::put(copy.key.clone(), copy.value.clone(), lease, current.as_ref());
         if lease != 0 && !options.delete_sources {
+            review.survey.add_live_lease(lease);
             change.push_risks(Risk::SharedLease);
         }
         change.source = options.delete_sources.then_some(source);

@@ -5,6 +5,7 @@
 use tokio::runtime::Runtime;
 
 use super::cover::Cover;
+use super::states::{States, batches_of};
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Scope, Selector, Source, join};
 use crate::client::Client;
 use crate::key_file::seed::KeyFile;
@@ -68,19 +69,23 @@ impl Import<'_> {
         let wanted = self.file.scan(self.selector, Fetch::Values, progress)?;
         let current = cluster.scan(self.selector, Fetch::Values, NO_PROGRESS)?;
         let mut coverage = Coverage::new(self.selector);
-        for pairs in join(wanted, current) {
-            match pairs? {
-                [Some(wanted), current] => {
-                    coverage.record_wanted(&wanted.key);
-                    self.add(&wanted, current.as_ref(), &mut review)?;
-                }
-                [None, Some(current)] => {
-                    if !review.spares(&current) {
-                        coverage.record_deletion(&current.key);
+        for batch in batches_of(join(wanted, current)) {
+            let batch = batch?;
+            self.read_ahead(&batch, &mut review)?;
+            for states in batch {
+                match states {
+                    [Some(wanted), current] => {
+                        coverage.record_wanted(&wanted.key);
+                        self.add(&wanted, current.as_ref(), &mut review)?;
                     }
-                    review.add(Change::delete(&current), Some(&current), None)?;
+                    [None, Some(current)] => {
+                        if !review.spares(&current) {
+                            coverage.record_deletion(&current.key);
+                        }
+                        review.add(Change::delete(&current), Some(&current), None)?;
+                    }
+                    [None, None] => {}
                 }
-                [None, None] => {}
             }
         }
         Ok(Prune { plan: review.finish()?, coverage })
@@ -146,12 +151,29 @@ impl Import<'_> {
                 return review.finish();
             }
             let keys = batch.iter().map(|pair| pair.key.clone()).collect();
-            for (wanted, current) in
-                batch.iter().zip(review.survey.runtime.block_on(reader.read(keys))?)
-            {
-                self.add(wanted, current.as_ref(), &mut review)?;
+            let current = review.survey.runtime.block_on(reader.read(keys))?;
+            let batch = Vec::from_iter(batch.into_iter().map(Some).zip(current).map(States::from));
+            self.read_ahead(&batch, &mut review)?;
+            for states in &batch {
+                if let [Some(wanted), current] = states {
+                    self.add(wanted, current.as_ref(), &mut review)?;
+                }
             }
         }
+    }
+
+    /// Looks up the leases that [`Import::add`] needs for a batch, concurrently.
+    fn read_ahead(&self, batch: &[States], review: &mut Review<'_>) -> Result<(), EditError> {
+        let leased = batch.iter().filter_map(|[wanted, current]| {
+            let wanted = wanted.as_ref().filter(|it| it.lease != 0 && !self.ignore_leases)?;
+            Some((wanted, current))
+        });
+        if matches!(self.file, KeyFile::Get(_)) {
+            return Ok(review.survey.read_leases(leased.map(|(wanted, _)| wanted.lease))?);
+        }
+        // A key that has a lease in the cluster is on a live lease, whatever the new one is.
+        let new = leased.filter(|(_, current)| current.as_ref().is_none_or(|it| it.lease == 0));
+        Ok(review.read_ahead(&Vec::from_iter(new.map(|(wanted, _)| wanted)))?)
     }
 
     fn add(

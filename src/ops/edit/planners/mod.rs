@@ -8,6 +8,7 @@ mod lineage;
 mod moves;
 mod origin;
 mod revert;
+mod states;
 mod undo;
 
 pub(crate) use copy::{CopyOptions, plan_copy};

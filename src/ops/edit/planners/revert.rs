@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::states::{States, batches_of};
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
 use crate::ops::edit::{Action, Change, Coverage, EditError, Lineage, Plan, Review};
 use crate::pb::mvccpb::KeyValue;
@@ -32,29 +33,42 @@ pub(crate) fn plan_revert(
     let current = cluster.scan(selector, Fetch::Values, progress)?;
     let missing = selector.exact_keys().iter().cloned().collect();
     let mut revert = Revert { missing, coverage: Coverage::new(selector), ..Revert::default() };
-    for pairs in join(past, current) {
-        let [past, current] = pairs?;
-        if let Some(current) = &current {
-            revert.lineage.observe(target.revision(), past.as_ref(), current);
-        }
-        let change = match (&past, current.as_ref()) {
-            (Some(past), current) => {
-                revert.coverage.record_wanted(&past.key);
-                restore(past, current, restore_expired, &mut review)?
+    for batch in batches_of(join(past, current)) {
+        let batch = batch?;
+        read_leases(&batch, &mut review)?;
+        for [past, current] in batch {
+            if let Some(current) = &current {
+                revert.lineage.observe(target.revision(), past.as_ref(), current);
             }
-            (None, Some(current)) => {
-                if !review.spares(current) {
-                    revert.coverage.record_deletion(&current.key);
+            let change = match (&past, current.as_ref()) {
+                (Some(past), current) => {
+                    revert.coverage.record_wanted(&past.key);
+                    restore(past, current, restore_expired, &mut review)?
                 }
-                Change::delete(current)
-            }
-            (None, None) => continue,
-        };
-        revert.missing.remove(&change.key[..]);
-        review.add(change, current.as_ref(), past.as_ref())?;
-        revert.newest = revert.newest.into_iter().chain(past).max_by_key(|pair| pair.mod_revision);
+                (None, Some(current)) => {
+                    if !review.spares(current) {
+                        revert.coverage.record_deletion(&current.key);
+                    }
+                    Change::delete(current)
+                }
+                (None, None) => continue,
+            };
+            revert.missing.remove(&change.key[..]);
+            review.add(change, current.as_ref(), past.as_ref())?;
+            revert.newest =
+                revert.newest.into_iter().chain(past).max_by_key(|pair| pair.mod_revision);
+        }
     }
     Ok(Revert { plan: review.finish()?, ..revert })
+}
+
+/// Looks up the leases that [`restore`] needs for a batch, concurrently.
+pub(super) fn read_leases(batch: &[States], review: &mut Review<'_>) -> Result<(), EditError> {
+    let needed = batch.iter().filter_map(|[past, current]| {
+        let KeyValue { key, value, lease, .. } = past.as_ref().filter(|past| past.lease != 0)?;
+        Change::put(key.clone(), value.clone(), *lease, current.as_ref()).writes().then_some(*lease)
+    });
+    Ok(review.survey.read_leases(needed)?)
 }
 
 /// Returns the change that gives a key its `past` value and lease.

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use tokio::runtime::Runtime;
 
-use super::revert::restore;
+use super::revert::{read_leases, restore};
 use crate::analysis::Selector;
 use crate::client::{Client, Error};
 use crate::ops::analysis::{AnalysisError, LongReplay, visit_changes, visit_deletions};
@@ -111,7 +111,9 @@ impl Undo {
             let keys = batch.iter().map(|(key, _)| key.clone()).collect();
             let current = runtime.block_on(reader.read(keys))?;
             let unchanged = runtime.block_on(find_unchanged(&mut reader, batch, &current))?;
-            for ((is_unchanged, past), current) in unchanged.into_iter().zip(past).zip(current) {
+            let states = Vec::from_iter(past.into_iter().zip(current).map(<[_; 2]>::from));
+            read_leases(&states, &mut review)?;
+            for (is_unchanged, [past, current]) in unchanged.into_iter().zip(states) {
                 let mut change = match (&past, current.as_ref()) {
                     (Some(past), current) => restore(past, current, restore_expired, &mut review)?,
                     (None, Some(current)) => Change::delete(current),

@@ -3,19 +3,44 @@
 //! Such a key is `NAME/LEASE`, with the key's own lease ID in hexadecimal. The holder and each
 //! waiting client have one.
 
+use crate::client::{Client, Code, Error, RangeCursor};
 use crate::ops::edit::{Action, Change, Risk};
+use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
 
 /// A lease ID below this one can equal a key's last segment by coincidence.
 const MIN_DISTINCT_LEASE: u64 = 0x100;
 /// The IDs that etcd chooses begin with 15 bits of a member ID, so they are at least this large.
 const MIN_CHOSEN_LEASE: i64 = 1 << 48;
+/// The prefix of a lock can also have other keys, whose values may be large.
+const PAGE_KEYS: i64 = 100;
 
 pub(super) fn is_lock(pair: &KeyValue) -> bool {
     let lease = pair.lease.cast_unsigned();
     lease != 0
         && lease_in_name(&pair.key) == Some(pair.lease)
         && (lease >= MIN_DISTINCT_LEASE || pair.value.is_empty())
+}
+
+/// Returns the prefix that all keys of the same lock have.
+pub(super) fn prefix_of(key: &[u8]) -> &[u8] {
+    &key[..key.iter().rposition(|byte| *byte == b'/').map_or(0, |slash| slash + 1)]
+}
+
+/// Returns whether the cluster has a key of a lock under `prefix`, or the user may not look.
+pub(super) async fn is_held(client: &Client, prefix: &[u8]) -> Result<bool, Error> {
+    let mut cursor = RangeCursor::new(RangeRequest::prefix(prefix));
+    while let Some(request) = cursor.request(PAGE_KEYS) {
+        let page = match client.range(request).await {
+            Err(error) if error.code() == Code::PermissionDenied => return Ok(true),
+            page => page?,
+        };
+        if page.kvs.iter().any(is_lock) {
+            return Ok(true);
+        }
+        cursor.advance(&page);
+    }
+    Ok(false)
 }
 
 /// Adds a risk if `change` seems to create a lock's key without its lease.

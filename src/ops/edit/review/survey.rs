@@ -2,17 +2,19 @@
 //!
 //! Each answer is read on first use, at the cluster's current revision, and is then cached.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::hash::Hash;
 use std::ops::ControlFlow;
 
 use tokio::runtime::Runtime;
 
 use super::cluster_owners::ClusterOwners;
+use super::locks::is_held;
 use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError};
-use crate::client::{Client, Code, Error};
+use crate::client::{Client, Code, Error, Pipeline};
 use crate::kubernetes::{Decoder, Inspection, KeyName, Lifecycle, Location, Root, Storage};
-use crate::ops::analysis::{AnalysisError, ClusterSource};
-use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
+use crate::ops::analysis::{AnalysisError, ClusterSource, granted_ttls};
+use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
 
 /// After this many namespaces, one scan of the whole root replaces the scans of single namespaces.
@@ -80,7 +82,10 @@ pub(in crate::ops::edit) struct Survey<'a> {
     pub(in crate::ops::edit) client: &'a Client,
     pub(in crate::ops::edit) runtime: &'a Runtime,
     pub(super) decoder: &'a Decoder,
+    pipeline: Pipeline,
     leases: HashMap<i64, bool>,
+    /// Whether a lock is held, by the prefix of its keys.
+    locks: HashMap<Vec<u8>, bool>,
     objects: HashMap<Area, Objects>,
     /// The answers of [`Survey::is_unused`], by the prefix of a resource.
     encryption_keys: BTreeMap<(Vec<u8>, Option<KeyName>), Option<bool>>,
@@ -92,20 +97,56 @@ impl<'a> Survey<'a> {
             client,
             runtime,
             decoder,
+            pipeline: Pipeline::default(),
             leases: HashMap::new(),
+            locks: HashMap::new(),
             objects: HashMap::new(),
             encryption_keys: BTreeMap::new(),
         }
     }
 
     pub(in crate::ops::edit) fn has_lease(&mut self, id: i64) -> Result<bool, Error> {
-        if let Some(exists) = self.leases.get(&id) {
-            return Ok(*exists);
+        self.read_leases([id])?;
+        Ok(self.leases[&id])
+    }
+
+    /// Records the lease of a key that was just read from the cluster, which needs no lookup.
+    pub(in crate::ops::edit) fn add_live_lease(&mut self, id: i64) {
+        self.leases.insert(id, true);
+    }
+
+    /// Reads the missing answers of [`Survey::has_lease`] concurrently.
+    pub(in crate::ops::edit) fn read_leases(
+        &mut self,
+        ids: impl IntoIterator<Item = i64>,
+    ) -> Result<(), Error> {
+        let ids = missing_from(&self.leases, ids);
+        if !ids.is_empty() {
+            let ttls = self.runtime.block_on(granted_ttls(self.client, &self.pipeline, &ids))?;
+            self.leases.extend(ids.into_iter().zip(ttls.iter().map(Option::is_some)));
         }
-        let request = LeaseTimeToLiveRequest { id, keys: false };
-        let reply =
-            self.runtime.block_on(async { self.client.lease_time_to_live(request).await })?;
-        Ok(*self.leases.entry(id).or_insert(reply.granted_ttl > 0))
+        Ok(())
+    }
+
+    /// Returns whether the cluster has a key of the lock with this prefix, or may have one.
+    pub(super) fn is_lock_held(&mut self, prefix: &[u8]) -> Result<bool, Error> {
+        self.read_locks([prefix.to_vec()])?;
+        Ok(self.locks[prefix])
+    }
+
+    /// Reads the missing answers of [`Survey::is_lock_held`] concurrently.
+    pub(super) fn read_locks(
+        &mut self,
+        prefixes: impl IntoIterator<Item = Vec<u8>>,
+    ) -> Result<(), Error> {
+        let prefixes = missing_from(&self.locks, prefixes);
+        if !prefixes.is_empty() {
+            let held = self
+                .runtime
+                .block_on(self.pipeline.call_each(&prefixes, |it| is_held(self.client, it)))?;
+            self.locks.extend(prefixes.into_iter().zip(held));
+        }
+        Ok(())
     }
 
     /// Returns whether no live object of the same resource is encrypted with `name`. `None` stands
@@ -262,6 +303,14 @@ impl<'a> Survey<'a> {
         };
         scan().or_else(|error| if is_denied(&error) { Ok(false) } else { Err(error) })
     }
+}
+
+/// Returns the distinct keys that `cache` lacks.
+fn missing_from<K: Ord + Hash>(
+    cache: &HashMap<K, bool>,
+    keys: impl IntoIterator<Item = K>,
+) -> Vec<K> {
+    Vec::from_iter(BTreeSet::from_iter(keys.into_iter().filter(|key| !cache.contains_key(key))))
 }
 
 fn is_denied(error: &SourceError) -> bool {

@@ -5,7 +5,7 @@ use std::io;
 
 use super::batches::batches;
 use crate::analysis::OnProgress;
-use crate::client::{Client, Error};
+use crate::client::{Client, Error, Pipeline};
 use crate::key_file::seed::KeyFile;
 use crate::ops::edit::{Action, Change, EditError, Plan, Summary, Writer};
 use crate::pb::errors;
@@ -37,6 +37,7 @@ impl Applier<'_> {
             }
         }
         let mut changes = batches(&plan.root, || plan.changes().map(|all| all.filter(is_batched)))?;
+        let grants = Pipeline::default();
         let mut granted = HashSet::new();
         let mut done = 0;
         let mut pending = plan.rescues.clone();
@@ -53,9 +54,12 @@ impl Applier<'_> {
             if done < plan.writes {
                 writer.announce_split();
             }
-            for change in batch.iter().filter(|it| it.lease != 0 && granted.insert(it.lease)) {
-                self.grant(writer.client, change.lease).await?;
-            }
+            // Only the leases of one batch are granted before their keys, so a failure leaves no
+            // more than those without a key. They expire, unless a second run uses them.
+            let leases =
+                batch.iter().map(|it| it.lease).filter(|id| *id != 0 && granted.insert(*id));
+            let leases = leases.take_while(|_| !writer.is_stopped());
+            grants.call_each(leases, |id| self.grant(writer.client, id)).await?;
             let mut failed = Vec::new();
             let mut count = |change: Change| {
                 let has_failed = matches!(

@@ -8,6 +8,7 @@ mod key_files;
 mod leases;
 mod prune;
 mod revert;
+mod round_trips;
 mod undelete;
 mod undo;
 mod wait;

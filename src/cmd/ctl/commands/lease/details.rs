@@ -2,19 +2,16 @@
 
 use std::io::{self, Write};
 
-use futures_util::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
 use serde_json::json;
 
-use crate::client::{self, Client, Code};
+use crate::client::{self, Client, Code, Pipeline};
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::{Format, table};
 use crate::cmd::{Error, Exit};
 use crate::pb::etcdserverpb::LeaseTimeToLiveRequest;
-
-const CONCURRENT_REQUESTS: usize = 16;
 
 #[derive(Serialize)]
 struct Lease {
@@ -42,8 +39,9 @@ pub(super) fn list(context: &mut Context) -> Result<(), Error> {
 }
 
 async fn read_all(client: &Client) -> Result<Vec<Lease>, client::Error> {
-    let reads = stream::iter(client.lease_leases().await?.leases).map(|it| read(client, it.id));
-    let mut leases: Vec<_> = reads.buffered(CONCURRENT_REQUESTS).try_collect().await?;
+    let mut leases = Pipeline::eager()
+        .call_each(client.lease_leases().await?.leases, |it| read(client, it.id))
+        .await?;
     // A lease can end after it was listed.
     leases.retain(|lease| lease.granted_ttl > 0);
     Ok(leases)

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
-use crate::client::{self, Client};
+use crate::client::{self, Client, Pipeline};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::printable_bytes;
 use crate::cmd::output::{Format, OutputOptions, Show, ShowError, json, table};
@@ -65,14 +65,12 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
             found.extend(page.kvs.into_iter().filter_map(contender));
         }
         found.sort_by(|a, b| (&a.name, a.since).cmp(&(&b.name, b.since)));
-        for same_lock in found.chunk_by_mut(|a, b| a.name == b.name) {
-            session.run_async(assign_places(same_lock, revision.unwrap_or(0), &client)).await?;
-        }
-        for each in &mut found {
-            let request = LeaseTimeToLiveRequest { id: each.lease, keys: false };
-            let lease = client.lease_time_to_live(request);
-            each.left = session.run_async(lease).await?.ttl;
-        }
+        let pipeline = Pipeline::default();
+        let locks = found.chunk_by_mut(|a, b| a.name == b.name);
+        let places =
+            pipeline.call_each(locks, |lock| assign_places(lock, revision.unwrap_or(0), &client));
+        session.run_async(places).await?;
+        session.run_async(pipeline.call_each(&mut found, |each| each.read_lease(&client))).await?;
         Ok::<_, Error>(found)
     })?;
     let mut output = session.output;
@@ -127,15 +125,24 @@ async fn assign_places(
 ) -> Result<(), client::Error> {
     let request = RangeRequest { revision, keys_only: true, ..queue(&contenders[0].name) };
     let mut pages = client.pages(request, None).expect("the range is in ascending key order");
+    let mut created = Vec::new();
     while let Some(page) = pages.next().await? {
-        for each in &mut *contenders {
-            each.place += page.kvs.iter().filter(|pair| pair.create_revision < each.since).count();
-        }
+        created.extend(page.kvs.iter().map(|pair| pair.create_revision));
+    }
+    created.sort_unstable();
+    for each in contenders {
+        each.place = created.partition_point(|revision| *revision < each.since);
     }
     Ok(())
 }
 
 impl Contender {
+    async fn read_lease(&mut self, client: &Client) -> Result<(), client::Error> {
+        let request = LeaseTimeToLiveRequest { id: self.lease, keys: false };
+        self.left = client.lease_time_to_live(request).await?.ttl;
+        Ok(())
+    }
+
     fn state(&self) -> String {
         match self.place {
             0 => "held".to_owned(),
