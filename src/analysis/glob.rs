@@ -5,7 +5,7 @@ use std::fmt;
 use globset::GlobBuilder;
 use regex::bytes::{Regex, RegexBuilder};
 
-use super::Scope;
+use super::{GlobSet, Scope};
 
 const MAX_ALTERNATIVES: usize = 256;
 
@@ -122,6 +122,20 @@ impl Glob {
         self.scope.start()
     }
 
+    /// Returns whether the pattern is one key or one prefix.
+    pub(super) fn is_plain(&self) -> bool {
+        self.regex.is_none()
+    }
+
+    /// Returns a regular expression for the same keys, in which a dot must match any byte.
+    pub(super) fn to_regex(&self) -> String {
+        if let Some(regex) = &self.regex {
+            return regex.as_str().to_owned();
+        }
+        let bytes = String::from_iter(self.literal_start().iter().map(|it| format!(r"\x{it:02x}")));
+        format!("(?-u)^{bytes}{}", if matches!(self.scope, Scope::Key(_)) { "$" } else { "" })
+    }
+
     pub(crate) fn matches(&self, key: &[u8]) -> bool {
         self.scope.contains(key) && self.regex.as_ref().is_none_or(|regex| regex.is_match(key))
     }
@@ -198,8 +212,8 @@ fn compile(text: &[u8]) -> Result<Regex, GlobError> {
 /// Accepts the keys that match no exclusion, and one of the globs if there are any.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Patterns {
-    pub(crate) globs: Vec<Glob>,
-    pub(crate) exclusions: Vec<Glob>,
+    pub(crate) globs: GlobSet,
+    pub(crate) exclusions: GlobSet,
 }
 
 impl Patterns {
@@ -208,12 +222,11 @@ impl Patterns {
     }
 
     pub(crate) fn excludes(&self, key: &[u8]) -> bool {
-        self.exclusions.iter().any(|glob| glob.matches(key))
+        self.exclusions.matches(key)
     }
 
-    pub(super) fn accepts(&self, key: &[u8]) -> bool {
-        !self.excludes(key)
-            && (self.globs.is_empty() || self.globs.iter().any(|glob| glob.matches(key)))
+    pub(crate) fn accepts(&self, key: &[u8]) -> bool {
+        !self.excludes(key) && (self.globs.is_empty() || self.globs.matches(key))
     }
 
     /// Limits sorted, disjoint scopes to the starts of the globs, and cuts out excluded prefixes.
@@ -222,7 +235,7 @@ impl Patterns {
             let starts = self.globs.iter().map(|glob| glob.scope.clone()).collect();
             scopes = Scope::intersect_all(&scopes, &Scope::disjoint(starts));
         }
-        for prefix in self.exclusions.iter().filter(|glob| glob.regex.is_none()) {
+        for prefix in self.exclusions.iter().filter(|glob| glob.is_plain()) {
             scopes = Scope::intersect_all(&scopes, &prefix.scope.complement());
         }
         scopes.retain(|scope| !matches!(scope, Scope::Key(key) if !self.accepts(key)));

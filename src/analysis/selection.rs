@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{Glob, Grouping, Patterns, Scope};
+use super::{Glob, GlobSet, Grouping, Patterns, Scope};
 use crate::kubernetes::{ObjectKey, ResourceName, Root};
 
 /// Selects Kubernetes objects by their keys. An empty list accepts everything.
@@ -127,7 +127,7 @@ impl Selector {
     }
 
     pub(crate) fn without_exclusions(&self) -> Self {
-        let globs = Patterns { globs: self.patterns.globs.clone(), exclusions: Vec::new() };
+        let globs = Patterns { globs: self.patterns.globs.clone(), ..Patterns::default() };
         self.without_patterns().clone().matching(globs)
     }
 
@@ -152,7 +152,7 @@ impl Selector {
     }
 
     pub(crate) fn glob(glob: Glob) -> Self {
-        Self::all().matching(Patterns { globs: vec![glob], exclusions: Vec::new() })
+        Self::all().matching(Patterns { globs: GlobSet::from_iter([glob]), ..Patterns::default() })
     }
 
     pub(crate) fn key(key: &[u8]) -> Self {

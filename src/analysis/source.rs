@@ -148,6 +148,12 @@ pub(crate) trait Source {
         Ok(Box::new(self.deleted(selector, NO_PROGRESS)?.keys.map(|it| Ok(it?.last.pair.key))))
     }
 
+    /// Returns whether a scan reads only the keys that the caller takes. A scan of a file reads all
+    /// of it, whatever the selector.
+    fn can_seek(&self) -> bool {
+        false
+    }
+
     /// Returns the granted TTL in seconds, or `None` if the lease is gone. Leases have no history,
     /// so the result does not depend on the source's revision.
     fn lease_ttl(&self, id: i64) -> Result<Option<i64>, SourceError>;

@@ -4,14 +4,14 @@
 //! them calls [`find_mistakes`], which looks for a selected key that the user meant to leave out.
 
 use std::ffi::{OsStr, OsString};
-use std::ops::ControlFlow;
 use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
-use bytes::Bytes;
-
 use super::meaning::{is_list, likely_meanings, parent_of, shares_separator};
-use crate::analysis::{Fetch, Glob, NO_PROGRESS, Patterns, Scope, Selector, Source, SourceError};
+pub(crate) use crate::analysis::Keys;
+use crate::analysis::{
+    Evidence, ExclusionSearch, Glob, Miss, Patterns, Scope, Selector, SourceError, Suspect,
+};
 use crate::cmd::Error;
 use crate::cmd::analysis::escape;
 use crate::cmd::output::warn;
@@ -36,63 +36,12 @@ impl Mistakes {
     }
 }
 
-/// The keys from which a command selects.
-#[derive(Clone, Copy)]
-pub(crate) enum Keys<'a> {
-    Live(&'a dyn Source),
-    Deleted(&'a dyn Source),
-    /// The new names that a copy gives to the keys of a selector.
-    Renamed(&'a dyn Source, &'a Selector, &'a dyn Fn(&[u8]) -> Vec<u8>),
-    Listed(&'a [Bytes]),
-}
-
-impl Keys<'_> {
-    /// Visits the keys of `selector`. Returns whether `visit` has ended that early.
-    fn visit(
-        self,
-        selector: &Selector,
-        visit: &mut dyn FnMut(&[u8]) -> ControlFlow<()>,
-    ) -> Result<bool, SourceError> {
-        let keys: Box<dyn Iterator<Item = Result<Bytes, SourceError>>> = match self {
-            Self::Live(source) => {
-                Box::new(source.scan(selector, Fetch::Keys, NO_PROGRESS)?.map(|it| Ok(it?.key)))
-            }
-            Self::Deleted(source) => Box::new(
-                source.deleted(selector, NO_PROGRESS)?.keys.map(|it| Ok(it?.last.pair.key)),
-            ),
-            Self::Renamed(source, sources, rename) => {
-                let pairs = source.scan(sources, Fetch::Keys, NO_PROGRESS)?;
-                Box::new(pairs.map(move |it| Ok(rename(&it?.key).into())))
-            }
-            Self::Listed(keys) => {
-                Box::new(keys.iter().filter(|key| selector.contains(key)).cloned().map(Ok))
-            }
-        };
-        for key in keys {
-            if visit(&key?).is_break() {
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
-
-    /// Returns whether `pattern` matches a key of `selector`.
-    fn has_match(self, selector: &Selector, pattern: &Glob) -> Result<bool, SourceError> {
-        self.visit(&selector.near([pattern]), &mut |key| match pattern.matches(key) {
-            true => ControlFlow::Break(()),
-            false => ControlFlow::Continue(()),
-        })
-    }
-}
-
-/// A part of a command line that may be meant to leave out other keys than it does.
-struct Suspect {
+/// Words that look like an exclusion, but select keys.
+struct Misspelling {
     /// Describes the words for a message.
     name: String,
-    typed: Vec<u8>,
     meanings: Vec<Glob>,
-    /// Replaces the hint that shows the meaning.
-    hint: Option<String>,
+    hint: String,
 }
 
 /// Warns about the patterns that probably do not mean what the user expects. `followers` are the
@@ -182,56 +131,74 @@ pub(crate) fn find_mistakes(
     followers: &[OsString],
     keys: &[Keys<'_>],
 ) -> Result<Mistakes, SourceError> {
-    let mut suspects = misspelled_exclusions(selector, followers);
-    let mut warnings = Vec::new();
+    let misspellings = misspelled_exclusions(selector, followers);
+    let as_suspect = |it: &Misspelling| Suspect { exclusion: None, meanings: it.meanings.clone() };
+    let mut suspects = Vec::from_iter(misspellings.iter().map(as_suspect));
     let terms = selector.terms();
     let prefixes = terms.iter().filter_map(|term| term.scopes().first().map(Scope::start));
     let bases = Vec::from_iter(prefixes);
-    // A failed read counts as a match, because the user needs no permission for excluded keys.
-    let is_unused =
-        |it: &Glob| keys.iter().all(|keys| matches!(keys.has_match(known, it), Ok(false)));
-    for exclusion in &selector.patterns().exclusions {
-        let alternatives = exclusion.alternatives();
-        let unused = Vec::from_iter(alternatives.iter().filter(|it| is_unused(it)));
-        if unused.len() == alternatives.len() {
-            warnings.push(format!("--exclude {exclusion} matches no selected key"));
-        } else {
-            let warning = |it| format!("in --exclude {exclusion}, {it} matches no selected key");
-            warnings.extend(unused.iter().map(warning));
-        }
-        for unused in unused.into_iter().filter(|it| !is_meant_elsewhere(it, known, keys)) {
-            let meanings = likely_meanings(unused, &bases);
-            let hint = is_list(unused.typed()).then(|| LIST_HINT.to_owned());
-            suspects.push(Suspect {
-                name: format!("--exclude {unused}"),
-                typed: unused.typed().to_vec(),
-                meanings,
-                hint,
-            });
-        }
+    let exclusions = &selector.patterns().exclusions;
+    for exclusion in exclusions.iter().flat_map(Glob::alternatives) {
+        let meanings = likely_meanings(&exclusion, &bases);
+        suspects.push(Suspect { exclusion: Some(exclusion), meanings });
     }
-    let mistakes = confirm(suspects, selector, keys)?;
+    let search =
+        ExclusionSearch { suspects: &suspects, selector, known, excuses: shares_separator };
+    let Evidence { is_used, misses } = search.run(keys)?;
+    let mut mistakes = Vec::new();
+    for Miss { suspect, meaning, key } in misses {
+        let (name, hint) = match &suspects[suspect].exclusion {
+            None => (misspellings[suspect].name.clone(), misspellings[suspect].hint.clone()),
+            Some(exclusion) if is_meant_elsewhere(exclusion, known, keys) => continue,
+            Some(exclusion) => (format!("--exclude {exclusion}"), correction(exclusion, &meaning)),
+        };
+        let text = format!("{name} does not leave out {}", escape(&key));
+        mistakes.push(Diagnostic::new(text).hint(hint));
+    }
     if mistakes.is_empty() {
-        warnings.iter().for_each(warn);
+        warn_about_unused(exclusions, &is_used[misspellings.len()..]);
     }
     Ok(Mistakes(mistakes))
+}
+
+fn correction(exclusion: &Glob, meaning: &Glob) -> String {
+    if is_list(exclusion.typed()) {
+        return LIST_HINT.to_owned();
+    }
+    let meant = quote(meaning.typed());
+    format!("an exclusion is one prefix, or one glob for the whole key, as in --exclude {meant}")
+}
+
+/// `is_used` has an item for each alternative of each exclusion.
+fn warn_about_unused(exclusions: &[Glob], is_used: &[bool]) {
+    let mut is_used = is_used.iter();
+    for exclusion in exclusions {
+        let alternatives = exclusion.alternatives();
+        let unused = Vec::from_iter(alternatives.iter().zip(&mut is_used).filter(|(_, it)| !**it));
+        if unused.len() == alternatives.len() {
+            warn(format_args!("--exclude {exclusion} matches no selected key"));
+            continue;
+        }
+        for (alternative, _) in unused {
+            warn(format_args!("in --exclude {exclusion}, {alternative} matches no selected key"));
+        }
+    }
 }
 
 /// Returns whether an absolute pattern matches keys outside the selection, as in a shared list.
 fn is_meant_elsewhere(pattern: &Glob, known: &Selector, keys: &[Keys<'_>]) -> bool {
     let has_match = |keys: &Keys<'_>| matches!(keys.has_match(&Selector::all(), pattern), Ok(true));
-    let mut live = keys.iter().filter(|keys| matches!(keys, Keys::Live(_)));
+    let mut live = keys.iter().filter(|keys| keys.are_live());
     let start = pattern.literal_start();
     matches!(start, [b'/', _, ..]) && !known.contains(start) && live.any(has_match)
 }
 
 /// Returns the globs that start with `!`, and the followers that are likely further exclusions.
-fn misspelled_exclusions(selector: &Selector, followers: &[OsString]) -> Vec<Suspect> {
-    let suspect = |name, meant: &[u8], hint| Suspect {
+fn misspelled_exclusions(selector: &Selector, followers: &[OsString]) -> Vec<Misspelling> {
+    let suspect = |name, meant: &[u8], hint| Misspelling {
         name,
-        typed: Vec::new(),
         meanings: Vec::from_iter(Glob::exclusion(meant)),
-        hint: Some(hint),
+        hint,
     };
     let mut suspects = Vec::new();
     for glob in &selector.patterns().globs {
@@ -260,35 +227,4 @@ fn misspelled_exclusions(selector: &Selector, followers: &[OsString]) -> Vec<Sus
         }
     }
     suspects
-}
-
-/// Describes each suspect whose meaning matches a selected key.
-fn confirm(
-    mut suspects: Vec<Suspect>,
-    selector: &Selector,
-    keys: &[Keys<'_>],
-) -> Result<Vec<Diagnostic>, SourceError> {
-    let mut mistakes = Vec::new();
-    suspects.retain(|suspect| !suspect.meanings.is_empty());
-    for keys in keys {
-        if suspects.is_empty() {
-            break;
-        }
-        let candidates = selector.near(suspects.iter().flat_map(|suspect| &suspect.meanings));
-        keys.visit(&candidates, &mut |key| {
-            suspects.retain(|Suspect { name, typed, meanings, hint }| {
-                let meant = meanings.iter().find(|it| it.matches(key));
-                let Some(meant) = meant.filter(|_| !shares_separator(typed, key)) else { return true };
-                let correction = || {
-                    let meant = quote(meant.typed());
-                    format!("an exclusion is one prefix, or one glob for the whole key, as in --exclude {meant}")
-                };
-                let text = format!("{name} does not leave out {}", escape(key));
-                mistakes.push(Diagnostic::new(text).hint(hint.clone().unwrap_or_else(correction)));
-                false
-            });
-            if suspects.is_empty() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-        })?;
-    }
-    Ok(mistakes)
 }

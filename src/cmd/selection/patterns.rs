@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use super::check::{Keys, Mistakes, find_mistakes, warn_about_spelling};
-use crate::analysis::{Glob, GlobError, Patterns, Selector, SourceError};
+use crate::analysis::{Glob, GlobError, GlobSet, Patterns, Selector, SourceError};
 use crate::cmd::parser::{AFTER_EXCLUDE, NATIVE_ONLY};
 use crate::go::flags::quoted;
 
@@ -70,7 +70,7 @@ fn parse_all(
     flag: &str,
     values: &[OsString],
     parse: fn(&[u8]) -> Result<Glob, GlobError>,
-) -> Result<Vec<Glob>, String> {
+) -> Result<GlobSet, String> {
     let parse = |text: &[u8]| {
         parse(text).map_err(|error| format!("invalid {flag} {}: {error}", quoted(text)))
     };

@@ -201,6 +201,10 @@ impl Source for ClusterSource<'_> {
         Ok(Box::new(deleted.into_iter().map(|(key, _)| Ok(key))))
     }
 
+    fn can_seek(&self) -> bool {
+        true
+    }
+
     fn lease_ttl(&self, id: i64) -> Result<Option<i64>, SourceError> {
         Ok(self.lease_ttls(&[id])?[0])
     }

@@ -1,7 +1,7 @@
 //! Plans the changes that copy or move a key, or all keys under a prefix.
 
 use crate::analysis::{
-    Fetch, NO_PROGRESS, ObjectFilter, OnProgress, Patterns, Selector, Source, join,
+    Fetch, GlobSet, NO_PROGRESS, ObjectFilter, OnProgress, Patterns, Selector, Source, join,
 };
 use crate::kubernetes::{json_object, opaque_format};
 use crate::ops::edit::{Action, Change, EditError, Plan, Review, Risk};
@@ -26,7 +26,7 @@ impl CopyOptions<'_> {
     /// Returns the selectors for `from` and `to`, in that order.
     pub(crate) fn selectors(&self) -> [Selector; 2] {
         let select = if self.prefix { Selector::prefix } else { Selector::key };
-        let exclusions = Patterns { globs: Vec::new(), ..self.patterns.clone() };
+        let exclusions = Patterns { globs: GlobSet::default(), ..self.patterns.clone() };
         [select(self.from).matching(self.patterns.clone()), select(self.to).matching(exclusions)]
     }
 
@@ -36,12 +36,11 @@ impl CopyOptions<'_> {
         names.extend(self.delete_sources.then(|| self.from.to_vec()));
         let (prefixes, keys) = if self.prefix { (names, Vec::new()) } else { (Vec::new(), names) };
         let all = Selector::new(prefixes, keys, ObjectFilter::default());
-        let mut exclusions = self.patterns.exclusions.clone();
-        if !self.delete_sources {
-            // The other exclusions are meant for the sources, and would match nothing here.
-            exclusions.retain(|exclusion| exclusion.typed().starts_with(self.to));
-        }
-        all.matching(Patterns { globs: Vec::new(), exclusions })
+        // In a copy, the other exclusions are meant for the sources, and would match nothing here.
+        let exclusions = self.patterns.exclusions.iter();
+        let exclusions =
+            exclusions.filter(|it| self.delete_sources || it.typed().starts_with(self.to));
+        all.matching(Patterns { exclusions: exclusions.cloned().collect(), ..Patterns::default() })
     }
 
     pub(crate) fn destination_of(&self, source: &[u8]) -> Vec<u8> {
@@ -54,10 +53,7 @@ impl CopyOptions<'_> {
 
     pub(crate) fn has_source(&self, key: &[u8]) -> bool {
         let is_named = if self.prefix { key.starts_with(self.from) } else { key == self.from };
-        let globs = &self.patterns.globs;
-        is_named
-            && (globs.is_empty() || globs.iter().any(|glob| glob.matches(key)))
-            && !self.patterns.excludes(key)
+        is_named && self.patterns.accepts(key)
     }
 }
 

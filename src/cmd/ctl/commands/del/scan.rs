@@ -5,7 +5,9 @@ use std::io::Write;
 
 use super::dry_run::KeyList;
 use super::{DelArgs, Pattern, matching};
-use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Scope, Selector, Source, SourceError};
+use crate::analysis::{
+    Fetch, NO_PROGRESS, ObjectFilter, Recording, Scope, Selector, Source, SourceError, Stream,
+};
 use crate::cmd::Error;
 use crate::cmd::analysis::escape;
 use crate::cmd::ctl::bulk::{Group, add_volumes};
@@ -42,6 +44,8 @@ pub(super) struct Scan<'a> {
     pub(super) selector: &'a Selector,
     pub(super) pattern: Option<&'a Pattern>,
     pub(super) source: &'a ClusterSource<'a>,
+    /// The selected keys, if the check of the exclusions has listed them.
+    pub(super) recording: &'a Recording<'a>,
     pub(super) session: &'a Session,
 }
 
@@ -104,8 +108,14 @@ impl Scan<'_> {
         };
         // The warning about `--resource` needs the ranges even if single keys are deleted.
         let needs_ranges = !self.is_filtered() || self.selector.objects().is_set();
-        let pairs = self.source.scan(self.selector, fetch, NO_PROGRESS);
-        for pair in pairs.map_err(|error| self.explain(error))? {
+        let pairs: Stream<'_, KeyValue> = match (self.recording.take(), fetch) {
+            (Some(pairs), Fetch::Keys) => Box::new(pairs.into_iter().map(Ok)),
+            _ => self
+                .source
+                .scan(self.selector, fetch, NO_PROGRESS)
+                .map_err(|it| self.explain(it))?,
+        };
+        for pair in pairs {
             let pair = pair.map_err(|error| self.explain(error))?;
             let key = &pair.key;
             survey.coverage.add(key);

@@ -4,6 +4,7 @@ use std::io::Write;
 
 use super::scan::{Found, Scan, Targets};
 use super::{DelArgs, Deletion, matching, ranges};
+use crate::analysis::Recording;
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::bulk::{
     EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, check_keep_after,
@@ -26,9 +27,10 @@ pub(super) fn run(
     if let Some(revision) = args.keep_after {
         check_keep_after(revision, source.header().revision)?;
     }
-    let mistakes = args.keys.patterns.check(selector, &[Keys::Live(source)]);
+    let recording = &Recording::new(selector);
+    let mistakes = args.keys.patterns.check(selector, &[Keys::Recorded(source, recording)]);
     let mistakes = mistakes.map_err(|error| session.explain_read(error, selector))?;
-    let scan = Scan { args, selector, pattern: pattern.as_ref(), source, session };
+    let scan = Scan { args, selector, pattern: pattern.as_ref(), source, recording, session };
     if args.dry_run {
         mistakes.reject()?;
         return scan.list(&mut context.out);
