@@ -19,6 +19,6 @@ mod table;
 mod values;
 
 pub(crate) use merge::{Files, merge};
-pub(crate) use parse::{Parsed, parse};
+pub(crate) use parse::{Parsed, parse, takes_value};
 pub(crate) use table::{DEPRECATED, Flag, Kind, Support, closest, may_show_value};
 pub(crate) use values::Values;

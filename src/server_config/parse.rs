@@ -41,7 +41,7 @@ fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
             "h" => return Ok(Parsed::ShortHelp),
             "help" => return Ok(Parsed::Help),
             "version" | "V" => Some(Kind::Bool),
-            _ => current.map(Flag::kind).or(old.map(Legacy::kind)),
+            _ => kind_of(&name),
         };
         let kind = kind.ok_or_else(|| undefined(&name))?;
         let raw = args.value(&given, kind == Kind::Bool)?;
@@ -73,6 +73,15 @@ fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
             .map_err(|error| invalid(&name, old.kind() == Kind::Bool, value.as_bytes(), &error))?;
     }
     Ok(if version { Parsed::Version } else { Parsed::Values(values) })
+}
+
+/// Returns whether the flag `name`, given without `=`, takes the next argument as its value.
+pub(crate) fn takes_value(name: &str) -> bool {
+    kind_of(name).is_some_and(|kind| kind != Kind::Bool)
+}
+
+fn kind_of(name: &str) -> Option<Kind> {
+    Flag::from_name(name).map(Flag::kind).or(legacy::find(name).map(Legacy::kind))
 }
 
 fn undefined(name: &str) -> String {

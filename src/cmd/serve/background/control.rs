@@ -37,9 +37,7 @@ const NOT_RUNNING: Exit = Exit::Status(3);
 /// Returns `None` if the first argument is none of these commands.
 pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
     let name = args.first()?.to_str()?;
-    let mut command = help::control_commands()
-        .into_iter()
-        .find(|it| it.get_name() == name || it.get_all_aliases().any(|alias| alias == name))?;
+    let mut command = help::control_command(name)?;
     if name == "inspect" {
         command = command.mut_arg("write-out", |format| format.default_value("json"));
     }

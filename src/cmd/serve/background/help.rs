@@ -142,6 +142,13 @@ pub(in crate::cmd::serve) fn control_commands() -> [Command; 7] {
     ]
 }
 
+/// Finds one of the [`control_commands`] by its name or an alias.
+pub(in crate::cmd::serve) fn control_command(name: &str) -> Option<Command> {
+    control_commands()
+        .into_iter()
+        .find(|it| it.get_name() == name || it.get_all_aliases().any(|alias| alias == name))
+}
+
 fn control(name: &'static str, about: &'static str) -> Command {
     described(name, about).args([
         instance().conflicts_with_all(["data-dir", "name", "config-file"]),
