@@ -159,7 +159,8 @@ fn check_current(values: &Values, record: &Record) -> Result<(), Error> {
     let reason = match (&record.input_version, input_version(values)) {
         (Some(loaded), Some(current)) if !is_stream(&input) => match *loaded == current {
             true => return Ok(()),
-            false => "has changed since",
+            // The version includes the ctime, which `chmod` also sets.
+            false => "may have changed since",
         },
         // Nothing shows that a pipe or a URL still has the same data.
         _ => "can have other data by now",

@@ -124,7 +124,7 @@ fn input_is_neither_read_nor_locked_after_the_start() {
             ekctl get --prefix / --keys-only | grep -c old
             ekd stop; mv saved old; mv saved.db old.db
         done"#;
-    let outcome = super::background::run(script).warns("which has changed since");
+    let outcome = super::background::run(script).warns("which may have changed since");
     assert_eq!(outcome.ok(), "old-317\n1\n500\n".repeat(3));
 }
 
