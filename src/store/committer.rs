@@ -230,7 +230,7 @@ impl Committer {
             let (links, next) = history.up_to(position, at);
             drop(history);
             for link in links {
-                dead.extend(link.previous().map(|(row, _)| row));
+                dead.extend(link.previous_row());
                 if link.row().tombstone && link.row().main < at {
                     dead.push(link.row());
                 }

@@ -15,6 +15,11 @@
 //! A key's first put has no link, so a key that was written once uses no memory here. Every
 //! tombstone has a link. Links are immutable and are stored in chunks. Compaction drops the oldest
 //! chunks. Readers must hold the history's `RwLock` only briefly, because they block the writer.
+//!
+//! Each link also has a jump to an older link of its key. A jump of level `n` goes back
+//! `2^(n+1) - 1` links, and two adjacent jumps of one level merge into the next level. These are
+//! Myers's skew-binary jump pointers. An append reads at most two links, and a lookup takes
+//! logarithmic time.
 
 use std::collections::VecDeque;
 
@@ -37,7 +42,11 @@ impl RowId {
 pub(super) struct Link {
     main: i64,
     previous_main: i64,
-    previous_link: u64,
+    /// The distance to the previous row's link, or 0 if that row has none.
+    previous_distance: u32,
+    /// The jump's distance above [`LEVEL_BITS`], and its level in them. This is 0 for level 0,
+    /// which leads to the previous link.
+    jump: u32,
     /// The sub revision, with the tombstone flag in bit 31.
     sub: u32,
     previous_sub: u32,
@@ -46,6 +55,11 @@ pub(super) struct Link {
 const TOMBSTONE: u32 = 1 << 31;
 /// The value of `previous_main` if the key has no previous row.
 const NO_PREVIOUS: i64 = i64::MIN;
+/// The distance to a link that is at least 128 GiB of links away. It counts as compacted.
+const TOO_FAR: u32 = u32::MAX;
+/// A position that no link has, and that is not [`Entry::NO_LINK`].
+const DROPPED: u64 = Entry::NO_LINK - 1;
+const LEVEL_BITS: u32 = 5;
 
 fn pack(row: RowId) -> u32 {
     row.sub | if row.tombstone { TOMBSTONE } else { 0 }
@@ -56,21 +70,45 @@ fn unpack(main: i64, sub: u32) -> RowId {
 }
 
 impl Link {
-    /// Creates the link for `row`. `previous` is the key's previous row and its link position.
-    pub(super) fn new(row: RowId, previous: Option<(RowId, u64)>) -> Self {
-        let (previous_main, previous_sub, previous_link) = previous
-            .map_or((NO_PREVIOUS, 0, Entry::NO_LINK), |(row, link)| (row.main, pack(row), link));
-        Self { main: row.main, sub: pack(row), previous_main, previous_sub, previous_link }
+    /// Creates the link for `row`, with a jump of level 0. `previous` is the key's previous row and
+    /// its link position.
+    pub(super) fn new(position: u64, row: RowId, previous: Option<(RowId, u64)>) -> Self {
+        let (previous_main, previous_sub) =
+            previous.map_or((NO_PREVIOUS, 0), |(row, _)| (row.main, pack(row)));
+        let previous_distance = match previous {
+            None | Some((_, Entry::NO_LINK)) => 0,
+            Some((_, link)) => u32::try_from(position - link).unwrap_or(TOO_FAR),
+        };
+        let (main, sub) = (row.main, pack(row));
+        Self { main, sub, previous_main, previous_sub, previous_distance, jump: 0 }
     }
 
     pub(super) fn row(&self) -> RowId {
         unpack(self.main, self.sub)
     }
 
-    /// Returns the previous row of the key, and the position of that row's link.
-    pub(super) fn previous(&self) -> Option<(RowId, u64)> {
-        let row = unpack(self.previous_main, self.previous_sub);
-        (self.previous_main != NO_PREVIOUS).then_some((row, self.previous_link))
+    pub(super) fn previous_row(&self) -> Option<RowId> {
+        (self.previous_main != NO_PREVIOUS).then(|| unpack(self.previous_main, self.previous_sub))
+    }
+
+    /// Returns the position of the previous row's link. `position` is that of this link.
+    pub(super) fn previous_link(&self, position: u64) -> u64 {
+        match self.previous_distance {
+            0 => Entry::NO_LINK,
+            TOO_FAR => DROPPED,
+            distance => position - u64::from(distance),
+        }
+    }
+
+    fn jump_level(&self) -> u32 {
+        self.jump & ((1 << LEVEL_BITS) - 1)
+    }
+
+    fn jump_target(&self, position: u64) -> u64 {
+        match self.jump >> LEVEL_BITS {
+            0 => self.previous_link(position),
+            distance => position - u64::from(distance),
+        }
     }
 }
 
@@ -99,9 +137,26 @@ impl History {
         Self { chunks: (0..len).step_by(LINKS_PER_CHUNK).map(chunk).collect(), first: 0 }
     }
 
-    pub(super) fn set(&mut self, position: u64, link: Link) {
+    /// Sets a blank link. The links of one key must be set from the oldest to the newest.
+    pub(super) fn set(&mut self, position: u64, row: RowId, previous: Option<(RowId, u64)>) {
         let at = (position - self.first) as usize;
-        self.chunks[at / LINKS_PER_CHUNK][at % LINKS_PER_CHUNK] = link;
+        self.chunks[at / LINKS_PER_CHUNK][at % LINKS_PER_CHUNK] =
+            self.new_link(position, row, previous);
+    }
+
+    fn new_link(&self, position: u64, row: RowId, previous: Option<(RowId, u64)>) -> Link {
+        let link = Link::new(position, row, previous);
+        let jump = self.merged_jump(position, link.previous_link(position));
+        Link { jump: jump.unwrap_or(0), ..link }
+    }
+
+    /// Returns the jump over the two jumps that start at `previous`, if they have the same level.
+    fn merged_jump(&self, position: u64, previous: u64) -> Option<u32> {
+        let first = self.get(previous)?;
+        let middle = first.jump_target(previous);
+        let second = self.get(middle).filter(|link| link.jump_level() == first.jump_level())?;
+        let distance = u32::try_from(position.checked_sub(second.jump_target(middle))?).ok()?;
+        Some(distance.checked_mul(1 << LEVEL_BITS)? | (first.jump_level() + 1))
     }
 
     /// Appends a link from `row` to the `previous` row of its key, and returns the link's position.
@@ -114,7 +169,8 @@ impl History {
             }));
         }
         let position = self.end();
-        self.chunks.back_mut().expect("pushed above").push(Link::new(row, previous));
+        let link = self.new_link(position, row, previous);
+        self.chunks.back_mut().expect("pushed above").push(link);
         position
     }
 
@@ -130,18 +186,28 @@ impl History {
 
     /// Follows a key's links from its `newest` row to the newest row at or before revision `at`.
     pub(super) fn at(&self, newest: &Entry, at: i64) -> Lookup {
-        let (mut row, mut link) = (RowId::of(newest), newest.link);
-        while row.main > at {
-            if link == Entry::NO_LINK {
-                return Lookup::Absent;
-            }
-            let Some(found) = self.get(link) else { return Lookup::Compacted };
-            match found.previous() {
-                Some(previous) => (row, link) = previous,
-                None => return Lookup::Absent,
-            }
+        if newest.modified <= at {
+            return Lookup::Row(RowId::of(newest));
         }
-        Lookup::Row(row)
+        let next = match self.path(newest.link, at).last() {
+            None => newest.link,
+            Some((position, link)) => match link.previous_row() {
+                Some(row) if row.main <= at => return Lookup::Row(row),
+                _ => link.previous_link(position),
+            },
+        };
+        if next == Entry::NO_LINK { Lookup::Absent } else { Lookup::Compacted }
+    }
+
+    /// Returns the steps from the link at `start` to the key's oldest link after revision `at`.
+    fn path(&self, start: u64, at: i64) -> impl Iterator<Item = (u64, &Link)> {
+        let later = move |position| Some((position, self.get(position).filter(|it| it.main > at)?));
+        std::iter::successors(later(start), move |&(position, link)| {
+            if link.previous_main <= at {
+                return None;
+            }
+            later(link.jump_target(position)).or_else(|| later(link.previous_link(position)))
+        })
     }
 
     /// Returns the links for rows up to revision `main`, starting at position `from`.
@@ -210,5 +276,77 @@ mod tests {
         assert_eq!(history.at(&newest, 8999), Lookup::Row(row(8999, false)));
         assert_eq!(history.at(&newest, 5), Lookup::Compacted);
         assert_eq!(history.at(&newest, 19_000), Lookup::Row(row(19_000, true)));
+    }
+
+    /// The rows of one key, each with the position of its link.
+    type Rows = Vec<(RowId, u64)>;
+
+    fn append(history: &mut History, rows: &mut Rows, row: RowId) {
+        let link = match rows.last() {
+            None if !row.tombstone => Entry::NO_LINK,
+            previous => history.push(row, previous.copied()),
+        };
+        rows.push((row, link));
+    }
+
+    fn newest(rows: &Rows) -> Entry {
+        let (RowId { main, sub, tombstone }, link) = rows[rows.len() - 1];
+        Entry { modified: main, sub, tombstone, created: 1, version: 1, link }
+    }
+
+    #[test]
+    fn lookup_agrees_with_a_list_of_rows() {
+        for (seed, keys) in [(1, 1), (2, 3), (3, 40), (4, 3000)] {
+            let mut random = fastrand::Rng::with_seed(seed);
+            let (mut history, mut model) = (History::default(), vec![Rows::new(); keys]);
+            for main in 1..15_000 {
+                for sub in 0..random.u32(1..4) {
+                    let row = RowId { main, sub, tombstone: random.u8(..5) == 0 };
+                    let busiest = random.usize(1..=keys);
+                    append(&mut history, &mut model[random.usize(..busiest)], row);
+                }
+                if main % 4000 == 0 {
+                    history.drop_before(random.i64(main / 2..main));
+                }
+                let (rows, at) = (&model[random.usize(..keys)], random.i64(0..=main));
+                if rows.is_empty() {
+                    continue;
+                }
+                let (earlier, later) = rows.split_at(rows.partition_point(|it| it.0.main <= at));
+                let oldest_link = later.iter().map(|it| it.1).find(|it| *it != Entry::NO_LINK);
+                let expected = match earlier.last() {
+                    _ if oldest_link.is_some_and(|link| link < history.first) => Lookup::Compacted,
+                    Some((row, _)) => Lookup::Row(*row),
+                    None => Lookup::Absent,
+                };
+                assert_eq!(history.at(&newest(rows), at), expected, "seed {seed}, {at} of {main}");
+            }
+        }
+    }
+
+    #[test]
+    fn lookup_takes_logarithmic_steps_in_links_of_32_bytes() {
+        assert_eq!(size_of::<Link>(), 32);
+        let (mut history, mut rows) = (History::default(), Rows::new());
+        for main in 1..=130_000 {
+            append(&mut history, &mut rows, row(main, main % 3 == 0));
+            if main == 40_000 {
+                history.drop_before(30_000);
+            }
+        }
+        for at in (0..130_000).step_by(7) {
+            let steps = history.path(newest(&rows).link, at).count();
+            assert!(steps <= 3 * 17, "{steps} steps to revision {at}");
+        }
+    }
+
+    #[test]
+    fn distant_links_do_not_wrap() {
+        let (mut history, mut rows) = (History::default(), Rows::new());
+        (1..10).for_each(|main| append(&mut history, &mut rows, row(main, false)));
+        history = History { first: 1 << 32, ..History::default() };
+        (10..30).for_each(|main| append(&mut history, &mut rows, row(main, false)));
+        assert_eq!(history.at(&newest(&rows), 9), Lookup::Row(row(9, false)));
+        assert_eq!(history.at(&newest(&rows), 8), Lookup::Compacted);
     }
 }

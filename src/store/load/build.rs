@@ -42,8 +42,9 @@ pub(super) fn build(stripes: Vec<Stripe>) -> KeySpace {
     let (mut leaves, mut leased) = (Vec::new(), Vec::new());
     for partition in partitions {
         for (ordinal, link) in partition.links {
-            let previous_row = link.previous().map(|(row, ordinal)| (row, relink(ordinal)));
-            history.set(relink(ordinal), Link::new(link.row(), previous_row));
+            let previous =
+                link.previous_row().map(|row| (row, relink(link.previous_link(ordinal))));
+            history.set(relink(ordinal), link.row(), previous);
         }
         leaves.push(partition.leaves);
         leased.extend(partition.leased);
@@ -77,7 +78,8 @@ impl Partition {
         let mut previous = None;
         while let Some(record) = records.next() {
             let entry = next_entry(previous.take(), &record, |previous_row| {
-                partition.links.push((record.ordinal, Link::new(record.row, previous_row)));
+                let link = Link::new(record.ordinal, record.row, previous_row);
+                partition.links.push((record.ordinal, link));
                 record.ordinal
             });
             if records.peek().is_some_and(|next| next.key == record.key) {
