@@ -30,6 +30,14 @@ fn cost_of(hash: &[u8]) -> Option<u32> {
     str::from_utf8(hash).ok()?.split('$').nth(2)?.parse().ok()
 }
 
+fn check_length(password: &str) -> Result<(), Refused> {
+    if password.len() > MAX_PASSWORD_BYTES { Err(texts::PASSWORD_TOO_LONG) } else { Ok(()) }
+}
+
+fn encoded_hash(password: &str, cost: u32) -> Result<String, Refused> {
+    Ok(BASE64_STANDARD.encode(hash_password(password.as_bytes(), cost).map_err(Refused::unknown)?))
+}
+
 pub(crate) struct Passwords {
     cost: u32,
     logins: Queue,
@@ -49,13 +57,15 @@ impl Passwords {
 
     /// Hashes a new password and encodes the hash for a WAL entry.
     pub(crate) async fn hash(&self, password: &str) -> Result<String, Refused> {
-        if password.len() > MAX_PASSWORD_BYTES {
-            return Err(texts::PASSWORD_TOO_LONG);
-        }
+        check_length(password)?;
         let (password, cost) = (password.to_owned(), self.cost);
-        let hash =
-            self.changes.run(cost, None, move || hash_password(password.as_bytes(), cost)).await?;
-        Ok(BASE64_STANDARD.encode(hash.map_err(Refused::unknown)?))
+        self.changes.run(cost, None, move || encoded_hash(&password, cost)).await?
+    }
+
+    /// Like [`Self::hash`], but blocks the calling thread and bypasses the queue.
+    pub(crate) fn hash_blocking(&self, password: &str) -> Result<String, Refused> {
+        check_length(password)?;
+        encoded_hash(password, self.cost)
     }
 
     pub(crate) async fn verify(

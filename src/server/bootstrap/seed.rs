@@ -5,6 +5,7 @@
 
 use std::fs::{self, File};
 use std::io;
+use std::iter;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -15,13 +16,14 @@ use super::start::start;
 use crate::data_dir::layout;
 use crate::disk::{self, AtomicFile, Storage, parent_of};
 use crate::key_file::seed::{self, Password, Role, Seed, User};
+use crate::os::parallel;
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb as pb;
 use crate::server::auth::random_secret;
 use crate::server::blocking::block_on;
 use crate::server::bootstrap::error::Error;
 use crate::server::error::{Refused, texts};
-use crate::server::node::Node;
+use crate::server::node::{Enqueued, Node};
 use crate::server::options::Options;
 use crate::server::write::propose::WriteRequest;
 use crate::server::write::validate;
@@ -192,11 +194,25 @@ async fn apply(node: &Node, seed: &Seed) -> Result<(), seed::Error> {
     for batch in seed.keys.chunks(BATCH) {
         try_join_all(batch.iter().map(|(line, put)| put_key(node, *line, put))).await?;
     }
+    let mut changes = Vec::new();
     for role in &seed.roles {
-        add_role(node, role).await.map_err(rejected(role.line, "the role"))?;
+        changes.extend(role_changes(role).map(|it| (role.line, "the role", it)));
     }
-    for user in &seed.users {
-        add_user(node, user).await.map_err(rejected(user.line, "the user"))?;
+    let passwords = &node.auth().passwords;
+    let hash = |user: &User| user.password.text().map(|text| passwords.hash_blocking(text));
+    for (user, hash) in seed.users.iter().zip(parallel::map(&seed.users, hash)) {
+        let hash = hash.transpose().map_err(rejected(user.line, "the user"))?;
+        changes.extend(user_changes(user, hash).map(|it| (user.line, "the user", it)));
+    }
+    for batch in changes.chunks(BATCH) {
+        // A grant needs its user and its role, so the changes must enter the WAL in order.
+        let mut queued = Vec::new();
+        for (line, subject, change) in batch {
+            queued.push(enqueue(node, change.clone()).map_err(rejected(*line, subject))?);
+        }
+        for ((line, subject, _), queued) in batch.iter().zip(queued) {
+            node.outcome(queued).await.map_err(|error| rejected(*line, subject)(error.into()))?;
+        }
     }
     finish(node, seed.auth).await.map_err(rejected(None, "the seed"))
 }
@@ -218,33 +234,33 @@ async fn write(node: &Node, request: WriteRequest) -> Result<(), Refused> {
 }
 
 pub(super) async fn change(node: &Node, change: AuthChange) -> Result<(), Refused> {
-    node.propose_as(None, validate::auth_change(change)?.into_command()).await?;
+    node.outcome(enqueue(node, change)?).await?;
     Ok(())
 }
 
-async fn add_role(node: &Node, Role { name, permissions, .. }: &Role) -> Result<(), Refused> {
-    change(node, AuthChange::RoleAdd(pb::AuthRoleAddRequest { name: name.clone() })).await?;
-    for permission in permissions {
-        let name = name.clone();
-        let perm = Some(permission.clone());
-        let grant = pb::AuthRoleGrantPermissionRequest { name, perm };
-        change(node, AuthChange::RoleGrantPermission(grant)).await?;
-    }
-    Ok(())
+fn enqueue(node: &Node, change: AuthChange) -> Result<Enqueued, Refused> {
+    Ok(node.enqueue(None, validate::auth_change(change)?.into_command())?)
 }
 
-async fn add_user(node: &Node, user: &User) -> Result<(), Refused> {
-    let options = Some(UserAddOptions { no_password: user.password.text().is_none() });
-    let mut add = pb::AuthUserAddRequest { name: user.name.clone(), options, ..Default::default() };
-    if let Some(password) = user.password.text() {
-        add.hashed_password = node.auth().passwords.hash(password).await?;
-    }
-    change(node, AuthChange::UserAdd(add)).await?;
-    for role in &user.roles {
-        let grant = pb::AuthUserGrantRoleRequest { user: user.name.clone(), role: role.clone() };
-        change(node, AuthChange::UserGrantRole(grant)).await?;
-    }
-    Ok(())
+fn role_changes(Role { name, permissions, .. }: &Role) -> impl Iterator<Item = AuthChange> {
+    let grants = permissions.iter().map(|permission| pb::AuthRoleGrantPermissionRequest {
+        name: name.clone(),
+        perm: Some(permission.clone()),
+    });
+    let add = AuthChange::RoleAdd(pb::AuthRoleAddRequest { name: name.clone() });
+    iter::once(add).chain(grants.map(AuthChange::RoleGrantPermission))
+}
+
+fn user_changes(user: &User, hash: Option<String>) -> impl Iterator<Item = AuthChange> {
+    let add = pb::AuthUserAddRequest {
+        name: user.name.clone(),
+        options: Some(UserAddOptions { no_password: hash.is_none() }),
+        hashed_password: hash.unwrap_or_default(),
+        ..Default::default()
+    };
+    let grants = (user.roles.iter())
+        .map(|role| pb::AuthUserGrantRoleRequest { user: user.name.clone(), role: role.clone() });
+    iter::once(AuthChange::UserAdd(add)).chain(grants.map(AuthChange::UserGrantRole))
 }
 
 async fn finish(node: &Node, enable_auth: bool) -> Result<(), Refused> {

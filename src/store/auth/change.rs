@@ -4,7 +4,6 @@
 //! transaction as the consistent index.
 
 use std::fmt;
-use std::sync::Arc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
@@ -178,7 +177,7 @@ impl Edit<'_> {
 
     fn delete_user(&mut self, name: &str) -> Result<(), AuthError> {
         reject_if(self.state.enabled && name == ROOT, AuthError::InvalidManagement)?;
-        self.state.users.remove(name.as_bytes()).ok_or(AuthError::UserNotFound)?;
+        self.state.remove_user(name)?;
         self.writer.set(Bucket::AuthUsers, name, None);
         self.advance_revision();
         Ok(())
@@ -238,9 +237,9 @@ impl Edit<'_> {
 
     fn delete_role(&mut self, name: &str) -> Result<(), AuthError> {
         reject_if(self.state.enabled && name == ROOT, AuthError::InvalidManagement)?;
-        self.state.roles.remove(name.as_bytes()).ok_or(AuthError::RoleNotFound)?;
+        reject_if(!self.state.roles.remove_mut(name.as_bytes()), AuthError::RoleNotFound)?;
         self.writer.set(Bucket::AuthRoles, name, None);
-        for account in self.holders(name) {
+        for account in self.state.holders(name) {
             self.store_user(without_role(&account, name), account.password_set_at);
         }
         self.advance_revision();
@@ -286,10 +285,6 @@ impl Edit<'_> {
         Ok(())
     }
 
-    fn holders(&self, role: &str) -> Vec<Arc<Account>> {
-        self.state.users.values().filter(|account| account.has_role(role)).cloned().collect()
-    }
-
     fn advance_revision(&mut self) -> u64 {
         let revision = self.state.revision.saturating_add(1);
         self.state.revision = revision;
@@ -310,8 +305,8 @@ impl Edit<'_> {
     fn store_role(&mut self, name: &str, key_permission: Vec<Permission>) {
         let role = Role { name: name.to_owned().into(), key_permission };
         self.writer.set(Bucket::AuthRoles, name, Some(role.encode_to_vec()));
-        self.state.roles.insert(role.name.clone(), Arc::new(role));
-        for account in self.holders(name) {
+        self.state.roles.insert_mut(role.name.clone(), role);
+        for account in self.state.holders(name) {
             self.state.index_user(account.record.clone(), account.password_set_at);
         }
     }

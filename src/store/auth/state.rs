@@ -1,10 +1,11 @@
 //! Users and roles in memory, loaded from the `auth`, `authUsers` and `authRoles` buckets.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use rpds::{RedBlackTreeMapSync, RedBlackTreeSetSync};
 
 use super::error::AuthError;
 use super::key_set::KeySet;
@@ -16,15 +17,20 @@ use crate::store::{Error, KeyRange, load};
 /// The name of both the administrator and the role that permits everything.
 pub(crate) const ROOT: &str = "root";
 
-/// The auth state as of one WAL entry. Clones share the records.
+/// The auth state as of one WAL entry.
+///
+/// The server publishes a clone after each change. Clones share their trees, so a change copies
+/// only the paths to its records.
 #[derive(Clone)]
 pub(crate) struct AuthState {
     pub(super) enabled: bool,
     pub(super) revision: u64,
     /// The auth revision at which auth was last disabled. Not persisted, so it is 0 after a load.
     pub(super) disabled_at: u64,
-    pub(super) users: BTreeMap<Bytes, Arc<Account>>,
-    pub(super) roles: BTreeMap<Bytes, Arc<Role>>,
+    pub(super) users: RedBlackTreeMapSync<Bytes, Arc<Account>>,
+    pub(super) roles: RedBlackTreeMapSync<Bytes, Role>,
+    /// The name of each granted role, paired with the name of each user that has it.
+    grants: RedBlackTreeSetSync<(String, Bytes)>,
 }
 
 /// A user, with the permissions of all its roles merged.
@@ -55,8 +61,8 @@ impl Account {
 impl Default for AuthState {
     /// The state of a new cluster.
     fn default() -> Self {
-        let (users, roles) = (BTreeMap::new(), BTreeMap::new());
-        Self { enabled: false, revision: 1, disabled_at: 0, users, roles }
+        let (users, roles, grants) = Default::default();
+        Self { enabled: false, revision: 1, disabled_at: 0, users, roles, grants }
     }
 }
 
@@ -91,7 +97,7 @@ impl AuthState {
                 match load::decode(tx, bucket, key, value) {
                     Ok(Row::AuthRevision(revision)) => state.revision = revision.max(1),
                     Ok(Row::Role(role)) => {
-                        state.roles.insert(name.clone(), Arc::new(Role { name, ..role }));
+                        state.roles.insert_mut(name.clone(), Role { name, ..role });
                     }
                     Ok(Row::User(user)) => state.index_user(User { name, ..user }, 0),
                     Ok(_) => {}
@@ -120,7 +126,34 @@ impl AuthState {
         let readable = keys_for(permission::Type::Read);
         let writable = keys_for(permission::Type::Write);
         let name = record.name.clone();
-        self.users.insert(name, Arc::new(Account { record, password_set_at, readable, writable }));
+        let previous = self.users.get(&name).cloned();
+        self.update_grants(&name, previous.as_ref().map_or(&[], |it| it.roles()), &record.roles);
+        let account = Account { record, password_set_at, readable, writable };
+        self.users.insert_mut(name, Arc::new(account));
+    }
+
+    pub(super) fn remove_user(&mut self, name: &str) -> Result<(), AuthError> {
+        let account = self.users.get(name.as_bytes()).cloned().ok_or(AuthError::UserNotFound)?;
+        self.update_grants(&account.record.name, account.roles(), &[]);
+        self.users.remove_mut(name.as_bytes());
+        Ok(())
+    }
+
+    fn update_grants(&mut self, user: &Bytes, old: &[String], new: &[String]) {
+        let [old, new] = [old, new].map(BTreeSet::from_iter);
+        for &role in old.difference(&new) {
+            self.grants.remove_mut(&(role.clone(), user.clone()));
+        }
+        for &role in new.difference(&old) {
+            self.grants.insert_mut((role.clone(), user.clone()));
+        }
+    }
+
+    /// Returns the users that have `role`.
+    pub(super) fn holders(&self, role: &str) -> Vec<Arc<Account>> {
+        let grants = self.grants.range((role.to_owned(), Bytes::new())..);
+        let grants = grants.take_while(|(granted, _)| granted == role);
+        grants.filter_map(|(_, user)| self.users.get(user).cloned()).collect()
     }
 
     pub(crate) fn enabled(&self) -> bool {
@@ -137,7 +170,7 @@ impl AuthState {
     }
 
     pub(crate) fn role(&self, name: &str) -> Result<&Role, AuthError> {
-        self.roles.get(name.as_bytes()).map(Arc::as_ref).ok_or(AuthError::RoleNotFound)
+        self.roles.get(name.as_bytes()).ok_or(AuthError::RoleNotFound)
     }
 
     pub(crate) fn user_names(&self) -> Vec<String> {
@@ -154,5 +187,39 @@ impl AuthState {
     pub(crate) fn login_is_valid(&self, user: &str, revision: u64) -> bool {
         self.disabled_at <= revision
             && self.user(user).is_ok_and(|account| account.password_set_at <= revision)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::*;
+
+    #[test]
+    fn holders_agree_with_a_scan_of_all_users_in_every_clone() {
+        const ROLES: [&str; 4] = ["a", "a/", "ab", ROOT];
+        let mut random = fastrand::Rng::with_seed(1);
+        let (mut state, mut model) = (AuthState::default(), BTreeMap::new());
+        let mut published = Vec::new();
+        for _ in 0..500 {
+            let name = format!("u{}", random.u8(..12));
+            if random.u8(..4) == 0 {
+                assert_eq!(state.remove_user(&name).is_ok(), model.remove(&name).is_some());
+            } else {
+                let role = |_| ROLES[random.usize(..ROLES.len())].to_owned();
+                let roles: Vec<_> = (0..published.len() % 4).map(role).collect();
+                model.insert(name.clone(), roles.clone());
+                state.index_user(User { name: name.into(), roles, ..User::default() }, 0);
+            }
+            published.push((state.clone(), model.clone()));
+        }
+        for (state, model) in published {
+            for role in ROLES {
+                let expected = model.iter().filter(|(_, roles)| roles.iter().any(|it| it == role));
+                let found = state.holders(role).into_iter().map(|it| it.record.name.clone());
+                assert!(found.eq(expected.map(|(name, _)| name.clone())), "{role} in {model:?}");
+            }
+        }
     }
 }

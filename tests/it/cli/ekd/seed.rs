@@ -215,3 +215,17 @@ fn seed_that_is_not_loaded_does_not_replace_the_generated_password() {
     run(dir.path(), "--auto-auth --data-dir=d", "true");
     assert_eq!(run(dir.path(), "--seed=seed --data-dir=d", "ekctl user list"), "root\n");
 }
+
+#[test]
+fn accounts_of_several_batches_keep_their_grants() {
+    let role = |n| format!("  r{n}: [{{access: read, key: a{n}}}, {{access: write, key: b{n}}}]\n");
+    let user = |n| format!("  u{n}: {{no-password: true, roles: [r{n}, r{}]}}\n", (n + 1) % 300);
+    let (roles, users): (String, String) = (0..300).map(|n| (role(n), user(n))).unzip();
+    let dir = with_seed(format!("roles:\n{roles}users:\n{users}"));
+    let script = "ekctl auth apply seed --dry-run -w ndjson 2>/dev/null
+        ekctl role delete r0; ekctl user get u299; ekctl user get u0; ekctl user get u1";
+    assert_eq!(
+        run(dir.path(), "--seed seed", script),
+        "Role r0 deleted\nUser: u299\nRoles: r299\nUser: u0\nRoles: r1\nUser: u1\nRoles: r1 r2\n"
+    );
+}
