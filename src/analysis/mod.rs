@@ -49,7 +49,7 @@ pub(crate) use source::{
     Deletion, Deletions, Fetch, KeyHistory, PastValue, Predicate, Recent, Source, SourceError,
     Stream,
 };
-pub(crate) use tree::KeyTree;
+pub(crate) use tree::{KeyNode, KeyTree};
 pub(crate) use treemap::{TreeNode, prefix_tree};
 pub(crate) use undelete::{Choice, undelete};
 pub(crate) use usage::{LargeKey, Usage, UsageCounter, UsageSummary, live_usage};

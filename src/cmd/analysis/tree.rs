@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
-use crate::analysis::{Fetch, KeyTree, Scope, Selector, Source, SourceError};
+use crate::analysis::{Fetch, KeyNode, KeyTree, Scope, Selector, Source, SourceError};
 use crate::cmd::output::{Color, OutputOptions, Show, json, printable_bytes};
 use crate::cmd::selection::{Coverage, Positional, SelectorArgs};
 use crate::cmd::{Mode, Progress};
@@ -32,8 +32,7 @@ pub(crate) struct TreeFlags {
 
 #[derive(Debug)]
 pub(crate) struct Tree {
-    name: Vec<u8>,
-    root: KeyTree,
+    keys: KeyTree,
     count: bool,
 }
 
@@ -65,7 +64,7 @@ impl TreeFlags {
         };
         let depth = if self.depth == 0 { usize::MAX } else { self.depth };
         let delimiter = self.delimiter.as_bytes();
-        let mut root = KeyTree::default();
+        let mut keys = KeyTree::new(&name);
         let progress = Progress::start(Mode::Native, "reading keys");
         let coverage = Coverage::new(selector);
         for pair in
@@ -76,59 +75,62 @@ impl TreeFlags {
             let rest = key.get(name.len()..).unwrap_or_default();
             // The delimiter that completes the prefix is not a level: `/app` lists as deep as `/app/`.
             let completes_prefix = rest.starts_with(delimiter) && !name.ends_with(delimiter);
-            root.add(rest, delimiter, depth.saturating_add(completes_prefix.into()));
+            keys.add(rest, delimiter, depth.saturating_add(completes_prefix.into()));
         }
         drop(progress);
         coverage.warn();
-        Ok(Tree { name, root, count: self.count })
+        Ok(Tree { keys, count: self.count })
     }
 }
 
-impl KeyTree {
+impl Tree {
     /// `before` has the lines that lead to the levels above.
-    fn draw(&self, before: &str, count: bool, out: &mut dyn Write) -> io::Result<()> {
-        let last = self.children.len();
-        for (at, (name, child)) in self.children.iter().enumerate() {
-            let (branch, below) =
-                if at + 1 == last { ("└── ", "    ") } else { ("├── ", "│   ") };
-            writeln!(out, "{before}{branch}{}", child.label(name, count))?;
-            child.draw(&format!("{before}{below}"), count, out)?;
+    fn draw(&self, node: KeyNode<'_>, before: &str, out: &mut dyn Write) -> io::Result<()> {
+        let mut children = node.children().peekable();
+        while let Some(child) = children.next() {
+            let (branch, below) = if children.peek().is_none() {
+                ("└── ", "    ")
+            } else {
+                ("├── ", "│   ")
+            };
+            writeln!(out, "{before}{branch}{}", self.label(child))?;
+            self.draw(child, &format!("{before}{below}"), out)?;
         }
         Ok(())
     }
 
-    fn label(&self, name: &[u8], count: bool) -> String {
-        let name = printable_bytes(name);
-        if self.is_key && self.keys <= 1 {
+    fn label(&self, node: KeyNode<'_>) -> String {
+        // Only the root can have an empty name.
+        let name = printable_bytes(if node.name().is_empty() { b"." } else { node.name() });
+        if node.is_key() && node.keys() <= 1 {
             return name;
         }
         let name = Color::Name.paint(name);
-        if count { format!("{name} ({})", self.keys) } else { name.to_string() }
+        if self.count { format!("{name} ({})", node.keys()) } else { name.to_string() }
     }
+}
 
-    fn json(&self, name: &[u8], out: &mut dyn Write) -> io::Result<()> {
-        json::object(out, |object| {
-            match std::str::from_utf8(name) {
-                Ok(name) => object.always_text("name", name)?,
-                Err(_) => object.bytes("name_b64", name)?,
-            }
-            object.value("keys", self.keys)?;
-            object.flag("key", self.is_key)?;
-            let children: Vec<_> = self.children.iter().collect();
-            object.list("children", &children, |out, (name, child)| child.json(name, out))
-        })
-    }
+fn write_json(node: KeyNode<'_>, out: &mut dyn Write) -> io::Result<()> {
+    json::object(out, |object| {
+        match std::str::from_utf8(node.name()) {
+            Ok(name) => object.always_text("name", name)?,
+            Err(_) => object.bytes("name_b64", node.name())?,
+        }
+        object.value("keys", node.keys())?;
+        object.flag("key", node.is_key())?;
+        let children: Vec<_> = node.children().collect();
+        object.list("children", &children, |out, child| write_json(*child, out))
+    })
 }
 
 impl Show for Tree {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        let name = if self.name.is_empty() { &b"."[..] } else { &self.name };
-        writeln!(out, "{}", self.root.label(name, self.count))?;
-        self.root.draw("", self.count, out)
+        writeln!(out, "{}", self.label(self.keys.root()))?;
+        self.draw(self.keys.root(), "", out)
     }
 
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        self.root.json(&self.name, out)
+        write_json(self.keys.root(), out)
     }
 }
 
@@ -138,11 +140,11 @@ mod tests {
     use crate::cmd::output::Format;
 
     fn drawn(keys: &[&str], depth: usize, count: bool) -> String {
-        let mut root = KeyTree::default();
+        let mut root = KeyTree::new(b"/r/");
         for key in keys {
             root.add(key.as_bytes(), b"/", depth);
         }
-        let tree = Tree { name: b"/r/".to_vec(), root, count };
+        let tree = Tree { keys: root, count };
         let mut out = Vec::new();
         tree.simple(&OutputOptions::of(Format::Simple), &mut out).unwrap();
         String::from_utf8(out).unwrap()
@@ -166,12 +168,12 @@ mod tests {
 
     #[test]
     fn different_names_are_shown_as_such() {
-        let keys: [&[u8]; 4] = [b"\xff", b"\\xff", b"\n", b"\\n"];
-        let mut root = KeyTree::default();
+        let keys: [&[u8]; 4] = [b"\n", b"\\n", b"\\xff", b"\xff"];
+        let mut root = KeyTree::new(b"/");
         for key in keys {
             root.add(key, b"/", usize::MAX);
         }
-        let tree = Tree { name: b"/".to_vec(), root, count: false };
+        let tree = Tree { keys: root, count: false };
         let mut drawn = Vec::new();
         let mut json = Vec::new();
         tree.simple(&OutputOptions::of(Format::Simple), &mut drawn).unwrap();
@@ -188,10 +190,10 @@ mod tests {
 
     #[test]
     fn a_deep_key_is_no_deep_recursion() {
-        let mut root = KeyTree::default();
+        let mut root = KeyTree::new(b"/r/");
         root.add("a/".repeat(100_000).as_bytes(), b"/", usize::MAX);
-        assert_eq!(root.keys, 1);
-        let tree = Tree { name: b"/r/".to_vec(), root, count: false };
+        assert_eq!(root.root().keys(), 1);
+        let tree = Tree { keys: root, count: false };
         let output = OutputOptions::of(Format::Json);
         tree.simple(&output, &mut io::sink()).unwrap();
         tree.json(&output, &mut io::sink()).unwrap();
