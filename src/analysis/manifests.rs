@@ -4,9 +4,10 @@
 //! dependencies. Only the manifests stay in memory.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::{Mutex, PoisonError};
 
 use super::audit::NOT_AN_OBJECT;
-use super::{Fetch, ObjectFilter, OnProgress, Selector, Source, SourceError};
+use super::{Fetch, ObjectFilter, OnProgress, Selector, Source, SourceError, map_pairs};
 use crate::kubernetes::manifest::{
     Object, Omission, Owners, clean, convert_built_in, convert_custom, is_runtime_state,
 };
@@ -23,6 +24,8 @@ pub(crate) struct Manifest {
     pub(crate) is_selected: bool,
     /// Whether another manifest needs this one.
     pub(crate) is_dependency: bool,
+    /// The size of the stored value.
+    pub(crate) stored_bytes: usize,
     key: Vec<u8>,
     /// The name of the object's CRD.
     definition: Option<String>,
@@ -61,24 +64,31 @@ pub(crate) struct Collector<'a> {
     pub(crate) progress: OnProgress<'a>,
 }
 
+/// The part of a [`Collector`] that its threads share.
+struct Reader<'a> {
+    selector: &'a Selector,
+    decoder: &'a Decoder,
+    skip_secrets: bool,
+}
+
 enum Reading {
     Decoded { object: Object, has_unknown_fields: bool },
     Omitted(Omission),
     Unreadable(String),
 }
 
+/// What becomes of one key.
+enum Outcome {
+    Manifest(Manifest),
+    Omitted { omission: Omission, resource: String, key: Vec<u8> },
+    Unreadable { key: Vec<u8>, error: String },
+}
+
 impl Collector<'_> {
     pub(crate) fn collect(&self) -> Result<Manifests, SourceError> {
-        let mut owners = Owners::default();
-        for pair in self.source.scan(self.selector, Fetch::Values, self.progress)? {
-            if let Reading::Decoded { object, .. } = self.read(&pair?) {
-                owners.add(&object);
-            }
-        }
+        let owners = self.find_owners()?;
         let mut result = Manifests::default();
-        for pair in self.source.scan(self.selector, Fetch::Values, self.progress)? {
-            self.add(&pair?, &owners, &mut result);
-        }
+        self.add(self.selector, &owners, &mut result)?;
         let root = self.selector.root();
         let keys: BTreeSet<_> =
             result.manifests.iter().flat_map(|manifest| manifest.dependencies(root)).collect();
@@ -93,9 +103,7 @@ impl Collector<'_> {
             let failed = |error| {
                 SourceError::other(format!("cannot read the dependencies ({missing}): {error}"))
             };
-            for pair in self.source.scan(&missing, Fetch::Values, self.progress).map_err(failed)? {
-                self.add(&pair.map_err(failed)?, &owners, &mut result);
-            }
+            self.add(&missing, &owners, &mut result).map_err(failed)?;
         }
         for manifest in &mut result.manifests {
             manifest.is_dependency = keys.contains(&manifest.key);
@@ -105,6 +113,51 @@ impl Collector<'_> {
         Ok(result)
     }
 
+    fn reader(&self) -> Reader<'_> {
+        Reader { selector: self.selector, decoder: self.decoder, skip_secrets: self.skip_secrets }
+    }
+
+    fn find_owners(&self) -> Result<Owners, SourceError> {
+        let owners = Mutex::new(Owners::default());
+        let pairs = self.source.scan(self.selector, Fetch::Values, self.progress)?;
+        let reader = self.reader();
+        let add = |pair, _: &mut Vec<u8>| {
+            if let Reading::Decoded { object, .. } = reader.read(&pair) {
+                owners.lock().unwrap_or_else(PoisonError::into_inner).add(&object);
+            }
+        };
+        map_pairs(pairs, add).try_for_each(|added| added.map(drop))?;
+        Ok(owners.into_inner().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    fn add(
+        &self,
+        keys: &Selector,
+        owners: &Owners,
+        result: &mut Manifests,
+    ) -> Result<(), SourceError> {
+        let (pairs, reader) =
+            (self.source.scan(keys, Fetch::Values, self.progress)?, self.reader());
+        for outcome in map_pairs(pairs, |pair, _| reader.convert(&pair, owners)) {
+            match outcome?.0 {
+                Outcome::Manifest(manifest) => result.manifests.push(manifest),
+                Outcome::Omitted { omission, resource, key } => {
+                    result
+                        .omitted
+                        .entry(omission)
+                        .or_default()
+                        .entry(resource)
+                        .or_default()
+                        .push(key);
+                }
+                Outcome::Unreadable { key, error } => result.unreadable.push((key, error)),
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Reader<'_> {
     fn read(&self, pair: &KeyValue) -> Reading {
         let Some(key) = self.selector.root().parse(&pair.key) else {
             return Reading::Omitted(Omission::Foreign);
@@ -135,24 +188,25 @@ impl Collector<'_> {
         }
     }
 
-    fn add(&self, pair: &KeyValue, owners: &Owners, result: &mut Manifests) {
+    fn convert(&self, pair: &KeyValue, owners: &Owners) -> Outcome {
         let key = pair.key.to_vec();
         let resource = self.selector.root().parse(&key).map_or("keys".to_owned(), |key| {
             let parts: Vec<_> = [key.resource].into_iter().chain(key.group).collect();
             String::from_utf8_lossy(&parts.join(&b'.')).into_owned()
         });
         let omission = match self.read(pair) {
-            Reading::Unreadable(error) => return result.unreadable.push((key, error)),
+            Reading::Unreadable(error) => return Outcome::Unreadable { key, error },
             Reading::Omitted(omission) => omission,
             Reading::Decoded { mut object, has_unknown_fields } => match owners.omission(&object) {
                 Some(omission) => omission,
                 None => {
                     let mut warnings = Vec::from_iter(convert_built_in(&mut object));
                     warnings.extend(clean(&mut object, has_unknown_fields));
-                    return result.manifests.push(Manifest {
+                    return Outcome::Manifest(Manifest {
                         definition: object.built_in_kind().is_empty().then_some(resource),
                         is_selected: self.selector.contains(&key),
                         is_dependency: false,
+                        stored_bytes: pair.value.len(),
                         object,
                         warnings,
                         key,
@@ -160,7 +214,7 @@ impl Collector<'_> {
                 }
             },
         };
-        result.omitted.entry(omission).or_default().entry(resource).or_default().push(key);
+        Outcome::Omitted { omission, resource, key }
     }
 }
 

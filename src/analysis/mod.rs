@@ -20,6 +20,7 @@ mod key_map;
 pub(crate) mod kubernetes_client;
 mod lease_space;
 pub(crate) mod manifests;
+mod pairs;
 mod ranking;
 mod scope;
 mod search_budget;
@@ -42,8 +43,10 @@ pub(crate) use grouping::{Group, Grouping};
 pub(crate) use hash_index::HashIndex;
 pub(crate) use key_map::{KeyList, KeyMap};
 pub(crate) use lease_space::LeaseSpace;
+pub(crate) use pairs::map_pairs;
 pub(crate) use ranking::Ranking;
 pub(crate) use scope::Scope;
+pub(crate) use search_budget::Limit;
 pub(crate) use selection::{ObjectFilter, Query, Selector};
 pub(crate) use source::{
     Deletion, Deletions, Fetch, KeyHistory, PastValue, Predicate, Recent, Source, SourceError,

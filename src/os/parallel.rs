@@ -2,7 +2,9 @@
 //!
 //! The calling thread does the work of any thread that cannot be spawned.
 
+use std::collections::VecDeque;
 use std::ops::Range;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::mpsc::{channel, sync_channel};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
@@ -62,6 +64,91 @@ where
     });
     results.sort_unstable_by_key(|(at, _)| *at);
     results.into_iter().map(|(_, result)| result).collect()
+}
+
+/// [`map_stream`] gives a thread about this many bytes of items at a time.
+const JOB_BYTES: usize = 16 << 10;
+/// [`map_stream`] reads at most about this many bytes of items ahead.
+const MAX_ROUND_BYTES: usize = 4 << 20;
+/// A round starts no further job once its output has this size.
+const MAX_OUTPUT_BYTES: usize = 16 << 20;
+/// The cost of an item in addition to its size, which bounds the number of empty items in a round.
+const ITEM_BYTES: usize = 128;
+
+/// Calls `work` on each item, on all cores, and yields its result and its output in order.
+///
+/// The calling thread reads the items in rounds of bounded `size`. The first round is one job, so a
+/// small input starts no thread, and a reader that stops early wastes little. An error of `items`
+/// follows the results of all earlier items, and ends the stream.
+pub(crate) fn map_stream<T: Send, R: Send, E>(
+    items: impl Iterator<Item = Result<T, E>>,
+    size: impl Fn(&T) -> usize,
+    work: impl Fn(T, &mut Vec<u8>) -> R + Sync,
+) -> impl Iterator<Item = Result<(R, Vec<u8>), E>> {
+    let mut input = Jobs { items: items.fuse(), queue: VecDeque::new(), error: None };
+    let mut round_bytes = JOB_BYTES;
+    let rounds = std::iter::from_fn(move || {
+        input.fill(round_bytes, &size);
+        round_bytes = MAX_ROUND_BYTES.min(round_bytes * 16);
+        if input.queue.is_empty() {
+            round_bytes = 0;
+            return input.error.take().map(|error| vec![Err(error)]);
+        }
+        Some(run_round(&mut input.queue, &work).map(Ok).collect())
+    });
+    rounds.flatten()
+}
+
+/// The items that [`map_stream`] has read, in jobs with their sizes.
+struct Jobs<I, T, E> {
+    items: I,
+    queue: VecDeque<(Vec<T>, usize)>,
+    error: Option<E>,
+}
+
+impl<I: Iterator<Item = Result<T, E>>, T, E> Jobs<I, T, E> {
+    /// Reads until the queue holds `bytes`, or the items end or fail.
+    fn fill(&mut self, bytes: usize, size: impl Fn(&T) -> usize) {
+        let mut queued: usize = self.queue.iter().map(|(_, size)| size).sum();
+        while queued < bytes && self.error.is_none() {
+            let item = match self.items.next() {
+                Some(Ok(item)) => item,
+                Some(Err(error)) => return self.error = Some(error),
+                None => return,
+            };
+            let size = size(&item) + ITEM_BYTES;
+            queued += size;
+            match self.queue.back_mut() {
+                Some((job, total)) if *total < JOB_BYTES => {
+                    job.push(item);
+                    *total += size;
+                }
+                _ => self.queue.push_back((vec![item], size)),
+            }
+        }
+    }
+}
+
+/// Removes and runs the first jobs: all of them, or as many as fill [`MAX_OUTPUT_BYTES`].
+fn run_round<T: Send, R: Send, W: Fn(T, &mut Vec<u8>) -> R + Sync>(
+    queue: &mut VecDeque<(Vec<T>, usize)>,
+    work: &W,
+) -> impl Iterator<Item = (R, Vec<u8>)> + use<T, R, W> {
+    let written = AtomicUsize::new(0);
+    let threads = if queue.len() > 1 { cores(usize::MAX) } else { 1 };
+    let jobs = (0..queue.len()).map(|_| {
+        let job = (written.load(Relaxed) < MAX_OUTPUT_BYTES).then(|| queue.pop_front());
+        job.flatten().unwrap_or_default().0
+    });
+    let run = |item| {
+        let mut output = Vec::new();
+        let result = work(item, &mut output);
+        if !output.is_empty() {
+            written.fetch_add(output.len(), Relaxed);
+        }
+        (result, output)
+    };
+    map_on(threads, jobs, |job| job.into_iter().map(run).collect::<Vec<_>>()).into_iter().flatten()
 }
 
 /// Passes a job's buffered output on, and leaves the buffer empty.
@@ -169,6 +256,43 @@ mod tests {
             assert!(output.into_iter().eq(expected), "{threads} threads");
             assert_eq!(ordered_output(100, threads, run, |_| Err(7), |_| Ok(())), Err(7));
         }
+    }
+
+    #[test]
+    fn stream_is_ordered_and_ends_at_the_first_error() {
+        for (length, size) in [(0, 0), (1, 0), (5000, 0), (5000, 3000), (40, 1 << 20)] {
+            let items = (0..length).map(Ok).chain([Err("first"), Ok(0), Err("second")]);
+            let work = |item: u32, output: &mut Vec<u8>| {
+                output.extend(item.to_be_bytes());
+                item
+            };
+            let expected = (0..length).map(|item: u32| Ok((item, item.to_be_bytes().to_vec())));
+            assert!(map_stream(items, |_| size, work).eq(expected.chain([Err("first")])));
+        }
+    }
+
+    #[test]
+    fn stream_bounds_its_input_and_its_output() {
+        const OUTPUT: usize = 1 << 20;
+        let (read, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
+        let items = std::iter::repeat_with(|| Ok::<_, ()>(read.fetch_add(1, Relaxed)));
+        let work = |item, output: &mut Vec<u8>| {
+            *output = vec![0; OUTPUT];
+            done.fetch_add(1, Relaxed);
+            item
+        };
+        for (taken, result) in map_stream(items, |_| JOB_BYTES, work).take(600).enumerate() {
+            assert_eq!(result.unwrap().0, taken);
+            assert!(read.load(Relaxed) - taken <= MAX_ROUND_BYTES / JOB_BYTES);
+            assert!(done.load(Relaxed) - taken <= MAX_OUTPUT_BYTES / OUTPUT + cores(usize::MAX));
+        }
+    }
+
+    #[test]
+    fn small_stream_stays_on_the_calling_thread() {
+        let work = |_, _: &mut Vec<u8>| thread::current().id();
+        let mut threads = map_stream((0..10).map(Ok::<_, ()>), |_| 1000, work);
+        assert!(threads.all(|it| it.unwrap().0 == thread::current().id()));
     }
 
     #[test]

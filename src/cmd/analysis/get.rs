@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use super::KubernetesPrinter;
 use super::deleted::{DeletedView, has_exact_keys, warn_compacted};
-use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source, SourceError, sort_and_limit};
+use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source, SourceError, Stream, sort_and_limit};
 use crate::cmd::output::{OutputOptions, RangeWriter, ShowError, write_count, write_note};
 use crate::cmd::selection::Coverage;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys, arrange};
@@ -49,47 +49,34 @@ impl Get<'_> {
             true => None,
             false => Some(RangeWriter::begin(self.output, Some(&self.header), out)?),
         };
-        let mut write = |mut pair: KeyValue| {
-            if request.keys_only {
-                pair.value = Bytes::new();
-            }
-            match (&mut writer, self.printer) {
-                (Some(writer), _) => writer.pairs(slice::from_ref(&pair), out),
-                (None, Some(printer)) if !request.count_only => printer.write_pair(&pair, out),
-                (None, _) => Ok(()),
-            }
-        };
         let mut count = 0;
         let mut passed = 0;
         let mut named = 0;
-        let mut unsorted = Vec::new();
-        for pair in pairs {
-            let pair = pair?;
+        let mut pairs: Stream<'_, KeyValue> = Box::new(pairs.filter(|pair| {
+            let Ok(pair) = pair else { return true };
             if !request.keys.contain(&pair.key) {
-                continue;
+                return false;
             }
             coverage.add(&pair.key);
             count += 1;
             named += usize::from(self.selector.names(&pair.key));
-            if request.created.contains(pair.create_revision)
-                && request.modified.contains(pair.mod_revision)
-            {
-                passed += 1;
-                if is_sorted {
-                    unsorted.push(pair);
-                } else if passed <= limit {
-                    write(pair)?;
-                }
-            }
+            let passes = request.created.contains(pair.create_revision)
+                && request.modified.contains(pair.mod_revision);
+            passed += i64::from(passes);
+            passes && (is_sorted || passed <= limit)
+        }));
+        if is_sorted {
+            let mut all: Vec<_> = pairs.collect::<Result<_, _>>()?;
+            sort_and_limit(&mut all, descending, limit, |a, b| match request.sort_by {
+                SortBy::Key => a.key.cmp(&b.key),
+                SortBy::Version => a.version.cmp(&b.version),
+                SortBy::Create => a.create_revision.cmp(&b.create_revision),
+                SortBy::Modified => a.mod_revision.cmp(&b.mod_revision),
+                SortBy::Value => a.value.cmp(&b.value),
+            });
+            pairs = Box::new(all.into_iter().map(Ok));
         }
-        sort_and_limit(&mut unsorted, descending, limit, |a, b| match request.sort_by {
-            SortBy::Key => a.key.cmp(&b.key),
-            SortBy::Version => a.version.cmp(&b.version),
-            SortBy::Create => a.create_revision.cmp(&b.create_revision),
-            SortBy::Modified => a.mod_revision.cmp(&b.mod_revision),
-            SortBy::Value => a.value.cmp(&b.value),
-        });
-        unsorted.into_iter().try_for_each(write)?;
+        self.write_pairs(pairs, writer.as_mut(), out)?;
         if let Some(writer) = writer {
             writer.end(passed > limit, count, out)?;
         } else if request.count_only {
@@ -104,6 +91,27 @@ impl Get<'_> {
         }
         let has_keys = if request.count_only { count > 0 } else { passed > 0 };
         Ok(has_keys && named == exact_keys)
+    }
+
+    /// Reads all pairs, and prints them with `writer` or the Kubernetes printer, if there is one.
+    fn write_pairs(
+        &self,
+        pairs: Stream<'_, KeyValue>,
+        writer: Option<&mut RangeWriter>,
+        out: &mut dyn Write,
+    ) -> Result<(), SourceError> {
+        let GetRequest { keys_only, count_only, .. } = *self.request;
+        let mut pairs = pairs.map(|pair| match pair {
+            Ok(pair) if keys_only => Ok(KeyValue { value: Bytes::new(), ..pair }),
+            other => other,
+        });
+        match (writer, self.printer) {
+            (Some(writer), _) => {
+                pairs.try_for_each(|pair| Ok(writer.pairs(slice::from_ref(&pair?), out)?))
+            }
+            (None, Some(printer)) if !count_only => printer.write_pairs(pairs, out),
+            (None, _) => pairs.try_for_each(|pair| pair.map(drop)),
+        }
     }
 
     /// Prints the deleted keys. Returns whether any was found, and every exact key.

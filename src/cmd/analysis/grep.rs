@@ -6,17 +6,20 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
+use bytes::Bytes;
 use serde_json::{Value, json};
 
 use super::tally::Tally;
 use super::{KubernetesArgs, SummaryFormat, check_revision, count, escape, load_decoder};
 use crate::analysis::json::member;
-use crate::analysis::{Fetch, Found, MatchOptions, Matcher, Selector, Source, SourceError};
+use crate::analysis::{
+    Fetch, Found, Limit, MatchOptions, Matcher, Selector, Source, SourceError, map_pairs,
+};
 use crate::cmd::output::{Color, color, escape_controls, warn, write_note};
 use crate::cmd::selection::{Coverage, SelectorArgs};
 use crate::cmd::{Exit, Mode, Progress};
 use crate::diagnostic::Diagnostic;
-use crate::kubernetes::Decoder;
+use crate::kubernetes::{DecodeError, Decoder};
 use crate::pb::mvccpb::KeyValue;
 
 pub(crate) const GREP_HELP: &str = "Prints KEY:LINE for each matching line of a value, or KEY if only the key matches. A Kubernetes \
@@ -148,6 +151,14 @@ impl GrepFlags {
             && self.after_context.or(self.before_context).or(self.context_lines).is_some()
     }
 
+    fn prints_keys(&self) -> bool {
+        !self.quiet && !self.count
+    }
+
+    fn prints_lines(&self) -> bool {
+        self.prints_keys() && !self.keys_only && !self.invert_match
+    }
+
     fn searches_only(&self, part: &str) -> bool {
         self.part.as_deref() == Some(part)
     }
@@ -162,10 +173,37 @@ pub(crate) struct Grep<'a> {
     decoder: Decoder,
 }
 
+/// When the values are tested.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Filter {
+    /// A file tests its values in place, and on several threads.
+    InSource,
+    AfterSource,
+}
+
+/// What the search of one pair has found, apart from its output.
+struct Searched {
+    key: Bytes,
+    /// The result of the test, unless the source has done it.
+    tested: Option<Verdict>,
+    /// Why the printed lines are incomplete.
+    limit: Option<Limit>,
+    has_hidden: bool,
+}
+
+/// What the test of one pair has found.
+struct Verdict {
+    is_listed: bool,
+    masked: bool,
+    error: Option<DecodeError>,
+    limit: Option<Limit>,
+}
+
 impl Grep<'_> {
     pub(crate) fn run(
         &self,
         source: &dyn Source,
+        filter: Filter,
         format: SummaryFormat,
         out: &mut dyn Write,
     ) -> Result<Exit, SourceError> {
@@ -174,40 +212,30 @@ impl Grep<'_> {
         let unfinished = Mutex::new(Tally::default());
         let masked = AtomicU64::new(0);
         let coverage = Coverage::new(&self.selector);
-        let add_unfinished = |found: &Found, key: &[u8]| {
-            if let Some(limit) = found.limit {
+        let add_unfinished = |limit: Option<Limit>, key: &[u8]| {
+            if let Some(limit) = limit {
                 unfinished.lock().unwrap_or_else(PoisonError::into_inner).add(limit, key);
             }
         };
-        let prints_keys = !flags.quiet && !flags.count;
-        let prints_lines = prints_keys && !flags.keys_only && !flags.invert_match;
-        let accepts = |key: &[u8], value: &[u8], _: i64| {
+        let record = |key: &[u8], verdict: Verdict| {
             coverage.add(key);
-            let found = self.matcher.find_first(&self.decoder, key, value);
-            // If the lines of a match are printed, that search reports its own limit.
-            if !found.is_match() {
-                add_unfinished(&found, key);
-            }
-            if let Some(error) = &found.error {
+            add_unfinished(verdict.limit, key);
+            if let Some(error) = &verdict.error {
                 unsearched.lock().unwrap_or_else(PoisonError::into_inner).add(error, key);
-            } else if found.masked {
+            } else if verdict.masked {
                 masked.fetch_add(1, Relaxed);
             }
-            // A value that was not searched is not known to lack a match.
-            if flags.invert_match {
-                !found.is_match() && found.error.is_none() && found.limit.is_none()
-            } else {
-                found.is_match()
-            }
+            verdict.is_listed
         };
+        let accepts = |key: &[u8], value: &[u8], _: i64| record(key, self.test(key, value));
         let progress = Progress::start_while_printing(Mode::Native, "searching");
         let update = |done, total| progress.update(done, total);
-        let needs_values = !flags.searches_only("keys");
-        let fetch = if needs_values { Fetch::Matching(&accepts) } else { Fetch::Keys };
-        let pairs = source.scan(&self.selector, fetch, &update)?;
-        let pairs = pairs.filter(|pair| {
-            needs_values || pair.as_ref().map_or(true, |pair| accepts(&pair.key, b"", 0))
-        });
+        let fetch = match filter {
+            _ if flags.searches_only("keys") => Fetch::Keys,
+            Filter::InSource => Fetch::Matching(&accepts),
+            Filter::AfterSource => Fetch::Values,
+        };
+        let is_tested = matches!(fetch, Fetch::Matching(_));
         let limit = flags.max_count.unwrap_or(if flags.quiet && flags.strict != Some(true) {
             1
         } else {
@@ -218,21 +246,28 @@ impl Grep<'_> {
             && io::stdout().is_terminal();
         let mut has_hidden = false;
         let mut keys = 0_u64;
-        for pair in pairs.take(limit) {
-            let pair = pair?;
-            keys += 1;
-            if prints_lines {
-                let mut found = self.matcher.find(&self.decoder, &pair.key, &pair.value);
-                add_unfinished(&found, &pair.key);
-                has_hidden |= hides_managed_fields && found.hide_managed_fields();
-                if keys > 1 && format == SummaryFormat::Text {
-                    self.write_separator(out)?;
-                }
-                self.write_key(&pair, Some(&found), format, out)?;
-            } else if prints_keys {
-                self.write_key(&pair, None, format, out)?;
+        let mut searches = map_pairs(source.scan(&self.selector, fetch, &update)?, |pair, text| {
+            let tested = (!is_tested).then(|| self.test(&pair.key, &pair.value));
+            self.search(pair, tested, format, hides_managed_fields, text)
+        });
+        // The workers read ahead. Only the pairs up to the last listed one count.
+        while keys < limit as u64
+            && let Some(search) = searches.next()
+        {
+            let (searched, text) = search?;
+            let searched = searched?;
+            if searched.tested.is_some_and(|verdict| !record(&searched.key, verdict)) {
+                continue;
             }
+            keys += 1;
+            add_unfinished(searched.limit, &searched.key);
+            has_hidden |= searched.has_hidden;
+            if keys > 1 && flags.prints_lines() && format == SummaryFormat::Text {
+                self.write_separator(out)?;
+            }
+            out.write_all(&text)?;
         }
+        drop(searches);
         drop(progress);
         if flags.count && !flags.quiet {
             format.write(&json!({"count": keys}), out, |_, out| writeln!(out, "{keys}"))?;
@@ -262,6 +297,39 @@ impl Grep<'_> {
             0 => Exit::Error,
             _ => Exit::Success,
         })
+    }
+
+    fn test(&self, key: &[u8], value: &[u8]) -> Verdict {
+        let found = self.matcher.find_first(&self.decoder, key, value);
+        let is_match = found.is_match();
+        let Found { masked, error, limit, .. } = found;
+        // A value that was not searched is not known to lack a match.
+        let lacks_match = !is_match && error.is_none() && limit.is_none();
+        let is_listed = if self.flags.invert_match { lacks_match } else { is_match };
+        // If the lines of a match are printed, that search reports its own limit.
+        Verdict { is_listed, masked, error, limit: limit.filter(|_| !is_match) }
+    }
+
+    /// Prints a pair, unless its test has failed.
+    fn search(
+        &self,
+        pair: KeyValue,
+        tested: Option<Verdict>,
+        format: SummaryFormat,
+        hides_managed_fields: bool,
+        out: &mut dyn Write,
+    ) -> io::Result<Searched> {
+        let (mut limit, mut has_hidden) = (None, false);
+        if self.flags.prints_keys() && tested.as_ref().is_none_or(|verdict| verdict.is_listed) {
+            let find = || self.matcher.find(&self.decoder, &pair.key, &pair.value);
+            let mut found = self.flags.prints_lines().then(find);
+            if let Some(found) = &mut found {
+                limit = found.limit;
+                has_hidden = hides_managed_fields && found.hide_managed_fields();
+            }
+            self.write_key(&pair, found.as_ref(), format, out)?;
+        }
+        Ok(Searched { key: pair.key, tested, limit, has_hidden })
     }
 
     fn write_separator(&self, out: &mut dyn Write) -> io::Result<()> {

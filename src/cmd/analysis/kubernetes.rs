@@ -11,8 +11,8 @@ use serde_json::Value;
 
 use super::escape;
 use super::shorten::{describe_binary, shorten_text};
-use crate::analysis::decode_under;
 use crate::analysis::json::member;
+use crate::analysis::{decode_under, map_pairs};
 use crate::cmd::output::{Format, diff, escape_controls, warn, yaml};
 use crate::cmd::parser;
 use crate::kubernetes::{
@@ -62,6 +62,24 @@ impl KubernetesArgs {
     }
 }
 
+/// A decoding problem that is not reported yet.
+struct Problem {
+    line: String,
+    /// Only the first problem with each identity is reported.
+    identity: String,
+}
+
+impl Problem {
+    /// Damage is reported once per key, and any other problem once.
+    fn new(key: &[u8], problem: &dyn Display, is_damage: bool) -> Self {
+        let line = format!("{}: {problem}", String::from_utf8_lossy(key));
+        Self { identity: if is_damage { line.clone() } else { problem.to_string() }, line }
+    }
+}
+
+/// Receives problems, so that a worker thread can leave their order to its caller.
+type Report<'a> = &'a mut dyn FnMut(Problem);
+
 /// Prints decoded objects. Each distinct decoding problem is reported once on stderr.
 #[derive(Debug)]
 pub(crate) struct KubernetesPrinter {
@@ -106,7 +124,17 @@ impl KubernetesPrinter {
     ///
     /// Returns `None` if the value does not belong to Kubernetes. Pass 0 for an unknown revision.
     pub(crate) fn object(&self, key: &[u8], value: &[u8], mod_revision: i64) -> Option<Value> {
-        match self.decode(key, value, mod_revision) {
+        self.object_with(key, value, mod_revision, &mut |problem| self.warn(problem))
+    }
+
+    fn object_with(
+        &self,
+        key: &[u8],
+        value: &[u8],
+        mod_revision: i64,
+        report: Report<'_>,
+    ) -> Option<Value> {
+        match self.decode(key, value, mod_revision, report) {
             Ok(object) => object.map(|object| self.masked(object, None)),
             Err(error) => {
                 let error = member("error", error.to_string().as_bytes());
@@ -133,7 +161,26 @@ impl KubernetesPrinter {
 
     /// Writes one object. A value that does not belong to Kubernetes becomes `{"key", "value"}`.
     pub(crate) fn write_pair(&self, pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
-        self.write(&self.document(pair), out)
+        self.write(&self.document(pair, &mut |problem| self.warn(problem)), out)
+    }
+
+    /// Like [`Self::write_pair`] for each pair, but decodes on all cores.
+    pub(crate) fn write_pairs<E: From<io::Error>>(
+        &self,
+        pairs: impl Iterator<Item = Result<KeyValue, E>>,
+        out: &mut dyn Write,
+    ) -> Result<(), E> {
+        let render = |pair, text: &mut Vec<u8>| {
+            let mut problems = Vec::new();
+            let document = self.document(&pair, &mut |problem| problems.push(problem));
+            self.write(&document, text).map(|()| problems)
+        };
+        for rendered in map_pairs(pairs, render) {
+            let (problems, text) = rendered?;
+            problems?.into_iter().for_each(|problem| self.warn(problem));
+            out.write_all(&text)?;
+        }
+        Ok(())
     }
 
     /// Writes a watch event. A deletion includes its object if the event has `prev_kv`.
@@ -147,7 +194,8 @@ impl KubernetesPrinter {
         let mut document =
             Value::from_iter([member("type", kind.as_bytes()), member("key", &pair.key)]);
         document["revision"] = pair.mod_revision.into();
-        document["object"] = object.map(|pair| self.document(pair)).into();
+        document["object"] =
+            object.map(|pair| self.document(pair, &mut |problem| self.warn(problem))).into();
         self.write(&document, out)
     }
 
@@ -169,7 +217,8 @@ impl KubernetesPrinter {
         [old, new]: [&[u8]; 2],
         out: &mut dyn Write,
     ) -> io::Result<()> {
-        let (before, after) = (self.decode(old_key, old, 0), self.decode(new_key, new, 0));
+        let decode = |key, value| self.decode(key, value, 0, &mut |problem| self.warn(problem));
+        let (before, after) = (decode(old_key, old), decode(new_key, new));
         let unmasked = before.as_ref().ok().and_then(Clone::clone);
         let objects_differ =
             matches!((&unmasked, &after), (Some(before), Ok(Some(after))) if before != after);
@@ -209,8 +258,8 @@ impl KubernetesPrinter {
         Some(short)
     }
 
-    fn document(&self, pair: &KeyValue) -> Value {
-        self.object(&pair.key, &pair.value, pair.mod_revision).unwrap_or_else(|| {
+    fn document(&self, pair: &KeyValue, report: Report<'_>) -> Value {
+        self.object_with(&pair.key, &pair.value, pair.mod_revision, report).unwrap_or_else(|| {
             Value::from_iter([member("key", &pair.key), member("value", &pair.value)])
         })
     }
@@ -220,17 +269,14 @@ impl KubernetesPrinter {
         key: &[u8],
         value: &[u8],
         revision: i64,
+        report: Report<'_>,
     ) -> Result<Option<Value>, DecodeError> {
-        let decoded = decode_under(&self.root, &self.decoder, key, value, revision);
-        Ok(decoded.inspect_err(|error| self.warn(key, error, !error.is_encrypted()))?.map(
-            |decoded| {
-                decoded
-                    .warnings
-                    .iter()
-                    .for_each(|warning| self.warn(key, warning, warning.is_damage()));
-                decoded.object
-            },
-        ))
+        let decoded = decode_under(&self.root, &self.decoder, key, value, revision)
+            .inspect_err(|error| report(Problem::new(key, error, !error.is_encrypted())))?;
+        for warning in decoded.iter().flat_map(|decoded| &decoded.warnings) {
+            report(Problem::new(key, warning, warning.is_damage()));
+        }
+        Ok(decoded.map(|decoded| decoded.object))
     }
 
     fn masked(&self, mut object: Value, previous: Option<&Value>) -> Value {
@@ -252,10 +298,7 @@ impl KubernetesPrinter {
         if self.is_json { Ok(format!("{object:#}\n")) } else { yaml::to_string(object) }
     }
 
-    /// Reports damage once per key, and any other problem once.
-    fn warn(&self, key: &[u8], problem: &dyn Display, is_damage: bool) {
-        let line = format!("{}: {problem}", String::from_utf8_lossy(key));
-        let identity = if is_damage { line.clone() } else { problem.to_string() };
+    fn warn(&self, Problem { line, identity }: Problem) {
         let mut warned = self.warned.lock().unwrap_or_else(PoisonError::into_inner);
         if self.quiet || warned.len() > MAX_WARNINGS || !warned.insert(identity) {
             return;

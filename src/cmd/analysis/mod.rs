@@ -32,7 +32,7 @@ pub(crate) use diff::{Comparison, DiffFlags, warn_if_unmatched};
 pub(crate) use export::{ExportFlags, unknown_outcome};
 pub(crate) use format::{SummaryFormat, escape};
 pub(crate) use get::{Get, NO_KEY};
-pub(crate) use grep::{GREP_HELP, GrepFlags};
+pub(crate) use grep::{Filter, GREP_HELP, GrepFlags};
 pub(crate) use history::{HistoryFlags, HistoryStyle, HistoryView, Logged};
 pub(crate) use key_file::{ChecksumArgs, key_file_hint, may_be_error_message, misnamed_map};
 pub(crate) use kubernetes::{KubernetesArgs, KubernetesPrinter};

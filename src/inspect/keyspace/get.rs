@@ -287,14 +287,16 @@ impl Found<'_> {
         &self,
         mut visit: impl FnMut(&mvccpb::KeyValue) -> Result<(), E>,
     ) -> Result<(), E> {
-        for &place in &self.places {
-            let pair = self.history.at(Place::unpacked(place), |row| {
+        self.pairs().try_for_each(|pair| visit(&pair?))
+    }
+
+    pub(crate) fn pairs(&self) -> impl Iterator<Item = Result<mvccpb::KeyValue, HistoryError>> {
+        self.places.iter().map(|&place| {
+            self.history.at(Place::unpacked(place), |row| {
                 let value = if self.keys_only { &[][..] } else { row.kv.value };
                 KeyValue { value, ..row.kv }.to_message()
-            })?;
-            visit(&pair)?;
-        }
-        Ok(())
+            })
+        })
     }
 }
 

@@ -2,9 +2,10 @@
 
 use std::collections::HashMap;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::harness::{KubernetesSandbox, gunzip, json_lines};
+use crate::support::sandbox::Outcome;
 
 const REVEAL: &str = "--show-secrets --encryption-config keys.yaml";
 const SECRET: &str = "/registry/secrets/shop-gudido/rotated";
@@ -99,4 +100,45 @@ fn configuration_errors_do_not_quote_keys() {
     std::fs::write(sandbox.path("broken.yaml"), broken).unwrap();
     let run = sandbox.utl("history k k8s.db --encryption-config broken.yaml").exits(128);
     assert!(!run.warns("not a valid EncryptionConfiguration").stderr.contains("lH2U"));
+}
+
+#[test]
+fn many_objects_and_their_warnings_keep_the_key_order() {
+    let sandbox = KubernetesSandbox::with_ekd("");
+    let key = |number| format!("/registry/configmaps/a/{number:04}");
+    let is_damaged = |number: &usize| number % 50 == 49;
+    let value = |number| match is_damaged(&number) {
+        true => "{".to_owned(),
+        false => {
+            let metadata = json!({"name": format!("{number:04}"), "namespace": "a"});
+            let data = json!({"text": "x".repeat(number % 7 * 100)});
+            json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})
+                .to_string()
+        }
+    };
+    sandbox.fill((0..1000).map(|number| (key(number), value(number))));
+    sandbox.ctl("snapshot save many.db").ok();
+    let (damaged, sound): (Vec<_>, Vec<_>) = (0..1000).partition(is_damaged);
+    let names = |outcome: &Outcome| -> Vec<usize> {
+        let name = |object: &Value| object["metadata"]["name"].as_str()?.parse().ok();
+        outcome.json_lines().iter().filter_map(name).collect()
+    };
+    let both = |line: &str| [sandbox.ctl(line), sandbox.utl(&format!("{line} many.db"))];
+    for keys in ["/registry/ --prefix", "--namespace a"] {
+        for outcome in both(&format!("get {keys} -w k8s-json")) {
+            assert_eq!(names(&outcome), sound);
+            let warned = outcome.stderr.lines().map(|line| line.split(": ").nth(1).unwrap());
+            assert!(warned.eq(damaged.iter().map(|it| key(*it))), "{}", outcome.stderr);
+        }
+    }
+    for outcome in both("k8s manifests --namespace a --skip-unreadable -w k8s-json") {
+        assert_eq!(names(&outcome), sound);
+    }
+    let lines = sound.iter().map(|it| format!("{}:metadata.name: {it:04}\n", key(*it)));
+    let lines: String = lines.collect();
+    for outcome in both("grep ^metadata.(name):") {
+        assert_eq!(outcome.warns("could not search the value of 20 keys").ok(), lines);
+    }
+    // A search that ends early does not report the damage that its workers have read ahead.
+    assert_eq!(sandbox.ctl("grep ConfigMap --strict -c -m 49").ok(), "49\n");
 }

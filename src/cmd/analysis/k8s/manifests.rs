@@ -1,18 +1,19 @@
 //! `k8s manifests`: prints a selection for `kubectl apply`, and reports what it left out.
 
 use std::collections::BTreeMap;
-use std::io::Write;
+use std::io::{self, Write};
 
 use super::task::no_objects;
 use super::{Selected, Task, TaskError};
 use crate::analysis::manifests::{Collector, Manifest, Manifests};
 use crate::analysis::{Selector, Source};
-use crate::cmd::analysis::{KubernetesArgs, count, escape, note};
+use crate::cmd::analysis::{KubernetesArgs, KubernetesPrinter, count, escape, note};
 use crate::cmd::output::Format;
 use crate::cmd::output::{warn, write_hint};
 use crate::cmd::selection::{Keys, find_mistakes};
 use crate::cmd::{Error, Exit, Mode, Progress};
 use crate::kubernetes::manifest::Omission;
+use crate::os::parallel;
 
 /// Client-side apply copies the object into an annotation, which has this limit.
 const MAX_ANNOTATION_BYTES: usize = 256 << 10;
@@ -82,9 +83,7 @@ impl Task for ManifestFlags {
         find_mistakes(selector, &Selector::all(), &[], &[Keys::Live(source)])?.reject()?;
         // A pipe to kubectl must get all manifests or none.
         self.check(&found, selector)?;
-        for manifest in &found.manifests {
-            printer.write(&manifest.object.0, out)?;
-        }
+        write_manifests(&mut found.manifests, &printer, out)?;
         out.flush()?;
         note(format_args!(
             "Printed {} from revision {}",
@@ -95,6 +94,8 @@ impl Task for ManifestFlags {
             self.report_omitted(&found);
         }
         self.report_warnings(&found.manifests);
+        // The process is about to exit, and freeing every field would keep one core busy.
+        std::mem::forget(found);
         Ok(Exit::Success)
     }
 }
@@ -166,12 +167,6 @@ impl ManifestFlags {
                 added.push(object.to_string());
             }
             warnings.extend(own.iter().map(|warning| (warning.as_str(), object.to_string())));
-            if object.0.to_string().len() > MAX_ANNOTATION_BYTES {
-                warnings.push((
-                    "too large for client-side apply; use --server-side",
-                    object.to_string(),
-                ));
-            }
         }
         if !added.is_empty() {
             note(format_args!("Added as dependencies: {}", self.list(&added)));
@@ -208,6 +203,27 @@ impl ManifestFlags {
         }
         format!("{} and {} more", names[..MAX_NAMES].join(", "), names.len() - MAX_NAMES)
     }
+}
+
+/// Prints the manifests, and adds a warning to each one that is too large.
+fn write_manifests(
+    manifests: &mut [Manifest],
+    printer: &KubernetesPrinter,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let render = |manifest: &mut Manifest, text: &mut Vec<u8>| {
+        if manifest.object.0.to_string().len() > MAX_ANNOTATION_BYTES {
+            manifest.warnings.push("too large for client-side apply; use --server-side".into());
+        }
+        printer.write(&manifest.object.0, text)
+    };
+    let manifests = manifests.iter_mut().map(io::Result::Ok);
+    for rendered in parallel::map_stream(manifests, |manifest| manifest.stored_bytes, render) {
+        let (result, text) = rendered?;
+        result?;
+        out.write_all(&text)?;
+    }
+    Ok(())
 }
 
 fn has_kind(manifests: &[Manifest], kind: &str) -> bool {

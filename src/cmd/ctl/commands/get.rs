@@ -128,10 +128,8 @@ impl GetArgs {
             self.note_empty(context);
         }
         match &context.kubernetes {
-            Some(printer) => response
-                .kvs
-                .iter()
-                .try_for_each(|pair| printer.write_pair(pair, &mut context.out))?,
+            Some(printer) => printer
+                .write_pairs::<Error>(response.kvs.iter().cloned().map(Ok), &mut context.out)?,
             // The count includes the keys that a revision filter left out, and is not a record.
             None if session.output.format == Format::Ndjson && response.kvs.is_empty() => {}
             None => context.show(&self.output(session.output), response)?,

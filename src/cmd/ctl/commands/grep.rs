@@ -1,6 +1,6 @@
 //! `grep`: searches the keys and values of a cluster.
 
-use crate::cmd::analysis::{GREP_HELP, GrepFlags, SummaryFormat};
+use crate::cmd::analysis::{Filter, GREP_HELP, GrepFlags, SummaryFormat};
 use crate::cmd::ctl::session::{Context, verdict};
 use crate::cmd::{Error, Exit, formats};
 
@@ -26,6 +26,6 @@ fn search(flags: &GrepFlags, context: &mut Context) -> Result<Exit, Error> {
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format);
     let source = session.source(&grep.selector, grep.revision)?;
-    grep.run(&source, format, &mut context.out)
+    grep.run(&source, Filter::AfterSource, format, &mut context.out)
         .map_err(|error| session.explain_read(error, &grep.selector))
 }

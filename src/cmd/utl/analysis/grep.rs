@@ -1,7 +1,7 @@
 //! `grep`: searches the keys and values of a database.
 
 use super::source::{SourceArgs, explain_order};
-use crate::cmd::analysis::{GrepFlags, SummaryFormat};
+use crate::cmd::analysis::{Filter, GrepFlags, SummaryFormat};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
 
@@ -26,6 +26,6 @@ fn search(args: &GrepArgs, context: &mut Context) -> Result<Exit, Error> {
     let explain = |failure| explain_order(failure, args.flags.arguments(), "grep PATTERN");
     let input = args.source.input(input, context).map_err(explain)?;
     args.source.read(&input, grep.revision, context, |keys, context| {
-        Ok(grep.run(keys.source(), format, &mut context.out)?)
+        Ok(grep.run(keys.source(), Filter::InSource, format, &mut context.out)?)
     })
 }

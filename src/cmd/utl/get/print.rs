@@ -165,14 +165,15 @@ impl Printer {
         }
         let mut has_keys = false;
         let mut writer = RangeWriter::begin(self.output, Some(&header), out)?;
-        found.each(|pair| {
-            has_keys = true;
-            let written = match &self.kubernetes {
-                Some(printer) => printer.write_pair(pair, out),
-                None => writer.pairs(slice::from_ref(pair), out),
-            };
-            written.map_err(Error::from)
-        })?;
+        let pairs = found.pairs().inspect(|_| has_keys = true).map(|it| it.map_err(Error::from));
+        match &self.kubernetes {
+            Some(printer) => printer.write_pairs(pairs, out)?,
+            None => {
+                for pair in pairs {
+                    writer.pairs(slice::from_ref(&pair?), out)?;
+                }
+            }
+        }
         writer.end(found.more, found.count, out)?;
         Ok(has_keys)
     }

@@ -28,7 +28,7 @@ pub(crate) async fn show(
     while let Some(pairs) = chunk.map(|chunk| chunk.kvs) {
         has_keys |= !pairs.is_empty();
         match &context.kubernetes {
-            Some(printer) => pairs.iter().try_for_each(|pair| printer.write_pair(pair, out))?,
+            Some(printer) => printer.write_pairs::<Error>(pairs.iter().cloned().map(Ok), out)?,
             None => writer.pairs(&pairs, out)?,
         }
         drop(pairs);
