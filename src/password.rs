@@ -7,13 +7,13 @@ use std::sync::LazyLock;
 
 use regex::bytes::Regex;
 
-use crate::text::decode_text;
+use crate::text::{bounded, decode_text};
 
 /// The number of password bytes that bcrypt uses. It ignores the rest.
 pub(crate) const MAX_PASSWORD_BYTES: usize = 72;
 
 /// Bounds the read of an input that was named by mistake.
-pub(crate) const MAX_INPUT_BYTES: usize = 1 << 20;
+pub(crate) const MAX_INPUT_BYTES: u64 = 1 << 20;
 
 /// Only `${NAME}`, or a form such as `${NAME:-default}`.
 static VARIABLE: LazyLock<Regex> = LazyLock::new(|| {
@@ -63,17 +63,9 @@ pub(crate) fn check(password: &[u8], origin: Origin) -> Result<(), Flaw> {
     }
 }
 
-pub(crate) fn input_too_large() -> io::Error {
-    io::Error::other(format!("the input exceeds {} MiB", MAX_INPUT_BYTES >> 20))
-}
-
 /// Reads a password file, or the output of a password command.
 pub(crate) fn read_input(input: impl Read) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    if input.take(MAX_INPUT_BYTES as u64 + 1).read_to_end(&mut bytes)? > MAX_INPUT_BYTES {
-        return Err(input_too_large());
-    }
-    Ok(bytes)
+    bounded::read(input, MAX_INPUT_BYTES)
 }
 
 pub(crate) fn first_line(bytes: &[u8]) -> io::Result<String> {

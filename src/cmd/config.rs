@@ -9,6 +9,7 @@ pub(super) mod variables;
 
 use std::ffi::{OsStr, OsString};
 
+use crate::text::bounded;
 use crate::text::yaml::{self as strict, Entry, Purpose};
 
 /// The prefix of the variables of `ekctl`.
@@ -31,10 +32,6 @@ pub(super) fn variable(name: &str) -> Option<OsString> {
 
 pub(super) fn whole_environment() -> impl Iterator<Item = (OsString, OsString)> {
     std::env::vars_os()
-}
-
-pub(super) fn file(path: &std::path::Path) -> std::io::Result<Vec<u8>> {
-    std::fs::read(path)
 }
 
 /// Checks a file with the strict reader, and returns the fields that have no value.
@@ -96,25 +93,22 @@ fn describe(error: &serde_saphyr::Error) -> String {
     REWORDINGS.iter().fold(error.to_string(), |text, (theirs, ours)| text.replace(theirs, ours))
 }
 
+/// The least limit on the input for one request. It is far above etcd's default request size limit.
+pub(super) const REQUEST_INPUT_BYTES: u64 = 64 << 20;
+
+/// Returns the limit on the input for one request. An escape spells one byte with four.
+pub(super) fn request_input_limit(max_request_bytes: i64) -> u64 {
+    REQUEST_INPUT_BYTES.max(max_request_bytes.max(0).cast_unsigned().saturating_mul(4))
+}
+
 /// Reads a text file of requests, or stdin for `-`. The error names the file.
-pub(super) fn text_of(file: &OsStr) -> Result<String, String> {
-    use std::io::Read;
-    /// Far above etcd's default request size limit.
-    const MAX_SIZE: u64 = 64 << 20;
-    let named = |error: std::io::Error| format!("{}: {error}", file.to_string_lossy());
-    let mut bytes = Vec::new();
-    let read = if file == "-" {
-        std::io::stdin().lock().take(MAX_SIZE + 1).read_to_end(&mut bytes)
-    } else {
-        let file = std::fs::File::open(file).map_err(named)?;
-        file.take(MAX_SIZE + 1).read_to_end(&mut bytes)
+pub(super) fn text_of(file: &OsStr, limit: u64) -> Result<String, String> {
+    let bytes = match file == "-" {
+        true => bounded::read(std::io::stdin(), limit),
+        false => bounded::read_file(file, limit),
     };
-    match read.map_err(named)? {
-        length if length as u64 > MAX_SIZE => {
-            Err(format!("{}: the file exceeds the limit of 64 MiB", file.to_string_lossy()))
-        }
-        _ => decode_text(&bytes).map_err(named),
-    }
+    let text = bytes.and_then(|bytes| decode_text(&bytes));
+    text.map_err(|error| format!("{}: {error}", file.to_string_lossy()))
 }
 
 pub(super) fn readable(path: &std::path::Path) -> std::io::Result<()> {

@@ -8,7 +8,8 @@ use rustix::termios::{
     LocalModes, OptionalActions, SpecialCodeIndex, Termios, tcgetattr, tcsetattr,
 };
 
-use crate::password::{MAX_INPUT_BYTES, input_too_large};
+use crate::password::MAX_INPUT_BYTES;
+use crate::text::bounded::Bounded;
 
 /// The bytes that Ctrl-C and Ctrl-\ send.
 const INTERRUPT: u8 = 3;
@@ -133,6 +134,7 @@ mod linux {
 
 /// Reads one byte at a time, because the input after the line belongs to the command.
 fn read_line(input: &mut impl Read) -> io::Result<Vec<u8>> {
+    let mut input = Bounded::new(input, MAX_INPUT_BYTES);
     let mut answer = Vec::new();
     let mut byte = [0];
     loop {
@@ -142,7 +144,6 @@ fn read_line(input: &mut impl Read) -> io::Result<Vec<u8>> {
             Ok(_) if matches!(byte[0], INTERRUPT | QUIT) => {
                 return Err(io::Error::new(io::ErrorKind::Interrupted, "interrupted"));
             }
-            Ok(_) if answer.len() == MAX_INPUT_BYTES => return Err(input_too_large()),
             Ok(_) => answer.push(byte[0]),
             Err(error) => return Err(error),
         }

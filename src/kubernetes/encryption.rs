@@ -7,8 +7,6 @@
 //! ```
 
 use std::fmt;
-use std::fs::File;
-use std::io::Read;
 use std::path::Path;
 use std::sync::LazyLock;
 
@@ -24,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use super::DecodeError;
 use super::raw::RawFields;
 use crate::diagnostic::Diagnostic;
-use crate::text::decode_text;
+use crate::text::{bounded, decode_text};
 
 pub(super) const MAGIC: &[u8] = b"k8s:enc:";
 
@@ -176,12 +174,8 @@ pub(crate) struct Keyring(Vec<Entry>);
 impl Keyring {
     /// Reads a configuration in YAML or JSON.
     pub(crate) fn load(path: &Path) -> Result<Self, ConfigError> {
-        let mut bytes = Vec::new();
-        let read =
-            File::open(path).and_then(|file| file.take(MAX_CONFIG_BYTES).read_to_end(&mut bytes));
-        let keyring = match read {
-            Ok(length) if length as u64 == MAX_CONFIG_BYTES => Err("it exceeds 1 MiB".to_owned()),
-            Ok(_) => decode_text(&bytes)
+        let keyring = match bounded::read_file(path, MAX_CONFIG_BYTES) {
+            Ok(bytes) => decode_text(&bytes)
                 .ok_or_else(|| "it is not UTF-8 or UTF-16 text".to_owned())
                 .and_then(|text| Self::parse(&text)),
             Err(error) => Err(error.to_string()),

@@ -4,6 +4,8 @@ use std::io::{self, Cursor, Read};
 
 use encoding_rs::{Encoding, UTF_8};
 
+use super::bounded;
+
 /// Returns whether `bytes` start with the byte order mark of UTF-16.
 pub(crate) fn is_utf16(bytes: &[u8]) -> bool {
     Encoding::for_bom(bytes).is_some_and(|(encoding, _)| encoding != UTF_8)
@@ -17,9 +19,8 @@ pub(crate) fn to_utf8<'a>(mut input: Box<dyn Read + 'a>) -> io::Result<Box<dyn R
     if !is_utf16(&bytes) {
         return Ok(Box::new(Cursor::new(bytes).chain(input)));
     }
-    if input.take(MAX_BYTES).read_to_end(&mut bytes)? as u64 == MAX_BYTES {
-        return Err(io::Error::other("UTF-16 input is limited to 1 GiB; convert it to UTF-8"));
-    }
+    let bytes = bounded::read(bytes.chain(input), MAX_BYTES)
+        .map_err(|error| io::Error::other(format!("cannot convert UTF-16 in memory: {error}")))?;
     let text =
         decode_text(&bytes).ok_or_else(|| io::Error::other("the text is not valid UTF-16"))?;
     Ok(Box::new(Cursor::new(text)))

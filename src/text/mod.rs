@@ -1,5 +1,7 @@
 //! Parsing and quoting of short texts: durations, sizes, host names, shell words, encodings and YAML.
+//! `bounded` reads such texts.
 
+pub(crate) mod bounded;
 pub(crate) mod duration;
 mod encoding;
 pub(crate) mod host;

@@ -2,8 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::fs::File;
-use std::io::Read as _;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
@@ -17,6 +15,7 @@ use x509_parser::prelude::{FromDer as _, SubjectPublicKeyInfo};
 use super::certificate::parse;
 use super::error::Error;
 use super::protocol::provider;
+use crate::text::bounded;
 
 const MAX_FILE_BYTES: u64 = 16 << 20;
 
@@ -62,14 +61,8 @@ impl PemFile {
     }
 
     fn read_uncached(path: &Path) -> Result<Self, Error> {
-        let mut file = Self { path: path.to_owned(), bytes: Vec::with_capacity(4096) };
-        let length = File::open(path)
-            .and_then(|source| source.take(MAX_FILE_BYTES + 1).read_to_end(&mut file.bytes))
-            .map_err(Error::io(path))?;
-        if length as u64 > MAX_FILE_BYTES {
-            return Err(file.unusable("the file exceeds the 16 MiB limit for TLS files"));
-        }
-        Ok(file)
+        let bytes = bounded::read_file(path, MAX_FILE_BYTES).map_err(Error::io(path))?;
+        Ok(Self { path: path.to_owned(), bytes })
     }
 
     /// Whether the file has any PEM block.

@@ -14,6 +14,10 @@ use crate::cmd::config::local_server::ENDPOINT_VARIABLES;
 use crate::input::decode_text;
 use crate::server_config::image::OwnImage;
 use crate::server_config::{Files, Flag, Values, environment, merge};
+use crate::text::bounded;
+
+/// Bounds the read of a config file that was named by mistake.
+const MAX_CONFIG_BYTES: u64 = 16 << 20;
 
 /// `ekd run` ignores the variables of these flags, since they may describe a production server.
 const LOCATION_FLAGS: [Flag; 7] = [
@@ -130,8 +134,8 @@ impl Files for Loader {
             return Ok(text.clone());
         }
         let name = path.display();
-        let bytes =
-            config::file(path).map_err(|error| format!("open {name}: {}", go_error(&error)))?;
+        let bytes = bounded::read_file(path, MAX_CONFIG_BYTES)
+            .map_err(|error| format!("open {name}: {}", go_error(&error)))?;
         let text =
             decode_text(&bytes).ok_or_else(|| format!("{name}: invalid text; save it as UTF-8"))?;
         self.config_file.replace(Some((path.to_owned(), text.clone())));

@@ -1,7 +1,6 @@
 //! Reads a configuration file, and recognizes its form by its content.
 
-use std::fs::File;
-use std::io::{self, Read as _};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
@@ -16,6 +15,7 @@ use crate::input::decode_text;
 use crate::server_config::Flag;
 use crate::server_config::config_file::{document, etcd_settings};
 use crate::server_config::file_keys::mismatches;
+use crate::text::bounded;
 
 pub(super) const MAX_FILE_BYTES: u64 = 1 << 20;
 const RKE2_MANIFEST: &str = "/var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml";
@@ -115,10 +115,7 @@ fn read(file: &Path, root: &Root) -> Result<Settings, Error> {
 }
 
 pub(super) fn read_text(file: &Path) -> io::Result<String> {
-    let mut bytes = Vec::new();
-    if File::open(file)?.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes)? as u64 > MAX_FILE_BYTES {
-        return Err(io::Error::other("it exceeds the limit of 1 MiB for a configuration"));
-    }
+    let bytes = bounded::read_file(file, MAX_FILE_BYTES)?;
     // A comment in another encoding does not disturb etcd.
     let text = decode_text(&bytes).unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
     Ok(text.replace("\r\n", "\n"))

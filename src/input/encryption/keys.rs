@@ -3,7 +3,6 @@
 //! No message repeats a line of a key file, because the line may be a secret key.
 
 use std::fmt;
-use std::fs::File;
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
@@ -11,7 +10,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use super::cipher::{self, Identity, Recipient, Writer};
 use crate::diagnostic::Diagnostic;
 use crate::sha256::Sha256;
-use crate::text::decode_text;
+use crate::text::{bounded, decode_text};
 
 const SECRET_PREFIX: &str = "AGE-SECRET-KEY-";
 const MAX_FILE_BYTES: u64 = 1 << 20;
@@ -228,12 +227,10 @@ fn read_keys<K>(
     parse: fn(&str) -> Option<K>,
 ) -> Result<Vec<Result<K, Diagnostic>>, Diagnostic> {
     let name = file.display();
-    let mut bytes = Vec::new();
-    File::open(if file == Path::new("-") { Path::new("/dev/stdin") } else { file })
-        .and_then(|file| file.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes))
+    let path = if file == Path::new("-") { Path::new("/dev/stdin") } else { file };
+    let bytes = bounded::read_file(path, MAX_FILE_BYTES)
         .map_err(|error| format!("the {noun} file {name} cannot be read: {error}"))?;
-    let text = decode_text(&bytes).filter(|_| bytes.len() as u64 <= MAX_FILE_BYTES);
-    let text = text.ok_or_else(|| format!("{name} is not an age {noun} file"))?;
+    let text = decode_text(&bytes).ok_or_else(|| format!("{name} is not an age {noun} file"))?;
     let mut keys = Vec::new();
     for (number, line) in (1..).zip(text.lines().map(str::trim)) {
         if !line.is_empty() && !line.starts_with('#') {

@@ -12,8 +12,8 @@ use super::{Seed, check_json};
 use crate::key_file::export::{GetOutput, Pairs, ReadError, ValidatedExport};
 use crate::pb::etcdserverpb::PutRequest;
 use crate::pb::mvccpb::KeyValue;
-use crate::text::to_utf8;
 use crate::text::yaml::{self, Purpose};
+use crate::text::{bounded, to_utf8};
 
 /// The format is detected from this many bytes, unless they look like a map.
 const HEAD_BYTES: u64 = 1 << 20;
@@ -21,7 +21,7 @@ const HEAD_BYTES: u64 = 1 << 20;
 const TEXT_PROBE_BYTES: u64 = 8 << 10;
 /// The size limit of a YAML or JSON document, which is parsed in memory. Other formats have none.
 const MAX_DOCUMENT_BYTES: u64 = 1 << 30;
-const MAX_ACCESS_MIB: u64 = 16;
+const MAX_ACCESS_BYTES: u64 = 16 << 20;
 
 /// When an export must have a matching record count and checksum.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -80,10 +80,7 @@ impl KeyFile {
 
     /// Reads a file of users and roles, which has lower limits than a file of keys.
     pub(crate) fn read_access(input: impl Read) -> Result<Self, ReadError> {
-        let (mut bytes, limit) = (Vec::new(), MAX_ACCESS_MIB << 20);
-        if input.take(limit + 1).read_to_end(&mut bytes)? as u64 > limit {
-            return Err(ReadError::Content(format!("the file exceeds {MAX_ACCESS_MIB} MiB")));
-        }
+        let bytes = bounded::read(input, MAX_ACCESS_BYTES)?;
         let mut text = to_utf8(Box::new(io::Cursor::new(bytes)))?;
         Self::read_with(&mut text, None, Verify::Never, Purpose::Access)
     }
@@ -184,10 +181,7 @@ fn to_pair(put: &PutRequest) -> KeyValue {
 }
 
 fn read_text(input: &mut dyn Read) -> Result<String, ReadError> {
-    let mut bytes = Vec::new();
-    if input.take(MAX_DOCUMENT_BYTES + 1).read_to_end(&mut bytes)? as u64 > MAX_DOCUMENT_BYTES {
-        return Err(ReadError::Content("a YAML or JSON map is limited to 1 GiB".into()));
-    }
+    let bytes = bounded::read(input, MAX_DOCUMENT_BYTES)?;
     let text = String::from_utf8(bytes).map_err(|error| {
         let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
         ReadError::NotUtf8 { line: 1 + memchr::memchr_iter(b'\n', valid).count() as u64 }

@@ -1,13 +1,16 @@
 //! Reads a seed file into memory.
 
 use std::fs::File;
-use std::io::Read as _;
+use std::io::{self, Read as _};
 use std::path::Path;
 
 use crate::input::{decode_text, decompress};
 use crate::key_file::seed::{Environment, Error, Password, PasswordReader, Seed};
+use crate::text::{bounded, is_utf16};
 
 const MAX_BYTES: u64 = 1 << 30;
+/// A database or a device has a NUL byte within this many bytes.
+const HEAD_BYTES: u64 = 64 << 10;
 
 /// Returns the seed for a new store, or `None` if there is no `file` and `enable_auth` is false.
 ///
@@ -32,21 +35,22 @@ pub(crate) fn read_seed(
     Ok(seed)
 }
 
+/// Reads the whole file, or only its start if that is not text.
+fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
+    let (mut input, mut head) = (decompress(File::open(path)?)?, Vec::new());
+    input.by_ref().take(HEAD_BYTES).read_to_end(&mut head)?;
+    if head.contains(&0) && !is_utf16(&head) {
+        return Ok(head);
+    }
+    bounded::read(head.chain(input), MAX_BYTES)
+}
+
 fn read_file(path: &Path, environment: Option<Environment>) -> Result<Seed, Error> {
-    let mut bytes = Vec::new();
     if path.is_dir() {
         let reason = "a seed must be a file; use `ekd --from` for a data directory or a backup";
         return Err(Error::new(None, reason));
     }
-    File::open(path)
-        .and_then(|file| decompress(file)?.take(MAX_BYTES + 1).read_to_end(&mut bytes))
-        .map_err(|error| Error::new(None, error))?;
-    if bytes.len() as u64 > MAX_BYTES {
-        return Err(Error::new(
-            None,
-            "the seed exceeds 1 GiB; import it into a running server instead",
-        ));
-    }
+    let bytes = read_bytes(path).map_err(|error| Error::new(None, error))?;
     // Also reject NUL bytes, because a small database file can be valid UTF-8.
     let Some(text) = decode_text(&bytes).filter(|text| !text.contains('\0')) else {
         let is_binary = |line: &[u8]| line.contains(&0) || str::from_utf8(line).is_err();

@@ -209,7 +209,7 @@ fn unusable_files_stop_the_start_before_data_is_created() {
     for (flags, message) in [
         ("--cert-file=missing", "missing: no such file or directory"),
         ("--cert-file=server.key", "server.key: no certificate in PEM form"),
-        ("--cert-file=/dev/zero", "exceeds the 16 MiB limit"),
+        ("--cert-file=/dev/zero", "exceeds 16 MiB"),
         ("--key-file=other.key", "other.key does not match the certificate server.crt"),
         ("--key-file=locked.key", "the private key is encrypted"),
         ("--trusted-ca-file=ca.crt --client-crl-file=ca.crt", "no revocation list"),

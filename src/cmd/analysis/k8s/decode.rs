@@ -1,8 +1,7 @@
 //! `k8s decode`: decodes one stored value.
 
 use std::ffi::{OsStr, OsString};
-use std::fs::File;
-use std::io::{self, IsTerminal, Read, Write};
+use std::io::{self, IsTerminal, Write};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 
@@ -13,6 +12,7 @@ use crate::cmd::output::Format;
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit};
 use crate::kubernetes::{Warning, mask_secret};
+use crate::text::bounded;
 
 /// More than any server accepts in one request.
 const MAX_INPUT_BYTES: u64 = 64 << 20;
@@ -77,18 +77,13 @@ impl DecodeArgs {
 }
 
 pub(super) fn read(file: &OsStr) -> Result<Vec<u8>, TaskError> {
-    let mut bytes = Vec::new();
     let read = if file == "-" {
         if io::stdin().is_terminal() {
             write_note("reading the value from stdin; end it with Ctrl-D");
         }
-        io::stdin().take(MAX_INPUT_BYTES).read_to_end(&mut bytes)
+        bounded::read(io::stdin(), MAX_INPUT_BYTES)
     } else {
-        File::open(file).and_then(|file| file.take(MAX_INPUT_BYTES).read_to_end(&mut bytes))
+        bounded::read_file(file, MAX_INPUT_BYTES)
     };
-    match read {
-        Ok(length) if (length as u64) < MAX_INPUT_BYTES => Ok(bytes),
-        Ok(_) => Err(Error::new("the input is too large to be one value").into()),
-        Err(error) => Err(Error::new(format!("cannot read {}: {error}", file.display())).into()),
-    }
+    read.map_err(|error| Error::new(format!("cannot read {}: {error}", file.display())).into())
 }

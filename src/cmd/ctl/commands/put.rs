@@ -14,10 +14,11 @@ use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::{write_note, write_stderr};
 use crate::cmd::parser::NATIVE_ONLY;
-use crate::cmd::{Error, ErrorKind, Mode, formats};
+use crate::cmd::{Error, ErrorKind, Mode, config, formats};
 use crate::kubernetes::validate_value;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest, PutResponse};
+use crate::text::bounded;
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -118,9 +119,16 @@ pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
     if context.behavior.warns && args.reads_stdin() && io::stdin().is_terminal() {
         write_stderr("Type the value, then press Ctrl-D. A final newline is part of the value.\n");
     }
-    let request = args.request(&mut io::stdin().lock())?;
+    let mut request = args.request(&mut io::stdin().take(config::REQUEST_INPUT_BYTES))?;
 
-    let session = context.connect()?;
+    let setup = context.configure()?;
+    // A variable or a context can raise the limit, so the rest of a huge value is read only now.
+    if request.value.len() as u64 == config::REQUEST_INPUT_BYTES {
+        let limit = config::request_input_limit(setup.globals.max_request_bytes);
+        let value = bounded::read(request.value[..].chain(io::stdin()), limit);
+        request.value = value.map_err(unreadable)?.into();
+    }
+    let session = setup.connect(&setup.globals.endpoints)?;
     // The time spent waiting for stdin does not count in native mode.
     let client = session.client_with_deadline(match session.mode {
         Mode::Native => context.deadline_from_now(),
@@ -138,10 +146,16 @@ pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
 
 fn read_value(stdin: &mut dyn Read) -> Result<Vec<u8>, Error> {
     let mut value = Vec::new();
-    match stdin.read_to_end(&mut value) {
-        Ok(1..) => Ok(value),
-        _ => Err(Error::usage(ARITY).hint("stdin was empty; to store an empty value, pass ''")),
+    match stdin.read_to_end(&mut value).map_err(unreadable)? {
+        0 => Err(Error::usage(ARITY).hint("stdin was empty; to store an empty value, pass ''")),
+        _ => Ok(value),
     }
+}
+
+fn unreadable(error: io::Error) -> Error {
+    // etcdctl reports a failed read as a missing value. It has no limit, so it has no text for that.
+    let compat = (error.kind() != io::ErrorKind::InvalidData).then(|| ARITY.to_owned());
+    Error::usage(format!("cannot read the value from stdin: {error}")).with_compat_text(compat)
 }
 
 struct Failure {

@@ -74,7 +74,9 @@ fn from_file(file: &OsStr, args: &TxnArgs, context: &mut Context) -> Result<(), 
     if file == "-" && io::stdin().is_terminal() {
         write_stderr("Type the transaction as YAML or JSON, then press Ctrl-D.\n");
     }
-    let text = config::text_of(file).map_err(|error| Error::with(Exit::InvalidInput, error))?;
+    let limit = config::request_input_limit(context.globals.max_request_bytes);
+    let text =
+        config::text_of(file, limit).map_err(|error| Error::with(Exit::InvalidInput, error))?;
     if let Err(error) = check_json(&text) {
         let error = error.in_file(file.as_ref());
         write_stderr_line(Diagnostic::warning(format!("reading the file as YAML: {error}")));
@@ -122,7 +124,8 @@ pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Error> {
              End each section with an empty line. -i shows prompts.\n",
         );
     }
-    let mut reader = TxnReader::new(Stdin { timeout: None }, context.mode, terminal);
+    let limit = config::request_input_limit(session.globals.max_request_bytes);
+    let mut reader = TxnReader::new(Stdin { timeout: None }, limit, context.mode, terminal);
     let request = reader.read(|prompt| {
         if args.interactive {
             writeln!(context.out, "{prompt}")?;

@@ -19,6 +19,7 @@ use crate::pb::etcdserverpb::{
     AuthUserGrantRoleRequest, AuthUserRevokeRoleRequest,
 };
 use crate::pb::redact::debug_only;
+use crate::text::bounded::Bounded;
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::response())]
@@ -226,6 +227,7 @@ fn unasked(failure: Error) -> Error {
 
 /// Reads a word as Go's `Scanf("%s")` does. It skips leading spaces, but not newlines.
 fn first_word(input: &mut impl Read) -> io::Result<String> {
+    let mut input = Bounded::new(input, crate::password::MAX_INPUT_BYTES);
     let mut word = Vec::new();
     // Read one byte at a time, to leave the remaining input for other readers.
     let mut byte = [0];

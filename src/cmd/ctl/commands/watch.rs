@@ -31,6 +31,7 @@ use crate::kubernetes::Root;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{ResponseHeader, WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::event::EventType;
+use crate::text::bounded::Bounded;
 use target::Target;
 use task::{Message, Stop, Task};
 
@@ -400,17 +401,18 @@ fn reason(error: &WatchError) -> Error {
 /// Reads watch commands from stdin, one per line, until the input ends.
 fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result<(), Error> {
     let session = connect(args, context)?;
-    let mut lines = lines()?;
+    let mut lines = lines(config::request_input_limit(session.globals.max_request_bytes))?;
     session.block_on(async {
         let mut watches = Watches::new(&Root::default(), &session, context);
         let mut monitor = std::pin::pin!(monitor_leader(&session, "the watch"));
         loop {
             tokio::select! {
                 line = lines.recv() => {
-                    let Some(line) = line else {
-                        let text = "error reading watch request line: EOF";
-                        return Err(Error::with(Exit::InvalidInput, text));
-                    };
+                    let line = line.unwrap_or_else(|| Err(io::Error::other("EOF")));
+                    let line = line.map_err(|error| {
+                        let text = format!("error reading watch request line: {error}");
+                        Error::with(Exit::InvalidInput, text)
+                    })?;
                     run_line(config::strip_bom(&line), named, &session, &mut watches)?;
                 }
                 printed = watches.print_next(&session, context) => { printed?; }
@@ -420,20 +422,21 @@ fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result
     })
 }
 
-/// Reads lines from stdin on another thread, because reads can block.
-fn lines() -> Result<mpsc::Receiver<Vec<u8>>, Error> {
+/// Reads lines of up to `limit` bytes from stdin on another thread, because reads can block.
+fn lines(limit: u64) -> Result<mpsc::Receiver<io::Result<Vec<u8>>>, Error> {
     let (sender, lines) = mpsc::channel(1);
     let read = move || {
-        let mut stdin = io::stdin().lock();
+        let mut stdin = io::BufReader::new(Bounded::new(io::stdin(), limit));
         loop {
             let mut line = Vec::new();
-            match stdin.read_until(b'\n', &mut line) {
-                Ok(_) if line.pop_if(|end| *end == b'\n').is_some() => {
-                    if sender.blocking_send(line).is_err() {
-                        return;
-                    }
-                }
-                _ => return,
+            stdin.get_mut().restart();
+            let read = stdin.read_until(b'\n', &mut line);
+            let is_last = line.pop_if(|end| *end == b'\n').is_none();
+            if is_last && read.is_ok() {
+                return;
+            }
+            if sender.blocking_send(read.map(|_| line)).is_err() || is_last {
+                return;
             }
         }
     };

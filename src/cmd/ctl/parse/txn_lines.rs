@@ -6,7 +6,7 @@
 use std::io::{self, BufRead, BufReader, Read};
 
 use super::{compare, split, txn_file};
-use crate::cmd::config::strip_bom;
+use crate::cmd::config::{REQUEST_INPUT_BYTES, strip_bom};
 use crate::cmd::ctl::commands::{del, get, put};
 use crate::cmd::output::write_stderr;
 use crate::cmd::parser::{self, FlagError, Style, UsageError};
@@ -16,12 +16,20 @@ use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{RequestOp, TxnRequest};
+use crate::text::bounded::Bounded;
 
 const LAYOUT_HINT: &str = "write the comparisons, the success requests and the failure \
                            requests, with exactly one blank line after each section";
 
 /// etcdctl's buffer size. There, a `put` without a value reads the input beyond the buffer.
 const BUFFER_SIZE: usize = 4096;
+
+/// A parsed line takes about this much memory, so it counts as this much of the input's limit.
+const LINE_BYTES: u64 = 256;
+
+/// Native mode reads a longer section to its end before it parses the rest. Parsing is slow, so
+/// endless input would otherwise take many seconds to reach the limit.
+const EAGER_LINES: usize = 1000;
 
 /// One request of a transaction. It takes the flags of `get`, `put` or `del`.
 #[derive(Debug, clap::Parser)]
@@ -61,7 +69,8 @@ const STYLE: Style = Style {
 };
 
 pub(crate) struct TxnReader<R> {
-    input: BufReader<R>,
+    input: BufReader<Bounded<R>>,
+    max_lines: u64,
     mode: Mode,
     /// On a terminal, end of input (Ctrl-D) cancels the transaction instead of completing it.
     terminal: bool,
@@ -72,10 +81,12 @@ pub(crate) struct TxnReader<R> {
 }
 
 impl<R: Read> TxnReader<R> {
-    pub(crate) fn new(input: R, mode: Mode, terminal: bool) -> Self {
-        let input = BufReader::with_capacity(BUFFER_SIZE, input);
+    /// `limit` is the maximum size of the input in bytes.
+    pub(crate) fn new(input: R, limit: u64, mode: Mode, terminal: bool) -> Self {
+        let input = BufReader::with_capacity(BUFFER_SIZE, Bounded::new(input, limit));
         Self {
             input,
+            max_lines: limit / LINE_BYTES,
             mode,
             terminal,
             line_number: 0,
@@ -86,7 +97,7 @@ impl<R: Read> TxnReader<R> {
     }
 
     pub(crate) fn input_mut(&mut self) -> &mut R {
-        self.input.get_mut()
+        self.input.get_mut().get_mut()
     }
 
     /// Returns whether one of the warnings is about a `del` of two keys without `--range`.
@@ -104,7 +115,7 @@ impl<R: Read> TxnReader<R> {
         mut prompt: impl FnMut(&str) -> io::Result<()>,
     ) -> Result<TxnRequest, Error> {
         prompt("compares:")?;
-        let compare = self.section(|reader, line| compare::parse_in(line, reader.mode))?;
+        let compare = self.section(|reader, _, line| compare::parse_in(line, reader.mode))?;
         prompt("success requests (get, put, del):")?;
         let success = self.section(Self::request)?;
         prompt("failure requests (get, put, del):")?;
@@ -141,18 +152,26 @@ impl<R: Read> TxnReader<R> {
 
     fn section<T>(
         &mut self,
-        parse: impl Fn(&mut Self, &[u8]) -> Result<T, Error>,
+        parse: impl Fn(&mut Self, usize, &[u8]) -> Result<T, Error>,
     ) -> Result<Vec<T>, Error> {
-        let mut items = Vec::new();
-        while let Some(line) = self.next_line()? {
-            items.push(parse(self, &line).map_err(|failure| match self.mode {
-                Mode::Compat => failure,
-                Mode::Native => {
-                    failure.map_text(|text| format!("line {}: {text}", self.line_number))
-                }
-            })?);
+        let (mut items, mut unparsed) = (Vec::new(), Vec::new());
+        loop {
+            let line = self.next_line()?;
+            let is_end = line.is_none();
+            unparsed.extend(line.map(|line| (self.line_number, line)));
+            if !is_end && self.mode == Mode::Native && items.len() >= EAGER_LINES {
+                continue;
+            }
+            for (number, line) in unparsed.drain(..) {
+                items.push(parse(self, number, &line).map_err(|failure| match self.mode {
+                    Mode::Compat => failure,
+                    Mode::Native => failure.map_text(|text| format!("line {number}: {text}")),
+                })?);
+            }
+            if is_end {
+                return Ok(items);
+            }
         }
-        Ok(items)
     }
 
     /// Returns the next line, trimmed, or `None` at the end of a section.
@@ -160,6 +179,9 @@ impl<R: Read> TxnReader<R> {
         let mut line = Vec::new();
         self.input.read_until(b'\n', &mut line).map_err(|error| invalid(error.to_string()))?;
         self.line_number += usize::from(!line.is_empty());
+        if self.line_number as u64 > self.max_lines {
+            return Err(invalid(format!("the input exceeds {} lines", self.max_lines)));
+        }
         self.at_end = !line.ends_with(b"\n");
         let text = match self.mode {
             Mode::Compat if self.at_end => return Err(invalid("EOF")),
@@ -175,10 +197,10 @@ impl<R: Read> TxnReader<R> {
         Ok((!text.is_empty()).then(|| text.to_vec()))
     }
 
-    fn request(&mut self, line: &[u8]) -> Result<RequestOp, Error> {
+    fn request(&mut self, number: usize, line: &[u8]) -> Result<RequestOp, Error> {
         let request = match self.mode {
             Mode::Compat => self.compatible_request(line)?,
-            Mode::Native => self.native_request(line)?,
+            Mode::Native => self.native_request(number, line)?,
         };
         Ok(RequestOp { request: Some(request) })
     }
@@ -201,7 +223,7 @@ impl<R: Read> TxnReader<R> {
         })
     }
 
-    fn native_request(&mut self, line: &[u8]) -> Result<Request, Error> {
+    fn native_request(&mut self, number: usize, line: &[u8]) -> Result<Request, Error> {
         const EXPECTED: &str = "expected get, put or del, followed by a key";
         let reject =
             |reason: &str| invalid(format!("invalid txn request {}: {reason}", quoted(line)));
@@ -219,7 +241,6 @@ impl<R: Read> TxnReader<R> {
                 Some(UsageError::UnknownCommand(_)) | None => reject(EXPECTED),
                 Some(error) => reject(&error.to_string()),
             })?;
-        let number = self.line_number;
         if let Some(word) = surplus.first() {
             let reason = format!("unexpected argument {}", quoted(word.as_encoded_bytes()));
             return Err(reject(&reason).hint("quote an argument that contains spaces"));
@@ -255,7 +276,7 @@ fn invalid(text: impl Into<Diagnostic>) -> Error {
 
 /// Fuzz entry point. Parses `data` in both transaction syntaxes, without I/O.
 pub(crate) fn fuzz_txn(data: &[u8]) {
-    let mut reader = TxnReader::new(data, Mode::Native, false);
+    let mut reader = TxnReader::new(data, REQUEST_INPUT_BYTES, Mode::Native, false);
     if let Ok(txn) = reader.read(|_| Ok(()))
         && reader.expect_end().is_ok()
     {

@@ -4,6 +4,7 @@ mod cluster_status;
 mod color;
 mod completion;
 mod control_characters;
+mod endless_input;
 mod flag_values;
 mod flags;
 mod formats;
