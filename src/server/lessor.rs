@@ -1,7 +1,8 @@
 //! Tracks lease deadlines. The store tracks the keys attached to each lease.
 //!
 //! The apply thread reports grants, revocations and checkpoints. Keepalives bypass the WAL. Twice a
-//! second, the server proposes revocations for expired leases, and any checkpoints that are due.
+//! second, `net::background::expire_leases` proposes revocations for expired leases, and any
+//! checkpoints that are due.
 //!
 //! A heap orders leases by deadline. A keepalive updates only the lease, and the stale heap entry
 //! is corrected when it reaches the top. Deadlines use a monotonic clock that the caller supplies.
