@@ -51,7 +51,7 @@ pub(crate) async fn encoded(
 pub(super) const INITIAL_CAPACITY: usize = 512;
 
 /// A header has a tag, a length and four tagged varints.
-const MAX_HEADER_BYTES: usize = 2 + 4 * 11;
+pub(super) const MAX_HEADER_BYTES: usize = 2 + 4 * 11;
 
 /// Returns whether `request` asks for one page of an unfiltered listing in key order.
 pub(crate) fn is_page(request: &RangeRequest) -> bool {

@@ -2,10 +2,9 @@
 
 use std::collections::VecDeque;
 
-use bytes::BufMut as _;
 use prost::encoding::{WireType, encode_key, encode_varint, message};
 
-use super::range::{INITIAL_CAPACITY, encode_totals, encoded};
+use super::range::{INITIAL_CAPACITY, MAX_HEADER_BYTES, encode_totals};
 use super::scan::Scan;
 use super::sink::{Projection, Sink};
 use crate::mvcc::NotKeyValue;
@@ -25,6 +24,8 @@ pub(crate) struct RangeChunks {
     size: ChunkSize,
     remaining: u64,
     sent: u64,
+    /// The size of the last chunk, which is reserved for the next one.
+    last_bytes: usize,
     sorted: Option<VecDeque<Encoded>>,
     done: bool,
 }
@@ -62,11 +63,10 @@ struct Splitter {
 impl Sink for Splitter {
     fn record(&mut self, record: &[u8], projection: Projection) -> Result<usize, NotKeyValue> {
         if self.keys == self.size.keys {
-            self.size.adapt(self.current.len());
+            self.size.adapt(self.current.len() - FRONT_BYTES);
             self.keys = 0;
-            let full =
-                std::mem::replace(&mut self.current, Encoded::with_capacity(INITIAL_CAPACITY));
-            self.chunks.push_back(full);
+            let full = std::mem::replace(&mut self.current, new_chunk(0));
+            self.chunks.push_back(finish_chunk(full, None));
         }
         self.keys += 1;
         self.current.record(record, projection)
@@ -91,7 +91,16 @@ impl RangeChunks {
         // As in etcd, a negative limit also disables chunking.
         let keys = if request.limit < 0 { u64::MAX } else { ChunkSize::INITIAL_KEYS };
         let size = ChunkSize { keys, target };
-        Ok(Self { request, header, size, remaining, sent: 0, sorted: None, done: false })
+        Ok(Self {
+            request,
+            header,
+            size,
+            remaining,
+            sent: 0,
+            last_bytes: 0,
+            sorted: None,
+            done: false,
+        })
     }
 
     /// Returns the next encoded `RangeStreamResponse`, or `None` after the last. Fails if the
@@ -100,32 +109,23 @@ impl RangeChunks {
         if self.done {
             return Ok(None);
         }
-        if self.request.count_only {
-            self.done = true;
-            return Ok(Some(stream_response(&encoded(view, &self.request, &self.header).await?)));
-        }
-        if self.request.sort_target != 0 {
+        if self.request.count_only || self.request.sort_target != 0 {
             if self.sorted.is_none() {
                 self.sorted = Some(self.split_sorted(view).await?);
             }
             let chunk = self.sorted.as_mut().and_then(VecDeque::pop_front);
             self.done = self.sorted.as_ref().is_none_or(VecDeque::is_empty);
-            return Ok(chunk.map(|chunk| stream_response(&chunk)));
+            return Ok(chunk);
         }
         let keys = self.size.keys.min(self.remaining);
         self.request.limit = i64::try_from(keys).unwrap_or(i64::MAX);
         let mut scan = Scan::begin_chunk(view, &self.request)?;
-        let mut kvs = Encoded::with_capacity(INITIAL_CAPACITY);
-        scan.finish(view, &mut kvs).await?;
+        let mut chunk = new_chunk(self.last_bytes);
+        scan.finish(view, &mut chunk).await?;
         let Scan { more, emitted, last, .. } = scan;
         self.sent += emitted;
         self.remaining -= emitted;
-        let mut inner = Encoded::with_capacity(kvs.len() + 64);
         self.done = !more || self.remaining == 0;
-        if self.done {
-            message::encode(1, &self.header, inner.fields());
-        }
-        inner.fields().put_slice(kvs.message());
         if let Some(last) = last {
             let mut next = last;
             next.push(0);
@@ -133,22 +133,20 @@ impl RangeChunks {
         }
         if self.done {
             let rest = if more { self.count_rest(view).await? } else { 0 };
-            encode_totals(&mut inner, RangeSummary { count: self.sent + rest, more });
+            encode_totals(&mut chunk, RangeSummary { count: self.sent + rest, more });
         }
-        self.size.adapt(inner.len());
-        Ok(Some(stream_response(&inner)))
+        self.last_bytes = chunk.len() - FRONT_BYTES;
+        self.size.adapt(self.last_bytes);
+        Ok(Some(finish_chunk(chunk, self.done.then_some(&self.header))))
     }
 
     async fn split_sorted(&self, view: &View) -> Result<VecDeque<Encoded>, Error> {
-        let current = Encoded::with_capacity(INITIAL_CAPACITY);
+        let current = new_chunk(0);
         let mut splitter = Splitter { chunks: VecDeque::new(), current, keys: 0, size: self.size };
         let mut scan = Scan::begin(view, &self.request)?;
         scan.finish(view, &mut splitter).await?;
-        let mut last = Encoded::with_capacity(splitter.current.len() + 64);
-        message::encode(1, &self.header, last.fields());
-        last.fields().put_slice(splitter.current.message());
-        encode_totals(&mut last, scan.answer());
-        splitter.chunks.push_back(last);
+        encode_totals(&mut splitter.current, scan.answer());
+        splitter.chunks.push_back(finish_chunk(splitter.current, Some(&self.header)));
         Ok(splitter.chunks)
     }
 
@@ -161,11 +159,23 @@ impl RangeChunks {
     }
 }
 
-/// Wraps an encoded `RangeResponse` in a `RangeStreamResponse`.
-fn stream_response(inner: &Encoded) -> Encoded {
-    let mut out = Encoded::with_capacity(inner.len() + 8);
-    encode_key(1, WireType::LengthDelimited, out.fields());
-    encode_varint(inner.len() as u64, out.fields());
-    out.fields().put_slice(inner.message());
-    out
+/// The room before a chunk's keys: the tag and the length of its `RangeResponse`, and the header.
+const FRONT_BYTES: usize = 11 + MAX_HEADER_BYTES;
+
+/// Starts a `RangeResponse` of about `bytes`, which [`finish_chunk`] wraps without copying it.
+fn new_chunk(bytes: usize) -> Encoded {
+    Encoded::with_front(FRONT_BYTES, bytes + INITIAL_CAPACITY)
+}
+
+/// Adds the header, if there is one, and wraps the chunk in a `RangeStreamResponse`.
+fn finish_chunk(mut chunk: Encoded, header: Option<&ResponseHeader>) -> Encoded {
+    let header_bytes = header.map_or(0, |header| message::encoded_len(1, header));
+    let mut front = Vec::with_capacity(FRONT_BYTES);
+    encode_key(1, WireType::LengthDelimited, &mut front);
+    encode_varint((header_bytes + chunk.len() - FRONT_BYTES) as u64, &mut front);
+    if let Some(header) = header {
+        message::encode(1, header, &mut front);
+    }
+    chunk.put_front(FRONT_BYTES, &front);
+    chunk
 }

@@ -92,12 +92,11 @@ impl Event {
         } else {
             change.record
         };
-        let mut content = Vec::with_capacity(kv.len() + 8);
+        let mut kind = Vec::new();
         if change.tombstone {
-            write::number(&mut content, 1, 1);
+            write::number(&mut kind, 1, 1);
         }
-        write::bytes(&mut content, 2, kv);
-        let plain = field(&content);
+        let plain = field(&kind, 2, kv);
         budget.add(plain.len());
         Rc::new(Self {
             main,
@@ -117,12 +116,7 @@ impl Event {
             return Ok(0);
         }
         let content = field_content(&self.plain);
-        let found = view.get(&self.key, self.main - 1, |previous| {
-            let mut whole = Vec::with_capacity(content.len() + previous.len() + 8);
-            whole.extend_from_slice(content);
-            write::bytes(&mut whole, 3, previous);
-            field(&whole)
-        });
+        let found = view.get(&self.key, self.main - 1, |previous| field(content, 3, previous));
         let body = match found {
             Ok(found) => found.unwrap_or_else(|| self.plain.clone()),
             Err(Error::OutOfRange(OutOfRange::Compacted | OutOfRange::Future)) => {
@@ -149,9 +143,13 @@ impl Drop for Event {
     }
 }
 
-fn field(content: &[u8]) -> Bytes {
-    let mut out = Vec::with_capacity(content.len() + 1 + write::MAX_VARINT);
-    write::bytes(&mut out, EVENTS, content);
+/// Encodes an event that has the encoded fields `earlier`, and then `record` as the field `number`.
+fn field(earlier: &[u8], number: u32, record: &[u8]) -> Bytes {
+    let length = earlier.len() + 1 + write::varint_length(record.len() as u64) + record.len();
+    let mut out = Vec::with_capacity(length + 1 + write::MAX_VARINT);
+    write::bytes_head(&mut out, EVENTS, length);
+    out.extend_from_slice(earlier);
+    write::bytes(&mut out, number, record);
     out.into()
 }
 

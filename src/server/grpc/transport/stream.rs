@@ -136,7 +136,11 @@ impl<R: Reply> Outgoing<R> {
     /// Waits for buffer space and sends a reply. Fails if the stream has ended.
     pub async fn send(&self, reply: R) -> Result<(), StreamClosed> {
         self.ready().await?;
-        self.push(&reply)
+        self.write(|out| match out.is_empty() {
+            // An encoded reply is not copied.
+            true => *out = reply.frame(),
+            false => reply.append(out),
+        })
     }
 
     /// Waits for buffer space. Fails if the stream has ended.
@@ -172,6 +176,11 @@ impl<R: Reply> Outgoing<R> {
     ///
     /// The caller must bound the buffer by checking [`Outgoing::has_room`].
     pub fn push(&self, reply: &R) -> Result<(), StreamClosed> {
+        self.write(|out| reply.append(out))
+    }
+
+    /// Sends the frame that `append` adds to a buffer.
+    fn write(&self, append: impl FnOnce(&mut BytesMut)) -> Result<(), StreamClosed> {
         if self.shared.closed.get() {
             return Err(StreamClosed);
         }
@@ -182,11 +191,11 @@ impl<R: Reply> Outgoing<R> {
         };
         if self.shared.gzip {
             let mut plain = BytesMut::new();
-            reply.append(&mut plain);
+            append(&mut plain);
             report(&plain);
             frame::zip(&plain, &mut buffer);
         } else {
-            reply.append(&mut buffer);
+            append(&mut buffer);
             report(&buffer[before..]);
         }
         let (replies, bytes) = self.shared.sent.get();
