@@ -4,18 +4,21 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use futures_util::future::select_all;
 use http::HeaderValue;
 use tokio::time::Instant;
 
 use super::core::{Core, Options};
 use crate::client::Client;
+use crate::client::choice::revision_read;
 use crate::client::config::Identity;
 use crate::client::error::{ConfigError, Error};
 use crate::client::layers::auth::TokenSource;
 use crate::client::layers::call::TokenChoice;
 use crate::client::rpc::rpc_errors;
+use crate::client::transport::channel::Channel;
 use crate::excerpt::Url;
-use crate::pb::etcdserverpb::AuthenticateRequest;
+use crate::pb::etcdserverpb::{AuthenticateRequest, AuthenticateResponse, RangeRequest};
 use crate::pb::redact::debug_only;
 
 /// How many new tokens in a row a server may reject before the client gives up.
@@ -24,6 +27,8 @@ pub(crate) const MAX_LOGIN_ATTEMPTS: u32 = 3;
 const YOUNG_TOKEN: Duration = Duration::from_secs(1);
 /// How long followers get to apply a login before its token is used, after such a rejection.
 const FOLLOWER_DELAY: Duration = Duration::from_millis(200);
+/// The longest wait for a login before another endpoint gets one too.
+const MAX_LOGIN_STAGGER: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Token {
@@ -167,9 +172,7 @@ impl Login {
         let request = AuthenticateRequest { name: user.clone(), password: password.clone() };
         let own = timeout.map(|timeout| Instant::now() + timeout);
         let deadline = [own, options.deadline].into_iter().flatten().min();
-        // Before 3.4.28, etcd rejects a login that carries an expired token.
-        let no_token = TokenChoice::Fixed(Token::default());
-        let reply = core.unary(&Options { deadline, ..options }, request, no_token).await;
+        let reply = send_login(core, &Options { deadline, ..options }, &request).await;
         let (value, issuer) = match reply {
             Ok((reply, channel)) => (Some(header(&reply.token)?), channel.endpoint.text.clone()),
             Err(ref error @ Error::Status { ref endpoint, .. })
@@ -195,7 +198,47 @@ impl Login {
     }
 }
 
+/// Returns the first result of a login, and the endpoint that sent it.
+///
+/// A member whose proposals are lost keeps its leader and answers pings, so only the delay shows the
+/// fault. Each endpoint gets a share of the time before the next one is asked. The earlier requests
+/// stay open, because a password check can also be slow.
+async fn send_login(
+    core: &Arc<Core>,
+    options: &Options,
+    request: &AuthenticateRequest,
+) -> Result<(AuthenticateResponse, Arc<Channel>), Error> {
+    let may_move = options.endpoint.is_none() && core.pin.is_enabled();
+    let endpoints = if may_move { core.balancer.channels().len() as u32 } else { 1 };
+    let share = options.deadline.map_or(Duration::MAX, |at| (at - Instant::now()) / endpoints);
+    let logins = (0..endpoints).map(|turn| {
+        Box::pin(async move {
+            if turn > 0 {
+                tokio::time::sleep(share.min(MAX_LOGIN_STAGGER) * turn).await;
+            }
+            // Before 3.4.28, etcd rejects a login that carries an expired token.
+            core.unary(options, request.clone(), TokenChoice::Fixed(Token::default())).await
+        })
+    });
+    select_all(logins.collect::<Vec<_>>()).await.0
+}
+
 impl Client {
+    /// Returns the token of the client's password login, if it has logged in.
+    pub(crate) fn login_token(&self) -> Option<String> {
+        let token = self.core.login.held().value.filter(|_| self.core.login.can_log_in())?;
+        token.to_str().ok().map(str::to_owned)
+    }
+
+    /// Returns whether the member chosen with [`Client::at`] has not applied the client's login. It
+    /// then blocks on a simple token, or rejects it. A JWT needs no log entry.
+    pub(crate) async fn lacks_login(&self) -> bool {
+        let read = RangeRequest { serializable: true, ..revision_read() };
+        self.range(read).await.is_err_and(|error| {
+            matches!(error, Error::Deadline { .. }) || error.is_text(rpc_errors::INVALID_TOKEN)
+        })
+    }
+
     /// Makes all clones log in again only if a member rejects the token. Otherwise, a lost
     /// connection and each comparison of the endpoints also cause a login, which needs a quorum.
     pub(crate) fn keep_token(&self, keep: bool) {

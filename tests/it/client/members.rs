@@ -1,6 +1,8 @@
 //! Members that cannot serve a request: learners, and members without a leader.
 
-use etcdkit::client::{Identity, KeepAliveError, WatchError};
+use std::time::Duration;
+
+use etcdkit::client::{Client, Config, Identity, KeepAliveError, LoggedIn, WatchError};
 use etcdkit::pb::etcdserverpb::{AlarmRequest, AuthenticateResponse};
 
 use crate::support::client::client_of;
@@ -53,5 +55,34 @@ async fn login_and_alarm_list_leave_a_member_without_a_leader() {
             });
             client.alarm(AlarmRequest::default()).await.unwrap();
         }
+    }
+}
+
+#[tokio::test]
+async fn login_leaves_a_member_that_keeps_its_leader_and_never_answers() {
+    let member = |is_stalled: bool| {
+        FakeServer::start(move |exchange: Exchange| async move {
+            if exchange.path.ends_with("/Watch") {
+                return exchange.reject(12, "not implemented").await;
+            }
+            if !exchange.path.ends_with("/Authenticate") {
+                return reply_ok(exchange).await;
+            }
+            if is_stalled {
+                std::future::pending::<()>().await;
+            }
+            exchange.answer(&AuthenticateResponse { header: None, token: "t".into() }).await;
+        })
+    };
+    let (stalled, healthy) = (member(true).await, member(false).await);
+    // Each client starts at a random endpoint.
+    while stalled.count("/Authenticate") == 0 {
+        let config = Config {
+            endpoints: vec![stalled.endpoint(), healthy.endpoint()],
+            identity: Identity::Password { user: "u".into(), password: "p".into() },
+            login_timeout: Some(Duration::from_secs(30)),
+            ..Config::default()
+        };
+        assert_eq!(Client::new(config).unwrap().log_in().await.unwrap(), LoggedIn::Yes);
     }
 }

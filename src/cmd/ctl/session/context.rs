@@ -263,10 +263,7 @@ impl Context {
         }
         self.connection_flags = setup.quoted_connection_flags(&self.inherited);
         if !setup.globals.member.is_empty() {
-            let members = setup.member_endpoints()?;
-            setup.globals.endpoints =
-                members.iter().map(|(endpoint, _)| endpoint.clone()).collect();
-            setup.expected_members = members.into_iter().collect();
+            setup.select_members()?;
             self.started = Instant::now();
         }
         Ok(setup)

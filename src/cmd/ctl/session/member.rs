@@ -7,10 +7,12 @@ use std::time::{Duration, Instant};
 use futures_util::future::join_all;
 
 use super::{Session, Setup};
+use crate::client::Identity;
 use crate::client::members::{SelectError, Topology, select};
 use crate::client::reconfigure::RETRY_INTERVAL;
 use crate::cmd::{Error, Mode};
 use crate::go;
+use crate::ops::survey::{Liveness, Probe, is_cut_off};
 use crate::pb::etcdserverpb::MemberListRequest;
 
 /// Keeps a dead endpoint from using up the long timeout of a command such as `defrag`.
@@ -67,15 +69,28 @@ impl MemberRef {
 }
 
 impl Setup {
-    /// Returns an endpoint and the ID of each member that `--member` names, in that order.
-    pub(super) fn member_endpoints(&self) -> Result<Vec<(String, u64)>, Error> {
+    /// Replaces the endpoints with one for each member that `--member` names, in that order.
+    pub(super) fn select_members(&mut self) -> Result<(), Error> {
         let session = self.connect(&self.globals.endpoints)?;
+        let members = self.member_endpoints(&session)?;
+        if let [(endpoint, id)] = &members[..] {
+            let name = &self.globals.member[0];
+            if let Some(token) = session.block_on(borrow_login(&session, name, endpoint, *id))? {
+                self.identity = Identity::Token(token);
+            }
+        }
+        self.globals.endpoints = members.iter().map(|(endpoint, _)| endpoint.clone()).collect();
+        self.expected_members = members.into_iter().collect();
+        Ok(())
+    }
+
+    fn member_endpoints(&self, session: &Session) -> Result<Vec<(String, u64)>, Error> {
         let deadline = Instant::now() + session.timeout();
         session.block_on(async {
             session.wait_until_ready().await?;
             loop {
                 // A member that starts late can publish its client URLs only then.
-                let found = self.locate_members(&session).await?;
+                let found = self.locate_members(session).await?;
                 if found.is_ok() || !self.globals.wait_for_ready || Instant::now() >= deadline {
                     return found;
                 }
@@ -103,15 +118,50 @@ impl Setup {
             let member = select(&topology.members, name.trim()).map_err(|error| {
                 Error::usage(error).map_text(|text| format!("--member: {text}"))
             })?;
-            let location = topology.locate(&client, member);
+            let (client, topology) = (&client, &topology);
             endpoints.push(async move {
-                let location = location.await;
-                match location.status {
+                let location = topology.locate(client, member).await;
+                match &location.status {
                     Ok(_) => Ok((location.endpoint, member.id)),
+                    // Newer releases check the token before they report their status.
+                    Err(_)
+                        if client.login_token().is_some()
+                            && is_cut_off(client, &location).await =>
+                    {
+                        Err(explain_missing_login(name))
+                    }
                     Err(why) => Err(Error::new(format!("member {name} is unreachable: {why}"))),
                 }
             });
         }
         Ok(join_all(endpoints).await.into_iter().collect())
     }
+}
+
+/// Returns the session's token for a member that cannot take a password login itself.
+///
+/// A login goes through raft, so it fails on a learner, and on a voter that does not work.
+async fn borrow_login(
+    session: &Session,
+    name: &str,
+    endpoint: &str,
+    id: u64,
+) -> Result<Option<String>, Error> {
+    let client = session.client.within(session.timeout().min(MAX_LOOKUP_TIMEOUT));
+    if client.login_token().is_none()
+        || Probe::new(&client, id, name, endpoint).liveness().await == Liveness::Works
+    {
+        return Ok(None);
+    }
+    if client.at(endpoint).lacks_login().await {
+        return Err(explain_missing_login(name));
+    }
+    Ok(client.login_token())
+}
+
+fn explain_missing_login(name: &str) -> Error {
+    Error::new(format!(
+        "member {name} cannot accept a password login, because it has no leader or has not caught up"
+    ))
+    .hint("log in with a client certificate, or stop the member and use `ekutl` on its data directory")
 }
