@@ -13,8 +13,8 @@ pub(crate) enum Fix {
     Reclaim {
         compact: bool,
         disarm: bool,
-        /// It skips the members whose database is no larger than this.
-        above: Option<i64>,
+        /// The value of `--if`.
+        condition: Option<String>,
     },
     DisarmAlarms,
     Backup {
@@ -124,11 +124,12 @@ impl fmt::Display for Fix {
         // member does not need to keep the old name.
         let word = |name: &str| quote(name.trim_start_matches('-'));
         match self {
-            Self::Reclaim { compact, disarm, above } => {
+            Self::Reclaim { compact, disarm, condition } => {
                 let flags = [(compact, " --compact"), (disarm, " --disarm")];
                 let flags: String =
                     flags.iter().filter(|(on, _)| **on).map(|(_, flag)| *flag).collect();
-                let condition = above.map(|it| format!(" --if 'size>{it}'")).unwrap_or_default();
+                let condition = condition.as_ref().map(|it| format!(" --if '{it}'"));
+                let condition = condition.unwrap_or_default();
                 write!(f, "defrag{flags}{condition} --command-timeout=10m")
             }
             Self::UpdatePeerUrls { id, peer_urls } => {

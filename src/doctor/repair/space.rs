@@ -8,8 +8,8 @@ pub(crate) enum Remedy {
     /// The database already fits its quota.
     Disarm,
     Defragment,
-    /// Defragment, and then compact if a database is still larger than this. etcd updates its size in
-    /// use only at a write, so after a compaction under NOSPACE, only a defragmentation measures it.
+    /// Defragment if that gets a database below this size, and otherwise compact. The doctor cannot
+    /// choose, because the size in use can be from before the last compaction. `defrag` measures it.
     CompactAbove(i64),
     /// Compact at once. The size in use is current, or the disk has no room for the old revisions.
     Compact,
@@ -27,35 +27,32 @@ pub(crate) struct FreeSpace {
 
 impl FreeSpace {
     pub(super) fn plan(self) -> Plan {
-        let reclaim = |compact, disarm, above| [Fix::Reclaim { compact, disarm, above }];
+        let reclaim = |compact, disarm, condition| [Fix::Reclaim { compact, disarm, condition }];
         let room = format!("up to {} free on its disk", megabytes(self.member.state.disk.in_use));
-        let defragment = |disarm| {
+        let defragment = |limit: &str, disarm, condition| {
             let text = format!(
-                "Release the free space, which discards nothing. Each member pauses while it is \
-                 defragmented, and needs {room}."
+                "Release the free space{limit}, which discards nothing. Each member pauses while it \
+                 is defragmented, and needs {room}."
             );
-            Plan::ekctl(text, reclaim(false, disarm, None))
+            Plan::ekctl(text, reclaim(false, disarm, condition))
         };
-        let compact = |text: String, above| {
+        let compact = |text: String, condition| {
             let text = format!(
                 "{text} To keep the old revisions, raise --quota-backend-bytes on every member \
                  instead."
             );
-            Plan::ekctl(text, reclaim(true, self.has_alarm, above))
+            Plan::ekctl(text, reclaim(true, self.has_alarm, condition))
         };
         let (effect, steps) = match self.remedy {
             Remedy::Disarm => return clear_alarm(&self.member),
-            Remedy::Defragment => (Effect::Defragment, defragment(self.has_alarm)),
+            Remedy::Defragment => (Effect::Defragment, defragment("", self.has_alarm, None)),
             Remedy::CompactAbove(size) => {
                 let alarm = if self.has_alarm { ", and then clear the alarm" } else { "" };
                 let text = format!(
                     "Discard the old revisions only if a database is still too large{alarm}."
                 );
-                let caution = Plan::note(
-                    "Skip the first defragmentation if a disk lacks room for it. A failed one \
-                     leaves `member/snap/db.tmp*`, which you must delete.",
-                );
-                (Effect::Compact, caution.then(defragment(false)).then(compact(text, Some(size))))
+                let first = defragment(" if that is enough", false, Some(format!("used<{size}")));
+                (Effect::Compact, first.then(compact(text, Some(format!("size>{size}")))))
             }
             Remedy::Compact => {
                 let text = format!(

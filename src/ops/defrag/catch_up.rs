@@ -17,7 +17,7 @@ pub(super) enum Turn {
     CaughtUp,
     /// The member cannot catch up, and no leader sends it a snapshot.
     WithoutQuorum,
-    PassedOver,
+    Skipped,
 }
 
 /// Only a member that `is_alone` in the run gets its turn without a quorum.
@@ -42,7 +42,7 @@ pub(super) async fn before_turn(
             report(Event::AwaitsCatchUp { endpoint })?;
         } else if Instant::now() >= deadline {
             let reason = &format!("it has not caught up ({})", gap.reason);
-            return report(Event::Behind { endpoint, reason }).map(|()| Turn::PassedOver);
+            return report(Event::Behind { endpoint, reason }).map(|()| Turn::Skipped);
         }
         sleep(POLL_INTERVAL).await;
     }

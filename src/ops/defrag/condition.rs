@@ -59,8 +59,7 @@ impl Condition {
         self.quantity == Quantity::Quota
     }
 
-    /// Returns whether the condition tests the bytes in use. etcd updates that figure only at a
-    /// later write, so it cannot be tested after a compaction.
+    /// Returns whether the condition tests the bytes in use, which a compaction changes.
     pub(crate) fn depends_on_use(self) -> bool {
         matches!(self.quantity, Quantity::Free | Quantity::Used)
     }

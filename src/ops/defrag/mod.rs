@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! for each member, the leader last:
+//!     select       skip it unless the condition holds
 //!     wait         until it sends no backup and no snapshot
 //!     probe        a member that receives a snapshot meanwhile can lose it (etcd#20271)
 //!     compact      wait until this member has deleted the old revisions
@@ -19,6 +20,7 @@ mod plan;
 mod report;
 mod rolling;
 mod transfers;
+mod usage;
 
 pub(crate) use condition::Condition;
 pub(crate) use report::{DefragError, Event};

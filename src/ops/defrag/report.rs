@@ -26,13 +26,13 @@ pub(crate) enum Event<'e> {
         size: i64,
         in_use: i64,
     },
-    /// The member was passed over, because it does not answer.
+    /// The member was skipped, because it does not answer.
     Unreachable {
         endpoint: &'e str,
         took: Duration,
         error: &'e Error,
     },
-    /// The member was passed over, because it has not caught up.
+    /// The member was skipped, because it has not caught up.
     Behind {
         endpoint: &'e str,
         reason: &'e str,

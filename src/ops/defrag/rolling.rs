@@ -11,6 +11,7 @@ use super::leadership::{is_leader, step_down};
 use super::plan::{check_again, plan};
 use super::report::{DefragError, Event, Report};
 use super::transfers::TransferGuard;
+use super::usage::measure;
 use crate::client::Client;
 use crate::client::choice::revision_read;
 use crate::client::members::header;
@@ -46,7 +47,7 @@ impl DefragOptions<'_> {
     }
 }
 
-/// Defragments the members at the client's endpoints. It reports each one that it passes over.
+/// Defragments the members at the client's endpoints. It reports each one that it skips.
 pub(crate) async fn defragment(
     client: &Client,
     options: DefragOptions<'_>,
@@ -117,20 +118,24 @@ impl Run<'_> {
     async fn process(&mut self, probe: &Probe, later: &[Probe]) -> Result<bool, DefragError> {
         let endpoint = probe.name.as_str();
         let member = self.client.at(endpoint);
-        let status = member.status().await?;
+        let DefragOptions {
+            condition, compact, mut move_leader, dry_run, force, work_timeout, ..
+        } = self.options;
+        let mut status = member.status().await?;
+        if !dry_run && condition.is_some_and(Condition::depends_on_use) {
+            status = measure(&member, status, work_timeout).await?;
+        }
         if !self.is_selected(probe, &status).await? {
             let StatusResponse { db_size: size, db_size_in_use: in_use, .. } = status;
             (self.report)(Event::Skipped { endpoint, size, in_use })?;
             return Ok(false);
         }
-        let DefragOptions { compact, mut move_leader, dry_run, force, work_timeout, .. } =
-            self.options;
         if !dry_run && !force {
             self.transfers.wait(probe, later, work_timeout, self.report).await?;
             match catch_up::before_turn(probe, self.is_alone, work_timeout, self.report).await? {
                 Turn::CaughtUp => {}
                 Turn::WithoutQuorum => move_leader = false,
-                Turn::PassedOver => return Ok(false),
+                Turn::Skipped => return Ok(false),
             }
         }
         if compact {

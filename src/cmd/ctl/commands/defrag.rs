@@ -1,22 +1,23 @@
 //! `defrag`: releases the free space in members' database files.
 
+mod progress;
+
 use std::ffi::OsString;
-use std::io::Write;
 use std::path::Path;
+use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-use serde_json::json;
+use progress::{note_learner, print_event, print_failed, print_finished};
 
+use crate::client::Code;
 use crate::client::choice::ClusterPin;
 use crate::cmd::config::flag::Flag;
-use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, Target, runtime};
-use crate::cmd::output::{escape_controls, humanize, single_line};
-use crate::cmd::output::{warn, write_note};
+use crate::cmd::ctl::session::{CommandRuntime, Context, Rpc, Session, Setup, Target, runtime};
+use crate::cmd::output::write_note;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::diagnostic::Diagnostic;
 use crate::excerpt::Url;
-use crate::go::flags::GoDuration;
 use crate::ops::defrag::{Condition, DefragError, DefragOptions, Event, defragment};
 use crate::ops::survey::{METRICS_HINT, Transfer};
 
@@ -32,7 +33,7 @@ pub(crate) struct DefragArgs {
     /// Defragment every member of the cluster, one at a time
     ///
     /// The leader comes last, and learners are skipped. ekctl stops if a defragmentation fails. It
-    /// passes over a member that is down or has not caught up, and then exits with 1.
+    /// skips a member that is down or has not caught up, and then exits with 1.
     #[arg(long)]
     pub cluster: bool,
     /// Skip members unless a condition holds, such as free>30%
@@ -93,8 +94,8 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
     let condition = args.only_if.as_deref().map(parse_condition).transpose()?;
     if args.compact && condition.is_some_and(Condition::depends_on_use) {
         return Err(Error::usage(
-            "--compact cannot be used with a condition on free or used, because etcd reports those \
-             late after a compaction",
+            "--compact cannot be used with a condition on free or used, because the compaction \
+             changes them",
         )
         .hint("use a condition such as quota>80% or size>1GB"));
     }
@@ -153,24 +154,7 @@ fn run_rolling(
     context: &mut Context,
 ) -> Result<(), Error> {
     let runtime = runtime()?;
-    let mut targets = setup.targets(args.cluster, &runtime, context)?;
-    // A learner is skipped anyway, and the quorum does not depend on it.
-    for learner in targets.extract_if(.., |it| it.is_learner() && it.check().is_err()) {
-        print_event(&Event::Learner { endpoint: &learner.endpoint }, args, &mut context.out)?;
-    }
-    let (mut endpoints, mut is_complete) = (Vec::new(), true);
-    for target in targets {
-        match target.check() {
-            Err(failure) if !target.is_busy => {
-                is_complete = false;
-                failure.hint("run `ekctl doctor`").report(setup.mode);
-            }
-            _ => endpoints.push(target.endpoint),
-        }
-    }
-    if endpoints.is_empty() && !is_complete {
-        return Err(Error::reported(Exit::Error));
-    }
+    let (endpoints, has_all) = select_endpoints(setup, args, &runtime, context)?;
     let session = setup.anonymous(&endpoints, &runtime, "etcd-client")?;
     if !args.dry_run {
         session.client.check_writable("Defragment").map_err(|error| session.advise(&error))?;
@@ -188,23 +172,51 @@ fn run_rolling(
         work_timeout: if needs_time { WORK_TIMEOUT } else { session.timeout() },
         metrics_urls: &Url::list(&args.metrics_urls.join(",")),
     };
-    let mut has_begun = false;
+    let (mut has_begun, mut is_complete) = (false, has_all);
     let mut report = |event: Event<'_>| {
         has_begun |= matches!(event, Event::Defragmented { .. });
-        match event {
-            Event::Unreachable { endpoint, took, error } => {
-                is_complete = false;
-                print_failed(endpoint, took, &session.advise(error), session.mode);
-            }
-            Event::Behind { .. } => is_complete = false,
-            Event::Learner { .. } if endpoints.len() == 1 => is_complete = false,
-            _ => {}
-        }
-        print_event(&event, args, &mut context.out)
+        is_complete &= !leaves_work(&event, endpoints.len());
+        print_event(&event, args, &session, &mut context.out)
     };
     let result = session.block_on(defragment(&client, options, &mut report));
     result.map_err(|error| explain(error, has_begun, &session))?;
     if is_complete { Ok(()) } else { Err(Error::reported(Exit::Error)) }
+}
+
+/// Returns the endpoints to defragment, and whether they include every voter that was asked for.
+fn select_endpoints(
+    setup: &mut Setup,
+    args: &DefragArgs,
+    runtime: &Rc<CommandRuntime>,
+    context: &mut Context,
+) -> Result<(Vec<String>, bool), Error> {
+    let (mut endpoints, mut has_all) = (Vec::new(), true);
+    for target in setup.targets(args.cluster, runtime, context)? {
+        match target.check() {
+            // A learner is skipped anyway, and the quorum does not depend on it.
+            Err(_) if target.is_learner() => {
+                note_learner(&target.endpoint, args, &mut context.out)?
+            }
+            Err(failure) if !target.is_busy => {
+                has_all = false;
+                failure.hint("run `ekctl doctor`").report(setup.mode);
+            }
+            _ => endpoints.push(target.endpoint),
+        }
+    }
+    if endpoints.is_empty() && !has_all {
+        return Err(Error::reported(Exit::Error));
+    }
+    Ok((endpoints, has_all))
+}
+
+/// Returns whether a member that the user meant to defragment is skipped.
+fn leaves_work(event: &Event<'_>, endpoints: usize) -> bool {
+    match event {
+        Event::Unreachable { .. } | Event::Behind { .. } => true,
+        Event::Learner { .. } => endpoints == 1,
+        _ => false,
+    }
 }
 
 fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
@@ -213,7 +225,13 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
     let failure = match error {
         DefragError::Report(error) => return error.into(),
         DefragError::Defragment { endpoint, took, source } => {
-            print_failed(&endpoint, took, &session.explain_request(*source), session.mode);
+            // etcd passes on an error of its file system without a code.
+            let may_lack_room = source.status().is_some_and(|it| it.code == Code::Unknown);
+            let failure = session.explain_request(*source).hints(may_lack_room.then_some(
+                "if its disk is full, delete `member/snap/db.tmp*` there; --compact makes the copy \
+                 smaller, but discards the history",
+            ));
+            print_failed(&endpoint, took, &failure, session.mode);
             write_note(STOPPED);
             return Error::reported(Exit::Error);
         }
@@ -259,133 +277,4 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
     };
     let outcome = if has_begun { "stopped early" } else { "nothing was defragmented" };
     failure.map_text(|text| format!("{outcome}: {text}"))
-}
-
-fn print_event(event: &Event<'_>, args: &DefragArgs, out: &mut dyn Write) -> std::io::Result<()> {
-    let size = |bytes: i64| humanize(bytes.try_into().unwrap_or(0));
-    let verb = |done, planned| if args.dry_run { planned } else { done };
-    let (line, mut object) = match *event {
-        Event::Proxy { endpoint } => {
-            write_note(format_args!("{endpoint} is a gRPC proxy, not a member; skipped"));
-            return Ok(());
-        }
-        Event::Learner { endpoint } | Event::Skipped { endpoint, .. } if args.json => {
-            return print_json(endpoint, "skipped", None, out);
-        }
-        Event::Defragmented { endpoint, took: Some(took), .. } if args.json => {
-            return print_json(endpoint, "defragmented", Some(took), out);
-        }
-        Event::Defragmented { endpoint, took: Some(took), before, after } => {
-            print_finished(endpoint, took, out)?;
-            // A plain run prints only what etcdctl prints.
-            let is_plain = !(args.cluster || args.compact || args.disarm) && args.only_if.is_none();
-            if let Some(after) = after.filter(|_| !is_plain) {
-                write_note(format_args!("{endpoint}: {} -> {}", size(before), size(after)));
-            }
-            return Ok(());
-        }
-        Event::Learner { endpoint } => {
-            write_note(format_args!("{endpoint}: a learner cannot be defragmented; skipped"));
-            return Ok(());
-        }
-        Event::NotChecked(unchecked) => {
-            if let Some(text) = unchecked.describe() {
-                warn(format_args!("not checked: {}", single_line(&text)));
-            }
-            return Ok(());
-        }
-        Event::AwaitsTransfer { endpoint, transfer } => {
-            write_note(format_args!("{endpoint} is sending {transfer}; waiting for it to end"));
-            return Ok(());
-        }
-        Event::AwaitsCatchUp { endpoint } => {
-            write_note(format_args!("{endpoint} has not caught up; waiting for it"));
-            return Ok(());
-        }
-        Event::Unreachable { .. } => return Ok(()),
-        Event::Behind { endpoint, reason } => {
-            let text = format!("{endpoint} was not defragmented: {}", single_line(reason));
-            Error::new(text).hint("run `ekctl doctor`").report(Mode::Native);
-            return Ok(());
-        }
-        Event::StaysLeader { endpoint, reason } => {
-            warn(format_args!("{endpoint} stays the leader: {}", single_line(reason)));
-            return Ok(());
-        }
-        Event::AlarmMayReturn { member, reason } => {
-            warn(format_args!("{member} may raise the alarm again: {reason}"));
-            return Ok(());
-        }
-        Event::Skipped { endpoint, size: total, in_use } => {
-            let sizes = format!("{} of {} in use", size(in_use), size(total));
-            writeln!(out, "Skipped etcd member[{endpoint}]. {sizes}")?;
-            return out.flush();
-        }
-        Event::Defragmented { endpoint, before, .. } => (
-            format!("Would defragment etcd member[{endpoint}]. {} on disk", size(before)),
-            json!({ "action": "defragment", "endpoint": endpoint }),
-        ),
-        Event::Compacted { revision } => (
-            format!(
-                "{} revision {revision}",
-                verb("The history starts at", "Would discard the history before")
-            ),
-            json!({ "action": "compact", "revision": revision }),
-        ),
-        Event::LeaderMoved { endpoint, to } => (
-            format!(
-                "{} the leadership from etcd member[{endpoint}] to {to}",
-                verb("Moved", "Would move")
-            ),
-            json!({ "action": "move_leader", "endpoint": endpoint, "to": to }),
-        ),
-        Event::Disarmed { alarms } => (
-            match alarms {
-                0 => "No NOSPACE alarm is active".to_owned(),
-                _ => verb(
-                    "Cleared the NOSPACE alarm",
-                    "Would clear the NOSPACE alarm, if every member then has room",
-                )
-                .to_owned(),
-            },
-            json!({ "action": "disarm", "alarms": alarms }),
-        ),
-    };
-    object["status"] = verb("done", "planned").into();
-    if args.json {
-        writeln!(out, "{object}")?
-    } else {
-        writeln!(out, "{}", escape_controls(&line))?
-    }
-    out.flush()
-}
-
-fn print_json(
-    endpoint: &str,
-    status: &str,
-    took: Option<Duration>,
-    out: &mut dyn Write,
-) -> std::io::Result<()> {
-    let seconds = took.map(|took| took.as_secs_f64());
-    writeln!(
-        out,
-        "{}",
-        json!({ "endpoint": endpoint, "status": status, "took_seconds": seconds })
-    )?;
-    out.flush()
-}
-
-fn print_finished(endpoint: &str, took: Duration, out: &mut dyn Write) -> std::io::Result<()> {
-    writeln!(
-        out,
-        "Finished defragmenting etcd member[{endpoint}]. took {}",
-        GoDuration::from(took)
-    )?;
-    out.flush()
-}
-
-fn print_failed(endpoint: &str, took: Duration, failure: &Error, mode: Mode) {
-    let summary =
-        format!("Failed to defragment etcd member[{endpoint}]. took {}.", GoDuration::from(took));
-    failure.print_under(&summary, mode);
 }

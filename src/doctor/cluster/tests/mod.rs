@@ -473,7 +473,7 @@ fn nospace_advice_is_the_least_that_suffices() {
         (|m| m.quota = Some(400_000_000), "defrag --disarm @231"),
         (
             |m| m.quota = Some(350_000_000),
-            "backup @2, defrag @231, defrag --compact --disarm --if \
+            "backup @2, defrag --if 'used<280000000' @231, defrag --compact --disarm --if \
              'size>280000000' @231",
         ),
         (

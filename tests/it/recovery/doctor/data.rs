@@ -134,7 +134,7 @@ fn compaction_follows_a_backup_and_needs_a_confirmed_address() {
         assert!(
             plan[1].starts_with("ekctl endpoint status --member=")
                 && plan[2].starts_with("ekctl snapshot save ")
-                && plan[3].starts_with("ekctl defrag --command-timeout")
+                && plan[3].starts_with("ekctl defrag --if 'used<")
                 && plan[4].starts_with("ekctl defrag --compact --disarm --if 'size>"),
             "{plan:#?}"
         );

@@ -1,0 +1,167 @@
+//! Prints the steps of a defragmentation. Results go to stdout, and everything else to stderr.
+
+use std::io::{self, Write};
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use super::DefragArgs;
+use crate::cmd::ctl::session::Session;
+use crate::cmd::output::{escape_controls, humanize, single_line, warn, write_note};
+use crate::cmd::{Error, Mode};
+use crate::go::flags::GoDuration;
+use crate::ops::defrag::Event;
+
+pub(super) fn print_event(
+    event: &Event<'_>,
+    args: &DefragArgs,
+    session: &Session,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let tense = |done, planned| if args.dry_run { planned } else { done };
+    match *event {
+        Event::Learner { endpoint } => note_learner(endpoint, args, out)?,
+        Event::Proxy { endpoint } => {
+            write_note(format_args!("{endpoint} is a gRPC proxy, not a member; skipped"));
+        }
+        Event::AwaitsTransfer { endpoint, transfer } => {
+            write_note(format_args!("{endpoint} is sending {transfer}; waiting for it to end"));
+        }
+        Event::AwaitsCatchUp { endpoint } => {
+            write_note(format_args!("{endpoint} has not caught up; waiting for it"));
+        }
+        Event::NotChecked(unchecked) => {
+            if let Some(text) = unchecked.describe() {
+                warn(format_args!("not checked: {}", single_line(&text)));
+            }
+        }
+        Event::StaysLeader { endpoint, reason } => {
+            warn(format_args!("{endpoint} stays the leader: {}", single_line(reason)));
+        }
+        Event::AlarmMayReturn { member, reason } => {
+            warn(format_args!("{member} may raise the alarm again: {reason}"));
+        }
+        Event::Unreachable { endpoint, took, error } => {
+            print_failed(endpoint, took, &session.advise(error), session.mode);
+        }
+        Event::Behind { endpoint, reason } => {
+            let text = format!("{endpoint} was not defragmented: {}", single_line(reason));
+            Error::new(text).hint("run `ekctl doctor`").report(session.mode);
+        }
+        Event::Skipped { endpoint, .. } if args.json => print_json(endpoint, "skipped", None, out)?,
+        Event::Skipped { endpoint, size: total, in_use } => {
+            let (in_use, total) = (size(in_use), size(total));
+            writeln!(out, "Skipped etcd member[{endpoint}]. {in_use} of {total} in use")?;
+        }
+        Event::Defragmented { endpoint, took: Some(took), before, after } => {
+            print_defragmented(endpoint, took, after.map(|after| (before, after)), args, out)?;
+        }
+        Event::Defragmented { endpoint, took: None, before, .. } => {
+            let line =
+                format!("Would defragment etcd member[{endpoint}]. {} on disk", size(before));
+            print_step(&line, json!({ "action": "defragment", "endpoint": endpoint }), args, out)?;
+        }
+        Event::Compacted { revision } => {
+            let verb = tense("The history starts at", "Would discard the history before");
+            let object = json!({ "action": "compact", "revision": revision });
+            print_step(&format!("{verb} revision {revision}"), object, args, out)?;
+        }
+        Event::LeaderMoved { endpoint, to } => {
+            let verb = tense("Moved", "Would move");
+            let line = format!("{verb} the leadership from etcd member[{endpoint}] to {to}");
+            let object = json!({ "action": "move_leader", "endpoint": endpoint, "to": to });
+            print_step(&line, object, args, out)?;
+        }
+        Event::Disarmed { alarms } => {
+            let line = match alarms {
+                0 => "No NOSPACE alarm is active",
+                _ if args.dry_run => "Would clear the NOSPACE alarm, if every member then has room",
+                _ => "Cleared the NOSPACE alarm",
+            };
+            print_step(line, json!({ "action": "disarm", "alarms": alarms }), args, out)?;
+        }
+    }
+    out.flush()
+}
+
+fn size(bytes: i64) -> String {
+    humanize(bytes.try_into().unwrap_or(0))
+}
+
+pub(super) fn note_learner(
+    endpoint: &str,
+    args: &DefragArgs,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    if args.json {
+        return print_json(endpoint, "skipped", None, out);
+    }
+    write_note(format_args!("{endpoint}: a learner cannot be defragmented; skipped"));
+    Ok(())
+}
+
+fn print_defragmented(
+    endpoint: &str,
+    took: Duration,
+    sizes: Option<(i64, i64)>,
+    args: &DefragArgs,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    if args.json {
+        return print_json(endpoint, "defragmented", Some(took), out);
+    }
+    print_finished(endpoint, took, out)?;
+    // A plain run prints only what etcdctl prints.
+    let is_plain = !(args.cluster || args.compact || args.disarm) && args.only_if.is_none();
+    if let Some((before, after)) = sizes.filter(|_| !is_plain) {
+        write_note(format_args!("{endpoint}: {} -> {}", size(before), size(after)));
+    }
+    Ok(())
+}
+
+fn print_step(
+    line: &str,
+    mut object: Value,
+    args: &DefragArgs,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    if !args.json {
+        return writeln!(out, "{}", escape_controls(line));
+    }
+    object["status"] = if args.dry_run { "planned" } else { "done" }.into();
+    writeln!(out, "{object}")
+}
+
+fn print_json(
+    endpoint: &str,
+    status: &str,
+    took: Option<Duration>,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let seconds = took.map(|took| took.as_secs_f64());
+    writeln!(
+        out,
+        "{}",
+        json!({ "endpoint": endpoint, "status": status, "took_seconds": seconds })
+    )?;
+    out.flush()
+}
+
+pub(super) fn print_finished(
+    endpoint: &str,
+    took: Duration,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    writeln!(
+        out,
+        "Finished defragmenting etcd member[{endpoint}]. took {}",
+        GoDuration::from(took)
+    )?;
+    out.flush()
+}
+
+pub(super) fn print_failed(endpoint: &str, took: Duration, failure: &Error, mode: Mode) {
+    let summary =
+        format!("Failed to defragment etcd member[{endpoint}]. took {}.", GoDuration::from(took));
+    failure.print_under(&summary, mode);
+}
