@@ -1,7 +1,9 @@
 //! Tells a lost quorum from a member that is only cut off.
 //!
 //! Both look the same from that member. The quorum counts as lost only if too few voters can be
-//! serving out of this machine's sight.
+//! serving out of this machine's sight. A lost host is silent, so a voter counts as lost if both its
+//! ports are, and this machine should reach it. On a host that has lost its own network, all other
+//! voters therefore count as lost.
 
 use std::time::Duration;
 
@@ -9,7 +11,7 @@ use futures_util::future::{join, join_all};
 use tokio::time::Instant;
 
 use super::{Liveness, MemberSurvey, for_probes};
-use crate::client::members::Topology;
+use crate::client::members::{Topology, advertises};
 use crate::client::{Cause, Client, Endpoint};
 use crate::pb::etcdserverpb::{Member, StatusResponse};
 use crate::schema::quorum;
@@ -35,7 +37,7 @@ impl Census {
         };
         let liveness = survey.liveness(client, client).await;
         let listed: Vec<_> = survey.members().iter().filter(|it| !it.is_learner).collect();
-        let (mut voters, mut unseen, mut may_serve) = (Vec::new(), 0, false);
+        let (mut voters, mut absent, mut may_serve) = (Vec::new(), Vec::new(), false);
         for member in &listed {
             let location = survey.locate(client, member).await;
             match (&location.status, &liveness[&member.id]) {
@@ -44,10 +46,14 @@ impl Census {
                     voters.push((location.endpoint.clone(), status.clone()));
                 }
                 (Err(_), Liveness::Down) => {}
-                (Err(_), _) => unseen += usize::from(!survey.has_stopped(client, member).await),
+                (Err(_), _) => absent.push(survey.is_lost(client, member)),
             }
         }
-        Self { is_quorum_lost: !may_serve && unseen < quorum(listed.len()), voters }
+        if may_serve {
+            return Self { is_quorum_lost: false, voters };
+        }
+        let unseen = join_all(absent).await.into_iter().filter(|is_lost| !is_lost).count();
+        Self { is_quorum_lost: unseen < quorum(listed.len()), voters }
     }
 }
 
@@ -58,6 +64,23 @@ pub(crate) fn has_no_listener(address: &Endpoint, cause: Option<&Cause>) -> bool
 }
 
 impl MemberSurvey {
+    /// Returns whether a voter without a status has stopped, or has vanished with its host.
+    async fn is_lost(&self, client: &Client, member: &Member) -> bool {
+        if self.has_stopped(client, member).await {
+            return true;
+        }
+        let location = self.locate(client, member).await;
+        let is_silent =
+            location.is_out_of_reach() || matches!(location.cause, Some(Cause::Silent(_)));
+        if !is_silent || client.service_at(&location.endpoint).is_some() {
+            return false;
+        }
+        match client.endpoints().iter().any(|given| advertises(member, given)) {
+            true => !answers_peers(client, member).await,
+            false => self.has_closed_peer_port(client, member).await,
+        }
+    }
+
     /// Returns whether something shows that a member without a status does not run. Silence does not.
     pub(crate) async fn has_stopped(&self, client: &Client, member: &Member) -> bool {
         let location = self.locate(client, member).await;
@@ -81,9 +104,12 @@ impl MemberSurvey {
     /// of a voter. A firewall that lets it replicate would hardly cause that.
     pub(crate) async fn has_closed_ports(&self, client: &Client, member: &Member) -> bool {
         let location = self.locate(client, member).await;
-        if !location.is_out_of_reach() || client.service_at(&location.endpoint).is_some() {
-            return false;
-        }
+        location.is_out_of_reach()
+            && client.service_at(&location.endpoint).is_none()
+            && self.has_closed_peer_port(client, member).await
+    }
+
+    async fn has_closed_peer_port(&self, client: &Client, member: &Member) -> bool {
         let voters = self.members().iter().filter(|it| !it.is_learner);
         let voters = join_all(voters.map(|voter| answers_peers(client, voter)));
         let (answers, voters) = join(answers_peers(client, member), voters).await;

@@ -54,23 +54,31 @@ pub(crate) fn for_probes(client: &Client) -> Client {
 impl Probe {
     /// Sends the probe to a voter.
     pub(crate) async fn liveness(&self) -> Liveness {
+        match self.send_probe().await {
+            Ok(Evidence::Found(_)) => Liveness::Works,
+            Ok(Evidence::Missing(gap)) => Liveness::Unknown(gap),
+            Err(reason) => Liveness::Fails(reason),
+        }
+    }
+
+    /// Fails with the reason if the member has taken the request, and has not completed it.
+    async fn send_probe(&self) -> Result<Evidence<AlarmResponse>, String> {
         let port = match &self.port {
             Ok(port) => for_probes(port).require_leader(true),
-            Err(why) => return Liveness::Unknown(self.gap(Source::Status, why)),
+            Err(why) => return Ok(Evidence::Missing(self.gap(Source::Status, why))),
         };
         let mut attempt = 1;
         loop {
             let reply = match list_alarms(&port).await {
-                Err(error) if is_stalled(&error) => return Liveness::Fails(reason(&error)),
+                Err(error) if is_stalled(&error) => return Err(reason(&error)),
                 reply => reply.map_err(|error| reason(&error)),
             };
             let is_misrouted = reply.as_ref().is_ok_and(|reply| {
                 reply.sender().is_some_and(|sender| sender != self.id) && attempt < MAX_ATTEMPTS
             });
             match Evidence::new(self.id, &self.name, Source::Raft, reply) {
-                Evidence::Found(_) => return Liveness::Works,
                 Evidence::Missing(_) if is_misrouted => pause(self.id, attempt).await,
-                Evidence::Missing(gap) => return Liveness::Unknown(gap),
+                evidence => return Ok(evidence),
             }
             attempt += 1;
         }
@@ -79,10 +87,9 @@ impl Probe {
     /// Fails unless a voter has every committed entry. If it rejects the probe, a linearizable read
     /// decides.
     pub(crate) async fn confirm_caught_up(&self) -> Result<(), Gap> {
-        match self.liveness().await {
-            Liveness::Works => Ok(()),
-            Liveness::Fails(reason) => Err(self.gap(Source::Raft, reason)),
-            Liveness::Down | Liveness::Unknown(_) => self.read().await.required().map(drop),
+        match self.send_probe().await.map_err(|reason| self.gap(Source::Raft, reason))? {
+            Evidence::Found(_) => Ok(()),
+            Evidence::Missing(_) => self.read().await.required().map(drop),
         }
     }
 

@@ -86,12 +86,7 @@ impl Overview {
     ) -> Result<Self, Error> {
         let survey = &MemberSurvey::new(Topology::discover_quickly(client).await?, metrics_urls);
         let limited = &client.limit().map_or_else(|| client.clone(), |at| client.with_deadline(at));
-        let probes = async {
-            if extent.probes { survey.liveness(limited, client).await } else { BTreeMap::new() }
-        };
-        let statuses = Self::ask_members(client, limited, survey, extent.metrics);
-        let (liveness, overview) = join(probes, statuses).await;
-        Ok(Self { liveness, ..overview })
+        Ok(Self::ask_members(client, limited, survey, extent).await)
     }
 
     /// `limited` has the deadline for finding the members.
@@ -99,7 +94,7 @@ impl Overview {
         client: &Client,
         limited: &Client,
         survey: &MemberSurvey,
-        with_metrics: bool,
+        extent: Extent,
     ) -> Self {
         let topology = &survey.topology;
         let locations = join_all(topology.members.iter().map(async |member| {
@@ -116,17 +111,21 @@ impl Overview {
         let located = topology.members.iter().zip(locations);
         let mut members = join_all(located.map(|(it, at)| MemberView::ask(client, it, at))).await;
         let may_mislist = members.iter().filter_map(MemberView::status).any(Roles::may_mislist);
-        // This comes last, so that it does not affect the response times.
-        join_all(members.iter_mut().zip(&topology.members).map(async |(member, listed)| {
-            let Ok(answer) = &mut member.answer else { return };
-            answer.shows_metrics = with_metrics || answer.status.db_size_quota == 0;
-            if answer.shows_metrics || may_mislist || listeners.has(member.id) {
-                answer.metrics = Some(survey.first_metrics(client, listed).await);
-            }
-        }))
-        .await;
+        // These come last. They would affect the response times, and a probe would look like lag.
+        let probes = async {
+            if extent.probes { survey.liveness(limited, client).await } else { BTreeMap::new() }
+        };
+        let metrics =
+            join_all(members.iter_mut().zip(&topology.members).map(async |(member, listed)| {
+                let Ok(answer) = &mut member.answer else { return };
+                answer.shows_metrics = extent.metrics || answer.status.db_size_quota == 0;
+                if answer.shows_metrics || may_mislist || listeners.has(member.id) {
+                    answer.metrics = Some(survey.first_metrics(client, listed).await);
+                }
+            }));
+        let (liveness, _) = join(probes, metrics).await;
         Self {
-            liveness: BTreeMap::new(),
+            liveness,
             roles: Roles::decide(members.iter().map(|member| Testimony {
                 id: member.id,
                 is_listed_as_learner: member.is_learner,
@@ -177,10 +176,7 @@ impl Overview {
 
     /// Only a leader knows how much is committed, so the lag is unknown unless it answers.
     pub(crate) fn lag(&self, member: &MemberView) -> Option<u64> {
-        let lag = lag(member.status()?, self.member(self.leader()?)?.status()?.raft_index)?;
-        // The probes run beside the status requests, and their own entries are no lag.
-        let works = self.liveness.get(&member.id) == Some(&Liveness::Works);
-        Some(lag.saturating_sub(if works { self.liveness.len() as u64 } else { 0 }))
+        lag(member.status()?, self.member(self.leader()?)?.status()?.raft_index)
     }
 
     /// Says why a member has failed its probe.

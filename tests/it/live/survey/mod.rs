@@ -89,6 +89,31 @@ fn probe_decides_although_3_4_names_no_sender() {
 }
 
 #[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn full_database_is_copied_only_if_that_is_enough() {
+    for (version, _) in etcd::servers() {
+        run(
+            version,
+            &["--size=1", "--unsafe-no-fsync", "--quota-backend-bytes=8000000"],
+            "full.sh",
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn named_member_uses_the_login_of_another() {
+    let flags = ["--auto-auth", "--bcrypt-cost=4", "--strict-reconfig-check=false"];
+    run(etcd::newest_version(), &flags, "login.sh");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn silent_majority_is_a_lost_quorum() {
+    run(etcd::newest_version(), &[], "silent.sh");
+}
+
+#[test]
 #[ignore = "needs etcd 3.6 in ETCDKIT_LIVE"]
 fn manual_probe_decides_behind_grpc_only_ports() {
     run_in(Layout::Production, "3.6", &[], "probe.sh");
