@@ -75,6 +75,19 @@ impl Findings {
         self.risks.iter().chain(&self.warnings).for_each(warn);
     }
 
+    /// Like [`Self::decide`], for a command that asks no question and has handled `--force` itself.
+    pub(crate) fn refuse_or_warn(self) -> Result<Approved, Error> {
+        let consent = Consent {
+            force: false,
+            yes: true,
+            writes: true,
+            can_ask: false,
+            refusal: Exit::Error,
+            declined: "",
+        };
+        self.decide(consent, || Ok(String::new()))
+    }
+
     /// Fails with every finding that stops the command. Otherwise it prints the findings, and asks
     /// the `question` if one is due.
     pub(crate) fn decide(

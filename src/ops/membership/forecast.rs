@@ -34,6 +34,8 @@ pub(crate) enum Risk {
     Zombie(String),
     /// The learner to promote has started before, and does not work now.
     FailedLearner(String),
+    /// A CORRUPT alarm names these members. The change promotes one, or leaves too few others.
+    Corrupt(String),
     /// No new member can start during a downgrade.
     Downgrading,
     /// A release in the cluster lists an updated learner as a voter, which then never votes.
@@ -110,16 +112,14 @@ impl Forecast {
         }
         if let Proposal::Remove(id) = proposal {
             forecast.check_links(cluster, id);
+            forecast
+                .risks
+                .extend(cluster.needed_suspects(id, forecast.quorum()).map(Risk::Corrupt));
         }
-        // etcd itself rejects the promotion of a learner that has never started.
-        let promoted = listed().find(|it| it.is_learner && proposal == Proposal::Promote(it.id));
-        if let Some(learner) = promoted.filter(|it| !it.name.is_empty())
-            && matches!(
-                cluster.readiness(learner.id),
-                Readiness::Disconnected | Readiness::Lagging(_)
-            )
+        if let Some(learner) =
+            listed().find(|it| it.is_learner && proposal == Proposal::Promote(it.id))
         {
-            forecast.risks.push(Risk::FailedLearner(display_name(learner)));
+            forecast.check_promotion(cluster, learner);
         }
         if let Proposal::Remove(id) | Proposal::Update(id, _) = proposal {
             let target = cluster.members.iter().find(|(member, _)| member.id == id);
@@ -186,6 +186,20 @@ impl Forecast {
         let quorum = self.quorum();
         self.risks.extend(cluster.broken_links_for(removed, quorum).map(Risk::BrokenLinks));
         cluster.note_unknown_links(removed, quorum, &mut self.unchecked);
+    }
+
+    fn check_promotion(&mut self, cluster: &Observation, learner: &Member) {
+        let has_failed = matches!(
+            cluster.readiness(learner.id),
+            Readiness::Disconnected | Readiness::Lagging(_)
+        );
+        // etcd itself rejects the promotion of a learner that has never started.
+        if has_failed && !learner.name.is_empty() {
+            self.risks.push(Risk::FailedLearner(display_name(learner)));
+        }
+        if cluster.corruption.names(learner.id) {
+            self.risks.push(Risk::Corrupt(display_name(learner)));
+        }
     }
 
     fn check_learner_update(&mut self, cluster: &Observation, learner: &Member) {

@@ -3,6 +3,7 @@
 //! [`observe()`] finds out which members take part in raft. [`Forecast::new`] applies a
 //! [`Proposal`] to that, and does no I/O.
 
+mod corruption;
 mod downgrade;
 mod forecast;
 mod observation;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::Downgrade;
+use super::corruption::Corruption;
 use crate::client::members::display_name;
 use crate::ops::survey::{
     Election, Gap, Lag, Links, Readiness, Roles, Source, Unchecked, describe_broken_links,
@@ -39,6 +40,7 @@ pub(crate) struct Observation {
     pub(super) versions: BTreeMap<u64, Version>,
     pub(super) cluster_version: Option<Version>,
     pub(super) downgrade: Downgrade,
+    pub(super) corruption: Corruption,
     pub(super) links: Links,
     /// Why a member has reported no status, by ID.
     pub(super) status_gaps: BTreeMap<u64, Gap>,
@@ -102,9 +104,25 @@ impl Observation {
     }
 
     /// Returns whether the other voters are proven to have a quorum without this member, and no
-    /// link that they need is known to be down.
+    /// link or member that they need is known to be faulty.
     pub(crate) fn can_stop(&self, id: u64) -> bool {
-        self.ready_voters_except(id) >= self.quorum() && self.broken_links(id).is_none()
+        self.ready_voters_except(id) >= self.quorum()
+            && self.broken_links(id).is_none()
+            && self.needed_suspects(id, self.quorum()).is_none()
+    }
+
+    /// Names the voters with a CORRUPT alarm, if a quorum without this member would need one.
+    ///
+    /// A member may always go if it is corrupt itself, or if it does not count anyway.
+    pub(crate) fn needed_suspects(&self, id: u64, quorum: usize) -> Option<String> {
+        let counts = self.roles.voters.contains(&id) && self.readiness(id) == Readiness::Ready;
+        if !counts || self.corruption.points_to(id) {
+            return None;
+        }
+        let (suspects, sound): (Vec<_>, Vec<_>) =
+            self.ready_ids_except(id).into_iter().partition(|id| self.corruption.names(*id));
+        let names: Vec<_> = suspects.into_iter().map(|id| self.name(id)).collect();
+        (!names.is_empty() && sound.len() < quorum).then(|| names.join(" and "))
     }
 
     /// Describes the broken links that would keep enough other voters from replacing this member as

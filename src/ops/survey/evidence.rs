@@ -45,6 +45,7 @@ pub(crate) enum Source {
     /// The probe of [`Liveness`](super::Liveness).
     Raft,
     MemberList,
+    Hash,
     Metrics,
     DebugVars,
     /// Several replies from one endpoint, which show whether it is a load balancer.
@@ -100,6 +101,7 @@ impl fmt::Display for Gap {
             Source::Read => write!(out, "no linearizable read from {member}: {reason}"),
             Source::Raft => write!(out, "no request through raft on {member}: {reason}"),
             Source::MemberList => write!(out, "no member list from {member}: {reason}"),
+            Source::Hash => write!(out, "no hash from {member}: {reason}"),
             Source::Metrics => write!(out, "cannot read the metrics of {member}: {reason}"),
             Source::DebugVars => write!(out, "cannot read /debug/vars of {member}: {reason}"),
             Source::Address | Source::Link => write!(out, "{member}: {reason}"),

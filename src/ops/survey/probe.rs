@@ -10,7 +10,7 @@ use super::{Evidence, Gap, Metrics, Reply, Source};
 use crate::client::Client;
 use crate::client::members::{header, reason};
 use crate::pb::etcdserverpb::{
-    HashKvResponse, MemberListRequest, MemberListResponse, StatusResponse,
+    HashKvRequest, HashKvResponse, MemberListRequest, MemberListResponse, StatusResponse,
 };
 
 /// How often a request is sent while a load balancer passes it to other members.
@@ -98,6 +98,14 @@ impl Probe {
             list.map_err(|error| reason(&error))
         };
         self.ask(Source::MemberList, list).await
+    }
+
+    /// Returns the hash of the member's keys at its latest revision.
+    pub(crate) async fn hash(&self) -> Evidence<HashKvResponse> {
+        let hash = async |port: &Client| {
+            port.hash_kv(HashKvRequest { revision: 0 }).await.map_err(|error| reason(&error))
+        };
+        self.ask(Source::Hash, hash).await
     }
 
     pub(crate) async fn metrics(&self) -> Evidence<Metrics> {

@@ -50,7 +50,9 @@ fn remedy(source: Source) -> &'static str {
         Source::Status | Source::Address => {
             "list each running member's own client URL in --endpoints"
         }
-        Source::Read | Source::Raft | Source::MemberList | Source::Link => "run `ekctl doctor`",
+        Source::Read | Source::Raft | Source::MemberList | Source::Hash | Source::Link => {
+            "run `ekctl doctor`"
+        }
     }
 }
 

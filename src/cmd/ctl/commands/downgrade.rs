@@ -3,11 +3,11 @@
 use std::ffi::OsString;
 
 use crate::cmd::ctl::args::text;
-use crate::cmd::ctl::findings::{Consent, Findings};
+use crate::cmd::ctl::findings::Findings;
 use crate::cmd::ctl::session::{Context, Rpc};
 use crate::cmd::output::Note;
 use crate::cmd::parser::NATIVE_ONLY;
-use crate::cmd::{Error, Exit, formats};
+use crate::cmd::{Error, formats};
 use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::DowngradeRequest;
 use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
@@ -91,15 +91,7 @@ fn object_to_3_4(command: &DowngradeCommand, program: &str) -> Result<(), Error>
              stops; `enable` and `cancel` time out on etcd 3.5, but take effect"
         )));
     }
-    let consent = Consent {
-        force: false,
-        yes: true,
-        writes: true,
-        can_ask: false,
-        refusal: Exit::Error,
-        declined: "nothing was changed",
-    };
-    findings.decide(consent, || Ok(String::new())).map(drop)
+    findings.refuse_or_warn().map(drop)
 }
 
 fn target(args: &DowngradeArgs) -> Result<String, Error> {

@@ -72,7 +72,7 @@ pub(crate) enum MemberCommand {
     /// Turn a learner into a voting member
     ///
     /// Select the member by its hexadecimal ID. ekctl also accepts its name, and refuses if the
-    /// new quorum would need a member that does not work.
+    /// learner is down or behind, or if the new quorum would need a member that does not work.
     #[command(override_usage = "promote <member>")]
     #[command(after_long_help = "  ekctl member promote 8211f1d0f64f3269 --wait 2m")]
     Promote(PromoteArgs),

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::bench::Bench;
+use super::bench::{Bench, REMOTE_HOST};
 use super::scripted_cluster::{Cluster, Loss, State};
 use crate::support::fixtures::read_fixture;
 
@@ -58,15 +58,62 @@ async fn rejected_probe_proves_nothing() {
 }
 
 #[tokio::test]
-async fn dead_learner_is_a_risk_even_if_the_quorum_holds() {
+async fn dead_learner_is_not_promoted_even_if_the_quorum_holds() {
     let bench = Bench::new();
-    for (flag, code) in [("", 0), ("--if-safe", 1), ("--wait 1s", 1)] {
+    for (flag, code) in [("", 1), ("--if-safe", 1), ("--wait 1s", 1), ("--force", 0)] {
         let mut cluster = cluster_with(State::Down, 3);
         cluster.members[2].is_listed_as_learner = true;
         let run = bench.run(cluster, &[1], &format!("member promote m3 {flag}")).await;
-        assert!(run.says("the learner m3 is down or behind"), "{run:?}");
+        assert_eq!(run.says("the learner m3 is down or behind"), code == 1, "{run:?}");
         assert_eq!((run.code, run.has("MemberPromote")), (code, code == 0), "{run:?}");
     }
+}
+
+#[tokio::test]
+async fn corrupt_alarm_keeps_the_sound_voters_and_lets_the_corrupt_one_go() {
+    let bench = Bench::new();
+    // The alarm names m3. Each digit is the hash of a member, and 0 is a member that is down.
+    for (hashes, target, may_go) in [
+        ("112", "m3", true),
+        ("112", "m2", false),
+        ("112", "m1", false),
+        ("111", "m2", false),
+        ("211", "m1", true),
+        ("211", "m2", false),
+        ("101", "m2", true),
+        ("11211", "m2", true),
+    ] {
+        for command in ["status --can-stop", "member remove"] {
+            let mut cluster = Cluster::healthy(hashes.len());
+            (cluster.suspect, cluster.alarm) = (3, Some("CORRUPT"));
+            for (member, hash) in cluster.members.iter_mut().zip(hashes.bytes()) {
+                member.hash = hash.into();
+                member.state = if hash == b'0' { State::Down } else { State::Works };
+            }
+            let run = bench.run(cluster, &[1], &format!("{command} {target}")).await;
+            let outcome = (run.code == 0, run.says("m3, which a CORRUPT alarm names"));
+            assert_eq!(outcome, (may_go, !may_go), "{hashes}, {command} {target}: {run:?}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn corrupt_learner_is_not_promoted() {
+    let mut cluster = Cluster::healthy(3);
+    cluster.alarm = Some("CORRUPT");
+    cluster.suspect(3).is_listed_as_learner = true;
+    let run = Bench::new().run(cluster, &[1], "member promote m3").await;
+    assert!(run.code == 1 && run.says("m3, which a CORRUPT alarm names"), "{run:?}");
+}
+
+#[tokio::test]
+async fn lag_is_measured_before_the_probe() {
+    let mut cluster = Cluster::healthy(3);
+    (cluster.members[1].backlog, cluster.members[2].backlog) = (Some(0), Some(2));
+    let run = Bench::new().run(cluster, &[1], "status -w json").await;
+    let report: serde_json::Value = serde_json::from_str(&run.stdout).unwrap();
+    let lags = [0, 1, 2].map(|at| report["members"][at]["lag_entries"].as_u64());
+    assert_eq!(lags, [Some(0), Some(0), Some(2)], "{run:?}");
 }
 
 #[tokio::test]
@@ -93,7 +140,7 @@ async fn downgrade_to_3_4_needs_force() {
 }
 
 #[tokio::test]
-async fn defragmentation_passes_over_a_member_that_does_not_work() {
+async fn defragmentation_skips_a_member_that_does_not_work() {
     let bench = Bench::new();
     for (state, endpoints, flags, code, turns) in [
         (State::Down, &[3, 2, 1][..], "", 1, 2),
@@ -118,6 +165,24 @@ async fn doubtful_snapshot_succeeds_only_if_the_quorum_is_lost() {
         let run = bench.run(cut_off(others), &[1], &format!("snapshot save new.db {flag}")).await;
         assert_eq!((run.code, &run.effects[..]), (code, &["Snapshot m1".into()][..]), "{run:?}");
         assert!(file.metadata().unwrap().len() > 0);
+    }
+}
+
+#[tokio::test]
+async fn snapshot_comes_from_another_voter_unless_the_member_was_chosen() {
+    let bench = Bench::new();
+    for (host, flag, code, sources) in [
+        (REMOTE_HOST, "", 0, ["Snapshot m3"]),
+        (REMOTE_HOST, "--member m1", 7, ["Snapshot m1"]),
+        (REMOTE_HOST, "--force", 0, ["Snapshot m1"]),
+        ("127.0.0.1", "", 7, ["Snapshot m1"]),
+    ] {
+        let mut cluster = cut_off(State::Works);
+        cluster.members[1].state = State::Lags;
+        cluster.advertised_host = host;
+        let run = bench.run(cluster, &[1], &format!("snapshot save - {flag} >/dev/null")).await;
+        assert!(run.code == code && run.effects == sources, "{host} {flag}: {run:?}");
+        assert_eq!(run.says("no endpoint is a sound source"), sources == ["Snapshot m3"]);
     }
 }
 

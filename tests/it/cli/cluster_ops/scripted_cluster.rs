@@ -37,6 +37,9 @@ pub(super) struct Member {
     pub(super) state: State,
     pub(super) version: &'static str,
     pub(super) revision: i64,
+    pub(super) hash: u32,
+    /// The entries that it has stored, and not applied. Its probe adds one.
+    pub(super) backlog: Option<u64>,
     pub(super) is_listed_as_learner: bool,
     /// Only its metrics say that it is a learner.
     pub(super) is_mislisted: bool,
@@ -69,6 +72,8 @@ pub(super) struct Cluster {
     /// The client's certificate logs it in as root.
     pub(super) has_authentication: bool,
     pub(super) is_downgrading: bool,
+    /// The host in the client URLs that the members advertise.
+    pub(super) advertised_host: &'static str,
     pub(super) leases: i64,
     pub(super) db_size: i64,
     /// Each loss has the ID of a member, or 0 for all, and the end of a request's path.
@@ -96,6 +101,8 @@ impl Cluster {
             state: State::Works,
             version: "3.6.14",
             revision: 50,
+            hash: 1,
+            backlog: None,
             is_listed_as_learner: false,
             is_mislisted: false,
             unlinked: None,
@@ -110,6 +117,7 @@ impl Cluster {
             alarm: None,
             has_authentication: false,
             is_downgrading: false,
+            advertised_host: "127.0.0.1",
             leases: 0,
             db_size: 1_000_000,
             losses: Vec::new(),
@@ -192,7 +200,13 @@ impl Cluster {
             "Alarm" if own.state != State::Works => {
                 Reply::Rejection(EXHAUSTED, "etcdserver: too many requests")
             }
-            "Alarm" => message(&pb::AlarmResponse { header, alarms: Vec::new() }),
+            "Alarm" => {
+                self.members[id as usize - 1].backlog = own.backlog.map(|entries| entries + 1);
+                message(&pb::AlarmResponse { header, alarms: Vec::new() })
+            }
+            "HashKV" => {
+                message(&pb::HashKvResponse { header, hash: own.hash, ..Default::default() })
+            }
             "Range" if self.stored(id) < COMMITTED => Reply::Rejection(INTERNAL, "no read index"),
             "Range" => message(&pb::RangeResponse { header, ..Default::default() }),
             "MemberList" => message(&pb::MemberListResponse { header, members: self.list() }),
@@ -253,7 +267,7 @@ impl Cluster {
             leader: self.leader,
             raft_term: 900,
             raft_index: self.stored(id),
-            raft_applied_index: self.stored(id),
+            raft_applied_index: self.stored(id) - own.backlog.unwrap_or(0),
             db_size: self.db_size,
             db_size_in_use: 1_000_000,
             db_size_quota: if is_recent { 2_000_000_000 } else { 0 },
@@ -275,7 +289,9 @@ impl Cluster {
         let entry = |id: u64| pb::Member {
             id,
             name: format!("m{id}"),
-            client_ur_ls: vec![self.urls[id as usize - 1].clone()],
+            client_ur_ls: vec![
+                self.urls[id as usize - 1].replace("127.0.0.1", self.advertised_host),
+            ],
             is_learner: self.member(id).is_listed_as_learner,
             ..Default::default()
         };

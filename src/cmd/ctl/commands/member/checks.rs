@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::client;
 use crate::client::members::{display_name, reason};
 use crate::cmd::ctl::catch_up;
-use crate::cmd::ctl::findings::{Consent, Findings};
+use crate::cmd::ctl::findings::Findings;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{OutputOptions, Show, single_line, warn};
 use crate::cmd::parser::NATIVE_ONLY;
@@ -21,7 +21,6 @@ use crate::ops::survey::{Readiness, Roles};
 use crate::text::count;
 
 const CANNOT_TELL: &str = "cannot tell whether the change is safe";
-const UNCHANGED: &str = "nothing was changed";
 
 #[derive(Debug, clap::Args)]
 pub(super) struct CheckArgs {
@@ -98,9 +97,7 @@ impl CheckArgs {
             false => Report::by_default(proposal, observe(false)),
         };
         let skipped = match report {
-            Ok(report) => {
-                report.decide(self.if_safe, until.is_some()).map(|()| Skipped::default())?
-            }
+            Ok(report) => report.decide(self.if_safe).map(|()| Skipped::default())?,
             Err(skipped) => skipped,
         };
         context.extend_deadline(started.elapsed());
@@ -163,7 +160,10 @@ impl<'a> Report<'a> {
     /// Returns whether a risk stops the change without `--if-safe`.
     fn is_harm(&self, risk: &Risk) -> bool {
         match risk {
-            Risk::Zombie(_) | Risk::BreaksLearner(_) => true,
+            Risk::Zombie(_)
+            | Risk::BreaksLearner(_)
+            | Risk::FailedLearner(_)
+            | Risk::Corrupt(_) => true,
             // Scripts grow a cluster by adding a voter, and then starting it.
             Risk::LosesQuorum | Risk::BrokenLinks(_) => {
                 self.forecast.changes_voters && !matches!(self.proposal, Proposal::AddVoter(_))
@@ -173,13 +173,12 @@ impl<'a> Report<'a> {
     }
 
     /// Refuses the change, or prints its warnings.
-    fn decide(&self, if_safe: bool, has_waited: bool) -> Result<(), Error> {
+    fn decide(&self, if_safe: bool) -> Result<(), Error> {
         let mut findings = Findings::default();
         for risk in &self.forecast.risks {
             let finding = self.explain(risk);
             match risk {
                 _ if if_safe || self.is_harm(risk) => findings.refuse(finding),
-                Risk::FailedLearner(_) if has_waited => findings.refuse(finding),
                 Risk::StillConnected { .. } => findings.warn(finding.text.into()),
                 _ => findings.warn(finding),
             }
@@ -199,17 +198,9 @@ impl<'a> Report<'a> {
                 false => findings.warn(format!("{text}; {remedy}").into()),
             }
         }
-        let consent = Consent {
-            force: false,
-            yes: true,
-            writes: true,
-            can_ask: false,
-            refusal: Exit::Error,
-            declined: UNCHANGED,
-        };
-        findings.decide(consent, || Ok(String::new())).map(drop).map_err(|refusal| {
+        findings.refuse_or_warn().map(drop).map_err(|refusal| {
             refusal
-                .map_text(|text| format!("{UNCHANGED}: {text}"))
+                .map_text(|text| format!("nothing was changed: {text}"))
                 .hints((!if_safe).then_some("to go on anyway, pass --force"))
         })
     }
@@ -299,7 +290,16 @@ impl<'a> Report<'a> {
                 "the learner {} is down or behind, so as a voter it would count as a failure",
                 single_line(name)
             ))
-            .hint("start it, and let it catch up; `ekctl doctor` shows its state"),
+            .hint(
+                "start it, and pass --wait 10m while it catches up; `ekctl doctor` shows its state",
+            ),
+            Risk::Corrupt(names) => Diagnostic::new(format!(
+                "the change relies on the vote of {}, which a CORRUPT alarm names",
+                single_line(names)
+            ))
+            .hint(
+                "first replace the corrupt member; `ekctl doctor` finds it, and prints the steps",
+            ),
             Risk::Downgrading => {
                 Diagnostic::new("a downgrade is in progress, so a new member cannot start")
                     .hint("finish the downgrade first; `ekctl doctor` shows how to cancel it")
@@ -319,6 +319,8 @@ impl<'a> Report<'a> {
             "stop it first; if you did, you stopped a copy of it or another member"
         } else if forecast.risks.iter().any(|risk| matches!(risk, Risk::BrokenLinks(_))) {
             "keep it running until the other voters can reach each other"
+        } else if forecast.risks.iter().any(|risk| matches!(risk, Risk::Corrupt(_))) {
+            "keep it running until the corrupt member is replaced"
         } else if !forecast.lagging().is_empty() {
             "keep it running until the other voters have caught up"
         } else if forecast.voters.iter().all(|it| it.presence == Presence::Connected) {
@@ -386,6 +388,7 @@ impl Show for Report<'_> {
                 Risk::Zombie(_) => "zombie",
                 Risk::Downgrading => "downgrading",
                 Risk::FailedLearner(_) => "failed-learner",
+                Risk::Corrupt(_) => "corrupt-voter",
                 Risk::BreaksLearner(_) => "breaks-learner",
                 Risk::DuplicateUrl { .. } => "duplicate-peer-url",
             };

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::io::Write;
 use std::time::Instant;
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::{is_text, print_document};
 use crate::client::members::{display_name, select};
@@ -15,6 +15,7 @@ use crate::cmd::{Error, Exit};
 use crate::excerpt::Url;
 use crate::ops::membership::{Observation, observe};
 use crate::ops::survey::METRICS_HINT;
+use crate::pb::etcdserverpb::Member;
 use crate::text::count;
 
 pub(super) fn run(
@@ -24,7 +25,30 @@ pub(super) fn run(
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Error> {
-    catch_up::reject_placeholder(session).map_err(|it| it.with_exit(Exit::BadConnection))?;
+    let cluster = examine(wanted, until, metrics_urls, session)
+        .map_err(|error| error.with_exit(Exit::BadConnection))?;
+    let members = cluster.listed();
+    let member = select(&members, wanted).map_err(|error| Error::with(Exit::BadArgs, error))?;
+    let verdict = decide(&cluster, member);
+    let unchecked = cluster.unchecked_for_stop(member.id).describe().filter(|_| verdict.is_ok());
+    if let Some(unchecked) = &unchecked {
+        warn(format!("not checked: {}", single_line(unchecked)));
+    }
+    if is_text(session) {
+        return Ok(writeln!(context.out, "{}", verdict?)?);
+    }
+    print_document(&to_json(&cluster, member, verdict.is_ok(), unchecked), session, context)?;
+    verdict.map(drop).map_err(|_| Error::reported(Exit::Error))
+}
+
+/// Repeats the observation `until` that time, while the answer may still improve.
+fn examine(
+    wanted: &str,
+    until: Option<Instant>,
+    metrics_urls: &[Url],
+    session: &Session,
+) -> Result<Observation, Error> {
+    catch_up::reject_placeholder(session)?;
     let client = session.client_with_timeout().wait_for_ready(false);
     let check = async || observe(&client, metrics_urls).await;
     let has_repeated = Cell::new(false);
@@ -42,74 +66,71 @@ pub(super) fn run(
         }
         Err(error) => error.is_transient(),
     });
-    let reply = session.run(cluster);
-    let cluster = reply.map_err(|it| it.with_exit(Exit::BadConnection))?;
-    let members = cluster.listed();
-    let member = select(&members, wanted).map_err(|error| Error::with(Exit::BadArgs, error))?;
-    let (others, quorum) = (cluster.ready_voters_except(member.id), cluster.quorum());
-    let lagging = cluster.lagging_voters_except(member.id);
-    let unknown_links = cluster.doubt_about_links(member.id);
-    let can_stop = cluster.can_stop(member.id) && unknown_links.is_none();
-    let broken_links = cluster.broken_links(member.id);
-    let doubt = cluster.doubt_about_others(member.id).filter(|_| !can_stop);
-    let unchecked = cluster.unchecked_for_stop(member.id).describe().filter(|_| can_stop);
-    if let Some(unchecked) = &unchecked {
-        warn(format!("not checked: {}", single_line(unchecked)));
+    session.run(cluster)
+}
+
+/// Returns the sentence that allows the stop, or the refusal.
+fn decide(cluster: &Observation, member: &Member) -> Result<String, Error> {
+    let (id, name) = (member.id, single_line(&display_name(member)));
+    let cannot_tell = |why: &str| {
+        Error::new(format!("cannot tell whether {name} can stop: {}", single_line(why)))
+    };
+    let refuse = |why: &str| Error::new(format!("do not stop {name}: {}", single_line(why)));
+    let (others, quorum) = (cluster.ready_voters_except(id), cluster.quorum());
+    let lagging = cluster.lagging_voters_except(id);
+    let found =
+        |voter| format!("found {}, and a quorum needs {quorum}", count(others as u64, voter));
+    let tally = match &lagging[..] {
+        _ if !cluster.has_leader => "no endpoint has a working leader".to_owned(),
+        [] => found("other running voter"),
+        _ => format!("{}; {}", found("other up-to-date voter"), catch_up::describe(&lagging)),
+    };
+    if let Some(question) = cluster.doubt_about_links(id) {
+        return Err(cannot_tell(&format!("it leads, and nothing shows {question}")));
     }
-    if !is_text(session) {
-        let document = json!({
-            "id": format!("{:x}", member.id),
-            "name": member.name,
-            "can_stop": can_stop,
-            "other_connected_voters": cluster.connected_voters_except(member.id),
-            "other_up_to_date_voters": others,
-            "quorum": quorum,
-            "not_checked": unknown_links.as_deref().or(doubt).or(unchecked.as_deref()),
-            "broken_links": broken_links,
-        });
-        print_document(&document, session, context)?;
-        return if can_stop { Ok(()) } else { Err(Error::reported(Exit::Error)) };
+    if cluster.can_stop(id) {
+        return Ok(format!("{name} can stop: {tally}."));
     }
-    let name = single_line(&display_name(member));
-    if let Some(question) = unknown_links {
-        return Err(Error::new(format!(
-            "cannot tell whether {name} can stop: it leads, and nothing shows {}",
-            single_line(&question)
-        )));
+    if let Some(names) = cluster.needed_suspects(id, quorum) {
+        return Err(refuse(&format!("the quorum would need {names}, which a CORRUPT alarm names"))
+            .hint(
+                "first replace the corrupt member; `ekctl doctor` finds it, and prints the steps",
+            ));
     }
-    if let Some(doubt) = doubt {
-        return Err(Error::new(format!(
-            "cannot tell whether {name} can stop: {}",
-            single_line(doubt)
-        ))
-        .hint("list each running member's own client URL in --endpoints")
-        .hint(format!("those ports may serve only gRPC; {METRICS_HINT}")));
+    if let Some(doubt) = cluster.doubt_about_others(id) {
+        return Err(cannot_tell(doubt)
+            .hint("list each running member's own client URL in --endpoints")
+            .hint(format!("those ports may serve only gRPC; {METRICS_HINT}")));
     }
-    if let Some(links) = broken_links {
-        return Err(Error::new(format!(
-            "do not stop {name}: it leads, and the others cannot elect a leader, because {}",
-            single_line(&links)
+    if let Some(links) = cluster.broken_links(id) {
+        return Err(refuse(&format!(
+            "it leads, and the others cannot elect a leader, because {links}"
         ))
         .hint("check the firewalls, routes and certificates between their peer URLs"));
     }
-    let reason = match cluster.has_leader {
-        true if !lagging.is_empty() => format!(
-            "found {}, and a quorum needs {quorum}; {}",
-            count(others as u64, "other up-to-date voter"),
-            catch_up::describe(&lagging)
-        ),
-        true => format!(
-            "found {}, and a quorum needs {quorum}",
-            count(others as u64, "other running voter")
-        ),
-        false => "no endpoint has a working leader".to_owned(),
-    };
-    if !can_stop {
-        let hint = match others + lagging.len() >= quorum {
-            true => catch_up::advise(&lagging),
-            false => "`ekctl doctor` names any voter that is down; if none is, add a voter first",
-        };
-        return Err(Error::new(format!("do not stop {name}: {reason}")).hint(hint));
-    }
-    Ok(writeln!(context.out, "{name} can stop: {reason}.")?)
+    Err(refuse(&tally).hint(match others + lagging.len() >= quorum {
+        true => catch_up::advise(&lagging),
+        false => "`ekctl doctor` names any voter that is down; if none is, add a voter first",
+    }))
+}
+
+fn to_json(
+    cluster: &Observation,
+    member: &Member,
+    can_stop: bool,
+    unchecked: Option<String>,
+) -> Value {
+    let id = member.id;
+    let doubt = cluster.doubt_about_others(id).filter(|_| !can_stop).map(str::to_owned);
+    json!({
+        "id": format!("{id:x}"),
+        "name": member.name,
+        "can_stop": can_stop,
+        "other_connected_voters": cluster.connected_voters_except(id),
+        "other_up_to_date_voters": cluster.ready_voters_except(id),
+        "quorum": cluster.quorum(),
+        "not_checked": cluster.doubt_about_links(id).or(doubt).or(unchecked),
+        "broken_links": cluster.broken_links(id),
+        "corrupt_voters": cluster.needed_suspects(id, cluster.quorum()),
+    })
 }
