@@ -61,9 +61,10 @@ async fn login_and_alarm_list_leave_a_member_without_a_leader() {
 #[tokio::test]
 async fn login_leaves_a_member_that_keeps_its_leader_and_never_answers() {
     let member = |is_stalled: bool| {
-        FakeServer::start(move |exchange: Exchange| async move {
+        FakeServer::start(move |mut exchange: Exchange| async move {
             if exchange.path.ends_with("/Watch") {
-                return exchange.reject(12, "not implemented").await;
+                exchange.raw_message().await;
+                return exchange.end(12, "not implemented");
             }
             if !exchange.path.ends_with("/Authenticate") {
                 return reply_ok(exchange).await;

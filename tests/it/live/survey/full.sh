@@ -1,8 +1,13 @@
 # shellcheck shell=bash
 # Follows the doctor's plan for a full database that was compacted before.
-head -c 200000 /dev/zero >value
+head -c 1000000 /dev/zero >value
+restart() { ekd cluster stop m0 --no-wait && ekd cluster start m0 -- --quota-backend-bytes "$1"; }
+# The history alone exceeds the quota, however many free pages the writes leave.
 fill() {
-    while etcdctl put k <value >/dev/null 2>err; do sleep 0.02; done
+    restart 100000000
+    for _ in {1..9}; do etcdctl put k <value >/dev/null; done
+    restart 8000000
+    exits 1 etcdctl put a b
     grep 'space exceeded' err
 }
 revision() { etcdctl get k --keys-only -w json | jq .header.revision; }
@@ -24,7 +29,7 @@ repair
 
 # After a compaction under the alarm, etcd still reports the old size in use.
 fill
-kept=$(($(revision) - 2))
+kept=$(($(revision) - 1))
 etcdctl compaction "$kept"
 repair
 etcdctl get k --rev "$kept" --keys-only

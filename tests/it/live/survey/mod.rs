@@ -92,11 +92,7 @@ fn probe_decides_although_3_4_names_no_sender() {
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn full_database_is_copied_only_if_that_is_enough() {
     for (version, _) in etcd::servers() {
-        run(
-            version,
-            &["--size=1", "--unsafe-no-fsync", "--quota-backend-bytes=8000000"],
-            "full.sh",
-        );
+        run(version, &["--size=1", "--unsafe-no-fsync"], "full.sh");
     }
 }
 
