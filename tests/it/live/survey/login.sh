@@ -8,6 +8,11 @@ rm -r cluster/m2
 ekctl member add m2 --peer-urls "$peer" --learner --wait 1m
 ekd cluster start m2
 ekctl put k v
+# etcd 3.5.1 rejects all simple tokens if it learns from a snapshot that authentication is on.
+eventually ekctl get k --member m2 --consistency s
+ekctl user add root:secret
+ekctl auth enable
+export ETCDCTL_USER=root:secret
 has_key() { exits 0 ekctl get k --member m2 --consistency s && grep -x v out; }
 eventually has_key
 exits 7 ekctl snapshot save learner.db --member m2

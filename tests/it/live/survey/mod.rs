@@ -99,7 +99,7 @@ fn full_database_is_copied_only_if_that_is_enough() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn named_member_uses_the_login_of_another() {
-    let flags = ["--auto-auth", "--bcrypt-cost=4", "--strict-reconfig-check=false"];
+    let flags = ["--bcrypt-cost=4", "--strict-reconfig-check=false"];
     run(etcd::newest_version(), &flags, "login.sh");
 }
 
