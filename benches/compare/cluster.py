@@ -13,9 +13,8 @@ from http.client import HTTPConnection
 from pathlib import Path
 from statistics import mean, median, stdev
 
-from processes import ENVIRONMENT, free_ports, output
+from processes import ENVIRONMENT, TARGET, free_ports, output
 
-TARGET = Path(__file__).resolve().parents[2] / "target"
 SIZE = 3
 
 

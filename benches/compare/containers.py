@@ -12,8 +12,7 @@ import time
 from pathlib import Path
 from statistics import median
 
-from processes import output, seconds
-from verify import TARGET
+from processes import TARGET, output, seconds
 
 HOSTS = Path(__file__).resolve().parents[2] / "tests" / "hosts"
 

@@ -10,9 +10,8 @@ import tempfile
 from pathlib import Path
 from statistics import median
 
-from processes import ENVIRONMENT, output, seconds
+from processes import ENVIRONMENT, TARGET, output, seconds
 
-TARGET = Path(__file__).resolve().parents[2] / "target"
 COMMANDS = (("get", "color"), ("put", "color", "green"))
 
 

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 
 DATA, HEADERS, RST_STREAM, SETTINGS, PING, GOAWAY, WINDOW_UPDATE = 0, 1, 3, 4, 6, 7, 8
 ACK, END_STREAM, END_HEADERS = 1, 1, 4
+PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 
 # The length and type share one word. The flags and the stream follow.
 FRAME_HEADER = struct.Struct(">IBI")
@@ -35,7 +36,7 @@ class Connection:
         self.unread = b""
         self.replies = 0
         window = frame(WINDOW_UPDATE, 0, 0, (1 << 30).to_bytes(4))
-        self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0, b"") + window)
+        self.socket.sendall(PREFACE + frame(SETTINGS, 0, 0, b"") + window)
 
     def send(self, keys: Iterator[int]) -> None:
         """Starts as many puts as the free streams and the window allow."""

@@ -9,7 +9,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import dataclass
 from http.client import HTTPConnection
 from pathlib import Path
@@ -17,6 +17,33 @@ from pathlib import Path
 # An inherited ETCDCTL_ENDPOINTS or ETCD_DATA_DIR must not redirect a benchmark.
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("ETCD")}
 TIMEOUT = 1800
+CHECKOUT = Path(__file__).resolve().parents[2]
+TARGET = CHECKOUT / "target"
+# The replacement of each of etcd's programs.
+NAMES = {
+    "etcd": "ekd",
+    "etcdctl": "ekctl",
+    "etcdutl": "ekutl",
+    "etcd-dump-db": "ek-dump-db",
+    "etcd-dump-logs": "ek-dump-logs",
+}
+
+
+class Failure(SystemExit):
+    """A command failed, or did not do its work."""
+
+
+@dataclass(frozen=True)
+class Programs:
+    """A directory with the programs of etcd, or with those of one build of etcdkit."""
+
+    directory: Path
+    is_etcd: bool = False
+
+    def __getitem__(self, name: str) -> Path:
+        """Finds a program by etcdkit's name for it."""
+        upstream = {ours: theirs for theirs, ours in NAMES.items()}
+        return self.directory / (upstream[name] if self.is_etcd else name)
 
 
 def output(*argv: object, keep: bool = True) -> str:
@@ -24,7 +51,7 @@ def output(*argv: object, keep: bool = True) -> str:
     stdout = subprocess.PIPE if keep else subprocess.DEVNULL
     done = subprocess.run(list(map(str, argv)), stdout=stdout, stderr=subprocess.PIPE, env=ENVIRONMENT)
     if done.returncode:
-        raise SystemExit(f"{' '.join(done.args)} failed:\n{done.stderr.decode(errors='replace')[-2000:]}")
+        raise Failure(f"{' '.join(done.args)} failed:\n{done.stderr.decode(errors='replace')[-2000:]}")
     return done.stdout.decode() if keep else ""
 
 
@@ -35,16 +62,11 @@ def seconds(*argv: object) -> float:
     return time.perf_counter() - start
 
 
-def child_cpu_seconds() -> float:
-    """Returns the CPU time of all child processes that have ended."""
-    return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-
-
-def times(*argv: object) -> tuple[float, float]:
-    """Returns the wall time and the CPU time of a command."""
-    before = child_cpu_seconds()
-    wall = seconds(*argv)
-    return wall, child_cpu_seconds() - before
+def cpu_seconds(*argv: object) -> float:
+    """Returns the user and system time of a command."""
+    before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+    output(*argv, keep=False)
+    return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
 
 
 def free_ports() -> list[int]:
@@ -66,20 +88,9 @@ def is_ready(port: int) -> bool:
 
 
 def anonymous_mib(pid: int) -> float:
-    return int(Path(f"/proc/{pid}/status").read_text().split("RssAnon:")[1].split()[0]) / 1024
-
-
-def measure(*argv: object, cwd: Path, codes: Sequence[int] = (0,)) -> tuple[float, float]:
-    """Returns the wall time of a command and its peak of anonymous memory in MiB."""
-    start, peak = time.perf_counter(), 0.0
-    with subprocess.Popen(list(map(str, argv)), cwd=cwd, stdout=subprocess.DEVNULL, env=ENVIRONMENT) as process:
-        while process.poll() is None:
-            with suppress(IndexError):  # A process that has exited reports no memory.
-                peak = max(peak, anonymous_mib(process.pid))
-            time.sleep(0.005)
-    if process.returncode not in codes:
-        raise SystemExit(f"{' '.join(map(str, argv))} exited with {process.returncode}")
-    return time.perf_counter() - start, peak
+    """Returns 0 for a process that has exited."""
+    fields = Path(f"/proc/{pid}/status").read_text().partition("RssAnon:")[2].split()
+    return int(fields[0]) / 1024 if fields else 0
 
 
 @dataclass
@@ -90,24 +101,31 @@ class Server:
     client_flags: list[str]
 
     def cpu_seconds(self) -> float:
-        fields = Path(f"/proc/{self.pid}/stat").read_text().rsplit(")", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+        # This is the clock of clock_getcpuclockid(3). /proc counts only in steps of 10 ms.
+        return time.clock_gettime(~self.pid << 3 | 2)
 
     def anonymous_mib(self) -> float:
         return anonymous_mib(self.pid)
 
 
 @contextmanager
-def serve(binary: Path, data: Path, certificate: Path | None = None, extra: Sequence[str] = ()) -> Iterator[Server]:
+def serve(
+    binary: Path,
+    data: Path,
+    certificate: Path | None = None,
+    extra: Sequence[str] = (),
+    ports: Sequence[int] = (),
+    advertised: str = "",
+) -> Iterator[Server]:
     """Runs a server on loopback. With a certificate it serves TLS, using the .key file next to it."""
-    port, peer_port, metrics_port = free_ports()
+    port, peer_port, metrics_port = ports or free_ports()
     url = f"{'https' if certificate else 'http'}://127.0.0.1:{port}"
     peer = f"http://127.0.0.1:{peer_port}"
     client_flags = [f"--endpoints={url}"]
     flags = [
         f"--data-dir={data}",
         f"--listen-client-urls={url}",
-        f"--advertise-client-urls={url}",
+        f"--advertise-client-urls={advertised or url}",
         f"--listen-peer-urls={peer}",
         f"--initial-advertise-peer-urls={peer}",
         f"--initial-cluster=default={peer}",
@@ -125,7 +143,7 @@ def serve(binary: Path, data: Path, certificate: Path | None = None, extra: Sequ
         try:
             while not is_ready(metrics_port):
                 if process.poll() is not None or time.perf_counter() - start > TIMEOUT:
-                    raise SystemExit(f"{binary} did not start")
+                    raise Failure(f"{binary} did not start")
                 time.sleep(0.005)
             yield Server(process.pid, port, time.perf_counter() - start, client_flags)
         finally:

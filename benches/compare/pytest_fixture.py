@@ -11,9 +11,8 @@ import tempfile
 from pathlib import Path
 from statistics import median
 
-from processes import serve
+from processes import CHECKOUT, serve
 
-CHECKOUT = Path(__file__).resolve().parents[2]
 TESTS = 200
 # The first election takes a random time of up to a second, so a few starts give no stable median.
 ETCD_STARTS = 21

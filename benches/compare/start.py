@@ -5,9 +5,7 @@ import tempfile
 from pathlib import Path
 from statistics import median
 
-from processes import ENVIRONMENT, output, seconds, serve
-
-CHECKOUT = Path(__file__).resolve().parents[2]
+from processes import CHECKOUT, ENVIRONMENT, output, seconds, serve
 
 
 def main() -> None:

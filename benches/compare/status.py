@@ -12,9 +12,8 @@ import time
 from pathlib import Path
 from statistics import median
 
-from processes import rerun_in_cluster
+from processes import TARGET, rerun_in_cluster
 
-TARGET = Path(__file__).resolve().parents[2] / "target"
 Command = list[str | Path]
 
 

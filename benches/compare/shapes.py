@@ -1,0 +1,126 @@
+"""The table of data shapes. A shape is a sequence of writes, whose length or size grows with one number."""
+
+import json
+import random
+from base64 import b64decode, b64encode
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from itertools import count, islice
+from pathlib import Path
+from typing import NamedTuple
+
+from processes import CHECKOUT, output
+
+LOGIN = "root:pw"
+
+
+class Put(NamedTuple):
+    key: str
+    value: bytes
+    lease: int = 0
+
+
+class Call(NamedTuple):
+    """A request to the JSON gateway."""
+
+    path: str
+    body: dict[str, object]
+
+
+# A list of puts is one transaction.
+Writes = Iterator[Put | list[Put] | Call]
+
+
+def encode(data: str | bytes) -> str:
+    return b64encode(data.encode() if isinstance(data, str) else data).decode()
+
+
+def kubernetes(size: int, ekutl: Path) -> Writes:
+    """Copies the namespace `shop`, which a real control plane wrote, until there are enough objects."""
+    fixture = CHECKOUT / "tests/fixtures/kubernetes/shop.db.gz"
+    stored = json.loads(output(ekutl, "get", "/registry/", "--prefix", fixture, "-w=json"))["kvs"]
+    objects = [Put(b64decode(each["key"]).decode(), b64decode(each["value"])) for each in stored]
+    shop = [each for each in objects if "shop" in each.key.split("/") and not each.value.startswith(b"k8s:enc:")]
+    needed = [each for each in objects if each.key.split("/")[2] in ("apiextensions.k8s.io", "persistentvolumes")]
+    # A name of the same length keeps the protobuf valid.
+    names = (f"{number:x}" for number in count(0xA000))
+    copies = (
+        Put(key.replace("shop", name), value.replace(b"shop", name.encode()))
+        for name in names
+        for key, value, _ in shop
+    )
+    yield from needed
+    yield from islice(copies, max(size - len(needed), len(shop)))
+
+
+def leases(size: int, _: Path) -> Writes:
+    """Holds locks, each with its own lease."""
+    for lease in range(1 << 60, (1 << 60) + size):
+        yield Call("lease/grant", {"ID": str(lease), "TTL": 86400})
+        yield Put(f"/locks/job-{lease % (1 << 60):07}/{lease:x}", b"worker", lease)
+
+
+def users(size: int, _: Path) -> Writes:
+    """Gives each user a role and a key. Only root has a password, because bcrypt would hide all other costs."""
+    for number in range(size):
+        user, role, prefix = f"user-{number}", f"role-{number}", f"/teams/{number}"
+        permission = {"permType": "READWRITE", "key": encode(f"{prefix}/"), "range_end": encode(f"{prefix}0")}
+        yield Put(f"{prefix}/name", user.encode())
+        yield Call("auth/role/add", {"name": role})
+        yield Call("auth/role/grant", {"name": role, "perm": permission})
+        yield Call("auth/user/add", {"name": user, "options": {"no_password": True}})
+        yield Call("auth/user/grant", {"user": user, "role": role})
+    name, password = LOGIN.split(":")
+    yield Call("auth/user/add", {"name": name, "password": password})
+    yield Call("auth/user/grant", {"user": name, "role": "root"})
+    yield Call("auth/enable", {})
+
+
+def revisions(size: int, _: Path) -> Writes:
+    """Rewrites one key."""
+    return (Put("/busy/counter", b"%0100d" % number) for number in range(size))
+
+
+def deep(size: int, _: Path) -> Writes:
+    """Writes keys with seven segments that no other key shares."""
+    rng = random.Random(1)
+    return (Put("/deep/" + rng.randbytes(28).hex("/", 4), b"%0100d" % number) for number in range(size))
+
+
+def values(size: int, _: Path) -> Writes:
+    """Writes values of 200 kB, after enough small ones to mislead a reader that adapts its page size."""
+    rng = random.Random(1)
+    yield from (Put(f"/files/index/{number:07}", b"small") for number in range(6 * size))
+    yield from (Put(f"/files/text/{number:07}", rng.randbytes(66_667).hex("\n").encode()) for number in range(size))
+
+
+def transactions(size: int, _: Path) -> Writes:
+    """Writes all keys in ten transactions."""
+    keys = [f"/bulk/sessions/eu-central/0c6f1e52-7d1b-4c0e-9a55-{number:012}" for number in range(size)]
+    return ([Put(key, b"v" * 32) for key in keys[part::10]] for part in range(10))
+
+
+def one_key(size: int, _: Path) -> Writes:
+    yield Put("/app/host", b"db")
+
+
+@dataclass(frozen=True)
+class Shape:
+    # The usual size. The benchmark also runs ten times this.
+    size: int
+    # Every key begins with this.
+    prefix: str
+    writes: Callable[[int, Path], Writes]
+
+
+SHAPES = {
+    "kubernetes": Shape(2_000, "/registry/", kubernetes),
+    "leases": Shape(500, "/locks/", leases),
+    "users": Shape(500, "/teams/", users),
+    "revisions": Shape(10_000, "/busy/", revisions),
+    "deep": Shape(10_000, "/deep/", deep),
+    "values": Shape(25, "/files/", values),
+    "transactions": Shape(5_000, "/bulk/", transactions),
+    # The size is the number of lines in each server log.
+    "logs": Shape(20_000, "/app/", one_key),
+}
