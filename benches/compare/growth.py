@@ -41,7 +41,10 @@ class Result:
 
     @property
     def ratio(self) -> float:
-        return self.large.cpu / self.reference.cpu if self.reference else 0
+        """Is 0 if etcd has no such program, or if both figures are too small to compare."""
+        if not self.reference or max(self.large.cpu, self.reference.cpu) < FLOORS["cpu"]:
+            return 0
+        return self.large.cpu / self.reference.cpu
 
     def notes(self) -> list[str]:
         notes = [
@@ -49,7 +52,7 @@ class Result:
         ]
         if self.large.traffic.round_trips > max(MANY_ROUND_TRIPS, 3 * self.small.traffic.round_trips):
             notes.append("round trips grow")
-        if self.ratio > MAX_RATIO and self.large.cpu > FLOORS["cpu"]:
+        if self.ratio > MAX_RATIO:
             notes.append("over half of etcd's program")
         if self.large.wait:
             notes.append(f"a put waits {self.small.wait:.2f} → {self.large.wait:.2f} s")
@@ -67,7 +70,7 @@ class Result:
             f"{small.etcd_cpu:.2f} → {large.etcd_cpu:.2f}" if large.etcd_cpu else "",
             f"{trips[0]} → {trips[1]}" if any(trips) else "",
             f"{self.reference.cpu:.3f}" if self.reference else "",
-            f"{self.ratio:.2f}" if self.reference else "",
+            f"{self.ratio:.2f}" if self.ratio else "",
             "; ".join(self.notes()),
         ]
         return f"| {' | '.join(cells)} |"
@@ -117,5 +120,5 @@ def print_worst(results: list[Result]) -> None:
         own = [result for result in results if result.row.tool == tool]
         steepest, costliest = max(own, key=lambda each: each.worst_growth), max(own, key=lambda each: each.ratio)
         print(steepest)
-        if costliest.reference and costliest is not steepest:
+        if costliest.ratio and costliest is not steepest:
             print(costliest)

@@ -61,8 +61,9 @@ class Workloads:
             raise Failure(f"requests failed:\n{report}")
 
     def fill(self, server: Server, keys: int) -> None:
+        keys = max(keys, 128)
         line = f"txn-put --conns=4 --clients=16 --txn-ops=128 --key-size=32 --val-size=256 --key-space-size={keys}"
-        self.load(server, line, max(keys // 128, 1))
+        self.load(server, line, keys // 128)
 
     def unused_directory(self) -> Path:
         shutil.rmtree(self.scratch / "work", ignore_errors=True)
