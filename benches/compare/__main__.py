@@ -66,7 +66,7 @@ def run_growth(args: argparse.Namespace, runner: Runner) -> list[Figure]:
     if not cells:
         return []
     results, failures = growth.run(runner, cells, args.wait)
-    print("\nThe worst rows of each tool:\n")
+    print("\nThe worst row of each tool:\n")
     growth.print_worst(results)
     print()
     worst = max((result.worst_growth for result in results), default=0)

@@ -4,7 +4,7 @@ import sys
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from commands import Row
+from commands import ROWS, Row
 from processes import Failure
 from runner import Cost, Runner
 
@@ -58,10 +58,10 @@ class Result:
             notes.append(f"a put waits {self.small.wait:.2f} → {self.large.wait:.2f} s")
         return notes
 
-    def __str__(self) -> str:
+    def cells(self) -> list[str]:
         small, large = self.small, self.large
         trips = small.traffic.round_trips, large.traffic.round_trips
-        cells = [
+        return [
             f"`{self.row.name}`",
             self.shape,
             f"{self.size // 10:,} → {self.size:,}",
@@ -73,7 +73,6 @@ class Result:
             f"{self.ratio:.2f}" if self.ratio else "",
             "; ".join(self.notes()),
         ]
-        return f"| {' | '.join(cells)} |"
 
 
 def measure(runner: Runner, row: Row, shape: str, wait: bool) -> Result:
@@ -108,17 +107,19 @@ def run(runner: Runner, cells: Iterable[tuple[Row, str]], wait: bool) -> tuple[l
             print(f"FAILED on {shape}: {failure}", file=sys.stderr, flush=True)
             continue
         results.append(result)
-        print(result, flush=True)
+        print(f"| {' | '.join(result.cells())} |", flush=True)
     runner.close()
     return results, failures
 
 
 def print_worst(results: list[Result]) -> None:
-    """Prints the row of each tool that grows most, and the one that costs most next to etcd's program."""
-    print(HEADER)
-    for tool in sorted({result.row.tool for result in results}):
-        own = [result for result in results if result.row.tool == tool]
+    """Prints the row of each tool that grows most, and the tool's highest cost next to etcd's program."""
+    print("| Tool | Row that grows most | Shape | CPU, s | Memory, MiB | etcd's CPU, s | Growth | Highest ratio |")
+    print("|---|---|---|--:|--:|--:|--:|---|")
+    for tool in dict.fromkeys(row.tool for row in ROWS):
+        if not (own := [result for result in results if result.row.tool == tool]):
+            continue
         steepest, costliest = max(own, key=lambda each: each.worst_growth), max(own, key=lambda each: each.ratio)
-        print(steepest)
-        if costliest.ratio and costliest is not steepest:
-            print(costliest)
+        name, shape, _, *costs = steepest.cells()[:6]
+        ratio = f"{costliest.ratio:.2f}, `{costliest.row.name}` on {costliest.shape}" if costliest.ratio else ""
+        print(f"| {' | '.join([tool, name, shape, *costs, f'{steepest.worst_growth:.1f}', ratio])} |")
