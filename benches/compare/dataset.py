@@ -72,7 +72,7 @@ class Dataset:
 
     @property
     def login(self) -> list[str]:
-        return [f"--user={LOGIN}"] if self.shape == "users" else []
+        return [f"--user={LOGIN}"] if SHAPES[self.shape].needs_login else []
 
     @cached_property
     def directory(self) -> Path:

@@ -102,7 +102,7 @@ class Goals:
                 def seconds(count: int, row: Row = row) -> float:
                     self.runner.close()
                     with cores(count):
-                        return self.runner.measure(row, dataset).seconds
+                        return self.runner.measure(row, dataset, delay=None).seconds
 
                 # Other load can only lengthen a run, so the shortest one counts.
                 two, one = map(min, alternate(seconds, [2, 1], self.rounds))

@@ -10,6 +10,7 @@ import termios
 import threading
 import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
 from http.client import HTTPConnection
@@ -44,25 +45,27 @@ class Cost:
 
 @contextmanager
 def other_writer(server: Server, cost: Cost) -> Iterator[None]:
-    """Puts one key again and again until the block ends."""
+    """Puts one key again and again until the block ends, and at least once."""
     stop = threading.Event()
 
     def write() -> None:
         with closing(HTTPConnection("127.0.0.1", server.port)) as connection:
-            while not stop.wait(PUT_INTERVAL):
+            while not cost.wait or not stop.wait(PUT_INTERVAL):
                 start = time.perf_counter()
                 connection.request("POST", "/v3/kv/put", json.dumps({"key": encode("writer")}))
-                # A put that etcd rejects after its timeout has also waited.
-                connection.getresponse().read()
+                response = connection.getresponse()
+                reply = response.read()
+                if response.status != 200:
+                    raise Failure(f"the other client's put failed: {reply!r}")
                 cost.wait = max(cost.wait, time.perf_counter() - start)
 
-    thread = threading.Thread(target=write)
-    thread.start()
-    try:
-        yield
-    finally:
-        stop.set()
-        thread.join()
+    with ThreadPoolExecutor() as pool:
+        writer = pool.submit(write)
+        try:
+            yield
+        finally:
+            stop.set()
+        writer.result()
 
 
 class Runner:
@@ -94,24 +97,29 @@ class Runner:
         return server, link
 
     def measure(
-        self, row: Row, dataset: Dataset, programs: Programs | None = None, delay: float = 0, wait: bool = False
+        self, row: Row, dataset: Dataset, programs: Programs | None = None, delay: float | None = 0, wait: bool = False
     ) -> Cost:
-        """Takes the measured program from `programs`, and all others from the build under test."""
+        """Takes the measured program from `programs`, and all others from the build under test.
+
+        The link adds `delay` to each round trip. With None, the client bypasses the link.
+        """
         programs, serves = programs or self.etcdkit, row.server == "ekd"
         with ExitStack() as stack:
             job = Job(self, row, dataset, stack)
             if not row.on:
                 return job.run(programs)
             key = ((programs if serves else self.etcd)["ekd"], dataset[row.on])
-            if row.writes or wait:
+            # A measured server must not keep the memory of an earlier row.
+            if row.writes or wait or serves:
                 server, link = self.start(stack, *key)
             else:
                 if key not in self.servers:
                     self.servers[key] = self.start(self.running, *key)
                 server, link = self.servers[key]
             # The link would slow the client down, and so shorten the other client's wait.
-            job.values["url"] = f"http://127.0.0.1:{server.port}" if wait or serves else link.url
-            link.delay = delay
+            is_direct = wait or serves or delay is None
+            job.values["url"] = f"http://127.0.0.1:{server.port}" if is_direct else link.url
+            link.delay = delay or 0
             return job.run(self.etcdkit if serves else programs, server, link, wait)
 
 

@@ -60,20 +60,42 @@ def leases(size: int, _: Path) -> Writes:
         yield Put(f"/locks/job-{lease % (1 << 60):07}/{lease:x}", b"worker", lease)
 
 
-def users(size: int, _: Path) -> Writes:
-    """Gives each user a role and a key. Only root has a password, because bcrypt would hide all other costs."""
-    for number in range(size):
-        user, role, prefix = f"user-{number}", f"role-{number}", f"/teams/{number}"
-        permission = {"permType": "READWRITE", "key": encode(f"{prefix}/"), "range_end": encode(f"{prefix}0")}
-        yield Put(f"{prefix}/name", user.encode())
-        yield Call("auth/role/add", {"name": role})
-        yield Call("auth/role/grant", {"name": role, "perm": permission})
-        yield Call("auth/user/add", {"name": user, "options": {"no_password": True}})
-        yield Call("auth/user/grant", {"user": user, "role": role})
+def grant(role: str, number: int) -> Call:
+    permission = {"permType": "READWRITE", "key": encode(f"/teams/{number}/"), "range_end": encode(f"/teams/{number}0")}
+    return Call("auth/role/grant", {"name": role, "perm": permission})
+
+
+def add_user(user: str, role: str) -> Writes:
+    """Only root has a password, because bcrypt would hide all other costs."""
+    yield Call("auth/user/add", {"name": user, "options": {"no_password": True}})
+    yield Call("auth/user/grant", {"user": user, "role": role})
+
+
+def enable_auth() -> Writes:
     name, password = LOGIN.split(":")
     yield Call("auth/user/add", {"name": name, "password": password})
     yield Call("auth/user/grant", {"user": name, "role": "root"})
     yield Call("auth/enable", {})
+
+
+def users(size: int, _: Path) -> Writes:
+    """Gives each user a role and a key."""
+    for number in range(size):
+        yield Put(f"/teams/{number}/name", b"user-%d" % number)
+        yield Call("auth/role/add", {"name": f"role-{number}"})
+        yield grant(f"role-{number}", number)
+        yield from add_user(f"user-{number}", f"role-{number}")
+    yield from enable_auth()
+
+
+def permissions(size: int, _: Path) -> Writes:
+    """Grants many permissions to one role that ten users hold."""
+    yield Put("/teams/0/name", b"shared")
+    yield Call("auth/role/add", {"name": "shared"})
+    for number in range(10):
+        yield from add_user(f"user-{number}", "shared")
+    yield from (grant("shared", number) for number in range(size))
+    yield from enable_auth()
 
 
 def revisions(size: int, _: Path) -> Writes:
@@ -111,12 +133,14 @@ class Shape:
     # Every key begins with this.
     prefix: str
     writes: Callable[[int, Path], Writes]
+    needs_login: bool = False
 
 
 SHAPES = {
     "kubernetes": Shape(2_000, "/registry/", kubernetes),
     "leases": Shape(500, "/locks/", leases),
-    "users": Shape(500, "/teams/", users),
+    "users": Shape(500, "/teams/", users, needs_login=True),
+    "permissions": Shape(200, "/teams/", permissions, needs_login=True),
     "revisions": Shape(10_000, "/busy/", revisions),
     "deep": Shape(10_000, "/deep/", deep),
     "values": Shape(25, "/files/", values),
