@@ -8,11 +8,11 @@ from statistics import median
 
 from commands import ROWS, Row
 from dataset import Dataset
+from growth import ROUND_TRIP
 from processes import Programs
 from runner import Runner
 from workloads import Workloads, alternate
 
-ROUND_TRIP = 0.01
 MAX_IN_FLIGHT = 256
 # Two runs of one build differ by this much.
 NOISE = 1.1

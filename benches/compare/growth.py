@@ -13,7 +13,8 @@ MAX_RATIO = 0.5
 # Smaller figures are mostly noise, so a growth is computed from at least these.
 FLOORS = {"cpu": 0.01, "mib": 4, "etcd_cpu": 0.05}
 LABELS = {"cpu": "CPU", "mib": "memory", "etcd_cpu": "etcd's CPU"}
-# So many round trips take half a second on a 10 ms link.
+ROUND_TRIP = 0.01
+# So many round trips take half a second on such a link.
 MANY_ROUND_TRIPS = 50
 HEADER = (
     "| Command | Shape | Size | CPU, s | Memory, MiB | etcd's CPU, s | Round trips "
@@ -80,6 +81,10 @@ def measure(runner: Runner, row: Row, shape: str, wait: bool) -> Result:
     # The other client does not log in.
     wait = wait and not large.login
     costs = [runner.measure(row, dataset, wait=wait) for dataset in (small, large)]
+    for cost, dataset in zip(costs, (small, large), strict=True):
+        # Without a delay, replies arrive between concurrent requests, which then look sequential.
+        if cost.traffic.most_in_flight > 4 and cost.traffic.round_trips > MANY_ROUND_TRIPS:
+            cost.traffic = runner.measure(row, dataset, delay=ROUND_TRIP).traffic
     has_reference = row.compare and runner.etcd["ekd" if row.server == "ekd" else row.line.split()[0]].exists()
     reference = runner.measure(row, large, runner.etcd, wait=wait) if has_reference else None
     return Result(row, shape, large.size, costs[0], costs[1], reference)
