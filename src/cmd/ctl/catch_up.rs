@@ -10,6 +10,9 @@ use crate::cmd::output::single_line;
 use crate::ops::survey::Lag;
 use crate::pb::etcdserverpb::Member;
 
+pub(super) const CORRUPT_HINT: &str =
+    "first replace the corrupt member; `ekctl doctor` finds it, and prints the steps";
+
 pub(super) fn advise(lagging: &[(&Member, Lag)]) -> &'static str {
     match lagging.iter().all(|(_, lag)| *lag == Lag::Stalled) {
         true => "run `ekctl doctor`",

@@ -128,6 +128,8 @@ const REMARKS: &[&str] = &[
     "If the member has run before, replace it",
     "The others remember its old log",
     "This keeps the quota",
+    "Skip the first defragmentation if a disk lacks room",
+    "A failed one leaves ",
     "The next commands stop * and the API server",
     "Run them as root",
     "The removal finishes the upgrade from ",

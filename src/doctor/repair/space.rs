@@ -51,8 +51,15 @@ impl FreeSpace {
                 let text = format!(
                     "Discard the old revisions only if a database is still too large{alarm}."
                 );
+                let caution = Plan::note(
+                    "Skip the first defragmentation if a disk lacks room for it. A failed one \
+                     leaves `member/snap/db.tmp*`, which you must delete.",
+                );
                 let first = defragment(" if that is enough", false, Some(format!("used<{size}")));
-                (Effect::Compact, first.then(compact(text, Some(format!("size>{size}")))))
+                (
+                    Effect::Compact,
+                    caution.then(first).then(compact(text, Some(format!("size>{size}")))),
+                )
             }
             Remedy::Compact => {
                 let text = format!(

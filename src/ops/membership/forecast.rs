@@ -34,7 +34,7 @@ pub(crate) enum Risk {
     Zombie(String),
     /// The learner to promote has started before, and does not work now.
     FailedLearner(String),
-    /// A CORRUPT alarm names these members. The change promotes one, or leaves too few others.
+    /// A CORRUPT alarm points to these members. The change promotes one, or leaves too few others.
     Corrupt(String),
     /// No new member can start during a downgrade.
     Downgrading,
@@ -197,7 +197,7 @@ impl Forecast {
         if has_failed && !learner.name.is_empty() {
             self.risks.push(Risk::FailedLearner(display_name(learner)));
         }
-        if cluster.corruption.names(learner.id) {
+        if cluster.suspects.contains(&learner.id) {
             self.risks.push(Risk::Corrupt(display_name(learner)));
         }
     }

@@ -1,9 +1,8 @@
 //! What is known about the members of a cluster, and which of them can stop. This file does no I/O.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::Downgrade;
-use super::corruption::Corruption;
 use crate::client::members::display_name;
 use crate::ops::survey::{
     Election, Gap, Lag, Links, Readiness, Roles, Source, Unchecked, describe_broken_links,
@@ -40,7 +39,8 @@ pub(crate) struct Observation {
     pub(super) versions: BTreeMap<u64, Version>,
     pub(super) cluster_version: Option<Version>,
     pub(super) downgrade: Downgrade,
-    pub(super) corruption: Corruption,
+    /// The members that a CORRUPT alarm puts in doubt.
+    pub(super) suspects: BTreeSet<u64>,
     pub(super) links: Links,
     /// Why a member has reported no status, by ID.
     pub(super) status_gaps: BTreeMap<u64, Gap>,
@@ -111,16 +111,16 @@ impl Observation {
             && self.needed_suspects(id, self.quorum()).is_none()
     }
 
-    /// Names the voters with a CORRUPT alarm, if a quorum without this member would need one.
+    /// Names the voters that a CORRUPT alarm points to, if a quorum without this member would need one.
     ///
     /// A member may always go if it is corrupt itself, or if it does not count anyway.
     pub(crate) fn needed_suspects(&self, id: u64, quorum: usize) -> Option<String> {
         let counts = self.roles.voters.contains(&id) && self.readiness(id) == Readiness::Ready;
-        if !counts || self.corruption.points_to(id) {
+        if !counts || self.suspects.contains(&id) {
             return None;
         }
         let (suspects, sound): (Vec<_>, Vec<_>) =
-            self.ready_ids_except(id).into_iter().partition(|id| self.corruption.names(*id));
+            self.ready_ids_except(id).into_iter().partition(|id| self.suspects.contains(id));
         let names: Vec<_> = suspects.into_iter().map(|id| self.name(id)).collect();
         (!names.is_empty() && sound.len() < quorum).then(|| names.join(" and "))
     }

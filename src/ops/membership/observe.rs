@@ -11,7 +11,7 @@ use futures_util::future::{join, join_all, join4};
 use tokio::time::{Instant, sleep};
 
 use super::Downgrade;
-use super::corruption::Corruption;
+use super::corruption::find_suspects;
 use super::observation::{Observation, Presence};
 use super::upgrade::fetch_cluster_version;
 use crate::client::members::{Topology, display_name, header};
@@ -69,7 +69,7 @@ pub(crate) async fn observe(client: &Client, metrics_urls: &[Url]) -> Result<Obs
         obstacle: obstacle.map(|why| format!("cannot ask the leader: {why}")),
         may_have_zombies: zombies.is_err(),
         cluster_version,
-        corruption: Corruption::find(client, survey, &liveness).await,
+        suspects: find_suspects(client, survey, &liveness).await,
         downgrade: find_downgrade(client, &survey.topology, &liveness).await,
         ..Observation::default()
     };

@@ -2,13 +2,15 @@
 //!
 //! Both look the same from that member. The quorum counts as lost only if too few voters can be
 //! serving out of this machine's sight. A lost host is silent, so a voter counts as lost if both its
-//! ports are, and this machine should reach it. On a host that has lost its own network, all other
-//! voters therefore count as lost.
+//! ports are, and this machine should reach it. That needs an answer from another host, because all
+//! other hosts are silent to one that has lost its own network.
 
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
 use std::time::Duration;
 
 use futures_util::future::{join, join_all};
-use tokio::time::Instant;
+use tokio::net::lookup_host;
+use tokio::time::{Instant, timeout};
 
 use super::{Liveness, MemberSurvey, for_probes};
 use crate::client::members::{Topology, advertises};
@@ -46,13 +48,16 @@ impl Census {
                     voters.push((location.endpoint.clone(), status.clone()));
                 }
                 (Err(_), Liveness::Down) => {}
-                (Err(_), _) => absent.push(survey.is_lost(client, member)),
+                (Err(_), _) => absent.push(member),
             }
         }
         if may_serve {
             return Self { is_quorum_lost: false, voters };
         }
-        let unseen = join_all(absent).await.into_iter().filter(|is_lost| !is_lost).count();
+        let survivors = join_all(voters.iter().map(|(endpoint, _)| is_own_address(endpoint)));
+        let has_network = survivors.await.contains(&Some(false));
+        let losses = absent.into_iter().map(|member| survey.is_lost(client, member, has_network));
+        let unseen = join_all(losses).await.into_iter().filter(|is_lost| !is_lost).count();
         Self { is_quorum_lost: unseen < quorum(listed.len()), voters }
     }
 }
@@ -65,7 +70,7 @@ pub(crate) fn has_no_listener(address: &Endpoint, cause: Option<&Cause>) -> bool
 
 impl MemberSurvey {
     /// Returns whether a voter without a status has stopped, or has vanished with its host.
-    async fn is_lost(&self, client: &Client, member: &Member) -> bool {
+    async fn is_lost(&self, client: &Client, member: &Member, has_network: bool) -> bool {
         if self.has_stopped(client, member).await {
             return true;
         }
@@ -73,6 +78,9 @@ impl MemberSurvey {
         let is_silent =
             location.is_out_of_reach() || matches!(location.cause, Some(Cause::Silent(_)));
         if !is_silent || client.service_at(&location.endpoint).is_some() {
+            return false;
+        }
+        if !has_network && is_own_address(&location.endpoint).await != Some(true) {
             return false;
         }
         match client.endpoints().iter().any(|given| advertises(member, given)) {
@@ -117,6 +125,22 @@ impl MemberSurvey {
     }
 }
 
+/// Returns whether the URL leads to this machine, or `None` if it has no address or no route.
+async fn is_own_address(url: &str) -> Option<bool> {
+    let endpoint = Endpoint::parse(url, false);
+    if endpoint.is_local() {
+        return Some(true);
+    }
+    let lookup = lookup_host((endpoint.name.as_str(), endpoint.port()?));
+    let address = timeout(PEER_PORT_TIMEOUT, lookup).await.ok()?.ok()?.next()?;
+    let any: IpAddr =
+        if address.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
+    // This sends no packet. The route to an own address has that address as its source.
+    let socket = UdpSocket::bind((any, 0)).ok()?;
+    socket.connect(address).ok()?;
+    Some(address.ip().is_loopback() || socket.local_addr().ok()?.ip() == address.ip())
+}
+
 async fn answers_peers(client: &Client, member: &Member) -> bool {
     let ports = member.peer_ur_ls.iter().map(|url| Endpoint::parse(url, false));
     join_all(ports.map(|port| peer_port_answers(client, port))).await.contains(&true)
@@ -128,5 +152,19 @@ async fn peer_port_answers(client: &Client, port: Endpoint) -> bool {
         Ok(greeting) if port.tls => greeting.into_handshake().is_some(),
         Ok(_) => client.peer_page(&port, "/version", deadline).await.is_some(),
         Err(_) => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn only_an_address_of_this_machine_is_its_own() {
+        for url in ["http://127.0.0.2:2379", "localhost:2379", "unix:etcd.sock"] {
+            assert_eq!(is_own_address(url).await, Some(true), "{url}");
+        }
+        // This address is reserved for documentation.
+        assert_ne!(is_own_address("http://192.0.2.1:2379").await, Some(true));
     }
 }

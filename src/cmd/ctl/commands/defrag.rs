@@ -9,7 +9,6 @@ use std::time::{Duration, Instant};
 
 use progress::{note_learner, print_event, print_failed, print_finished};
 
-use crate::client::Code;
 use crate::client::choice::ClusterPin;
 use crate::cmd::config::flag::Flag;
 use crate::cmd::ctl::session::{CommandRuntime, Context, Rpc, Session, Setup, Target, runtime};
@@ -225,13 +224,7 @@ fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
     let failure = match error {
         DefragError::Report(error) => return error.into(),
         DefragError::Defragment { endpoint, took, source } => {
-            // etcd passes on an error of its file system without a code.
-            let may_lack_room = source.status().is_some_and(|it| it.code == Code::Unknown);
-            let failure = session.explain_request(*source).hints(may_lack_room.then_some(
-                "if its disk is full, delete `member/snap/db.tmp*` there; --compact makes the copy \
-                 smaller, but discards the history",
-            ));
-            print_failed(&endpoint, took, &failure, session.mode);
+            print_failed(&endpoint, took, &session.explain_request(*source), session.mode);
             write_note(STOPPED);
             return Error::reported(Exit::Error);
         }

@@ -72,26 +72,29 @@ async fn dead_learner_is_not_promoted_even_if_the_quorum_holds() {
 #[tokio::test]
 async fn corrupt_alarm_keeps_the_sound_voters_and_lets_the_corrupt_one_go() {
     let bench = Bench::new();
-    // The alarm names m3. Each digit is the hash of a member, and 0 is a member that is down.
-    for (hashes, target, may_go) in [
-        ("112", "m3", true),
-        ("112", "m2", false),
-        ("112", "m1", false),
-        ("111", "m2", false),
-        ("211", "m1", true),
-        ("211", "m2", false),
-        ("101", "m2", true),
-        ("11211", "m2", true),
+    // Only m3 is ever in doubt. Each digit is the hash of a member, and 0 is a member that is down.
+    for (hashes, named, target, may_go) in [
+        ("112", 3, "m3", true),
+        ("112", 3, "m2", false),
+        ("112", 3, "m1", false),
+        ("111", 3, "m2", false),
+        ("112", 1, "m3", true),
+        ("112", 1, "m2", false),
+        ("112", 1, "m1", false),
+        ("101", 3, "m2", true),
+        ("11211", 3, "m2", true),
+        ("112", 0, "m2", false),
+        ("112", 0, "m3", true),
     ] {
         for command in ["status --can-stop", "member remove"] {
             let mut cluster = Cluster::healthy(hashes.len());
-            (cluster.suspect, cluster.alarm) = (3, Some("CORRUPT"));
+            (cluster.suspect, cluster.alarm) = (named, Some("CORRUPT"));
             for (member, hash) in cluster.members.iter_mut().zip(hashes.bytes()) {
                 member.hash = hash.into();
                 member.state = if hash == b'0' { State::Down } else { State::Works };
             }
             let run = bench.run(cluster, &[1], &format!("{command} {target}")).await;
-            let outcome = (run.code == 0, run.says("m3, which a CORRUPT alarm names"));
+            let outcome = (run.code == 0, run.says("m3, which a CORRUPT alarm puts in doubt"));
             assert_eq!(outcome, (may_go, !may_go), "{hashes}, {command} {target}: {run:?}");
         }
     }
@@ -103,7 +106,7 @@ async fn corrupt_learner_is_not_promoted() {
     cluster.alarm = Some("CORRUPT");
     cluster.suspect(3).is_listed_as_learner = true;
     let run = Bench::new().run(cluster, &[1], "member promote m3").await;
-    assert!(run.code == 1 && run.says("m3, which a CORRUPT alarm names"), "{run:?}");
+    assert!(run.code == 1 && run.says("m3, which a CORRUPT alarm puts in doubt"), "{run:?}");
 }
 
 #[tokio::test]

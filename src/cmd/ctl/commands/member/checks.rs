@@ -294,12 +294,10 @@ impl<'a> Report<'a> {
                 "start it, and pass --wait 10m while it catches up; `ekctl doctor` shows its state",
             ),
             Risk::Corrupt(names) => Diagnostic::new(format!(
-                "the change relies on the vote of {}, which a CORRUPT alarm names",
+                "the change relies on the vote of {}, which a CORRUPT alarm puts in doubt",
                 single_line(names)
             ))
-            .hint(
-                "first replace the corrupt member; `ekctl doctor` finds it, and prints the steps",
-            ),
+            .hint(catch_up::CORRUPT_HINT),
             Risk::Downgrading => {
                 Diagnostic::new("a downgrade is in progress, so a new member cannot start")
                     .hint("finish the downgrade first; `ekctl doctor` shows how to cancel it")

@@ -92,10 +92,10 @@ fn decide(cluster: &Observation, member: &Member) -> Result<String, Error> {
         return Ok(format!("{name} can stop: {tally}."));
     }
     if let Some(names) = cluster.needed_suspects(id, quorum) {
-        return Err(refuse(&format!("the quorum would need {names}, which a CORRUPT alarm names"))
-            .hint(
-                "first replace the corrupt member; `ekctl doctor` finds it, and prints the steps",
-            ));
+        return Err(refuse(&format!(
+            "the quorum would need {names}, which a CORRUPT alarm puts in doubt"
+        ))
+        .hint(catch_up::CORRUPT_HINT));
     }
     if let Some(doubt) = cluster.doubt_about_others(id) {
         return Err(cannot_tell(doubt)
