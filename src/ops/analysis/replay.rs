@@ -90,7 +90,7 @@ impl<'a> Replay<'a> {
             Ok::<_, AnalysisError>(part)
         };
         let mut parts = Pipeline::default()
-            .call_each(readable_scopes(client, selector).await?, |it| part_of(it))
+            .call_each(readable_scopes(client, selector).await?, part_of)
             .await?;
         // Some releases show the status only to root.
         let status = match client.status().await {

@@ -75,5 +75,5 @@ async fn read_roles(
         };
         Ok::<_, Error>((role, permissions))
     };
-    Ok(Pipeline::default().call_each(names, |role| read(role)).await?.into_iter().collect())
+    Ok(Pipeline::default().call_each(names, read).await?.into_iter().collect())
 }
