@@ -60,6 +60,8 @@ pub(crate) struct LockArgs {
     /// thirds of the TTL, and SIGKILL before the TTL ends. They get SIGTERM at once if the lock's key
     /// is deleted. If ekctl gets a signal, or one second after the command fails, they get SIGTERM,
     /// and SIGKILL one TTL later. The lock is then released after all of them have exited.
+    /// With warn, the command keeps running. ekctl then warns about a lost lease, but does not notice
+    /// a deleted key.
     #[arg(long, value_name = "action", default_value = "stop", value_parser = ["stop", "warn"], help_heading = NATIVE_ONLY)]
     on_loss: String,
     #[arg(hide = true)]
