@@ -1,15 +1,19 @@
 //! Reads the selected keys of a cluster at one revision.
 
+use std::collections::VecDeque;
+
 use prost::Message;
 
 use crate::analysis::{OnProgress, Scope, Selector};
-use crate::client::{Client, Code, Error, RangeCursor};
+use crate::client::{Client, Code, Error, MAX_IN_FLIGHT, Pipeline, RangeCursor};
 use crate::pb::errors;
-use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 use crate::pb::mvccpb::KeyValue;
 
 const PAGE_BYTES: usize = 4 << 20;
 const FIRST_PAGE_KEYS: i64 = 100;
+/// The number of keys in the first pages of several ranges together, until a page shows their size.
+const FIRST_PAGES_KEYS: usize = 256;
 /// The maximum number of values per page. A page's key limit is estimated from the previous page,
 /// so this cap bounds the response if large values follow small ones.
 const MAX_PAGE_VALUES: usize = 1000;
@@ -140,8 +144,13 @@ pub(super) struct Scan<'a> {
     progress: OnProgress<'a>,
     /// The unfinished ranges in reverse key order, so that the current range is the last element.
     cursors: Vec<RangeCursor>,
-    /// The key limit for the next page, or `None` at the start of a range.
-    limit: Option<i64>,
+    /// Whether the current range has had its first page.
+    is_started: bool,
+    /// The number of keys that fit in a page, judging by the last one.
+    fitting: usize,
+    /// The first pages of the next ranges. `None` stands for a range that the user may not read.
+    first_pages: VecDeque<Option<RangeResponse>>,
+    pipeline: Pipeline,
     done: u64,
     /// The total number of keys in the finished ranges and the current range.
     total: u64,
@@ -158,29 +167,69 @@ impl<'a> Scan<'a> {
         let scopes = exact_scopes(client, selector, options).await?;
         let cursor = |scope| RangeCursor::new(read_of(scope, options));
         let cursors = scopes.iter().rev().map(cursor).collect();
-        Ok(Self { client, progress, cursors, limit: None, done: 0, total: 0 })
+        Ok(Self {
+            client,
+            progress,
+            cursors,
+            is_started: false,
+            fitting: FIRST_PAGES_KEYS,
+            first_pages: VecDeque::new(),
+            pipeline: Pipeline::default(),
+            done: 0,
+            total: 0,
+        })
     }
 
     /// Returns the next page in key order. A page can be empty.
     pub(super) async fn next_page(&mut self) -> Result<Option<Vec<KeyValue>>, Error> {
-        let Some(cursor) = self.cursors.last_mut() else { return Ok(None) };
-        let Some(request) = cursor.request(self.limit.unwrap_or(FIRST_PAGE_KEYS)) else {
+        let Some(cursor) = self.cursors.last() else { return Ok(None) };
+        let limit = if self.is_started { self.fitting as i64 } else { FIRST_PAGE_KEYS };
+        let Some(request) = cursor.request(limit) else {
             self.cursors.pop();
-            self.limit = None;
+            self.is_started = false;
             return Ok(Some(Vec::new()));
         };
         let max_limit = if request.keys_only { MAX_PAGE_KEYS } else { MAX_PAGE_VALUES };
-        let page = self.client.range(request).await?;
-        cursor.advance(&page);
-        if self.limit.is_none() {
+        let page = match self.take_first_page().await? {
+            Some(page) => page,
+            None => self.client.range(request).await?,
+        };
+        let current = self.cursors.len() - 1;
+        self.cursors[current].advance(&page);
+        if !self.is_started {
             self.total += page.count.unsigned_abs();
         }
-        if page.more {
+        if page.more || !self.is_started && !page.kvs.is_empty() {
             let fitting = PAGE_BYTES / page.encoded_len().div_ceil(page.kvs.len().max(1));
-            self.limit = Some(fitting.clamp(2, max_limit) as i64);
+            self.fitting = fitting.clamp(2, max_limit);
         }
+        self.is_started = true;
         self.done += page.kvs.len() as u64;
         (self.progress)(self.done, self.total);
         Ok(Some(page.kvs))
+    }
+
+    /// Returns the first page of the current range, if it is due and was read with those of the
+    /// next ranges. A namespace has a range for each resource, and most of them are empty.
+    async fn take_first_page(&mut self) -> Result<Option<RangeResponse>, Error> {
+        if self.is_started {
+            return Ok(None);
+        }
+        let ranges = self.cursors.len().min(MAX_IN_FLIGHT);
+        if self.first_pages.is_empty() && ranges > 1 {
+            let limit = ((self.fitting / ranges) as i64).clamp(2, FIRST_PAGE_KEYS);
+            let cursors = self.cursors.iter().rev().take(ranges);
+            let requests = cursors.filter_map(|cursor| cursor.request(limit));
+            let client = self.client;
+            let read = |request| async move {
+                match client.range(request).await {
+                    // The caller may stop before that range, or need the keys before it.
+                    Err(error) if error.code() == Code::PermissionDenied => Ok(None),
+                    page => page.map(Some),
+                }
+            };
+            self.first_pages = self.pipeline.call_each(requests, read).await?.into();
+        }
+        Ok(self.first_pages.pop_front().flatten())
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::admin_login::read_stored_users;
-use crate::client::{self, Client, MAX_IN_FLIGHT, Pipeline};
+use crate::client::{self, Client};
 use crate::key_file::seed::{self, Accounts, Password, PasswordReader, Seed, User};
 use crate::password::Flaw;
 use crate::pb::errors;
@@ -100,29 +100,20 @@ pub(crate) async fn find_unwanted_passwords(
         true => None,
         false => Some(read_stored_users(&client.within(snapshot_timeout)).await?),
     };
-    let has_password = async |user: &User| match &stored {
-        Some(stored) => Ok(stored.user(&user.name).is_ok_and(|it| it.password_hash().is_some())),
-        None => match client.is_password_valid(&user.name, "any").await {
-            Err(error) if error.is(errors::NO_PASSWORD_USER) => Ok(false),
-            result => result.map(|_| true),
-        },
-    };
-    let advice = |user: &User| match user.name == ROOT && cluster.auth_enabled {
-        true => "disable authentication and delete the user first",
-        false => "delete the user first",
-    };
-    let pipeline = Pipeline::default();
     let mut found = Vec::new();
-    let mut rest = &users[..];
-    while !rest.is_empty() {
-        // The check of a user who has a password costs etcd a bcrypt hash. After the first such
-        // user, more are likely.
-        let length = if found.is_empty() { MAX_IN_FLIGHT } else { 1 };
-        let batch;
-        (batch, rest) = rest.split_at(length.min(rest.len()));
-        let answers = pipeline.call_each(batch, |user| has_password(user)).await?;
-        for (user, _) in batch.iter().zip(answers).filter(|(_, has_password)| *has_password) {
-            let advice = advice(user);
+    for user in users {
+        let has_password = match &stored {
+            Some(stored) => stored.user(&user.name).is_ok_and(|it| it.password_hash().is_some()),
+            None => match client.is_password_valid(&user.name, "any").await {
+                Err(error) if error.is(errors::NO_PASSWORD_USER) => false,
+                result => result.map(|_| true)?,
+            },
+        };
+        if has_password {
+            let advice = match user.name == ROOT && cluster.auth_enabled {
+                true => "disable authentication and delete the user first",
+                false => "delete the user first",
+            };
             found.push(
                 user.error(format_args!("has a password, and etcd cannot remove it; {advice}")),
             );

@@ -13,7 +13,8 @@ const MIN_DISTINCT_LEASE: u64 = 0x100;
 /// The IDs that etcd chooses begin with 15 bits of a member ID, so they are at least this large.
 const MIN_CHOSEN_LEASE: i64 = 1 << 48;
 /// The prefix of a lock can also have other keys, whose values may be large.
-const PAGE_KEYS: i64 = 100;
+const FIRST_PAGE_KEYS: i64 = 100;
+const PAGE_KEYS: i64 = 1000;
 
 pub(super) fn is_lock(pair: &KeyValue) -> bool {
     let lease = pair.lease.cast_unsigned();
@@ -30,7 +31,8 @@ pub(super) fn prefix_of(key: &[u8]) -> &[u8] {
 /// Returns whether the cluster has a key of a lock under `prefix`, or the user may not look.
 pub(super) async fn is_held(client: &Client, prefix: &[u8]) -> Result<bool, Error> {
     let mut cursor = RangeCursor::new(RangeRequest::prefix(prefix));
-    while let Some(request) = cursor.request(PAGE_KEYS) {
+    let mut limit = FIRST_PAGE_KEYS;
+    while let Some(request) = cursor.request(limit) {
         let page = match client.range(request).await {
             Err(error) if error.code() == Code::PermissionDenied => return Ok(true),
             page => page?,
@@ -39,6 +41,7 @@ pub(super) async fn is_held(client: &Client, prefix: &[u8]) -> Result<bool, Erro
             return Ok(true);
         }
         cursor.advance(&page);
+        limit = PAGE_KEYS;
     }
     Ok(false)
 }

@@ -58,8 +58,7 @@ impl Applier<'_> {
             // more than those without a key. They expire, unless a second run uses them.
             let leases =
                 batch.iter().map(|it| it.lease).filter(|id| *id != 0 && granted.insert(*id));
-            let leases = leases.take_while(|_| !writer.is_stopped());
-            grants.call_each(leases, |id| self.grant(writer.client, id)).await?;
+            let replies = grants.call_each(leases, |id| self.grant(writer.client, id)).await?;
             let mut failed = Vec::new();
             let mut count = |change: Change| {
                 let has_failed = matches!(
@@ -75,7 +74,12 @@ impl Applier<'_> {
                     summary.count(&change);
                 }
             };
-            writer.write(batch, &mut count).await?;
+            if self.leases.is_some() && !replies.is_empty() {
+                // A second run would take a lease without its keys for that of a running client.
+                writer.write_despite_stop(batch, &mut count).await?;
+            } else {
+                writer.write(batch, &mut count).await?;
+            }
             if let Some(rejected) = &mut rejected {
                 failed.iter().try_for_each(|change| rejected.push(change))?;
             }

@@ -239,6 +239,18 @@ impl<'a> Writer<'a> {
         Ok(())
     }
 
+    /// Like [`Writer::write`], but a stop takes effect only after the last of `changes`.
+    pub(super) async fn write_despite_stop(
+        &mut self,
+        changes: Vec<Change>,
+        done: &mut dyn FnMut(Change),
+    ) -> Result<(), Error> {
+        let must_stop = self.must_stop.take();
+        let result = self.write(changes, done).await;
+        self.must_stop = must_stop;
+        result
+    }
+
     /// Records a transaction that was sent after the revision `before`, if it was applied despite
     /// its error.
     async fn check_applied(

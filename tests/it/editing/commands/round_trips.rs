@@ -174,13 +174,13 @@ fn deleted_keys_overlap_the_reads_of_their_last_and_earlier_values() {
 }
 
 #[test]
-fn auth_apply_overlaps_the_checks_of_users_without_a_password() {
-    let etcd = EmbeddedServer::with("");
-    let users = (0..KEYS).map(|number| (format!("u{number}"), json!({"no-password": true})));
-    let root = ("root".to_owned(), json!({"password": "pw"}));
-    let file = json!({"auth": true, "users": Value::from_iter(users.chain([root]))});
-    std::fs::write(etcd.path("access"), file.to_string()).unwrap();
-    etcd.ok("ekctl auth apply access --yes");
-    let probe: Filter = |method, body| method == "Authenticate" && body.ends_with(b"any");
-    overlaps(&etcd, "auth apply access --dry-run --user root:pw", probe, KEYS);
+fn scan_overlaps_the_first_pages_of_its_ranges() {
+    let etcd = with_locks();
+    etcd.ok("for key in $(seq 20); do echo /a/0070/k$key: v; done | ekctl import");
+    // One more read opens the cluster, and another finishes the long range.
+    let export = overlaps(&etcd, "export $(seq -f /a/%04g/ 0 199)", READ, KEYS + 2);
+    let whole = etcd.ok("ekctl export /a/");
+    let records =
+        |text: &str| Vec::from_iter(text.lines().skip(1).take(2 * KEYS + 20).map(String::from));
+    assert_eq!(records(&export), records(&whole));
 }

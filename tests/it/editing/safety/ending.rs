@@ -496,3 +496,29 @@ fn compaction_is_not_blamed_on_another_client() {
     etcd.ok(printed_undo(&advice).expect(&advice));
     assert_eq!(etcd.state(), "a2=x b1=x");
 }
+
+/// A second run would skip the key of a lock whose lease exists.
+#[tokio::test(flavor = "multi_thread")]
+async fn signal_during_a_grant_leaves_no_lease_without_its_key() {
+    let etcd = EmbeddedServer::with("");
+    let lease = r#"{"type":"lease","id":"0000000000001000","ttl":1000}"#;
+    let key = r#"{"type":"key","key":"lock/1000","value":"v","lease":"0000000000001000"}"#;
+    std::fs::write(etcd.path("file"), format!("{lease}\n{key}\n")).unwrap();
+    let mut proxy = Proxy::start(etcd.server.endpoint().replace("http://", ""), None).await;
+    let mut command = etcd.command("exec ekctl import --skip-checksum file");
+    command.env("ETCDCTL_ENDPOINTS", &proxy.endpoint).stdout(Stdio::null()).stderr(Stdio::null());
+    let mut child = tokio::process::Command::from(command).spawn().unwrap();
+    // The first transaction only reads.
+    proxy.changes.recv().await.unwrap().send(()).unwrap();
+    let grant = proxy.changes.recv().await.unwrap();
+    let pid = Pid::from_raw(child.id().unwrap().cast_signed()).unwrap();
+    kill_process(pid, Signal::INT).unwrap();
+    grant.send(()).unwrap();
+    loop {
+        tokio::select! {
+            Some(reply) = proxy.changes.recv() => reply.send(()).unwrap_or_default(),
+            _ = child.wait() => break,
+        }
+    }
+    assert_eq!(etcd.state(), "lock/1000=v*");
+}
