@@ -3,6 +3,7 @@
 //! A transaction has three sections, each ended by a blank line: comparisons, success requests
 //! and failure requests. etcdctl ignores any input it does not expect. Native mode reports it.
 
+use std::ffi::OsString;
 use std::io::{self, BufRead, BufReader, Read};
 
 use super::{compare, split, txn_file};
@@ -15,7 +16,7 @@ use crate::cmd::{Error, Exit, Mode};
 use crate::diagnostic::Diagnostic;
 use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::request_op::Request;
-use crate::pb::etcdserverpb::{RequestOp, TxnRequest};
+use crate::pb::etcdserverpb::{PutRequest, RequestOp, TxnRequest};
 use crate::text::bounded::Bounded;
 
 const LAYOUT_HINT: &str = "write the comparisons, the success requests and the failure \
@@ -207,6 +208,9 @@ impl<R: Read> TxnReader<R> {
 
     fn compatible_request(&mut self, line: &[u8]) -> Result<Request, Error> {
         let words = split::words(line).map_err(invalid)?;
+        if let Some(put) = plain_put(&words) {
+            return Ok(put);
+        }
         let text = String::from_utf8_lossy(line);
         if words.len() < 2 {
             return Err(invalid(format!("invalid txn compare request: {text}")));
@@ -228,6 +232,9 @@ impl<R: Read> TxnReader<R> {
         let reject =
             |reason: &str| invalid(format!("invalid txn request {}: {reason}", quoted(line)));
         let words = split::strict_words(line).map_err(reject)?;
+        if let Some(put) = plain_put(&words) {
+            return Ok(put);
+        }
         if words.len() < 2 {
             return Err(reject(EXPECTED));
         }
@@ -270,6 +277,20 @@ impl<R: Read> TxnReader<R> {
     }
 }
 
+/// Recognizes `put KEY VALUE` without the flag parser, which takes most of a large load's CPU time.
+fn plain_put(words: &[OsString]) -> Option<Request> {
+    let [command, key, value] = words else { return None };
+    let operand = |word: &OsString| {
+        let bytes = word.as_encoded_bytes();
+        (!bytes.starts_with(b"-")).then(|| bytes.to_vec().into())
+    };
+    if command != "put" {
+        return None;
+    }
+    let (key, value) = (operand(key)?, operand(value)?);
+    Some(Request::RequestPut(PutRequest { key, value, ..PutRequest::default() }))
+}
+
 fn invalid(text: impl Into<Diagnostic>) -> Error {
     Error::with(Exit::InvalidInput, text)
 }
@@ -294,10 +315,24 @@ pub(crate) fn fuzz_txn(data: &[u8]) {
 mod tests {
     use proptest::prelude::*;
 
+    use super::*;
+
     proptest! {
         #[test]
+        fn plain_put_equals_the_parsed_one(key in "[a=/ ]{0,3}", value in "(|help|put|[a=$ ]-?)") {
+            for mode in [Mode::Native, Mode::Compat] {
+                let read = |start: &str| {
+                    let input = format!("\n{start} {key:?} {value:?}\n\n\n");
+                    let mut reader = TxnReader::new(input.as_bytes(), REQUEST_INPUT_BYTES, mode, false);
+                    reader.read(|_| Ok(())).unwrap()
+                };
+                prop_assert_eq!(read("put"), read("put --prev-kv=false"));
+            }
+        }
+
+        #[test]
         fn no_line_is_dropped(input in "(ver\\(\"k\"\\) = \"1\"\n)?\n(\n|\r\n|put k v\n|get k\n|del k| ){0,8}") {
-            super::fuzz_txn(input.as_bytes());
+            fuzz_txn(input.as_bytes());
         }
     }
 }
