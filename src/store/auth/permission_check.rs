@@ -169,11 +169,7 @@ impl AuthState {
             return Err(AuthError::OldRevision);
         }
         let account = self.user(&who.user).map_err(|_| AuthError::PermissionDenied)?;
-        let permitted = match access {
-            Access::Read => &account.readable,
-            Access::Write => &account.writable,
-        };
-        permit_if(account.has_role(ROOT) || suffices(permitted))
+        permit_if(account.has_role(ROOT) || suffices(self.permitted(account, access)))
     }
 }
 

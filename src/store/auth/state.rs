@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 use rpds::{RedBlackTreeMapSync, RedBlackTreeSetSync};
 
 use super::error::AuthError;
 use super::key_set::KeySet;
+use super::permission_check::Access;
 use crate::bolt::Tx;
 use crate::pb::authpb::{Role, User, permission};
 use crate::schema::{Bucket, Row, keys};
@@ -38,8 +39,10 @@ pub(crate) struct Account {
     pub(super) record: User,
     /// The auth revision at which the password was set, or 0 if it was loaded from the database.
     pub(super) password_set_at: u64,
-    pub(super) readable: KeySet,
-    pub(super) writable: KeySet,
+    /// The first permission check fills these. A change of a role replaces the accounts that have
+    /// it, so all states that share an account agree on its keys.
+    readable: OnceLock<KeySet>,
+    writable: OnceLock<KeySet>,
 }
 
 impl Account {
@@ -89,7 +92,6 @@ impl AuthState {
             Ok(())
         })?;
         let mut damaged = Vec::new();
-        // Roles come before users, whose permissions derive from them.
         for bucket in [Bucket::Auth, Bucket::AuthRoles, Bucket::AuthUsers] {
             let mut intact = true;
             let read = load::each(tx, bucket, |key, value| {
@@ -112,19 +114,26 @@ impl AuthState {
         Ok((state, damaged))
     }
 
-    /// Inserts or replaces a user and merges the permissions of its roles.
-    pub(super) fn index_user(&mut self, record: User, password_set_at: u64) {
-        let keys_for = |wanted: permission::Type| {
+    /// Returns the keys that the roles of one of this state's accounts permit.
+    pub(super) fn permitted<'a>(&self, account: &'a Account, access: Access) -> &'a KeySet {
+        let (keys, wanted) = match access {
+            Access::Read => (&account.readable, permission::Type::Read),
+            Access::Write => (&account.writable, permission::Type::Write),
+        };
+        keys.get_or_init(|| {
             let kinds = [wanted as i32, permission::Type::Readwrite as i32];
-            (record.roles.iter())
+            (account.roles().iter())
                 .filter_map(|role| self.roles.get(role.as_bytes()))
                 .flat_map(|role| &role.key_permission)
                 .filter(|granted| kinds.contains(&granted.perm_type))
                 .map(|granted| KeyRange::new(&granted.key, &granted.range_end))
                 .collect()
-        };
-        let readable = keys_for(permission::Type::Read);
-        let writable = keys_for(permission::Type::Write);
+        })
+    }
+
+    /// Inserts or replaces a user, and forgets its merged permissions.
+    pub(super) fn index_user(&mut self, record: User, password_set_at: u64) {
+        let (readable, writable) = Default::default();
         let name = record.name.clone();
         let previous = self.users.get(&name).cloned();
         self.update_grants(&name, previous.as_ref().map_or(&[], |it| it.roles()), &record.roles);
@@ -140,6 +149,9 @@ impl AuthState {
     }
 
     fn update_grants(&mut self, user: &Bytes, old: &[String], new: &[String]) {
+        if old == new {
+            return;
+        }
         let [old, new] = [old, new].map(BTreeSet::from_iter);
         for &role in old.difference(&new) {
             self.grants.remove_mut(&(role.clone(), user.clone()));
@@ -195,6 +207,30 @@ mod tests {
     use std::collections::BTreeMap;
 
     use super::*;
+    use crate::pb::authpb::Permission;
+
+    #[test]
+    fn keys_are_merged_on_demand_and_each_clone_keeps_its_own() {
+        let mut state = AuthState::default();
+        let published = ["a", "b"].map(|key| {
+            let key_permission = vec![Permission { key: key.into(), ..Permission::default() }];
+            state.roles.insert_mut("r".into(), Role { name: "r".into(), key_permission });
+            state.index_user(
+                User { name: "u".into(), roles: vec!["r".into()], ..User::default() },
+                0,
+            );
+            (key, state.clone())
+        });
+        for (granted, state) in published {
+            let account = state.user("u").unwrap();
+            assert!(account.readable.get().is_none());
+            for key in ["a", "b"] {
+                let covers =
+                    |access| state.permitted(account, access).covers(KeyRange::one(key.as_bytes()));
+                assert_eq!([covers(Access::Read), covers(Access::Write)], [key == granted, false]);
+            }
+        }
+    }
 
     #[test]
     fn holders_agree_with_a_scan_of_all_users_in_every_clone() {
