@@ -181,7 +181,8 @@ impl<R: Read> TxnReader<R> {
         self.input.read_until(b'\n', &mut line).map_err(|error| invalid(error.to_string()))?;
         self.line_number += usize::from(!line.is_empty());
         if self.line_number as u64 > self.max_lines {
-            return Err(invalid(format!("the input exceeds {} lines", self.max_lines)));
+            let hint = "each 64 bytes of --max-request-bytes allow one line, so raise that flag";
+            return Err(invalid(format!("the input exceeds {} lines", self.max_lines)).hint(hint));
         }
         self.at_end = !line.ends_with(b"\n");
         let text = match self.mode {
