@@ -48,6 +48,19 @@ pub(crate) fn map_on<I, T: Send>(
 where
     I: IntoIterator<IntoIter: ExactSizeIterator + Send>,
 {
+    map_beside(threads, items, work, || ())
+}
+
+/// Like [`map_on`], but the calling thread runs `first` before it joins the other threads.
+fn map_beside<I, T: Send>(
+    threads: usize,
+    items: I,
+    work: impl Fn(I::Item) -> T + Sync,
+    first: impl FnOnce(),
+) -> Vec<T>
+where
+    I: IntoIterator<IntoIter: ExactSizeIterator + Send>,
+{
     let items = items.into_iter().enumerate();
     let threads = threads.min(items.len());
     let items = Mutex::new(items);
@@ -56,6 +69,7 @@ where
     let mut results = thread::scope(|scope| {
         let spawn = |_| thread::Builder::new().spawn_scoped(scope, run).ok();
         let others: Vec<_> = (1..threads).map_while(spawn).collect();
+        first();
         let mut results = run();
         for other in others {
             results.extend(other.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
@@ -68,7 +82,7 @@ where
 
 /// [`map_stream`] gives a thread about this many bytes of items at a time.
 const JOB_BYTES: usize = 16 << 10;
-/// [`map_stream`] reads at most about this many bytes of items ahead.
+/// [`map_stream`] holds at most about two rounds of this many bytes of items.
 const MAX_ROUND_BYTES: usize = 4 << 20;
 /// A round starts no further job once its output has this size.
 const MAX_OUTPUT_BYTES: usize = 16 << 20;
@@ -78,8 +92,9 @@ const ITEM_BYTES: usize = 128;
 /// Calls `work` on each item, on all cores, and yields its result and its output in order.
 ///
 /// The calling thread reads the items in rounds of bounded `size`. The first round is one job, so a
-/// small input starts no thread, and a reader that stops early wastes little. An error of `items`
-/// follows the results of all earlier items, and ends the stream.
+/// small input starts no thread, and a reader that stops early wastes little. While a later round
+/// runs, the next one is read, because that can wait for a server. An error of `items` follows the
+/// results of all earlier items, and ends the stream.
 pub(crate) fn map_stream<T: Send, R: Send, E>(
     items: impl Iterator<Item = Result<T, E>>,
     size: impl Fn(&T) -> usize,
@@ -94,9 +109,19 @@ pub(crate) fn map_stream<T: Send, R: Send, E>(
             round_bytes = 0;
             return input.error.take().map(|error| vec![Err(error)]);
         }
-        Some(run_round(&mut input.queue, &work).map(Ok).collect())
+        let mut round = std::mem::take(&mut input.queue);
+        let room = (2 * MAX_ROUND_BYTES).saturating_sub(total_size(&round));
+        let ahead = if round.len() > 1 { room.min(round_bytes) } else { 0 };
+        let results = run_round(&mut round, &work, || input.fill(ahead, &size));
+        round.append(&mut input.queue);
+        input.queue = round;
+        Some(results.into_iter().flatten().map(Ok).collect())
     });
     rounds.flatten()
+}
+
+fn total_size<T>(jobs: &VecDeque<(Vec<T>, usize)>) -> usize {
+    jobs.iter().map(|(_, size)| size).sum()
 }
 
 /// The items that [`map_stream`] has read, in jobs with their sizes.
@@ -109,7 +134,7 @@ struct Jobs<I, T, E> {
 impl<I: Iterator<Item = Result<T, E>>, T, E> Jobs<I, T, E> {
     /// Reads until the queue holds `bytes`, or the items end or fail.
     fn fill(&mut self, bytes: usize, size: impl Fn(&T) -> usize) {
-        let mut queued: usize = self.queue.iter().map(|(_, size)| size).sum();
+        let mut queued = total_size(&self.queue);
         while queued < bytes && self.error.is_none() {
             let item = match self.items.next() {
                 Some(Ok(item)) => item,
@@ -130,10 +155,11 @@ impl<I: Iterator<Item = Result<T, E>>, T, E> Jobs<I, T, E> {
 }
 
 /// Removes and runs the first jobs: all of them, or as many as fill [`MAX_OUTPUT_BYTES`].
-fn run_round<T: Send, R: Send, W: Fn(T, &mut Vec<u8>) -> R + Sync>(
+fn run_round<T: Send, R: Send>(
     queue: &mut VecDeque<(Vec<T>, usize)>,
-    work: &W,
-) -> impl Iterator<Item = (R, Vec<u8>)> + use<T, R, W> {
+    work: &(impl Fn(T, &mut Vec<u8>) -> R + Sync),
+    read_ahead: impl FnOnce(),
+) -> Vec<Vec<(R, Vec<u8>)>> {
     let written = AtomicUsize::new(0);
     let threads = if queue.len() > 1 { cores(usize::MAX) } else { 1 };
     let jobs = (0..queue.len()).map(|_| {
@@ -148,7 +174,7 @@ fn run_round<T: Send, R: Send, W: Fn(T, &mut Vec<u8>) -> R + Sync>(
         }
         (result, output)
     };
-    map_on(threads, jobs, |job| job.into_iter().map(run).collect::<Vec<_>>()).into_iter().flatten()
+    map_beside(threads, jobs, |job| job.into_iter().map(run).collect(), read_ahead)
 }
 
 /// Passes a job's buffered output on, and leaves the buffer empty.
@@ -283,7 +309,7 @@ mod tests {
         };
         for (taken, result) in map_stream(items, |_| JOB_BYTES, work).take(600).enumerate() {
             assert_eq!(result.unwrap().0, taken);
-            assert!(read.load(Relaxed) - taken <= MAX_ROUND_BYTES / JOB_BYTES);
+            assert!(read.load(Relaxed) - taken <= 2 * MAX_ROUND_BYTES / JOB_BYTES);
             assert!(done.load(Relaxed) - taken <= MAX_OUTPUT_BYTES / OUTPUT + cores(usize::MAX));
         }
     }
