@@ -16,7 +16,7 @@ use std::time::Duration;
 use super::lock::{Access, LockError, lock_database};
 use crate::bolt::{self, Bulk, Reader};
 use crate::data_dir::DataDir;
-use crate::disk::{self, Handle, Lock, Open, Storage, parent_of, with_suffix};
+use crate::disk::{self, Lock, Open, Storage, parent_of, with_suffix};
 
 /// A defragmentation failed. The database is unchanged, except after [`DefragError::Unsynced`].
 #[derive(Debug, thiserror::Error)]
@@ -51,11 +51,22 @@ impl DefragError {
     }
 }
 
-/// The file's length before and after a defragmentation, in bytes.
+/// The sizes of a database, in bytes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct DatabaseSize {
+    /// The length of the file.
+    pub file: u64,
+    /// etcd's `dbSize`: the pages below the high-water mark.
+    pub allocated: u64,
+    /// etcd's `dbSizeInUse`.
+    pub in_use: u64,
+}
+
+/// The sizes before and after a defragmentation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Defragmented {
-    pub before: u64,
-    pub after: u64,
+    pub before: DatabaseSize,
+    pub after: DatabaseSize,
 }
 
 /// Defragments the database of `directory`.
@@ -69,50 +80,20 @@ pub fn defrag(
     directory: &DataDir,
     wait: Duration,
 ) -> Result<Defragmented, DefragError> {
-    rewrite(storage, directory, wait, |_, _| Ok(()))
-}
-
-/// etcd's `dbSize` and `dbSizeInUse`, in bytes.
-#[derive(Debug, Default, Clone, Copy)]
-pub(crate) struct Sizes {
-    pub(crate) total: u64,
-    pub(crate) in_use: u64,
-}
-
-/// Like [`defrag`], but counts the pages of both files and returns the `[old, new]` sizes.
-pub(crate) fn defrag_measured(
-    storage: &Arc<dyn Storage>,
-    directory: &DataDir,
-    wait: Duration,
-) -> Result<[Sizes; 2], DefragError> {
-    let measure = |file: &dyn Handle| -> Result<_, DefragError> {
-        let image = file.window(file.length()?)?;
-        let page_size = u64::from(Reader::open(&*image)?.page_size());
-        let pages = bolt::check::check(&*image)?;
-        Ok(Sizes { total: pages.present * page_size, in_use: pages.in_use * page_size })
-    };
-    let mut sizes = [Sizes::default(); 2];
-    rewrite(storage, directory, wait, |old, new| {
-        sizes = [measure(old)?, measure(new)?];
-        Ok(())
-    })?;
-    Ok(sizes)
-}
-
-/// Defragments the database, and calls `inspect` with the old and the new file before the rename.
-fn rewrite(
-    storage: &Arc<dyn Storage>,
-    directory: &DataDir,
-    wait: Duration,
-    inspect: impl FnOnce(&dyn Handle, &dyn Handle) -> Result<(), DefragError>,
-) -> Result<Defragmented, DefragError> {
     let old = lock_database(&**storage, &directory.database(), Access::Write, wait)?;
     // If the database is a symlink, replace its target, so that the data stays on that volume.
     let path =
         if old.path().is_symlink() { storage.resolve(old.path()) } else { old.path().into() };
-    let before = old.length()?;
-    let image = old.window(before)?;
+    let length = old.length()?;
+    let image = old.window(length)?;
     let reader = Reader::open(&*image)?;
+    let page_size = u64::from(reader.page_size());
+    let pages = bolt::check::check(&*image)?;
+    let before = DatabaseSize {
+        file: length,
+        allocated: pages.present * page_size,
+        in_use: pages.in_use * page_size,
+    };
     let copy = with_suffix(&path, ".tmp.defrag");
     // Remove a leftover copy. A directory at this path is an error, because it cannot be a copy.
     match storage.remove(&copy) {
@@ -126,13 +107,14 @@ fn rewrite(
         let mut bulk = Bulk::new(Arc::clone(&file), reader.page_size());
         bulk.copy(reader.tx())?;
         // The copy's transaction IDs continue from those of the old file.
-        bulk.finish_as_database(reader.tx().meta().txid)?;
+        let meta = bulk.finish_as_database(reader.tx().meta().txid)?;
         // Lock the copy before the rename, so that the database is never unlocked.
         if !file.try_lock(Lock::Database)? {
             return Err(disk::Error::Locked { file: copy.clone() }.into());
         }
-        let after = file.length()?;
-        inspect(&*old, &*file)?;
+        // The copy has no free page.
+        let allocated = meta.hwm.0 * page_size;
+        let after = DatabaseSize { file: file.length()?, allocated, in_use: allocated };
         storage.rename(&copy, &path)?;
         Ok(after)
     })();

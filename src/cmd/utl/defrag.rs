@@ -14,7 +14,7 @@ use crate::cmd::offline::{Source, defrag_error};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
 use crate::go::flags::GoDuration;
-use crate::maintain::{self, OnDisk, Storage};
+use crate::maintain::{self, Defragmented, OnDisk, Storage};
 use crate::recovery::source::{Accept, Checks, Usage};
 
 /// Shrink the database of a stopped member by removing free pages
@@ -40,30 +40,30 @@ pub(super) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
         Arc::new(OnDisk { no_mmap: context.reader.opening.no_mmap, ..OnDisk::default() });
     let directory = PathBuf::from(&args.data_dir);
     let data_dir = context.data_dir(&directory)?;
-    let failed = |error| defrag_error(&directory, &error);
     if context.mode == Mode::Native {
         let accept = if args.force { Accept::Everything } else { Accept::Nothing };
         context.reader.opening.timeout = Some(context.wait);
         let source = Source { path: &directory, wal_dir: None };
         source.check(Checks { accept, ..Checks::new(Usage::Defragment) }, &context.reader)?;
-        let done = maintain::defrag(&storage, &data_dir, context.wait).map_err(failed)?;
-        let before = humanize(done.before);
-        let after = humanize(done.after);
+    }
+    let started = Instant::now();
+    let Defragmented { before: old, after: new } =
+        maintain::defrag(&storage, &data_dir, context.wait)
+            .map_err(|error| defrag_error(&directory, &error))?;
+    if context.mode == Mode::Native {
+        let (before, after) = (humanize(old.file), humanize(new.file));
         context.note(format_args!(
             "{}: defragmented, {before} before, {after} now",
             directory.display()
         ));
         return Ok(());
     }
-    let started = Instant::now();
-    let [old, new] =
-        maintain::defrag_measured(&storage, &data_dir, context.wait).map_err(failed)?;
     let took = GoDuration(started.elapsed().as_nanos().try_into().unwrap_or(i64::MAX));
     let fields = json!({
         "path": data_dir.database().to_string_lossy(),
-        "current-db-size-bytes-diff": new.total.cast_signed() - old.total.cast_signed(),
-        "current-db-size-bytes": new.total,
-        "current-db-size": humanize(new.total),
+        "current-db-size-bytes-diff": new.allocated.cast_signed() - old.allocated.cast_signed(),
+        "current-db-size-bytes": new.allocated,
+        "current-db-size": humanize(new.allocated),
         "current-db-size-in-use-bytes-diff": new.in_use.cast_signed() - old.in_use.cast_signed(),
         "current-db-size-in-use-bytes": new.in_use,
         "current-db-size-in-use": humanize(new.in_use),

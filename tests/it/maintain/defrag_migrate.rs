@@ -58,7 +58,15 @@ fn defrag_keeps_every_row_and_drops_free_pages() {
     directory(&storage, &[("term", &[0; 8])]);
     let before = rows(&*storage);
     let done = defrag(&storage, &DataDir::at(Path::new("d")), Duration::from_millis(60)).unwrap();
-    assert!(done.after < done.before, "{done:?}");
+    assert!(done.after.file < done.before.file, "{done:?}");
+    assert!(done.before.in_use < done.before.allocated, "{done:?}");
+    let copy = storage.open(Path::new(DB), Open::Read).unwrap();
+    let pages = etcdkit::bolt::check::check(&*copy.window(done.after.file).unwrap()).unwrap();
+    assert_eq!(
+        [done.after.allocated, done.after.in_use],
+        [pages.present * 4096, pages.in_use * 4096]
+    );
+    drop(copy);
     assert_eq!(rows(&*storage), before);
     let options = Options::default();
     let db = Db::open(&*storage, Path::new(DB), &options).unwrap();
