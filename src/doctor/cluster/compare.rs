@@ -44,6 +44,18 @@ struct KeyHash {
     value: u32,
 }
 
+/// Why a member drops out of the comparison.
+struct Failure {
+    reason: String,
+    is_denied: bool,
+}
+
+impl From<String> for Failure {
+    fn from(reason: String) -> Self {
+        Self { reason, is_denied: false }
+    }
+}
+
 /// Consecutive status replies of one member. There are at least two.
 struct Samples<'m> {
     member: &'m Member,
@@ -119,12 +131,11 @@ struct Run<'a> {
 }
 
 impl<'a> Run<'a> {
-    fn give_up_on(&mut self, member: &Member, reason: &str) {
+    fn give_up_on(&mut self, member: &Member, Failure { reason, is_denied }: Failure) {
         self.members.retain(|other| other.id != member.id);
         if self.failure.is_none() {
             self.failure = Some(format!("cannot hash {}: {reason}", member.name));
-            // etcd's releases put different prefixes before this message.
-            self.result.is_denied = reason.ends_with(": permission denied");
+            self.result.is_denied = is_denied;
         }
     }
 
@@ -133,7 +144,7 @@ impl<'a> Run<'a> {
         let taken = join_all(members.iter().map(|member| Samples::take(self.client, member))).await;
         let mut samples = Vec::new();
         for (member, taken) in members.into_iter().zip(taken) {
-            samples.extend(taken.map_err(|reason| self.give_up_on(member, &reason)));
+            samples.extend(taken.map_err(|reason| self.give_up_on(member, reason.into())));
         }
         for (a, b) in samples.iter().flat_map(|a| samples.iter().map(move |b| (a, b))) {
             if a.member.id != b.member.id
@@ -186,7 +197,7 @@ impl<'a> Run<'a> {
         for (member, reply) in members.values().zip(join_all(replies).await) {
             match reply {
                 Ok(hash) => hashes.extend(hash.map(|hash| (member.id, hash))),
-                Err(reason) => self.give_up_on(member, &reason),
+                Err(failure) => self.give_up_on(member, failure),
             }
         }
         for [a, b] in pairs.iter().map(|pair| pair.map(|samples| samples.member)) {
@@ -232,14 +243,18 @@ async fn key_hash(
     client: &Client,
     member: &Member,
     revision: i64,
-) -> Result<Option<KeyHash>, String> {
+) -> Result<Option<KeyHash>, Failure> {
     let reply =
         match client.at(&member.endpoint.address()).hash_kv(HashKvRequest { revision }).await {
             Ok(reply) => reply,
             Err(error) => {
                 return match error.status().map(|status| status.message.as_str()) {
                     Some(errors::COMPACTED | errors::FUTURE_REVISION) => Ok(None),
-                    _ => Err(reason(&error)),
+                    message => Err(Failure {
+                        reason: reason(&error),
+                        // etcd's releases put different prefixes before this message.
+                        is_denied: message.is_some_and(|it| it.ends_with(": permission denied")),
+                    }),
                 };
             }
         };

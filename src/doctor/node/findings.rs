@@ -1,8 +1,10 @@
 //! Collects the results of the checks of a node.
 
+use super::log::cite;
 use crate::causes::CauseId;
 use crate::doctor::repair::Procedure;
 use crate::doctor::{Finding, Start};
+use crate::server_log::Problem;
 
 #[derive(Default)]
 pub(super) struct Findings {
@@ -15,6 +17,8 @@ pub(super) struct Findings {
     pub(super) skipped: Vec<String>,
     /// The problems that the doctor looked for, and does not see now. etcd can have another view.
     pub(super) ruled_out: Vec<CauseId>,
+    /// The file and the line of each logged problem that a fault quotes as its evidence.
+    pub(super) cited: Vec<(String, u64)>,
     /// Nothing shows that a series of restarts is over.
     pub(super) is_restarting: bool,
     /// The member runs, and has a known reason not to serve yet.
@@ -46,7 +50,21 @@ impl Findings {
         self.faults.iter().any(|fault| fault.logged_cause() == Some(kind))
     }
 
+    /// Quotes `problem` as the evidence for a fault, so that it is not also reported alone.
+    pub(super) fn cite(&mut self, problem: &Problem) -> String {
+        self.cited.push(place(problem));
+        cite(problem)
+    }
+
+    pub(super) fn has_cited(&self, problem: &Problem) -> bool {
+        self.cited.contains(&place(problem))
+    }
+
     pub(super) fn prevent_start(&self) -> bool {
         self.faults.iter().any(|fault| fault.effect >= Start::Hangs)
     }
+}
+
+fn place(problem: &Problem) -> (String, u64) {
+    (problem.span.file.to_string(), problem.span.line)
 }

@@ -221,7 +221,7 @@ fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
         text += &format!(": it needs {} of {} voters", quorum(voters.len()), voters.len());
     }
     for (peer, problem) in broken_links(log) {
-        text += &format!("; it cannot reach {peer} at its peer URL {}", cite(problem));
+        text += &format!("; it cannot reach {peer} at its peer URL {}", found.cite(problem));
     }
     let unnamed = voters.iter().filter(|voter| voter.name.as_ref().is_none_or(String::is_empty));
     for urls in unnamed.map(|voter| voter.peer_url_list()).filter(|urls| !urls.is_empty()) {

@@ -19,7 +19,7 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found:
     let name = member.name;
     let mut latest = BTreeMap::new();
     let mut problems: Vec<_> = log.current().filter(|it| !found.has(it.kind)).collect();
-    problems.retain(|it| found.faults.iter().all(|fault| !fault.message.contains(&cite(it))));
+    problems.retain(|it| !found.has_cited(it));
     problems.retain(|problem| !may_be_own_request(member, problem));
     problems.sort_by_key(|problem| problem.span.last);
     for problem in problems {

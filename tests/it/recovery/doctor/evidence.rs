@@ -182,7 +182,11 @@ fn member_that_receives_a_snapshot_has_not_lost_its_quorum() {
 
     let inactive = r#""level":"warn","msg":"peer became inactive","peer-id":"1","error":"EOF""#;
     write_recent_log(&work, &[START, receiving, inactive, NOT_PUBLISHED]);
-    assert_eq!(work.json(1, doctor)["causeIds"], json!(["lost-quorum"]));
+    let report = work.json(1, doctor);
+    assert_eq!(report["causeIds"], json!(["lost-quorum"]));
+    // The fault quotes the broken link, so no warning repeats it.
+    assert_has(&text(&report, "causes"), "it cannot reach");
+    assert!(!text(&report, "warnings").contains("could not reach"), "{report}");
     for transfers in [0, 5] {
         let attempts = [NOT_PUBLISHED, receiving].repeat(transfers);
         write_recent_log(&work, &[&[START], &attempts[..], &[NOT_PUBLISHED]].concat());
