@@ -196,7 +196,7 @@ fn body(out: &mut Vec<u8>, encoding: Encoding, shape: Option<Shape>, entry: &Ent
             match serde_json::from_slice::<serde_json::Value>(change.context) {
                 Ok(mut value) => {
                     if encoding == Encoding::Plain {
-                        value = plain::of_report(value, &[]);
+                        value = plain::of_value(value, false);
                     }
                     out.extend_from_slice(value.to_string().as_bytes());
                 }

@@ -2,9 +2,7 @@
 
 use std::io::{self, Write};
 
-use serde::Serialize;
-
-use super::{Encoding, plain};
+use super::{Encoding, Report, plain, report};
 use crate::cmd::Mode;
 
 /// The values of `--write-out`. etcd's tools have the first five.
@@ -156,18 +154,11 @@ impl OutputOptions {
         }
     }
 
-    /// Writes `report` in [`Self::encoding`]. See [`plain::of_report`] for `verbatim`.
-    pub(crate) fn serialize(
-        &self,
-        report: &impl Serialize,
-        verbatim: &[&str],
-        out: &mut dyn Write,
-    ) -> io::Result<()> {
+    /// Writes `report` in [`Self::encoding`].
+    pub(crate) fn serialize<R: Report>(&self, report: &R, out: &mut dyn Write) -> io::Result<()> {
         match self.encoding() {
             Encoding::Etcd => Ok(serde_json::to_writer(out, report)?),
-            Encoding::Plain => {
-                write!(out, "{}", plain::of_report(serde_json::to_value(report)?, verbatim))
-            }
+            Encoding::Plain => write!(out, "{}", report::plain::<R>(serde_json::to_value(report)?)),
         }
     }
 

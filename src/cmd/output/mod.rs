@@ -20,6 +20,7 @@ mod note;
 pub(crate) mod permission;
 pub(crate) mod plain;
 mod range;
+mod report;
 mod stdout;
 pub(crate) mod table;
 mod terminal;
@@ -33,6 +34,7 @@ pub(crate) use format::{Format, OutputOptions, Show, ShowError};
 pub(crate) use note::{Headed, Note};
 pub(crate) use range::RangeWriter;
 pub(crate) use range::write_count;
+pub(crate) use report::Report;
 pub(crate) use stdout::Output;
 pub(crate) use terminal::{
     Escaping, escape_for_terminal, escape_stderr, stderr, warn, write_hint, write_note,

@@ -1,7 +1,7 @@
-//! Converts etcdctl's responses and serde's reports from [`Encoding::Etcd`] to [`Encoding::Plain`].
+//! Converts etcd's JSON from [`Encoding::Etcd`] to [`Encoding::Plain`].
 //!
-//! The name of a member decides whether it holds bytes or an ID. The offline tools give one name
-//! several meanings, so they write either encoding themselves, with [`super::json::Object`].
+//! etcd's JSON has no types for bytes and IDs, so the name of a member decides. Our own documents
+//! do not follow these rules: see [`super::report`] and [`super::json::Object`].
 
 use std::io::{self, Write};
 
@@ -20,29 +20,19 @@ const LISTS: [&str; 6] = ["kvs", "members", "leases", "events", "alarms", "perm"
 /// Converts etcdctl's JSON to the readable form that NDJSON and YAML use.
 pub(super) fn plain(json: &[u8], output: &OutputOptions) -> io::Result<Value> {
     let value = serde_json::from_slice(json).map_err(io::Error::other)?;
-    Ok(of_value(value, Rules { keys_only: output.keys_only, verbatim: &[] }))
+    Ok(of_value(value, output.keys_only))
 }
 
-/// Converts a report. The members that `verbatim` names hold maps whose keys are data.
-pub(crate) fn of_report(report: Value, verbatim: &[&str]) -> Value {
-    of_value(report, Rules { keys_only: false, verbatim })
-}
-
-#[derive(Clone, Copy)]
-struct Rules<'a> {
-    keys_only: bool,
-    verbatim: &'a [&'a str],
-}
-
-fn of_value(value: Value, rules: Rules<'_>) -> Value {
+/// Converts a part of etcd's JSON. With `keys_only`, a pair gets no empty value.
+pub(crate) fn of_value(value: Value, keys_only: bool) -> Value {
     match value {
-        Value::Array(items) => items.into_iter().map(|item| of_value(item, rules)).collect(),
-        Value::Object(members) => Value::Object(of_members(members, rules)),
+        Value::Array(items) => items.into_iter().map(|item| of_value(item, keys_only)).collect(),
+        Value::Object(members) => Value::Object(of_members(members, keys_only)),
         other => other,
     }
 }
 
-fn of_members(members: Map<String, Value>, rules: Rules<'_>) -> Map<String, Value> {
+fn of_members(members: Map<String, Value>, keys_only: bool) -> Map<String, Value> {
     let is_pair = members.contains_key("create_revision") || members.contains_key("mod_revision");
     let is_event = members.contains_key("kv");
     let mut out = Map::new();
@@ -53,7 +43,6 @@ fn of_members(members: Map<String, Value>, rules: Rules<'_>) -> Map<String, Valu
     for (name, value) in members {
         let name = Encoding::Plain.name(&name).into_owned();
         match (name.as_str(), value) {
-            (data, value) if rules.verbatim.contains(&data) => drop(out.insert(name, value)),
             ("type", Value::Number(_)) if is_event => {}
             (bytes, Value::String(text)) if BYTES.contains(&bytes) => {
                 let (name, text) = text_or_base64(&name, text);
@@ -81,19 +70,20 @@ fn of_members(members: Map<String, Value>, rules: Rules<'_>) -> Map<String, Valu
             ("canceled" | "created", Value::Bool(false)) => {}
             ("events" | "keys", Value::Null) => {}
             (_, value) => {
-                out.insert(name, of_value(value, rules));
+                out.insert(name, of_value(value, keys_only));
             }
         }
     }
     // etcd's JSON omits an empty value, so add it back.
-    let has_value = is_pair && !rules.keys_only;
+    let has_value = is_pair && !keys_only;
     if has_value && !out.contains_key("value") && !out.contains_key("value_b64") {
         out.insert("value".to_owned(), "".into());
     }
     out
 }
 
-fn text_or_base64(name: &str, base64: String) -> (String, String) {
+/// Returns the name and the value of a member that holds bytes.
+pub(super) fn text_or_base64(name: &str, base64: String) -> (String, String) {
     match super::decode_base64(&base64).map(String::from_utf8) {
         Some(Ok(text)) => (name.to_owned(), text),
         _ => (format!("{name}_b64"), base64),

@@ -12,8 +12,8 @@ use std::path::PathBuf;
 
 use super::cli::unused_timeout;
 use super::{Context, Exit};
-use crate::cmd::output::Format;
 use crate::cmd::output::fit::terminal_width;
+use crate::cmd::output::{Format, Report};
 use crate::cmd::workload::{CONTAINER_HINT, WorkloadArgs, read_cluster_logs};
 use crate::cmd::{Error, Progress, formats, period};
 use crate::os::signals::TerminationHook;
@@ -112,13 +112,16 @@ pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error>
     let report = reader.finish()?;
     drop(progress);
     if format != Format::Simple {
-        let maps = ["harmless", "settings", "values"];
-        output.write_document(&mut context.out, |out| output.serialize(&report, &maps, out))?;
+        output.write_document(&mut context.out, |out| output.serialize(&report, out))?;
     } else {
         let width = context.out.is_terminal().then(|| terminal_width().unwrap_or(80));
         text::write(&report, options, args.all, width, &mut context.out)?;
     }
     Ok(Exit::Success)
+}
+
+impl Report for server_log::Report {
+    const MAPS: &[&str] = &["harmless", "settings", "values"];
 }
 
 impl From<server_log::Error> for Error {

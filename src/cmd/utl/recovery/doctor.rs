@@ -10,7 +10,9 @@ use super::{Context, Error, Exit};
 use crate::cmd::ErrorKind;
 use crate::cmd::Progress;
 use crate::cmd::offline::{input_flags, salvage_hint};
-use crate::cmd::output::{Color, Format, OutputOptions, Show, escape_controls, humanize, table};
+use crate::cmd::output::{
+    Color, Format, OutputOptions, Report, Show, escape_controls, humanize, table,
+};
 use crate::cmd::parser;
 use crate::data_dir::layout;
 use crate::deployment::{self, Root, Settings};
@@ -184,6 +186,8 @@ fn output(context: &Context) -> Result<OutputOptions, Error> {
     Ok(if output.format == Format::Table { OutputOptions::of(Format::Simple) } else { output })
 }
 
+impl Report for Diagnosis {}
+
 impl Show for Diagnosis {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let outcome = match self.start {
@@ -218,7 +222,7 @@ impl Show for Diagnosis {
     }
 
     fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        output.serialize(self, &[], out)
+        output.serialize(self, out)
     }
 }
 
@@ -245,6 +249,8 @@ fn write_file_heading(out: &mut dyn Write, diagnosis: &Diagnosis, outcome: &str)
     }
     Ok(())
 }
+
+impl Report for ClusterDiagnosis {}
 
 impl Show for ClusterDiagnosis {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
@@ -273,7 +279,7 @@ impl Show for ClusterDiagnosis {
     }
 
     fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        output.serialize(self, &[], out)
+        output.serialize(self, out)
     }
 }
 

@@ -8,7 +8,7 @@ use super::next_restore::{self, Task};
 use super::{Context, Error, Exit};
 use crate::cmd::Progress;
 use crate::cmd::offline::input_flags;
-use crate::cmd::output::{OutputOptions, Show, escape_controls};
+use crate::cmd::output::{OutputOptions, Report, Show, escape_controls};
 use crate::cmd::parser;
 use crate::doctor::repair::Procedure;
 use crate::recovery::{
@@ -232,6 +232,10 @@ impl Written {
     }
 }
 
+impl Report for Written {
+    const BYTES: &[&str] = &["key", "range_end"];
+}
+
 impl Show for Written {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let report = &self.report;
@@ -294,7 +298,7 @@ impl Show for Written {
     }
 
     fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        output.serialize(self, &[], out)
+        output.serialize(self, out)
     }
 }
 
