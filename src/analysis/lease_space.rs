@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use crate::text::size::humanize;
+
 use serde::Serialize;
 
 /// A lease's element header, ID and record take about 38 bytes, and a page is at most 90% full.
@@ -35,11 +37,7 @@ impl LeaseSpace {
 
 impl fmt::Display for LeaseSpace {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let kilobytes = self.estimated_bytes / 1000;
-        write!(f, "{} leases take about ", self.count)?;
-        match kilobytes {
-            ..10_000 => write!(f, "{kilobytes} kB of the database"),
-            _ => write!(f, "{} MB of the database", kilobytes / 1000),
-        }
+        let size = humanize(self.estimated_bytes);
+        write!(f, "{} leases take about {size} of the database", self.count)
     }
 }

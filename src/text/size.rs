@@ -1,4 +1,4 @@
-//! Parses sizes such as `4096`, `500MB` and `1.5GiB`.
+//! Parses and formats sizes such as `4096`, `500MB` and `1.5GiB`.
 //!
 //! `kB`, `MB`, `GB` and `TB` are powers of 1000. `KiB`, `Ki`, `K` and their larger forms are powers
 //! of 1024. Case does not matter.
@@ -36,6 +36,25 @@ pub(crate) fn parse_with_unit(text: &str) -> Option<u64> {
     parse(text).filter(|_| text.ends_with(char::is_alphabetic))
 }
 
+/// Formats a size as etcdctl does: in powers of 1000, with one decimal below ten.
+pub(crate) fn humanize(bytes: u64) -> String {
+    const UNITS: [&str; 7] = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
+    if bytes < 10 {
+        return format!("{bytes} B");
+    }
+    #[expect(clippy::cast_precision_loss, reason = "etcdctl also rounds a float")]
+    let size = bytes as f64;
+    // Avoid logarithms, which would be the only reason for `ekctl` to load libm.
+    let mut unit = 0;
+    let mut one = 1.0;
+    while size >= one * 1000.0 && unit + 1 < UNITS.len() {
+        (unit, one) = (unit + 1, one * 1000.0);
+    }
+    let value = (size / one * 10.0 + 0.5).floor() / 10.0;
+    let unit = UNITS[unit];
+    if value < 10.0 { format!("{value:.1} {unit}") } else { format!("{value:.0} {unit}") }
+}
+
 #[cfg(test)]
 mod tests {
     #[test]
@@ -54,6 +73,23 @@ mod tests {
         }
         for text in ["", "GiB", ".G", "-1", "1.5", "1.2.3G", "1X", "1Gx", "99999999TiB"] {
             assert_eq!(super::parse(text), None, "{text}");
+        }
+    }
+
+    #[test]
+    fn sizes_use_decimal_units() {
+        for (bytes, text) in [
+            (0, "0 B"),
+            (9, "9 B"),
+            (10, "10 B"),
+            (999, "999 B"),
+            (1000, "1.0 kB"),
+            (24576, "25 kB"),
+            (8_400_000, "8.4 MB"),
+            (2_147_483_648, "2.1 GB"),
+            (u64::MAX, "18 EB"),
+        ] {
+            assert_eq!(super::humanize(bytes), text);
         }
     }
 }

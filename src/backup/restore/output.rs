@@ -12,6 +12,7 @@ use crate::bolt::{Reader, trailer};
 use crate::diagnostic::Diagnostic;
 use crate::disk::{AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
 use crate::input::{History, Scratch};
+use crate::text::size::humanize;
 
 /// The longest lease that etcd grants, in seconds.
 const MAX_TTL: u64 = 9_000_000_000;
@@ -104,9 +105,9 @@ impl Backup {
         }
         if drops_unasked {
             warnings.push(format!(
-                "the old revisions are left out, because {:.1} MB could exceed the quota; `ekutl \
+                "the old revisions are left out, because {} could exceed the quota; `ekutl \
                  backup restore --compact=false` keeps them",
-                whole as f64 / 1e6
+                humanize(whole)
             ));
         }
         if !replayed.estimated_leases.is_empty() {

@@ -29,6 +29,7 @@ pub(crate) mod yaml;
 
 pub(crate) use crate::pb::base64::decode as decode_base64;
 pub(crate) use crate::pb::json_encoding::Encoding;
+pub(crate) use crate::text::size::humanize;
 pub(crate) use color::Color;
 pub(crate) use format::{Format, OutputOptions, Show, ShowError};
 pub(crate) use note::{Headed, Note};
@@ -40,8 +41,7 @@ pub(crate) use terminal::{
     Escaping, escape_for_terminal, escape_stderr, stderr, warn, write_hint, write_note,
     write_stderr, write_stderr_line,
 };
-pub(crate) use text::{escape_controls, humanize};
-pub(crate) use text::{printable_bytes, single_line};
+pub(crate) use text::{escape_controls, printable_bytes, single_line};
 
 #[cfg(test)]
 mod tests;

@@ -12,6 +12,7 @@ use crate::excerpt::Url;
 use crate::ops::survey::Sample;
 use crate::server_log::MAX_TRANSFERS;
 use crate::text::count;
+use crate::text::size::humanize;
 
 const LEADER_CHANGES: &str = "etcd_server_leader_changes_seen_total";
 const ROUND_TRIP: &str = "etcd_network_peer_round_trip_time_seconds";
@@ -240,7 +241,7 @@ fn heavy_reads(sample: Sample<'_>) -> Option<String> {
     let is_slow = sample.increase("etcd_server_slow_apply_total", &[]) >= MANY_SLOW_REQUESTS;
     (bytes as f64 >= HEAVY_BYTES_PER_SECOND * sample.seconds.max(1.0)
         && (is_slow || bytes / replies.max(1) >= LARGE_REPLY_BYTES))
-        .then(|| format!("serves heavy reads: it sent {} MB to clients", bytes / 1_000_000))
+        .then(|| format!("serves heavy reads: it sent {} to clients", humanize(bytes)))
 }
 
 /// Reports slow requests if they are a tenth of all. A single hiccup delays fewer.

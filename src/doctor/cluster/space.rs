@@ -9,6 +9,7 @@ use crate::doctor::Severity;
 use crate::doctor::repair::{FreeSpace, Plan, Remedy, Repair};
 use crate::ops::space::{QUOTA_WARNING_PERCENT, fits, is_fragmented, safe_size};
 use crate::ops::survey::{Metrics, Transfer};
+use crate::text::size::humanize;
 
 const QUOTA_ERROR_PERCENT: i64 = 95;
 
@@ -71,7 +72,7 @@ pub(super) fn fragmentation(survey: &Survey) -> Finding {
         (used > 0 && is_fragmented(state.status.db_size, used)).then_some(free)
     };
     let Some(message) = describe(survey, |member, state| {
-        Some(format!("{} can release {} MB", member.name, free(state)? / 1_000_000))
+        Some(format!("{} can release {}", member.name, humanize(free(state)?.unsigned_abs())))
     }) else {
         return match describe(survey, |it, state| {
             (state.status.db_size_in_use == 0).then(|| it.name.clone())

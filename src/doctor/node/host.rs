@@ -15,6 +15,7 @@ use crate::doctor::repair::Procedure;
 use crate::os::procfs;
 use crate::snap::FileKind;
 use crate::text::shell::quote_path;
+use crate::text::size::humanize;
 use crate::wal::SEGMENT_BYTES;
 
 /// bbolt grows a large database by this much at a time.
@@ -84,17 +85,15 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
     } else if lacks_inodes || is_low && (!has_next_segment || free < GROWTH_BYTES) {
         let (state, unit) = match lacks_inodes {
             true => ("it has no free inode".to_owned(), "--inodes"),
-            false => {
-                (format!("{} MB are free, and a WAL segment needs 64 MB", free / 1_000_000), "-ah")
-            }
+            false => (format!("{} are free, and a WAL segment needs 64 MB", humanize(free)), "-ah"),
         };
         let reclaimable = defrag_copy_bytes(member, mount);
         let deletion = match reclaimable {
             0 => "Delete nothing".to_owned(),
             bytes => format!(
-                "An unfinished defragmentation takes {} MB. If it no longer runs, delete \
+                "An unfinished defragmentation takes {}. If it no longer runs, delete \
                  `member/snap/db.tmp*`. Delete nothing else",
-                bytes.div_ceil(1_000_000)
+                humanize(bytes)
             ),
         };
         let repair = Procedure::new(
@@ -114,9 +113,9 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
     } else {
         if is_low {
             found.warnings.push(format!(
-                "{subject} has only {} MB free; etcd has allocated its next WAL segment, but the \
+                "{subject} has only {} free; etcd has allocated its next WAL segment, but the \
                  one after it needs 64 MB",
-                free / 1_000_000
+                humanize(free)
             ));
         }
         if !member.may_be_copy() {

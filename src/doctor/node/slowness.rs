@@ -4,6 +4,7 @@ use super::log::{Log, on};
 use crate::doctor::elections::many_elections;
 use crate::server_log::{LeaderChange, SlowMethod};
 use crate::text::count;
+use crate::text::size::humanize;
 
 const MAX_PREFIXES: usize = 3;
 /// Healthy members log an occasional slow sync.
@@ -57,11 +58,11 @@ pub(super) fn warnings(log: &Log<'_>, name: &str, voters: usize) -> Vec<String> 
             clients => format!("the client at {}", clients.join(", ")),
         };
         format!(
-            "{name} served {} of {keys}, with up to {} and {:.1} MB, last{}; make {clients} read \
+            "{name} served {} of {keys}, with up to {} and {}, last{}; make {clients} read \
              in pages or watch",
             count(read.span.count, "expensive read"),
             count(read.max_keys, "key"),
-            read.max_bytes as f64 / 1e6,
+            humanize(read.max_bytes),
             on(read.span.last)
         )
     }));

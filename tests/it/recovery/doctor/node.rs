@@ -594,7 +594,7 @@ fn manual_full_and_read_only_file_systems_are_causes() {
     write(&work, "etcd.env", &format!("ETCD_DATA_DIR={}\n", work.path("disk").display()));
     for (code, change, expected) in [
         (1, "fallocate -l 70M disk/other", "is full"),
-        (1, "fallocate -l 70M disk/member/snap/db.tmp.1", "defragmentation takes 74 MB"),
+        (1, "fallocate -l 70M disk/member/snap/db.tmp.1", "defragmentation takes 73 MB"),
         (0, "fallocate -l 70M disk/member/wal/0.tmp", "has allocated its next WAL segment"),
         (1, "mount -o remount,ro disk", "is read-only"),
     ] {
