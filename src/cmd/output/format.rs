@@ -137,15 +137,6 @@ impl OutputOptions {
         Ok(())
     }
 
-    /// Writes a JSON report as YAML, or else as one NDJSON line, with snake_case field names.
-    pub(crate) fn convert_report(&self, json: &[u8], out: &mut dyn Write) -> io::Result<()> {
-        let value = plain::plain(json, self)?;
-        match self.format {
-            Format::Yaml => plain::write_yaml(&value, out),
-            _ => writeln!(out, "{value}"),
-        }
-    }
-
     /// Returns the encoding that the `json` method of an offline report uses.
     pub(crate) fn encoding(&self) -> Encoding {
         match self.format {

@@ -212,5 +212,5 @@ fn print_outage(error: &Error, session: &Session, context: &mut Context) -> io::
 
 /// NDJSON has one line per sample, because a line per member would lose the alarms.
 fn print_document(document: &Value, session: &Session, context: &mut Context) -> io::Result<()> {
-    session.output.convert_report(document.to_string().as_bytes(), &mut context.out)
+    session.output.write_document(&mut context.out, |out| write!(out, "{document}"))
 }
