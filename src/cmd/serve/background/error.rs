@@ -58,6 +58,8 @@ pub(super) enum Error {
     OutdatedBackup { directory: PathBuf, input: PathBuf, reason: &'static str },
     #[error("cannot restart the server in {}: it or its directory belongs to another user", .0.display())]
     OtherUser(PathBuf),
+    #[error("cannot restart the server in {}: it has not recorded where it was started", directory.display())]
+    UnknownStart { directory: PathBuf },
     #[error(
         "cannot restart the server in {}: it was started in {}, which no longer exists",
         directory.display(),
@@ -151,7 +153,7 @@ impl Error {
             Self::NothingToRestart(_) => diagnostic.hint(
                 "use `ekd start` with the server's flags, or select another server with --data-dir or --name",
             ),
-            Self::NoWorkingDir { directory, .. } | Self::NoTemporaryDir { directory, .. } => {
+            Self::UnknownStart { directory } | Self::NoWorkingDir { directory, .. } | Self::NoTemporaryDir { directory, .. } => {
                 diagnostic.hint(start_anew(directory))
             }
             Self::NoLog(_) => diagnostic

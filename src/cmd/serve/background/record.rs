@@ -34,7 +34,7 @@ pub(super) struct Record {
     pub(super) input_version: Option<String>,
     /// Identifies the store of a server that keeps its data.
     pub(super) store_inode: Option<u64>,
-    /// A server that was killed can leave a file without this field and the next.
+    /// A lock file that 0.10.0 or earlier stored lacks this field and the next.
     #[serde(default)]
     pub(super) command: StartCommand,
     #[serde(default)]

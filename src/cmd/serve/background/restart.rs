@@ -177,6 +177,9 @@ fn repeatable_command(
     record: &Record,
 ) -> Result<StartCommand, Error> {
     let command = record.command.clone();
+    if command.working_dir.is_empty() {
+        return Err(Error::UnknownStart { directory: directory.to_owned() });
+    }
     // The new server would run as this user, with a command that the file's owner can edit.
     let user = rustix::process::geteuid().as_raw();
     if command.user != user || server.file_owner().map_err(at(directory))? != user {
