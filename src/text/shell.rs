@@ -16,6 +16,8 @@ pub(crate) static ASSIGNMENT: LazyLock<Regex> = LazyLock::new(|| {
 });
 
 /// Splits at spaces outside quotes, and removes the quotes and backslashes.
+///
+/// It also reads systemd's values, in which `#` starts no comment. A shell's lexer would drop those words.
 pub(crate) fn split(text: &str) -> Vec<String> {
     let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
     let mut chars = text.chars();

@@ -108,7 +108,7 @@ impl<C> Procedure<C> {
     }
 }
 
-/// The released JSON is the first step, with the others in its field `then`.
+/// The documented JSON is the first step, with the others in its field `then`.
 impl Serialize for Procedure {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let blank = Step::new(Kind::Action, "", Vec::new());

@@ -37,7 +37,7 @@ pub(crate) enum Purpose {
 
 impl Purpose {
     /// Bounds the memory of a document, because a node takes over 100 bytes however short its text
-    /// is. A seed has no limit, because it is a released format.
+    /// is. A seed has no limit, because every stored seed must load.
     fn check_nodes(self, count: usize) -> Result<(), &'static str> {
         match (self, count) {
             (Self::Keys, 10_000_001..) => {
