@@ -30,10 +30,10 @@
 //!
 //! # Feature flags
 //!
-//! All features are on by default. `test-util` is for etcdkit's own tests, benchmarks and fuzz
-//! targets. `browse`, `encryption` and `s3` affect only the command-line tools, so a
-//! program that uses the library can set `default-features = false`. Every build needs a C compiler,
-//! for TLS, compression and the allocator.
+//! All features are on by default, and a program that uses the library needs none of them, so it can
+//! set `default-features = false`. `cli` builds the command-line tools, and `browse`, `encryption`
+//! and `s3` add to those. `test-util` is for etcdkit's own tests, benchmarks and fuzz targets.
+//! Every build needs a C compiler, for TLS and compression.
 
 #![cfg_attr(
     not(all(feature = "browse", feature = "test-util")),
@@ -54,6 +54,7 @@ pub mod server;
 pub mod snap;
 pub mod wal;
 
+#[cfg(feature = "cli")]
 #[doc(hidden)]
 pub mod cmd;
 #[cfg(feature = "test-util")]
@@ -61,12 +62,15 @@ pub mod cmd;
 pub mod testing;
 
 mod analysis;
+#[cfg(feature = "cli")]
 mod backup;
 mod calendar;
 mod causes;
 mod container;
+#[cfg(feature = "cli")]
 mod deployment;
 mod diagnostic;
+#[cfg(feature = "cli")]
 mod doctor;
 mod excerpt;
 mod framing;
@@ -74,14 +78,18 @@ mod go;
 mod input;
 mod key_file;
 mod kubernetes;
+#[cfg(feature = "cli")]
 mod local_cluster;
+#[cfg(feature = "cli")]
 mod ops;
 mod os;
 mod password;
 mod recovery;
 mod release;
 mod request_text;
+#[cfg(feature = "cli")]
 mod server_config;
+#[cfg(feature = "cli")]
 mod server_log;
 mod sha256;
 mod store;
