@@ -41,60 +41,35 @@
 )]
 
 // `docs/architecture.md` describes the modules and their layers.
-pub mod bolt;
+mod base;
 pub mod client;
-pub mod data_dir;
-pub mod disk;
+mod format;
 pub mod inspect;
+mod keys;
 pub mod maintain;
-pub mod mvcc;
 pub mod pb;
-pub mod schema;
+mod recovery;
 pub mod server;
-pub mod snap;
-pub mod wal;
+mod store;
 
+#[cfg(feature = "cli")]
+mod backup;
 #[cfg(feature = "cli")]
 #[doc(hidden)]
 pub mod cmd;
+#[cfg(feature = "cli")]
+mod deployment;
+#[cfg(feature = "cli")]
+mod doctor;
+#[cfg(feature = "cli")]
+mod ops;
+
 #[cfg(feature = "test-util")]
 #[doc(hidden)]
 pub mod testing;
 
-mod analysis;
-#[cfg(feature = "cli")]
-mod backup;
-mod calendar;
-mod causes;
-mod container;
-#[cfg(feature = "cli")]
-mod deployment;
-mod diagnostic;
-#[cfg(feature = "cli")]
-mod doctor;
-mod excerpt;
-mod framing;
-mod go;
-mod input;
-mod key_file;
-mod kubernetes;
-#[cfg(feature = "cli")]
-mod local_cluster;
-#[cfg(feature = "cli")]
-mod ops;
-mod os;
-mod password;
-mod recovery;
-mod release;
-mod request_text;
-#[cfg(feature = "cli")]
-mod server_config;
-#[cfg(feature = "cli")]
-mod server_log;
-mod sha256;
-mod store;
-mod text;
-mod tls;
+pub use base::disk;
+pub use format::{bolt, data_dir, mvcc, schema, snap, wal};
 
 /// Compiles and runs the guide's code.
 #[cfg(doctest)]

@@ -19,8 +19,8 @@ use super::error::finding;
 use super::format::{self, Header, LATEST, PRUNED_BEFORE, chain_number, kind};
 use super::storage::{self, Environment, Store};
 use super::{Error, Keyring};
-use crate::diagnostic::Diagnostic;
-use crate::disk::parent_of;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::disk::parent_of;
 
 /// The chains at one location.
 #[derive(Default)]

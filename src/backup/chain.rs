@@ -12,8 +12,8 @@ use super::keyring::{ChainKey, Keyring};
 use super::rows::Rows;
 use super::storage::Store;
 use super::{Error, OnProgress};
+use crate::base::sha256::Sha256;
 use crate::client::snapshot::Verifier;
-use crate::sha256::Sha256;
 
 /// The change files that are fetched at once. This hides the latency of S3.
 const READ_AHEAD: u64 = 16;

@@ -5,8 +5,10 @@ use std::io::{self, ErrorKind};
 use std::iter::successors;
 use std::path::{Path, PathBuf};
 
-use crate::diagnostic::Diagnostic;
-use crate::{bolt, client, disk, inspect};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::disk;
+use crate::format::bolt;
+use crate::{client, inspect};
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Error {
@@ -167,7 +169,7 @@ database_errors!(
     disk::Error,
     inspect::HistoryError,
     inspect::OpenError,
-    crate::mvcc::NotKeyValue,
+    crate::format::mvcc::NotKeyValue,
     prost::DecodeError
 );
 

@@ -10,8 +10,8 @@ use prost::Message;
 
 use super::Error;
 use super::rows::Rows;
-use crate::diagnostic::Diagnostic;
-use crate::sha256::Sha256;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::sha256::Sha256;
 
 const MAGIC: &[u8] = b"EKBACKUP";
 const PLAIN_VERSION: u32 = 1;

@@ -14,10 +14,10 @@ use super::{
     Backup, BackupTime, Environment, Error, Keyring, OnProgress, RemoteFile, RestoreOptions,
     Target, WriteTimes, is_url,
 };
-use crate::data_dir::layout;
-use crate::diagnostic::Diagnostic;
-use crate::disk::AtomicFile;
-use crate::input::{self, Input, Options};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::disk::AtomicFile;
+use crate::format::data_dir::layout;
+use crate::format::input::{self, Input, Options};
 
 /// The part of a continuous backup that an input holds.
 #[derive(Debug)]

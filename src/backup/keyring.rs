@@ -18,9 +18,11 @@ use super::Error;
 use super::format::{self, Encryption, Frame, Hash, Header, Origin, corrupt, snapshot_name};
 use super::rows::Rows;
 use super::storage::Store;
-use crate::diagnostic::Diagnostic;
-use crate::input::encryption::{DecryptError, Encrypting, Identities, Passphrase, Recipients};
-use crate::sha256::Sha256;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::sha256::Sha256;
+use crate::format::input::encryption::{
+    DecryptError, Encrypting, Identities, Passphrase, Recipients,
+};
 
 /// A standby meets a new passphrase each time the active recorder restarts.
 const MAX_CACHED_KEYS: usize = 4;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::chain::Chain;
 use super::format::{Header, is_snapshot, reason};
 use super::{Backup, BackupTime, Error, OnProgress};
-use crate::diagnostic::Diagnostic;
+use crate::base::diagnostic::Diagnostic;
 
 /// A recorded time that is further ahead of the current time came from a wrong clock.
 const MAX_CLOCK_LEAD: Duration = Duration::from_secs(60);

@@ -5,7 +5,7 @@ use super::chain::Chain;
 use super::error::finding;
 use super::format::{Header, Mark, reason};
 use super::{Backup, BackupTime, Error};
-use crate::diagnostic::Diagnostic;
+use crate::base::diagnostic::Diagnostic;
 
 const LIST_HINT: &str = "`ekutl backup list` shows the restorable ranges";
 

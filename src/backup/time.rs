@@ -3,8 +3,8 @@
 use std::fmt;
 use std::time::Duration;
 
-use crate::calendar::Timestamp;
-use crate::text::duration;
+use crate::base::calendar::Timestamp;
+use crate::base::text::duration;
 
 /// Microseconds since the Unix epoch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

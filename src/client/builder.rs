@@ -7,8 +7,8 @@ use super::choice::ClusterPin;
 use super::state::core::{Core, Options};
 use super::transport::tls::Files;
 use super::{Client, Config, Error, Proxy, Tls};
-use crate::container::Routes;
-use crate::tls::PemFile;
+use crate::base::container::Routes;
+use crate::base::tls::PemFile;
 
 /// Adds settings to a [`Config`]. Returned by [`Client::builder`].
 ///

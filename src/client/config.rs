@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::error::{ConfigError, Error};
 use super::transport::dial::Peer;
-use crate::excerpt::Url;
+use crate::base::excerpt::Url;
 use crate::pb::redact::Redacted;
 
 /// The settings of a [`Client`](super::Client).

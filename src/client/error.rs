@@ -8,7 +8,7 @@ use h2::Reason;
 
 pub(super) use super::Code;
 use super::rpc::rpc_errors;
-use crate::excerpt::Url;
+use crate::base::excerpt::Url;
 use crate::pb::errors;
 
 /// Whether a failed write took effect. A failed read is always `NotApplied`.

@@ -9,8 +9,8 @@ pub(super) mod variables;
 
 use std::ffi::{OsStr, OsString};
 
-use crate::text::bounded;
-use crate::text::yaml::{self as strict, Entry, Purpose};
+use crate::base::text::bounded;
+use crate::base::text::yaml::{self as strict, Entry, Purpose};
 
 /// The prefix of the variables of `ekctl`.
 pub(super) const PREFIX: &str = "ETCDCTL";
@@ -66,7 +66,8 @@ fn private_yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, String>
         match error {
             // A missing space or quote turns a password into a key. Only a likely typo is quoted.
             serde_saphyr::Error::SerdeUnknownField { field, expected, .. }
-                if crate::server_config::closest(field, expected.iter().copied()).is_none() =>
+                if crate::deployment::server_config::closest(field, expected.iter().copied())
+                    .is_none() =>
             {
                 let line = error.location().map_or(0, |location| location.line());
                 format!("unknown field in line {line}, expected one of {}", expected.join(", "))
@@ -121,6 +122,6 @@ pub(super) fn strip_bom(bytes: &[u8]) -> &[u8] {
 
 /// Decodes a text file: UTF-8 with or without a byte order mark, or UTF-16 with one.
 pub(super) fn decode_text(bytes: &[u8]) -> std::io::Result<String> {
-    crate::input::decode_text(bytes)
+    crate::format::input::decode_text(bytes)
         .ok_or_else(|| std::io::Error::other("the text is not valid UTF-8"))
 }

@@ -6,7 +6,7 @@ use std::io;
 use super::config::connection::{Setting, Sources};
 use super::output::{ShowError, write_stderr};
 use super::{Exit, Mode};
-use crate::diagnostic::Diagnostic;
+use crate::base::diagnostic::Diagnostic;
 use crate::inspect::HistoryError;
 
 /// Why a command failed: a message, its hints and an exit code.

@@ -9,13 +9,13 @@ use super::output::escape_controls;
 use super::parser::NATIVE_ONLY;
 use super::{Mode, Progress};
 use crate::backup::{self, Environment};
+use crate::base::os::signals::TerminationHook;
+use crate::base::text::shell::quote_path;
 use crate::cmd::output::{stderr, warn};
-use crate::input::encryption::Identities;
-use crate::input::{self, Input, Options, Subject};
+use crate::deployment::server_log::is_server_log;
+use crate::format::input::encryption::Identities;
+use crate::format::input::{self, Input, Options, Subject};
 use crate::inspect;
-use crate::os::signals::TerminationHook;
-use crate::server_log::is_server_log;
-use crate::text::shell::quote_path;
 
 // The flags that control unpacking. A doc comment here would replace the tool's description.
 #[derive(Debug, Clone, Default, PartialEq, Eq, clap::Args)]
@@ -63,7 +63,7 @@ impl InputArgs {
 
 /// Parses a size such as `4096`, `500MB` or `200GiB`.
 pub(crate) fn parse_size(text: &str) -> Result<u64, String> {
-    crate::text::size::parse(text).ok_or_else(|| crate::text::size::EXPECTED.to_owned())
+    crate::base::text::size::parse(text).ok_or_else(|| crate::base::text::size::EXPECTED.to_owned())
 }
 
 /// An input whose temporary files are also removed if a signal ends the process.

@@ -8,8 +8,8 @@ use rustix::termios::{
     LocalModes, OptionalActions, SpecialCodeIndex, Termios, tcgetattr, tcsetattr,
 };
 
-use crate::password::MAX_INPUT_BYTES;
-use crate::text::bounded::Bounded;
+use crate::base::password::MAX_INPUT_BYTES;
+use crate::base::text::bounded::Bounded;
 
 /// The bytes that Ctrl-C and Ctrl-\ send.
 const INTERRUPT: u8 = 3;

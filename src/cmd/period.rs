@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::output::warn;
 use crate::backup::BackupTime;
-use crate::text::duration;
+use crate::base::text::duration;
 
 pub(crate) const TTL_HINT: &str = "give the TTL in whole seconds, such as 10, 90s, 5m, 12h or 7d";
 

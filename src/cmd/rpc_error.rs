@@ -2,9 +2,9 @@
 
 use super::config::connection::Setting;
 use super::{Error, ErrorKind};
-use crate::analysis::SourceError;
 use crate::client::{self, Cause, Code, Outcome, WatchError};
 use crate::inspect::HistoryError;
+use crate::keys::analysis::SourceError;
 use crate::ops::analysis::AnalysisError;
 use crate::pb::errors;
 

@@ -2,13 +2,13 @@
 
 use super::output::warn;
 use super::{Error, Exit, config};
+use crate::base::container::{self, Container, Origin, Runner, Selector, Service, Workload};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::quote_path;
 use crate::cmd::output::write_note;
-use crate::container::{self, Container, Origin, Runner, Selector, Service, Workload};
 use crate::deployment;
-use crate::diagnostic::Diagnostic;
-use crate::server_config::Flag;
-use crate::server_log::LogReader;
-use crate::text::shell::quote_path;
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_log::LogReader;
 
 /// The hint for a command that found no etcd.
 pub(super) const CONTAINER_HINT: &str =

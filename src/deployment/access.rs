@@ -4,13 +4,13 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use super::{Installer, Settings, UNKNOWN, service};
+use crate::base::container::Workload;
+use crate::base::excerpt::Url;
+use crate::base::text::host::{is_loopback, is_wildcard};
+use crate::base::tls::{Chain, PemFile, Revoked, Roots, Usage, read_certificates};
 use crate::client::Endpoint;
-use crate::container::Workload;
-use crate::excerpt::Url;
-use crate::server_config::Flag;
-use crate::server_log::Time;
-use crate::text::host::{is_loopback, is_wildcard};
-use crate::tls::{Chain, PemFile, Revoked, Roots, Usage, read_certificates};
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_log::Time;
 
 /// The files on this machine with which a client passes a member's handshake.
 pub(crate) struct Credentials {

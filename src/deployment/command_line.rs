@@ -3,10 +3,10 @@
 use std::ffi::OsString;
 
 use super::UNKNOWN;
-use crate::go::args::GoArgs;
-use crate::server_config::environment::etcd_flag;
-use crate::server_config::legacy::{self, Legacy};
-use crate::server_config::{Flag, Kind};
+use crate::base::go::args::GoArgs;
+use crate::deployment::server_config::environment::etcd_flag;
+use crate::deployment::server_config::legacy::{self, Legacy};
+use crate::deployment::server_config::{Flag, Kind};
 
 /// The arguments of etcd. Their values can hold passwords, so this type has no `Debug`.
 #[derive(Default)]

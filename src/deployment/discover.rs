@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::config::unit;
 use super::error::unreadable;
 use super::{Error, Installer, Root, Settings, load};
-use crate::server_config::Flag;
+use crate::deployment::server_config::Flag;
 
 /// The file of a second etcd on the node.
 pub(crate) struct OtherConfiguration(PathBuf);

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::tls::io_text;
+use crate::base::tls::io_text;
 
 const NOT_FOUND: &str = "found no configuration of etcd";
 

@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 
 use super::Settings;
-use crate::data_dir::layout;
-use crate::excerpt::Url;
+use crate::base::excerpt::Url;
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_log::{Member, Report};
+use crate::format::data_dir::layout;
 use crate::inspect::restored::stored_members;
 use crate::inspect::{self, Opening};
-use crate::server_config::Flag;
-use crate::server_log::{Member, Report};
 
 const ADDRESSES: [Flag; 6] = [
     Flag::InitialCluster,

@@ -1,7 +1,10 @@
 //! Finds out how a real etcd is run, and how a client reaches it.
 //!
-//! The client and both doctors use this module. It reads files and asks the container runtime, but
-//! judges no fault. Its only request to etcd is for the member list, in `peers`.
+//! [`server_config`] has etcd's flags, [`server_log`] reads its log, and [`local_cluster`] runs real
+//! etcd processes for `ekd cluster`.
+//!
+//! The client and both doctors use the other modules. Those read files and ask the container
+//! runtime, but judge no fault. Their only request to etcd is for the member list, in `peers`.
 //!
 //! ```text
 //!  discover, installer  find the configuration on a node, below a `Root`
@@ -20,11 +23,14 @@ mod config;
 mod discover;
 mod error;
 mod installer;
+pub(crate) mod local_cluster;
 mod logged_settings;
 mod obsolete;
 mod peers;
 mod process;
 mod root;
+pub(crate) mod server_config;
+pub(crate) mod server_log;
 mod settings;
 
 pub(crate) use access::{Access, Target, accepts, credentials, local_endpoint, tls_flags};

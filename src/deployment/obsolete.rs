@@ -3,11 +3,11 @@
 //! etcd exits on a flag that it lacks, but ignores such a variable or YAML key. It exits on a removed
 //! value in any of these forms.
 
-use crate::go;
-use crate::release::READABLE;
-use crate::server_config::Flag;
-use crate::server_config::environment::variable;
-use crate::server_config::legacy::{self, Legacy};
+use crate::base::go;
+use crate::base::release::READABLE;
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_config::environment::variable;
+use crate::deployment::server_config::legacy::{self, Legacy};
 
 /// The form in which a setting is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

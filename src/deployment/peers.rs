@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use super::service;
+use crate::base::container::{self, Service};
 use crate::client::Client;
-use crate::container::{self, Service};
 use crate::pb::etcdserverpb::{Member, MemberListRequest};
 
 /// How long the named member may take to open or to answer before the others are tried too.
@@ -95,7 +95,7 @@ impl MemberList {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::container::{Workload, recorded};
+    use crate::base::container::{Workload, recorded};
 
     #[test]
     fn member_list_overrides_the_settings_except_for_the_doctor() {

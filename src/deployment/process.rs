@@ -9,9 +9,9 @@ use std::path::{Path, PathBuf};
 
 use super::error::unreadable;
 use super::{Error, Root};
+use crate::base::excerpt::Url;
+use crate::base::os::procfs::{self, command_line, entry, mounts};
 use crate::client::Endpoint;
-use crate::excerpt::Url;
-use crate::os::procfs::{self, command_line, entry, mounts};
 
 /// The files below these directories go away with a process, its unit or its Pod.
 const TRANSIENT: [&str; 4] = ["/proc", "/dev/fd", "/run/credentials", "/var/lib/kubelet/pods"];

@@ -5,15 +5,15 @@ use std::path::{Path, PathBuf};
 
 use super::discover::OtherConfiguration;
 use super::{Installer, Obsolete, Process, Root, Source, UnitNeed};
-use crate::container::{State, Workload};
-use crate::disk::{OnDisk, Storage as _};
-use crate::excerpt::{Url, is_key_data};
+use crate::base::container::{State, Workload};
+use crate::base::disk::{OnDisk, Storage as _};
+use crate::base::excerpt::{Url, is_key_data};
+use crate::base::release::EtcdVersion;
+use crate::base::text::initial_cluster;
+use crate::deployment::server_config::file_keys::Mismatch;
+use crate::deployment::server_config::image::default_data_dir;
+use crate::deployment::server_config::{Flag, Kind};
 use crate::inspect::MemberFacts;
-use crate::release::EtcdVersion;
-use crate::server_config::file_keys::Mismatch;
-use crate::server_config::image::default_data_dir;
-use crate::server_config::{Flag, Kind};
-use crate::text::initial_cluster;
 
 /// Stands for a part of a value that only the running system knows. No argument can contain it.
 pub(crate) const UNKNOWN: &str = "\0";

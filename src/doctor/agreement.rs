@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::schema::quorum;
+use crate::format::schema::quorum;
 
 /// A member's revision after it has applied the raft entry `index`.
 #[derive(Debug, Clone, Copy)]

@@ -4,10 +4,10 @@
 
 use std::fmt;
 
-use crate::calendar::utc_minute;
-use crate::server_config::Flag;
-use crate::text::count;
-use crate::tls::{Chain, Distrust, Roots, Usage};
+use crate::base::calendar::utc_minute;
+use crate::base::text::count;
+use crate::base::tls::{Chain, Distrust, Roots, Usage};
+use crate::deployment::server_config::Flag;
 
 const DAY: i64 = 86_400;
 const WARNING_PERIOD: i64 = 30 * DAY;

@@ -8,7 +8,7 @@ use serde::{Serialize, Serializer};
 use super::node::NodeReport;
 use super::repair::Procedure;
 use super::{Finding, Start};
-use crate::release::EtcdVersion;
+use crate::base::release::EtcdVersion;
 
 /// The result of `doctor`. Its serialized form is the `-w json` output.
 #[derive(Debug, Serialize)]

@@ -4,7 +4,7 @@ use serde::{Serialize, Serializer};
 
 use super::cluster::Check;
 use super::repair::Procedure;
-use crate::causes::{CauseId, Group};
+use crate::base::causes::{CauseId, Group};
 
 /// What a check found. `C` is a command of its repair, by default as a line for a shell.
 ///

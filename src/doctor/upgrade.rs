@@ -1,9 +1,9 @@
 //! Checks the path of an upgrade, and a command line for removed flags.
 
+use crate::base::release::patches::UPGRADE_MINIMUMS;
+use crate::base::release::{EtcdVersion, UPGRADE_TARGETS, Version, skipped_minor};
 use crate::deployment::CommandLine;
-use crate::release::patches::UPGRADE_MINIMUMS;
-use crate::release::{EtcdVersion, UPGRADE_TARGETS, Version, skipped_minor};
-use crate::server_config::{Flag, legacy};
+use crate::deployment::server_config::{Flag, legacy};
 
 /// Parses the release that a cluster is to be upgraded to: `3.6`, `3.6.14` or `v3.6.14`.
 pub(crate) fn parse_target(text: &str) -> Option<EtcdVersion> {

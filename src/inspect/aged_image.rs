@@ -8,9 +8,9 @@ use std::thread::{self, ThreadId};
 
 use prost::Message as _;
 
-use crate::bolt::{Db, Options, Reader};
-use crate::disk::{self, Image, OnDisk};
-use crate::mvcc::Revision;
+use crate::base::disk::{self, Image, OnDisk};
+use crate::format::bolt::{Db, Options, Reader};
+use crate::format::mvcc::Revision;
 use crate::pb::mvccpb::KeyValue;
 
 const ROWS: i64 = 8000;

@@ -33,9 +33,9 @@ use std::time::{Duration, Instant};
 
 use super::keyspace::history::read_meta;
 use super::{OpenError, Opening};
-use crate::bolt::{Metas, Page, Pgid, Reader, Root, Tx};
-use crate::disk::{self, Image, Lockable};
-use crate::schema::Bucket;
+use crate::base::disk::{self, Image, Lockable};
+use crate::format::bolt::{Metas, Page, Pgid, Reader, Root, Tx};
+use crate::format::schema::Bucket;
 
 /// The maximum number of attempts to read the whole database.
 pub(super) const MAX_ATTEMPTS: u32 = 5;

@@ -37,18 +37,18 @@ use std::path::{Path, PathBuf};
 
 use super::keyspace::history::read_meta;
 use super::{Opening, with_database};
-use crate::data_dir::layout;
-use crate::disk;
+use crate::base::disk;
+use crate::format::data_dir::layout;
+use crate::format::schema::StorageVersion;
+use crate::format::snap::{self, FileKind};
+use crate::format::wal::{self, Access, Wal};
 use crate::pb::raftpb::HardState;
 use crate::pb::wire::Bad;
-use crate::schema::StorageVersion;
-use crate::snap::{self, FileKind};
-use crate::wal::{self, Access, Wal};
 
-pub use crate::disk::Error as DiskError;
-pub use crate::snap::{Error as SnapError, Snap};
-pub(crate) use crate::wal::Listing;
-pub use crate::wal::{
+pub use crate::base::disk::Error as DiskError;
+pub use crate::format::snap::{Error as SnapError, Snap};
+pub(crate) use crate::format::wal::Listing;
+pub use crate::format::wal::{
     Break, BreakKind, ConfChange, ConfChangeType, Entry, EntryKind, Error as OpenError, Fault,
     Finding, Live, Located, Metadata, Position, ReadAllError, Record, RecordKind, Report, Segment,
     SegmentName, Severity, SnapshotRecord, Start, Summary, describe,

@@ -16,16 +16,16 @@ use std::path::{Path, PathBuf};
 
 use super::unapplied::{UnappliedError, unreadable};
 use super::{OpenError, Opening, with_database};
-use crate::data_dir::DataDir;
-use crate::excerpt::Url;
-use crate::pb::raftpb::ConfState;
-use crate::schema::{self, Bucket, LoggedChange, Membership as _, Roster, Row};
-use crate::snap::{self, Attributes, FileKind, Snap};
-use crate::wal::{
+use crate::base::excerpt::Url;
+use crate::format::data_dir::DataDir;
+use crate::format::schema::{self, Bucket, LoggedChange, Membership as _, Roster, Row};
+use crate::format::snap::{self, Attributes, FileKind, Snap};
+use crate::format::wal::{
     self, Access, Break, ConfChangeType, Entry, EntryKind, Listing, Metadata, Payload,
     ReadAllError, SnapshotRecord, Start, Wal, first_metadata, read_across, read_all,
     valid_snapshots,
 };
+use crate::pb::raftpb::ConfState;
 
 /// A member according to one source. Attributes that the source lacks are `None`.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -144,7 +144,7 @@ pub fn members(
     path: &Path,
     wal: Option<&Path>,
     opening: &Opening,
-) -> Result<MembersReport, crate::data_dir::Error> {
+) -> Result<MembersReport, crate::format::data_dir::Error> {
     let data_dir = DataDir::open(path)?.with_wal_in(wal);
     let mut left_out = Vec::new();
     let database = of_database(&data_dir.database(), opening).map_err(|error| error.to_string());

@@ -59,11 +59,11 @@ pub(crate) mod snap;
 mod unapplied;
 pub mod verify;
 
-pub use crate::bolt::Error as BoltError;
-pub use crate::data_dir::{DataDir, Error as DataDirError};
-pub use crate::disk::Error as DiskError;
-pub(crate) use crate::disk::clean;
-pub use crate::mvcc::OutOfRange;
+pub use crate::base::disk::Error as DiskError;
+pub(crate) use crate::base::disk::clean;
+pub use crate::format::bolt::Error as BoltError;
+pub use crate::format::data_dir::{DataDir, Error as DataDirError};
+pub use crate::format::mvcc::OutOfRange;
 pub use keyspace::get::{Between, Found, GetRequest, Keys, Order, SortBy, get};
 pub use keyspace::hashkv::{HashKvReport, hashkv};
 pub(crate) use keyspace::hashkv::{current_revision, hashkv_after_compaction, oldest_revision};

@@ -10,9 +10,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::live::{MAX_ATTEMPTS, read_consistently};
-use crate::bolt::{self, Pgid, Reader, Tx, trailer};
-use crate::data_dir::{self, DataDir, layout};
-use crate::disk::{self, Image, Lockable};
+use crate::base::disk::{self, Image, Lockable};
+use crate::format::bolt::{self, Pgid, Reader, Tx, trailer};
+use crate::format::data_dir::{self, DataDir, layout};
 
 /// Options for opening a database.
 #[derive(Debug, Clone)]

@@ -6,9 +6,9 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use super::database_path;
-use crate::bolt::{self, MetaFault, Metas, Reader};
-use crate::disk::{self, Image};
-use crate::schema::Bucket;
+use crate::base::disk::{self, Image};
+use crate::format::bolt::{self, MetaFault, Metas, Reader};
+use crate::format::schema::Bucket;
 
 /// One of the two meta pages is invalid, so a reader uses the other.
 ///

@@ -8,11 +8,11 @@ use super::{
     Database, MemberFacts, MembersReport, OpenError, Opening, database_path, members, unapplied,
     with_database,
 };
-use crate::data_dir::layout;
-use crate::kubernetes::ObjectKey;
-use crate::mvcc::{KeyValue, RowKey};
+use crate::format::data_dir::layout;
+use crate::format::mvcc::{KeyValue, RowKey};
+use crate::format::schema::{self, Bucket, Row};
+use crate::keys::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::AlarmType;
-use crate::schema::{self, Bucket, Row};
 
 /// Returns the kinds of the active alarms.
 pub(crate) fn active_alarms(database: &Database<'_>) -> Result<BTreeSet<AlarmType>, OpenError> {

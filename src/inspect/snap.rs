@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 
 use super::{OpenError, Opening, applied, with_database};
-use crate::data_dir::{self, DataDir, layout};
-use crate::disk;
-use crate::snap::{self, FileKind, Snap, Store};
-use crate::wal::{self, Access, Listing, Start, Wal};
+use crate::base::disk;
+use crate::format::data_dir::{self, DataDir, layout};
+use crate::format::snap::{self, FileKind, Snap, Store};
+use crate::format::wal::{self, Access, Listing, Start, Wal};
 
-pub(crate) use crate::snap::{Member, Node};
+pub(crate) use crate::format::snap::{Member, Node};
 
 /// Everything that can be decoded from one `.snap` file.
 #[derive(Debug)]

@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 use prost::Message;
 
 use super::Database;
-use crate::data_dir::{self, DataDir};
-use crate::pb::raftpb::HardState;
-use crate::pb::wire::Bad;
-use crate::wal::{
+use crate::format::data_dir::{self, DataDir};
+use crate::format::wal::{
     self, Access, Cursor, Entry, Listing, Metadata, Position, RecordKind, SnapshotRecord, Wal,
 };
+use crate::pb::raftpb::HardState;
+use crate::pb::wire::Bad;
 
 /// The result of [`unapplied`].
 #[derive(Debug)]

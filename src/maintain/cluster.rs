@@ -16,9 +16,9 @@ use std::time::Duration;
 use sha1::{Digest, Sha1};
 
 use super::peer_url::PeerUrl;
-use crate::go::flags::quoted;
-use crate::text::host::split_host_port;
-use crate::text::initial_cluster;
+use crate::base::go::flags::quoted;
+use crate::base::text::host::split_host_port;
+use crate::base::text::initial_cluster;
 
 /// The cluster flags are invalid. The messages are etcd's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -14,9 +14,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::lock::{Access, LockError, lock_database};
-use crate::bolt::{self, Bulk, Reader};
-use crate::data_dir::DataDir;
-use crate::disk::{self, Lock, Open, Storage, parent_of, with_suffix};
+use crate::base::disk::{self, Lock, Open, Storage, parent_of, with_suffix};
+use crate::format::bolt::{self, Bulk, Reader};
+use crate::format::data_dir::DataDir;
 
 /// A defragmentation failed. The database is unchanged, except after [`DefragError::Unsynced`].
 #[derive(Debug, thiserror::Error)]

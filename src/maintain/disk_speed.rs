@@ -10,7 +10,7 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use crate::disk::{self, Handle, OnDisk, Open, Storage};
+use crate::base::disk::{self, Handle, OnDisk, Open, Storage};
 
 /// The size of the scratch file, which is about that of a WAL segment.
 const FILE_BYTES: u64 = 64 << 20;
@@ -107,7 +107,7 @@ fn time_appends(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::InMemory;
+    use crate::base::disk::InMemory;
 
     const PROBE: Probe = Probe { size: 100, count: 7, time: Duration::from_secs(3600) };
 

@@ -15,13 +15,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::lock::{Access, LockError, lock_database};
-use crate::bolt::{self, Db, Options, Reader, Tx};
-use crate::data_dir::DataDir;
-use crate::disk::{self, Storage};
+use crate::base::disk::{self, Storage};
+use crate::base::release::MIGRATABLE;
+use crate::format::bolt::{self, Db, Options, Reader, Tx};
+use crate::format::data_dir::DataDir;
+use crate::format::schema::{Bucket, Meta, StorageVersion, Undecodable, Version, keys};
+use crate::format::wal::{self, Entry, Payload, PayloadError, Start};
 use crate::pb::etcdserverpb::InternalRaftRequest;
-use crate::release::MIGRATABLE;
-use crate::schema::{Bucket, Meta, StorageVersion, Undecodable, Version, keys};
-use crate::wal::{self, Entry, Payload, PayloadError, Start};
 
 const NEWEST_VERSION: (i64, i64) = (3, MIGRATABLE.newest);
 /// The oldest storage version that a migration can target, as major and minor version. The caller

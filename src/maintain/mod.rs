@@ -50,10 +50,10 @@ mod migrate;
 mod peer_url;
 mod restore;
 
-pub(crate) use crate::disk::{AtomicFile, Owner, is_at, unused_path};
-pub use crate::disk::{Error as DiskError, OnDisk, Storage};
+pub(crate) use crate::base::disk::{AtomicFile, Owner, is_at, unused_path};
+pub use crate::base::disk::{Error as DiskError, OnDisk, Storage};
+pub use crate::format::schema::Version;
 pub use crate::pb::write::Release;
-pub use crate::schema::Version;
 pub use cluster::{ClusterError, InitialCluster, Resolver, cluster_id, member_id};
 pub use defrag::{DatabaseSize, DefragError, Defragmented, defrag};
 pub use disk_speed::{DiskTimings, Probe, SpeedError, measure};

@@ -7,8 +7,8 @@ use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use super::cluster::ClusterError;
-use crate::go::flags::quoted;
-use crate::text::host::split_host_port;
+use crate::base::go::flags::quoted;
+use crate::base::text::host::split_host_port;
 
 /// A valid peer URL. URLs are ordered by their text.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

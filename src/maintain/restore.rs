@@ -22,16 +22,16 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::bolt::{self, Db};
-use crate::disk::{self, Handle, Image, Storage, parent_of};
-use crate::mvcc::{BadRowKey, Revision, RowKey};
-use crate::pb::raftpb::{ConfState, HardState};
-use crate::pb::write::Release;
-use crate::schema::{Bucket, Member, keys};
-use crate::snap::{self, Membership, SnapName};
-use crate::wal::{
+use crate::base::disk::{self, Handle, Image, Storage, parent_of};
+use crate::format::bolt::{self, Db};
+use crate::format::mvcc::{BadRowKey, Revision, RowKey};
+use crate::format::schema::{Bucket, Member, keys};
+use crate::format::snap::{self, Membership, SnapName};
+use crate::format::wal::{
     self, ConfChange, ConfChangeType, Entry, EntryKind, Metadata, Preallocation, SnapshotRecord,
 };
+use crate::pb::raftpb::{ConfState, HardState};
+use crate::pb::write::Release;
 
 use super::cluster::{ClusterError, InitialCluster, cluster_id};
 
@@ -94,7 +94,7 @@ impl fmt::Debug for RestoreSource<'_> {
 }
 
 /// The size that etcd preallocates for a WAL segment, in bytes.
-pub const SEGMENT_BYTES: u64 = crate::wal::SEGMENT_BYTES;
+pub const SEGMENT_BYTES: u64 = crate::format::wal::SEGMENT_BYTES;
 
 /// The result of a restore.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Measures a member's database against its quota.
 
-use crate::analysis::LeaseSpace;
 use crate::client::{Client, Error, prometheus};
+use crate::keys::analysis::LeaseSpace;
 use crate::pb::etcdserverpb::StatusResponse;
 
 pub(crate) const QUOTA_WARNING_PERCENT: i64 = 80;

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use crate::base::release::patches::KEPT_TOMBSTONES;
 use crate::client::{Client, Code, Error, WatchError};
+use crate::format::schema::Version;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse, WatchCreateRequest};
 use crate::pb::mvccpb::{KeyValue, event::EventType};
-use crate::release::patches::KEPT_TOMBSTONES;
-use crate::schema::Version;
 
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
 const POLL_INTERVAL: Duration = Duration::from_secs(2);

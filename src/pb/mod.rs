@@ -20,6 +20,7 @@
 pub(crate) mod base64;
 pub(crate) mod errors;
 pub(crate) mod fields;
+pub(crate) mod framing;
 pub(crate) mod json;
 pub(crate) mod json_encoding;
 pub(crate) mod json_escape;

@@ -9,10 +9,10 @@ use super::log::Tail;
 use super::salvage::{ensure_root, infer_auth_flag, salvage_with};
 use super::scratch::replay_without_keys;
 use super::{Error, Input, SalvageOptions, SalvageReport};
-use crate::key_file::seed::Accounts;
-use crate::password::{self, Flaw, Origin};
+use crate::base::password::{self, Flaw, Origin};
+use crate::format::schema::{Bucket, keys};
+use crate::keys::key_file::seed::Accounts;
 use crate::pb::authpb::{Role, UserAddOptions};
-use crate::schema::{Bucket, keys};
 use crate::store::auth::{DEFAULT_BCRYPT_COST, ROOT, hash_password};
 
 /// The auth configuration of a member. It holds no password hashes.

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use prost::Message;
 
-use crate::mvcc::Revision;
+use crate::base::release::Support;
+use crate::format::mvcc::Revision;
+use crate::format::schema::{self, Bucket, Member, Meta, Row, Version, keys};
 use crate::pb::{authpb, leasepb};
-use crate::release::Support;
-use crate::schema::{self, Bucket, Member, Meta, Row, Version, keys};
 
 /// The buckets that hold the auth flag, the users and the roles.
 pub(super) const AUTH: [Bucket; 3] = [Bucket::Auth, Bucket::AuthUsers, Bucket::AuthRoles];

@@ -4,9 +4,11 @@ use std::io;
 use std::path::PathBuf;
 
 use super::sources::MAX_BASES;
+use crate::base::disk;
+use crate::format::{bolt, data_dir};
 use crate::inspect::OpenError;
 use crate::inspect::verify::VerifyError;
-use crate::{bolt, data_dir, disk, store};
+use crate::store;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Error {

@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 use super::Error;
 use super::database::read_buckets;
 use super::log::Log;
-use crate::data_dir::{DataDir, Kind};
-use crate::disk::{self, Image, Memory};
+use crate::base::disk::{self, Image, Memory};
+use crate::format::data_dir::{DataDir, Kind};
+use crate::format::snap::{self, FileKind};
 use crate::inspect::{Opening, with_steady_image};
-use crate::snap::{self, FileKind};
 
 /// A data directory, database or snapshot, and how to read it.
 #[derive(Debug, Clone, Copy)]

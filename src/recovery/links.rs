@@ -2,7 +2,7 @@
 
 use super::Error;
 use super::rows::{Row, Status, Table};
-use crate::mvcc::KeySet;
+use crate::format::mvcc::KeySet;
 
 /// Marks a row that no later row of its key replaces.
 pub(super) const NEVER: u32 = u32::MAX;

@@ -6,16 +6,16 @@ use std::time::Duration;
 
 use super::Error;
 use super::buckets::Buckets;
-use crate::data_dir::DataDir;
-use crate::inspect::logs::{LostEnd, is_truncated};
-use crate::pb::etcdserverpb::InternalRaftRequest;
-use crate::pb::raftpb::ConfState;
-use crate::schema::{Bucket, LoggedChange, Roster};
-use crate::snap::{self, FileKind, Snap, SnapName};
-use crate::wal::{
+use crate::format::data_dir::DataDir;
+use crate::format::schema::{Bucket, LoggedChange, Roster};
+use crate::format::snap::{self, FileKind, Snap, SnapName};
+use crate::format::wal::{
     self, Access, BreakKind, Cursor, Entry, EntryKind, Listing, Located, Metadata, Position,
     RecordKind, SegmentName, SnapshotRecord, Wal,
 };
+use crate::inspect::logs::{LostEnd, is_truncated};
+use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::pb::raftpb::ConfState;
 
 /// The waits before the end of a running member's WAL is read again.
 const REREAD_PAUSES: [Duration; 3] =

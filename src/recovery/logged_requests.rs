@@ -9,10 +9,10 @@ use std::borrow::Cow;
 use super::attribution::Receivers;
 use super::timeline::Replay;
 use super::{Attribution, Error, RequestKind};
-use crate::analysis::{Scope, Selector};
+use crate::format::mvcc::range_order::prefix_end;
+use crate::format::mvcc::{End, KeyRange};
 use crate::inspect::logs::KeyFilter;
-use crate::mvcc::range_order::prefix_end;
-use crate::mvcc::{End, KeyRange};
+use crate::keys::analysis::{Scope, Selector};
 use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest};
 use crate::store::Op;
 

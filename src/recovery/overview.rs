@@ -9,14 +9,14 @@ use serde::Serialize;
 
 use super::database::read_opened_buckets;
 use super::{Buckets, Error, Input, Log, v2_keys};
-use crate::data_dir::{DataDir, Kind};
+use crate::format::data_dir::{DataDir, Kind};
+use crate::format::schema::{Bucket, Membership, Row};
+use crate::format::wal::{Listing, Payload};
 use crate::inspect::logs::expects_snap_files;
 use crate::inspect::restored::stored_members;
 use crate::inspect::snap::SnapListing;
 use crate::inspect::{self, Database, LostMeta, OpenError, StatusError};
-use crate::schema::{Bucket, Membership, Row};
 use crate::store::Replayed;
-use crate::wal::{Listing, Payload};
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]

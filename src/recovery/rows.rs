@@ -5,9 +5,9 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::Error;
-use crate::disk::{Image, Window};
+use crate::base::disk::{Image, Window};
+use crate::format::mvcc::{KeyValue, Revision, RowKey};
 use crate::inspect::verify::Zeros;
-use crate::mvcc::{KeyValue, Revision, RowKey};
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::store::Op;
 

@@ -9,13 +9,13 @@ use super::Error;
 use super::buckets::{AUTH, Buckets};
 use super::log::Log;
 use super::rows::{Row, SPILL, Source, Status, Table};
-use crate::bolt::{self, Bulk, Db};
-use crate::disk::{Handle, OnDisk, Open, Storage, Unsynced, Window};
-use crate::mvcc::{KeyValue, Revision};
-use crate::schema::Bucket;
+use crate::base::disk::{Handle, OnDisk, Open, Storage, Unsynced, Window};
+use crate::format::bolt::{self, Bulk, Db};
+use crate::format::mvcc::{KeyValue, Revision};
+use crate::format::schema::Bucket;
+use crate::format::wal::Entry;
 use crate::store::auth::AuthChange;
 use crate::store::{self, Replayer};
-use crate::wal::Entry;
 
 const PAGE_SIZE: u32 = 4096;
 const SPILL_BUFFER_BYTES: usize = 1 << 20;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::mvcc::Revision;
+use crate::format::mvcc::Revision;
 
 /// Stands for a missing upper bound. It exceeds every valid row, and adding two cannot overflow.
 pub(super) const UNBOUNDED: i64 = i64::MAX / 2;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Error;
 use super::log::Log;
-use crate::wal::Payload;
+use crate::format::wal::Payload;
 
 /// The directory of the v2 store that holds the keys of clients.
 const KEYS: &str = "/1/";
@@ -44,6 +44,6 @@ pub(crate) fn describe(command: &str, count: u64) -> String {
     format!(
         "No snapshot holds v2 keys, so {command} leaves out up to {}. Keep the old directory: \
          `ekutl snap` and `ek-dump-logs` print them from its .snap file and its WAL.",
-        crate::text::count(count, "v2 key")
+        crate::base::text::count(count, "v2 key")
     )
 }

@@ -10,11 +10,11 @@ use super::database::Distrust;
 use super::sources::Sources;
 use super::timeline::{Journal, KeyId, Origin, Outcome, Replay, ValueCache, solve, solve_strictly};
 use super::{Attribution, Error, Input, LoggedRequests, Unattributed};
-use crate::analysis::{Deletion, Deletions, PastValue, Selector, SourceError};
+use crate::format::wal;
 use crate::inspect::UnappliedError;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
+use crate::keys::analysis::{Deletion, Deletions, PastValue, Selector, SourceError};
 use crate::pb::mvccpb::KeyValue;
-use crate::wal;
 
 /// A put or a delete of one key.
 #[derive(Debug, Clone, Copy)]

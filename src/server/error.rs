@@ -7,7 +7,7 @@ use std::borrow::Cow;
 
 use super::cluster::members;
 use super::write::propose::{ProposalError, Unanswered};
-use crate::mvcc::OutOfRange;
+use crate::format::mvcc::OutOfRange;
 use crate::pb::status::Code;
 use crate::store::Refusal;
 use crate::store::auth::AuthError;

@@ -17,13 +17,13 @@ use std::time::Duration;
 
 use tokio::sync::{mpsc as channel, oneshot};
 
-use crate::disk::Storage;
+use crate::base::disk::Storage;
+use crate::format::schema::{Member, Version};
+use crate::format::wal::SnapshotRecord;
 use crate::pb::etcdserverpb::{AlarmMember, AlarmType, LeaseRevokeRequest, ResponseHeader};
 use crate::pb::write::Release;
-use crate::schema::{Member, Version};
 use crate::store::auth::Identity;
 use crate::store::{self, Commits, View};
-use crate::wal::SnapshotRecord;
 
 use super::auth::Auth;
 use super::cluster::features::Feature;

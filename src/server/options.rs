@@ -7,9 +7,10 @@ use std::time::Duration;
 use super::auth::AuthOptions;
 use super::cluster::features::{FEATURES, Feature};
 use super::cluster::members::Rules;
-use crate::calendar::unix_time;
+use crate::base::calendar::unix_time;
+use crate::format::{bolt, data_dir, wal};
 use crate::pb::write::Release;
-use crate::{bolt, data_dir, store, wal};
+use crate::store;
 
 /// The settings of a server. [`Options::new`] returns etcd's defaults.
 #[derive(Clone)]

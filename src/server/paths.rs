@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::disk::OnDisk;
-use crate::wal::{self, Wal};
+use crate::base::disk::OnDisk;
+use crate::format::wal::{self, Wal};
 
 #[derive(Debug, Clone)]
 pub(crate) struct Paths {
@@ -21,7 +21,7 @@ impl Paths {
 
 /// Returns whether a server writes a file of this name to its `snap` directory.
 pub(crate) fn is_snap_file(name: &str) -> bool {
-    use crate::snap::FileKind::{self, Broken, Db, DefragScratch, Snap, SnapDb};
+    use crate::format::snap::FileKind::{self, Broken, Db, DefragScratch, Snap, SnapDb};
     matches!(FileKind::of(name), Db | Snap(Some(_)) | SnapDb(Some(_)) | Broken | DefragScratch)
 }
 

@@ -10,8 +10,8 @@
 
 use super::auth::{Verdict, is_from_ekd};
 use super::{Alarms, Op, Refusal};
+use crate::format::schema::Version;
 use crate::pb::etcdserverpb::{AlarmType, InternalRaftRequest};
-use crate::schema::Version;
 
 /// The requests whose outcome during an alarm is unknown.
 #[derive(Debug, Default)]

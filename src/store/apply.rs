@@ -13,7 +13,8 @@ use std::ops::ControlFlow;
 use super::view::{View, WalkOutcome};
 use super::writer::{Txn, Writer};
 use super::{Error, load};
-use crate::mvcc::{End, KeyRange, KeyValue, OutOfRange};
+use crate::format::mvcc::{End, KeyRange, KeyValue, OutOfRange};
+use crate::format::schema::{Bucket, Row};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
@@ -24,7 +25,6 @@ use crate::pb::etcdserverpb::{
     LeaseRevokeRequest, PutRequest, PutResponse, RangeRequest, RangeResponse, RequestOp,
     ResponseHeader, ResponseOp, TxnRequest, TxnResponse,
 };
-use crate::schema::{Bucket, Row};
 
 /// The reason for which a request is rejected. The messages are etcd's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use super::Error;
 use super::committer::{Committer, Defrag, Job};
-use crate::disk::Storage;
+use crate::base::disk::Storage;
 
 enum Command {
     Job(Job),

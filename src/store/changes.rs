@@ -11,7 +11,7 @@ use std::ops::ControlFlow;
 
 use super::Error;
 use super::view::{RowsSnapshot, View};
-use crate::mvcc::{Revision, RowKey};
+use crate::format::mvcc::{Revision, RowKey};
 
 /// A put or a deletion of one key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

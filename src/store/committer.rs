@@ -20,10 +20,10 @@ use super::pace::Pace;
 use super::view::{RowsSnapshot, View, tombstone_key};
 use super::writer::OtherRows;
 use super::{Error, Shared};
-use crate::bolt::{Bulk, Db, Options, Snapshot, WriteTx};
-use crate::disk::{Handle, Lock, Open, Storage, parent_of, with_suffix};
-use crate::mvcc::{KeyValue, Revision};
-use crate::schema::{Bucket, keys};
+use crate::base::disk::{Handle, Lock, Open, Storage, parent_of, with_suffix};
+use crate::format::bolt::{Bulk, Db, Options, Snapshot, WriteTx};
+use crate::format::mvcc::{KeyValue, Revision};
+use crate::format::schema::{Bucket, keys};
 
 /// The changes that one commit writes to the database.
 #[derive(Debug)]
@@ -278,7 +278,7 @@ impl Committer {
         let db_path = self.db.path().to_owned();
         // Lock the copy before the rename, so that the database is never unlocked.
         if !defrag.file.try_lock(Lock::Database)? {
-            return Err(crate::disk::Error::Locked { file: defrag.path.clone() }.into());
+            return Err(crate::base::disk::Error::Locked { file: defrag.path.clone() }.into());
         }
         let mut new = Db::of_handle(defrag.file.named(&db_path), &self.options)?;
         if let Some(changed) = self.changed.take().filter(|changed| !changed.is_empty()) {

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use super::durations::Durations;
-use crate::calendar::unix_time;
+use crate::base::calendar::unix_time;
 
 /// Compaction metrics, which the commit thread updates.
 #[derive(Debug)]

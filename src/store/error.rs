@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
-use crate::bolt;
-use crate::disk;
-use crate::mvcc::{BadRowKey, OutOfRange, Revision};
+use crate::base::disk;
+use crate::format::bolt;
+use crate::format::mvcc::{BadRowKey, OutOfRange, Revision};
 
 /// An error from reading or writing the store.
 #[derive(Debug, thiserror::Error)]
@@ -25,7 +25,7 @@ pub enum Error {
     #[error("bucket key, row {}.{}: {reason}", row.main, row.sub)]
     Row { row: Revision, reason: String },
     #[error("{}: {source}", file.display())]
-    Schema { file: PathBuf, source: crate::schema::Undecodable },
+    Schema { file: PathBuf, source: crate::format::schema::Undecodable },
     /// The store accepts no more writes, usually because the commit thread has exited.
     #[error("database writes have stopped: {reason}")]
     Stopped { reason: String },

@@ -13,9 +13,9 @@ use super::rows::Rows;
 use super::view::{RowsSnapshot, View};
 use super::writer::Writer;
 use super::{Error, Shared};
-use crate::bolt::{Db, Options, Tx};
-use crate::mvcc::Revision;
-use crate::schema::{self, Bucket, Row};
+use crate::format::bolt::{Db, Options, Tx};
+use crate::format::mvcc::Revision;
+use crate::format::schema::{self, Bucket, Row};
 
 /// A loaded store, ready for writes.
 #[derive(Debug)]

@@ -61,7 +61,7 @@ mod view;
 mod wal_replay;
 mod writer;
 
-pub(crate) use crate::mvcc::{End, KeyRange};
+pub(crate) use crate::format::mvcc::{End, KeyRange};
 pub(crate) use alarm_doubts::AlarmDoubts;
 pub use apply::Applied;
 pub(crate) use apply::{Alarms, Comparing, Failure, Op, Ranges, Refusal, apply};

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
-use crate::disk::{Error, Handle, Image, Lock, Window};
+use crate::base::disk::{Error, Handle, Image, Lock, Window};
 
 const BLOCK: u64 = 4096;
 
@@ -179,7 +179,7 @@ impl Handle for Overlay {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::Memory;
+    use crate::base::disk::Memory;
 
     #[test]
     fn writes_are_visible_but_do_not_modify_the_file() {

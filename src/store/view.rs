@@ -19,9 +19,9 @@ use super::Error;
 use super::history::{History, Lookup, RowId};
 use super::index::{Entry, Index};
 use super::rows::Rows;
-use crate::bolt::{self, Snapshot};
-use crate::mvcc::{Bounds, End, HashKv, KeyRange, KeyValue, OutOfRange, Revision, RowKey};
-use crate::schema;
+use crate::format::bolt::{self, Snapshot};
+use crate::format::mvcc::{Bounds, End, HashKv, KeyRange, KeyValue, OutOfRange, Revision, RowKey};
+use crate::format::schema;
 
 /// The first `length` rows of an append-only list. Later appends do not affect it.
 #[derive(Debug, Clone)]

@@ -32,13 +32,13 @@ use self::uncommitted::{ReplayEnd, UncommittedWrites};
 use super::load::{self, Loaded};
 use super::view::View;
 use super::{Error, KeyRange, Overlay, Replayer};
-use crate::bolt::{Db, Options};
-use crate::data_dir::{self, DataDir};
-use crate::disk::{self, Corrupt, Handle, Image, Lockable, Mapped, Positioned, Window};
+use crate::base::disk::{self, Corrupt, Handle, Image, Lockable, Mapped, Positioned, Window};
+use crate::format::bolt::{Db, Options};
+use crate::format::data_dir::{self, DataDir};
+use crate::format::schema::{self, Bucket, LoggedChange, Roster, Row};
+use crate::format::snap::{self, Snap, SnapName};
+use crate::format::wal::{self, Access, EntryKind, Listing, SnapshotRecord, Start, Wal};
 use crate::pb::raftpb::ConfState;
-use crate::schema::{self, Bucket, LoggedChange, Roster, Row};
-use crate::snap::{self, Snap, SnapName};
-use crate::wal::{self, Access, EntryKind, Listing, SnapshotRecord, Start, Wal};
 
 /// Why a directory could not be replayed.
 #[derive(Debug, thiserror::Error)]

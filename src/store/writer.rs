@@ -21,9 +21,9 @@ use super::published::PublishedRows;
 use super::rows::{Row, Rows};
 use super::view::{RowsSnapshot, View};
 use super::{Error, Shared};
-use crate::mvcc::{End, KeyRange, KeyValue, OutOfRange, Revision};
+use crate::format::mvcc::{End, KeyRange, KeyValue, OutOfRange, Revision};
+use crate::format::schema::{Bucket, keys};
 use crate::pb::leasepb;
-use crate::schema::{Bucket, keys};
 
 /// The total size of pending values that triggers a commit. It bounds memory use for large values.
 pub(crate) const BATCH_BYTES: usize = 32 << 20;

@@ -1,11 +1,11 @@
 //! Entry points for the fuzzers and for `cargo test`. Each must accept any bytes without panicking.
 
-use crate::bolt::{Metas, Reader, check};
-use crate::disk::Memory;
+use crate::base::disk::Memory;
+use crate::format::bolt::{Metas, Reader, check};
+use crate::format::schema;
+use crate::format::snap::{self, Snap};
+use crate::format::wal::{self, Cursor, Segment, SegmentName, Start, Wal};
 use crate::pb::write::varint;
-use crate::schema;
-use crate::snap::{self, Snap};
-use crate::wal::{self, Cursor, Segment, SegmentName, Start, Wal};
 
 fn memory(bytes: &[u8]) -> Memory {
     Memory { name: "input".into(), content: bytes.to_vec() }
@@ -108,15 +108,15 @@ pub fn txn(bytes: &[u8]) {
 
 /// Runs the Kubernetes decoder.
 pub fn kubernetes(bytes: &[u8]) {
-    crate::kubernetes::fuzz(bytes);
+    crate::keys::kubernetes::fuzz(bytes);
 }
 
 /// Runs the export file reader.
 pub fn export(bytes: &[u8]) {
-    crate::key_file::export::fuzz(bytes);
+    crate::keys::key_file::export::fuzz(bytes);
 }
 
 /// Runs the reader of server logs.
 pub fn server_log(bytes: &[u8]) {
-    crate::server_log::fuzz(bytes);
+    crate::deployment::server_log::fuzz(bytes);
 }

@@ -6,9 +6,9 @@
 pub mod fuzzing;
 
 pub mod bolt {
-    pub use crate::bolt::bulk::Bulk;
-    pub use crate::bolt::db::{Db, Options, Snapshot, WriteError, WriteTx};
-    pub use crate::bolt::*;
+    pub use crate::format::bolt::bulk::Bulk;
+    pub use crate::format::bolt::db::{Db, Options, Snapshot, WriteError, WriteTx};
+    pub use crate::format::bolt::*;
 }
 
 pub mod cmd {
@@ -16,21 +16,21 @@ pub mod cmd {
 }
 
 pub mod disk {
-    pub use crate::disk::image::Memory;
-    pub use crate::disk::mapped::Mapped;
-    pub use crate::disk::memory::InMemory;
-    pub use crate::disk::positioned::Positioned;
-    pub use crate::disk::simulator::Simulator;
-    pub use crate::disk::unsynced::Unsynced;
-    pub use crate::disk::*;
+    pub use crate::base::disk::image::Memory;
+    pub use crate::base::disk::mapped::Mapped;
+    pub use crate::base::disk::memory::InMemory;
+    pub use crate::base::disk::positioned::Positioned;
+    pub use crate::base::disk::simulator::Simulator;
+    pub use crate::base::disk::unsynced::Unsynced;
+    pub use crate::base::disk::*;
 
     pub mod simulator {
-        pub use crate::disk::simulator::{Fault, Random, Simulator, each_seed};
+        pub use crate::base::disk::simulator::{Fault, Random, Simulator, each_seed};
     }
 }
 
 pub mod framing {
-    pub use crate::framing::Frames;
+    pub use crate::pb::framing::Frames;
 }
 
 pub mod inspect {
@@ -44,10 +44,10 @@ pub mod inspect {
 }
 
 pub mod mvcc {
-    pub use crate::mvcc::hash::HashKv;
-    pub use crate::mvcc::index::KeyIndex;
-    pub use crate::mvcc::key_range::{End, KeyRange};
-    pub use crate::mvcc::*;
+    pub use crate::format::mvcc::hash::HashKv;
+    pub use crate::format::mvcc::index::KeyIndex;
+    pub use crate::format::mvcc::key_range::{End, KeyRange};
+    pub use crate::format::mvcc::*;
 }
 
 pub mod pb {
@@ -104,15 +104,15 @@ pub mod server {
 }
 
 pub mod snap {
-    pub use crate::snap::v2::{Membership, generate, update_membership};
-    pub use crate::snap::write::{
+    pub use crate::format::snap::v2::{Membership, generate, update_membership};
+    pub use crate::format::snap::write::{
         choose, encode, purge, release_databases, remove_leftovers, save,
     };
-    pub use crate::snap::*;
+    pub use crate::format::snap::*;
 }
 
 pub mod store {
-    pub use crate::mvcc::key_range::{End, KeyRange};
+    pub use crate::format::mvcc::key_range::{End, KeyRange};
     pub use crate::store::{
         Applied, Background, Change, Defrag, Error, Job, Loaded, Pace, RangeItem, ReplayError,
         ReplayOptions, View, WalkOutcome, Writer, each_row, load, replay,
@@ -120,9 +120,9 @@ pub mod store {
 }
 
 pub mod wal {
-    pub use crate::wal::encode::EncodeError;
-    pub use crate::wal::open::{Opened, open};
-    pub use crate::wal::prepare::Preallocation;
-    pub use crate::wal::writer::{Options, WriteError, Writer, create};
-    pub use crate::wal::*;
+    pub use crate::format::wal::encode::EncodeError;
+    pub use crate::format::wal::open::{Opened, open};
+    pub use crate::format::wal::prepare::Preallocation;
+    pub use crate::format::wal::writer::{Options, WriteError, Writer, create};
+    pub use crate::format::wal::*;
 }

@@ -1,11 +1,11 @@
 // This program generates the field table that etcdkit uses to decode Kubernetes objects:
 //
-//	go run -C tools/kubernetes . OPENSHIFT_API_DIR > src/kubernetes/fields.txt
+//	go run -C tools/kubernetes . OPENSHIFT_API_DIR > src/keys/kubernetes/fields.txt
 //
 // It downloads the API modules of each release and parses their struct definitions. The .proto
 // files are not enough, because they record neither pointers nor JSON tags.
 // OpenShift does not tag its API module, so the argument is a checkout of it at openshiftCommit.
-// src/kubernetes/schema.rs describes the output.
+// src/keys/kubernetes/schema.rs describes the output.
 package main
 
 import (

@@ -9,7 +9,7 @@ use crate::backup::Error;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Hash, Header, State};
 use crate::backup::restore::with_replay;
-use crate::bolt::Tx;
+use crate::format::bolt::Tx;
 use crate::inspect::{self, Between, Database, GetRequest, Keys, Order, SortBy};
 
 /// How many files [`Recorder::contradicts_last_rows`] searches for rows.

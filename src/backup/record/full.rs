@@ -16,7 +16,7 @@ use super::status::Status;
 use crate::backup::format::{Hash, Header, Incident, Mark, Origin, State, kind};
 use crate::backup::format::{new_chain_name, reason};
 use crate::backup::{Error, IncidentSummary};
-use crate::disk;
+use crate::base::disk;
 use crate::inspect::{Database, current_revision, oldest_revision};
 
 /// The delay before an upload is repeated grows by a second each time, up to this.

@@ -9,7 +9,7 @@ use prost::encoding::{decode_varint, encode_varint};
 use crate::backup::chain::ChangeFile;
 use crate::backup::format::{Header, Mark, Period, State, kind};
 use crate::backup::{BackupTime, Error, Keyring};
-use crate::mvcc::KeyValue;
+use crate::format::mvcc::KeyValue;
 
 /// After a longer time between two probes, arrival times are not trusted.
 const MAX_PROBE_GAP: Duration = Duration::from_secs(3);

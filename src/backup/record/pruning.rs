@@ -10,7 +10,7 @@ use super::settings::Settings;
 use super::status::Failure;
 use crate::backup::prune::remove_unfinished;
 use crate::backup::{Backup, Error, Retention};
-use crate::diagnostic::Diagnostic;
+use crate::base::diagnostic::Diagnostic;
 
 /// The delay after a temporary failure doubles from the first of these to the second. A prune can
 /// read every chain that it counts.

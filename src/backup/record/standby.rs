@@ -12,7 +12,7 @@ use crate::backup::chain::Chain;
 use crate::backup::format::{DISPLACED, Header, Mark, kind};
 use crate::backup::monitor::MAX_READER_SKEW;
 use crate::backup::{BackupTime, Error};
-use crate::diagnostic::Diagnostic;
+use crate::base::diagnostic::Diagnostic;
 
 /// The number of heads that must confirm an old revision. Three can predate our own read: one
 /// that was stored, one that was being uploaded, and one that was being filled.

@@ -10,7 +10,7 @@ use super::settings::Settings;
 use crate::backup::format::Header;
 use crate::backup::incident::kind;
 use crate::backup::{BackupTime, Error, IncidentSummary};
-use crate::diagnostic::Diagnostic;
+use crate::base::diagnostic::Diagnostic;
 
 /// The backup may be this far behind, plus three intervals, before the recorder is unhealthy.
 const LAG_ALLOWANCE: Duration = Duration::from_secs(15);

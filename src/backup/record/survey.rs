@@ -20,7 +20,7 @@ use crate::backup::chain::Chain;
 use crate::backup::format::{Header, reason};
 use crate::backup::monitor::{MAX_READER_SKEW, displacement};
 use crate::backup::{Backup, BackupTime, Error};
-use crate::diagnostic::Diagnostic;
+use crate::base::diagnostic::Diagnostic;
 
 /// A compaction can overtake a writer of the same cluster, but not this many times in a row.
 const MAX_OVERTAKEN_SURVEYS: u32 = 10;

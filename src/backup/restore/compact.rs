@@ -8,10 +8,10 @@ use foldhash::fast::RandomState;
 
 use super::database::each_entry;
 use crate::backup::Error;
-use crate::bolt::{self, Bulk, Reader};
-use crate::disk::Handle;
-use crate::mvcc::{KeyValue, Revision};
-use crate::schema::{Bucket, keys};
+use crate::base::disk::Handle;
+use crate::format::bolt::{self, Bulk, Reader};
+use crate::format::mvcc::{KeyValue, Revision};
+use crate::format::schema::{Bucket, keys};
 
 /// The bytes that a row needs besides its value: its key, and its element in the page.
 const ROW_OVERHEAD: u64 = Revision::LENGTH as u64 + 16;

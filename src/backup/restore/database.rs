@@ -15,14 +15,14 @@ use crate::backup::error::finding;
 use crate::backup::format::{Hash, changes_name};
 use crate::backup::select::Point;
 use crate::backup::{Error, OnProgress};
-use crate::bolt::{self, Bulk, Reader, Tx};
-use crate::disk::{self, Handle, OnDisk, Open, Storage, Unsynced, parent_of};
-use crate::input::{History, Scratch};
+use crate::base::disk::{self, Handle, OnDisk, Open, Storage, Unsynced, parent_of};
+use crate::format::bolt::{self, Bulk, Reader, Tx};
+use crate::format::input::{History, Scratch};
+use crate::format::mvcc::{KeyValue, Revision};
+use crate::format::schema::Bucket;
 use crate::inspect::oldest_revision;
-use crate::mvcc::{KeyValue, Revision};
 use crate::pb::etcdserverpb::{AlarmMember, AlarmType};
 use crate::pb::leasepb::Lease;
-use crate::schema::Bucket;
 
 /// What a replay found on its way.
 #[derive(Default)]

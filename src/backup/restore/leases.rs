@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use crate::backup::format::Header;
-use crate::mvcc::KeyValue;
+use crate::format::mvcc::KeyValue;
 use crate::pb::leasepb::Lease;
 
 /// The TTL in seconds of a lease that ended before it could be looked up.

@@ -8,11 +8,11 @@ use super::database::{self, Request};
 use super::leases::FALLBACK_TTL;
 use crate::backup::format::reason;
 use crate::backup::{Backup, BackupTime, Error, Keyring, OnProgress, Target};
-use crate::bolt::{Reader, trailer};
-use crate::diagnostic::Diagnostic;
-use crate::disk::{AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
-use crate::input::{History, Scratch};
-use crate::text::size::humanize;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::disk::{AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
+use crate::base::text::size::humanize;
+use crate::format::bolt::{Reader, trailer};
+use crate::format::input::{History, Scratch};
 
 /// The longest lease that etcd grants, in seconds.
 const MAX_TTL: u64 = 9_000_000_000;

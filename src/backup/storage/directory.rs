@@ -11,8 +11,8 @@ use rustix::fs::{Mode, OFlags};
 
 use super::store::{Download, Store};
 use crate::backup::Error;
-use crate::diagnostic::Diagnostic;
-use crate::disk::{self, AtomicFile, Owner, parent_of};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::disk::{self, AtomicFile, Owner, parent_of};
 
 pub(super) struct Directory(pub(super) PathBuf);
 

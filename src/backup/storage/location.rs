@@ -10,7 +10,7 @@ use super::directory::Directory;
 use super::s3::open as open_s3;
 use super::store::{Download, Store};
 use crate::backup::Error;
-use crate::diagnostic::Diagnostic;
+use crate::base::diagnostic::Diagnostic;
 
 /// The environment variables that are set and not empty. They include credentials.
 pub(crate) type Environment = BTreeMap<String, String>;

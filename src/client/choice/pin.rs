@@ -12,9 +12,9 @@ use tokio::time::Instant;
 
 use super::poll::{Pace, Purpose, vet};
 use super::ranking::{Candidate, Standing, majority};
+use crate::base::diagnostic::Diagnostic;
 use crate::client::state::core::{Core, Options};
 use crate::client::{Client, Error};
-use crate::diagnostic::Diagnostic;
 
 /// How long calls use an endpoint that the vote did not confirm only if the others fail.
 const DEMOTION: Duration = Duration::from_secs(3600);

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use futures_util::future::{self, Either, join_all, select_ok};
 
+use crate::base::diagnostic::Diagnostic;
+use crate::base::excerpt::Url;
 use crate::client::choice::{Candidate, Standing, majority};
 use crate::client::transport::endpoint::Endpoint;
 use crate::client::{Cause, Client, Error};
-use crate::diagnostic::Diagnostic;
-use crate::excerpt::Url;
 use crate::pb::etcdserverpb::{
     Member, MemberListRequest, MemberListResponse, ResponseHeader, StatusResponse,
 };

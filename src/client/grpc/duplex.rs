@@ -8,8 +8,8 @@ use tonic::Streaming;
 use super::error::AttemptError;
 use super::method::{DuplexRpc, StubFuture};
 use super::stub::Stub;
+use crate::base::excerpt::Url;
 use crate::client::error::{Error, Outcome};
-use crate::excerpt::Url;
 
 /// A stream that is waiting for a token or a connection.
 pub(crate) type Opening<R> = BoxFuture<'static, Result<Duplex<R>, Error>>;

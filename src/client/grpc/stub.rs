@@ -11,10 +11,10 @@ use tonic::metadata::MetadataMap;
 
 use super::error::AttemptError;
 use super::h2_transport::H2Transport;
+use crate::base::release::API_VERSION;
 use crate::client::state::login::Token;
 use crate::client::transport::channel::Channel;
 use crate::client::transport::conn::Conn;
-use crate::release::API_VERSION;
 
 const AGENT: &str = concat!("etcdkit/", env!("CARGO_PKG_VERSION"));
 /// The largest `grpc-timeout` that is sent. tonic panics on values that it cannot encode.

@@ -9,8 +9,8 @@ use tracing::Level;
 use super::error::AttemptError;
 use super::method::{Method, Shape};
 use super::stub::Stub;
+use crate::base::excerpt::Url;
 use crate::client::error::Failure;
-use crate::excerpt::Url;
 
 pub(crate) const DEADLINE_PASSED: &str = "the deadline has passed";
 

@@ -10,7 +10,7 @@
 use bytes::Bytes;
 
 use super::keys::{next_key, prefix_end};
-use crate::mvcc::KeyRange;
+use crate::format::mvcc::KeyRange;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 /// Plans the requests for one range. No request reaches outside that range.

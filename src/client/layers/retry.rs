@@ -10,6 +10,7 @@ use tower::{Service, ServiceExt};
 
 use super::call::{Call, FailedAttempt, LayerError, Request, TokenChoice};
 use super::retry_policy::{self, CallFacts, Decision};
+use crate::base::excerpt::Url;
 use crate::client::config::{Config, Retried};
 use crate::client::error::{Cause, Code, Error, Outcome, Status};
 use crate::client::grpc::error::AttemptError;
@@ -18,7 +19,6 @@ use crate::client::grpc::trace::{DEADLINE_PASSED, log_unreachable, not_retrying}
 use crate::client::rpc::rpc_errors;
 use crate::client::state::login::MAX_LOGIN_ATTEMPTS;
 use crate::client::transport::conn::Broken;
-use crate::excerpt::Url;
 
 /// A write is retried only if this much time remains between the end of the backoff delay and the
 /// deadline. With less time, the retry would probably time out and leave the outcome unknown. If

@@ -17,6 +17,7 @@ use tower::{Service, ServiceExt};
 use super::call::Routed;
 use super::invoke::{AnyReply, AttemptFuture};
 use super::member_check::probe;
+use crate::base::release::Version;
 use crate::client::Client;
 use crate::client::error::{Code, Status};
 use crate::client::grpc::error::AttemptError;
@@ -26,7 +27,6 @@ use crate::client::state::core::{Core, Options};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
 use crate::pb::etcdserverpb::{DowngradeRequest, StatusRequest};
-use crate::release::Version;
 
 const PAGE_TIMEOUT: Duration = Duration::from_secs(2);
 /// A new cluster decides its version within 4 s after all members have started.

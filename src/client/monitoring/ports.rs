@@ -6,12 +6,12 @@ use http::{Method, Response, Version};
 use tokio::time::{Instant, timeout_at};
 
 use super::metrics::exchange;
+use crate::base::container::Service;
+use crate::base::tls::{Greeting, observe_handshake};
 use crate::client::Client;
 use crate::client::error::Cause;
 use crate::client::transport::dial::{dial_http1, socket};
 use crate::client::transport::endpoint::Endpoint;
-use crate::container::Service;
-use crate::tls::{Greeting, observe_handshake};
 
 /// Firewalls often drop connections to peer ports, and that must not delay a report for long.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);

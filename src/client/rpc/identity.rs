@@ -2,12 +2,12 @@
 
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 
+use crate::base::tls::{common_name, read_certificates};
 use crate::client::layers::call::TokenChoice;
 use crate::client::state::login::Token;
 use crate::client::{Client, Error, Identity};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AuthUserListRequest, AuthenticateRequest};
-use crate::tls::{common_name, read_certificates};
 
 impl Client {
     /// Returns the user that the credentials name. A simple token names none.

@@ -6,6 +6,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::rpc_errors;
+use crate::base::release::Version;
+use crate::base::tls::Chain;
 use crate::client::config::Config;
 use crate::client::error::{Error, Outcome};
 use crate::client::grpc::method::UnaryRpc;
@@ -15,8 +17,6 @@ use crate::client::state::login::{LoggedIn, Token};
 use crate::client::transport::dial::Peer;
 use crate::pb::etcdserverpb::*;
 use crate::pb::{v3electionpb, v3lockpb};
-use crate::release::Version;
-use crate::tls::Chain;
 
 /// The oldest release that [`Client::reject_old_cluster`] accepts.
 const OLDEST: (i64, i64) = (3, 6);

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use super::compress::{Compression, Encoder};
 use super::verify::Verifier;
+use crate::base::disk::{AtomicFile, parent_of, sync_all};
 use crate::client::{Client, Error};
-use crate::disk::{AtomicFile, parent_of, sync_all};
-use crate::input::encryption::Recipients;
+use crate::format::input::encryption::Recipients;
 
 /// A progress report from [`Client::save_snapshot`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

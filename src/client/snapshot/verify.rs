@@ -1,8 +1,8 @@
 //! Checks the SHA-256 that a server appends to a snapshot.
 
 use super::save::SaveError;
-use crate::bolt::trailer;
-use crate::sha256::Sha256;
+use crate::base::sha256::Sha256;
+use crate::format::bolt::trailer;
 
 /// Hashes all but the last 32 bytes of a stream.
 #[derive(Default)]

@@ -9,6 +9,7 @@ use http::HeaderValue;
 use tokio::time::Instant;
 
 use super::core::{Core, Options};
+use crate::base::excerpt::Url;
 use crate::client::Client;
 use crate::client::choice::revision_read;
 use crate::client::config::Identity;
@@ -17,7 +18,6 @@ use crate::client::layers::auth::TokenSource;
 use crate::client::layers::call::TokenChoice;
 use crate::client::rpc::rpc_errors;
 use crate::client::transport::channel::Channel;
-use crate::excerpt::Url;
 use crate::pb::etcdserverpb::{AuthenticateRequest, AuthenticateResponse, RangeRequest};
 use crate::pb::redact::debug_only;
 

@@ -26,12 +26,12 @@ use super::dial::{Peer, answers_to_tls, dial};
 use super::endpoint::Endpoint;
 use super::proxy::Proxy;
 use super::tls::Trust;
+use crate::base::container::{Route, Routes};
+use crate::base::excerpt::Url;
+use crate::base::tls::Chain;
 use crate::client::config::Identity;
 use crate::client::error::{Cause, Failure};
 use crate::client::state::tasks::Tasks;
-use crate::container::{Route, Routes};
-use crate::excerpt::Url;
-use crate::tls::Chain;
 
 /// The base of the redial backoff. grpc-go waits 1 s to 120 s, which is too long for a client that
 /// has only a few endpoints.

@@ -8,13 +8,13 @@ use tokio::time::timeout;
 use super::blocking::run_on_thread;
 use super::channel::{Channel, Dialing};
 use super::conn::Conn;
+use crate::base::container::{Guess, Identity};
 use crate::client::choice::{ask_view, is_final};
 use crate::client::config::Identity as Credentials;
 use crate::client::error::Cause;
 use crate::client::grpc::method::UnaryRpc;
 use crate::client::grpc::stub::Stub;
 use crate::client::state::login::Token;
-use crate::container::{Guess, Identity};
 use crate::pb::etcdserverpb::{AuthenticateRequest, MemberListRequest};
 
 const MAX_REPLY_BYTES: usize = 1 << 20;

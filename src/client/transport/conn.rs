@@ -620,7 +620,7 @@ mod tests {
     #[tokio::test]
     async fn failed_write_reports_the_unread_tls_alert() {
         let own = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
-        let provider = crate::tls::provider();
+        let provider = crate::base::tls::provider();
         let mut roots = RootCertStore::empty();
         roots.add(own.cert.der().clone()).unwrap();
         let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider.clone());

@@ -23,8 +23,8 @@ use super::blocking::run_on_thread;
 use super::channel::Dialing;
 use super::endpoint::{Endpoint, Target};
 use super::tls::{self, io_text};
+use crate::base::container::{Address, Guess, Route};
 use crate::client::error::Cause;
-use crate::container::{Address, Guess, Route};
 
 /// How long to wait for one of a host's addresses before also dialing the next.
 const NEXT_ADDRESS_DELAY: Duration = Duration::from_millis(300);

@@ -5,8 +5,10 @@ use std::path::PathBuf;
 
 use http::uri::{Authority, Scheme, Uri};
 
-use crate::excerpt::Url;
-use crate::text::host::{address_in_url, is_loopback, is_wildcard, split_host_port_leniently};
+use crate::base::excerpt::Url;
+use crate::base::text::host::{
+    address_in_url, is_loopback, is_wildcard, split_host_port_leniently,
+};
 
 /// Starts the placeholder of [`remove_logins`], which ends with a position in the list.
 const HIDDEN: &str = "[hidden item";

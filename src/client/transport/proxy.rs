@@ -11,8 +11,8 @@ use hyper_util::client::proxy::matcher::Matcher;
 use hyper_util::rt::TokioIo;
 use tokio::net::TcpStream;
 
+use crate::base::text::host::is_loopback;
 use crate::client::error::Cause;
-use crate::text::host::is_loopback;
 
 /// HTTP proxy settings for [`ClientBuilder::proxy`](crate::client::ClientBuilder::proxy).
 ///

@@ -13,12 +13,12 @@ use tokio_rustls::rustls::{
     self, AlertDescription, CertificateError, ClientConfig, InvalidMessage, SignatureScheme,
 };
 
-use crate::calendar::utc_minute;
+use crate::base::calendar::utc_minute;
+pub(crate) use crate::base::tls::io_text;
+use crate::base::tls::{self, PemFile, Roots, ServerVerifier};
 use crate::client::config::Tls;
 use crate::client::error::{Cause, ConfigError};
 use crate::pb::redact::debug_only;
-pub(crate) use crate::tls::io_text;
-use crate::tls::{self, PemFile, Roots, ServerVerifier};
 
 /// One client's TLS configuration, cached while its files are unchanged.
 pub(crate) struct Trust {

@@ -4,10 +4,10 @@ use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
-use crate::analysis::{Grouping, Query};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::selection::SelectorArgs;
-use crate::diagnostic::Diagnostic;
-use crate::kubernetes::{Decoder, Keyring};
+use crate::keys::analysis::{Grouping, Query};
+use crate::keys::kubernetes::{Decoder, Keyring};
 
 const PREFIX_ONLY: &str = "--depth and --delimiter apply only to --by prefix";
 

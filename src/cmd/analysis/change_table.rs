@@ -5,9 +5,9 @@ use std::io::{self, Write};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::escape;
-use crate::analysis::decode_under;
 use crate::cmd::output::{Color, fit, humanize, single_line};
-use crate::kubernetes::{Decoder, Keyring, Root};
+use crate::keys::analysis::decode_under;
+use crate::keys::kubernetes::{Decoder, Keyring, Root};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 /// A longer key is printed in full, but does not widen the column.

@@ -6,10 +6,10 @@ use std::io::{self, Write};
 use bytes::Bytes;
 
 use super::{KubernetesPrinter, count, escape};
-use crate::analysis::Selector;
 use crate::cmd::output::{Format, OutputOptions, Show, ShowError, json, kv, warn, write_note};
 use crate::inspect::GetRequest;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
+use crate::keys::analysis::Selector;
 use crate::pb::mvccpb::KeyValue;
 
 pub(crate) fn warn_compacted<R>(found: &DeletedKeys<R>, compacted: i64) {

@@ -6,18 +6,18 @@ use std::io::{self, IsTerminal, Write};
 use serde_json::{Value, json};
 
 use super::{ChecksumArgs, KubernetesArgs, KubernetesPrinter, SummaryFormat, escape};
-use crate::analysis::json::member;
-use crate::analysis::{
-    DiffTotals, Fetch, NO_PROGRESS, OnProgress, Selector, Source, SourceError, Stream, Unmatched,
-    differences,
-};
 use crate::cmd::Exit;
 use crate::cmd::output::diff::{color_of, write_marked};
 use crate::cmd::output::{Color, Format, warn, write_note, write_stderr_line, yaml};
 use crate::cmd::selection::SelectorArgs;
 use crate::inspect::analysis::Divergence;
-use crate::key_file::seed::Verify;
-use crate::kubernetes::Root;
+use crate::keys::analysis::json::member;
+use crate::keys::analysis::{
+    DiffTotals, Fetch, NO_PROGRESS, OnProgress, Selector, Source, SourceError, Stream, Unmatched,
+    differences,
+};
+use crate::keys::key_file::seed::Verify;
+use crate::keys::kubernetes::Root;
 use crate::pb::mvccpb::KeyValue;
 
 /// How many of the differences that `--removed` ignores it names.

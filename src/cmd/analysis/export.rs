@@ -11,17 +11,17 @@ use super::tally::Tally;
 use super::{
     OutFile, SummaryFormat, check_revision, count, escape, load_decoder, note, reject_age_name,
 };
-use crate::analysis::{
-    Choice, Deletions, Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError, undelete,
-};
+use crate::base::diagnostic::Diagnostic;
 use crate::client::snapshot::Compression;
 use crate::cmd::output::{warn, write_hint};
 use crate::cmd::selection::{Keys, Positional, SelectionError, SelectorArgs};
 use crate::cmd::{Error, Mode, Progress};
-use crate::diagnostic::Diagnostic;
-use crate::key_file::export::{ExportSummary, Extent, LeaseTtls, SIGNATURE, Writer};
-use crate::key_file::seed::MapWriter;
-use crate::kubernetes::Decoder;
+use crate::keys::analysis::{
+    Choice, Deletions, Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError, undelete,
+};
+use crate::keys::key_file::export::{ExportSummary, Extent, LeaseTtls, SIGNATURE, Writer};
+use crate::keys::key_file::seed::MapWriter;
+use crate::keys::kubernetes::Decoder;
 use crate::pb::mvccpb::KeyValue;
 
 /// How many missing keys are looked up in the history for a hint.

@@ -7,11 +7,13 @@ use bytes::Bytes;
 
 use super::KubernetesPrinter;
 use super::deleted::{DeletedView, has_exact_keys, warn_compacted};
-use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source, SourceError, Stream, sort_and_limit};
 use crate::cmd::output::{OutputOptions, RangeWriter, ShowError, write_count, write_note};
 use crate::cmd::selection::Coverage;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys, arrange};
 use crate::inspect::{GetRequest, Order, SortBy};
+use crate::keys::analysis::{
+    Fetch, NO_PROGRESS, Selector, Source, SourceError, Stream, sort_and_limit,
+};
 use crate::pb::etcdserverpb::ResponseHeader;
 use crate::pb::mvccpb::KeyValue;
 

@@ -6,10 +6,10 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
 use super::escape;
+use crate::base::text::shell::quote_path;
 use crate::cmd::output::{write_hint, write_note};
 use crate::cmd::selection::RangeArgs;
 use crate::cmd::{Error, Output};
-use crate::text::shell::quote_path;
 
 /// Adds a hint to the error for a missing key, if the flags ask for a range.
 pub(crate) fn missing_key(error: Error, range: &RangeArgs) -> Error {

@@ -11,15 +11,15 @@ use serde_json::{Value, json};
 
 use super::tally::Tally;
 use super::{KubernetesArgs, SummaryFormat, check_revision, count, escape, load_decoder};
-use crate::analysis::json::member;
-use crate::analysis::{
-    Fetch, Found, Limit, MatchOptions, Matcher, Selector, Source, SourceError, map_pairs,
-};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::{Color, color, escape_controls, warn, write_note};
 use crate::cmd::selection::{Coverage, SelectorArgs};
 use crate::cmd::{Exit, Mode, Progress};
-use crate::diagnostic::Diagnostic;
-use crate::kubernetes::{DecodeError, Decoder};
+use crate::keys::analysis::json::member;
+use crate::keys::analysis::{
+    Fetch, Found, Limit, MatchOptions, Matcher, Selector, Source, SourceError, map_pairs,
+};
+use crate::keys::kubernetes::{DecodeError, Decoder};
 use crate::pb::mvccpb::KeyValue;
 
 pub(crate) const GREP_HELP: &str = "Prints KEY:LINE for each matching line of a value, or KEY if only the key matches. A Kubernetes \

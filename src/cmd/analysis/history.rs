@@ -7,14 +7,14 @@ use super::who::{write_unproven_json, write_unproven_text};
 use super::{
     ChangeTable, FindWho, KubernetesArgs, KubernetesPrinter, escape, get_hints, load_decoder,
 };
-use crate::analysis::{KeyHistory, Recent, Scope, Selector, SourceError};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::{
     Color, Format, OutputOptions, Show, ShowError, diff, json, kv, warn, write_hint, write_note,
     write_stderr_line,
 };
 use crate::cmd::selection::{Positional, SelectorArgs};
-use crate::diagnostic::Diagnostic;
-use crate::kubernetes::{Decoder, Root};
+use crate::keys::analysis::{KeyHistory, Recent, Scope, Selector, SourceError};
+use crate::keys::kubernetes::{Decoder, Root};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 #[derive(Debug, clap::Args)]

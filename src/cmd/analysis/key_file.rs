@@ -1,7 +1,7 @@
 //! The flag and the hints of the commands that read a key file.
 
-use crate::key_file::export::ReadError;
-use crate::key_file::seed::{KeyFile, Verify};
+use crate::keys::key_file::export::ReadError;
+use crate::keys::key_file::seed::{KeyFile, Verify};
 
 // A doc comment here would replace the description of each command that flattens these flags.
 #[derive(Debug, Clone, Copy, Default, clap::Args)]

@@ -11,11 +11,11 @@ use serde_json::Value;
 
 use super::escape;
 use super::shorten::{describe_binary, shorten_text};
-use crate::analysis::json::member;
-use crate::analysis::{decode_under, map_pairs};
 use crate::cmd::output::{Format, diff, escape_controls, warn, yaml};
 use crate::cmd::parser;
-use crate::kubernetes::{
+use crate::keys::analysis::json::member;
+use crate::keys::analysis::{decode_under, map_pairs};
+use crate::keys::kubernetes::{
     ConfigError, DecodeError, Decoder, Keyring, Root, hide_managed_fields, mask_secret,
 };
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};

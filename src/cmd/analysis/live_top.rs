@@ -6,13 +6,13 @@ use serde_json::{Value, json};
 
 use super::tables::{self, Cell, Table};
 use super::{SummaryFormat, count};
-use crate::analysis::json::member;
-use crate::analysis::{
-    Group, LargeKey, LeaseSpace, Query, Source, SourceError, UsageSummary, live_usage,
-};
 use crate::cmd::output::humanize;
 use crate::cmd::selection::warn_empty;
 use crate::cmd::{Mode, Progress};
+use crate::keys::analysis::json::member;
+use crate::keys::analysis::{
+    Group, LargeKey, LeaseSpace, Query, Source, SourceError, UsageSummary, live_usage,
+};
 use crate::pb::etcdserverpb::StatusResponse;
 
 pub(crate) struct LiveTop {

@@ -23,7 +23,7 @@ mod tally;
 mod tree;
 mod who;
 
-pub(crate) use crate::text::count;
+pub(crate) use crate::base::text::count;
 pub(crate) use args::{QueryArgs, check_revision, load_decoder, parse_delimiter};
 pub(crate) use browse::BrowseFlags;
 pub(crate) use change_table::ChangeTable;

@@ -3,9 +3,9 @@
 use std::io::{self, Write};
 
 use super::escape;
-use crate::analysis::{Churn, Group, LargeKey, Usage, Writes};
 use crate::cmd::output::{humanize, table};
 use crate::inspect::analysis::KeyUsage;
+use crate::keys::analysis::{Churn, Group, LargeKey, Usage, Writes};
 
 /// Longer names are shortened in tables. JSON output has them in full.
 const MAX_NAME_CHARS: usize = 300;

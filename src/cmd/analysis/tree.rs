@@ -4,11 +4,11 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
-use crate::analysis::{Fetch, KeyNode, KeyTree, Scope, Selector, Source, SourceError};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::{Color, OutputOptions, Show, json, printable_bytes};
 use crate::cmd::selection::{Coverage, Positional, SelectorArgs};
 use crate::cmd::{Mode, Progress};
-use crate::diagnostic::Diagnostic;
+use crate::keys::analysis::{Fetch, KeyNode, KeyTree, Scope, Selector, Source, SourceError};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct TreeFlags {

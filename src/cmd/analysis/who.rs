@@ -4,14 +4,14 @@ use std::fmt::Display;
 use std::io::{self, Write};
 
 use super::escape;
-use crate::analysis::kubernetes_client::FoundClient;
 use crate::backup::WritePeriod;
+use crate::base::text::count;
 use crate::cmd::output::json::{self, Object};
 use crate::cmd::output::kv;
+use crate::keys::analysis::kubernetes_client::FoundClient;
 use crate::pb::etcdserverpb::PutRequest;
 use crate::pb::mvccpb::KeyValue;
 use crate::recovery::{Attribution, Receiver, RequestKind, Unattributed};
-use crate::text::count;
 
 /// For a longer value of an unproven request, the text has only its size.
 const MAX_SHOWN_BYTES: usize = 80;

@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use super::detail::{Subject, Tab};
 use super::document::{Document, show_key};
 use super::work::{Job, LANES, Query, Reply, Request, Summary};
-use crate::analysis::browse::{Listing, Row, RowKind, Tree, Update};
+use crate::keys::analysis::browse::{Listing, Row, RowKind, Tree, Update};
 
 /// For how many ticks a changed row is marked.
 const MARK_TICKS: u64 = 3;

@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::document::{Document, Tone};
-use crate::analysis::browse::Store;
-use crate::analysis::{MatchOptions, Matcher, NO_PROGRESS, SourceError, decode_under};
 use crate::cmd::analysis::tables::shorten;
 use crate::cmd::analysis::{KubernetesArgs, KubernetesPrinter, count, load_decoder};
 use crate::cmd::output::{humanize, yaml};
-use crate::kubernetes::{Decoder, Root};
+use crate::keys::analysis::browse::Store;
+use crate::keys::analysis::{MatchOptions, Matcher, NO_PROGRESS, SourceError, decode_under};
+use crate::keys::kubernetes::{Decoder, Root};
 use crate::pb::mvccpb::{KeyValue, event::EventType};
 
 const MAX_REVISIONS: usize = 200;

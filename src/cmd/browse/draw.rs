@@ -14,8 +14,8 @@ use super::detail::Tab;
 use super::document::{Document, Tone, elide, sanitize, show_key};
 use super::keys::HELP;
 use super::work::Query;
-use crate::analysis::browse::{Row, RowKind};
 use crate::cmd::analysis::count;
+use crate::keys::analysis::browse::{Row, RowKind};
 
 /// A narrower terminal shows one pane at a time.
 const MIN_SPLIT_WIDTH: u16 = 70;

@@ -9,7 +9,7 @@ use super::app::{App, Prompt, Results};
 use super::detail::Tab;
 use super::document::parse_key;
 use super::work::Query;
-use crate::analysis::browse::RowKind;
+use crate::keys::analysis::browse::RowKind;
 
 pub(super) const HELP: [(&str, &str); 19] = [
     ("j k ↓ ↑", "Move, or scroll the focused pane"),

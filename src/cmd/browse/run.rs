@@ -18,12 +18,12 @@ use super::draw::draw;
 use super::keys::Action;
 use super::screen::{self, Screen};
 use super::work::{LANES, Reply, Request, Worker};
-use crate::analysis::browse::Store;
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{BrowseFlags, parse_delimiter};
 use crate::cmd::output::color;
 use crate::cmd::{Exit, config};
-use crate::diagnostic::Diagnostic;
-use crate::kubernetes::Root;
+use crate::keys::analysis::browse::Store;
+use crate::keys::kubernetes::Root;
 
 const QUEUE_LENGTH: usize = 64;
 /// How often the loop checks for signals, and how long live changes wait for a frame.

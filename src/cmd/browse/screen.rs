@@ -7,7 +7,7 @@ use std::sync::{Mutex, MutexGuard, Once, PoisonError};
 use nix::sys::signal::Signal::{self, SIGBUS, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP};
 use ratatui::crossterm::terminal::{disable_raw_mode, enable_raw_mode};
 
-use crate::os::signals::SignalTrap;
+use crate::base::os::signals::SignalTrap;
 
 /// Selects the alternate screen. Turns off line wrapping and bidirectional reordering, which could
 /// move text from one pane into another.

@@ -5,10 +5,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use super::detail::{Renderer, Subject, Tab};
 use super::document::Document;
-use crate::analysis::browse::{Listing, Page, Store, Update};
-use crate::analysis::{Fetch, Source, SourceError};
 use crate::cmd::analysis::count;
-use crate::kubernetes::ResourceName;
+use crate::keys::analysis::browse::{Listing, Page, Store, Update};
+use crate::keys::analysis::{Fetch, Source, SourceError};
+use crate::keys::kubernetes::ResourceName;
 
 pub(super) const LANES: usize = 4;
 const MAX_RESULTS: u64 = 10_000;

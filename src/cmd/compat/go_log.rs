@@ -2,7 +2,7 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use crate::calendar::date_time;
+use crate::base::calendar::date_time;
 
 /// Formats a time such as `2026/11/29 17:55:40`. It is in UTC, whereas Go uses local time.
 pub(crate) fn log_date(now: SystemTime) -> String {

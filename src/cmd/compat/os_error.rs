@@ -2,7 +2,7 @@
 
 use std::io;
 
-use crate::os::error::strip_error_number;
+use crate::base::os::error::strip_error_number;
 
 /// Formats `error` as Go does: in lower case, and without the error number.
 pub(crate) fn go_error(error: &io::Error) -> String {

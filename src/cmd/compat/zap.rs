@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::time::SystemTime;
 
-use crate::calendar::Timestamp;
+use crate::base::calendar::Timestamp;
 use crate::pb::json_escape::{Escaped, Escapes};
 
 /// Formats a time such as `2026-01-02T15:04:05.000000Z`. Using UTC avoids loading time zone data.

@@ -2,7 +2,7 @@
 //!
 //! A flag with a clap `ValueEnum`, and an argument written as `<a|b>`, need no entry here.
 
-use crate::release::{MIGRATABLE, READABLE, UPGRADE_TARGETS};
+use crate::base::release::{MIGRATABLE, READABLE, UPGRADE_TARGETS};
 
 /// Returns the values of a flag (`--name`) or of a placeholder in a usage line.
 pub(in crate::cmd) fn fixed_values(tool: &str, name: &str) -> Vec<String> {

@@ -24,14 +24,14 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::flag::Flag;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::excerpt::Url;
+use crate::base::password;
+use crate::base::text::yaml::{Entry, Purpose};
 use crate::client::remove_logins;
 use crate::cmd::output::yaml;
-use crate::diagnostic::Diagnostic;
-use crate::excerpt::Url;
 use crate::maintain::AtomicFile;
-use crate::password;
 use crate::pb::redact::debug_only;
-use crate::text::yaml::{Entry, Purpose};
 
 const MAX_FILE_SIZE: u64 = 1 << 20;
 const MASK: &str = "***";

@@ -15,9 +15,9 @@ use std::ffi::{OsStr, OsString};
 
 use super::PREFIX;
 use super::flag::Flag;
+use crate::base::sha256::Sha256;
 use crate::client::Endpoint;
 use crate::client::members::same_address;
-use crate::sha256::Sha256;
 
 pub(crate) const MARKER: &str = "EKD_CREDENTIALS";
 pub(crate) const ENDPOINTS: &str = Flag::Endpoints.variable();

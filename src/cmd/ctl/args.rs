@@ -7,12 +7,12 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::Instant;
 
 use super::session::{Behavior, Rpc, Session};
-use crate::calendar::unix_time;
+use crate::base::calendar::unix_time;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::go::flags::quoted;
 use crate::client::{self, RecipeError, Session as Lease};
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit};
-use crate::diagnostic::Diagnostic;
-use crate::go::flags::quoted;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::LeaseGrantRequest;
 

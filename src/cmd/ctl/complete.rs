@@ -11,7 +11,7 @@ use super::session::Context;
 use crate::client::{self, Client};
 use crate::cmd::config::contexts::{Contexts, config_path};
 use crate::cmd::parser::{self, Message, Slot};
-use crate::kubernetes::{ResourceName, Root};
+use crate::keys::kubernetes::{ResourceName, Root};
 use crate::pb::etcdserverpb::MemberListRequest;
 
 /// The time for connecting, logging in and all requests. The shell is blocked meanwhile.

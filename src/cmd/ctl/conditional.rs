@@ -3,9 +3,9 @@
 use bytes::Bytes;
 
 use super::session::Session;
+use crate::base::go::flags::quoted;
 use crate::client::Client;
 use crate::cmd::{Error, ErrorKind, Exit};
-use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::compare::CompareResult::Equal;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;

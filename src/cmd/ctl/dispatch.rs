@@ -14,16 +14,16 @@ use super::commands::{
 use super::effect::Effect;
 use super::session::{Context, Reach};
 use super::{complete, log};
+use crate::base::release::{API_VERSION, NEWEST};
 use crate::cmd::exit::print_message;
 use crate::cmd::output::{color, write_stderr};
 use crate::cmd::parser;
 use crate::cmd::{Error, ErrorKind, Exit, Mode, completion, config};
-use crate::release::{API_VERSION, NEWEST};
 
 /// Runs `ekctl`. The first item of `argv` is the program name, which selects the mode.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
-    crate::os::signals::discard_nonfatal_signals();
-    crate::os::signals::enable_termination_as_init();
+    crate::base::os::signals::discard_nonfatal_signals();
+    crate::base::os::signals::enable_termination_as_init();
     let mut argv = argv.into_iter();
     let name = argv.next().unwrap_or_else(|| STYLE.our_name.into());
     let words: Vec<OsString> = argv.collect();

@@ -5,9 +5,9 @@ use std::os::unix::process::ExitStatusExt;
 use std::process::{Command, ExitStatus, Stdio};
 use std::{fmt, io};
 
+use crate::base::go::flags::quoted;
 use crate::client::run_on_thread;
 use crate::cmd::compat::go_error;
-use crate::go::flags::quoted;
 
 /// The reason that a command failed.
 #[derive(Debug)]

@@ -2,10 +2,10 @@
 //! refuse.
 
 use super::confirm::confirm;
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::warn;
 use crate::cmd::selection::Mistakes;
 use crate::cmd::{Error, Exit};
-use crate::diagnostic::Diagnostic;
 
 /// Proves that a command may write. Only [`Findings::decide`] constructs it.
 #[derive(Debug, Clone, Copy)]

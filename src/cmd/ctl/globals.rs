@@ -4,11 +4,11 @@ use std::ffi::OsString;
 
 use clap::Parser;
 
+use crate::base::container::Selector;
+use crate::base::go::flags::GoDuration;
 use crate::cmd::Error;
 use crate::cmd::config::flag::Flag;
 use crate::cmd::parser::{Given, NATIVE_ONLY};
-use crate::container::Selector;
-use crate::go::flags::GoDuration;
 use crate::pb::redact::debug_only;
 
 /// Connection, authentication and output flags.

@@ -10,7 +10,7 @@ use super::super::output::json::Object;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::compat::zap;
 use crate::cmd::output::{stderr, write_stderr};
-use crate::server_config::rules::LOG_LEVELS;
+use crate::deployment::server_config::rules::LOG_LEVELS;
 
 /// A zap log line. Its members are `level`, `ts`, `logger` if named, `caller`, `msg`, the fields,
 /// and `stacktrace` from the error level up.

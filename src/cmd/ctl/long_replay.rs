@@ -1,7 +1,7 @@
 //! The warnings before a command makes etcd replay a long history.
 
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::warn;
-use crate::diagnostic::Diagnostic;
 use crate::ops::analysis::LongReplay;
 
 pub(super) const FOR_HISTORY: LongReplay =

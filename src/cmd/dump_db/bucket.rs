@@ -9,10 +9,10 @@ use std::path::Path;
 use super::cli::{CheckArgs, GetArgs, KeysArgs};
 use super::format::raw;
 use super::{DumpError, Form, Job, Name, failure};
+use crate::base::go::flags::quoted;
 use crate::cmd::number::hex;
 use crate::cmd::output::Encoding;
 use crate::cmd::output::json::{self, Object};
-use crate::go::flags::quoted;
 use crate::inspect::db::{
     self, Bucket, Direction, Finding, Node, Pgid, Row, Stats, Tx, render, structure,
 };

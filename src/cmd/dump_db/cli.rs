@@ -3,10 +3,10 @@
 use std::ffi::OsString;
 
 use super::kubernetes::DecodeArgs;
+use crate::base::go::flags::GoDuration;
 use crate::cmd::completion::SHELLS;
 use crate::cmd::input::InputArgs;
 use crate::cmd::parser::{NATIVE_ONLY, Style, Tree};
-use crate::go::flags::GoDuration;
 
 const BASE: Style = Style::plain("ek-dump-db");
 pub(super) const NATIVE: Style = Style {

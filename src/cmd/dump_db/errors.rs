@@ -5,13 +5,13 @@ use std::time::SystemTime;
 
 use super::Name;
 use super::cli::{BBOLT, Bbolt, Command, DumpDb, NATIVE};
+use crate::base::go::flags::GoDuration;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::input::damage_hint;
 use crate::cmd::output::{escape_controls, write_stderr};
 use crate::cmd::parser;
 use crate::cmd::{Error, Exit};
-use crate::go::flags::GoDuration;
-use crate::input::{self, Input};
+use crate::format::input::{self, Input};
 use crate::inspect::OpenError;
 use crate::inspect::db::{BoltError, PageError, Problems};
 

@@ -1,9 +1,9 @@
 //! Formats bytes as bbolt's `--format` flag does.
 
+use crate::base::sha256::Sha256;
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::quote::{printable, quote, quote_open};
 use crate::inspect::db::RowKey;
-use crate::sha256::Sha256;
 
 /// A value of `--format`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -9,12 +9,12 @@ use std::time::Duration;
 use super::cli::{self, Command, Globals};
 use super::format::Format;
 use super::{DumpError, failure};
+use crate::base::go::flags::{GoDuration, quoted};
 use crate::cmd::Mode;
 use crate::cmd::input::{self, Opened};
 use crate::cmd::output::Encoding;
-use crate::data_dir::layout;
-use crate::go::flags::{GoDuration, quoted};
-use crate::input::{Options, Subject};
+use crate::format::data_dir::layout;
+use crate::format::input::{Options, Subject};
 use crate::inspect::{Opening, database_path, expect_database};
 
 /// The name under which the tool was started.

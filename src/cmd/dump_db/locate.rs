@@ -10,13 +10,13 @@ use serde_json::json;
 use super::errors::expect_no_problems;
 use super::row::open_rows;
 use super::{DumpError, Form, Job, failure, format};
+use crate::base::go::flags::quoted;
+use crate::base::text::count;
+use crate::base::text::shell::quote_path;
 use crate::cmd::output::{Color, fit, table};
-use crate::go::flags::quoted;
 use crate::inspect::db::{KeyRow, KeyRows};
 use crate::inspect::logs::find_put_after;
 use crate::inspect::{applied, with_database};
-use crate::text::count;
-use crate::text::shell::quote_path;
 
 pub(super) fn run(job: &Job, args: &[OsString], out: &mut dyn Write) -> Result<(), DumpError> {
     let key = args.get(1).map(|key| key.as_bytes()).unwrap_or_default();

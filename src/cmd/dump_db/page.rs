@@ -9,17 +9,17 @@ use super::format::{Format, key, key_in};
 use super::page_rows::PageDecoder;
 use super::row::Undecoded;
 use super::{DumpError, Form, Job, failure};
+use crate::base::go;
+use crate::base::go::flags::quoted;
+use crate::base::text::count;
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::json::{self, Object};
 use crate::cmd::output::stderr;
-use crate::go;
-use crate::go::flags::quoted;
 use crate::inspect::db::{
     Fault, Kind, Meta, MissingHeader, Page, PageError, PageHeader, Pgid, Reader, Tx, each_page,
     reachable, read_page,
 };
 use crate::inspect::{OpenError, with_database, with_steady_database};
-use crate::text::count;
 
 const RULE: &str = "===============================================";
 

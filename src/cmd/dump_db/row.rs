@@ -7,10 +7,10 @@ use std::sync::Mutex;
 
 use super::cli::{IterateArgs, ScanArgs};
 use super::{DumpError, Form, Job, failure, kubernetes, record};
+use crate::base::go;
+use crate::base::go::flags::quoted;
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::{json, stderr};
-use crate::go;
-use crate::go::flags::quoted;
 use crate::inspect::db::{
     Direction, KeyValue, PageError, Pgid, Reached, Reader, Record, Row, RowKey, RowPlace, Rows,
     ScanPlace, Scanned, Tx, database_hash, decode, reachable, render, scan_keys,

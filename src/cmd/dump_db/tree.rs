@@ -7,11 +7,11 @@ use super::cli::TreeArgs;
 use super::errors::expect_no_problems;
 use super::row::open_rows;
 use super::{DumpError, Form, Job, format};
+use crate::base::go::flags::quoted;
+use crate::base::text::count;
 use crate::cmd::output::{Color, Encoding, fit, json, table};
-use crate::go::flags::quoted;
 use crate::inspect::db::{Layout, PageUsage, RowKey, TreePage};
 use crate::inspect::with_database;
-use crate::text::count;
 
 /// A tree with more pages is cut short.
 const MAX_PAGES: usize = 24;

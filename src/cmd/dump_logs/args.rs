@@ -10,6 +10,9 @@ use std::path::PathBuf;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{ArgAction, CommandFactory, Parser, ValueEnum};
 
+use crate::base::go;
+use crate::base::go::args::GoArgs;
+use crate::base::go::flags::NumError;
 use crate::cmd::analysis::KubernetesPrinter;
 use crate::cmd::dump_db::kubernetes::DecodeArgs;
 use crate::cmd::input::InputArgs;
@@ -17,9 +20,6 @@ use crate::cmd::output::Encoding;
 use crate::cmd::output::{help, warn};
 use crate::cmd::parser::{EMPTY_PREFIX, with_switches};
 use crate::cmd::{Exit, Mode};
-use crate::go;
-use crate::go::args::GoArgs;
-use crate::go::flags::NumError;
 use crate::inspect::logs::{Entry, KeyFilter, Wanted};
 use crate::pb::mask::mask_request;
 

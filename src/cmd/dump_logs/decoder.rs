@@ -11,8 +11,8 @@ use std::process::{Child, ChildStderr, ChildStdin, ChildStdout, Command, ExitSta
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread::{Builder, JoinHandle};
 
+use crate::base::go;
 use crate::cmd::number::hex;
-use crate::go;
 
 use crate::inspect::logs::{Entry, Log, Summary, try_each_entry};
 

@@ -4,12 +4,12 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use crate::base::diagnostic::Diagnostic;
+use crate::base::go;
 use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::{Error, Exit};
-use crate::data_dir::Error as DataDirError;
-use crate::diagnostic::Diagnostic;
-use crate::go;
+use crate::format::data_dir::Error as DataDirError;
 use crate::inspect::logs::{
     Break, BreakKind, DiskError, LogError, OpenError, Position, ReadAllError, RecordKind,
     SnapError, describe,
@@ -22,7 +22,7 @@ pub(super) enum DumpError {
     Output(io::Error),
     /// The path is not a data directory.
     DataDir(DataDirError),
-    Input(crate::input::Error),
+    Input(crate::format::input::Error),
     /// A single segment does not start with a record.
     NoRecord(PathBuf),
     Log(LogError),

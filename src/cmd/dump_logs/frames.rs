@@ -9,15 +9,15 @@ use super::open::Notes;
 use super::row::padded;
 use super::table::cell;
 use super::{Paths, base};
+use crate::base::text::count;
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::{Color, fit};
 use crate::cmd::{Exit, Mode};
+use crate::format::request_text::EntryText;
 use crate::inspect::logs::{
     Content, CrcCheck, FrameEvent, Health, Log, Position, RecordKind, Remainder, Severity,
     StoredFrame,
 };
-use crate::request_text::EntryText;
-use crate::text::count;
 
 const HEADING: &str = "  OFFSET   LENGTH  PAD  TYPE      CRC       CHECK  SUMMARY";
 

@@ -10,9 +10,9 @@ use super::errors::DumpError;
 use super::open::{Notes, open};
 use super::row::{self, Shape, Types};
 use super::{Paths, kubernetes, select};
+use crate::base::go;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::{Exit, Mode};
-use crate::go;
 use crate::inspect::logs::{Entries, Entry, Position, try_each_entry, workers};
 
 pub(super) fn dump(

@@ -6,7 +6,7 @@ use super::args::Options;
 use crate::cmd::Mode;
 use crate::cmd::input::Opened;
 use crate::cmd::output::escape_controls;
-use crate::data_dir::layout;
+use crate::format::data_dir::layout;
 use crate::inspect;
 use crate::inspect::logs::Source;
 

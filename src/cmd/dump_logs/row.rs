@@ -4,13 +4,13 @@ use std::io::Write as _;
 
 use super::args::Options;
 use crate::cmd::{Mode, quote};
+use crate::format::request_text::EntryText;
 use crate::inspect::logs::{ConfChange, ConfChangeType, Entry, EntryKind};
 use crate::pb::fields::{ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST, ETCDSERVERPB_REQUEST as V2};
 use crate::pb::text;
 use crate::pb::wire::{self, Wire};
-use crate::request_text::EntryText;
 
-use crate::calendar::date_time;
+use crate::base::calendar::date_time;
 
 /// The kinds of entry that etcd-dump-logs distinguishes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

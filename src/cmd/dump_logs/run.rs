@@ -12,17 +12,17 @@ use super::{Paths, all, frames, json, normal, raw, table};
 use crate::cmd::output::Escaping;
 use crate::cmd::output::{self, OutputOptions, Show};
 use crate::cmd::{Error, Exit, Mode, Output, Progress, completion, input};
-use crate::data_dir::Kind as PathKind;
-use crate::input::{Options as InputOptions, Subject};
+use crate::format::data_dir::Kind as PathKind;
+use crate::format::input::{Options as InputOptions, Subject};
 use crate::inspect::expect_data_dir;
 use crate::inspect::logs::LogError;
 use crate::inspect::snap::SnapReport;
 
 /// Runs `ek-dump-logs`. The first argument is the program name, which selects the mode.
 pub fn run(args: &[OsString]) -> Exit {
-    crate::os::signals::discard_nonfatal_signals();
-    crate::os::signals::enable_termination_as_init();
-    crate::os::signals::exit_on_sigbus(Exit::CannotTell.code());
+    crate::base::os::signals::discard_nonfatal_signals();
+    crate::base::os::signals::enable_termination_as_init();
+    crate::base::os::signals::exit_on_sigbus(Exit::CannotTell.code());
     let name = args.first().cloned().unwrap_or_else(|| "ek-dump-logs".into());
     let mode = Mode::of(&name);
     mode.prepare_stderr();

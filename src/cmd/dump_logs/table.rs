@@ -14,8 +14,8 @@ use super::open::{Notes, open};
 use super::{Paths, row, select};
 use crate::cmd::output::{Color, fit};
 use crate::cmd::{Exit, Mode};
+use crate::format::request_text::EntryText;
 use crate::inspect::logs::{Content, Entry, Position, try_each_entry, workers};
-use crate::request_text::EntryText;
 
 const USER_WIDTH: usize = 8;
 /// The least width, which fits every operation on keys and members.

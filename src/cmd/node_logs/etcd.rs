@@ -5,11 +5,11 @@ use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::process::{ChildStdout, Command, Stdio};
 
+use crate::base::tls::io_text;
 use crate::cmd::workload::read_logs;
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_log::{self, LogReader, Options, Report, StarterError, Time};
 use crate::deployment::{Installer, Root, Settings};
-use crate::server_config::Flag;
-use crate::server_log::{self, LogReader, Options, Report, StarterError, Time};
-use crate::tls::io_text;
 
 /// Bounds the time that `journalctl`, `docker logs` and `kubectl logs` take.
 const MAX_LOG_LINES: u32 = 100_000;

@@ -4,8 +4,8 @@ use std::fs::File;
 use std::io::{BufRead as _, BufReader, Read};
 
 use super::etcd::with_journal;
+use crate::base::excerpt::{Excerpt, Origin};
 use crate::deployment::Root;
-use crate::excerpt::{Excerpt, Origin};
 
 /// Quotes the error from the journal, or else from the log file of a node without systemd.
 pub(in crate::cmd) fn kubelet_error(root: &Root) -> Option<String> {

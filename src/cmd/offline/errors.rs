@@ -4,20 +4,21 @@
 
 use std::path::Path;
 
+use crate::base::go::flags::quoted;
+use crate::base::text::shell::quote_path;
 use crate::cmd::compat::go_error;
 use crate::cmd::output::escape_controls;
 use crate::cmd::parser::Given;
 use crate::cmd::{Error, ErrorKind, Exit};
-use crate::data_dir::Error as DataDirError;
-use crate::go::flags::quoted;
+use crate::format::data_dir::Error as DataDirError;
+use crate::format::input;
 use crate::inspect::verify::VerifyError;
 use crate::inspect::{DiskError, HistoryError, OpenError, OutOfRange, RowFault, StatusError};
 use crate::maintain::{
     ClusterError, DefragError, MigrateError, Occupant, RestoreError, unused_path,
 };
 use crate::store::ReplayError;
-use crate::text::shell::quote_path;
-use crate::{backup, input, recovery};
+use crate::{backup, recovery};
 
 /// The maximum number of findings to print without `--all`.
 pub(crate) const PRINTED: usize = 200;

@@ -5,17 +5,17 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use super::{CheckArgs, Reader};
-use crate::analysis::Source;
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{key_file_hint, may_be_error_message, misnamed_map};
 use crate::cmd::input::InputArgs;
 use crate::cmd::output::escape_controls;
 use crate::cmd::{Error, Exit, Mode};
-use crate::diagnostic::Diagnostic;
-use crate::input::Options;
+use crate::format::input::Options;
 use crate::inspect::Opening;
 use crate::inspect::analysis::{FileSource, Rows};
-use crate::key_file::export::ReadError;
-use crate::key_file::seed::{KeyFile, Verify};
+use crate::keys::analysis::Source;
+use crate::keys::key_file::export::ReadError;
+use crate::keys::key_file::seed::{KeyFile, Verify};
 
 pub(crate) enum KeyInput {
     /// A snapshot, a database file or a data directory.
@@ -118,7 +118,7 @@ pub(crate) fn read_backup<T>(
     flags: &InputArgs,
     read: impl FnOnce(StoredKeys<'_>) -> Result<T, Error>,
 ) -> Result<T, Error> {
-    crate::os::signals::exit_on_sigbus(Exit::CannotTell.code());
+    crate::base::os::signals::exit_on_sigbus(Exit::CannotTell.code());
     let opening = Opening { temporary: std::env::temp_dir(), ..Opening::default() };
     let mut reader = Reader::new(Mode::Native, opening, flags.options());
     reader.accepts_wal_dir = false;

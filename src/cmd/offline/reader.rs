@@ -6,12 +6,12 @@ use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
 use crate::backup::{self, WriteTimes};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::note;
 use crate::cmd::compat::go_error;
 use crate::cmd::input::{self, Opened, damage_hint};
 use crate::cmd::{Error, ErrorKind, Mode};
-use crate::diagnostic::Diagnostic;
-use crate::input::{History, Options, Subject};
+use crate::format::input::{History, Options, Subject};
 use crate::inspect::{self, Opening};
 
 pub(crate) struct Reader {

@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use super::{OutputOptions, Show, ShowError, fields, humanize, json, table};
-use crate::go::flags::GoDuration;
+use crate::base::go::flags::GoDuration;
 use crate::pb::etcdserverpb::{HashKvResponse, StatusResponse};
 
 /// The result of an endpoint's health check.

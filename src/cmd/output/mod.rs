@@ -27,9 +27,9 @@ mod terminal;
 mod text;
 pub(crate) mod yaml;
 
+pub(crate) use crate::base::text::size::humanize;
 pub(crate) use crate::pb::base64::decode as decode_base64;
 pub(crate) use crate::pb::json_encoding::Encoding;
-pub(crate) use crate::text::size::humanize;
 pub(crate) use color::Color;
 pub(crate) use format::{Format, OutputOptions, Show, ShowError};
 pub(crate) use note::{Headed, Note};

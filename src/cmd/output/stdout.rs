@@ -4,7 +4,7 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 
 use super::terminal::Escaping;
 use crate::cmd::Mode;
-use crate::kubernetes::contains_binary_object;
+use crate::keys::kubernetes::contains_binary_object;
 
 /// Buffered stdout that knows whether it is a terminal.
 #[derive(Debug)]

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 use super::color::{self, Color};
 use super::escape_controls;
-use crate::diagnostic::Diagnostic;
+use crate::base::diagnostic::Diagnostic;
 
 /// Whether [`stderr`] escapes. It is global because messages come from any thread and callback.
 static ESCAPES_STDERR: AtomicBool = AtomicBool::new(false);

@@ -6,7 +6,7 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use super::pflag::{Flag, Flags, Parsed};
-use crate::go;
+use crate::base::go;
 
 /// The value of a `--prefix` that has none. No real argument contains NUL.
 pub(crate) const BARE_PREFIX: &[u8] = b"\0";

@@ -18,7 +18,7 @@ use super::{Grammar, Inherited, Message, Style};
 use crate::cmd::completion::{fixed_values, programs};
 use crate::cmd::dump_logs::entry_type_names;
 use crate::cmd::{Exit, Mode, printable};
-use crate::kubernetes::ResourceName;
+use crate::keys::kubernetes::ResourceName;
 
 /// Tells the shell what to offer if there are no candidates, and whether to append a space.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

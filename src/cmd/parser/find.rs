@@ -7,8 +7,8 @@ use clap::Command;
 
 use super::Grammar;
 use super::pflag::{Flag, Flags, Kind, NATIVE_ONLY};
-use crate::diagnostic::Diagnostic;
-use crate::go::flags::quoted;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::go::flags::quoted;
 
 /// The path from the root to the selected command, and the remaining arguments.
 #[derive(Debug)]

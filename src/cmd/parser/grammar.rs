@@ -12,9 +12,9 @@ use super::{
     Inherited, Message, Rejection, Style, UsageError, data_dir, is_completion_request, lock_flags,
     lost_value_warnings, usage,
 };
+use crate::base::diagnostic::Diagnostic;
+use crate::base::go;
 use crate::cmd::{Exit, Mode, definitions};
-use crate::diagnostic::Diagnostic;
-use crate::go;
 
 /// A tool's commands in either native or compatibility mode.
 #[derive(Debug, Clone, Copy)]

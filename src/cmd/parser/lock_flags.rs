@@ -8,10 +8,10 @@ use std::ffi::OsString;
 use std::ops::Range;
 
 use super::pflag::{Flags, Parsed};
-use crate::diagnostic::Diagnostic;
-use crate::excerpt::Url;
-use crate::text::and_list;
-use crate::text::shell::quote;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::excerpt::Url;
+use crate::base::text::and_list;
+use crate::base::text::shell::quote;
 
 pub(super) const HINT: &str = "put the flags of lock first, and -- before the command";
 

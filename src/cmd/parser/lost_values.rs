@@ -5,8 +5,8 @@
 
 use super::Given;
 use super::pflag::{Flag, Kind};
-use crate::diagnostic::Diagnostic;
-use crate::text::and_list;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::and_list;
 
 pub(crate) const EMPTY_PREFIX: &str = "the prefix is empty, so every key has it";
 

@@ -13,9 +13,9 @@ use clap::{Arg, ArgAction, Command, ValueHint};
 
 use super::lost_values::Losses;
 use super::{FlagError, annotation};
+use crate::base::go;
+use crate::base::go::flags::{GoDuration, NumError, quoted};
 use crate::cmd::period::{TTL_HINT, parse_seconds};
-use crate::go;
-use crate::go::flags::{GoDuration, NumError, quoted};
 use crate::pb::redact::debug_only;
 
 /// The help heading of the flags and commands that exist only in native mode.
@@ -258,8 +258,9 @@ impl<'c> Flag<'c> {
             && value.last().is_some_and(u8::is_ascii_alphabetic)
             && go::flags::int(value, 0).is_err()
         {
-            let bytes = str::from_utf8(value).ok().and_then(crate::text::size::parse);
-            return self.check(bytes.ok_or(crate::text::size::EXPECTED)?.to_string().as_bytes());
+            let bytes = str::from_utf8(value).ok().and_then(crate::base::text::size::parse);
+            return self
+                .check(bytes.ok_or(crate::base::text::size::EXPECTED)?.to_string().as_bytes());
         }
         if self.is_ttl && go::flags::int(value, 0).is_err() {
             return Ok(vec![parse_seconds(value).ok_or(TTL_HINT)?.to_string().into()]);

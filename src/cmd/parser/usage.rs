@@ -5,8 +5,8 @@ use clap::Command;
 use super::annotation::{Annotation, compat_usage_line};
 use super::pflag::{Flag, Flags, Kind};
 use super::{Grammar, data_dir};
+use crate::base::go::flags::quoted;
 use crate::cmd::Mode;
-use crate::go::flags::quoted;
 
 const NAME_WIDTH: usize = 11;
 

@@ -8,16 +8,16 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
 use super::meaning::{is_list, likely_meanings, parent_of, shares_separator};
-pub(crate) use crate::analysis::Keys;
-use crate::analysis::{
-    Evidence, ExclusionSearch, Glob, Miss, Patterns, Scope, Selector, SourceError, Suspect,
-};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::go::flags::quoted;
+use crate::base::text::shell::quote_path;
 use crate::cmd::Error;
 use crate::cmd::analysis::escape;
 use crate::cmd::output::warn;
-use crate::diagnostic::Diagnostic;
-use crate::go::flags::quoted;
-use crate::text::shell::quote_path;
+pub(crate) use crate::keys::analysis::Keys;
+use crate::keys::analysis::{
+    Evidence, ExclusionSearch, Glob, Miss, Patterns, Scope, Selector, SourceError, Suspect,
+};
 
 const FOLLOWER_HINT: &str =
     "a plain argument selects keys; repeat --exclude for each pattern, or quote the braces";

@@ -3,8 +3,8 @@
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
-use crate::analysis::{Selector, Unmatched};
 use crate::cmd::output::{warn, write_hint};
+use crate::keys::analysis::{Selector, Unmatched};
 
 /// Collects the keys of a selection from any number of threads.
 #[derive(Debug)]

@@ -4,11 +4,11 @@ use std::ffi::OsString;
 
 use super::selector::{EMPTY_KEY, bytes};
 use super::{ObjectArgs, PatternArgs, exclude, range_of};
-use crate::analysis::Selector;
 use crate::cmd::analysis::NO_KEY;
 use crate::cmd::output::warn;
 use crate::cmd::parser::{EMPTY_PREFIX, NATIVE_ONLY, PREFIX_BOOLEAN, PREFIX_VALUE};
 use crate::cmd::{Error, Exit};
+use crate::keys::analysis::Selector;
 
 // A doc comment here would replace the description of each command that flattens these flags.
 #[derive(Debug, Clone, Default, clap::Args)]

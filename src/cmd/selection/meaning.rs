@@ -1,6 +1,6 @@
 //! Guesses what an exclusion that matches no key was meant to match.
 
-use crate::analysis::Glob;
+use crate::keys::analysis::Glob;
 
 const SEPARATORS: &[u8] = b", \n|;";
 

@@ -1,6 +1,6 @@
 //! The arguments and flags that select keys, such as `--prefix`, `--glob` and `--exclude`.
 //!
-//! They produce an [`analysis::Selector`](crate::analysis::Selector), which decides what matches.
+//! They produce an [`analysis::Selector`](crate::keys::analysis::Selector), which decides what matches.
 
 mod check;
 mod coverage;

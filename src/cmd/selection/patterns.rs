@@ -4,9 +4,9 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use super::check::{Keys, Mistakes, find_mistakes, warn_about_spelling};
-use crate::analysis::{Glob, GlobError, GlobSet, Patterns, Selector, SourceError};
+use crate::base::go::flags::quoted;
 use crate::cmd::parser::{AFTER_EXCLUDE, NATIVE_ONLY};
-use crate::go::flags::quoted;
+use crate::keys::analysis::{Glob, GlobError, GlobSet, Patterns, Selector, SourceError};
 
 // A doc comment here would replace the description of each command that flattens these flags.
 #[derive(Debug, Clone, Default, clap::Args)]

@@ -7,7 +7,7 @@ use std::path::Path;
 use crate::cmd::analysis::escape;
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::{Error, Exit};
-use crate::input::is_backup;
+use crate::format::input::is_backup;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 

@@ -5,15 +5,15 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
 use super::PatternArgs;
-use crate::analysis::{ObjectFilter, Selector};
 use crate::backup;
+use crate::base::diagnostic::Diagnostic;
 use crate::client::prefix_end;
 use crate::cmd::analysis::escape;
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::parser::{BARE_PREFIX, EMPTY_PREFIX, NATIVE_ONLY};
-use crate::data_dir::layout;
-use crate::diagnostic::Diagnostic;
-use crate::kubernetes::{ResourceName, Root};
+use crate::format::data_dir::layout;
+use crate::keys::analysis::{ObjectFilter, Selector};
+use crate::keys::kubernetes::{ResourceName, Root};
 
 pub(super) const EMPTY_KEY: &str = "the key must not be empty";
 
@@ -218,8 +218,9 @@ impl ObjectArgs {
 
     /// Returns these flags for a printed command.
     pub(crate) fn quoted_flags(&self) -> Vec<String> {
-        let flag =
-            |name: &str, value: &str| format!("--{name}={}", crate::text::shell::quote(value));
+        let flag = |name: &str, value: &str| {
+            format!("--{name}={}", crate::base::text::shell::quote(value))
+        };
         let namespaces = self.namespace.iter().map(|name| flag("namespace", name));
         let resources = self.resource.iter().map(|name| flag("resource", name));
         let roots = self.k8s_root.iter().map(|root| flag("k8s-root", &root.to_string_lossy()));

@@ -5,15 +5,15 @@ use std::path::{Path, PathBuf};
 use super::data_dir::is_named_like_seed;
 use super::error::Error;
 use crate::backup::open_input;
+use crate::base::text::shell::quote;
 use crate::cmd::input::{describe_truncation, environment, identities, parse_size};
 use crate::cmd::offline::salvage_hint;
 use crate::cmd::{Mode, Progress};
-use crate::data_dir::layout;
-use crate::input::{self, Input};
+use crate::deployment::server_config::{Flag, Values};
+use crate::format::data_dir::layout;
+use crate::format::input::{self, Input};
 use crate::recovery::source::SourceError;
 use crate::server::{self, FromError};
-use crate::server_config::{Flag, Values};
-use crate::text::shell::quote;
 
 /// The backup to serve, and the limits for unpacking it.
 #[derive(Debug)]

@@ -19,8 +19,8 @@ use crate::cmd::config;
 use crate::cmd::config::env_history::{LAST_CALL, SAVED_PREFIX};
 use crate::cmd::config::flag::Flag;
 use crate::cmd::config::local_server::{ENDPOINT_VARIABLES, MARKER, marker_after};
-use crate::local_cluster::reset_inherited_state;
-use crate::server_config::own_variables;
+use crate::deployment::local_cluster::reset_inherited_state;
+use crate::deployment::server_config::own_variables;
 
 pub(super) const ADDRESS_VARIABLES: [&str; 2] = ["EKD_HOST", "EKD_PORT"];
 
@@ -167,7 +167,7 @@ mod tests {
         command.args(["-c", &script]).stdout(Stdio::piped());
         // A background job starts with SIGINT ignored, and a shell cannot trap such a signal.
         let reset = || {
-            crate::os::signals::ignore_signal(Signal::SIGINT, false);
+            crate::base::os::signals::ignore_signal(Signal::SIGINT, false);
             Ok(())
         };
         // SAFETY: the closure only calls sigaction, which is async-signal-safe.

@@ -2,12 +2,12 @@
 
 use std::io::{self, IsTerminal as _};
 
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::quote;
 use crate::client::members::same_address;
 use crate::cmd::config::contexts::{Contexts, config_path};
 use crate::cmd::config::variable;
 use crate::cmd::output::{single_line, write_stderr_line};
-use crate::diagnostic::Diagnostic;
-use crate::text::shell::quote;
 
 /// `endpoints` is the comma-separated list of the ready line.
 pub(super) fn print(endpoints: &str) {

@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 
 use super::child::Changes;
 use super::settings::Settings;
+use crate::base::text::shell::{quote, quote_path};
+use crate::base::tls::MutualTlsFiles;
 use crate::cmd::config::flag::Flag;
 use crate::cmd::config::local_server::{self, KEY, MARKER, TLS_VARIABLES, USER};
 use crate::server::PASSWORD_FILE;
-use crate::text::shell::{quote, quote_path};
-use crate::tls::MutualTlsFiles;
 
 #[derive(Default)]
 pub(super) struct Credentials {

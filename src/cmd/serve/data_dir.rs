@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use rustix::fs::Access;
 use rustix::io::Errno;
 
-use crate::data_dir::{GITIGNORE, Kind, LOG_FILE, layout};
-use crate::local_cluster;
+use crate::base::text::shell::quote_path;
+use crate::deployment::local_cluster;
+use crate::format::data_dir::{GITIGNORE, Kind, LOG_FILE, layout};
 use crate::server::{self, Options, STAGING_DIR};
-use crate::text::shell::quote_path;
 
 /// Keeps the check quick in a directory with many files.
 const MAX_ENTRIES: usize = 1000;

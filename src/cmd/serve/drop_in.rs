@@ -5,11 +5,11 @@
 use std::ffi::OsString;
 use std::fs::File;
 
+use crate::base::password::{self, Origin};
 use crate::cmd::compat::go_error;
-use crate::password::{self, Origin};
-use crate::server_config::image::bitnami::{ALLOW_NONE, ROOT_PASSWORD};
-use crate::server_config::image::cfg_variables;
-use crate::server_config::{Flag, Values, environment};
+use crate::deployment::server_config::image::bitnami::{ALLOW_NONE, ROOT_PASSWORD};
+use crate::deployment::server_config::image::cfg_variables;
+use crate::deployment::server_config::{Flag, Values, environment};
 
 type Variables = Vec<(OsString, OsString)>;
 

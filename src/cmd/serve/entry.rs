@@ -20,20 +20,20 @@ use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
 use super::{background, cluster, file_limit, habits, help, ignored, parent, signals};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::compat::go_error;
 use crate::cmd::output::color;
 use crate::cmd::parser::Slot;
 use crate::cmd::{Exit, Mode, Output, completion};
-use crate::diagnostic::Diagnostic;
+use crate::deployment::server_config::rules::NO_ADVERTISED_URL;
+use crate::deployment::server_config::{self, Flag, Values};
 use crate::server::{self, RequestSink};
-use crate::server_config::rules::NO_ADVERTISED_URL;
-use crate::server_config::{self, Flag, Values};
 
 /// Runs `ekd` until it is stopped, and calls `on_ready` once the server accepts requests.
 ///
 /// The first argument is the program name.
 pub fn main(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> ExitCode {
-    crate::os::signals::enable_termination_as_init();
+    crate::base::os::signals::enable_termination_as_init();
     let program = args.next().unwrap_or_default();
     crate::cmd::Mode::of(&program).choose_color(None);
     run(&program, &args.collect::<Vec<_>>(), on_ready).unwrap_or_else(|exit| exit).into()
@@ -149,7 +149,7 @@ impl Startup<'_> {
         // A thread inherits the signal mask, so no thread may start before this.
         let signals = signals::block(settings.is_temporary() || command.is_some())
             .map_err(|error| reject(format!("cannot block signals: {error}")))?;
-        crate::os::signals::discard_nonfatal_signals();
+        crate::base::os::signals::discard_nonfatal_signals();
         file_limit::raise();
 
         // This fails only if the calling program has its own subscriber.

@@ -5,15 +5,17 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::data_dir::{is_named_like_seed, suggest_flag};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::go::flags::quoted;
+use crate::base::text::shell::quote_path;
+use crate::base::tls;
 use crate::cmd::compat::go_error;
-use crate::data_dir::INSTANCE_FILE;
-use crate::diagnostic::Diagnostic;
-use crate::go::flags::quoted;
+use crate::deployment::local_cluster;
+use crate::deployment::server_config::closest;
+use crate::deployment::server_config::image::bitnami::ROOT_PASSWORD;
+use crate::format::data_dir::INSTANCE_FILE;
+use crate::format::input;
 use crate::server::{self, Address, DirectoryRefused as Refused, FromError};
-use crate::server_config::closest;
-use crate::server_config::image::bitnami::ROOT_PASSWORD;
-use crate::text::shell::quote_path;
-use crate::{input, local_cluster, tls};
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Error {

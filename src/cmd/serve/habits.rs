@@ -20,7 +20,7 @@ use clap::ValueEnum as _;
 
 use super::background::help::control_command;
 use crate::cmd::output::Format;
-use crate::server_config;
+use crate::deployment::server_config;
 
 /// Returns the arguments in `ekd`'s own words.
 pub(super) fn respell(args: &[OsString]) -> Vec<OsString> {

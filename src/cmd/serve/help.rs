@@ -1,7 +1,7 @@
 //! The help, usage and version texts.
 
+use crate::deployment::server_config::{Flag, Kind, Support};
 use crate::server::VERSION;
-use crate::server_config::{Flag, Kind, Support};
 
 pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd start|stop|restart|rm|status|logs|env [INSTANCE] [OPTIONS]\n       \
                                 ekd list\n       \

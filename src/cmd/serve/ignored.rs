@@ -9,14 +9,14 @@ use super::invocation::Form;
 use super::load::own_image;
 use super::settings::Settings;
 use super::volumes::Volumes;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::quote_path;
 use crate::cmd::{Mode, config};
-use crate::diagnostic::Diagnostic;
+use crate::deployment::server_config::Values;
+use crate::deployment::server_config::ignored::{Harm, Ignored};
+use crate::deployment::server_config::image::bitnami::{self, ROOT_PASSWORD};
 use crate::server;
-use crate::server_config::Values;
-use crate::server_config::ignored::{Harm, Ignored};
-use crate::server_config::image::bitnami::{self, ROOT_PASSWORD};
 use crate::store::auth::ROOT;
-use crate::text::shell::quote_path;
 
 /// Fails with all findings that would do harm, and adds the others to the warnings.
 ///

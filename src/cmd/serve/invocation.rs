@@ -4,11 +4,11 @@ use std::ffi::OsString;
 
 use super::error::unknown_command;
 use super::{background, help};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::Mode;
 use crate::cmd::output::help::{learn_more, overview};
 use crate::cmd::parser::with_switches;
-use crate::diagnostic::Diagnostic;
-use crate::server_config::{self, Flag, Parsed, Values};
+use crate::deployment::server_config::{self, Flag, Parsed, Values};
 
 /// The three ways to start a server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -8,13 +8,13 @@ use super::data_dir::has_store;
 use super::drop_in::DropIn;
 use super::network::is_host_network;
 use super::volumes::Volumes;
+use crate::base::text::bounded;
 use crate::cmd::compat::go_error;
 use crate::cmd::config;
 use crate::cmd::config::local_server::ENDPOINT_VARIABLES;
-use crate::input::decode_text;
-use crate::server_config::image::OwnImage;
-use crate::server_config::{Files, Flag, Values, environment, merge};
-use crate::text::bounded;
+use crate::deployment::server_config::image::OwnImage;
+use crate::deployment::server_config::{Files, Flag, Values, environment, merge};
+use crate::format::input::decode_text;
 
 /// Bounds the read of a config file that was named by mistake.
 const MAX_CONFIG_BYTES: u64 = 16 << 20;

@@ -23,9 +23,9 @@ use tracing::span;
 use tracing::{Event, Level, Metadata, Subscriber};
 
 use crate::cmd::compat::{go_error, zap};
+use crate::deployment::server_config::rules::{check_log, log_level, log_outputs};
+use crate::deployment::server_config::{Flag, Values};
 use crate::server::RequestEntry;
-use crate::server_config::rules::{check_log, log_level, log_outputs};
-use crate::server_config::{Flag, Values};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {

@@ -21,9 +21,9 @@ use super::signals::{self, Event};
 use super::temporary_dir::TemporaryDir;
 use super::volumes::Volumes;
 use super::{child, data_dir, ready, sockets, store};
+use crate::base::excerpt::Url;
 use crate::cmd::Mode;
-use crate::data_dir::layout;
-use crate::excerpt::Url;
+use crate::format::data_dir::layout;
 use crate::server::{self, Address, GRACE, RequestSink, Socket, Supervisor, VERSION};
 
 /// How often a background server checks that its directory is still there.

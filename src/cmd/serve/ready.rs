@@ -8,8 +8,8 @@ use std::time::Duration;
 use super::background::lock;
 use super::error::Error;
 use super::log::{escape_log_line, write_stderr};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::{Output, systemd};
-use crate::diagnostic::Diagnostic;
 use crate::maintain::{AtomicFile, is_at};
 
 const IN_USE: &str = "a running server uses it; stop that server, or choose another path";

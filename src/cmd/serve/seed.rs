@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use super::background::given::is_stream;
 use super::error::Error;
 use crate::cmd::config;
-use crate::key_file::seed::Seed;
+use crate::deployment::server_config::{Flag, Values, own_variables};
+use crate::keys::key_file::seed::Seed;
 use crate::server;
-use crate::server_config::{Flag, Values, own_variables};
 use crate::store::auth::ROOT;
 
 #[derive(Debug)]

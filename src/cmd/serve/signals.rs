@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use nix::sys::signal::{SigSet, Signal, raise};
 
-use crate::os::signals::ignore_signal;
+use crate::base::os::signals::ignore_signal;
 
 /// What the main thread waits for.
 pub(super) enum Event {

@@ -9,11 +9,11 @@ use super::error::Error;
 use super::settings::{Settings, TlsSettings};
 use super::{data_dir, sockets};
 use crate::cmd::{Mode, Progress};
-use crate::input::Input;
+use crate::deployment::server_config::image::bitnami::ROOT_PASSWORD;
+use crate::format::input::Input;
 use crate::server::{
     self, Data, Launch, Node, OwnedDirectory, Running, ServerBuilder, Socket, TlsListener,
 };
-use crate::server_config::image::bitnami::ROOT_PASSWORD;
 
 /// Moves the data directory into `root`, and creates it there.
 pub(super) fn create_temporary(settings: &mut Settings, root: &Path) -> Result<(), Error> {

@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 
 use super::data_dir::{entries, has_store};
 use super::load::own_image;
-use crate::data_dir::layout;
-use crate::os::procfs::{self, Mount};
+use crate::base::os::procfs::{self, Mount};
+use crate::base::text::shell::quote_path;
+use crate::deployment::server_config::Values;
+use crate::deployment::server_config::ignored::{Harm, Ignored};
+use crate::deployment::server_config::image::{OwnImage, bitnami};
+use crate::format::data_dir::layout;
 use crate::server::Options;
-use crate::server_config::Values;
-use crate::server_config::ignored::{Harm, Ignored};
-use crate::server_config::image::{OwnImage, bitnami};
-use crate::text::shell::quote_path;
 
 /// The paths at which etcd's images, its manual and common Compose files mount a data volume.
 const USUAL_PATHS: [&str; 14] = [

@@ -5,13 +5,13 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use super::{Context, Exit, Mode};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::quote_path;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
-use crate::diagnostic::Diagnostic;
 use crate::doctor::data::V2Content;
-use crate::input::Subject;
+use crate::format::input::Subject;
 use crate::recovery::Input;
-use crate::text::shell::quote_path;
 
 /// Check a data directory before an upgrade
 #[derive(Debug, clap::Args)]

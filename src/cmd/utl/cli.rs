@@ -3,10 +3,10 @@
 use std::ffi::OsString;
 
 use super::{analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify};
+use crate::base::go::flags::GoDuration;
 use crate::cmd::formats;
 use crate::cmd::input::InputArgs;
 use crate::cmd::parser::{self, Style, Tree};
-use crate::go::flags::GoDuration;
 
 use clap::Arg;
 

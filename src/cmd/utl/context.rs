@@ -8,7 +8,7 @@ use crate::cmd::offline::Reader;
 use crate::cmd::output::{Encoding, OutputOptions, Show};
 use crate::cmd::parser;
 use crate::cmd::{Error, Mode, Output, formats};
-use crate::data_dir::DataDir;
+use crate::format::data_dir::DataDir;
 use crate::inspect;
 
 pub(super) struct Context {

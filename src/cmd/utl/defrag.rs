@@ -10,10 +10,10 @@ use serde_json::json;
 use super::super::output::humanize;
 use super::etcd_log::log;
 use super::{Context, Mode};
+use crate::base::go::flags::GoDuration;
 use crate::cmd::offline::{Source, defrag_error};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
-use crate::go::flags::GoDuration;
 use crate::maintain::{self, Defragmented, OnDisk, Storage};
 use crate::recovery::source::{Accept, Checks, Usage};
 

@@ -12,13 +12,13 @@ use std::path::PathBuf;
 
 use super::cli::unused_timeout;
 use super::{Context, Exit};
+use crate::base::os::signals::TerminationHook;
+use crate::base::text::duration;
 use crate::cmd::output::fit::terminal_width;
 use crate::cmd::output::{Format, Report};
 use crate::cmd::workload::{CONTAINER_HINT, WorkloadArgs, read_cluster_logs};
 use crate::cmd::{Error, Progress, formats, period};
-use crate::os::signals::TerminationHook;
-use crate::server_log::{self, LogReader, Options, Time};
-use crate::text::duration;
+use crate::deployment::server_log::{self, LogReader, Options, Time};
 
 /// Explain the logs of etcd servers
 ///
@@ -94,7 +94,7 @@ pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error>
     if args.requests {
         reader.count_requests();
     }
-    let _cleanup = TerminationHook::install(crate::input::remove_all_before_exit);
+    let _cleanup = TerminationHook::install(crate::format::input::remove_all_before_exit);
     if let Some(workload) = workload {
         read_cluster_logs(workload, &mut reader)?;
     }

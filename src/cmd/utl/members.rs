@@ -9,7 +9,7 @@ use super::{Context, Exit};
 use crate::cmd::output::write_note;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
-use crate::input::Subject;
+use crate::format::input::Subject;
 use crate::inspect::logs::Metadata;
 use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 

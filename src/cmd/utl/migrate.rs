@@ -12,9 +12,9 @@ use serde_json::{Value, json};
 
 use super::etcd_log::log;
 use super::{Context, Mode};
+use crate::base::go::flags::{int, quoted};
 use crate::cmd::parser;
 use crate::cmd::{Error, formats};
-use crate::go::flags::{int, quoted};
 use crate::maintain::{self, MigrateError, OLDEST_TARGET_VERSION, OnDisk, Plan, Storage, Version};
 
 /// Change the storage version of a stopped member

@@ -22,15 +22,15 @@ use serde_json::json;
 
 use super::etcd_log::log;
 use super::{Context, Mode};
+use crate::base::text::shell::quote_path;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Progress};
-use crate::data_dir::layout;
+use crate::format::data_dir::layout;
 use crate::maintain::{
     ClusterError, InitialCluster, PeerUrl, Release, Resolver, Restore, RestoreError, RestoreSource,
     Restored, SEGMENT_BYTES,
 };
 use crate::recovery::preflight::{Decision, NewTarget, Request, TargetError};
-use crate::text::shell::quote_path;
 use owner::NewFiles;
 
 #[derive(Debug, clap::Args)]

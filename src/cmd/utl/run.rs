@@ -9,19 +9,19 @@ use super::cli::{Command, GLOBAL_VALUE_FLAGS, STYLE, Utl};
 use super::{
     Context, analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify,
 };
+use crate::base::release::{API_VERSION, NEWEST};
 use crate::cmd::exit::print_message;
 use crate::cmd::offline::{Reader, input_flags};
 use crate::cmd::output::{color, escape_controls, stderr, write_stderr};
 use crate::cmd::parser;
 use crate::cmd::{Error, ErrorKind, Exit, Mode, Output, completion, dump_db};
 use crate::inspect::Opening;
-use crate::release::{API_VERSION, NEWEST};
 
 /// Runs `ekutl`. The first item of `argv` is the program name, which selects the mode.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
-    crate::os::signals::discard_nonfatal_signals();
-    crate::os::signals::enable_termination_as_init();
-    crate::os::signals::exit_on_sigbus(Exit::CannotTell.code());
+    crate::base::os::signals::discard_nonfatal_signals();
+    crate::base::os::signals::enable_termination_as_init();
+    crate::base::os::signals::exit_on_sigbus(Exit::CannotTell.code());
     let mut argv = argv.into_iter();
     let name = argv.next().unwrap_or_else(|| STYLE.our_name.into());
     let arguments: Vec<OsString> = argv.collect();

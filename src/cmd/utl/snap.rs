@@ -10,8 +10,8 @@ use super::{Context, Exit};
 use crate::cmd::output::{Encoding, OutputOptions, Show, escape_controls, humanize, table};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
-use crate::data_dir::Kind as PathKind;
-use crate::input::Subject;
+use crate::format::data_dir::Kind as PathKind;
+use crate::format::input::Subject;
 use crate::inspect::snap::{FileStatus, Member, Node, SnapFile, SnapListing, SnapReport};
 use crate::inspect::{self, OpenError};
 

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::Context;
 use super::cli::reader_timeout;
+use crate::base::text::count;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::output::{Color, humanize, single_line};
 use crate::cmd::{Error, Exit, Progress, formats};
@@ -13,7 +14,6 @@ use crate::inspect::logs;
 use crate::recovery::overview::{Content, FileSpan, InputKind, Overview};
 use crate::recovery::{self, Input, source};
 use crate::store::ReplayEnd;
-use crate::text::count;
 
 /// Summarize a data directory, snapshot or archive
 ///

@@ -6,18 +6,18 @@ use std::path::{Path, PathBuf};
 
 use super::super::output::{Color, Format, OutputOptions, Show, escape_controls, json};
 use super::Context;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text;
 use crate::cmd::offline::PRINTED;
 use crate::cmd::parser;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, ErrorKind, Exit, Progress, formats};
-use crate::diagnostic::Diagnostic;
-use crate::input::Subject;
+use crate::format::input::Subject;
 use crate::inspect::logs::Fault;
 use crate::inspect::verify::{
     As, Cause, DatabaseFacts, Kind, LogFacts, Place, Report, Severity, VerifyError,
 };
 use crate::recovery::{Depth, Input, assess};
-use crate::text;
 
 /// Check a snapshot, data directory, .wal or .snap file for damage
 ///

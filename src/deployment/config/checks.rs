@@ -3,9 +3,9 @@
 //! The errors of those rules quote values, which can be secrets. Each check therefore has its own
 //! description of a valid value.
 
+use crate::base::excerpt::Url;
+use crate::deployment::server_config::{Flag, Values, legacy, rules};
 use crate::deployment::{Rejection, Settings};
-use crate::excerpt::Url;
-use crate::server_config::{Flag, Values, legacy, rules};
 
 /// The flags that a rule reads, what the first of them must be, and the rule.
 type Check = (&'static [Flag], &'static str, fn(&mut Values) -> bool);

@@ -3,10 +3,10 @@
 use super::launch::Launch;
 use super::pod::image_version;
 use super::words::{Environment, etcd_arguments};
-use crate::container::Volume;
-use crate::container::inspect::Inspect;
+use crate::base::container::Volume;
+use crate::base::container::inspect::Inspect;
+use crate::deployment::server_config::image::bitnami;
 use crate::deployment::{Mount, Settings};
-use crate::server_config::image::bitnami;
 
 pub(super) fn read(inspect: &Inspect, settings: &mut Settings) -> Launch {
     let config = &inspect.config;

@@ -6,12 +6,14 @@ use std::path::{Path, PathBuf};
 
 use super::launch::{Launch, Purpose};
 use super::load::{MAX_FILE_BYTES, read_named};
-use crate::container::Workload;
-use crate::data_dir::layout;
+use crate::base::container::Workload;
 use crate::deployment::command_line::Argument;
+use crate::deployment::server_config::image::OwnImage;
+use crate::deployment::server_config::{
+    Files, Flag, Kind, Parsed, Support, Values, merge, parse, rules,
+};
 use crate::deployment::{CommandLine, Settings, UNKNOWN};
-use crate::server_config::image::OwnImage;
-use crate::server_config::{Files, Flag, Kind, Parsed, Support, Values, merge, parse, rules};
+use crate::format::data_dir::layout;
 
 /// Returns `None` and changes nothing if a setting is unknown, or if `ekd` rejects it.
 pub(super) fn read(

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::words::{Environment, expand};
+use crate::base::text::shell::{ASSIGNMENT, split};
 use crate::deployment::UNKNOWN;
-use crate::text::shell::{ASSIGNMENT, split};
 
 /// Returns whether the first line that is not a comment, if there is one, belongs in such a file.
 pub(super) fn is_env_file(text: &str) -> bool {

@@ -9,15 +9,15 @@ use super::checks::{finish, reject, reject_unless_set};
 use super::ekd;
 use super::load::{copy_config_file, parse_yaml, read_named};
 use super::words::{Environment, own_image, script_flag};
+use crate::base::go;
 use crate::deployment::command_line::{Argument, CommandLine};
 use crate::deployment::error::unreadable;
+use crate::deployment::server_config::config_file::{etcd_key, etcd_settings, expected, flag_text};
+use crate::deployment::server_config::environment::{etcd_flag, flag_name};
+use crate::deployment::server_config::image::{OwnImage, bitnami, cfg_variables};
+use crate::deployment::server_config::legacy;
+use crate::deployment::server_config::{Flag, Kind, Support, Values, closest, file_keys};
 use crate::deployment::{Error, NEXT_VERSION_FLAG, Obsolete, Rejection, Settings, Source, UNKNOWN};
-use crate::go;
-use crate::server_config::config_file::{etcd_key, etcd_settings, expected, flag_text};
-use crate::server_config::environment::{etcd_flag, flag_name};
-use crate::server_config::image::{OwnImage, bitnami, cfg_variables};
-use crate::server_config::legacy;
-use crate::server_config::{Flag, Kind, Support, Values, closest, file_keys};
 
 /// The flags that [`Launch::guess`] also looks for in a start script.
 const CONNECTION_FLAGS: [Flag; 6] = [

@@ -7,15 +7,15 @@ use serde_json::Value;
 
 use super::launch::{Launch, apply_yaml};
 use super::{checks, env_file, pod, unit};
-use crate::container::manifest::Manifest;
-use crate::container::{State, Workload};
+use crate::base::container::manifest::Manifest;
+use crate::base::container::{State, Workload};
+use crate::base::text::bounded;
 use crate::deployment::error::unreadable;
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_config::config_file::{document, etcd_settings};
+use crate::deployment::server_config::file_keys::mismatches;
 use crate::deployment::{Error, Installer, Process, Root, Settings};
-use crate::input::decode_text;
-use crate::server_config::Flag;
-use crate::server_config::config_file::{document, etcd_settings};
-use crate::server_config::file_keys::mismatches;
-use crate::text::bounded;
+use crate::format::input::decode_text;
 
 pub(super) const MAX_FILE_BYTES: u64 = 1 << 20;
 const RKE2_MANIFEST: &str = "/var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml";

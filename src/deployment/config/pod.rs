@@ -5,14 +5,14 @@ use std::path::{Path, PathBuf};
 use super::launch::Launch;
 use super::load::read_text;
 use super::words::{Environment, etcd_arguments, expand};
-use crate::container::manifest::{
+use crate::base::container::manifest::{
     Manifest, PodContainer, PodSpec, Probe, ProbePort, Variable, VolumeMount,
 };
+use crate::base::excerpt::Url;
+use crate::base::release::EtcdVersion;
+use crate::deployment::server_config::config_file::document;
+use crate::deployment::server_config::image::{OwnImage, bitnami};
 use crate::deployment::{Mount, Root, Settings, UNKNOWN};
-use crate::excerpt::Url;
-use crate::release::EtcdVersion;
-use crate::server_config::config_file::document;
-use crate::server_config::image::{OwnImage, bitnami};
 
 pub(super) fn read(manifest: &Manifest, settings: &mut Settings) -> Launch {
     let spec = &manifest.spec;

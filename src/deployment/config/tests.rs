@@ -5,11 +5,11 @@ use std::fs;
 use serde_json::json;
 
 use super::{connection_settings, docker, pod, service};
-use crate::container::Workload;
-use crate::container::manifest::Manifest;
-use crate::container::recorded::{ENGINES, container, pod};
+use crate::base::container::Workload;
+use crate::base::container::manifest::Manifest;
+use crate::base::container::recorded::{ENGINES, container, pod};
+use crate::deployment::server_config::Flag;
 use crate::deployment::{Installer, Rejection, Root, Settings};
-use crate::server_config::Flag;
 
 #[test]
 fn every_engine_gives_the_listener_and_the_data_directory() {

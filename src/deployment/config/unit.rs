@@ -8,9 +8,9 @@ use super::launch::Launch;
 use super::load::read_named;
 use super::words::{Environment, etcd_arguments, expand};
 use super::{env_file, unit_needs};
+use crate::base::text::shell::split;
 use crate::deployment::error::unreadable;
 use crate::deployment::{Error, Rejection, Root, Settings, UNKNOWN};
-use crate::text::shell::split;
 
 /// An earlier directory overrides a later one.
 const DIRECTORIES: [&str; 5] = [

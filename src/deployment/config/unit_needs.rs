@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
+use crate::base::text::shell::split;
 use crate::deployment::UNKNOWN;
-use crate::text::shell::split;
 
 /// Each key makes systemd create directories below this one.
 const CREATED: [(&str, &str); 5] = [

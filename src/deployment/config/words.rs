@@ -5,9 +5,9 @@ use std::sync::LazyLock;
 
 use regex::{Captures, Regex};
 
+use crate::base::text::shell::split;
 use crate::deployment::UNKNOWN;
-use crate::server_config::image::OwnImage;
-use crate::text::shell::split;
+use crate::deployment::server_config::image::OwnImage;
 
 pub(super) type Environment = BTreeMap<String, String>;
 

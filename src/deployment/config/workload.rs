@@ -3,13 +3,13 @@
 use super::launch::Launch;
 use super::words::etcd_arguments;
 use super::{checks, docker, pod};
+use crate::base::container::{Identity, Service, Workload};
+use crate::base::excerpt::Url;
+use crate::base::text::host::{is_loopback, is_wildcard};
 use crate::client::Endpoint;
-use crate::container::{Identity, Service, Workload};
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_log::{LogReader, Member, Options, Time};
 use crate::deployment::{Error, Installer, Mount, Settings, UNKNOWN, peers};
-use crate::excerpt::Url;
-use crate::server_config::Flag;
-use crate::server_log::{LogReader, Member, Options, Time};
-use crate::text::host::{is_loopback, is_wildcard};
 
 const DEFAULT_PORT: u16 = 2379;
 

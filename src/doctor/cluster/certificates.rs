@@ -6,11 +6,11 @@ use super::checks::{Check, group};
 use super::finding::Finding;
 use super::peer_certificates;
 use super::survey::{Member, Survey, names};
+use crate::base::excerpt::Url;
+use crate::base::tls::{Chain, Distrust, PemFile, Roots, Usage};
 use crate::client::Endpoint;
 use crate::doctor::Severity;
 use crate::doctor::certificate::{Defect, Expiry, Requirements, defects};
-use crate::excerpt::Url;
-use crate::tls::{Chain, Distrust, PemFile, Roots, Usage};
 
 /// The certificates that the doctor itself uses.
 #[derive(Debug, Default)]

@@ -11,7 +11,7 @@ use super::{
     activity, client_urls, disk, gateway, integrity, membership, peers, reachability, space,
     upgrade, versions,
 };
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
 use crate::doctor::Severity;
 pub(super) use crate::ops::survey::METRICS_HINT;
 

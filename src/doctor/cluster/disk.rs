@@ -5,11 +5,11 @@
 use super::checks::{Check, METRICS_HINT, describe, note_unchecked};
 use super::finding::Finding;
 use super::survey::{Member, State, Survey};
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::base::text::count;
 use crate::client::prometheus::Histogram;
 use crate::doctor::Severity;
 use crate::ops::survey::{FSYNC, Liveness, Sample};
-use crate::text::count;
 
 const COMMIT: &str = "etcd_disk_backend_commit_duration_seconds";
 const COMMITTED: &str = "etcd_server_proposals_committed_total";

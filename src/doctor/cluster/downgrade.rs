@@ -3,11 +3,11 @@
 use super::checks::Check;
 use super::finding::Finding;
 use super::survey::Member;
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::base::release::EtcdVersion;
 use crate::client::Client;
 use crate::doctor::Severity;
 pub(super) use crate::ops::membership::Downgrade;
-use crate::release::EtcdVersion;
 
 pub(super) async fn find(client: &Client, members: &[Member]) -> Downgrade {
     let members = members.iter().filter_map(|member| {

@@ -2,7 +2,7 @@
 
 use super::checks::Check;
 use super::survey::Member;
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
 use crate::doctor::repair::{Command, Fix, Plan};
 use crate::doctor::{self, Severity, Start};
 

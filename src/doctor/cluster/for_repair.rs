@@ -1,12 +1,12 @@
 //! Describes the surveyed members for a repair.
 
 use super::survey::{Member, State, Survey};
+use crate::base::release::Version;
 use crate::client::Cause;
 use crate::doctor::repair::{
     self, ClusterFacts, Disk, Identity, MemberState, Presence, QuorumView,
 };
-use crate::release::Version;
-use crate::schema::quorum;
+use crate::format::schema::quorum;
 
 impl Survey {
     pub(crate) fn needs_login(&self) -> bool {

@@ -4,7 +4,7 @@ use super::checks::Check;
 use super::finding::Finding;
 use super::membership::{replace, without};
 use super::survey::{Member, Survey, names};
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
 use crate::doctor::Severity;
 use crate::doctor::repair::{Command, Fix};
 

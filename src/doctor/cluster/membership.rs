@@ -4,16 +4,16 @@ use super::checks::Check;
 use super::finding::Finding;
 use super::revision::lowest_revision;
 use super::survey::{Member, Survey, alternatives, names};
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::base::excerpt::Url;
+use crate::base::release::Version;
+use crate::base::text;
 use crate::client::Cause;
 use crate::doctor::Severity;
 use crate::doctor::repair::{self, Command, Fix, Plan, Repair, Replace, unique_name};
-use crate::excerpt::Url;
+use crate::format::schema::quorum as majority;
 use crate::ops::membership::storage_version;
 use crate::ops::survey::{Election, Links, Liveness, Roles, describe_broken_links};
-use crate::release::Version;
-use crate::schema::quorum as majority;
-use crate::text;
 
 const ADD_VOTER: &str = "run `ekctl member add NAME --peer-urls URL --learner`, start it with an \
     empty data directory, and promote it, as docs/guides/replace-member.md describes";

@@ -9,9 +9,9 @@ use super::certificates::{LocalCertificates, server_problems};
 use super::checks::Check;
 use super::finding::Finding;
 use super::ports;
+use crate::base::excerpt::Url;
 use crate::client::{Cause, Client, Endpoint, Failure, prometheus};
 use crate::doctor::Severity;
-use crate::excerpt::Url;
 
 /// Returns the errors that the ports of the failed endpoints and the metrics URLs show.
 pub(crate) async fn explain_outage(

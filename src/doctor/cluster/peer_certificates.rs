@@ -8,10 +8,10 @@ use std::cmp::Reverse;
 use super::certificates::{LocalCertificates, Problem};
 use super::ports::PeerPort;
 use super::survey::{Member, Survey, names};
+use crate::base::tls::{Chain, Handshake, Usage};
 use crate::client::Endpoint;
 use crate::doctor::Severity;
 use crate::doctor::certificate::{Defect, Requirements, defects};
-use crate::tls::{Chain, Handshake, Usage};
 
 const FLAG: &str = "--peer-cert-file";
 

@@ -13,10 +13,10 @@ use super::checks::{Check, note_unchecked};
 use super::finding::Finding;
 use super::membership::without;
 use super::survey::{Member, Survey, alternatives, names};
+use crate::base::excerpt::Url;
 use crate::client::Client;
 use crate::client::members::display_name;
 use crate::doctor::Severity;
-use crate::excerpt::Url;
 use crate::ops::survey::{Evidence, Liveness};
 use crate::pb::etcdserverpb as pb;
 

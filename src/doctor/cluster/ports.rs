@@ -6,9 +6,9 @@ use futures_util::future::join_all;
 use tokio::time::Instant;
 
 use super::survey::Member;
+use crate::base::tls::{Chain, Greeting, Handshake};
 use crate::client::{Cause, Client, Endpoint};
-use crate::schema;
-use crate::tls::{Chain, Greeting, Handshake};
+use crate::format::schema;
 
 const MAX_PROBE_TIME: Duration = Duration::from_secs(2);
 

@@ -5,11 +5,11 @@ use super::checks::Check;
 use super::finding::Finding;
 use super::membership::replace;
 use super::survey::{Member, Survey, names};
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::base::excerpt::Url;
 use crate::client::Cause;
 use crate::client::members::{OUTSIDE_HINT, same_address};
 use crate::doctor::Severity;
-use crate::excerpt::Url;
 
 /// Why a member does not report its status.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

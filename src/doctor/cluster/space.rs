@@ -4,12 +4,12 @@ use super::checks::{Check, METRICS_HINT, describe};
 use super::finding::Finding;
 use super::revision::lowest_revision;
 use super::survey::{Member, State, Survey, alternatives, names};
-use crate::analysis::LeaseSpace;
+use crate::base::text::size::humanize;
 use crate::doctor::Severity;
 use crate::doctor::repair::{FreeSpace, Plan, Remedy, Repair};
+use crate::keys::analysis::LeaseSpace;
 use crate::ops::space::{QUOTA_WARNING_PERCENT, fits, is_fragmented, safe_size};
 use crate::ops::survey::{Metrics, Transfer};
-use crate::text::size::humanize;
 
 const QUOTA_ERROR_PERCENT: i64 = 95;
 

@@ -15,24 +15,24 @@ use super::peers::{self, PeerState};
 use super::ports::{self, PeerPort};
 use super::readiness;
 use super::upgrade::fetch_flags;
-use crate::analysis::LeaseSpace;
+use crate::base::container::Workload;
+use crate::base::excerpt::Url;
+use crate::base::release::EtcdVersion;
+use crate::base::release::faults::authorization_fix;
+use crate::base::tls::Chain;
 use crate::client::members::{
     Location, Topology, advertises, display_name, header, is_outside, reason, same_address,
 };
 use crate::client::{Cause, Client, Endpoint, Error, prometheus};
-use crate::container::Workload;
 use crate::doctor::repair::{FreeBytes, Site};
 use crate::doctor::upgrade::Flags;
-use crate::excerpt::Url;
+use crate::format::schema::{Version, quorum};
+use crate::keys::analysis::LeaseSpace;
 use crate::ops::space::{lease_space, quota_of, quota_percent};
 use crate::ops::survey::{
     self, FSYNC, Liveness, MemberSurvey, Metrics, Probe, Roles, Sample, Testimony,
 };
 use crate::pb::etcdserverpb::{self as pb, StatusResponse};
-use crate::release::EtcdVersion;
-use crate::release::faults::authorization_fix;
-use crate::schema::{Version, quorum};
-use crate::tls::Chain;
 
 const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";
 

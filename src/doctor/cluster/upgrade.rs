@@ -3,11 +3,11 @@
 use super::checks::{Check, group};
 use super::finding::Finding;
 use super::survey::{Survey, names};
+use crate::base::release::EtcdVersion;
 use crate::deployment::CommandLine;
 use crate::doctor::Severity;
 use crate::doctor::upgrade::{Flags, find_flags, obstacle};
 use crate::ops::survey::{Probe, fetch_arguments};
-use crate::release::EtcdVersion;
 
 /// Reads the command line of a member.
 pub(super) async fn fetch_flags(member: &Probe, target: EtcdVersion) -> Result<Flags, String> {

@@ -5,10 +5,10 @@ use super::downgrade::Downgrade;
 use super::finding::Finding;
 use super::peers::list_differences;
 use super::survey::{Member, Survey, names};
+use crate::base::release::faults::{authorization_fix, later_fixes, production_warning};
+use crate::base::release::skipped_minor;
 use crate::doctor::Severity;
-use crate::release::faults::{authorization_fix, later_fixes, production_warning};
-use crate::release::skipped_minor;
-use crate::schema::Version;
+use crate::format::schema::Version;
 
 /// Reports a downgrade, mixed versions, and releases with serious known faults.
 pub(super) fn check(survey: &Survey) -> Vec<Finding> {

@@ -5,17 +5,17 @@ use std::path::PathBuf;
 use super::causes::Causes;
 use super::evidence::Removal;
 use super::subject::Subject;
-use crate::data_dir::layout;
+use crate::deployment::server_config::Flag;
 use crate::doctor::Start;
 use crate::doctor::repair::{
     Command, Effect, Files, Fix, FreeSpace, Identity, Member, Plan, Presence, Procedure,
     RaiseQuota, Remedy, Repair, Replace, check, find_missing_keys, rename, unused,
 };
+use crate::format::data_dir::layout;
+use crate::format::schema::quorum;
 use crate::inspect::verify::{Cause, Severity};
 use crate::ops::space::{fits, is_fragmented, safe_size};
 use crate::pb::etcdserverpb::AlarmType;
-use crate::schema::quorum;
-use crate::server_config::Flag;
 
 /// Chooses the advice for the most serious problem. Adds a warning if no cause explains that advice.
 pub(super) fn choose(

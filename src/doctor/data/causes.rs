@@ -6,10 +6,10 @@ use std::path::Path;
 use super::evidence::{Evidence, Removal};
 use super::start::{Blocker, Boot};
 use super::subject::Subject;
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::base::release::EtcdVersion;
 use crate::doctor::{Finding, Start};
 use crate::inspect::verify::{self, Cause, Severity};
-use crate::release::EtcdVersion;
 
 pub(super) struct Causes<'a> {
     pub(super) boot: Boot<'a>,

@@ -17,14 +17,14 @@ use super::divergence::DataComparison;
 use super::evidence::{Evidence, Removal};
 use super::ranking::{Ranked, rank};
 use super::subject::Subject;
+use crate::base::excerpt::Url;
+use crate::base::release::EtcdVersion;
+use crate::base::text::shell::quote_path;
 use crate::deployment::Settings;
 use crate::doctor::repair::Procedure;
 use crate::doctor::{Diagnosis, Start};
-use crate::excerpt::Url;
 use crate::inspect::verify::{Cause, Severity};
 use crate::recovery::{Error, Input};
-use crate::release::EtcdVersion;
-use crate::text::shell::quote_path;
 
 /// The result of `doctor` for several members. Its serialized form is the `-w json` output.
 #[derive(Debug, Default, Serialize)]

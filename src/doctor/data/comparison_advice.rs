@@ -6,11 +6,11 @@ use super::advice::check_keys;
 use super::comparison::State;
 use super::evidence::Removal;
 use super::subject::Subject;
+use crate::base::excerpt::Url;
 use crate::doctor::repair::{Fix, Plan, Procedure, Repair, Replace, await_answer, check};
-use crate::excerpt::Url;
+use crate::format::schema::quorum;
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::MAX_BASES;
-use crate::schema::quorum;
 
 pub(super) struct Planner<'a> {
     /// The inputs, best first.

@@ -4,14 +4,14 @@ use std::cell::OnceCell;
 
 use super::evidence::Evidence;
 use super::subject::Subject;
+use crate::base::container::Workload;
+use crate::base::excerpt::Url;
+use crate::base::text::shell::quote;
 use crate::client::Endpoint;
-use crate::container::Workload;
+use crate::deployment::server_config::Flag;
 use crate::deployment::{Settings, local_endpoint, tls_flags};
 use crate::doctor::repair::{Fix, Identity, Member, MemberState, Plan, Presence, Procedure, Route};
-use crate::excerpt::Url;
 use crate::inspect::MemberFacts;
-use crate::server_config::Flag;
-use crate::text::shell::quote;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Connection<'a> {

@@ -6,13 +6,13 @@ use super::causes::Causes;
 use super::risk::risk;
 use super::subject::Subject;
 use super::{advice, misplaced, rebuild, warnings};
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::base::release::EtcdVersion;
 use crate::deployment::Settings;
 use crate::doctor::{Diagnosis, Finding, Start};
 use crate::inspect::verify::{Cause, Severity};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::{Error, Input};
-use crate::release::EtcdVersion;
 
 /// Diagnoses `input` for one etcd version, by default the version that wrote it.
 ///

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use super::subject::Subject;
-use crate::analysis::Selector;
 use crate::doctor::agreement::{Agreement, Progress, Relation};
 use crate::inspect::analysis::{Divergence, Rows, Side, divergence};
 use crate::inspect::verify::Severity;
 use crate::inspect::{HistoryError, applied, with_steady_database};
+use crate::keys::analysis::Selector;
 
 /// How the databases relate. Members are identified by their position among the inputs.
 #[derive(Default)]

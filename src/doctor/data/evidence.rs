@@ -3,19 +3,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::wal_content::WalContent;
-use crate::bolt::Metas;
-use crate::bolt::check::Problem;
-use crate::data_dir::DataDir;
+use crate::base::excerpt::{Excerpt, Origin};
+use crate::base::release::{EtcdVersion, Support, Version};
 use crate::doctor::repair::Identity;
-use crate::excerpt::{Excerpt, Origin};
+use crate::format::bolt::Metas;
+use crate::format::bolt::check::Problem;
+use crate::format::data_dir::DataDir;
+use crate::format::schema::{Bucket, Row};
 use crate::inspect::restored::stored_members;
 use crate::inspect::verify::{Cause, Examination, Finding, Report, Severity, StartFiles};
 use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::recovery::{Buckets, Depth, Error, Input, assess, infer_auth_flag, read_buckets};
-use crate::release::{EtcdVersion, Support, Version};
-use crate::schema::{Bucket, Row};
 
 pub(crate) struct Evidence {
     pub(crate) report: Report,

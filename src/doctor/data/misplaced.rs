@@ -4,10 +4,10 @@ use std::path::Path;
 
 use super::evidence::Evidence;
 use super::subject::Subject;
-use crate::causes::CauseId;
-use crate::data_dir::{self, layout};
+use crate::base::causes::CauseId;
 use crate::doctor::repair::Procedure;
 use crate::doctor::{Diagnosis, Finding, Start};
+use crate::format::data_dir::{self, layout};
 use crate::recovery::{Input, Log};
 
 /// Reports a separate WAL that is left from before a restore.

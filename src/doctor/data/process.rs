@@ -5,9 +5,9 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::evidence::Evidence;
-use crate::data_dir::layout;
+use crate::base::os::procfs;
 use crate::doctor::repair::{Disk, FreeBytes, MemberState, Presence};
-use crate::os::procfs;
+use crate::format::data_dir::layout;
 
 /// `data` is the data directory, if it is on this machine.
 pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> MemberState {

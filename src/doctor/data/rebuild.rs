@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use super::subject::Subject;
-use crate::data_dir::layout;
-use crate::disk::numbered_paths;
+use crate::base::disk::numbered_paths;
+use crate::format::data_dir::layout;
 use crate::inspect::restored::stored_members;
 use crate::inspect::{self, MemberFacts};
 

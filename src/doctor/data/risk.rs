@@ -1,7 +1,7 @@
 //! Says which data the damage may have destroyed.
 
 use super::evidence::Evidence;
-use crate::bolt::check::Problem;
+use crate::format::bolt::check::Problem;
 use crate::inspect::verify::{Cause, Severity};
 use crate::recovery::v2_keys;
 

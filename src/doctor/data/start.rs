@@ -5,14 +5,14 @@
 
 use super::evidence::Evidence;
 use super::v2;
-use crate::bolt::check::Problem;
+use crate::base::release::patches::STARTS_ON_NEXT_VERSION;
+use crate::base::release::{EtcdVersion, skipped_minor};
 use crate::doctor::Start;
 use crate::doctor::repair::ZOMBIE_REPAIR;
+use crate::format::bolt::check::Problem;
+use crate::format::schema::{Bucket, MAX_LEARNERS, quorum};
+use crate::format::wal::Fault;
 use crate::inspect::verify::{Cause, Finding, Severity};
-use crate::release::patches::STARTS_ON_NEXT_VERSION;
-use crate::release::{EtcdVersion, skipped_minor};
-use crate::schema::{Bucket, MAX_LEARNERS, quorum};
-use crate::wal::Fault;
 
 /// etcd 3.6 and later serve once the entry that publishes the member is past the database's index.
 /// The election and each attempt add one entry, and etcd makes three attempts within 15 seconds.

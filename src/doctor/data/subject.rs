@@ -5,22 +5,22 @@ use std::path::{Path, PathBuf};
 use super::connection::Connection;
 use super::evidence::Evidence;
 use super::process::observe;
-use crate::analysis::{Grouping, NO_PROGRESS, Query, Selector};
-use crate::data_dir::layout;
+use crate::base::excerpt::Url;
+use crate::deployment::server_config::Flag;
 use crate::deployment::{Settings, connection_settings, service};
 use crate::doctor::repair::{
     ClusterFacts, Identity, Member, MemberState, Plan, Presence, Procedure, Repair, Restore,
     Salvage, find_site, unique_name,
 };
-use crate::excerpt::Url;
+use crate::format::data_dir::layout;
+use crate::format::wal;
 use crate::inspect::Database;
 use crate::inspect::MemberFacts;
 use crate::inspect::analysis::{Rows, top};
+use crate::keys::analysis::{Grouping, NO_PROGRESS, Query, Selector};
 use crate::pb::etcdserverpb as pb;
 use crate::recovery::preflight::{Content, REVISION_BUMP, new_token};
 use crate::recovery::{Depth, Error, Input};
-use crate::server_config::Flag;
-use crate::wal;
 
 /// An input and what is known about it.
 pub(crate) struct Subject<'a> {
@@ -239,7 +239,7 @@ impl<'a> Subject<'a> {
 fn data_dir(evidence: &Evidence, archive: Option<&Path>) -> Option<PathBuf> {
     let snap = evidence.directory.as_ref().filter(|_| archive.is_none())?.snap();
     let member = snap.parent().filter(|it| it.ends_with("member"))?;
-    Some(crate::disk::parent_of(member).to_owned())
+    Some(crate::base::disk::parent_of(member).to_owned())
 }
 
 /// Returns `DIR/wal` if only that directory has a WAL, as in the StatefulSet of etcd's manual.

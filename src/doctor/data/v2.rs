@@ -1,9 +1,9 @@
 //! Finds the v2 data that keeps etcd 3.6 from starting, and says how to remove it.
 
 use super::evidence::Evidence;
+use crate::base::text::shell::quote;
 use crate::inspect::verify::{Cause, Severity};
 use crate::recovery::{Depth, Error, Input};
-use crate::text::shell::quote;
 
 /// The number of paths that a message names.
 const MAX_NAMED: usize = 5;

@@ -1,15 +1,15 @@
 //! Reads what a diagnosis needs from the WAL, in one pass.
 
+use crate::format::schema::{self, Version};
+use crate::format::snap::Attributes;
+use crate::format::wal::{ConfChange, ConfChangeType, Entry, EntryKind, Metadata, Payload};
 use crate::inspect::MemberFacts;
 use crate::inspect::logs::each_put;
-use crate::kubernetes::ObjectKey;
+use crate::keys::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{AlarmRequest, InternalRaftRequest, PutRequest, RequestOp};
 use crate::recovery::{Buckets, Error, Log, v2_keys};
-use crate::schema::{self, Version};
-use crate::snap::Attributes;
-use crate::wal::{ConfChange, ConfChangeType, Entry, EntryKind, Metadata, Payload};
 
 /// What the usable WAL entries hold.
 #[derive(Default)]

@@ -3,12 +3,12 @@
 use super::evidence::Evidence;
 use super::start::Boot;
 use super::subject::Subject;
-use crate::analysis::LeaseSpace;
+use crate::base::release::faults::production_warning;
+use crate::base::release::{EtcdVersion, READABLE};
+use crate::format::schema::{Bucket, quorum};
 use crate::inspect::verify::Cause;
+use crate::keys::analysis::LeaseSpace;
 use crate::pb::etcdserverpb::AlarmType;
-use crate::release::faults::production_warning;
-use crate::release::{EtcdVersion, READABLE};
-use crate::schema::{Bucket, quorum};
 
 pub(super) fn about_data(evidence: &Evidence) -> Vec<String> {
     let mut warnings = Vec::new();

@@ -7,9 +7,12 @@ use std::sync::{Arc, LazyLock};
 use serde_json::json;
 
 use super::situation::{Doctor, Fault, IN_USE, Run, SIZE, Situation, Supervisor};
-use crate::causes::CauseId;
-use crate::container::{Container, Pod, Workload, recorded};
-use crate::data_dir::DataDir;
+use crate::base::causes::CauseId;
+use crate::base::container::{Container, Pod, Workload, recorded};
+use crate::base::excerpt::Url;
+use crate::base::tls::Chain;
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_log::Time;
 use crate::deployment::{Installer, Settings};
 use crate::doctor::certificate::{Defect, Expiry};
 use crate::doctor::cluster::tests::situation::{findings, survey};
@@ -22,14 +25,11 @@ use crate::doctor::repair::{
     Disk, Identity, Member, MemberState, Plan, Presence, Procedure, Repair, Route, Site, find_site,
     finish_join,
 };
-use crate::excerpt::Url;
+use crate::format::data_dir::DataDir;
 use crate::inspect::verify::{Cause, DatabaseFacts, Finding, Kind, Report, Severity};
 use crate::inspect::{MemberFacts, Opening};
 use crate::pb::etcdserverpb::AlarmRequest;
 use crate::recovery::Input;
-use crate::server_config::Flag;
-use crate::server_log::Time;
-use crate::tls::Chain;
 
 pub(super) const LISTENER: &str = "http://127.0.0.1:2379";
 const PAGE_SIZE: u64 = 4000;
@@ -163,7 +163,8 @@ pub(super) fn settings(situation: &Situation) -> Settings {
 fn container(labels: &serde_json::Value) -> Workload {
     let mount = json!({"Type": "bind", "Source": "/model/etcd", "Destination": "/model/etcd"});
     let inspect = json!({"Config": {"Labels": labels}, "Mounts": [mount]});
-    let inspect: crate::container::inspect::Inspect = serde_json::from_value(inspect).unwrap();
+    let inspect: crate::base::container::inspect::Inspect =
+        serde_json::from_value(inspect).unwrap();
     let (engine, inspect) = (Default::default(), inspect.into());
     let mut found = Container { engine, name: "m1".into(), inspect, note: None };
     found.engine.program = "docker";

@@ -4,9 +4,9 @@ use super::doctors::{LISTENER, of_node, plans, settings, subject};
 use super::situation::Doctor::{Cluster, Config, Files, Node};
 use super::situation::Fault::{Damaged, Diverged, Expired, Full, LostFile, Moved, Outage};
 use super::situation::{ROOMS, Situation, Supervisor, Upgraded};
+use crate::deployment::server_config::Flag;
 use crate::doctor::cluster::tests::situation::{findings, survey};
 use crate::doctor::repair::{Kind, Procedure, Route};
-use crate::server_config::Flag;
 
 pub(super) fn render(plan: &Procedure) -> String {
     let mut text = String::new();

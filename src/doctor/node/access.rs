@@ -13,14 +13,14 @@ use std::path::{Path, PathBuf};
 
 use super::findings::Findings;
 use super::member::Member;
-use crate::causes::CauseId;
-use crate::data_dir::layout;
+use crate::base::causes::CauseId;
+use crate::base::text::count;
+use crate::base::text::shell::quote_path;
 use crate::deployment::Settings;
+use crate::deployment::server_config::Flag;
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
-use crate::server_config::Flag;
-use crate::text::count;
-use crate::text::shell::quote_path;
+use crate::format::data_dir::layout;
 
 /// The doctor follows this many links in a row.
 const MAX_LINKS: usize = 8;

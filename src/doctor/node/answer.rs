@@ -8,11 +8,11 @@ use super::findings::Findings;
 use super::log::on;
 use super::member::Member;
 use super::supervisor;
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::deployment::server_config::Flag;
 use crate::doctor::cluster::Check;
 use crate::doctor::repair::{Fix, Plan, Procedure, QuorumView};
 use crate::doctor::{Diagnosis, Finding, Start};
-use crate::server_config::Flag;
 
 /// What came of asking the member.
 pub(crate) struct Answer {

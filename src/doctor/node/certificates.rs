@@ -7,16 +7,16 @@ use super::findings::Findings;
 use super::member::Member;
 use super::membership::may_serve;
 use super::reissue;
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::base::excerpt::{Url, is_key_data};
+use crate::base::release::EtcdVersion;
+use crate::base::tls::{self, Chain, PemFile, Revoked, Roots, Usage};
 use crate::client::Endpoint;
 use crate::deployment::Installer;
+use crate::deployment::server_config::Flag;
 use crate::doctor::Start;
 use crate::doctor::certificate::{Defect, Expiry, Requirements, defects};
 use crate::doctor::repair::Procedure;
-use crate::excerpt::{Url, is_key_data};
-use crate::release::EtcdVersion;
-use crate::server_config::Flag;
-use crate::tls::{self, Chain, PemFile, Revoked, Roots, Usage};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Role {

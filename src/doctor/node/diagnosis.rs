@@ -15,16 +15,16 @@ use super::{
     Answer, ClusterSummary, Request, answer, certificates, failure, flags, host, identity,
     listeners, membership, peers, pod, process, runtime, slowness, supervisor, unexplained, unit,
 };
-use crate::causes::{CauseId, Group};
+use crate::base::causes::{CauseId, Group};
+use crate::base::release::EtcdVersion;
+use crate::base::text::shell::quote;
+use crate::deployment::server_log::{Report, SlowMethod, StarterError, Time};
 use crate::deployment::{Installer, NEXT_VERSION_FLAG, Settings};
 use crate::doctor::data::diagnosis::assess;
 use crate::doctor::data::misplaced::{is_unused, nested_data};
 use crate::doctor::repair::{Effect, Kind, Presence, Procedure, Repair, check};
 use crate::doctor::{Diagnosis, Finding, Start};
 use crate::inspect::Opening;
-use crate::release::EtcdVersion;
-use crate::server_log::{Report, SlowMethod, StarterError, Time};
-use crate::text::shell::quote;
 
 /// The inputs of a diagnosis. The directories and the version override the settings.
 pub(crate) struct Node<'a> {

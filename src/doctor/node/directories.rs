@@ -6,15 +6,15 @@ use std::path::{Path, PathBuf};
 
 use super::Node;
 use super::findings::Findings;
-use crate::causes::CauseId;
-use crate::data_dir::layout;
+use crate::base::causes::CauseId;
 use crate::deployment::logged_wal_dir;
+use crate::deployment::server_config::Flag;
 use crate::doctor::Start;
 use crate::doctor::data::subject::{Subject, adjacent_wal};
 use crate::doctor::repair::{Procedure, linked_wal};
+use crate::format::data_dir::layout;
+use crate::format::wal;
 use crate::recovery::Input;
-use crate::server_config::Flag;
-use crate::wal;
 
 pub(super) struct Directories {
     pub(super) data: PathBuf,

@@ -11,12 +11,12 @@ use super::findings::Findings;
 use super::log::{Log, cite, on};
 use super::member::Member;
 use super::membership::{correct_initial_cluster, recover_lost_data, replace, restore};
-use crate::causes::{CauseId, Group};
+use crate::base::causes::{CauseId, Group};
+use crate::base::release::EtcdVersion;
+use crate::deployment::server_log::{Phase, Problem, Time};
 use crate::deployment::{Installer, is_of_another_etcd};
 use crate::doctor::repair::{Deployment, Plan, Procedure, finish_join};
 use crate::doctor::{Diagnosis, Start};
-use crate::release::EtcdVersion;
-use crate::server_log::{Phase, Problem, Time};
 
 /// `data` is the diagnosis of the data directory alone.
 pub(super) fn check(

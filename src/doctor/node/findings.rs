@@ -1,10 +1,10 @@
 //! Collects the results of the checks of a node.
 
 use super::log::cite;
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::deployment::server_log::Problem;
 use crate::doctor::repair::Procedure;
 use crate::doctor::{Finding, Start};
-use crate::server_log::Problem;
 
 #[derive(Default)]
 pub(super) struct Findings {

@@ -2,14 +2,14 @@
 
 use super::findings::Findings;
 use super::member::Member;
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::base::release::{EtcdVersion, RELEASED};
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_config::file_keys::Mismatch;
+use crate::deployment::server_config::legacy::{first_release, newer_log_level};
 use crate::deployment::{Fate, Installer, NEXT_VERSION_FLAG, Obsolete, Rejection, Successor};
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
-use crate::release::{EtcdVersion, RELEASED};
-use crate::server_config::Flag;
-use crate::server_config::file_keys::Mismatch;
-use crate::server_config::legacy::{first_release, newer_log_level};
 
 /// What one setting means for the next start.
 enum Verdict {

@@ -8,15 +8,15 @@ use rustix::fs::{StatVfsMountFlags, statvfs};
 use super::access;
 use super::findings::Findings;
 use super::member::Member;
-use crate::causes::CauseId;
-use crate::data_dir::layout;
+use crate::base::causes::CauseId;
+use crate::base::os::procfs;
+use crate::base::text::shell::quote_path;
+use crate::base::text::size::humanize;
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
-use crate::os::procfs;
-use crate::snap::FileKind;
-use crate::text::shell::quote_path;
-use crate::text::size::humanize;
-use crate::wal::SEGMENT_BYTES;
+use crate::format::data_dir::layout;
+use crate::format::snap::FileKind;
+use crate::format::wal::SEGMENT_BYTES;
 
 /// bbolt grows a large database by this much at a time.
 const GROWTH_BYTES: u64 = 16 << 20;

@@ -7,13 +7,13 @@ use std::time::Duration;
 use super::findings::Findings;
 use super::member::Member;
 use super::{Answer, Reply};
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::base::excerpt::Url;
+use crate::base::text::host::is_loopback;
 use crate::client::Endpoint;
+use crate::deployment::server_config::Flag;
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
-use crate::excerpt::Url;
-use crate::server_config::Flag;
-use crate::text::host::is_loopback;
 
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 

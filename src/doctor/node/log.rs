@@ -6,11 +6,11 @@
 use std::time::{Duration, UNIX_EPOCH};
 
 use super::Reply;
-use crate::calendar::utc_minute;
-use crate::causes::{CauseId, Group};
+use crate::base::calendar::utc_minute;
+use crate::base::causes::{CauseId, Group};
+use crate::deployment::server_log::{self, Phase, Problem, Report, Span, Time};
 use crate::doctor::data::evidence::Evidence;
 use crate::doctor::repair::QuorumView;
-use crate::server_log::{self, Phase, Problem, Report, Span, Time};
 
 /// etcd repeats the record of a lasting problem every few seconds.
 const MAX_QUIET_SECONDS: u64 = 30;
@@ -234,7 +234,7 @@ pub(super) fn cite(problem: &Problem) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::server_log::{LogReader, Options};
+    use crate::deployment::server_log::{LogReader, Options};
 
     #[test]
     fn without_the_database_a_member_has_joined_once_its_error_stops() {

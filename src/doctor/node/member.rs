@@ -8,17 +8,17 @@ use super::findings::Findings;
 use super::log::Log;
 use super::procfs::Process;
 use super::{Node, Reply, presence, process, runtime};
-use crate::causes::CauseId;
-use crate::data_dir::layout;
+use crate::base::causes::CauseId;
+use crate::base::excerpt::Url;
 use crate::deployment::Settings;
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_log::Time;
 use crate::doctor::data::connection::Connection;
 use crate::doctor::data::evidence::Evidence;
 use crate::doctor::data::process::observe;
 use crate::doctor::data::subject::Subject;
 use crate::doctor::repair::{self, Identity, Presence, find_site};
-use crate::excerpt::Url;
-use crate::server_config::Flag;
-use crate::server_log::Time;
+use crate::format::data_dir::layout;
 
 pub(super) struct Member<'a> {
     pub(super) name: &'a str,

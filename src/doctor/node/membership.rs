@@ -4,16 +4,16 @@ use std::net::IpAddr;
 
 use super::findings::Findings;
 use super::member::Member;
-use crate::causes::{CauseId, Group};
+use crate::base::causes::{CauseId, Group};
+use crate::base::excerpt::Url;
+use crate::base::text::host;
 use crate::client::Endpoint;
-use crate::data_dir::layout;
+use crate::deployment::server_config::Flag;
 use crate::doctor::Start;
 use crate::doctor::data::advice::{compare_first, rejoin};
 use crate::doctor::repair::{Effect, Fix, Plan, Presence, Procedure, Repair, Restore};
-use crate::excerpt::Url;
+use crate::format::data_dir::layout;
 use crate::recovery::preflight::revision_bump;
-use crate::server_config::Flag;
-use crate::text::host;
 
 pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings) {
     let Member { name, settings, .. } = member;

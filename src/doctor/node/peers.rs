@@ -6,15 +6,15 @@ use super::findings::Findings;
 use super::log::{Log, cite, on};
 use super::member::Member;
 use super::membership::replace;
-use crate::causes::{CauseId, Group};
+use crate::base::causes::{CauseId, Group};
+use crate::base::excerpt::Url;
+use crate::base::text::shell::quote_path;
 use crate::client::Endpoint;
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_log::{Problem, Span};
 use crate::doctor::Start;
 use crate::doctor::repair::{Fix, Plan, Procedure, rescue};
-use crate::excerpt::Url;
-use crate::schema::quorum;
-use crate::server_config::Flag;
-use crate::server_log::{Problem, Span};
-use crate::text::shell::quote_path;
+use crate::format::schema::quorum;
 
 pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
     let name = member.name;

@@ -6,14 +6,14 @@ use std::path::Path;
 use super::findings::Findings;
 use super::member::Member;
 use super::membership::may_serve;
-use crate::causes::CauseId;
-use crate::container::Workload;
+use crate::base::causes::CauseId;
+use crate::base::container::Workload;
+use crate::base::disk::parent_of;
+use crate::base::excerpt::Url;
 use crate::deployment::Installer;
-use crate::disk::parent_of;
+use crate::deployment::server_config::Flag;
 use crate::doctor::Start;
 use crate::doctor::repair::{Kubeadm, Procedure, rename, unused};
-use crate::excerpt::Url;
-use crate::server_config::Flag;
 
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
     check_mounts(member, found);

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use super::{Node, Reply, runtime};
+use crate::base::release::Version;
+use crate::deployment::server_config::Flag;
 use crate::doctor::repair::{ClusterFacts, MemberState, Presence};
-use crate::release::Version;
-use crate::server_config::Flag;
 
 /// etcd warns about a long snapshot transfer every 30 seconds.
 const MAX_WARNING_AGE: Duration = Duration::from_secs(60);

@@ -8,16 +8,16 @@ use super::findings::Findings;
 use super::log::on;
 use super::member::Member;
 use super::procfs::Process;
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::base::text::count;
+use crate::base::tls::io_text;
 use crate::client::{Endpoint, Proxy};
 use crate::deployment::Settings;
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_log::Time;
 use crate::doctor::Start;
 use crate::doctor::data::subject::Subject;
 use crate::doctor::repair::Procedure;
-use crate::server_config::Flag;
-use crate::server_log::Time;
-use crate::text::count;
-use crate::tls::io_text;
 
 /// etcd itself warns about a sync that takes this long.
 const STALL: Duration = Duration::from_secs(1);

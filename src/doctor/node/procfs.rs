@@ -8,8 +8,8 @@ use std::{fmt, fs, io, thread};
 
 use serde::Serialize;
 
-use crate::os::procfs::{self, Flock, Stat, Status, process_age, program_name};
-use crate::server_log::Time;
+use crate::base::os::procfs::{self, Flock, Stat, Status, process_age, program_name};
+use crate::deployment::server_log::Time;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 

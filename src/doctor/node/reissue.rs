@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
+use crate::base::text::shell::quote_path;
+use crate::base::tls::Chain;
+use crate::deployment::server_config::Flag;
 use crate::deployment::{Installer, Settings};
 use crate::doctor::certificate::Defect;
 use crate::doctor::repair::{Deployment, Kubeadm, Member, Plan, as_one, set_aside};
-use crate::server_config::Flag;
-use crate::text::shell::quote_path;
-use crate::tls::Chain;
 
 pub(in crate::doctor) fn plan(
     member: &Member,

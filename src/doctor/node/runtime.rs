@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use super::findings::Findings;
 use super::member::Member;
-use crate::calendar::Timestamp;
-use crate::causes::CauseId;
-use crate::container::State;
+use crate::base::calendar::Timestamp;
+use crate::base::causes::CauseId;
+use crate::base::container::State;
 use crate::deployment::Settings;
+use crate::deployment::server_log::Time;
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
-use crate::server_log::Time;
 
 /// The kubelet also regards a crash loop as over when the container has run for this long.
 const STABLE_UPTIME: Duration = Duration::from_secs(10 * 60);

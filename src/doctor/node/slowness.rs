@@ -1,10 +1,10 @@
 //! Warns about the elections, slow syncs and slow requests of the last hour.
 
 use super::log::{Log, on};
+use crate::base::text::count;
+use crate::base::text::size::humanize;
+use crate::deployment::server_log::{LeaderChange, SlowMethod};
 use crate::doctor::elections::many_elections;
-use crate::server_log::{LeaderChange, SlowMethod};
-use crate::text::count;
-use crate::text::size::humanize;
 
 const MAX_PREFIXES: usize = 3;
 /// Healthy members log an occasional slow sync.

@@ -3,13 +3,13 @@
 use super::findings::Findings;
 use super::log::{Log, on};
 use super::member::Member;
-use crate::causes::CauseId;
-use crate::container::Workload;
+use crate::base::causes::CauseId;
+use crate::base::container::Workload;
+use crate::base::text::shell::quote;
 use crate::deployment::Installer;
+use crate::deployment::server_log::StarterError;
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
-use crate::server_log::StarterError;
-use crate::text::shell::quote;
 
 /// Names the log of the program that starts and stops etcd.
 pub(super) fn log_of(member: &Member<'_>) -> String {

@@ -6,10 +6,10 @@ use super::findings::Findings;
 use super::log::{Log, cite, on};
 use super::member::Member;
 use super::supervisor;
-use crate::causes::CauseId;
-use crate::server_config::Flag;
-use crate::server_log::{Phase, Problem};
-use crate::text::count;
+use crate::base::causes::CauseId;
+use crate::base::text::count;
+use crate::deployment::server_config::Flag;
+use crate::deployment::server_log::{Phase, Problem};
 
 const MAX_UNKNOWN_WARNINGS: usize = 3;
 const MIN_RESTARTS_IN_LOOP: u64 = 3;

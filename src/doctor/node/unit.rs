@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 
 use super::findings::Findings;
 use super::member::Member;
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
 use crate::deployment::{Requirement, Root, UnitNeed, read_named};
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;

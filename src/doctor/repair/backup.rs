@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use super::disk::placeholder_note;
 use super::{Fix, Member, Plan, Presence, Storage, unused};
-use crate::text::shell::quote_path;
+use crate::base::text::shell::quote_path;
 
 /// Whether a plan can save a member.
 enum Chance {

@@ -9,9 +9,9 @@ use serde_json::Value;
 use super::Plan;
 use super::container::{Container, is_anonymous};
 use super::shell::or_fail;
-use crate::container::ComposeFile;
-use crate::container::inspect::{Inspect, Mount, MountKind};
-use crate::text::shell::quote;
+use crate::base::container::ComposeFile;
+use crate::base::container::inspect::{Inspect, Mount, MountKind};
+use crate::base::text::shell::quote;
 
 /// Match the settings that decide the data directory. The first one that matches counts.
 static DIRECTORY_SETTINGS: LazyLock<[Regex; 2]> = LazyLock::new(|| {

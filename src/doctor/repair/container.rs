@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use super::compose::Compose;
 use super::{Deployment, Files, Plan, Site, Storage, as_one, rename, unused};
-use crate::container::{self, Volume};
-use crate::server_config::image::bitnami;
-use crate::text::shell::{quote, quote_path};
+use crate::base::container::{self, Volume};
+use crate::base::text::shell::{quote, quote_path};
+use crate::deployment::server_config::image::bitnami;
 
 /// The labels of programs that replace a stopped container with a new one.
 const ORCHESTRATOR_LABELS: [&str; 2] = ["com.docker.swarm.task.id", "io.kubernetes.pod.name"];
@@ -220,7 +220,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::container::inspect::Inspect;
+    use crate::base::container::inspect::Inspect;
     use crate::doctor::repair::{Identity, Member, MemberState, Presence, Repair, Route};
 
     #[test]

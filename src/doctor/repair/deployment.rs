@@ -3,7 +3,7 @@
 use super::container::Container;
 use super::stateful_set::StatefulSet;
 use super::{Kubeadm, Plan, Rancher};
-use crate::text::shell::quote;
+use crate::base::text::shell::quote;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) enum Deployment {

@@ -1,7 +1,7 @@
 //! Turns a plan into lines for a shell. No doctor can print a plan in another way.
 
 use super::{Command, Fix, Kind, Plan, Procedure, Step, disk, host, safeguards};
-use crate::excerpt::Url;
+use crate::base::excerpt::Url;
 
 /// How an `ekctl` command reaches its members.
 #[derive(Debug, Clone, Default)]

@@ -3,8 +3,8 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use crate::excerpt::Url;
-use crate::text::shell::{quote, quote_path};
+use crate::base::excerpt::Url;
+use crate::base::text::shell::{quote, quote_path};
 
 /// An operation on a cluster. It displays as `ekctl` arguments, quoted for a shell.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use super::{Plan, rename, unused};
+use crate::base::disk::parent_of;
+use crate::base::text::shell::{quote, quote_path};
 use crate::deployment::{Installer, Settings};
-use crate::disk::parent_of;
-use crate::text::shell::{quote, quote_path};
 
 /// The kubelet reads the manifests at least every 20 seconds.
 const AWAIT_KUBELET: &str = "sleep 20";

@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use super::{Deployment, Effect, MemberState, Plan, container, stateful_set};
-use crate::container::Workload;
-use crate::data_dir::layout;
-use crate::excerpt::Url;
+use crate::base::container::Workload;
+use crate::base::excerpt::Url;
+use crate::base::text::shell::{quote, quote_path};
+use crate::format::data_dir::layout;
 use crate::inspect::MemberFacts;
-use crate::text::shell::{quote, quote_path};
 
 const UNKNOWN_NAME: &str = "NAME";
 const UNKNOWN_URLS: &str = "PEER_URLS";

@@ -1,7 +1,7 @@
 //! The repairs that the doctors choose from.
 
 use super::{Command, Effect, Fix, FreeSpace, Member, Procedure, RaiseQuota, Replace, Restore};
-use crate::excerpt::Url;
+use crate::base::excerpt::Url;
 
 /// A procedure whose `ekctl` commands have no connection flags yet.
 pub(crate) type Plan = Procedure<Command>;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::deployment::systemctl;
 use super::host::Host;
 use super::{Effect, Fix, Member, Plan, check, set_aside, unused};
-use crate::text::shell::{quote, quote_path};
+use crate::base::text::shell::{quote, quote_path};
 
 #[derive(Debug, Clone)]
 pub(crate) struct Rancher {

@@ -10,9 +10,9 @@ use super::{
     Command, Deployment, Effect, Files, Fix, Identity, Member, Plan, Site, Storage, check,
     set_aside, unused, without_quorum,
 };
-use crate::data_dir::layout;
+use crate::base::text::shell::quote_path;
+use crate::format::data_dir::layout;
 use crate::ops::membership::Upgrade;
-use crate::text::shell::quote_path;
 
 #[derive(Default)]
 pub(crate) struct Replace {
@@ -287,7 +287,7 @@ fn empty(name: &str, site: &Site) -> Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::excerpt::Url;
+    use crate::base::excerpt::Url;
 
     #[test]
     fn members_on_a_tmpfs_are_never_told_to_stop_together() {

@@ -11,10 +11,10 @@ use super::{
     Command, Deployment, Effect, Files, Fix, Member, Plan, Procedure, Rancher, RestoreCommand,
     Step, Storage, await_answer, check, unused,
 };
-use crate::data_dir::layout;
-use crate::disk::parent_of;
+use crate::base::disk::parent_of;
+use crate::base::text::shell::quote_path;
+use crate::format::data_dir::layout;
 use crate::recovery::preflight::Content;
-use crate::text::shell::quote_path;
 
 /// How to get rid of members that the database lists, but raft does not know.
 pub(crate) const ZOMBIE_REPAIR: &str = "save a snapshot and restore every member from it with \

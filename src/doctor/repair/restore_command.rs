@@ -5,12 +5,12 @@
 use std::path::Path;
 
 use super::{Identity, Procedure, as_one, unused};
-use crate::data_dir::layout;
+use crate::base::text::shell::{quote, quote_path};
+use crate::format::data_dir::layout;
 use crate::inspect::Opening;
 use crate::recovery::preflight::{
     Content, Directories, OldMember, TargetError, check_replaceable, other_owner, revision_bump,
 };
-use crate::text::shell::{quote, quote_path};
 
 pub(crate) fn bump_flags(bump: u64) -> String {
     format!("--bump-revision {bump} --mark-compacted")

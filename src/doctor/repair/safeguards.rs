@@ -13,8 +13,8 @@
 
 use super::disk::MAX_COPIES;
 use super::{Command, Fix, Kind, Member, Plan, Step, backup};
-use crate::excerpt::Url;
-use crate::text::shell::quote;
+use crate::base::excerpt::Url;
+use crate::base::text::shell::quote;
 
 /// Fewer voters than this have no quorum while one is stopped.
 const MIN_VOTERS_TO_SPARE_ONE: usize = 3;

@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::data_dir::layout;
-use crate::disk::unused_path;
-use crate::text::shell::{quote, quote_path};
+use crate::base::disk::unused_path;
+use crate::base::text::shell::{quote, quote_path};
+use crate::format::data_dir::layout;
 
 /// Appends `suffix` to the file name, and also a number if that path exists.
 pub(crate) fn unused(path: &Path, suffix: &str) -> PathBuf {

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use super::{Deployment, Files, Kubeadm, Rancher, Site};
-use crate::container::Workload;
-use crate::data_dir::layout;
+use crate::base::container::Workload;
 use crate::deployment::Settings;
-use crate::server_config::Flag;
+use crate::deployment::server_config::Flag;
+use crate::format::data_dir::layout;
 
 /// `data` and `wal` are the examined directories, if a command can change them.
 pub(crate) fn find_site(settings: &Settings, data: Option<&Path>, wal: Option<&Path>) -> Site {

@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use super::disk::{OTHER_DISK, SPARE_DIRECTORY};
 use super::{ClusterFacts, Disk, Files, Fix, Member, unused};
-use crate::release::Version;
-use crate::release::patches::SNAPSHOT_OF_DELETED_FILE;
+use crate::base::release::Version;
+use crate::base::release::patches::SNAPSHOT_OF_DELETED_FILE;
 
 /// What the doctor has seen of a member's etcd.
 #[derive(Debug, Clone, Default)]

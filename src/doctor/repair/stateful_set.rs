@@ -6,11 +6,11 @@ use serde_json::{Value, json};
 
 use super::container::bitnami_script;
 use super::{Command, Deployment, Kubeadm, Plan, Rancher, Site, Storage, as_one};
-use crate::container::Pod;
-use crate::container::manifest::{
+use crate::base::container::Pod;
+use crate::base::container::manifest::{
     Owner, PodContainer, StatefulSetSpec, UpdateStrategy, VolumeMount,
 };
-use crate::text::shell::quote;
+use crate::base::text::shell::quote;
 
 const STATE_FLAG: &str = "initial-cluster-state";
 const STATE_VARIABLE: &str = "ETCD_INITIAL_CLUSTER_STATE";

@@ -5,9 +5,9 @@ use std::sync::{Arc, OnceLock};
 
 use super::select::scan_live;
 use super::{FileSource, RowId, Rows};
-use crate::analysis::browse::{Listing, Page, Store, Update};
-use crate::analysis::{KeyList, NO_PROGRESS, Selector, Source, SourceError};
 use crate::inspect::HistoryError;
+use crate::keys::analysis::browse::{Listing, Page, Store, Update};
+use crate::keys::analysis::{KeyList, NO_PROGRESS, Selector, Source, SourceError};
 use crate::pb::mvccpb::KeyValue;
 
 pub(crate) struct FileStore<'a> {

@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 
 use serde::Serialize;
 
-use crate::analysis::{Churn, ChurnCounter, OnProgress};
-use crate::data_dir::{self, DataDir, Kind};
+use crate::format::data_dir::{self, DataDir, Kind};
+use crate::format::wal;
 use crate::inspect::logs::{Content, Fault, Log, Severity, Source, Verdict};
+use crate::keys::analysis::{Churn, ChurnCounter, OnProgress};
 use crate::pb::etcdserverpb::{InternalRaftRequest, RequestOp, TxnRequest, request_op::Request};
-use crate::wal;
 
 #[derive(Debug, Serialize)]
 pub(crate) struct WalChurn {

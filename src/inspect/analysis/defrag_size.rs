@@ -4,10 +4,10 @@
 //! If those rows exceed one page, the leaf uses overflow pages. The overhead therefore depends on
 //! the row sizes, and this module simulates the packing instead of applying a fixed factor.
 
-use crate::bolt::{self, Tx};
+use crate::format::bolt::{self, Tx};
+use crate::format::mvcc::Revision;
+use crate::format::schema::Bucket;
 use crate::inspect::keyspace::history::Row;
-use crate::mvcc::Revision;
-use crate::schema::Bucket;
 
 /// The size of a page header, and of an element header.
 const HEADER: u64 = 16;

@@ -8,9 +8,9 @@ use super::divergence::{Divergence, divergence};
 use super::key_table::KeyTable;
 use super::rows::is_put;
 use super::{RowId, Rows};
-use crate::analysis::{DiffTotals, KeyList, OnProgress, Selector, is_unchanged};
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Row;
+use crate::keys::analysis::{DiffTotals, KeyList, OnProgress, Selector, is_unchanged};
 
 /// A database and a revision that it retains.
 #[derive(Debug, Clone, Copy)]

@@ -15,10 +15,10 @@ use serde::Serialize;
 
 use super::diff::scan_changes;
 use super::{Change, Rows, Side};
-use crate::analysis::{Selector, json};
-use crate::bolt::Page;
+use crate::format::bolt::Page;
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Row;
+use crate::keys::analysis::{Selector, json};
 
 #[derive(Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "status", rename_all = "snake_case")]

@@ -1,9 +1,9 @@
 //! A hash table that holds state for each key of a database without copying the keys.
 
 use super::{RowId, Rows};
-use crate::analysis::{HashIndex, OnProgress};
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Row;
+use crate::keys::analysis::{HashIndex, OnProgress};
 
 /// Maps each key to a `V`. The table stores row IDs and reads the keys from the file, so its memory
 /// use does not depend on key length.

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use super::Rows;
 use super::key_table::KeyTable;
 use super::rows::is_put;
-use crate::analysis::OnProgress;
+use crate::format::schema::{Bucket, Row};
 use crate::inspect::HistoryError;
-use crate::schema::{Bucket, Row};
+use crate::keys::analysis::OnProgress;
 
 #[derive(Debug)]
 pub(crate) struct StoredLease {

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::collections::HashMap;
 
 use super::{RowId, Rows};
-use crate::analysis::{KeyHistory, OnProgress, Recent, Selector, SourceError};
+use crate::keys::analysis::{KeyHistory, OnProgress, Recent, Selector, SourceError};
 use crate::pb::mvccpb::Event;
 
 impl Rows<'_> {

@@ -1,13 +1,13 @@
 //! Collects the data for the HTML report. The result contains no values of user keys.
 
 use super::{Rows, Top, top};
-use crate::analysis::{
+use crate::format::schema::{Bucket, Member, Row, Version};
+use crate::inspect::HistoryError;
+use crate::keys::analysis::{
     Group, Grouping, KeyMap, OnProgress, Query, Ranking, Selector, TreeNode, Usage, prefix_tree,
 };
-use crate::inspect::HistoryError;
-use crate::kubernetes::ObjectKey;
+use crate::keys::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::AlarmMember;
-use crate::schema::{Bucket, Member, Row, Version};
 
 // These limits keep the report's size independent of the database's.
 const TABLE_ROWS: usize = 100;

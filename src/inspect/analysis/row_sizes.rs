@@ -6,12 +6,12 @@ use std::hash::RandomState;
 use super::Rows;
 use super::defrag_size::stored_size;
 use super::rows::is_put;
-use crate::analysis::Selector;
-use crate::bolt::{Page, Pgid};
+use crate::format::bolt::{Page, Pgid};
+use crate::format::mvcc::Revision;
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Row;
 use crate::inspect::keyspace::row_table::{Chunk, Fingerprint, RowTable};
-use crate::mvcc::Revision;
+use crate::keys::analysis::Selector;
 
 /// Keep this struct small, because ten million of them must fit in memory.
 pub(super) struct RowSize {
@@ -46,7 +46,7 @@ impl RowSize {
 
 pub(super) struct LeafPlace {
     pub(super) page: Pgid,
-    /// The leaf's position in the tree. See [`Parts`](crate::bolt::Parts).
+    /// The leaf's position in the tree. See [`Parts`](crate::format::bolt::Parts).
     part: usize,
     last: Revision,
 }

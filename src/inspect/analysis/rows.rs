@@ -2,13 +2,13 @@
 
 use std::num::NonZeroU64;
 
-use crate::analysis::OnProgress;
-use crate::bolt::Page;
+use crate::format::bolt::Page;
+use crate::format::mvcc::{self, Bounds};
+use crate::format::schema::{self, Bucket};
 use crate::inspect::keyspace::history::{History, Place, Row};
 use crate::inspect::{Database, HistoryError};
-use crate::mvcc::{self, Bounds};
+use crate::keys::analysis::OnProgress;
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
-use crate::schema::{self, Bucket};
 
 /// The location of a row in its database.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -3,10 +3,10 @@
 use super::key_table::KeyTable;
 use super::rows::is_put;
 use super::{RowId, Rows};
-use crate::analysis::{KeyList, OnProgress};
+use crate::format::mvcc::range_order::sort_and_limit;
 use crate::inspect::keyspace::history::Row;
 use crate::inspect::{GetRequest, HistoryError, Order, SortBy};
-use crate::mvcc::range_order::sort_and_limit;
+use crate::keys::analysis::{KeyList, OnProgress};
 use crate::pb::mvccpb::KeyValue;
 
 /// Visits the newest row of each wanted key that exists at `revision`.

@@ -5,14 +5,14 @@ use std::sync::OnceLock;
 
 use super::select::{find_deleted, scan_live};
 use super::{RowId, Rows};
-use crate::analysis::{
+use crate::base::os::parallel;
+use crate::format::schema::{Bucket, Row};
+use crate::inspect::HistoryError;
+use crate::keys::analysis::{
     Deletion, Deletions, Fetch, KeyHistory, KeyList, OnProgress, PastValue, Predicate, Selector,
     Source, SourceError, Stream,
 };
-use crate::inspect::HistoryError;
-use crate::os::parallel;
 use crate::pb::mvccpb::KeyValue;
-use crate::schema::{Bucket, Row};
 
 /// How many rows are tested against a predicate in one parallel batch. Progress is reported between
 /// batches.

@@ -11,11 +11,11 @@ use super::defrag_size::{Packer, measure_other_buckets};
 use super::row_sizes::{RowKind, RowSize, SizeTable, read_sizes, size};
 use super::rows::is_put;
 use super::{RowId, Rows};
-use crate::analysis::{
-    LeaseSpace, OnProgress, Query, Ranking, Usage, UsageCounter, UsageSummary, json,
-};
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Place;
+use crate::keys::analysis::{
+    LeaseSpace, OnProgress, Query, Ranking, Usage, UsageCounter, UsageSummary, json,
+};
 
 /// Space usage. The size fields cover the whole database, and the rest covers the selected keys.
 #[derive(Debug, Serialize)]
@@ -187,9 +187,9 @@ fn describe(rows: &Rows<'_>, ranking: KeyRanking) -> Result<Vec<KeyUsage>, Histo
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::analysis::{Grouping, NO_PROGRESS, Selector};
     use crate::inspect::Database;
     use crate::inspect::aged_image::AgedImage;
+    use crate::keys::analysis::{Grouping, NO_PROGRESS, Selector};
     use crate::pb::mvccpb::KeyValue;
 
     #[test]

@@ -4,11 +4,11 @@
 //! differ between healthy members. Ranges of leaves are hashed in parallel and then combined.
 
 use super::buckets;
-use crate::bolt::{self, Tx};
+use crate::base::os::parallel::in_ranges;
+use crate::format::bolt::{self, Tx};
+use crate::format::mvcc::Checksum;
+use crate::format::schema::Bucket as EtcdBucket;
 use crate::inspect::keyspace::leaves::{Leaves, sum_page};
-use crate::mvcc::Checksum;
-use crate::os::parallel::in_ranges;
-use crate::schema::Bucket as EtcdBucket;
 
 /// Computes the CRC-32C of all buckets, as `etcd-dump-db hash` does.
 pub fn database_hash(tx: &Tx<'_>) -> Result<u32, bolt::Error> {

@@ -37,12 +37,12 @@ pub use stats::{Stats, stats};
 pub use tree::{Node, bucket, buckets, structure, value};
 pub(crate) use walk::{Problems, walk_pages};
 
-pub(crate) use crate::bolt::Root;
-pub use crate::bolt::check::{
+pub(crate) use crate::format::bolt::Root;
+pub use crate::format::bolt::check::{
     Finding, Reached, Report as CheckReport, check, check_below, reachable,
 };
-pub use crate::bolt::{
+pub use crate::format::bolt::{
     Bucket, Error as BoltError, Fault, Kind, Meta, Metas, Page, PageHeader, Pgid, Reader, Tx,
 };
-pub use crate::mvcc::{KeyValue, RowKey};
-pub use crate::schema::{Bucket as KnownBucket, Row as Record, Undecodable, decode};
+pub use crate::format::mvcc::{KeyValue, RowKey};
+pub use crate::format::schema::{Bucket as KnownBucket, Row as Record, Undecodable, decode};

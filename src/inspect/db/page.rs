@@ -1,7 +1,7 @@
 //! Reads one page without interpreting its elements.
 
-use crate::bolt::{self, Fault, Page, Pgid, Reader};
-use crate::disk;
+use crate::base::disk;
+use crate::format::bolt::{self, Fault, Page, Pgid, Reader};
 
 /// A page could not be read. The messages match those of bbolt 1.5.
 #[derive(Debug, thiserror::Error)]

@@ -1,7 +1,7 @@
 //! Lists the type of each page below the high-water mark.
 
-use crate::bolt::check::reachable;
-use crate::bolt::{self, PageHeader, Pgid, Tx};
+use crate::format::bolt::check::reachable;
+use crate::format::bolt::{self, PageHeader, Pgid, Tx};
 
 /// A page that [`each_page`] visits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

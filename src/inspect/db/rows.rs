@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use crate::bolt::{self, Bucket, Entry, Parts, Pgid, Root, Tx};
+use crate::base::os::parallel::{self, Flush};
+use crate::format::bolt::{self, Bucket, Entry, Parts, Pgid, Root, Tx};
 use crate::inspect::keyspace::leaves::{bucket_in, out_of_order};
-use crate::os::parallel::{self, Flush};
 
 /// A key and value in a bucket.
 pub type Row<'r> = Entry<'r>;

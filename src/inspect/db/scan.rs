@@ -1,9 +1,9 @@
 //! Scans all leaf pages for rows, including unreachable and freed pages.
 
 use super::page::{PageError, read_page};
-use crate::bolt::{Bucket, Error, Kind, Page, Pgid, Reader, Root, Tx};
-use crate::mvcc::{BadRowKey, RowKey};
-use crate::schema::Bucket as EtcdBucket;
+use crate::format::bolt::{Bucket, Error, Kind, Page, Pgid, Reader, Root, Tx};
+use crate::format::mvcc::{BadRowKey, RowKey};
+use crate::format::schema::Bucket as EtcdBucket;
 
 /// An item that [`scan_keys`] finds.
 #[derive(Debug)]

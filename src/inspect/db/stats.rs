@@ -2,9 +2,9 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use crate::bolt::{Bucket, Error, Fault, Page, Pgid, Root, Tx};
+use crate::base::os::parallel::in_ranges;
+use crate::format::bolt::{Bucket, Error, Fault, Page, Pgid, Root, Tx};
 use crate::inspect::keyspace::leaves::Leaves;
-use crate::os::parallel::in_ranges;
 
 /// Page and key counts of one or more buckets.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

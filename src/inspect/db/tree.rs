@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::bolt::{Bucket, Error, Tx};
+use crate::format::bolt::{Bucket, Error, Tx};
 use crate::inspect::keyspace::leaves::{Leaves, absent, bucket_in};
 
 /// A bucket and its nested buckets.
@@ -75,7 +75,7 @@ fn walk(bucket: &Bucket<'_>, name: &[u8], depth: usize, budget: &mut u64) -> Res
             } else if let Some(inside) = cursor.bucket()? {
                 if depth == 0 || *budget == 0 {
                     let reader = bucket.tx().reader();
-                    let fault = crate::bolt::Fault::Cycle;
+                    let fault = crate::format::bolt::Fault::Cycle;
                     return Err(reader.corrupt(reader.offset(entry.page), entry.page, &fault));
                 }
                 *budget -= 1;

@@ -4,7 +4,7 @@ use std::fmt::{self, Display};
 
 use super::Rows;
 use super::stats::MAX_DEPTH;
-use crate::bolt::{Fault, Page, Pgid, Root, Tx};
+use crate::format::bolt::{Fault, Page, Pgid, Root, Tx};
 
 const MAX_LISTED: usize = 20;
 

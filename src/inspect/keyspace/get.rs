@@ -8,8 +8,8 @@
 //! Only keys and row locations stay in memory. Values are read from the file when needed.
 
 use super::history::{History, HistoryError, Place, Row};
+use crate::format::mvcc::{End, KeyRange, KeyValue, range_order};
 use crate::inspect::Database;
-use crate::mvcc::{End, KeyRange, KeyValue, range_order};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::mvccpb;

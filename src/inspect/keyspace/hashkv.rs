@@ -1,9 +1,9 @@
 //! Computes etcd's `HashKV` checksum from a database file.
 
 use super::history::{History, HistoryError, KeepSet};
-use crate::bolt::Tx;
-use crate::mvcc::{Checksum, HashKv};
-use crate::os::parallel::{self, ranges};
+use crate::base::os::parallel::{self, ranges};
+use crate::format::bolt::Tx;
+use crate::format::mvcc::{Checksum, HashKv};
 
 /// The result of [`hashkv`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

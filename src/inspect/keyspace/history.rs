@@ -12,13 +12,13 @@ use std::ops::Range;
 use std::path::PathBuf;
 
 use super::leaves::{Leaves, Run, bucket_in, out_of_order};
-use crate::bolt::{self, Page, Pgid, Tx};
-use crate::inspect::OpenError;
-use crate::mvcc::{
+use crate::format::bolt::{self, Page, Pgid, Tx};
+use crate::format::mvcc::{
     BadRowKey, Bounds, Checksum, HashKv, KeyAt, KeyIndex, KeySet, KeyValue, NotKeyValue,
     OutOfRange, RowKey,
 };
-use crate::schema::{Bucket, Meta, Undecodable};
+use crate::format::schema::{Bucket, Meta, Undecodable};
+use crate::inspect::OpenError;
 
 /// The key history of a database could not be read.
 #[derive(Debug, thiserror::Error)]

@@ -5,9 +5,9 @@ use std::hash::RandomState;
 use super::history::{HistoryError, Row, read_row};
 use super::leaves::sum_page;
 use super::row_table::{Chunk, Fingerprint, RowTable};
-use crate::bolt::{Page, Tx};
-use crate::mvcc::Checksum;
-use crate::os::parallel;
+use crate::base::os::parallel;
+use crate::format::bolt::{Page, Tx};
+use crate::format::mvcc::Checksum;
 
 /// The most threads that count keys. Each thread handles a share of the keys but reads every row,
 /// so more threads gain little.

@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
-use crate::bolt::{self, Bucket, Fault, Page, Parts, Pgid, Root, Tx};
-use crate::disk::Corrupt;
-use crate::mvcc::Checksum;
-use crate::os::parallel::in_ranges;
+use crate::base::disk::Corrupt;
+use crate::base::os::parallel::in_ranges;
+use crate::format::bolt::{self, Bucket, Fault, Page, Parts, Pgid, Root, Tx};
+use crate::format::mvcc::Checksum;
 
 /// The leaf pages of one bucket, divided into parts that can be read independently.
 #[derive(Debug)]

@@ -1,6 +1,6 @@
 //! Holds a few facts about every row of the `key` bucket, so that the file is read only once.
 //!
-//! A scan in [file order](crate::bolt::Parts::in_file_order) adds each leaf to a [`Chunk`]. A
+//! A scan in [file order](crate::format::bolt::Parts::in_file_order) adds each leaf to a [`Chunk`]. A
 //! [`RowTable`] then presents the leaves in revision order.
 //!
 //! The table identifies keys by [`Fingerprint`], because a comparison of the keys themselves would
@@ -10,8 +10,8 @@ use std::convert::Infallible;
 use std::hash::{BuildHasher as _, Hasher as _, RandomState};
 use std::ops::Range;
 
-use crate::bolt::Page;
-use crate::mvcc::{KeySet, Revision, RowKey};
+use crate::format::bolt::Page;
+use crate::format::mvcc::{KeySet, Revision, RowKey};
 
 /// A key set starts with room for one key per row, up to this many. Most rows may be old revisions.
 const MAX_RESERVED_KEYS: usize = 4 << 20;

@@ -6,11 +6,11 @@ use std::path::PathBuf;
 use super::history::{History, HistoryError, read_meta};
 use super::key_count::{add_leaf, count_keys};
 use super::leaves::Leaves;
-use crate::bolt::check::{Finding, Problem, check_and_scan};
+use crate::base::os::parallel;
+use crate::format::bolt::check::{Finding, Problem, check_and_scan};
+use crate::format::mvcc::Checksum;
+use crate::format::schema::Bucket;
 use crate::inspect::{Database, OpenError};
-use crate::mvcc::Checksum;
-use crate::os::parallel;
-use crate::schema::Bucket;
 
 /// A summary of a database, as `snapshot status` prints it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -41,8 +41,8 @@ pub enum StatusError {
     NilBucket { file: PathBuf, key: Vec<u8> },
 }
 
-impl From<crate::bolt::Error> for StatusError {
-    fn from(error: crate::bolt::Error) -> Self {
+impl From<crate::format::bolt::Error> for StatusError {
+    fn from(error: crate::format::bolt::Error) -> Self {
         Self::History(error.into())
     }
 }

@@ -2,9 +2,9 @@
 
 use std::convert::Infallible;
 
-use crate::disk;
-use crate::os::parallel;
-use crate::wal::{Entry, Position, Summary, reread_error};
+use crate::base::disk;
+use crate::base::os::parallel;
+use crate::format::wal::{Entry, Position, Summary, reread_error};
 
 use super::Log;
 

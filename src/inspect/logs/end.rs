@@ -7,8 +7,8 @@
 use std::fmt;
 use std::path::PathBuf;
 
-use crate::snap::FileKind;
-use crate::wal::{Fault, Report, SEGMENT_BYTES, SegmentName, Severity, Wal};
+use crate::format::snap::FileKind;
+use crate::format::wal::{Fault, Report, SEGMENT_BYTES, SegmentName, Severity, Wal};
 
 /// A copy that is interrupted ends at a multiple of this size.
 const BLOCK_BYTES: u64 = 512;

@@ -1,7 +1,7 @@
 //! Lists the frames of each segment, and the bytes that follow them.
 
 use super::{BreakKind, Log, Position, Record, RecordKind};
-use crate::wal::{Cursor, Frame};
+use crate::format::wal::{Cursor, Frame};
 
 /// The result of comparing a record's CRC with the running checksum.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

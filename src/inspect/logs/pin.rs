@@ -14,8 +14,8 @@ use std::borrow::Cow;
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::disk::{self, Image, is_zero};
-use crate::wal::{Cursor, Segment, SegmentName, Wal};
+use crate::base::disk::{self, Image, is_zero};
+use crate::format::wal::{Cursor, Segment, SegmentName, Wal};
 
 /// The number of bytes that one step of the search for the end reads.
 const CHUNK_BYTES: u64 = 256 * 1024;

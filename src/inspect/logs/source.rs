@@ -4,9 +4,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use super::{EndProblem, Listing, Log, MemberFiles, OpenError, RawLog, open_raw};
-use crate::data_dir::layout;
+use crate::format::data_dir::layout;
+use crate::format::snap;
 use crate::inspect::{self, Opening, with_database};
-use crate::snap;
 
 /// How often the segments are listed, if a running server purges one before it is opened.
 pub(super) const LIST_ATTEMPTS: usize = 3;

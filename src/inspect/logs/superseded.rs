@@ -4,7 +4,7 @@
 //! receives. The commit index then moves beyond those entries although they never took effect.
 
 use super::{Content, Log};
-use crate::wal::{Cursor, Position};
+use crate::format::wal::{Cursor, Position};
 
 /// The position of each snapshot record whose term conflicts with the log, and the commit index
 /// before that record.

@@ -5,13 +5,13 @@ use std::convert::Infallible;
 use std::path::Path;
 
 use super::{Content, Log};
+use crate::format::mvcc::KeyRange;
+use crate::format::wal::{Entry, EntryKind};
 use crate::inspect::{DataDir, Keys};
-use crate::mvcc::KeyRange;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{PutRequest, TxnRequest};
 use crate::pb::fields::{self, Kind, Message};
 use crate::pb::wire::{MAX_DEPTH, Wire};
-use crate::wal::{Entry, EntryKind};
 
 /// Matches the entries that refer to a key or a prefix.
 #[derive(Debug, Clone, PartialEq, Eq)]

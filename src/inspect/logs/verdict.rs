@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use super::{EndProblem, Extent, Fault, Finding, Log, Report, Severity};
-use crate::wal;
+use crate::format::wal;
 
 /// The condition of a log, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -16,14 +16,14 @@ use super::run::is_missing;
 use super::single_file::read_snap;
 use super::voters::{self, Sources};
 use super::{DatabaseFacts, LogFacts, Place, Severity};
-use crate::bolt::check;
-use crate::data_dir::DataDir;
-use crate::disk;
+use crate::base::disk;
+use crate::base::os::procfs;
+use crate::format::bolt::check;
+use crate::format::data_dir::DataDir;
+use crate::format::schema::{Bucket, Version};
+use crate::format::snap::{self, FileKind, Snap};
+use crate::format::wal::{self, Access, Fault, Listing, Report, SnapshotRecord, Wal};
 use crate::inspect::logs::{EndProblem, MemberFiles, has_writer, pin};
-use crate::os::procfs;
-use crate::schema::{Bucket, Version};
-use crate::snap::{self, FileKind, Snap};
-use crate::wal::{self, Access, Fault, Listing, Report, SnapshotRecord, Wal};
 
 /// Facts about the files that a server reads at startup.
 #[derive(Debug)]
@@ -601,9 +601,9 @@ mod tests {
     use std::borrow::Cow;
 
     use super::*;
-    use crate::disk::{Image, Memory};
-    use crate::schema::Member;
-    use crate::wal::{Segment, SegmentName};
+    use crate::base::disk::{Image, Memory};
+    use crate::format::schema::Member;
+    use crate::format::wal::{Segment, SegmentName};
 
     /// A file in which every read past `end` fails.
     struct Failing {

@@ -5,13 +5,13 @@ use std::hash::RandomState;
 use super::findings::{Cause, Findings};
 use super::rows::Rows;
 use super::{DatabaseFacts, Kind, Place, Severity, VerifyError, key_scan};
-use crate::bolt::check::{self, Problem};
-use crate::bolt::{self, MetaFault, Reader};
-use crate::disk::Image;
+use crate::base::disk::Image;
+use crate::base::release::{READABLE, Support};
+use crate::format::bolt::check::{self, Problem};
+use crate::format::bolt::{self, MetaFault, Reader};
+use crate::format::mvcc::RowKey;
+use crate::format::schema::{Bucket, StorageVersion, Version};
 use crate::inspect::{OpenError, trailer};
-use crate::mvcc::RowKey;
-use crate::release::{READABLE, Support};
-use crate::schema::{Bucket, StorageVersion, Version};
 
 pub(super) fn check(
     image: &dyn Image,

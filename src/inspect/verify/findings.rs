@@ -4,10 +4,10 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 
 use super::{Finding, Place, Severity};
-use crate::bolt::check::Problem;
-use crate::mvcc::Revision;
-use crate::schema::Bucket;
-use crate::wal::Fault;
+use crate::format::bolt::check::Problem;
+use crate::format::mvcc::Revision;
+use crate::format::schema::Bucket;
+use crate::format::wal::Fault;
 
 /// The kind of problem behind a [`Finding`].
 #[derive(Debug, Clone, PartialEq, Eq)]

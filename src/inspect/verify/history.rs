@@ -8,8 +8,8 @@
 //! Compaction removes old rows, so the first row of a key may have any version. Above the compacted
 //! revision nothing is removed, so a missing revision or a missing predecessor is damage.
 
-use crate::mvcc::{KeyValue, Revision, RowKey};
-use crate::schema::Meta;
+use crate::format::mvcc::{KeyValue, Revision, RowKey};
+use crate::format::schema::Meta;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Previous {

@@ -10,9 +10,9 @@ use std::hash::RandomState;
 
 use super::history::{History, Previous, is_revision_bump};
 use super::zeros::Zeros;
-use crate::bolt::Page;
+use crate::format::bolt::Page;
+use crate::format::mvcc::{KeySet, KeyValue, Revision, RowKey};
 use crate::inspect::keyspace::row_table::{Chunk, Fingerprint, RowTable};
-use crate::mvcc::{KeySet, KeyValue, Revision, RowKey};
 use crate::pb::wire::Wire;
 use crate::pb::write::varint;
 

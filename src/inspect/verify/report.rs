@@ -4,9 +4,9 @@ use std::fmt;
 use std::path::PathBuf;
 
 use super::Cause;
-use crate::bolt::check;
-use crate::schema::{Member, Version};
-use crate::wal;
+use crate::format::bolt::check;
+use crate::format::schema::{Member, Version};
+use crate::format::wal;
 
 /// The severity of a finding, from least to most serious.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

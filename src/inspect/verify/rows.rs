@@ -7,11 +7,11 @@ use super::history::{History, Previous, is_revision_bump};
 use super::key_scan::Summary;
 use super::zeros::{ZeroScan, Zeros};
 use super::{Cause, Place, Severity};
-use crate::bolt::{self, Cursor, Entry, Tx};
-use crate::disk::{self, Image};
-use crate::mvcc::{KeySet, KeyValue, Revision, RowKey};
+use crate::base::disk::{self, Image};
+use crate::format::bolt::{self, Cursor, Entry, Tx};
+use crate::format::mvcc::{KeySet, KeyValue, Revision, RowKey};
+use crate::format::schema::{Bucket, Member, Meta, Row, decode};
 use crate::pb::wire::Wire;
-use crate::schema::{Bucket, Member, Meta, Row, decode};
 
 type Find<'f> = dyn FnMut(Severity, Cause, Place, String) + 'f;
 

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use super::cross_check::{RaftFiles, StartFiles};
 use super::findings::{Cause, Findings};
 use super::{As, DatabaseFacts, Kind, Report, database, single_file};
-use crate::data_dir::{self, DataDir};
-use crate::disk::Image;
+use crate::base::disk::Image;
+use crate::format::data_dir::{self, DataDir};
 use crate::inspect::{OpenError, Opening, with_steady_image};
 
 /// An error that prevents verification. Damage is a finding, not an error.
@@ -20,7 +20,7 @@ pub enum VerifyError {
     #[error("{}: {source}", path.display())]
     Unreadable { path: PathBuf, source: std::io::Error },
     #[error(transparent)]
-    Disk(#[from] crate::disk::Error),
+    Disk(#[from] crate::base::disk::Error),
     #[error(
         "{}: expected a data directory, database, snapshot, WAL segment or .snap file, but the \
          file is none of them", path.display()
@@ -30,7 +30,7 @@ pub enum VerifyError {
 
 impl VerifyError {
     /// Returns the I/O error, if this is one. Contention with a writer is not.
-    fn io_error(&self) -> Option<&crate::disk::Error> {
+    fn io_error(&self) -> Option<&crate::base::disk::Error> {
         use crate::inspect::{BoltError, DiskError};
         match self {
             Self::Open(OpenError::Disk(error) | OpenError::Bolt(BoltError::Disk(error)))

@@ -5,10 +5,10 @@ use std::path::Path;
 use super::cross_check::{drop_after_io_error, is_io_error};
 use super::findings::{Cause, Findings};
 use super::{LogFacts, Severity, VerifyError};
-use crate::disk;
+use crate::base::disk;
+use crate::format::snap::{self, Snap, SnapName};
+use crate::format::wal::{self, Access, Fault, Listing, SegmentName, Wal};
 use crate::inspect::logs::{EndProblem, pin};
-use crate::snap::{self, Snap, SnapName};
-use crate::wal::{self, Access, Fault, Listing, SegmentName, Wal};
 
 /// Checks the records of one segment.
 pub(super) fn segment(

@@ -17,10 +17,10 @@ use std::path::Path;
 
 use super::findings::{Cause, Findings};
 use super::{DatabaseFacts, Severity};
-use crate::release::READABLE;
-use crate::schema::{LoggedChange, Membership, Roster};
-use crate::snap::{Snap, Store};
-use crate::wal::{Change, ConfChangeType};
+use crate::base::release::READABLE;
+use crate::format::schema::{LoggedChange, Membership, Roster};
+use crate::format::snap::{Snap, Store};
+use crate::format::wal::{Change, ConfChangeType};
 
 /// Maps a member ID to whether that member is a learner.
 type Roles = BTreeMap<u64, bool>;

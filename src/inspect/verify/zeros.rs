@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::mvcc::KeyValue;
+use crate::format::mvcc::KeyValue;
 
 const SECTOR: usize = 512;
 const BLOCK: usize = 4096;

@@ -5,8 +5,8 @@ use std::sync::{Arc, mpsc};
 use std::thread;
 
 use super::{RestoreError, RestoreSource};
-use crate::bolt::{Reader, trailer};
-use crate::disk::{self, Handle, Image, Lock, Open, Storage};
+use crate::base::disk::{self, Handle, Image, Lock, Open, Storage};
+use crate::format::bolt::{Reader, trailer};
 
 /// The number of bytes to copy at a time. The hashing thread is notified after each chunk.
 const COPY_CHUNK: u64 = 4 << 20;

@@ -19,8 +19,8 @@ use std::time::Duration;
 use super::separate_wal::{self, SeparateWal, wal_segments};
 use super::target::Target;
 use super::{Restore, RestoreError, Restored, Source, build_member};
-use crate::data_dir::{DataDir, layout};
-use crate::disk::{self, Exchange, Handle, Lock, Open, Storage, parent_of, unused_path};
+use crate::base::disk::{self, Exchange, Handle, Lock, Open, Storage, parent_of, unused_path};
+use crate::format::data_dir::{DataDir, layout};
 use crate::maintain::lock::{Access, LockError, lock_database};
 
 #[derive(Debug, thiserror::Error)]

@@ -26,9 +26,9 @@ use std::path::{Path, PathBuf};
 
 use super::in_place::{InPlaceError, exchange, lock_member};
 use super::target::{DIR_MODE, Target, unfinished};
-use crate::data_dir::layout;
-use crate::disk::{self, Exchange, Open, Owner, Storage};
-use crate::wal::has_segment_extension;
+use crate::base::disk::{self, Exchange, Open, Owner, Storage};
+use crate::format::data_dir::layout;
+use crate::format::wal::has_segment_extension;
 
 const NEW: &str = "member.restoring";
 const MOVING: &str = "member.moving";

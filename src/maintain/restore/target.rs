@@ -18,8 +18,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::{Restore, RestoreError};
-use crate::data_dir::{GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
-use crate::disk::{self, Handle, Lock, Open, Owner, Storage, clean, parent_of, with_suffix};
+use crate::base::disk::{self, Handle, Lock, Open, Owner, Storage, clean, parent_of, with_suffix};
+use crate::format::data_dir::{GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
 
 pub(super) const DIR_MODE: u32 = 0o700;
 const DB_MODE: u32 = 0o600;

@@ -1,7 +1,7 @@
 //! Finds out which keys a user may read.
 
-use crate::analysis::Selector;
 use crate::client::{Client, Pipeline, prefix_end};
+use crate::keys::analysis::Selector;
 use crate::pb::authpb::permission::Type;
 use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
 

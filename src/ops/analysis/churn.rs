@@ -7,8 +7,8 @@ use futures_util::future::try_join_all;
 use super::AnalysisError;
 use super::replay::watch_of;
 use super::scan::readable_scopes;
-use crate::analysis::{Churn, ChurnCounter, Query};
 use crate::client::{Client, Watcher};
+use crate::keys::analysis::{Churn, ChurnCounter, Query};
 use crate::pb::mvccpb::event::EventType;
 
 /// Counts writes until `stop` completes. `stop` is first polled once the watches are established.

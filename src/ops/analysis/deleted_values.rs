@@ -7,8 +7,8 @@ use std::rc::Rc;
 use bytes::Bytes;
 use tokio::runtime::Runtime;
 
-use crate::analysis::{Deletion, PastValue, SourceError};
 use crate::client::{Client, Error, Pipeline};
+use crate::keys::analysis::{Deletion, PastValue, SourceError};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;

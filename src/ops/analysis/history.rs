@@ -8,8 +8,8 @@ use super::load::Load;
 use super::replay::{Replay, detached_event, key_of, revision_of};
 use super::scan::Scan;
 use super::{AnalysisError, LongReplay};
-use crate::analysis::{NO_PROGRESS, Selector};
 use crate::client::Client;
+use crate::keys::analysis::{NO_PROGRESS, Selector};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 

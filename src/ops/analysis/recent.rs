@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, HashMap};
 use super::AnalysisError;
 use super::load::BATCH_REVISIONS;
 use super::replay::{Replay, detached_event, key_of, revision_of};
-use crate::analysis::{Recent, Scope};
+use crate::keys::analysis::{Recent, Scope};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};

@@ -24,14 +24,14 @@ use tokio::time::Instant;
 use super::AnalysisError;
 use super::load::{BATCH_REVISIONS, Load};
 use super::scan::{enclosing, may_read, probe, range_of, readable_scopes};
-use crate::analysis::{Scope, Selector};
+use crate::base::release::patches::ORDERED_PROGRESS;
 use crate::client::{Client, Pipeline, WatchError, Watcher};
+use crate::format::schema::Version;
+use crate::keys::analysis::{Scope, Selector};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::watch_create_request::FilterType;
 use crate::pb::etcdserverpb::{RangeRequest, StatusResponse, WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
-use crate::release::patches::ORDERED_PROGRESS;
-use crate::schema::Version;
 
 /// How often the server is asked whether the watch has caught up.
 pub(super) const PROGRESS_INTERVAL: Duration = Duration::from_millis(40);

@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 
 use prost::Message;
 
-use crate::analysis::{OnProgress, Scope, Selector};
 use crate::client::{Client, Code, Error, MAX_IN_FLIGHT, Pipeline, RangeCursor};
+use crate::keys::analysis::{OnProgress, Scope, Selector};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 use crate::pb::mvccpb::KeyValue;

@@ -10,10 +10,10 @@ use super::recent::recent_changes;
 use super::replay::Replay;
 use super::scan::{Scan, probe};
 use super::{AnalysisError, LongReplay, granted_ttls};
-use crate::analysis::{
+use crate::client::{Client, Error, MAX_IN_FLIGHT, Pipeline};
+use crate::keys::analysis::{
     Deletions, Fetch, KeyHistory, OnProgress, Recent, Scope, Selector, Source, SourceError, Stream,
 };
-use crate::client::{Client, Error, MAX_IN_FLIGHT, Pipeline};
 use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader};
 use crate::pb::mvccpb::{Event, KeyValue};
 

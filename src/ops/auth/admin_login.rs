@@ -6,10 +6,10 @@ use std::error::Error;
 use std::path::Path;
 
 use super::Change;
+use crate::base::disk::Positioned;
 use crate::client::{Client, Identity};
-use crate::disk::Positioned;
 use crate::inspect::Database;
-use crate::key_file::seed::{self, Password, PasswordReader, Seed, User};
+use crate::keys::key_file::seed::{self, Password, PasswordReader, Seed, User};
 use crate::store::auth::{AuthState, ROOT, verify_password};
 
 /// How an administrator can log in.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::client::{Client, Code, Error, LoggedIn, Pipeline};
-use crate::key_file::seed::Accounts;
+use crate::keys::key_file::seed::Accounts;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
 

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::admin_login::read_stored_users;
+use crate::base::password::Flaw;
 use crate::client::{self, Client};
-use crate::key_file::seed::{self, Accounts, Password, PasswordReader, Seed, User};
-use crate::password::Flaw;
+use crate::keys::key_file::seed::{self, Accounts, Password, PasswordReader, Seed, User};
 use crate::pb::errors;
 use crate::store::auth::ROOT;
 

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 
 use super::Change;
-use crate::key_file::seed::{Error, Range, Role, access_by_range};
+use crate::keys::key_file::seed::{Error, Range, Role, access_by_range};
 use crate::pb::authpb::Permission;
 use crate::pb::authpb::permission::Type as Access;
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Change, Passwords, permissions};
-use crate::key_file::seed::{Accounts, Error, Password, Seed, User};
+use crate::keys::key_file::seed::{Accounts, Error, Password, Seed, User};
 use crate::store::auth::{MAX_NAME_BYTES, ROOT};
 
 pub(crate) struct Options<'a> {

@@ -40,7 +40,7 @@ impl Condition {
         let above = text.as_bytes()[at] == b'>';
         let rest = text[at + 1..].trim();
         let percent = rest.strip_suffix('%');
-        let (number, unit) = crate::text::size::split(percent.unwrap_or(rest))
+        let (number, unit) = crate::base::text::size::split(percent.unwrap_or(rest))
             .filter(|(number, _)| percent.is_none_or(|percent| percent.trim_end() == *number))
             .ok_or("expected a size or a percentage")?;
         let number: f64 = number.parse().map_err(|_| "expected a number")?;

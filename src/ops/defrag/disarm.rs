@@ -4,9 +4,9 @@ use futures_util::future::join_all;
 
 use super::report::{DefragError, Event, Report};
 use super::rolling::PROBE_TIMEOUT;
+use crate::base::excerpt::Url;
 use crate::client::Client;
 use crate::client::members::{Topology, display_name};
-use crate::excerpt::Url;
 use crate::ops::space::{fits, quota_of};
 use crate::ops::survey::{Gap, METRICS_HINT, MemberSurvey, Probe, Source};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;

@@ -6,9 +6,9 @@ use futures_util::future::{join, join_all};
 
 use super::report::{Event, Report};
 use super::rolling::{DefragOptions, PROBE_TIMEOUT};
+use crate::base::excerpt::Url;
 use crate::client::members::{Topology, header, reason};
 use crate::client::{Client, Error};
-use crate::excerpt::Url;
 use crate::ops::survey::{
     Election, Gap, Links, MemberSurvey, Metrics, Probe, Source, Unchecked, describe_broken_links,
 };

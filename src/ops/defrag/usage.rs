@@ -5,12 +5,12 @@
 
 use std::time::Duration;
 
+use crate::base::release::Version;
 use crate::client::{Client, Error};
 use crate::ops::survey::alarmed;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::{AlarmRequest, AlarmType, CompactionRequest, StatusResponse};
-use crate::release::Version;
 
 /// Every store has this revision compacted, even a new one.
 const COMPACTED_REVISION: i64 = -1;

@@ -4,9 +4,9 @@ use std::io;
 
 use bytes::Bytes;
 
-use crate::analysis::SourceError;
 use crate::client::Error;
-use crate::key_file::export::ReadError;
+use crate::keys::analysis::SourceError;
+use crate::keys::key_file::export::ReadError;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum EditError {

@@ -11,7 +11,7 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::{Action, Change, Risk, Summary, Traces, VolumesAtRisk};
-use crate::kubernetes::Root;
+use crate::keys::kubernetes::Root;
 
 /// The size of the in-memory buffer. A larger plan moves to an unnamed temporary file.
 const MEMORY_BYTES: usize = 1 << 20;

@@ -27,7 +27,7 @@ use self::orphans::Ownership;
 use self::survey::Survey;
 use super::{Action, Change, EditError, Plan};
 use crate::client::{Client, Error};
-use crate::kubernetes::{Decoder, Location, Root};
+use crate::keys::kubernetes::{Decoder, Location, Root};
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Clone, Copy)]

@@ -1,11 +1,11 @@
 //! Finds out whether `downgrade enable` is in effect. It keeps the cluster version from rising.
 
+use crate::base::release::{EtcdVersion, Version};
 use crate::client::Client;
 use crate::client::members::reason;
 use crate::pb::errors::{DOWNGRADE_IN_PROCESS, DOWNGRADE_TARGET};
 use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
 use crate::pb::etcdserverpb::{DowngradeRequest, StatusResponse};
-use crate::release::{EtcdVersion, Version};
 
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) enum Downgrade {

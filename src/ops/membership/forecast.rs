@@ -2,11 +2,11 @@
 
 use super::observation::{Observation, Presence};
 use super::upgrade::Upgrade;
+use crate::base::release::patches::UPDATE_KEEPS_LEARNER;
 use crate::client::members::display_name;
+use crate::format::schema::quorum;
 use crate::ops::survey::{Lag, Readiness, Unchecked};
 use crate::pb::etcdserverpb::Member;
-use crate::release::patches::UPDATE_KEEPS_LEARNER;
-use crate::schema::quorum;
 
 /// A membership change that has not been sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

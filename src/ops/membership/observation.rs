@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Downgrade;
+use crate::base::release::Version;
 use crate::client::members::display_name;
+use crate::format::schema::quorum;
 use crate::ops::survey::{
     Election, Gap, Lag, Links, Readiness, Roles, Source, Unchecked, describe_broken_links,
 };
 use crate::pb::etcdserverpb::Member;
-use crate::release::Version;
-use crate::schema::quorum;
 
 /// Whether a member takes part in raft.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -14,15 +14,15 @@ use super::Downgrade;
 use super::corruption::find_suspects;
 use super::observation::{Observation, Presence};
 use super::upgrade::fetch_cluster_version;
+use crate::base::excerpt::Url;
+use crate::base::release::Version;
 use crate::client::members::{Topology, display_name, header};
 use crate::client::{Client, Error, reconfigure};
-use crate::excerpt::Url;
 use crate::ops::survey::{
     self, CATCH_UP_TIME, Evidence, Links, Liveness, MemberSurvey, Metrics, Probe, Readiness,
     Replication, Roles, Source, Testimony, for_probes,
 };
 use crate::pb::etcdserverpb::{Member, StatusResponse};
-use crate::release::Version;
 
 /// How long a member must be silent if the leader reports no connection to it. A member with a
 /// wrong peer URL has none, but it still works through the connections that it opens itself.

@@ -1,9 +1,9 @@
 //! Tests from an observation to a verdict.
 
 use super::*;
+use crate::base::release::Version;
 use crate::ops::survey::{Liveness, Readiness, Replication};
 use crate::pb::etcdserverpb::Member;
-use crate::release::Version;
 
 /// Each character is a voter: `+` is current, `-` is down, `s` receives a snapshot, `b` is behind,
 /// `?` is connected with an unknown log, and `x` fails its probe. `L` is a running learner, `l` is a stopped one, and a

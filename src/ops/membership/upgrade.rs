@@ -3,10 +3,10 @@
 //! The cluster version is the lowest version of all members, including those that are down.
 
 use super::observation::Observation;
+use crate::base::release::Version;
 use crate::client::Client;
 use crate::ops::survey::Gap;
 use crate::pb::etcdserverpb::StatusResponse;
-use crate::release::Version;
 
 /// A rise of the cluster version, as minor versions of etcd 3.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -13,11 +13,11 @@ use tokio::net::lookup_host;
 use tokio::time::{Instant, timeout};
 
 use super::{Liveness, MemberSurvey, for_probes};
+use crate::base::text::host::is_loopback;
 use crate::client::members::{Topology, advertises};
 use crate::client::{Cause, Client, Endpoint};
+use crate::format::schema::quorum;
 use crate::pb::etcdserverpb::{Member, StatusResponse};
-use crate::schema::quorum;
-use crate::text::host::is_loopback;
 
 const PEER_PORT_TIMEOUT: Duration = Duration::from_secs(2);
 

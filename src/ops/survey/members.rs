@@ -8,9 +8,9 @@ use tokio::sync::OnceCell;
 
 use super::probe::{MAX_ATTEMPTS, pause};
 use super::{Evidence, Metrics, Probe, Reply, Source};
+use crate::base::excerpt::Url;
 use crate::client::members::{Location, Topology, display_name};
 use crate::client::{Cause, Client};
-use crate::excerpt::Url;
 use crate::pb::etcdserverpb::Member;
 
 /// The members of a cluster, as `status`, the doctor and every guard reach them.

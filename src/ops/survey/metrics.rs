@@ -7,11 +7,11 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep_until};
 
 use super::Reply;
+use crate::base::release::Version;
+use crate::base::text::count;
 use crate::client::Client;
 use crate::client::members::reason;
 use crate::client::prometheus::{self, Filter, Histogram, Page};
-use crate::release::Version;
-use crate::text::count;
 
 pub(crate) const FSYNC: &str = "etcd_disk_wal_fsync_duration_seconds";
 const ACTIVE_PEERS: &str = "etcd_network_active_peers";

@@ -10,10 +10,10 @@ use super::{
     Evidence, FSYNC, Gap, Liveness, MemberSurvey, Metrics, Probe, Roles, Testimony, Unchecked,
     alarmed, is_cut_off, lag,
 };
-use crate::calendar::Timestamp;
+use crate::base::calendar::Timestamp;
+use crate::base::excerpt::Url;
 use crate::client::members::{Location, Topology, display_name, header, is_outside, reason};
 use crate::client::{Client, Error};
-use crate::excerpt::Url;
 use crate::ops::space::quota_of;
 use crate::pb::etcdserverpb::{Member, StatusResponse};
 

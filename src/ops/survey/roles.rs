@@ -1,9 +1,9 @@
 //! Decides who leads and who votes.
 
 use super::Metrics;
+use crate::base::release::Version;
+use crate::base::release::patches::UPDATE_KEEPS_LEARNER;
 use crate::pb::etcdserverpb::StatusResponse;
-use crate::release::Version;
-use crate::release::patches::UPDATE_KEEPS_LEARNER;
 
 /// What is known about one listed member.
 pub(crate) struct Testimony<'a> {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use crate::disk::Image;
+use crate::base::disk::Image;
 use crate::inspect::Opening;
 use crate::inspect::verify::{
     As, Cause, DatabaseFacts, Examination, Finding, Kind, Place, Report, Severity, VerifyError,

@@ -4,9 +4,9 @@ use std::borrow::Cow;
 
 use prost::encoding::decode_varint;
 
-use crate::bolt::{Page, PageHeader, Pgid, Root};
-use crate::disk::Fields;
-use crate::mvcc::{KeyValue, Revision, RowKey};
+use crate::base::disk::Fields;
+use crate::format::bolt::{Page, PageHeader, Pgid, Root};
+use crate::format::mvcc::{KeyValue, Revision, RowKey};
 use crate::recovery::rows::{Row, Source};
 
 /// Visits the rows of bucket `key` in `bytes`, which start at file offset `offset`.

@@ -3,8 +3,8 @@
 use super::carve;
 use super::pages::Pages;
 use super::tree::leaf_rows;
-use crate::bolt::{Metas, Pgid};
-use crate::mvcc::Revision;
+use crate::format::bolt::{Metas, Pgid};
+use crate::format::mvcc::Revision;
 use crate::recovery::rows::{Row, START, Source};
 use crate::recovery::span::{Span, union};
 

@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 use std::collections::HashSet;
 
-use crate::bolt::{Metas, Page, Pgid, Root, Tx, check};
-use crate::disk::Image;
+use crate::base::disk::Image;
+use crate::format::bolt::{Metas, Page, Pgid, Root, Tx, check};
 use crate::recovery::links::{Links, link};
 use crate::recovery::rows::{Row, Table};
 

@@ -9,12 +9,12 @@ use super::pages::Pages;
 use super::roots::{orphaned_commits, read_commits};
 use super::stale::newest_revision;
 use super::tree::{Loss, Tree, Walk};
-use crate::disk::Image;
-use crate::mvcc::Revision;
+use crate::base::disk::Image;
+use crate::format::mvcc::Revision;
+use crate::format::schema::Bucket;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::rows::{END, Row, Source, merge};
 use crate::recovery::span::Span;
-use crate::schema::Bucket;
 
 /// The most trees that one file contributes.
 pub(in crate::recovery) const MAX_TREES: usize = 3;

@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 
 use super::carve;
 use super::pages::{Pages, Step};
-use crate::bolt::{self, Page, Pgid, Root};
-use crate::disk::Image;
+use crate::base::disk::Image;
+use crate::format::bolt::{self, Page, Pgid, Root};
+use crate::format::schema::Bucket;
 use crate::recovery::buckets::{Buckets, is_valid};
-use crate::schema::Bucket;
 
 /// The buckets of one commit.
 #[derive(Default)]

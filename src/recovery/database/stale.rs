@@ -9,13 +9,13 @@ use std::iter::successors;
 use super::pages::{MAX_DEPTH, Pages};
 use super::roots::{Commit, orphaned_commits};
 use super::tree::leaf_rows;
-use crate::bolt::{Page, Pgid, Root};
-use crate::disk::Image;
+use crate::base::disk::Image;
+use crate::format::bolt::{Page, Pgid, Root};
+use crate::format::mvcc::{Revision, RowKey};
+use crate::format::schema::Bucket;
 use crate::inspect::verify::Cause;
-use crate::mvcc::{Revision, RowKey};
 use crate::recovery::buckets::Buckets;
 use crate::recovery::rows::{Row, START, Source};
-use crate::schema::Bucket;
 
 /// An interrupted commit can leave this many later revisions in a small database.
 const MIN_LATER_REVISIONS: u64 = 64;

@@ -7,12 +7,12 @@ use rangemap::RangeSet;
 use super::pages::{Pages, Step};
 use super::roots::Commit;
 use super::stale::{Reach, RootState, Signs, may_be_subtree, root_state};
-use crate::bolt::{Page, Root};
-use crate::mvcc::{Revision, RowKey};
+use crate::format::bolt::{Page, Root};
+use crate::format::mvcc::{Revision, RowKey};
+use crate::format::schema::Bucket;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::rows::{END, Row, START, Source, gaps};
 use crate::recovery::span::{Span, union};
-use crate::schema::Bucket;
 
 /// What one commit of a database says about the cluster. Its rows are in the shared table.
 #[derive(Debug)]

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use super::{OldCluster, Request};
-use crate::data_dir::layout;
-use crate::excerpt::Url;
+use crate::base::excerpt::Url;
+use crate::format::data_dir::layout;
 use crate::inspect::restored::{
     current_members, has_kubernetes_keys, has_only_founding_entries, newest_revision,
     plausible_revision, stored_members,

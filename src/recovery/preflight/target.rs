@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 
 use rustix::process::{FlockType, fcntl_getlk, geteuid};
 
-use crate::data_dir::{LOCK_FILE, layout};
-use crate::disk::{OnDisk, Storage as _, parent_of};
+use crate::base::disk::{OnDisk, Storage as _, parent_of};
+use crate::format::data_dir::{LOCK_FILE, layout};
 use crate::maintain::{
     InPlaceError, Marker, Occupant, Restore, RestoreError, check_target, expect_stopped,
     undo_interrupted,
@@ -17,7 +17,7 @@ use crate::maintain::{
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum TargetError {
-    #[error("{}: {}", path.display(), crate::tls::io_text(source))]
+    #[error("{}: {}", path.display(), crate::base::tls::io_text(source))]
     Missing { path: PathBuf, source: io::Error },
     #[error("a running ekd uses {}", data_dir.display())]
     Held { data_dir: PathBuf },
@@ -256,7 +256,7 @@ fn expect_no_ekd(data_dir: &Path, wait: Option<Duration>) -> Result<(), TargetEr
         return Ok(());
     }
     let failed = |source| {
-        let error = crate::disk::Error::Io { file: path.clone(), source };
+        let error = crate::base::disk::Error::Io { file: path.clone(), source };
         TargetError::Restore(error.into())
     };
     let (file, start) = (File::open(&path).map_err(failed)?, Instant::now());

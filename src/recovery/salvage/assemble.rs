@@ -4,8 +4,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::verdict::Verdict;
-use crate::disk::Window;
-use crate::mvcc::KeyValue;
+use crate::base::disk::Window;
+use crate::format::mvcc::KeyValue;
 use crate::recovery::Error;
 use crate::recovery::rows::{Row, Source, Status, Table, merge};
 use crate::recovery::scratch::Spill;

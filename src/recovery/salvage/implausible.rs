@@ -6,11 +6,11 @@
 use std::collections::BTreeMap;
 
 use super::verdict::Verdict;
+use crate::format::schema::Bucket;
 use crate::recovery::Error;
 use crate::recovery::database::Tree;
 use crate::recovery::span::Span;
 use crate::recovery::timeline::{KeyState, Origin, Replay};
-use crate::schema::Bucket;
 
 /// bbolt splits a leaf that exceeds both of these.
 const LEAF_BYTES: u64 = 4096;

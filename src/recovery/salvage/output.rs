@@ -3,9 +3,9 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
-use crate::bolt::trailer::digest;
-use crate::data_dir::DataDir;
-use crate::disk::{self, AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
+use crate::base::disk::{self, AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
+use crate::format::bolt::trailer::digest;
+use crate::format::data_dir::DataDir;
 use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::rows::Table;

@@ -6,11 +6,11 @@ use prost::Message;
 
 use super::SalvageReport;
 use super::report::Weight;
+use crate::format::schema::{Bucket, keys};
 use crate::pb::authpb::User;
 use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::log::Log;
-use crate::schema::{Bucket, keys};
 use crate::store::auth::ROOT;
 
 /// The TTL in seconds of a lease whose record and grant are both lost.

@@ -6,8 +6,11 @@ use super::assemble::Assembly;
 use super::hidden_keys::{self, ShortTree};
 use super::report::Weight;
 use super::{Revisions, SalvageReport, history, output, problems, repair, uncommitted, verdict};
-use crate::data_dir::layout;
-use crate::disk::parent_of;
+use crate::base::disk::parent_of;
+use crate::base::release::READABLE;
+use crate::base::text::count;
+use crate::format::data_dir::layout;
+use crate::format::schema::{Bucket, Version};
 use crate::inspect::restored::member_around;
 use crate::inspect::{Unapplied, UnappliedCount, UnappliedError, unapplied};
 use crate::recovery::buckets::Buckets;
@@ -17,9 +20,6 @@ use crate::recovery::sources::Sources;
 use crate::recovery::span::{Span, UNBOUNDED, union};
 use crate::recovery::timeline::{Journal, Replay, Timeline, solve};
 use crate::recovery::{Error, Input, v2_keys};
-use crate::release::READABLE;
-use crate::schema::{Bucket, Version};
-use crate::text::count;
 
 #[derive(Debug, Default)]
 pub(crate) struct SalvageOptions {

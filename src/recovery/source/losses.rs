@@ -4,14 +4,14 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use super::{Usage, replay};
-use crate::bolt::check::Problem;
+use crate::base::text::count;
+use crate::format::bolt::check::Problem;
+use crate::format::schema::Bucket;
+use crate::format::wal::Fault;
 use crate::inspect::verify::{As, Cause, Examination, Finding, Severity, VerifyError};
 use crate::recovery::Input;
 use crate::recovery::assess::{Depth, assess, compare_with_wal};
-use crate::schema::Bucket;
 use crate::store::ReplayError;
-use crate::text::count;
-use crate::wal::Fault;
 
 /// The number of findings that a refusal or the warnings spell out.
 const MAX_LISTED: usize = 3;

@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 
 use super::losses::{Findings, Loss, LossKind, Refusal};
 use super::replay::{describe_end, replay};
-use crate::data_dir::{DataDir, Kind};
-use crate::disk::{self, Lockable};
+use crate::base::disk::{self, Lockable};
+use crate::format::data_dir::{DataDir, Kind};
+use crate::format::wal;
 use crate::inspect::restored::member_around;
 use crate::inspect::verify::VerifyError;
 use crate::inspect::{self, Database, OpenError, Opening};
 use crate::recovery::{Input, v2_keys};
 use crate::store::{ReplayEnd, Replayed};
-use crate::wal;
 
 /// What the keys are for. This decides which findings are losses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Replays the WAL of a stopped or running member in memory.
 
-use crate::data_dir::DataDir;
-use crate::disk;
+use crate::base::disk;
+use crate::format::data_dir::DataDir;
 use crate::inspect::{self, OpenError};
 use crate::recovery::Input;
 use crate::store::{self, ReplayEnd, ReplayError, ReplayOptions, Replayed};

@@ -8,7 +8,8 @@ use super::position::Position;
 use super::trust::{PartialProof, Trust, judge};
 use super::writes::AFTER_WAL;
 use super::{Coverage, Logs, Sources, overlap};
-use crate::bolt::{Metas, trailer};
+use crate::format::bolt::{Metas, trailer};
+use crate::format::schema::{Bucket, quorum};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::recovery::Error;
 use crate::recovery::buckets::{AUTH, Buckets};
@@ -16,7 +17,6 @@ use crate::recovery::database::{Database, Distrust, Tree};
 use crate::recovery::log::Log;
 use crate::recovery::rows::{Source, Table};
 use crate::recovery::span::{Span, union};
-use crate::schema::{Bucket, quorum};
 use crate::store::auth::AuthChange;
 
 pub(super) struct Base<'i> {

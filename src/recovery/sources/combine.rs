@@ -7,14 +7,14 @@ use std::path::{Path, PathBuf};
 use super::Logs;
 use super::base::UnprovenBase;
 use super::writes::Match;
-use crate::disk::Image;
+use crate::base::disk::Image;
+use crate::format::schema::Bucket;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::{Database, Distrust, Loss, MAX_TREES, Tree};
 use crate::recovery::log::{Log, Tail};
 use crate::recovery::rows::{Row, Table};
 use crate::recovery::span::Span;
 use crate::recovery::{Error, Input};
-use crate::schema::Bucket;
 use crate::store::Op;
 
 /// A row has one bit for each tree.

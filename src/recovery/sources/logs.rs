@@ -5,12 +5,12 @@ use std::ops::RangeInclusive;
 
 use rangemap::RangeInclusiveMap;
 
+use crate::format::wal::Entry;
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::Tree;
 use crate::recovery::log::Log;
-use crate::wal::Entry;
 
 #[derive(Default)]
 pub(in crate::recovery) struct Logs {

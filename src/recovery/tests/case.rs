@@ -10,8 +10,10 @@ use fastrand::Rng;
 use prost::Message;
 
 use super::model::{Commit, Keys, Model, keys_of};
-use crate::bolt::{Reader, Root};
-use crate::disk::{Memory, OnDisk, Storage, Unsynced};
+use crate::base::disk::{Memory, OnDisk, Storage, Unsynced};
+use crate::base::sha256::Sha256;
+use crate::format::bolt::{Reader, Root};
+use crate::format::wal::{self, Metadata, SnapshotRecord};
 use crate::inspect::Opening;
 use crate::inspect::verify::{Severity, verify};
 use crate::pb::mvccpb::KeyValue;
@@ -20,8 +22,6 @@ use crate::pb::write::Release;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::{Database, Distrust};
 use crate::recovery::{Depth, Error, Input, SalvageOptions, SalvageReport, assess, salvage};
-use crate::sha256::Sha256;
-use crate::wal::{self, Metadata, SnapshotRecord};
 
 pub(super) const DB: &str = "data/member/snap/db";
 const SEGMENT: &str = "data/member/wal/0000000000000000-0000000000000000.wal";

@@ -9,11 +9,11 @@ use fastrand::Rng;
 
 use super::case::{Case, DB, Salvaged, read};
 use super::model::{Event, Keys, Model, keys_of};
-use crate::analysis::Selector;
+use crate::format::schema::Bucket;
+use crate::keys::analysis::Selector;
 use crate::pb::mvccpb::KeyValue;
 use crate::recovery::buckets::AUTH;
 use crate::recovery::{Depth, Error, SalvageOptions, WalHistory, WalUse, with_wal_history};
-use crate::schema::Bucket;
 use crate::store::Op;
 
 /// Declares a quick and a long test for each check. A check can name the histories that it needs.

@@ -9,8 +9,10 @@ use prost::Message;
 
 use super::case::read;
 use super::workload::Workload;
-use crate::bolt::{self, Db};
-use crate::mvcc::Revision;
+use crate::format::bolt::{self, Db};
+use crate::format::mvcc::Revision;
+use crate::format::schema::{Bucket, keys};
+use crate::format::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::pb::membershippb::ClusterVersionSetRequest;
 use crate::pb::mvccpb::KeyValue;
@@ -19,9 +21,7 @@ use crate::recovery::buckets::Buckets;
 use crate::recovery::database::Database;
 use crate::recovery::rows::Row;
 use crate::recovery::scratch::{temporary_file, write_database};
-use crate::schema::{Bucket, keys};
 use crate::store::{self, Replayer};
-use crate::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
 
 const MEMBER: &str = r#"{"id":1,"peerURLs":["http://localhost:2380"],"name":"default"}"#;
 

@@ -11,14 +11,14 @@ use std::sync::Arc;
 use super::belief::{Belief, Doubt};
 use super::journal::{Checkpoint, Journal, Step};
 use super::request::Action;
+use crate::format::schema::{Bucket, Version};
+use crate::format::wal::{Entry, Payload};
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::recovery::Error;
 use crate::recovery::buckets::{AUTH, Buckets};
 use crate::recovery::scratch::ScratchStore;
-use crate::schema::{Bucket, Version};
 use crate::store::auth::{Access, Ambiguity, AuthState, Identity, ROOT, Verdict};
 use crate::store::{AlarmDoubts, KeyRange, Op};
-use crate::wal::{Entry, Payload};
 
 const ALARMS: [Bucket; 1] = [Bucket::Alarm];
 

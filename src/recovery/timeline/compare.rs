@@ -6,7 +6,7 @@ use super::belief::{Belief, Doubt};
 use super::request::{Compare, Target, compares_digest};
 use super::state::{Record, ValueCache};
 use super::{KeyId, KeyState, Origin, Replay};
-use crate::mvcc::KeyValue;
+use crate::format::mvcc::KeyValue;
 use crate::pb::etcdserverpb as pb;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::recovery::Error;

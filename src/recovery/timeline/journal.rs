@@ -11,13 +11,13 @@ use super::admission::{self, Admission};
 use super::align::index_patterns;
 use super::keys::{KeyId, Keys};
 use super::request::{Action, Converter, Op, Target};
+use crate::format::schema::Version;
+use crate::format::wal::Payload;
 use crate::recovery::Error;
 use crate::recovery::database::Tree;
 use crate::recovery::links::{NEVER, link};
 use crate::recovery::sources::{Coverage, Sources};
 use crate::recovery::span::UNBOUNDED;
-use crate::schema::Version;
-use crate::wal::Payload;
 
 pub(super) struct Step {
     /// The index of the entry, or of the last entry of a gap.

@@ -7,8 +7,8 @@ use std::convert::Infallible;
 use std::ops::Range;
 
 use super::request::digest;
-use crate::analysis::HashIndex;
-use crate::os::parallel;
+use crate::base::os::parallel;
+use crate::keys::analysis::HashIndex;
 use crate::recovery::Error;
 use crate::recovery::rows::Table;
 use crate::store::KeyRange;

@@ -7,11 +7,11 @@ use prost::Message;
 use super::admission::any_in;
 use super::belief::{Belief, Doubt};
 use super::journal::{Checkpoint, Journal};
+use crate::format::schema::{Bucket, StorageVersion};
 use crate::pb::etcdserverpb::LeaseCheckpoint;
 use crate::pb::leasepb::Lease;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::sources::Sources;
-use crate::schema::{Bucket, StorageVersion};
 
 /// A server raises a TTL to 1.5 election timeouts, and that timeout is at most 50 seconds.
 const MAX_RAISED_TTL: i64 = 75;

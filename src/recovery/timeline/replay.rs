@@ -11,10 +11,10 @@ use super::leases::Leases;
 use super::reconcile::Findings;
 use super::request::Action;
 use super::state::{Record, Slot};
+use crate::format::schema::Bucket;
 use crate::recovery::Error;
 use crate::recovery::buckets::{AUTH, Buckets};
 use crate::recovery::span::{Span, UNBOUNDED};
-use crate::schema::Bucket;
 use crate::store::auth::Ambiguity;
 
 /// A revision in a request is not trusted as an estimate above this limit.

@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use super::sessions::{Session, Sessions};
 use super::{Auth, TokenProvider};
-use crate::calendar::unix_time;
+use crate::base::calendar::unix_time;
 use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
 use crate::server::sync::lock;

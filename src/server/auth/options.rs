@@ -102,7 +102,7 @@ const MAX_KEY_FILE_BYTES: u64 = 16 << 20;
 
 fn read_key(option: &'static str, path: Option<&str>) -> Result<Option<Vec<u8>>, TokenConfigError> {
     let Some(path) = path else { return Ok(None) };
-    match crate::text::bounded::read_file(path, MAX_KEY_FILE_BYTES) {
+    match crate::base::text::bounded::read_file(path, MAX_KEY_FILE_BYTES) {
         Ok(key) => Ok(Some(key).filter(|key| !key.is_empty())),
         Err(source) => Err(TokenConfigError::Read { option, path: path.to_owned(), source }),
     }

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};
 
-use crate::os::parallel;
+use crate::base::os::parallel;
 use crate::server::error::{Refused, texts};
 use crate::store::auth::{DEFAULT_BCRYPT_COST, MAX_PASSWORD_BYTES, hash_password, verify_password};
 

@@ -13,13 +13,13 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::bolt::{self, Db};
-use crate::disk::{self, Storage};
+use crate::base::disk::{self, Storage};
+use crate::format::bolt::{self, Db};
+use crate::format::schema::{Bucket, Member, keys};
+use crate::format::wal::{self, ConfChangeType, Entry, EntryKind, Metadata};
 use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
-use crate::schema::{Bucket, Member, keys};
 use crate::store::{self, Alarms, Loaded};
-use crate::wal::{self, ConfChangeType, Entry, EntryKind, Metadata};
 
 use crate::server::bootstrap::directory::OpenedDir;
 use crate::server::bootstrap::error::Error;

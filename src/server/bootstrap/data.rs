@@ -6,9 +6,9 @@ use std::sync::Arc;
 use super::error::Error;
 use super::from_backup::{self, at, copy_backup, copy_directory};
 use super::start::{Parts, start};
-use crate::data_dir::layout;
-use crate::disk::{OnDisk, Storage};
-use crate::input::Input;
+use crate::base::disk::{OnDisk, Storage};
+use crate::format::data_dir::layout;
+use crate::format::input::Input;
 use crate::server::options::Options;
 
 /// The copy of the initial `member` directory, next to the original.

@@ -1,10 +1,10 @@
 //! A data directory that was just created or recovered.
 
+use crate::format::snap::Snap;
+use crate::format::wal;
 use crate::pb::write::Release;
 use crate::server::write::apply::Applier;
-use crate::snap::Snap;
 use crate::store::Committer;
-use crate::wal;
 
 /// An open data directory whose member has not started its term yet.
 pub(crate) struct OpenedDir {

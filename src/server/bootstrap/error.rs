@@ -1,7 +1,9 @@
 //! The errors that stop a server or keep it from starting.
 
 use super::refused::Refused;
-use crate::{bolt, disk, snap, store, wal};
+use crate::base::disk;
+use crate::format::{bolt, snap, wal};
+use crate::store;
 
 /// Why a server failed to start or stopped.
 ///

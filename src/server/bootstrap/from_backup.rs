@@ -10,9 +10,9 @@ use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::data_dir::layout;
-use crate::disk::{self, AtomicFile, Storage};
-use crate::input::Input;
+use crate::base::disk::{self, AtomicFile, Storage};
+use crate::format::data_dir::layout;
+use crate::format::input::Input;
 use crate::inspect::Opening;
 use crate::maintain::{self, InitialCluster, Restore};
 use crate::pb::write::Release;

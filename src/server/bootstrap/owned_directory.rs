@@ -10,8 +10,8 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
-use crate::data_dir::layout;
-use crate::disk::{Error, Handle, Name, Open, Storage};
+use crate::base::disk::{Error, Handle, Name, Open, Storage};
+use crate::format::data_dir::layout;
 
 /// A directory that belongs to this process for as long as its lock file and its store are in it.
 #[derive(Debug)]
@@ -154,7 +154,7 @@ mod tests {
     use std::fs;
 
     use super::*;
-    use crate::disk::OnDisk;
+    use crate::base::disk::OnDisk;
 
     #[test]
     fn successor_is_left_alone() {

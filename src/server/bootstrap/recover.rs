@@ -16,16 +16,18 @@ mod uncommitted;
 
 use std::sync::Arc;
 
-use crate::bolt::Db;
-use crate::disk::Storage;
+use crate::base::disk::Storage;
+use crate::base::release::Minors;
+use crate::format::bolt::Db;
+use crate::format::schema::{self, Bucket, Member, Row, Version};
+use crate::format::snap::{self, Snap, SnapName};
+use crate::format::wal::{
+    self, ConfChangeType, Entry, Opened, SnapshotRecord, Start, Summary, Wal,
+};
 use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
-use crate::release::Minors;
-use crate::schema::{self, Bucket, Member, Row, Version};
-use crate::snap::{self, Snap, SnapName};
 use crate::store::auth::AuthState;
 use crate::store::{self, Alarms, Loaded};
-use crate::wal::{self, ConfChangeType, Entry, Opened, SnapshotRecord, Start, Summary, Wal};
 
 use self::release::{detect_release, minor};
 use self::uncommitted::UncommittedEnd;

@@ -4,8 +4,8 @@
 
 use std::path::PathBuf;
 
-use crate::release::{READABLE, WRITABLE};
-use crate::schema::{Member, Version};
+use crate::base::release::{READABLE, WRITABLE};
+use crate::format::schema::{Member, Version};
 use crate::server::cluster::members;
 use crate::server::write::entry::UnsupportedEntry;
 

@@ -13,10 +13,11 @@ use futures_util::future::try_join_all;
 
 use super::create::DIR_MODE;
 use super::start::start;
-use crate::data_dir::layout;
-use crate::disk::{self, AtomicFile, Storage, parent_of};
-use crate::key_file::seed::{self, Password, Role, Seed, User};
-use crate::os::parallel;
+use crate::base::disk::{self, AtomicFile, Storage, parent_of};
+use crate::base::os::parallel;
+use crate::format::data_dir::layout;
+use crate::format::wal;
+use crate::keys::key_file::seed::{self, Password, Role, Seed, User};
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb as pb;
 use crate::server::auth::random_secret;
@@ -28,7 +29,6 @@ use crate::server::options::Options;
 use crate::server::write::propose::WriteRequest;
 use crate::server::write::validate;
 use crate::store::auth::{AuthChange, ROOT};
-use crate::wal;
 
 /// The subdirectory of the data directory in which the store is built.
 pub(crate) const STAGING_DIR: &str = "member.seeding";

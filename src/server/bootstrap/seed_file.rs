@@ -4,9 +4,9 @@ use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::Path;
 
-use crate::input::{decode_text, decompress};
-use crate::key_file::seed::{Environment, Error, Password, PasswordReader, Seed};
-use crate::text::{bounded, is_utf16};
+use crate::base::text::{bounded, is_utf16};
+use crate::format::input::{decode_text, decompress};
+use crate::keys::key_file::seed::{Environment, Error, Password, PasswordReader, Seed};
 
 const MAX_BYTES: u64 = 1 << 30;
 /// A database or a device has a NUL byte within this many bytes.

@@ -11,11 +11,11 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use crate::data_dir::DataDir;
-use crate::disk::Storage;
+use crate::base::disk::Storage;
+use crate::base::release::{READABLE, WRITABLE};
+use crate::format::data_dir::DataDir;
+use crate::format::snap;
 use crate::pb::write::Release;
-use crate::release::{READABLE, WRITABLE};
-use crate::snap;
 use crate::store::Committer;
 
 use super::create::{self, DIR_MODE};

@@ -5,8 +5,8 @@
 //! Cancelling restores both versions. The downgrade ends when a server of the target version
 //! starts.
 
+use crate::format::schema::Version;
 use crate::pb::write::Release;
-use crate::schema::Version;
 
 use super::members::Cluster;
 use crate::pb::errors;

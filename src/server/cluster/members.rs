@@ -8,14 +8,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::pb::raftpb;
-use crate::pb::write::Release;
-use crate::schema::{
+use crate::format::schema::{
     Bucket, ChangeRequest, Downgrade, MAX_LEARNERS, Member, Membership, Refusal, Version, keys,
     quorum, validate_change,
 };
+use crate::format::wal::ConfChangeType;
+use crate::pb::raftpb;
+use crate::pb::write::Release;
 use crate::store::Writer;
-use crate::wal::ConfChangeType;
 
 use crate::pb::errors;
 use crate::server::write::propose::{ClusterChange, Conf};

@@ -1,10 +1,10 @@
 //! The versions that the server reports and stores.
 
+use crate::format::schema::Version;
 use crate::pb::write::Release;
-use crate::schema::Version;
 
 /// The etcd version that the server reports. Clients use it to detect features.
-pub(crate) const VERSION: &str = crate::release::NEWEST;
+pub(crate) const VERSION: &str = crate::base::release::NEWEST;
 
 /// Returns the cluster version of a data directory in the format of `release`.
 pub(crate) fn version_of(release: Release) -> Version {
@@ -14,7 +14,7 @@ pub(crate) fn version_of(release: Release) -> Version {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::release::WRITABLE;
+    use crate::base::release::WRITABLE;
 
     #[test]
     fn every_writable_version_has_an_encoding() {

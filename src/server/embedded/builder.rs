@@ -11,16 +11,16 @@ use std::time::Duration;
 use tempfile::TempDir;
 
 use super::{Error, Server};
+use crate::base::tls::{self, ClientAuth, MutualTlsFiles, Protocol};
 use crate::client::{Config, Identity, Tls};
-use crate::data_dir::layout;
-use crate::input;
-use crate::key_file::seed::Seed;
+use crate::format::data_dir::layout;
+use crate::format::input;
+use crate::keys::key_file::seed::Seed;
 use crate::server::{
     self, Address, Data, GRPC_OVERHEAD_BYTES, Launch, ListenerKind, Options, Security,
     ServerBuilder, Socket, Supervisor, TlsListener,
 };
 use crate::store::auth::ROOT;
-use crate::tls::{self, ClientAuth, MutualTlsFiles, Protocol};
 
 /// The settings of an embedded [`Server`].
 ///

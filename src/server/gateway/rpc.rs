@@ -13,7 +13,7 @@ use tokio::time::{Instant, timeout};
 use super::reader::JsonReader;
 use super::routes::Route;
 use super::{decode, encode};
-use crate::framing::{Frames, HEADER_BYTES};
+use crate::pb::framing::{Frames, HEADER_BYTES};
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::transport::call;

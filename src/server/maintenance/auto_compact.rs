@@ -5,7 +5,7 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use crate::mvcc::OutOfRange;
+use crate::format::mvcc::OutOfRange;
 use crate::pb::etcdserverpb::CompactionRequest;
 use crate::server::node::Node;
 use crate::server::write::propose::{Unanswered, WriteRequest};

@@ -14,12 +14,12 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use crate::disk;
+use crate::base::disk;
+use crate::base::sha256::Sha256;
 use crate::pb::etcdserverpb::SnapshotResponse;
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::Outgoing;
-use crate::sha256::Sha256;
 use crate::store::View;
 
 /// The size of the data in one message.

@@ -13,11 +13,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::disk::{self, Storage};
+use crate::base::disk::{self, Storage};
+use crate::format::snap::{self, Membership, SnapName};
+use crate::format::wal::SnapshotRecord;
 use crate::pb::raftpb::ConfState;
 use crate::pb::write::Release;
-use crate::snap::{self, Membership, SnapName};
-use crate::wal::SnapshotRecord;
 
 use crate::server::bootstrap::error::Error;
 use crate::server::cluster::members::Cluster;
@@ -107,7 +107,7 @@ impl Snapshots {
         let members: Vec<snap::Member> = cluster
             .members()
             .map(|member| {
-                let crate::schema::Member { id, peer_urls, is_learner, name, client_urls } =
+                let crate::format::schema::Member { id, peer_urls, is_learner, name, client_urls } =
                     member.clone();
                 snap::Member { id, name, peer_urls, client_urls, is_learner }
             })

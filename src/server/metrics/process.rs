@@ -4,7 +4,7 @@ use std::fs;
 
 use rustix::process::{Resource, getrlimit};
 
-use crate::os::procfs::{self, Stat};
+use crate::base::os::procfs::{self, Stat};
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Process {

@@ -10,7 +10,7 @@ use super::super::node::Node;
 use super::calls::{BOUNDS, CODES, Kind, METHODS, Totals};
 use super::process::Process;
 use super::text::{SECOND, Text};
-use crate::calendar::unix_time;
+use crate::base::calendar::unix_time;
 use crate::pb::etcdserverpb::AlarmType;
 use crate::pb::status::Code;
 use crate::server::cluster::version::VERSION;

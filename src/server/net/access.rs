@@ -7,11 +7,11 @@ use hyper::{HeaderMap, Request, Response, StatusCode};
 
 use super::context::Rules;
 use super::http::error;
+use crate::base::text::host::split_host_port;
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::Body;
 use crate::server::grpc::transport::call::Peer;
-use crate::text::host::split_host_port;
 
 /// Returns the `Access-Control-Allow-Origin` value for a request, if its origin is allowed.
 pub(super) fn allowed_origin(origins: &[String], headers: &HeaderMap) -> Option<HeaderValue> {

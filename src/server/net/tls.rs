@@ -62,7 +62,7 @@ impl Security {
             if error.kind() != io::ErrorKind::UnexpectedEof {
                 tracing::warn!(
                     "remote-addr" = address.map(tracing::field::display),
-                    error = crate::tls::handshake_error(error),
+                    error = crate::base::tls::handshake_error(error),
                     "rejected connection on client endpoint"
                 );
             }

@@ -128,7 +128,7 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::disk::{InMemory, Storage};
+    use crate::base::disk::{InMemory, Storage};
     use crate::pb::etcdserverpb::{CompactionRequest, PutRequest};
     use crate::server::bootstrap::start::start;
     use crate::server::options::Options;

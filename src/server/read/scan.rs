@@ -5,8 +5,8 @@
 use std::ops::ControlFlow;
 
 use super::sink::{Projection, Sink};
-use crate::mvcc::range_order::{self, within};
-use crate::mvcc::{NotKeyValue, Revision};
+use crate::format::mvcc::range_order::{self, within};
+use crate::format::mvcc::{NotKeyValue, Revision};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::store::{Counting, End, Error, KeyRange, RangeItem, RangeSummary, View, WalkOutcome};

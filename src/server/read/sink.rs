@@ -3,7 +3,7 @@
 use bytes::BufMut as _;
 use prost::encoding::{WireType, encode_key, encode_varint};
 
-use crate::mvcc::{KeyValue, NotKeyValue};
+use crate::format::mvcc::{KeyValue, NotKeyValue};
 use crate::pb::mvccpb;
 use crate::server::grpc::Encoded;
 

@@ -7,7 +7,7 @@ use prost::encoding::{WireType, encode_key, encode_varint, message};
 use super::range::{INITIAL_CAPACITY, MAX_HEADER_BYTES, encode_totals};
 use super::scan::Scan;
 use super::sink::{Projection, Sink};
-use crate::mvcc::NotKeyValue;
+use crate::format::mvcc::NotKeyValue;
 use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader};
 use crate::server::grpc::Encoded;
 use crate::store::{Error, RangeSummary, View};

@@ -2,7 +2,7 @@
 
 use super::range::range_yielding;
 use super::scan::SLICE;
-use crate::mvcc::OutOfRange;
+use crate::format::mvcc::OutOfRange;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{Compare, ResponseHeader, ResponseOp, TxnRequest, TxnResponse};

@@ -3,11 +3,11 @@
 use bytes::Bytes;
 use prost::Message;
 
+use crate::format::request_text::{Describe, Words, txn};
 use crate::pb::etcdserverpb as pb;
 use crate::pb::etcdserverpb::watch_create_request::FilterType;
 use crate::pb::nested::Deep;
 use crate::pb::{v3electionpb as election, v3lockpb as lock};
-use crate::request_text::{Describe, Words, txn};
 use crate::server::node::Node;
 
 /// Describes the request of a method other than `Watch`. A transaction needs its `reply`.

@@ -5,8 +5,8 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::format::request_text::{Keys, escaped};
 use crate::pb::status::Code;
-use crate::request_text::{Keys, escaped};
 use crate::server::error::Refused;
 
 /// Receives each entry, on the thread that serves the call and before the client has the reply.

@@ -1,7 +1,7 @@
 //! Describes a reply for the request log.
 
-use crate::request_text::Words;
-pub(super) use crate::request_text::reply::*;
+use crate::format::request_text::Words;
+pub(super) use crate::format::request_text::reply::*;
 
 /// Describes the reply to a unary call or a keepalive. The numbers are those of `proto/`.
 pub(super) fn describe(words: &mut Words, method: &str, reply: &[u8]) {

@@ -6,8 +6,8 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::{etcd_text, replies};
-use crate::calendar::Timestamp;
-use crate::go::flags::GoDuration;
+use crate::base::calendar::Timestamp;
+use crate::base::go::flags::GoDuration;
 use crate::pb::etcdserverpb::TxnRequest;
 use crate::pb::nested::Deep;
 use crate::server::grpc::Ended;

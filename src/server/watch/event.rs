@@ -17,7 +17,7 @@ use std::rc::Rc;
 
 use bytes::Bytes;
 
-use crate::mvcc::{KeyValue, OutOfRange};
+use crate::format::mvcc::{KeyValue, OutOfRange};
 use crate::pb::write;
 use crate::store::{Change, Error, View};
 

@@ -23,7 +23,7 @@ use super::event::{Event, Events, MemoryBudget};
 use super::matcher::{End, Keys, Matcher};
 use super::queue::SendQueue;
 use super::response::{EventList, Ids, NO_WATCHER, Payload, Response};
-use crate::mvcc::{self, KeyRange, KeyValue};
+use crate::format::mvcc::{self, KeyRange, KeyValue};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::WatchCreateRequest;
 use crate::store::{Change, Error, View};

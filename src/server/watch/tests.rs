@@ -12,8 +12,8 @@ use prost::Message;
 
 use super::event::MemoryBudget;
 use super::*;
-use crate::bolt::{Db, Options};
-use crate::disk::{InMemory, Open, Storage as _};
+use crate::base::disk::{InMemory, Open, Storage as _};
+use crate::format::bolt::{Db, Options};
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use crate::store::{self, KeyRange, Loaded, View};
 

@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use crate::schema::Version;
+use crate::format::schema::Version;
 use crate::store::{self, Background};
 
 use super::apply::Applier;

@@ -4,11 +4,11 @@
 //! and SYNC change nothing. Any other v2 request is rejected, because the server preserves the v2
 //! store but cannot change it.
 
+use crate::format::schema::{MemberChange, Version};
+use crate::format::snap::Attributes;
+use crate::format::wal::{ConfChange, Entry, EntryKind, Payload, PayloadError};
 use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
-use crate::schema::{MemberChange, Version};
-use crate::snap::Attributes;
 use crate::store::auth::{AuthChange, Identity};
-use crate::wal::{ConfChange, Entry, EntryKind, Payload, PayloadError};
 
 use super::propose::{ClusterChange, Command, Conf, WriteRequest};
 
@@ -160,10 +160,10 @@ mod tests {
     use prost::Message;
 
     use super::*;
+    use crate::format::schema::Member;
+    use crate::format::wal::ConfChangeType;
     use crate::pb::etcdserverpb::PutRequest;
     use crate::pb::write::Release;
-    use crate::schema::Member;
-    use crate::wal::ConfChangeType;
 
     fn read(kind: EntryKind, data: &[u8]) -> Result<WriteRequest, UnsupportedEntry> {
         let data = Some(data).filter(|data| !data.is_empty());

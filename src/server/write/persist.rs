@@ -10,8 +10,8 @@
 
 use std::time::Duration;
 
+use crate::format::wal::{Appender, Batch, Encoder, Entry, SnapshotRecord, WriteError};
 use crate::pb::raftpb::HardState;
-use crate::wal::{Appender, Batch, Encoder, Entry, SnapshotRecord, WriteError};
 
 use super::propose::Proposal;
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::{self, Receiver, Sender, SyncSender};
 
-use crate::wal::{EntryKind, SnapshotRecord, WriteError};
+use crate::format::wal::{EntryKind, SnapshotRecord, WriteError};
 
 use super::apply::Applier;
 use super::apply_worker::SharedApplyStage;

@@ -7,6 +7,8 @@ use prost::Message;
 use tokio::sync::oneshot;
 
 use super::entry::{self, UnsupportedEntry};
+use crate::format::schema::{Member, Version};
+use crate::format::wal::{ConfChange, ConfChangeType, EntryKind};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{
@@ -19,10 +21,8 @@ use crate::pb::membershippb::{
 };
 use crate::pb::redact::debug_only;
 use crate::pb::write::{self, Release};
-use crate::schema::{Member, Version};
 use crate::store::auth::{AuthChange, AuthError, Identity};
 use crate::store::{Applied, Op, Refusal};
-use crate::wal::{ConfChange, ConfChangeType, EntryKind};
 
 /// A request that can be written to the WAL. It has not necessarily been validated.
 ///

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::mpsc;
 use std::thread::JoinHandle;
 
-use crate::disk::Storage;
+use crate::base::disk::Storage;
 use crate::store::{self, Background};
 
 use super::apply_worker::{ApplyStage, SharedApplyStage, SnapshotStage};

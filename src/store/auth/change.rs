@@ -13,9 +13,9 @@ use super::error::AuthError;
 use super::password::{DEFAULT_BCRYPT_COST, hash_password};
 use super::permission_check::Identity;
 use super::state::{Account, AuthState, ROOT};
+use crate::format::schema::{Bucket, keys};
 use crate::pb::authpb::{Permission, Role, User};
 use crate::pb::etcdserverpb::{self as pb, InternalRaftRequest};
-use crate::schema::{Bucket, keys};
 use crate::store::{KeyRange, Writer};
 
 /// User and role names are database keys, so bbolt's maximum key size applies.

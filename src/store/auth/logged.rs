@@ -9,9 +9,9 @@ use std::fmt;
 use super::change::{AuthChange, is_valid_range};
 use super::permission_check::{Access, Identity, TxnChecks};
 use super::state::AuthState;
+use crate::base::release::patches;
+use crate::format::schema::Version;
 use crate::pb::etcdserverpb::{InternalRaftRequest, TxnRequest};
-use crate::release::patches;
-use crate::schema::Version;
 use crate::store::{End, Leases, Op};
 
 /// The part of a request ID that holds the top 24 bits of etcd's 40-bit start timestamp.

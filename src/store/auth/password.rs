@@ -1,6 +1,6 @@
 //! Password hashes in the bcrypt format that etcd stores.
 
-pub(crate) use crate::password::MAX_PASSWORD_BYTES;
+pub(crate) use crate::base::password::MAX_PASSWORD_BYTES;
 
 /// The default of `--bcrypt-cost`.
 pub(crate) const DEFAULT_BCRYPT_COST: u32 = 10;

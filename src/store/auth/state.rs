@@ -10,9 +10,9 @@ use rpds::{RedBlackTreeMapSync, RedBlackTreeSetSync};
 use super::error::AuthError;
 use super::key_set::KeySet;
 use super::permission_check::Access;
-use crate::bolt::Tx;
+use crate::format::bolt::Tx;
+use crate::format::schema::{Bucket, Row, keys};
 use crate::pb::authpb::{Role, User, permission};
-use crate::schema::{Bucket, Row, keys};
 use crate::store::{Error, KeyRange, load};
 
 /// The name of both the administrator and the role that permits everything.

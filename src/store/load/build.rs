@@ -9,7 +9,7 @@
 //! [`Positions`] therefore converts an ordinal by counting the earlier rows that have a link.
 
 use super::scan::{Record, Stripe, sort_prefix};
-use crate::os::parallel;
+use crate::base::os::parallel;
 use crate::store::history::{History, Link, RowId};
 use crate::store::index::{Entry, Index, SortedLeaves};
 

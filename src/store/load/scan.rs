@@ -3,8 +3,8 @@
 //! The bucket is ordered by revision and the index by key. Inserting rows into the index one by
 //! one would miss the CPU cache on every row, so the load sorts cache-sized partitions instead.
 
-use crate::bolt::{self, Parts, Tx};
-use crate::mvcc::{KeyValue, Revision, RowKey};
+use crate::format::bolt::{self, Parts, Tx};
+use crate::format::mvcc::{KeyValue, Revision, RowKey};
 use crate::pb::wire::Wire;
 use crate::pb::write::varint;
 use crate::store::Error;

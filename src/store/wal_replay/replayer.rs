@@ -3,13 +3,13 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use crate::format::schema::{Bucket, Row, StorageVersion, Version};
+use crate::format::wal::{Entry, Payload, PayloadError};
 use crate::pb::etcdserverpb::InternalRaftRequest;
-use crate::schema::{Bucket, Row, StorageVersion, Version};
 use crate::store::apply::{Alarms, Applied, Failure, Op, apply};
 use crate::store::auth::{Ambiguity, AuthChange, AuthState, Identity, Verdict};
 use crate::store::load::{Loaded, each_row};
 use crate::store::{AlarmDoubts, Error, ReplayError};
-use crate::wal::{Entry, Payload, PayloadError};
 
 /// Applies changes to keys, leases, alarms and auth. Does not store membership or version changes.
 pub(crate) struct Replayer {

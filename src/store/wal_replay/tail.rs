@@ -1,9 +1,9 @@
 //! Checks whether a replay reaches the real end of the WAL.
 
 use super::ReplayError;
-use crate::data_dir::DataDir;
-use crate::disk;
-use crate::wal::{self, Access, Listing, Position, Summary, Wal};
+use crate::base::disk;
+use crate::format::data_dir::DataDir;
+use crate::format::wal::{self, Access, Listing, Position, Summary, Wal};
 
 /// What follows the last entry that was read.
 pub(super) enum Tail {

@@ -1,9 +1,9 @@
 //! Chooses the last entry of a replay if the WAL continues after the last committed one.
 
 use super::ReplayError;
+use crate::format::wal::{Payload, Summary, Wal};
 use crate::store::apply::Op;
 use crate::store::auth::AuthChange;
-use crate::wal::{Payload, Summary, Wal};
 
 /// Where the replay of a member with peers ends. The only voter commits everything that it logs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -5,7 +5,7 @@ use std::fs;
 
 use source::{CauseId, Reference};
 
-#[path = "../../../src/causes/mod.rs"]
+#[path = "../../../src/base/causes/mod.rs"]
 #[expect(dead_code, reason = "the catalog is private to the library, which uses the rest")]
 mod source;
 

@@ -4,9 +4,9 @@ use prost::Message;
 
 use super::member::EtcdMember;
 use crate::backup::Error;
+use crate::base::sha256::Sha256;
 use crate::client::{self, Code, LoggedIn, Pipeline};
 use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
-use crate::sha256::Sha256;
 
 impl EtcdMember {
     pub(super) fn has_auth_status(&self) -> bool {

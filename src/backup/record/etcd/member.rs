@@ -8,14 +8,14 @@ use super::events::watch_after;
 use crate::backup::Error;
 use crate::backup::format::Hash;
 use crate::backup::record::source::{Events, Member, SCAN_TIMEOUT, STALL_TIMEOUT, add_row};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::release::Version;
+use crate::base::release::patches::KEPT_TOMBSTONES;
 use crate::client::choice::revision_read;
 use crate::client::{self, Client, Code, ConnectionId, PinnedWatch, Pipeline, SaveError, Saving};
-use crate::diagnostic::Diagnostic;
 use crate::ops::analysis::granted_ttls;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{HashKvRequest, RangeRequest};
-use crate::release::Version;
-use crate::release::patches::KEPT_TOMBSTONES;
 
 /// A slower read says too little about when the cluster had its revision.
 const MAX_PROBE_TIME: Duration = Duration::from_secs(2);

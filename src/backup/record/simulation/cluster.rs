@@ -16,12 +16,12 @@ use tokio::time::sleep;
 use crate::backup::Error;
 use crate::backup::format::Hash;
 use crate::backup::record::source::{Cluster, Events, Member, Revisions, Standing, Vote, add_row};
-use crate::bolt::Bulk;
-use crate::disk::{OnDisk, Open, Storage, Unsynced};
-use crate::mvcc::Revision;
+use crate::base::disk::{OnDisk, Open, Storage, Unsynced};
+use crate::base::sha256::Sha256;
+use crate::format::bolt::Bulk;
+use crate::format::mvcc::Revision;
 use crate::pb::leasepb::Lease;
 use crate::pb::mvccpb::KeyValue;
-use crate::sha256::Sha256;
 
 /// The key that is written once, at revision 2.
 const FIRST_KEY: &str = "first";

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use crate::backup::Keyring;
-use crate::input::encryption::{Identities, Recipients};
+use crate::format::input::encryption::{Identities, Recipients};
 
 const KEYS: [(&str, &str); 3] = [
     (

@@ -11,7 +11,7 @@ use crate::backup::Target;
 use crate::backup::record::host::Host;
 use crate::backup::record::{Failure, Report, Role, Settings};
 use crate::backup::restore::with_replay;
-use crate::schema::Bucket;
+use crate::format::schema::Bucket;
 
 /// Runs `script` after a recorder for endpoint 0 has stored its first chain.
 pub(super) fn with_recorder(script: impl AsyncFnOnce(&mut Run)) {

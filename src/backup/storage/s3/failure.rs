@@ -8,8 +8,8 @@ use http::{HeaderMap, StatusCode};
 use tokio_rustls::rustls::{self, CertificateError};
 
 use crate::backup::error::BadToken;
-use crate::diagnostic::Diagnostic;
-use crate::tls;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::tls;
 
 const MAX_TEXT_LENGTH: usize = 400;
 

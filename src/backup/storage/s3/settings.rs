@@ -9,7 +9,7 @@ use std::net::IpAddr;
 use http::Uri;
 
 use crate::backup::{Environment, Error};
-use crate::diagnostic::Diagnostic;
+use crate::base::diagnostic::Diagnostic;
 
 const METADATA_OPT_IN: &str = "ETCDKIT_S3_METADATA_CREDENTIALS";
 

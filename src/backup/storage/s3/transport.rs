@@ -22,7 +22,7 @@ use tokio_rustls::rustls::ClientConfig;
 
 use super::failure::{Credentials, Rejection};
 use crate::backup::Error;
-use crate::tls::{self, PemFile, Roots, ServerVerifier};
+use crate::base::tls::{self, PemFile, Roots, ServerVerifier};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The time for the response to a GET to begin.

@@ -6,11 +6,11 @@ use std::path::PathBuf;
 
 use super::task::no_objects;
 use super::{Selected, Task, TaskError};
-use crate::analysis::audit::{Audit, State};
-use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{SummaryFormat, count, escape, load_decoder};
 use crate::cmd::output::{Format, escape_controls};
 use crate::cmd::{Error, Exit, Mode, Progress};
+use crate::keys::analysis::audit::{Audit, State};
+use crate::keys::analysis::{Selector, Source};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct AuditFlags {

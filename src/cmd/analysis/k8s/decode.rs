@@ -6,13 +6,13 @@ use std::io::{self, IsTerminal, Write};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 
 use super::TaskError;
-use crate::analysis::audit::NOT_AN_OBJECT;
+use crate::base::text::bounded;
 use crate::cmd::analysis::KubernetesArgs;
 use crate::cmd::output::Format;
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit};
-use crate::kubernetes::{Warning, mask_secret};
-use crate::text::bounded;
+use crate::keys::analysis::audit::NOT_AN_OBJECT;
+use crate::keys::kubernetes::{Warning, mask_secret};
 
 /// More than any server accepts in one request.
 const MAX_INPUT_BYTES: u64 = 64 << 20;

@@ -7,10 +7,10 @@ use serde_json::Value;
 
 use super::TaskError;
 use super::decode::read;
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::note;
 use crate::cmd::{Error, Exit};
-use crate::diagnostic::Diagnostic;
-use crate::kubernetes::{Defect, EncodeError, StoredAs, encode, parse_object, validate};
+use crate::keys::kubernetes::{Defect, EncodeError, StoredAs, encode, parse_object, validate};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct EncodeArgs {

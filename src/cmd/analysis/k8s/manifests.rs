@@ -5,15 +5,15 @@ use std::io::{self, Write};
 
 use super::task::no_objects;
 use super::{Selected, Task, TaskError};
-use crate::analysis::manifests::{Collector, Manifest, Manifests};
-use crate::analysis::{Selector, Source};
+use crate::base::os::parallel;
 use crate::cmd::analysis::{KubernetesArgs, KubernetesPrinter, count, escape, note};
 use crate::cmd::output::Format;
 use crate::cmd::output::{warn, write_hint};
 use crate::cmd::selection::{Keys, find_mistakes};
 use crate::cmd::{Error, Exit, Mode, Progress};
-use crate::kubernetes::manifest::Omission;
-use crate::os::parallel;
+use crate::keys::analysis::manifests::{Collector, Manifest, Manifests};
+use crate::keys::analysis::{Selector, Source};
+use crate::keys::kubernetes::manifest::Omission;
 
 /// Client-side apply copies the object into an annotation, which has this limit.
 const MAX_ANNOTATION_BYTES: usize = 256 << 10;

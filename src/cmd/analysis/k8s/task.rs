@@ -3,11 +3,11 @@
 use std::ffi::OsString;
 use std::io::{self, Write};
 
-use crate::analysis::{Selector, Source, SourceError};
 use crate::cmd::output::Format;
 use crate::cmd::selection::SelectorArgs;
 use crate::cmd::{Error, Exit};
-use crate::kubernetes::ConfigError;
+use crate::keys::analysis::{Selector, Source, SourceError};
+use crate::keys::kubernetes::ConfigError;
 
 /// Keeps a read error apart, because `ekctl` can ask the cluster about its cause.
 #[derive(Debug)]

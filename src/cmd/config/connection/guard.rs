@@ -1,11 +1,11 @@
 //! Decides whether a read-only context guards a command.
 
 use super::layer::Layer;
+use crate::base::text::host::is_loopback;
 use crate::client::Endpoint;
 use crate::client::members::same_address;
 use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::flag::Flag;
-use crate::text::host::is_loopback;
 
 #[derive(Debug, Default)]
 pub(crate) struct Guard {

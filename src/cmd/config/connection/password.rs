@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use super::Setting;
 use super::inputs::Inputs;
 use super::layer::Layer;
+use crate::base::password;
 use crate::cmd::Error;
 use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::flag::Flag;
 use crate::cmd::parser::Inherited;
-use crate::password;
 
 /// A password that the flags do not hold yet.
 #[derive(Debug)]

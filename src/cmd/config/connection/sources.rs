@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use crate::base::text::and_list;
 use crate::cmd::config::flag::Flag;
 use crate::cmd::output::single_line;
-use crate::text::and_list;
 
 /// The flags that can be at fault for one kind of error.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -3,12 +3,12 @@
 use bytes::Bytes;
 
 use super::report::explain;
-use crate::analysis::Selector;
 use crate::cmd::Error;
 use crate::cmd::analysis::KubernetesArgs;
 use crate::cmd::ctl::long_replay::FOR_HISTORY;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::warn;
+use crate::keys::analysis::Selector;
 use crate::ops::analysis::deleted_between;
 use crate::ops::edit::{Cutoff, read_at};
 

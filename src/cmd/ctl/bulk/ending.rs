@@ -6,13 +6,13 @@
 use nix::sys::signal::Signal;
 
 use super::{EarlierRuns, Interrupt, UndoCommand};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::os::signals::{ignore_signal, terminate_with};
 use crate::cmd::Error;
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::write_stderr;
-use crate::diagnostic::Diagnostic;
 use crate::ops::edit::{Revisions, Written, read_at};
-use crate::os::signals::{ignore_signal, terminate_with};
 use crate::pb::errors;
 
 /// The kind of a change, which decides how a compaction affects a second run.

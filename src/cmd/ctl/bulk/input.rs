@@ -3,12 +3,12 @@
 use std::fmt::Display;
 use std::io;
 
-use crate::analysis::Selector;
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{count, escape};
 use crate::cmd::ctl::findings::Findings;
-use crate::diagnostic::Diagnostic;
-use crate::key_file::export::Extent;
-use crate::key_file::seed::KeyFile;
+use crate::keys::analysis::Selector;
+use crate::keys::key_file::export::Extent;
+use crate::keys::key_file::seed::KeyFile;
 use crate::ops::edit::{Action, Plan};
 
 /// Returns a finding that `--force` overrides.

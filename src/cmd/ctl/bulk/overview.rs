@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use std::io;
 
 use super::describe::{describe, explain_unreadable, risk_hint, risk_labels};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{count, escape};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, preview};
 use crate::cmd::ctl::findings::Findings;
 use crate::cmd::output::write_note;
-use crate::diagnostic::Diagnostic;
-use crate::kubernetes::Root;
+use crate::keys::kubernetes::Root;
 use crate::ops::edit::{Action, Change, Plan, Risk};
 
 /// The number of keys that a warning names, except in a dry run.

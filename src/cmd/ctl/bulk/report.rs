@@ -7,11 +7,11 @@ use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
 use super::describe::{action_labels, describe, risk_labels, totals};
-use crate::analysis::json::member;
 use crate::cmd::analysis::{KubernetesPrinter, SummaryFormat};
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::diff::color_of;
 use crate::cmd::{Error, Exit};
+use crate::keys::analysis::json::member;
 use crate::ops::edit::{Action, Change, EditError, Plan, Summary};
 use crate::pb::errors;
 

@@ -1,9 +1,9 @@
 //! What a command with `--keep-after` knows about its earlier runs.
 
 use super::is_compacted;
-use crate::analysis::Selector;
 use crate::cmd::ctl::long_replay::FOR_HISTORY;
 use crate::cmd::ctl::session::Session;
+use crate::keys::analysis::Selector;
 use crate::ops::analysis::deleted_between;
 use crate::ops::edit::{Cutoff, Goal, Revisions, Traces};
 

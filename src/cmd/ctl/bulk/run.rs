@@ -8,7 +8,7 @@ use super::overview::{add_risks, sections};
 use super::report::{Report, explain};
 use super::skipped::{Hints, list_skipped, report_skipped};
 use super::{BulkArgs, EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, add_volumes};
-use crate::analysis::Selector;
+use crate::base::diagnostic::Diagnostic;
 use crate::client::Client;
 use crate::cmd::analysis::{KubernetesPrinter, SummaryFormat, count, escape};
 use crate::cmd::ctl::confirm::{can_ask, cluster_name};
@@ -16,9 +16,9 @@ use crate::cmd::ctl::findings::{Approved, Consent, Findings};
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::{Format, write_note};
 use crate::cmd::{Error, Exit, Progress};
-use crate::diagnostic::Diagnostic;
-use crate::key_file::seed::KeyFile;
-use crate::kubernetes::Root;
+use crate::keys::analysis::Selector;
+use crate::keys::key_file::seed::KeyFile;
+use crate::keys::kubernetes::Root;
 use crate::ops::edit::{
     Action, Applier, Change, Cutoff, EditError, Goal, Plan, Review, ReviewOptions, Summary, Writer,
 };

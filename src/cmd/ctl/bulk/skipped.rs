@@ -1,11 +1,11 @@
 //! Lists the keys that a command skipped, and chooses its exit code.
 
 use super::describe::describe;
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::confirm::preview;
 use crate::cmd::output::warn;
 use crate::cmd::{Error, Exit};
-use crate::diagnostic::Diagnostic;
 use crate::ops::edit::{Action, Change, Risk, Summary};
 
 const CREATE_ABSENT: &str = "to create the absent keys, run the command again without --keep-after";

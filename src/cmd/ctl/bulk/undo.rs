@@ -9,12 +9,12 @@ use bytes::Bytes;
 
 use super::BulkArgs;
 use super::args::first_key;
-use crate::analysis::{Glob, Scope, Selector};
+use crate::base::text::shell::{quote, quote_path};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::printable;
 use crate::cmd::selection::ObjectArgs;
+use crate::keys::analysis::{Glob, Scope, Selector};
 use crate::ops::edit::common_prefix;
-use crate::text::shell::{quote, quote_path};
 
 pub(crate) struct UndoCommand {
     /// The quoted flags that select the keys.

@@ -1,11 +1,11 @@
 //! The findings about the volumes that a write puts at risk.
 
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::quote;
 use crate::cmd::analysis::{count, escape};
 use crate::cmd::ctl::findings::Findings;
-use crate::diagnostic::Diagnostic;
-use crate::kubernetes::Binding;
+use crate::keys::kubernetes::Binding;
 use crate::ops::edit::VolumesAtRisk;
-use crate::text::shell::quote;
 
 const RETAIN: &str = r#"-p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'"#;
 

@@ -14,7 +14,7 @@ use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::Format;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
-use crate::key_file::seed::Accounts;
+use crate::keys::key_file::seed::Accounts;
 use crate::ops::auth::read_accounts;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AuthRoleAddRequest, AuthUserGrantRoleRequest};

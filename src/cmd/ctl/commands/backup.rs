@@ -19,7 +19,7 @@ use crate::cmd::output::{escape_controls, warn, write_stderr};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::period::parse_period;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
-use crate::input::encryption::Recipients;
+use crate::format::input::encryption::Recipients;
 
 mod metrics;
 mod monitoring;

@@ -8,12 +8,12 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::time::Duration;
 
+use crate::base::go::flags::quoted;
 use crate::client::Client;
 use crate::cmd::ctl::load::{Samples, raise_open_file_limit};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::{Error, formats};
-use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, RangeRequest};
 
 #[derive(Debug, clap::Args)]

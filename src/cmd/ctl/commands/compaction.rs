@@ -4,11 +4,11 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
+use crate::base::go;
 use crate::client::choice::revision_read;
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
-use crate::go;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{CompactionRequest, RangeRequest};
 

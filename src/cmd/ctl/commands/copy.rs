@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
-use crate::analysis::{Fetch, NO_PROGRESS, Patterns, Selector, Source};
+use crate::base::text::shell::quote;
 use crate::cmd::analysis::{escape, get_hints};
 use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, UndoCommand, name_permission};
 use crate::cmd::ctl::findings::Findings;
@@ -12,8 +12,8 @@ use crate::cmd::output::{warn, write_hint};
 use crate::cmd::parser::{NATIVE_ONLY, PREFIX_SOURCE};
 use crate::cmd::selection::{Keys, ObjectArgs, PatternArgs};
 use crate::cmd::{Error, Progress, formats};
+use crate::keys::analysis::{Fetch, NO_PROGRESS, Patterns, Selector, Source};
 use crate::ops::edit::{CopyOptions, Goal, plan_copy};
-use crate::text::shell::quote;
 
 #[derive(Debug, clap::Args)]
 #[command(

@@ -9,14 +9,14 @@ use std::time::{Duration, Instant};
 
 use progress::{note_learner, print_event, print_failed, print_finished};
 
+use crate::base::diagnostic::Diagnostic;
+use crate::base::excerpt::Url;
 use crate::client::choice::ClusterPin;
 use crate::cmd::config::flag::Flag;
 use crate::cmd::ctl::session::{CommandRuntime, Context, Rpc, Session, Setup, Target, runtime};
 use crate::cmd::output::write_note;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::diagnostic::Diagnostic;
-use crate::excerpt::Url;
 use crate::ops::defrag::{Condition, DefragError, DefragOptions, Event, defragment};
 use crate::ops::survey::{METRICS_HINT, Transfer};
 
@@ -134,7 +134,7 @@ fn reject_directory(args: &DefragArgs) -> Result<(), Error> {
     let Some(path) = args.args.iter().map(Path::new).find(|path| path.is_dir()) else {
         return Ok(());
     };
-    let path = crate::text::shell::quote_path(path);
+    let path = crate::base::text::shell::quote_path(path);
     Err(Error::usage("this command defragments running members, not a directory")
         .hint(format!("for a stopped member, run `ekutl defrag {path}`")))
 }

@@ -22,7 +22,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 use std::time::Duration;
 
-use crate::analysis::Selector;
+use crate::base::go::flags::quoted;
 use crate::cmd::ctl::conditional::Condition;
 use crate::cmd::ctl::confirm::is_interactive;
 use crate::cmd::ctl::findings::{Approved, Consent, Findings};
@@ -31,7 +31,7 @@ use crate::cmd::output::write_stderr;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::selection::{KeyArgs, exclude, range_of, reject_file_as_range_end};
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::go::flags::quoted;
+use crate::keys::analysis::Selector;
 use crate::ops::analysis;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::DeleteRangeRequest;

@@ -3,7 +3,6 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
-use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{DiffFlags, SummaryFormat};
 use crate::cmd::ctl::session::{Context, verdict};
 use crate::cmd::input::InputArgs;
@@ -11,6 +10,7 @@ use crate::cmd::offline::read_backup;
 use crate::cmd::output::warn;
 use crate::cmd::selection::is_clearly_prefix;
 use crate::cmd::{Error, Exit, Progress, formats};
+use crate::keys::analysis::{Selector, Source};
 
 #[derive(Debug, clap::Args)]
 #[command(

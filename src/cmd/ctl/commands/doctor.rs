@@ -9,22 +9,22 @@ use std::path::Path;
 pub(in crate::cmd) use for_node::ask_member;
 use report::Report;
 
-use crate::calendar::Timestamp;
-use crate::causes::CauseId;
+use crate::base::calendar::Timestamp;
+use crate::base::causes::CauseId;
+use crate::base::container::Routes;
+use crate::base::excerpt::Url;
+use crate::base::go::flags::GoDuration;
+use crate::base::release::UPGRADE_TARGETS;
 use crate::client::Failure;
 use crate::client::choice::ClusterPin;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::single_line;
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::container::Routes;
 use crate::deployment::connection_settings;
 use crate::doctor::Severity;
 use crate::doctor::cluster::{self, Finding, LocalCertificates, Member, SurveyOptions};
 use crate::doctor::repair::{Deployment, Rancher, Site, find_site};
 use crate::doctor::upgrade::parse_target;
-use crate::excerpt::Url;
-use crate::go::flags::GoDuration;
-use crate::release::UPGRADE_TARGETS;
 
 const DEFAULT_SAMPLE: GoDuration = GoDuration(2_000_000_000);
 

@@ -2,16 +2,16 @@
 
 use std::ffi::OsString;
 
+use crate::base::diagnostic::Diagnostic;
+use crate::base::release::Version;
 use crate::cmd::ctl::args::text;
 use crate::cmd::ctl::findings::Findings;
 use crate::cmd::ctl::session::{Context, Rpc};
 use crate::cmd::output::Note;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
-use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::DowngradeRequest;
 use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
-use crate::release::Version;
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::message())]

@@ -13,19 +13,19 @@ use serde_json::json;
 
 use self::draft::{Draft, editor, extension};
 use self::object::{StoredObject, check_defects};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::go::flags::quoted;
+use crate::base::text::shell::quote_path;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::analysis::k8s::{bypass_warning, warn_of_defects};
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{write_note, write_stderr_line};
 use crate::cmd::{Error, Exit, formats};
-use crate::diagnostic::Diagnostic;
-use crate::go::flags::quoted;
-use crate::kubernetes::opaque_format;
+use crate::keys::kubernetes::opaque_format;
 use crate::ops::edit::{Action, Change, Writer};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
-use crate::text::shell::quote_path;
 
 #[derive(Debug, clap::Args)]
 #[command(

@@ -8,13 +8,13 @@ use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 use super::alarm;
+use crate::base::go::flags::GoDuration;
 use crate::client::reconfigure::RETRY_INTERVAL;
 use crate::client::{self, Client};
 use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, Target, runtime};
 use crate::cmd::output::endpoint::{self as output, Hashes, Health, Healths, Statuses};
 use crate::cmd::output::{Format, write_stderr};
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::go::flags::GoDuration;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     AlarmResponse, AlarmType, HashKvRequest, RangeRequest, ResponseHeader, StatusResponse,

@@ -7,7 +7,6 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::path::Path;
 
-use crate::analysis::Selector;
 use crate::client::{self, Client, Code, RangeReader};
 use crate::cmd::analysis::{KubernetesArgs, get_hints};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
@@ -15,6 +14,7 @@ use crate::cmd::output::{Format, OutputOptions, write_count, write_note};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::selection::{KeyArgs, RangeArgs, reject_file_as_range_end, sort_before_limit};
 use crate::cmd::{Error, Exit, Mode, formats};
+use crate::keys::analysis::Selector;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
@@ -69,7 +69,10 @@ pub(crate) fn serializable(consistency: &str, shown: &str) -> Result<bool, Error
         "l" => Ok(false),
         _ => Err(Error::with(
             Exit::Unsupported,
-            format!("unknown consistency flag {}", crate::go::flags::quoted(shown.as_bytes())),
+            format!(
+                "unknown consistency flag {}",
+                crate::base::go::flags::quoted(shown.as_bytes())
+            ),
         )),
     }
 }

@@ -1,10 +1,10 @@
 //! `history`: shows every retained revision of the selected keys.
 
-use crate::analysis::{NO_PROGRESS, Source};
 use crate::cmd::analysis::{HistoryFlags, HistoryView};
 use crate::cmd::ctl::long_replay::FOR_HISTORY;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::{Error, formats};
+use crate::keys::analysis::{NO_PROGRESS, Source};
 
 #[derive(Debug, clap::Args)]
 #[command(

@@ -4,7 +4,7 @@ use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, BufWriter, IsTerminal, Read};
 
-use crate::analysis::Source;
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{
     ChecksumArgs, SummaryFormat, count, escape, key_file_hint, misnamed_map,
 };
@@ -20,10 +20,10 @@ use crate::cmd::selection::{
     Keys, Positional, SelectorArgs, describe_empty_prefix, name_in_prompt,
 };
 use crate::cmd::{Error, Exit, Progress, formats};
-use crate::diagnostic::Diagnostic;
-use crate::input::{decompress, to_utf8};
-use crate::key_file::export::ReadError;
-use crate::key_file::seed::{KeyFile, Verify};
+use crate::format::input::{decompress, to_utf8};
+use crate::keys::analysis::Source;
+use crate::keys::key_file::export::ReadError;
+use crate::keys::key_file::seed::{KeyFile, Verify};
 use crate::ops::edit::{Action, Change, EditError, Goal, Import, Plan, Prune, Summary, Writer};
 
 /// How often a key is compared and written before the import gives up.

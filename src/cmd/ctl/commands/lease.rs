@@ -7,6 +7,8 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
+use crate::base::diagnostic::Diagnostic;
+use crate::base::go;
 use crate::client::{Client, KeepAliveError};
 use crate::cmd::ctl::progress_output::ProgressOutput;
 use crate::cmd::ctl::session::{Context, Rpc, Session};
@@ -16,8 +18,6 @@ use crate::cmd::output::{Format, write_stderr_line};
 use crate::cmd::parser::{NATIVE_ONLY, compat_usage};
 use crate::cmd::period::{TTL_HINT, parse_seconds};
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::diagnostic::Diagnostic;
-use crate::go;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseTimeToLiveRequest, RangeRequest};
 

@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use tokio::time::{Instant, timeout_at};
 
+use crate::base::go::flags::GoDuration;
 use crate::client::{Mutex, RecipeError, Session as Lease};
 use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::effect::Effect;
@@ -21,7 +22,6 @@ use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::warn;
 use crate::cmd::parser::{NATIVE_ONLY, runs_program};
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::go::flags::GoDuration;
 use crate::pb::etcdserverpb::RangeRequest;
 
 const DEADLINE_SLACK: Duration = Duration::from_millis(10);

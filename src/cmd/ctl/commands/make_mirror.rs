@@ -7,6 +7,8 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Duration;
 
+use crate::base::go::flags::quoted;
+use crate::base::os::signals::TerminationHook;
 use crate::client::choice::revision_read;
 use crate::client::members::same_address;
 use crate::client::{self, Client, Identity, Tls, WatchError};
@@ -15,9 +17,7 @@ use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, monitor_leader, run
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::go::flags::quoted;
 use crate::ops::mirror::{Mirror, MirrorError, MirrorOptions, is_same_cluster};
-use crate::os::signals::TerminationHook;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{MemberListRequest, RangeRequest};
 use crate::pb::redact::debug_only;

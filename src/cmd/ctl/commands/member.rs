@@ -11,6 +11,7 @@ use std::time::Instant;
 use checks::CheckArgs;
 
 use super::get::serializable;
+use crate::base::go::flags::{GoDuration, quoted};
 use crate::client::choice::is_proxy_list;
 use crate::client::{self, Client, reconfigure};
 use crate::cmd::ctl::catch_up::reject_placeholder;
@@ -19,7 +20,6 @@ use crate::cmd::output::member::Changed;
 use crate::cmd::output::{Format, warn};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::go::flags::{GoDuration, quoted};
 use crate::maintain::PeerUrl;
 use crate::ops::membership::Proposal;
 use crate::ops::survey::Census;

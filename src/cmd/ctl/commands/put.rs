@@ -7,6 +7,7 @@ use std::os::unix::ffi::OsStringExt;
 use futures_util::TryFutureExt;
 
 use super::lease::{lease_id, parse_ttl};
+use crate::base::text::bounded;
 use crate::client::{Client, Outcome};
 use crate::cmd::analysis::k8s::warn_of_defects;
 use crate::cmd::ctl::args::report_failed_revoke;
@@ -15,10 +16,9 @@ use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::{write_note, write_stderr};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, ErrorKind, Mode, config, formats};
-use crate::kubernetes::validate_value;
+use crate::keys::kubernetes::validate_value;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest, PutResponse};
-use crate::text::bounded;
 
 #[derive(Debug, clap::Args)]
 #[command(

@@ -3,7 +3,6 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
-use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{ChecksumArgs, count, escape};
 use crate::cmd::ctl::bulk::{
     Ask, Bulk, BulkArgs, Kind, UndoCommand, check_deletions, explain, is_compacted,
@@ -20,7 +19,8 @@ use crate::cmd::selection::{
 };
 use crate::cmd::{Error, Progress, formats};
 use crate::inspect::analysis::FileSource;
-use crate::key_file::seed::{KeyFile, Verify};
+use crate::keys::analysis::{Selector, Source};
+use crate::keys::key_file::seed::{KeyFile, Verify};
 use crate::ops::analysis::AnalysisError;
 use crate::ops::edit::{
     Goal, Mismatch, Revert, Revisions, Undo, Undone, find_mismatch, plan_revert,

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use crate::backup::{RemoteFile, is_url};
+use crate::base::go::flags::GoDuration;
 use crate::client::snapshot::Compression;
 use crate::client::{self, Client, SaveError, Saved, Saving, Status};
 use crate::cmd::analysis::{choose_compression, reject_age_name};
@@ -19,8 +20,7 @@ use crate::cmd::input::environment;
 use crate::cmd::output::{humanize, write_note};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
-use crate::go::flags::GoDuration;
-use crate::input::encryption::Recipients;
+use crate::format::input::encryption::Recipients;
 use crate::ops::snapshot_source::{Choice, Scope, Sources};
 
 const EXAMPLES: &str = "  ekctl snapshot save backup.db

@@ -12,14 +12,14 @@ use report::Report;
 use serde_json::{Value, json};
 use settings::Settings;
 
-use crate::calendar::Timestamp;
+use crate::base::calendar::Timestamp;
+use crate::base::excerpt::Url;
+use crate::base::go::flags::GoDuration;
 use crate::client::choice::ClusterPin;
 use crate::client::members::same_address;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{Color, Format, single_line};
 use crate::cmd::{Error, Exit, config, formats};
-use crate::excerpt::Url;
-use crate::go::flags::GoDuration;
 use crate::ops::survey::{Extent, Overview};
 
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(2);

@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 
 use super::export::explain;
-use crate::analysis::Query;
+use crate::base::go::flags::GoDuration;
 use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, note, tables};
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::session::{Context, Session, monitor_leader};
 use crate::cmd::{Error, Progress, formats};
-use crate::go::flags::GoDuration;
+use crate::keys::analysis::Query;
 use crate::ops::analysis::watch_writes;
 use crate::ops::space::lease_space;
 

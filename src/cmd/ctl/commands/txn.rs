@@ -5,6 +5,7 @@ use std::io::{self, IsTerminal, Read, Write};
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::ctl::findings::{Consent, Findings};
 use crate::cmd::ctl::parse::txn_file;
 use crate::cmd::ctl::parse::txn_lines::TxnReader;
@@ -12,8 +13,7 @@ use crate::cmd::ctl::session::{Context, Rpc};
 use crate::cmd::output::{warn, write_stderr, write_stderr_line};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, config, formats};
-use crate::diagnostic::Diagnostic;
-use crate::key_file::seed::check_json;
+use crate::keys::key_file::seed::check_json;
 
 #[derive(Debug, clap::Args)]
 #[command(

@@ -6,20 +6,20 @@ use std::io::{self, Read, Write};
 use serde_json::{Value, json};
 
 use super::role;
-use crate::analysis::json::member;
+use crate::base::password::{Flaw, Origin, check};
+use crate::base::text::bounded::Bounded;
 use crate::cmd::ctl::args::text;
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::permission::UserView;
 use crate::cmd::output::{Format, Note, warn};
 use crate::cmd::{Error, Mode, formats, password};
-use crate::password::{Flaw, Origin, check};
+use crate::keys::analysis::json::member;
 use crate::pb::authpb::{Permission, UserAddOptions};
 use crate::pb::etcdserverpb::{
     AuthUserAddRequest, AuthUserChangePasswordRequest, AuthUserDeleteRequest, AuthUserGetRequest,
     AuthUserGrantRoleRequest, AuthUserRevokeRoleRequest,
 };
 use crate::pb::redact::debug_only;
-use crate::text::bounded::Bounded;
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::response())]
@@ -227,7 +227,7 @@ fn unasked(failure: Error) -> Error {
 
 /// Reads a word as Go's `Scanf("%s")` does. It skips leading spaces, but not newlines.
 fn first_word(input: &mut impl Read) -> io::Result<String> {
-    let mut input = Bounded::new(input, crate::password::MAX_INPUT_BYTES);
+    let mut input = Bounded::new(input, crate::base::password::MAX_INPUT_BYTES);
     let mut word = Vec::new();
     // Read one byte at a time, to leave the remaining input for other readers.
     let mut byte = [0];

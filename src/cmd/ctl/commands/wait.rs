@@ -4,10 +4,10 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 use std::time::Instant;
 
+use crate::base::go::flags::{GoDuration, quoted};
 use crate::cmd::ctl::session::{Context, monitor_leader};
 use crate::cmd::output::{Format, OutputOptions, warn};
 use crate::cmd::{Error, Exit, formats};
-use crate::go::flags::{GoDuration, quoted};
 use crate::ops::wait::{Condition, wait_for};
 use crate::pb::etcdserverpb::RangeRequest;
 

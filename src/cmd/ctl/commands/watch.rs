@@ -11,7 +11,9 @@ use std::sync::Arc;
 use tokio::sync::{Notify, mpsc};
 use tokio::task::JoinSet;
 
-use crate::analysis::Selector;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::go::flags::quoted;
+use crate::base::text::bounded::Bounded;
 use crate::client::{self, Client, WatchError};
 use crate::cmd::analysis::{ChangeTable, KubernetesArgs};
 use crate::cmd::ctl::args::{ignored_message, warn_ignored};
@@ -25,13 +27,11 @@ use crate::cmd::parser::{self, NATIVE_ONLY};
 use crate::cmd::selection::{KeyArgs, prefixes_hint};
 use crate::cmd::{Error, config, formats};
 use crate::cmd::{Exit, Mode};
-use crate::diagnostic::Diagnostic;
-use crate::go::flags::quoted;
-use crate::kubernetes::Root;
+use crate::keys::analysis::Selector;
+use crate::keys::kubernetes::Root;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{ResponseHeader, WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::event::EventType;
-use crate::text::bounded::Bounded;
 use target::Target;
 use task::{Message, Stop, Task};
 

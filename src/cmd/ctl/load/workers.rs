@@ -8,9 +8,9 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::task::LocalSet;
 
 use super::{Samples, Turns};
+use crate::base::diagnostic::Diagnostic;
 use crate::client::{self, Client};
 use crate::cmd::output::write_stderr_line;
-use crate::diagnostic::Diagnostic;
 
 /// Runs one worker per client until `turns` is exhausted. Must be called inside a `LocalSet`.
 pub(in crate::cmd::ctl) async fn drive<F>(

@@ -3,9 +3,9 @@
 //! The text after the first parenthesis follows Go's `Sscanf` with the format `%q) %s %q`.
 
 use super::split::unquote;
+use crate::base::go;
+use crate::base::go::flags::quoted;
 use crate::cmd::{Error, Exit, Mode};
-use crate::go;
-use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::Compare;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 

@@ -4,6 +4,7 @@ use bytes::Bytes;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
+use crate::base::text::yaml::{Entry, Purpose, quoted};
 use crate::cmd::config;
 use crate::cmd::ctl::commands::lease::lease_id;
 use crate::cmd::output::decode_base64;
@@ -13,7 +14,6 @@ use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{
     Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest,
 };
-use crate::text::yaml::{Entry, Purpose, quoted};
 
 /// The description of the file format in `txn --help`.
 pub(crate) const EXAMPLE: &str = "\

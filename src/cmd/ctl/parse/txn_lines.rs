@@ -7,17 +7,17 @@ use std::ffi::OsString;
 use std::io::{self, BufRead, BufReader, Read};
 
 use super::{compare, split, txn_file};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::go::flags::quoted;
+use crate::base::text::bounded::Bounded;
 use crate::cmd::config::{REQUEST_INPUT_BYTES, strip_bom};
 use crate::cmd::ctl::commands::{del, get, put};
 use crate::cmd::output::write_stderr;
 use crate::cmd::parser::{self, FlagError, Style, UsageError};
 use crate::cmd::selection::sort_before_limit;
 use crate::cmd::{Error, Exit, Mode};
-use crate::diagnostic::Diagnostic;
-use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{PutRequest, RequestOp, TxnRequest};
-use crate::text::bounded::Bounded;
 
 const LAYOUT_HINT: &str = "write the comparisons, the success requests and the failure \
                            requests, with exactly one blank line after each section";

@@ -8,7 +8,9 @@ use std::time::{Duration, Instant};
 use super::attempt_log::{NEVER_READY, balancer_text, log_attempt, target};
 use super::leader::MIN_PROBE_TIMEOUT;
 use super::{Behavior, CommandRuntime, Rpc};
-use crate::calendar::Timestamp;
+use crate::base::calendar::Timestamp;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::tls::{CertificateInfo, read_certificates};
 use crate::client::{self, Cause, Client, Identity, LoggedIn};
 use crate::cmd::config::connection::Sources;
 use crate::cmd::ctl::globals::Globals;
@@ -17,9 +19,7 @@ use crate::cmd::output::{OutputOptions, warn, write_stderr_line};
 use crate::cmd::rpc_error::LIST_MEMBERS;
 use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, Mode};
-use crate::diagnostic::Diagnostic;
 use crate::pb::errors;
-use crate::tls::{CertificateInfo, read_certificates};
 
 /// The timeout of a local read after the search for a current member has timed out.
 const LOCAL_READ_TIMEOUT: Duration = Duration::from_secs(1);

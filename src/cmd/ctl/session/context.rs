@@ -8,6 +8,8 @@ use std::time::Instant;
 
 use super::discovery::discover;
 use super::{Behavior, Reach, Session, Setup, empty_target};
+use crate::base::container::{Routes, Workload};
+use crate::base::excerpt::Url;
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesPrinter};
@@ -25,9 +27,7 @@ use crate::cmd::output::{
 };
 use crate::cmd::parser::{Given, Inherited};
 use crate::cmd::{Error, Exit, Mode, formats, password};
-use crate::container::{Routes, Workload};
 use crate::deployment::{Access, Target};
-use crate::excerpt::Url;
 use crate::pb::redact::debug_only;
 
 /// What every command receives: the mode, the global flags and stdout.

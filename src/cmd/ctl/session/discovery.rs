@@ -1,11 +1,11 @@
 //! Turns `--discovery-srv` into endpoints.
 
 use super::{Behavior, runtime};
+use crate::base::excerpt::Url;
 use crate::client::{self, Tls};
 use crate::cmd::Error;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::output::write_stderr;
-use crate::excerpt::Url;
 
 /// Returns the endpoints from the DNS SRV records.
 pub(super) fn discover(

@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 use futures_util::future::join_all;
 
 use super::{Session, Setup};
+use crate::base::go;
 use crate::client::Identity;
 use crate::client::members::{SelectError, Topology, select};
 use crate::client::reconfigure::RETRY_INTERVAL;
 use crate::cmd::{Error, Mode};
-use crate::go;
 use crate::ops::survey::{Liveness, Probe, is_cut_off};
 use crate::pb::etcdserverpb::MemberListRequest;
 

@@ -1,9 +1,9 @@
 //! Adds the routes to the containers or Pods of the other members.
 
 use super::{Reach, Setup, runtime};
+use crate::base::container::Service;
 use crate::cmd::Error;
 use crate::cmd::output::warn;
-use crate::container::Service;
 use crate::deployment::{self, PeerSearch};
 
 impl Setup {

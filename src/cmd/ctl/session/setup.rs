@@ -9,6 +9,10 @@ use std::sync::atomic::AtomicU32;
 
 use super::attempt_log::{DEFAULT_LOGGER, retry_logger, target};
 use super::{Behavior, CommandRuntime, Session, runtime};
+use crate::base::container::{Routes, Workload};
+use crate::base::excerpt::Url;
+use crate::base::text::shell;
+use crate::base::tls::{self, PemFile};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
 use crate::cmd::compat::go_error;
@@ -19,10 +23,6 @@ use crate::cmd::ctl::log::check_client_level;
 use crate::cmd::output::{OutputOptions, warn};
 use crate::cmd::parser::Inherited;
 use crate::cmd::{Error, Exit, Mode, config};
-use crate::container::{Routes, Workload};
-use crate::excerpt::Url;
-use crate::text::shell;
-use crate::tls::{self, PemFile};
 
 /// Connection and output settings, merged from all sources.
 #[derive(Debug, Clone)]

@@ -1,9 +1,9 @@
-//! Opens the cluster as a [`Source`](crate::analysis::Source).
+//! Opens the cluster as a [`Source`](crate::keys::analysis::Source).
 
 use super::Session;
-use crate::analysis::{Selector, SourceError};
 use crate::cmd::ctl::commands::export::explain;
 use crate::cmd::{Error, Exit};
+use crate::keys::analysis::{Selector, SourceError};
 use crate::ops::analysis::{AnalysisError, ClusterSource, readable_keys};
 use crate::pb::errors;
 

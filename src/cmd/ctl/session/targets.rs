@@ -3,11 +3,11 @@
 use std::rc::Rc;
 
 use super::{CommandRuntime, Context, Rpc, Setup};
+use crate::base::diagnostic::Diagnostic;
 use crate::client::Cause;
 use crate::client::members::{OUTSIDE_HINT, Topology, display_name, is_outside};
 use crate::cmd::output::write_stderr_line;
 use crate::cmd::{Error, Exit, Mode};
-use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::{Member, MemberListRequest, ResponseHeader};
 
 /// An endpoint to act on.

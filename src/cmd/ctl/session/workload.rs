@@ -3,6 +3,10 @@
 use std::time::Duration;
 
 use super::{Context, Session, Setup, runtime};
+use crate::base::container::{self, Origin, Selector, Service, Unconfirmed, Workload};
+use crate::base::excerpt::Url;
+use crate::base::text::host::is_loopback;
+use crate::base::text::shell::quote;
 use crate::client::{self, Cause, Endpoint};
 use crate::cmd::config::contexts::config_path;
 use crate::cmd::config::flag::Flag;
@@ -10,12 +14,8 @@ use crate::cmd::output::warn;
 use crate::cmd::rpc_error::needs_leader;
 use crate::cmd::workload::{report_choice, runner};
 use crate::cmd::{Error, Exit, Mode};
-use crate::container::{self, Origin, Selector, Service, Unconfirmed, Workload};
+use crate::deployment::server_config::Flag as ServerFlag;
 use crate::deployment::{self, PATIENCE, Root, Settings};
-use crate::excerpt::Url;
-use crate::server_config::Flag as ServerFlag;
-use crate::text::host::is_loopback;
-use crate::text::shell::quote;
 
 /// The members that a command needs. Each Pod costs one kubectl process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -16,10 +16,10 @@ use super::lock::try_lock;
 use super::record::{Flags, Record, absolute, input_version};
 use super::restart::Handover;
 use super::start_command::StartCommand;
-use crate::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
+use crate::deployment::server_config::{Flag, Values};
+use crate::format::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
 use crate::maintain::{AtomicFile, Owner, is_at};
 use crate::server::{self, OwnedDirectory};
-use crate::server_config::{Flag, Values};
 
 /// The directory is usually in a project, and can hold a password.
 const IGNORE_ALL: &str = "# Created by `ekd start`.\n*\n";

@@ -27,9 +27,9 @@ use crate::cmd::serve::entry::{print, print_error, print_help, usage_error};
 use crate::cmd::serve::error::stray_argument;
 use crate::cmd::serve::invocation::Form;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
-use crate::server_config::ignored::is_same_path;
-use crate::server_config::image::default_data_dir;
-use crate::server_config::{self, Parsed};
+use crate::deployment::server_config::ignored::is_same_path;
+use crate::deployment::server_config::image::default_data_dir;
+use crate::deployment::server_config::{self, Parsed};
 
 /// The exit code of `pg_ctl status` and of init scripts for a stopped server.
 const NOT_RUNNING: Exit = Exit::Status(3);

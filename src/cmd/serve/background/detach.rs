@@ -21,6 +21,8 @@ use super::env::Variables;
 use super::record::{Record, absolute, input_version};
 use super::restart::Handover;
 use super::start_command::StartCommand;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::quote_path;
 use crate::cmd::serve::child::exit_code;
 use crate::cmd::serve::credentials::Credentials;
 use crate::cmd::serve::entry::{print, print_error};
@@ -28,11 +30,9 @@ use crate::cmd::serve::error::Error;
 use crate::cmd::serve::log::{self, Log};
 use crate::cmd::serve::{context_note, data_dir};
 use crate::cmd::{Exit, config};
-use crate::diagnostic::Diagnostic;
+use crate::deployment::server_config::rules::log_outputs;
+use crate::deployment::server_config::{Flag, Values};
 use crate::server::{GRACE, OwnedDirectory};
-use crate::server_config::rules::log_outputs;
-use crate::server_config::{Flag, Values};
-use crate::text::shell::quote_path;
 
 /// Marks the second process.
 pub(super) const SERVER_VARIABLE: &str = "EKD_DETACHED";

@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 use nix::unistd::Pid;
 
 use super::given::is_stream;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::{quote, quote_path};
 use crate::cmd::compat::go_error;
-use crate::diagnostic::Diagnostic;
-use crate::text::shell::{quote, quote_path};
 
 pub(in crate::cmd::serve) const FORGET: &str =
     "to drop the remembered settings, add --forget, and pass the flags that you still need";

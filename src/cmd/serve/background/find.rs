@@ -13,9 +13,9 @@ use nix::unistd::Pid;
 use super::error::{Error, at};
 use super::lock::{Holder, holder};
 use super::record::Record;
-use crate::data_dir::{LOCK_FILE, layout};
-use crate::local_cluster;
-use crate::os::procfs::innermost_pid;
+use crate::base::os::procfs::innermost_pid;
+use crate::deployment::local_cluster;
+use crate::format::data_dir::{LOCK_FILE, layout};
 use crate::server::OwnedDirectory;
 
 /// How long a server may take to start or to stop.

@@ -7,7 +7,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::detach::STREAMS;
-use crate::server_config::{Flag, Values, environment, own_variables};
+use crate::deployment::server_config::{Flag, Values, environment, own_variables};
 
 /// These flags only select an instance.
 pub(super) const SELECTORS: [Flag; 2] = [Flag::DataDir, Flag::Name];

@@ -5,7 +5,7 @@ use clap::{Arg, ArgAction, Command, value_parser};
 
 use super::script::Syntax;
 use crate::cmd::serve::help::{described, development_flags};
-use crate::server_config::Flag;
+use crate::deployment::server_config::Flag;
 
 const START_ABOUT: &str = "Start a server in the background, and print its endpoint
 

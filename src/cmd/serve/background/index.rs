@@ -13,8 +13,8 @@ use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, symlink};
 use std::path::{Path, PathBuf};
 
 use super::error::{Error, at};
+use crate::base::sha256::Sha256;
 use crate::cmd::config;
-use crate::sha256::Sha256;
 
 /// Returns `None` without a home of this user, as in a container or under `sudo -E`.
 fn location() -> Option<PathBuf> {

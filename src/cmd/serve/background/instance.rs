@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::error::{Error, at};
 use super::given::Given;
 use super::record::absolute;
-use crate::data_dir::{INSTANCE_FILE, layout};
+use crate::format::data_dir::{INSTANCE_FILE, layout};
 use crate::maintain::{AtomicFile, Owner};
 use crate::server::wal_member_id;
 

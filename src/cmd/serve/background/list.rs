@@ -12,7 +12,7 @@ use super::select::name_of;
 use crate::cmd::Exit;
 use crate::cmd::output::table;
 use crate::cmd::serve::entry::{print, print_error};
-use crate::data_dir::{INSTANCE_FILE, LOG_FILE};
+use crate::format::data_dir::{INSTANCE_FILE, LOG_FILE};
 
 /// This is also the JSON format.
 #[derive(Serialize)]

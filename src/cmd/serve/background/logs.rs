@@ -13,10 +13,10 @@ use super::find::Server;
 use super::instance::Instance;
 use super::log_text::readable;
 use super::record::{Record, Relocation};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::serve::log::{Log, escape_log_line, write_stderr};
 use crate::cmd::{Exit, Output};
-use crate::data_dir::LOG_FILE;
-use crate::diagnostic::Diagnostic;
+use crate::format::data_dir::LOG_FILE;
 
 const FOLLOW_INTERVAL: Timespec = Timespec { tv_sec: 0, tv_nsec: 100_000_000 };
 

@@ -14,16 +14,16 @@ use super::error::FORGET;
 use super::given::{ADDRESS_FLAGS, Given, SELECTORS, is_among, is_path, is_stream};
 use super::instance::{Instance, Stored, Unsynced};
 use super::record::{Relocation, absolute};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::{quote, quote_path};
 use crate::cmd::config;
 use crate::cmd::serve::data_dir::has_store;
 use crate::cmd::serve::load::Loader;
 use crate::cmd::serve::settings::Settings;
-use crate::data_dir::{INSTANCE_FILE, layout};
-use crate::diagnostic::Diagnostic;
+use crate::deployment::server_config::ignored::{self, Harm, is_same_path};
+use crate::deployment::server_config::{Flag, Kind, Support, Values};
+use crate::format::data_dir::{INSTANCE_FILE, layout};
 use crate::server::PASSWORD_FILE;
-use crate::server_config::ignored::{self, Harm, is_same_path};
-use crate::server_config::{Flag, Kind, Support, Values};
-use crate::text::shell::{quote, quote_path};
 
 /// These flags describe one run. The last two are unsafe to repeat unasked.
 const FOR_ONE_RUN: [Flag; 6] = [

@@ -10,10 +10,10 @@ use std::path::{Path, PathBuf};
 
 use super::error::{Error, at};
 use super::instance::{Instance, Stored};
-use crate::data_dir::{INSTANCE_FILE, LOG_FILE, layout};
-use crate::local_cluster;
+use crate::base::tls::MutualTlsFiles;
+use crate::deployment::local_cluster;
+use crate::format::data_dir::{INSTANCE_FILE, LOG_FILE, layout};
 use crate::server::{PASSWORD_FILE, STAGING_DIR, is_snap_file, is_wal_file};
-use crate::tls::MutualTlsFiles;
 
 /// Proves that every store in a directory was created by `ekd`.
 #[derive(Default)]

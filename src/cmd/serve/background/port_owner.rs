@@ -3,9 +3,9 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use crate::data_dir::LOCK_FILE;
-use crate::os::procfs;
-use crate::text::shell::quote_path;
+use crate::base::os::procfs;
+use crate::base::text::shell::quote_path;
+use crate::format::data_dir::LOCK_FILE;
 
 /// Returns a hint that names the server, if it is one that this user may examine.
 pub(in crate::cmd::serve) fn hint(wanted: SocketAddr) -> Option<String> {

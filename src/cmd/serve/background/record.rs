@@ -14,10 +14,10 @@ use super::given::{is_path, map_paths};
 use super::restart::Handover;
 use super::start_command::StartCommand;
 use crate::backup::split_location;
-use crate::server_config::ignored::is_same_path;
-use crate::server_config::{Flag, Kind, Values, may_show_value};
-use crate::sha256::Sha256;
-use crate::text::shell::quote;
+use crate::base::sha256::Sha256;
+use crate::base::text::shell::quote;
+use crate::deployment::server_config::ignored::is_same_path;
+use crate::deployment::server_config::{Flag, Kind, Values, may_show_value};
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct Record {
@@ -52,7 +52,7 @@ impl Record {
 
     /// Returns the record of a running server, or the one that a killed server has left.
     pub(super) fn last(directory: &Path) -> Option<Self> {
-        Self::read(&File::open(directory.join(crate::data_dir::LOCK_FILE)).ok()?, directory)
+        Self::read(&File::open(directory.join(crate::format::data_dir::LOCK_FILE)).ok()?, directory)
     }
 
     /// Updates the recorded paths, if a parent of `directory` was renamed since the start.

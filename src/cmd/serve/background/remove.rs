@@ -15,8 +15,8 @@ use crate::cmd::Exit;
 use crate::cmd::serve::data_dir::likely_mistake;
 use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
-use crate::data_dir::{GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
-use crate::local_cluster;
+use crate::deployment::local_cluster;
+use crate::format::data_dir::{GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
 
 pub(super) fn remove(directory: &Path, is_confirmed: bool) -> Result<Exit, Error> {
     // With a trailing slash, the system would resolve a link.

@@ -20,15 +20,15 @@ use super::instance::Instance;
 use super::record::{Record, absolute};
 use super::restart_check::{CHECK_VARIABLE, Predecessor};
 use super::start_command::StartCommand;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::os::signals::{SignalTrap, is_default};
+use crate::base::text::shell::quote_path;
 use crate::cmd::serve::child::exit_code;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
 use crate::cmd::serve::signals::die_by;
 use crate::cmd::serve::temporary_dir::TemporaryDir;
 use crate::cmd::{Exit, config};
-use crate::diagnostic::Diagnostic;
-use crate::os::signals::{SignalTrap, is_default};
-use crate::server_config::{Flag, Values};
-use crate::text::shell::quote_path;
+use crate::deployment::server_config::{Flag, Values};
 
 /// Holds the [`Handover`] as JSON.
 const HANDOVER_VARIABLE: &str = "EKD_HANDOVER";

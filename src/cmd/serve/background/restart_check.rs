@@ -12,6 +12,8 @@ use super::error::start_anew;
 use super::given::is_stream;
 use super::record::{Flags, Record, absolute};
 use super::restart::Handover;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::quote_path;
 use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::error::Error;
 use crate::cmd::serve::log::Log;
@@ -19,12 +21,10 @@ use crate::cmd::serve::settings::Settings;
 use crate::cmd::serve::temporary_dir::private_temp_dir;
 use crate::cmd::serve::{signals, sockets, store};
 use crate::cmd::{Mode, config};
-use crate::diagnostic::Diagnostic;
+use crate::deployment::server_config::ignored::is_same_path;
+use crate::deployment::server_config::{Flag, Values, environment};
 use crate::server::Address;
 use crate::server::auth::TokenProvider;
-use crate::server_config::ignored::is_same_path;
-use crate::server_config::{Flag, Values, environment};
-use crate::text::shell::quote_path;
 
 /// Holds the [`Predecessor`] as JSON.
 pub(super) const CHECK_VARIABLE: &str = "EKD_RESTART_CHECK";

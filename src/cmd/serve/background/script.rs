@@ -1,8 +1,8 @@
 //! Writes changes to the environment in the syntax of a shell.
 
 use super::error::Error;
+use crate::base::text::shell::quote;
 use crate::cmd::config;
-use crate::text::shell::quote;
 
 /// fish has `export`, but not `unset`. With this line, it also runs the text for sh.
 ///

@@ -8,9 +8,9 @@ use super::index;
 use crate::cmd::config;
 use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::load::Loader;
-use crate::data_dir::{INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
-use crate::server_config::image::default_data_dir;
-use crate::server_config::{self, Flag, Parsed, Values};
+use crate::deployment::server_config::image::default_data_dir;
+use crate::deployment::server_config::{self, Flag, Parsed, Values};
+use crate::format::data_dir::{INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
 
 /// Chooses the directory as the server does.
 pub(super) fn by_flags<'a>(value_of: impl Fn(Flag) -> Option<&'a str>) -> Result<PathBuf, Error> {

@@ -12,8 +12,8 @@ use super::detach::SERVER_VARIABLE;
 use super::given::{Given, is_among};
 use crate::cmd::config;
 use crate::cmd::serve::load::own_image;
-use crate::server_config::image::OwnImage;
-use crate::server_config::{self, Flag, Parsed, environment, own_variables};
+use crate::deployment::server_config::image::OwnImage;
+use crate::deployment::server_config::{self, Flag, Parsed, environment, own_variables};
 
 /// These flags say which data a server has, so `ekd restart --forget` keeps them.
 const TARGET_FLAGS: [Flag; 9] = [

@@ -9,6 +9,7 @@ use super::env::{NOT_SAVED, UNREACHABLE, forget, selects_cluster, unreachable};
 use super::error::Error;
 use super::find::Server;
 use super::script::{Script, Syntax};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::config;
 use crate::cmd::config::env_history::{
     EnvCall, LAST_CALL, UNDO_COMMAND, is_pinned, saved_name, saved_variables, unset_hint,
@@ -19,7 +20,6 @@ use crate::cmd::config::local_server::{
 };
 use crate::cmd::serve::child::ADDRESS_VARIABLES;
 use crate::cmd::serve::log::write_stderr;
-use crate::diagnostic::Diagnostic;
 
 /// What has become of the target from before an `ekd env`.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -6,12 +6,12 @@ use std::path::PathBuf;
 
 use super::help::{self, SHARED_FLAGS};
 use super::{control, run};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::Exit;
 use crate::cmd::serve::entry::{print_help, print_short_help, usage_error};
 use crate::cmd::serve::error::stray_argument;
-use crate::diagnostic::Diagnostic;
-use crate::local_cluster;
-use crate::server_config::{self, Flag, Kind, Parsed, Values};
+use crate::deployment::local_cluster;
+use crate::deployment::server_config::{self, Flag, Kind, Parsed, Values};
 
 const SIZES: RangeInclusive<usize> = 1..=9;
 

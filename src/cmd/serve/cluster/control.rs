@@ -13,7 +13,7 @@ use crate::cmd::output::table;
 use crate::cmd::serve::background::instance::add_cluster_store;
 use crate::cmd::serve::entry::{print, usage_error};
 use crate::cmd::{Exit, config};
-use crate::local_cluster::{
+use crate::deployment::local_cluster::{
     Action, Connection, Error, MemberStatus, Reply, Request, StartOptions, Status, flags,
 };
 

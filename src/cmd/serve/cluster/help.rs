@@ -2,10 +2,10 @@
 
 use clap::{Arg, ArgAction, Command, ValueHint, value_parser};
 
+use crate::base::release::READABLE;
 use crate::cmd::parser::as_switch;
 use crate::cmd::serve::help::{argument, described};
-use crate::release::READABLE;
-use crate::server_config::Flag;
+use crate::deployment::server_config::Flag;
 
 /// The flags that `ekd cluster` shares with `ekd`, with their help if it differs.
 pub(super) const SHARED_FLAGS: [(Flag, Option<&str>); 10] = [

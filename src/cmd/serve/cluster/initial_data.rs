@@ -11,11 +11,11 @@ use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::error::Error;
 use crate::cmd::serve::seed::SeedFile;
 use crate::cmd::{Mode, Progress};
-use crate::input;
-use crate::local_cluster::{self, Directory, Etcd, flags};
+use crate::deployment::local_cluster::{self, Directory, Etcd, flags};
+use crate::deployment::server_config::Flag;
+use crate::format::input;
 use crate::maintain::AtomicFile;
 use crate::server::{self, Options, PASSWORD_FILE, QUOTA};
-use crate::server_config::Flag;
 
 /// Fails if the cluster's directory is in the backup, which must not be modified.
 pub(super) fn check_paths(backup: &Backup, data_dir: &Path) -> Result<(), Error> {

@@ -10,6 +10,9 @@ use std::time::Instant;
 
 use super::args::RunArgs;
 use super::initial_data;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::quote_path;
+use crate::base::tls::MutualTlsFiles;
 use crate::cmd::serve::background::index::IndexEntry;
 use crate::cmd::serve::background::instance::save_cluster;
 use crate::cmd::serve::backup::Backup;
@@ -25,13 +28,10 @@ use crate::cmd::serve::settings::{LOOPBACK_HOSTS, check_development_flags};
 use crate::cmd::serve::signals::{self, Event};
 use crate::cmd::serve::temporary_dir::private_temp_dir;
 use crate::cmd::{Exit, config};
-use crate::diagnostic::Diagnostic;
-use crate::local_cluster::{
+use crate::deployment::local_cluster::{
     self, Cluster, ControlSocket, Directory, Etcd, Options, Registry, Status, Watchdog, flags,
 };
-use crate::server_config::{Flag, own_variables};
-use crate::text::shell::quote_path;
-use crate::tls::MutualTlsFiles;
+use crate::deployment::server_config::{Flag, own_variables};
 
 /// The variable that names the directory of the cluster that control commands act on.
 pub(super) const CLUSTER_VARIABLE: &str = "EKD_CLUSTER";
@@ -83,7 +83,7 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let backup = check(&args)?;
     let etcd = locate_etcd(args.etcd.as_deref().unwrap_or(Path::new("etcd")))?;
     let signals = signals::block(true).map_err(|error| Error::Thread(error.into()))?;
-    crate::os::signals::discard_nonfatal_signals();
+    crate::base::os::signals::discard_nonfatal_signals();
     file_limit::raise();
     args.values.put(Flag::LogLevel, "warn");
     let log = Log::new(&args.values, false).map_err(|error| Error::Flags(error.to_string()))?;

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use crate::go::flags::GoDuration;
+use crate::base::go::flags::GoDuration;
+use crate::deployment::server_config::rules::is_token_spec;
+use crate::deployment::server_config::{Flag, Values};
 use crate::server::auth::{AuthOptions, TokenProvider};
-use crate::server_config::rules::is_token_spec;
-use crate::server_config::{Flag, Values};
 
 pub(super) fn options(values: &mut Values) -> Result<AuthOptions, String> {
     let spec = values.text(Flag::AuthToken);

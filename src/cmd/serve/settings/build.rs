@@ -11,10 +11,10 @@ use crate::cmd::serve::background::DATABASE_TIMEOUT;
 use crate::cmd::serve::background::restart::Handover;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::seed::SeedFile;
+use crate::deployment::server_config::rules::{check_unused, election_timeout, retention};
+use crate::deployment::server_config::{Flag, Values};
 use crate::server::grpc::Limits;
 use crate::server::{self, FEATURES, GRPC_OVERHEAD_BYTES, LocalRules, Options, Retention};
-use crate::server_config::rules::{check_unused, election_timeout, retention};
-use crate::server_config::{Flag, Values};
 
 /// Everything that starting the server needs.
 #[derive(Debug)]

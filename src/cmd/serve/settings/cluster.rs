@@ -3,10 +3,10 @@
 use std::net::ToSocketAddrs as _;
 use std::time::Duration;
 
-use crate::go::flags::quoted;
+use crate::base::go::flags::quoted;
+use crate::deployment::server_config::{Flag, Support, Values};
 use crate::maintain::{ClusterError, InitialCluster, PeerUrl, Resolver};
 use crate::server::NewMember;
-use crate::server_config::{Flag, Support, Values};
 
 /// Describes the member for a new data directory. As in etcd, an existing directory keeps its own
 /// member, so a mismatch is recorded in `refused` instead of being an error.

@@ -1,9 +1,9 @@
 //! The rules of the flags for development and tests.
 
 use super::listeners::Listener;
-use crate::diagnostic::Diagnostic;
+use crate::base::diagnostic::Diagnostic;
+use crate::deployment::server_config::{Flag, Values, own_variables};
 use crate::server::{Address, ListenerKind};
-use crate::server_config::{Flag, Values, own_variables};
 
 /// Sets the flags that `--auto-mtls` implies.
 pub(super) fn expand_auto_mtls(values: &mut Values) -> Result<(), String> {

@@ -2,11 +2,11 @@
 
 use std::net::SocketAddr;
 
-use crate::server::{Address, ListenerKind};
-use crate::server_config::rules::{
+use crate::deployment::server_config::rules::{
     bind_ip, check_advertised_hosts, client_urls, host_and_port, is_tcp,
 };
-use crate::server_config::{Flag, Values};
+use crate::deployment::server_config::{Flag, Values};
+use crate::server::{Address, ListenerKind};
 
 /// One socket. It accepts both plaintext and TLS if its address was given with both schemes.
 #[derive(Debug, PartialEq, Eq)]

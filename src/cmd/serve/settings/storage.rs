@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use crate::deployment::server_config::environment;
+use crate::deployment::server_config::{Flag, Values};
 use crate::server::{Options, QUOTA};
-use crate::server_config::environment;
-use crate::server_config::{Flag, Values};
 use crate::store::Pace;
 
 /// Returns the server's options with the storage flags applied.

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use super::listeners::address;
 use super::{Listener, Settings};
+use crate::deployment::server_config::Values;
 use crate::server::{Address, ListenerKind, NewMember, QUOTA, Retention};
-use crate::server_config::Values;
 use crate::store::Pace;
 
 fn build(line: &str) -> Result<Settings, String> {

@@ -3,13 +3,15 @@
 use std::path::{Path, PathBuf};
 
 use super::listeners::Listener;
+use crate::base::excerpt::Url;
+use crate::base::tls::{self, ClientAuth, KeyPairFiles, MutualTlsFiles, Protocol};
 use crate::cmd::config::local_server::TLS_VARIABLES;
-use crate::excerpt::Url;
+use crate::deployment::server_config::ignored::{Harm, Ignored, TLS_FLAGS};
+use crate::deployment::server_config::rules::{
+    host_and_port, is_tcp, is_tls_requested, tls_protocol,
+};
+use crate::deployment::server_config::{Flag, Kind, Values};
 use crate::server::{Address, ListenerKind, TlsListener};
-use crate::server_config::ignored::{Harm, Ignored, TLS_FLAGS};
-use crate::server_config::rules::{host_and_port, is_tcp, is_tls_requested, tls_protocol};
-use crate::server_config::{Flag, Kind, Values};
-use crate::tls::{self, ClientAuth, KeyPairFiles, MutualTlsFiles, Protocol};
 
 /// Where etcd keeps the `--auto-tls` files, below the data directory.
 pub(crate) const SELF_SIGNED_DIR: &str = "fixtures/client";

@@ -21,10 +21,10 @@ pub(super) fn run(_: &BrowseArgs, _: &mut Context) -> Result<Exit, Error> {
 #[cfg(feature = "browse")]
 pub(super) fn run(args: &BrowseArgs, context: &mut Context) -> Result<Exit, Error> {
     use super::source::one_input;
-    use crate::analysis::browse::MemoryStore;
     use crate::cmd::browse::Browser;
     use crate::cmd::offline::KeyInput;
     use crate::inspect::analysis::FileStore;
+    use crate::keys::analysis::browse::MemoryStore;
 
     let flags = &args.flags;
     let (selector, inputs) = flags.selector.with_inputs(&flags.args, 1).map_err(Error::usage)?;

@@ -3,12 +3,12 @@
 use std::ffi::OsString;
 use std::io::Write;
 
-use crate::analysis::ChurnCounter;
 use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables};
 use crate::cmd::selection::warn_empty;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{churn, open_wal};
+use crate::keys::analysis::ChurnCounter;
 
 #[derive(Debug, clap::Args)]
 #[command(mut_arg("by", |by| {

@@ -2,7 +2,6 @@
 
 use std::io::{self, Write};
 
-use crate::analysis::Selector;
 use crate::cmd::analysis::deleted::{DeletedView, has_exact_keys, warn_compacted};
 use crate::cmd::analysis::{KubernetesPrinter, note, unknown_outcome};
 use crate::cmd::output::OutputOptions;
@@ -10,6 +9,7 @@ use crate::cmd::output::{write_hint, write_note};
 use crate::cmd::{Error, Mode, Progress};
 use crate::inspect::analysis::{DeletedKey, Rows, arrange, deleted};
 use crate::inspect::{Database, GetRequest, Keys};
+use crate::keys::analysis::Selector;
 use crate::pb::mvccpb::KeyValue;
 use crate::recovery::WalHistory;
 

@@ -3,12 +3,12 @@
 use std::ffi::OsString;
 
 use super::source::SourceArgs;
-use crate::analysis::{Fetch, NO_PROGRESS, Source, Unmatched};
 use crate::cmd::analysis::{Comparison, DiffFlags, SummaryFormat, warn_if_unmatched};
 use crate::cmd::offline::{CheckArgs, KeyInput, file_source, resolve};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{Rows, Side, diff};
+use crate::keys::analysis::{Fetch, NO_PROGRESS, Source, Unmatched};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct DiffArgs {

@@ -4,15 +4,15 @@ use std::ffi::OsString;
 
 use super::deleted::{FROM_WAL_HINT, NO_WAL, check_from_wal, note_wal_limit};
 use super::source::{SourceArgs, one_input};
-use crate::analysis::{Selector, SourceError};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::offline::{KeyInput, file_source};
 use crate::cmd::selection::Keys;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
-use crate::diagnostic::Diagnostic;
-use crate::key_file::export::Extent;
-use crate::key_file::seed::KeyFile;
+use crate::keys::analysis::{Selector, SourceError};
+use crate::keys::key_file::export::Extent;
+use crate::keys::key_file::seed::KeyFile;
 use crate::recovery::WalUse;
 
 #[derive(Debug, clap::Args)]

@@ -8,7 +8,7 @@ use crate::cmd::offline::{CheckArgs, KeyInput, Source, StoredKeys};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, ErrorKind};
 use crate::inspect::analysis::Rows;
-use crate::key_file::seed::Verify;
+use crate::keys::key_file::seed::Verify;
 use crate::recovery::{WalHistory, WalUse};
 
 #[derive(Debug, clap::Args)]

@@ -4,11 +4,11 @@ use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 use std::io;
 
-use crate::analysis::Selector;
-use crate::analysis::kubernetes_client::{ClientTracker, FoundClient, UnknownClient};
 use crate::backup::WriteTimes;
 use crate::cmd::analysis::{FindWho, UnprovenRequest, Who};
-use crate::kubernetes::{Decoder, Root};
+use crate::keys::analysis::Selector;
+use crate::keys::analysis::kubernetes_client::{ClientTracker, FoundClient, UnknownClient};
+use crate::keys::kubernetes::{Decoder, Root};
 use crate::pb::mvccpb::KeyValue;
 use crate::recovery::{
     Change, Error, LoggedRequests, RequestKind, RequestedWrite, Unattributed, WalHistory,

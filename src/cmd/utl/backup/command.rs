@@ -5,13 +5,13 @@ use std::path::Path;
 
 use super::{list, prune, restore};
 use crate::backup::{self, Backup, Keyring};
+use crate::base::os::signals::TerminationHook;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::input::environment;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::utl::Context;
 use crate::cmd::utl::cli::unused_timeout;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
-use crate::os::signals::TerminationHook;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct BackupArgs {
@@ -136,7 +136,7 @@ pub(super) fn with_progress<T>(
     activity: &str,
     work: impl FnOnce(&dyn Fn(u64, u64)) -> Result<T, backup::Error>,
 ) -> Result<T, Error> {
-    let _cleanup = TerminationHook::install(crate::input::remove_all_before_exit);
+    let _cleanup = TerminationHook::install(crate::format::input::remove_all_before_exit);
     let progress = Progress::start(context.mode, activity);
     work(&|done, total| progress.update(done, total)).map_err(Error::from)
 }

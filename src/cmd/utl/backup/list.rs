@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use super::command::{SourceArgs, VerifyArgs, keyring, with_progress};
 use crate::backup::{BackupTime, Listing};
+use crate::base::text::duration::parse_age;
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::{escape_controls, humanize};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
-use crate::text::duration::parse_age;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct ListArgs {

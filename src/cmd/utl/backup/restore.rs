@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use super::command::{SourceArgs, keyring, with_progress};
 use crate::backup::{RestoreOptions, Target, is_url};
+use crate::base::text::shell::quote_path;
 use crate::cmd::analysis::{SummaryFormat, count, reject_age_name};
 use crate::cmd::output::{escape_controls, humanize};
 use crate::cmd::period::{parse_period, parse_time};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit};
-use crate::input::History;
-use crate::text::shell::quote_path;
+use crate::format::input::History;
 
 const DEFAULT_QUOTA: u64 = 2 << 30;
 

@@ -4,13 +4,13 @@ use std::io::Write;
 use std::slice;
 
 use super::{Context, Error, GetArgs};
-use crate::analysis::{Selector, Source};
 use crate::cmd::analysis::{Get, KubernetesPrinter, get_hints};
 use crate::cmd::offline::file_source;
 use crate::cmd::output::{Format, OutputOptions, RangeWriter, write_count};
 use crate::cmd::utl::analysis::{show_deleted, show_deleted_in_wal};
 use crate::inspect::analysis::Rows;
 use crate::inspect::{self, Database, GetRequest, HistoryError, Keys};
+use crate::keys::analysis::{Selector, Source};
 use crate::pb::etcdserverpb::ResponseHeader;
 use crate::recovery::WalHistory;
 

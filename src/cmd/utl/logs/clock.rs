@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use crate::calendar::Timestamp;
-use crate::server_log::{Options, Report, Span, Time};
+use crate::base::calendar::Timestamp;
+use crate::deployment::server_log::{Options, Report, Span, Time};
 
 pub(super) struct Clock {
     /// The first and the last time that the report covers.

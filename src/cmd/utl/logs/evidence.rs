@@ -5,7 +5,7 @@ use std::io;
 
 use super::layout::{Printer, times};
 use crate::cmd::output::single_line;
-use crate::server_log::{Phase, StarterError};
+use crate::deployment::server_log::{Phase, StarterError};
 
 /// The most rows without `--all`.
 const MAX_ERRORS: usize = 5;

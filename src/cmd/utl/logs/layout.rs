@@ -5,10 +5,10 @@ use std::io::{self, Write};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::clock::Clock;
+use crate::base::text::count;
 use crate::cmd::output::fit::paragraph;
 use crate::cmd::output::single_line;
-use crate::server_log::{Options, Report, Span};
-use crate::text::count;
+use crate::deployment::server_log::{Options, Report, Span};
 
 /// On a terminal, a longer path is shortened if the list of logs has the rest.
 pub(super) const MAX_PATH_COLUMNS: usize = 24;

@@ -6,13 +6,13 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use super::clock;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::count;
 use crate::cmd::output::fit::{paragraph, terminal_width};
 use crate::cmd::output::{
     Encoding, Format, OutputOptions, humanize, single_line, table, write_note,
 };
-use crate::diagnostic::Diagnostic;
-use crate::server_log::{Coverage, RequestReport, RequestRow};
-use crate::text::count;
+use crate::deployment::server_log::{Coverage, RequestReport, RequestRow};
 
 const HEADINGS: [&str; 8] = ["CLIENT", "METHOD", "PREFIX", "COUNT", "IN", "OUT", "TIME", "LONGEST"];
 const DEFAULT_ROWS: usize = 20;

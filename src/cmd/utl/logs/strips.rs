@@ -1,7 +1,7 @@
 //! Draws slow requests, slow syncs and leader changes on one time axis.
 
 use super::clock::Clock;
-use crate::server_log::{Activity, LeaderChange, Member, Report, Time};
+use crate::deployment::server_log::{Activity, LeaderChange, Member, Report, Time};
 
 const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 const QUIET: char = '·';

@@ -9,11 +9,13 @@ use unicode_width::UnicodeWidthStr;
 use super::clock::{after, dated_range, duration};
 use super::layout::{MAX_PATH_COLUMNS, Printer, align, shared_directory, times};
 use super::strips;
-use crate::calendar::utc_minute;
-use crate::causes::{CauseId, Group};
+use crate::base::calendar::utc_minute;
+use crate::base::causes::{CauseId, Group};
+use crate::base::text::count;
 use crate::cmd::output::humanize;
-use crate::server_log::{Event, EventKind, MAX_LINE_BYTES, Options, Phase, Problem, Report};
-use crate::text::count;
+use crate::deployment::server_log::{
+    Event, EventKind, MAX_LINE_BYTES, Options, Phase, Problem, Report,
+};
 
 /// The most rows without `--all`.
 const MAX_PROBLEMS_OF_A_KIND: usize = 6;

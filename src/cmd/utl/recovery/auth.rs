@@ -12,7 +12,7 @@ use crate::cmd::output::{Format, OutputOptions, Show, json, stderr, table};
 use crate::cmd::parser;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Progress, formats, password};
-use crate::key_file::seed::Accounts;
+use crate::keys::key_file::seed::Accounts;
 use crate::recovery::auth::{self, AuthListing};
 use crate::store::auth::ROOT;
 

@@ -5,15 +5,15 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
 use super::Context;
+use crate::base::container::Workload;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::os::signals::TerminationHook;
 use crate::cmd::Progress;
-use crate::container::Workload;
-use crate::data_dir::layout;
 use crate::deployment::Settings;
-use crate::diagnostic::Diagnostic;
 use crate::doctor::node::{Node, diagnose_node};
 use crate::doctor::{Diagnosis, Start};
-use crate::input::{self, Input};
-use crate::os::signals::TerminationHook;
+use crate::format::data_dir::layout;
+use crate::format::input::{self, Input};
 
 /// A temporary copy of a data directory. Its name is `CONTAINER:DIRECTORY`.
 pub(super) struct DataCopy {

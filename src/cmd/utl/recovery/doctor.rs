@@ -7,6 +7,7 @@ use super::common::{self, SourceArgs, abridge, colored_section, paragraph, secti
 use super::doctor_node::NodeArgs;
 use super::node_report::{verdict_color, write_checks, write_heading, write_slow_requests};
 use super::{Context, Error, Exit};
+use crate::base::release::{EtcdVersion, READABLE};
 use crate::cmd::ErrorKind;
 use crate::cmd::Progress;
 use crate::cmd::offline::{input_flags, salvage_hint};
@@ -14,15 +15,14 @@ use crate::cmd::output::{
     Color, Format, OutputOptions, Report, Show, escape_controls, humanize, table,
 };
 use crate::cmd::parser;
-use crate::data_dir::layout;
 use crate::deployment::{self, Root, Settings};
 use crate::doctor::data::subject::adjacent_wal;
 use crate::doctor::data::{ClusterDiagnosis, compare_members, diagnose};
 use crate::doctor::repair::{Kind, Procedure};
 use crate::doctor::{Diagnosis, Start};
+use crate::format::data_dir::layout;
 use crate::inspect::verify::VerifyError;
 use crate::recovery;
-use crate::release::{EtcdVersion, READABLE};
 
 /// Keeps the report to one screen.
 const MAX_ITEMS: usize = 3;

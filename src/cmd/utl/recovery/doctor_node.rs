@@ -4,17 +4,17 @@ use std::path::{Path, PathBuf};
 
 use super::common::SourceArgs;
 use super::{Context, Error, Exit, container_data};
-use crate::causes::CauseId;
+use crate::base::causes::CauseId;
+use crate::base::container::Workload;
+use crate::base::release::EtcdVersion;
 use crate::cmd::Progress;
 use crate::cmd::ctl::ask_member;
 use crate::cmd::node_logs::{self, NoLog};
 use crate::cmd::workload::WorkloadArgs;
-use crate::container::Workload;
+use crate::deployment::server_log::{self, LogReader, Options, Report, Time};
 use crate::deployment::{self, Access, Installer, Root, Settings, add_logged_settings};
 use crate::doctor::Diagnosis;
 use crate::doctor::node::{Node, diagnose_node};
-use crate::release::EtcdVersion;
-use crate::server_log::{self, LogReader, Options, Report, Time};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct NodeArgs {

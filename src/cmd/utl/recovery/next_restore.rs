@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::data_dir::{DataDir, layout};
 use crate::doctor::repair::{Identity, Procedure, Rancher, RestoreCommand};
+use crate::format::data_dir::{DataDir, layout};
 use crate::inspect::restored::{only_member, stored_members};
 use crate::inspect::{self, MembersReport};
 use crate::maintain::unused_path;

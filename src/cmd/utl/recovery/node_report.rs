@@ -3,12 +3,12 @@
 use std::io::{self, IsTerminal as _, Write};
 
 use super::common::{paragraph, section};
-use crate::calendar::utc_minute;
+use crate::base::calendar::utc_minute;
+use crate::base::text::count;
 use crate::cmd::output::{Color, escape_controls};
+use crate::deployment::server_log::SlowMethod;
 use crate::doctor::node::{ClusterSummary, NodeReport, Request};
 use crate::doctor::{Diagnosis, Finding, Severity, Start};
-use crate::server_log::SlowMethod;
-use crate::text::count;
 
 /// `outcome` is the prediction for a start. On a terminal, the verdict comes first.
 pub(super) fn write_heading(

@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 use super::common::{self, SourceArgs, abridge, paragraph, section};
 use super::next_restore::{self, Task};
 use super::{Context, Error, Exit};
+use crate::base::text;
+use crate::base::text::shell::quote_path;
 use crate::cmd::Progress;
 use crate::cmd::offline::input_flags;
 use crate::cmd::output::{OutputOptions, Report, Show, escape_controls};
@@ -16,8 +18,6 @@ use crate::recovery::{
     UncommittedWrite, salvage,
 };
 use crate::store::{End, KeyRange};
-use crate::text;
-use crate::text::shell::quote_path;
 
 const MAX_ITEMS: usize = 10;
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::Context;
-use crate::diagnostic::Diagnostic;
+use crate::base::diagnostic::Diagnostic;
 use crate::inspect;
 use crate::inspect::restored::active_alarms;
 use crate::pb::etcdserverpb::AlarmType;

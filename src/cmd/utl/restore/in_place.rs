@@ -8,17 +8,17 @@ use super::owner::NewFiles;
 use super::{
     Context, RestoreArgs, alarms, is_given, parse_cluster, remedy, source, target, way_back,
 };
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::quote_path;
 use crate::cmd::{Error, Exit, Progress};
-use crate::data_dir::layout;
-use crate::diagnostic::Diagnostic;
 use crate::doctor::repair::Identity;
+use crate::format::data_dir::layout;
 use crate::inspect::restored::{only_member, stored_members};
 use crate::inspect::{MemberFacts, MembersReport};
 use crate::maintain::{InitialCluster, OnDisk, Storage as _, unused_path};
 use crate::recovery::preflight::{
     Content, Harm, InPlaceTarget, OldCluster, OldMember, Request, new_token,
 };
-use crate::text::shell::quote_path;
 
 const SAME_RESTORE: &str = "every member needs the same backup, --initial-cluster, token and \
     bump, so check that all hosts print this revision and cluster ID before you start any";

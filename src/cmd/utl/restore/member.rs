@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 
 use super::{Context, RestoreArgs};
 use crate::cmd::Error;
-use crate::data_dir::layout;
+use crate::deployment::server_config::Flag;
 use crate::deployment::{self, Installer, Root};
+use crate::format::data_dir::layout;
 use crate::recovery::preflight::Directories;
-use crate::server_config::Flag;
 
 #[derive(Default)]
 pub(super) struct Member {

@@ -4,9 +4,9 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::{Context, Mode};
-use crate::data_dir::layout;
-use crate::diagnostic::Diagnostic;
-use crate::text::shell::quote_path;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::quote_path;
+use crate::format::data_dir::layout;
 
 /// The directories of a restore that must belong to etcd's user.
 pub(super) struct NewFiles {

@@ -3,12 +3,12 @@
 use std::path::Path;
 
 use super::{Context, RestoreArgs, is_given};
+use crate::base::excerpt::Url;
+use crate::base::text::shell::{quote, quote_path};
 use crate::cmd::Error;
 use crate::doctor::repair::bump_flags;
-use crate::excerpt::Url;
 use crate::maintain::InitialCluster;
 use crate::recovery::preflight::{Decision, Harm, OldCluster, Request};
-use crate::text::shell::{quote, quote_path};
 
 /// The flags that a remedy sets.
 const REPLACED: [&str; 4] =

@@ -5,19 +5,19 @@ use std::path::{Path, PathBuf};
 
 use super::{Context, Mode, RestoreArgs};
 use crate::backup::{Backup, Target, is_backup, is_url, split_location};
+use crate::base::os::signals::TerminationHook;
+use crate::base::text::shell::quote_path;
 use crate::cmd::input::{describe_truncation, environment};
 use crate::cmd::utl::backup::parse_target;
 use crate::cmd::{Error, Progress, offline};
-use crate::input::{History, Scratch, remove_all_before_exit};
+use crate::format::input::{History, Scratch, remove_all_before_exit};
 use crate::inspect::restored::active_alarms;
 use crate::inspect::{self, OpenError, Opening};
 use crate::maintain::{OnDisk, RestoreError, expect_hash};
-use crate::os::signals::TerminationHook;
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::preflight::CheckedSource;
 use crate::recovery::source::{Accept, Checks, Usage};
 use crate::recovery::{Input, SalvageOptions, salvage};
-use crate::text::shell::quote_path;
 
 pub(super) struct Opened {
     pub(super) checked: CheckedSource,

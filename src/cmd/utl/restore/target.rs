@@ -1,10 +1,10 @@
 //! Explains why a directory cannot take a restore.
 
+use crate::base::text::shell::quote_path;
 use crate::cmd::Error;
-use crate::data_dir::layout;
+use crate::format::data_dir::layout;
 use crate::maintain::{InPlaceError, Occupant, RestoreError};
 use crate::recovery::preflight::TargetError;
-use crate::text::shell::quote_path;
 
 const EMPTY_DISK: &str = "--in-place needs the member's existing data directory; on an empty disk, \
     use --config, or leave out --in-place";

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use super::Context;
-use crate::data_dir::layout;
+use crate::base::text::shell::quote_path;
+use crate::format::data_dir::layout;
 use crate::maintain::{OnDisk, unused_path, wal_segments};
 use crate::recovery::preflight::{InPlaceTarget, OldMember};
-use crate::text::shell::quote_path;
 
 pub(super) fn show(target: &InPlaceTarget<'_>, old: &OldMember, context: &Context) {
     let has_segments =

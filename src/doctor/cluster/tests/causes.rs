@@ -8,9 +8,9 @@ use serde_json::json;
 use super::certificates::expire_server_certificate;
 use super::metrics::sampled;
 use super::{Gateway, State, Survey, causes, cluster, diagnose, lines, parse_target};
-use crate::analysis::LeaseSpace;
+use crate::base::excerpt::Url;
 use crate::client::Cause;
-use crate::excerpt::Url;
+use crate::keys::analysis::LeaseSpace;
 
 type Change = fn(&mut Survey);
 

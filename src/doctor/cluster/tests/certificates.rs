@@ -8,9 +8,9 @@ use rcgen::{
 };
 
 use super::{DAY, NOW, Survey, causes, cluster, diagnose, lines, problem_lines};
+use crate::base::excerpt::Url;
+use crate::base::tls::{Chain, Handshake};
 use crate::doctor::cluster::most_urgent;
-use crate::excerpt::Url;
-use crate::tls::{Chain, Handshake};
 
 struct Authority(CertifiedIssuer<'static, KeyPair>);
 

@@ -1,8 +1,8 @@
 //! The findings during a downgrade.
 
 use super::{Survey, cluster, diagnose, lines, problem_lines};
+use crate::base::release::EtcdVersion;
 use crate::doctor::cluster::downgrade::Downgrade;
-use crate::release::EtcdVersion;
 
 fn downgrading(versions: [&str; 3]) -> Survey {
     let mut survey = cluster("aaa");

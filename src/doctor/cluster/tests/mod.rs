@@ -12,11 +12,11 @@ use super::gateway::Gateway;
 use super::ports::PeerPort;
 use super::survey::State;
 use super::{Finding, LocalCertificates, Member, Survey};
+use crate::base::excerpt::Url;
 use crate::doctor::Severity;
 use crate::doctor::agreement::Relation;
 use crate::doctor::repair::{Procedure, Route};
 use crate::doctor::upgrade::parse_target;
-use crate::excerpt::Url;
 use crate::ops::survey::{Liveness, Metrics};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 
@@ -302,7 +302,7 @@ fn ready_learner_is_a_warning_with_a_cause_if_a_voter_is_missing() {
         let findings = diagnose(&cluster(data));
         let found = findings.iter().find(|it| it.check_name() == "quorum").unwrap();
         assert_eq!(found.severity, Severity::Warning, "{data}");
-        assert_eq!(found.cause, Some(crate::causes::CauseId::FragileQuorum), "{data}");
+        assert_eq!(found.cause, Some(crate::base::causes::CauseId::FragileQuorum), "{data}");
     }
 }
 

@@ -6,8 +6,8 @@ use tokio::time::Instant;
 
 use super::metrics::{Counters, sampled};
 use super::{Member, cluster, diagnose, problem_lines};
+use crate::base::excerpt::Url;
 use crate::client::Cause;
-use crate::excerpt::Url;
 use crate::ops::survey::Metrics;
 
 #[test]

@@ -3,10 +3,10 @@
 use std::fs;
 
 use super::*;
+use crate::deployment::server_log::Time;
 use crate::deployment::{self, Root, Settings};
 use crate::doctor::node::Node;
 use crate::inspect::Opening;
-use crate::server_log::Time;
 
 const RECORD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/config-keys.txt");
 

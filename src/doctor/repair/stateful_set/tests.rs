@@ -1,8 +1,8 @@
 //! The templates that the tests on a real node do not cover.
 
 use super::*;
-use crate::container::manifest::Manifest;
-use crate::container::recorded;
+use crate::base::container::manifest::Manifest;
+use crate::base::container::recorded;
 use crate::doctor::repair::{
     Identity, Member, MemberState, Presence, Repair, Replace, Restore, Route,
 };

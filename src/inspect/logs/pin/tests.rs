@@ -4,8 +4,8 @@ use std::fs::{self, File};
 use std::os::unix::fs::FileExt;
 
 use super::*;
+use crate::format::wal::{self, Access};
 use crate::inspect::logs::{FrameEvent, Log, Remainder};
-use crate::wal::{self, Access};
 
 const NAME: &str = "0000000000000000-0000000000000000.wal";
 

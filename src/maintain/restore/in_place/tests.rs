@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::*;
-use crate::disk::Simulator;
-use crate::disk::simulator::{Fault, each_seed};
+use crate::base::disk::Simulator;
+use crate::base::disk::simulator::{Fault, each_seed};
 use crate::maintain::{InitialCluster, Release, RestoreSource, restore};
 
 const SNAPSHOT: &[u8] =

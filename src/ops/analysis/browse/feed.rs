@@ -9,9 +9,9 @@ use std::time::Duration;
 use futures_util::future::select_all;
 use tokio::time::{Instant, sleep_until};
 
-use crate::analysis::Selector;
-use crate::analysis::browse::{Change, Update};
 use crate::client::{Client, Watcher};
+use crate::keys::analysis::Selector;
+use crate::keys::analysis::browse::{Change, Update};
 use crate::ops::analysis::AnalysisError;
 use crate::ops::analysis::replay::watch_of;
 use crate::ops::analysis::scan::range_of;

@@ -12,10 +12,10 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use crate::analysis::browse::{Listing, Page};
-use crate::analysis::{Scope, Selector};
 use crate::client::{Client, Code, Error, next_key};
-use crate::mvcc::range_order::prefix_end;
+use crate::format::mvcc::range_order::prefix_end;
+use crate::keys::analysis::browse::{Listing, Page};
+use crate::keys::analysis::{Scope, Selector};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 const PROBE_KEYS: usize = 64;
@@ -227,7 +227,7 @@ fn next_range(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::analysis::ObjectFilter;
+    use crate::keys::analysis::ObjectFilter;
     use crate::pb::mvccpb::KeyValue;
 
     /// Checks each listing against a model of etcd 3.6. Returns how many keys the model counted.

@@ -7,9 +7,9 @@ use tokio::sync::Notify;
 
 use super::feed::Feed;
 use super::list::Lister;
-use crate::analysis::browse::{Listing, Page, Store, Update};
-use crate::analysis::{Selector, Source, SourceError};
 use crate::client::Client;
+use crate::keys::analysis::browse::{Listing, Page, Store, Update};
+use crate::keys::analysis::{Selector, Source, SourceError};
 use crate::ops::analysis::ClusterSource;
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
 use crate::pb::mvccpb::KeyValue;

@@ -1,9 +1,9 @@
 //! Plans the changes that copy or move a key, or all keys under a prefix.
 
-use crate::analysis::{
+use crate::keys::analysis::{
     Fetch, GlobSet, NO_PROGRESS, ObjectFilter, OnProgress, Patterns, Selector, Source, join,
 };
-use crate::kubernetes::{json_object, opaque_format};
+use crate::keys::kubernetes::{json_object, opaque_format};
 use crate::ops::edit::{Action, Change, EditError, Plan, Review, Risk};
 use crate::pb::mvccpb::KeyValue;
 

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::HashSet;
 
-use crate::analysis::{ObjectFilter, Scope, Selector};
+use crate::keys::analysis::{ObjectFilter, Scope, Selector};
 
 const MAX_SCOPES: usize = 6;
 /// Only a user with many separate permissions needs more than [`MAX_SCOPES`].

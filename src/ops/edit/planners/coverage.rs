@@ -1,7 +1,7 @@
 //! Finds the parts of a selection in which a plan would only delete. A mistyped prefix or the wrong
 //! file has that effect.
 
-use crate::analysis::{Glob, Selector};
+use crate::keys::analysis::{Glob, Selector};
 
 #[derive(Default)]
 pub(crate) struct Coverage {

@@ -6,9 +6,9 @@ use tokio::runtime::Runtime;
 
 use super::cover::Cover;
 use super::states::{States, batches_of};
-use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Scope, Selector, Source, join};
 use crate::client::Client;
-use crate::key_file::seed::KeyFile;
+use crate::keys::analysis::{Fetch, NO_PROGRESS, OnProgress, Scope, Selector, Source, join};
+use crate::keys::key_file::seed::KeyFile;
 use crate::ops::analysis;
 use crate::ops::edit::write::next_batch;
 use crate::ops::edit::{Action, Change, Coverage, EditError, Plan, Review, Summary, Writer};

@@ -10,8 +10,8 @@ use std::hash::{BuildHasher, RandomState};
 use bytes::Bytes;
 
 use super::undo::{BATCH_KEYS, Undo};
-use crate::analysis::{Scope, Selector, SourceError};
 use crate::client::{Client, Error};
+use crate::keys::analysis::{Scope, Selector, SourceError};
 use crate::ops::analysis::{LongReplay, may_read, readable_keys, visit_changes};
 use crate::ops::edit::{Action, Change, EditError, Plan, Revisions, Writer};
 use crate::pb::etcdserverpb::RangeRequest;

@@ -2,9 +2,9 @@
 
 use bytes::Bytes;
 
-use crate::analysis::{Source, SourceError};
 use crate::client::{Client, Error};
 use crate::inspect::analysis::FileSource;
+use crate::keys::analysis::{Source, SourceError};
 use crate::ops::edit::{EditError, Lineage, Revert};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{MemberListRequest, RangeRequest, RangeResponse};

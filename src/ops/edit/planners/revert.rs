@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::states::{States, batches_of};
-use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
+use crate::keys::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
 use crate::ops::edit::{Action, Change, Coverage, EditError, Lineage, Plan, Review};
 use crate::pb::mvccpb::KeyValue;
 

@@ -1,6 +1,6 @@
 //! Groups keys into batches, so that a planner can look up their leases together.
 
-use crate::analysis::{SourceError, Stream};
+use crate::keys::analysis::{SourceError, Stream};
 use crate::ops::edit::write::next_batch;
 use crate::pb::mvccpb::KeyValue;
 

@@ -12,8 +12,8 @@ use bytes::Bytes;
 use tokio::runtime::Runtime;
 
 use super::revert::{read_leases, restore};
-use crate::analysis::Selector;
 use crate::client::{Client, Error};
+use crate::keys::analysis::Selector;
 use crate::ops::analysis::{AnalysisError, LongReplay, visit_changes, visit_deletions};
 use crate::ops::edit::{Action, Change, EditError, Plan, Review, Revisions, Writer};
 use crate::pb::etcdserverpb::RangeRequest;

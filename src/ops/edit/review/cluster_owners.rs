@@ -5,7 +5,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use crate::kubernetes::{Lifecycle, Location};
+use crate::keys::kubernetes::{Lifecycle, Location};
 
 #[derive(Debug, PartialEq, Eq, Hash)]
 enum Dependent {

@@ -5,8 +5,8 @@
 //! and name. A given configuration is checked as well, which also finds another key of the same name.
 
 use super::survey::Survey;
-use crate::analysis::SourceError;
-use crate::kubernetes::{Inspection, Location};
+use crate::keys::analysis::SourceError;
+use crate::keys::kubernetes::{Inspection, Location};
 use crate::pb::mvccpb::KeyValue;
 
 /// The evidence for [`Risk::EncryptionKey`](crate::ops::edit::Risk::EncryptionKey).

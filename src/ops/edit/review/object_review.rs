@@ -23,8 +23,8 @@ use bytes::Bytes;
 use super::encryption::find_unreadable;
 use super::orphans::{Orphans, Ownership, Replacement};
 use super::survey::{Survey, claim_path};
-use crate::analysis::SourceError;
-use crate::kubernetes::{
+use crate::keys::analysis::SourceError;
+use crate::keys::kubernetes::{
     Binding, Decoder, Inspection, Lifecycle, Location, Replicas, Root, Storage,
 };
 use crate::ops::edit::{Risk, Unreadable};

@@ -8,8 +8,8 @@ use std::collections::{HashMap, HashSet};
 use bytes::Bytes;
 
 use super::survey::Survey;
-use crate::analysis::SourceError;
-use crate::kubernetes::Lifecycle;
+use crate::keys::analysis::SourceError;
+use crate::keys::kubernetes::Lifecycle;
 
 /// How one write changes the objects under a key.
 #[derive(Debug, Default)]

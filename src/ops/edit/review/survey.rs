@@ -10,9 +10,9 @@ use tokio::runtime::Runtime;
 
 use super::cluster_owners::ClusterOwners;
 use super::locks::is_held;
-use crate::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError};
 use crate::client::{Client, Code, Error, Pipeline};
-use crate::kubernetes::{Decoder, Inspection, KeyName, Lifecycle, Location, Root, Storage};
+use crate::keys::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError};
+use crate::keys::kubernetes::{Decoder, Inspection, KeyName, Lifecycle, Location, Root, Storage};
 use crate::ops::analysis::{AnalysisError, ClusterSource, granted_ttls};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;

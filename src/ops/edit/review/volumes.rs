@@ -13,9 +13,9 @@ use bytes::Bytes;
 use tokio::runtime::Runtime;
 
 use super::survey::Survey;
-use crate::analysis::{Fetch, Selector, SourceError};
 use crate::client::{Client, prefix_end};
-use crate::kubernetes::{Binding, Decoder, Inspection, Location, Root, Storage};
+use crate::keys::analysis::{Fetch, Selector, SourceError};
+use crate::keys::kubernetes::{Binding, Decoder, Inspection, Location, Root, Storage};
 
 /// Calico's own datastore. Its keys and values look like custom resources, but it has no volumes.
 const CALICO_ROOT: &[u8] = b"/calico/resources/v3/";

@@ -4,9 +4,9 @@ use std::collections::HashSet;
 use std::io;
 
 use super::batches::batches;
-use crate::analysis::OnProgress;
 use crate::client::{Client, Error, Pipeline};
-use crate::key_file::seed::KeyFile;
+use crate::keys::analysis::OnProgress;
+use crate::keys::key_file::seed::KeyFile;
 use crate::ops::edit::{Action, Change, EditError, Plan, Summary, Writer};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::LeaseGrantRequest;

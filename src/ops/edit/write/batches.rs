@@ -8,7 +8,7 @@ use std::time::Duration;
 use std::{iter, mem};
 
 use super::writer::next_batch;
-use crate::kubernetes::{Root, in_restore_order};
+use crate::keys::kubernetes::{Root, in_restore_order};
 use crate::ops::edit::{Action, Change};
 
 /// How long to wait for Kubernetes' garbage collector to see the written objects. The delay is

@@ -4,13 +4,13 @@
 //! last snapshot or in a later WAL entry. A snapshot must therefore follow the entry that lowers
 //! the version.
 
-use crate::disk;
+use crate::base::disk;
+use crate::format::wal::{Summary, Wal};
 use crate::pb::write::Release;
 use crate::server::cluster::version::version_of;
 use crate::server::write::apply::Applier;
 use crate::server::write::entry;
 use crate::server::write::propose::ClusterChange;
-use crate::wal::{Summary, Wal};
 
 /// Returns whether a downgrade may have changed the cluster version since the snapshot at index
 /// `snapshot`. A false positive only costs one snapshot.

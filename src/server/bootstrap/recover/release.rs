@@ -3,14 +3,14 @@
 use std::path::Path;
 
 use super::Database;
+use crate::base::release::Minors;
+use crate::format::schema::{StorageVersion, Version};
+use crate::format::wal::{Cursor, Entry, RecordKind, SnapshotRecord, Wal};
 use crate::pb::write::Release;
-use crate::release::Minors;
-use crate::schema::{StorageVersion, Version};
 use crate::server::bootstrap::refused::Refused;
 use crate::server::options::Options;
 use crate::server::paths::Paths;
 use crate::server::write::entry;
-use crate::wal::{Cursor, Entry, RecordKind, SnapshotRecord, Wal};
 
 /// Detects the release from the storage version. If there is none, uses the cluster version, and
 /// then the format of the WAL's snapshot records.

@@ -1,9 +1,9 @@
 //! Applies a WAL entry at startup, with the permission rules of the server that logged it.
 
+use crate::format::wal::{Entry, Payload};
 use crate::server::write::apply::Applier;
 use crate::server::write::entry;
 use crate::store::{self, AlarmDoubts, auth::Verdict};
-use crate::wal::{Entry, Payload};
 
 /// Applies one entry. A request that was originally rejected is rejected again and has no effect.
 pub(super) fn replay_entry(

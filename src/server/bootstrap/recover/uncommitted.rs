@@ -4,11 +4,11 @@
 
 use std::path::Path;
 
+use crate::format::wal::{ConfChangeType, Entry, Opened};
 use crate::server::bootstrap::refused::Refused;
 use crate::server::options::Options;
 use crate::server::write::entry;
 use crate::store::UncommittedWrites;
-use crate::wal::{ConfChangeType, Entry, Opened};
 
 pub(super) struct UncommittedEnd {
     own_id: u64,

@@ -4,13 +4,13 @@
 
 use std::rc::Rc;
 
-use crate::calendar::unix_time;
+use crate::base::calendar::unix_time;
+use crate::format::schema;
 use crate::pb::etcdserverpb::{
     Member, MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse,
     MemberPromoteRequest, MemberPromoteResponse, MemberRemoveRequest, MemberRemoveResponse,
     MemberUpdateRequest, MemberUpdateResponse,
 };
-use crate::schema;
 use crate::server::cluster::members::{self, MemberChange};
 use crate::server::error::Refused;
 use crate::server::grpc::{Call, Table};

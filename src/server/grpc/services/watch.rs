@@ -8,9 +8,9 @@ use std::time::Duration;
 use bytes::{BufMut as _, BytesMut};
 use tokio::time::{Instant, Sleep, sleep_until};
 
-use crate::framing::HEADER_BYTES;
 use crate::pb::etcdserverpb::watch_request::RequestUnion;
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchRequest};
+use crate::pb::framing::HEADER_BYTES;
 use crate::server::error::Refused;
 use crate::server::grpc::{Call, Incoming, Outgoing, Reply, Table};
 use crate::server::net::context::Local;

@@ -10,7 +10,7 @@ use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 use tokio::time::Instant;
 
 use super::frame::Encoding;
-use crate::go::flags::quoted;
+use crate::base::go::flags::quoted;
 use crate::pb::redact::debug_only;
 use crate::pb::status::Code;
 use crate::server::error::Refused;

@@ -14,7 +14,7 @@ use hyper::body::Incoming;
 use prost::Message;
 
 use super::observer::Observed;
-use crate::framing::{Frames, HEADER_BYTES};
+use crate::pb::framing::{Frames, HEADER_BYTES};
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 

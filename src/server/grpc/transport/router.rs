@@ -20,7 +20,7 @@ use super::injection::{Handler, Injection};
 use super::observer::{CallLog, Rejected};
 use super::stream::{Incoming, Outgoing, Running, Streams};
 use super::unary::{self, OnDeadline};
-use crate::go::flags::quoted;
+use crate::base::go::flags::quoted;
 use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
 

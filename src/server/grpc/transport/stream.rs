@@ -21,7 +21,7 @@ use futures_util::FutureExt as _;
 use prost::Message;
 use tokio::task::JoinHandle;
 
-use crate::framing::HEADER_BYTES;
+use crate::pb::framing::HEADER_BYTES;
 
 use super::frame::{self, Messages, Reply, Undecodable};
 use super::observer::Observed;

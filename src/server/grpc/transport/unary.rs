@@ -20,7 +20,7 @@ use super::frame::{self, Reply, Undecodable};
 use super::hooks::{Admit, CallTracker};
 use super::observer::Observed;
 use super::router::{Answer, Started};
-use crate::framing::HEADER_BYTES;
+use crate::pb::framing::HEADER_BYTES;
 use crate::server::error::{Refused, texts};
 
 /// What happens to a running handler when the deadline of its call passes.

@@ -2,13 +2,13 @@
 
 use std::path::Path;
 
+use crate::base::diagnostic::Diagnostic;
 use crate::client::{self, Endpoint};
 use crate::cmd::ctl::findings::{Consent, Findings};
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit};
-use crate::diagnostic::Diagnostic;
-use crate::key_file::seed::{PasswordReader, Seed};
+use crate::keys::key_file::seed::{PasswordReader, Seed};
 use crate::ops::auth::{AdminLogin, Change, find_admin_login, is_auth_enabled};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AuthUserGetRequest, MemberListRequest};

@@ -9,16 +9,16 @@ use std::time::Duration;
 use super::admin_login::{self, NO_PASSWORD, WRONG_PASSWORD, WRONG_PASSWORD_HINT};
 use super::read_cluster;
 use super::report::{Report, describe};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{warn, write_note, write_stderr_line};
 use crate::cmd::{Error, Exit, Progress, config};
-use crate::diagnostic::Diagnostic;
-use crate::input::decompress;
-use crate::key_file::export::ReadError;
-use crate::key_file::seed::{self, Accounts, KeyFile, PasswordReader, Seed};
+use crate::format::input::decompress;
+use crate::keys::key_file::export::ReadError;
+use crate::keys::key_file::seed::{self, Accounts, KeyFile, PasswordReader, Seed};
 use crate::ops::auth::{
     AdminLogin, Change, Options, PasswordError, Passwords, find_admin_login,
     find_unwanted_passwords, plan,

@@ -4,11 +4,11 @@ use std::io::{self, Write};
 
 use serde_json::{Value, json};
 
-use crate::analysis::json::member;
 use crate::cmd::Error;
 use crate::cmd::analysis::{SummaryFormat, count, escape};
 use crate::cmd::output::Format;
 use crate::cmd::output::permission::describe_keys;
+use crate::keys::analysis::json::member;
 use crate::ops::auth::Change;
 use crate::pb::authpb::Permission;
 

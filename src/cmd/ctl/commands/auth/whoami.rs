@@ -11,7 +11,7 @@ use crate::cmd::ctl::confirm::cluster_name;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::permission::describe_keys;
 use crate::cmd::output::{single_line, table};
-use crate::key_file::seed::{access_by_range, permissions_json};
+use crate::keys::key_file::seed::{access_by_range, permissions_json};
 use crate::ops::auth::Caller;
 
 pub(super) fn run(context: &mut Context) -> Result<(), Error> {

@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 
 use super::Shared;
 use super::report::{Load, Loads};
+use crate::base::go::flags::GoDuration;
 use crate::client::{self, Client};
 use crate::cmd::Error;
 use crate::cmd::ctl::load::{Samples, Turns, drive, locally, raise_open_file_limit};
 use crate::cmd::ctl::session::{Context, Session, diagnose_no_leader};
 use crate::cmd::output::write_note;
-use crate::go::flags::GoDuration;
 
 /// The clients of a benchmark and their session.
 pub(super) struct Harness {

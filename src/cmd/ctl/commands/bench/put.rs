@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use super::keys::{check, key, random};
 use super::{Harness, Shared, Turns, locally};
+use crate::base::go::flags::GoDuration;
 use crate::client::Client;
 use crate::cmd::Error;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::humanize;
-use crate::go::flags::GoDuration;
 use crate::pb::etcdserverpb::{CompactionRequest, HashKvRequest, PutRequest, RangeRequest};
 
 #[derive(Debug, clap::Args)]

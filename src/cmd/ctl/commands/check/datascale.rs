@@ -10,11 +10,11 @@ use bytes::Bytes;
 use super::{
     DatascaleArgs, clients, compact, defragment, delete_all, is_used, model, no_errors, random_key,
 };
+use crate::base::go::flags::quoted;
 use crate::client::Client;
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::{Error, Exit};
-use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::PutRequest;
 
 /// The number of keys and of clients for each workload size.

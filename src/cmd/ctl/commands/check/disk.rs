@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use crate::base::go::flags::GoDuration;
 use crate::cmd::ctl::load::Samples;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{OutputOptions, Show};
 use crate::cmd::{Error, Exit};
-use crate::go::flags::GoDuration;
 use crate::maintain::{DiskTimings, Probe, measure};
 
 /// etcd's recommended limit for the 99th percentile of sync latency.

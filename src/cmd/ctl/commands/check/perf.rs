@@ -12,11 +12,11 @@ use super::{
     CLEANUP_TIMEOUT, PerfArgs, clients, compact, defragment, delete_all, is_used, model, no_errors,
     random_key,
 };
+use crate::base::go::flags::quoted;
 use crate::client::Client;
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::Context;
 use crate::cmd::{Error, Exit};
-use crate::go::flags::quoted;
 use crate::pb::etcdserverpb::PutRequest;
 
 /// The puts per second and the number of clients for each workload size.

@@ -5,6 +5,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::AddArgs;
+use crate::base::container::{Origin, Selector, Workload, api_server};
+use crate::base::excerpt::Url;
+use crate::base::go::flags::GoDuration;
 use crate::client::remove_logins;
 use crate::cmd::Error;
 use crate::cmd::config::connection::check_target;
@@ -16,9 +19,6 @@ use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::workload::{report_choice, runner};
-use crate::container::{Origin, Selector, Workload, api_server};
-use crate::excerpt::Url;
-use crate::go::flags::GoDuration;
 
 /// Collects the connection flags. `add` holds the password options of `context add`.
 pub(super) fn collect(

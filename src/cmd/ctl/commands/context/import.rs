@@ -5,6 +5,8 @@ use std::io;
 use std::path::Path;
 
 use super::{ImportArgs, flags, trial};
+use crate::base::container::Origin;
+use crate::base::excerpt::Url;
 use crate::cmd::Error;
 use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::{self, readable};
@@ -12,10 +14,8 @@ use crate::cmd::ctl::args;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::workload::{CONTAINER_HINT, runner};
-use crate::container::Origin;
+use crate::deployment::server_config::Flag;
 use crate::deployment::{self, Installer, Process, Root, Settings};
-use crate::excerpt::Url;
-use crate::server_config::Flag;
 
 /// Returns the default name and the settings of the context.
 pub(super) fn import(

@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::and_list;
 use crate::cmd::config::connection::{context_value, resolve};
 use crate::cmd::config::contexts::{Contexts, SavedContexts};
 use crate::cmd::config::env_history::unset_hint;
@@ -9,8 +11,6 @@ use crate::cmd::config::flag::Flag;
 use crate::cmd::config::variables::Variables;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{single_line, write_stderr_line};
-use crate::diagnostic::Diagnostic;
-use crate::text::and_list;
 
 /// Warns if variables replace the current context, or the credentials of the context `subject`.
 pub(super) fn warn(all: &Contexts, file: &Path, subject: Option<&str>, context: &Context) {

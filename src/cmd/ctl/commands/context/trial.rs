@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use crate::base::container::Identity;
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::{Error, ErrorKind};
-use crate::container::Identity;
-use crate::diagnostic::Diagnostic;
 use crate::pb::etcdserverpb::MemberListRequest;
 
 const TIMEOUT: Duration = Duration::from_secs(3);

@@ -6,10 +6,10 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use super::DefragArgs;
+use crate::base::go::flags::GoDuration;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::{escape_controls, humanize, single_line, warn, write_note};
 use crate::cmd::{Error, Mode};
-use crate::go::flags::GoDuration;
 use crate::ops::defrag::Event;
 
 pub(super) fn print_event(

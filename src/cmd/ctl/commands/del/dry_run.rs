@@ -4,9 +4,9 @@ use std::io::{self, Write};
 
 use serde_json::json;
 
-use crate::analysis::json::member;
+use crate::base::text::count;
 use crate::cmd::output::{Format, write_stderr_line};
-use crate::text::count;
+use crate::keys::analysis::json::member;
 
 const JSON_START: &str = r#"{"dry_run":true,"changes":["#;
 

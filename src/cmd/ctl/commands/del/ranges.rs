@@ -1,7 +1,7 @@
 //! `del` without a pattern: deletes whole ranges.
 
-use crate::analysis::Scope;
 use crate::client::{Client, Error};
+use crate::keys::analysis::Scope;
 use crate::ops::analysis::range_of;
 use crate::ops::edit::{Writer, Written};
 use crate::pb::errors;

@@ -5,9 +5,6 @@ use std::io::Write;
 
 use super::dry_run::KeyList;
 use super::{DelArgs, Pattern, matching};
-use crate::analysis::{
-    Fetch, NO_PROGRESS, ObjectFilter, Recording, Scope, Selector, Source, SourceError, Stream,
-};
 use crate::cmd::Error;
 use crate::cmd::analysis::escape;
 use crate::cmd::ctl::bulk::{Group, add_volumes};
@@ -16,7 +13,10 @@ use crate::cmd::ctl::findings::Findings;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::output::warn;
 use crate::cmd::selection::Coverage;
-use crate::kubernetes::ResourceName;
+use crate::keys::analysis::{
+    Fetch, NO_PROGRESS, ObjectFilter, Recording, Scope, Selector, Source, SourceError, Stream,
+};
+use crate::keys::kubernetes::ResourceName;
 use crate::ops::analysis::ClusterSource;
 use crate::ops::edit::Exposure;
 use crate::pb::mvccpb::KeyValue;

@@ -4,7 +4,6 @@ use std::io::Write;
 
 use super::scan::{Found, Scan, Targets};
 use super::{DelArgs, Deletion, matching, ranges};
-use crate::analysis::Recording;
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::bulk::{
     EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, check_keep_after,
@@ -14,6 +13,7 @@ use crate::cmd::ctl::findings::{Approved, Findings};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::selection::Keys;
 use crate::cmd::{Error, Exit};
+use crate::keys::analysis::Recording;
 use crate::ops::edit::Writer;
 use crate::pb::etcdserverpb::DeleteRangeResponse;
 

@@ -5,7 +5,8 @@ use std::os::unix::ffi::OsStrExt;
 
 use super::dry_run::KeyList;
 use super::{DelArgs, Deletion};
-use crate::analysis::Selector;
+use crate::base::go::flags::quoted;
+use crate::base::text;
 use crate::client::Client;
 use crate::cmd::Error;
 use crate::cmd::analysis::{escape, get_hints};
@@ -16,13 +17,12 @@ use crate::cmd::ctl::conditional;
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, preview};
 use crate::cmd::ctl::findings::{Approved, Consent, Findings};
 use crate::cmd::ctl::session::{Context, Session};
-use crate::go::flags::quoted;
+use crate::keys::analysis::Selector;
 use crate::ops::edit::{VolumesAtRisk, Written};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     DeleteRangeRequest, DeleteRangeResponse, RangeRequest, RangeResponse,
 };
-use crate::text;
 
 pub(super) fn run(
     args: &DelArgs,

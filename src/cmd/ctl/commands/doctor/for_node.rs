@@ -6,11 +6,11 @@ use super::report::Report;
 use super::{DEFAULT_SAMPLE, examine};
 use crate::client::{Cause, Failure};
 use crate::cmd::ctl::session::Context;
+use crate::deployment::server_config::Flag;
 use crate::deployment::{Access, Settings, accepts};
 use crate::doctor::cluster::{Member, SurveyOptions, urgency};
 use crate::doctor::node::{Answer, Reply};
 use crate::pb::errors;
-use crate::server_config::Flag;
 
 /// What the doctor knows about its own connection, which decides what a failure proves.
 #[derive(Clone, Copy)]

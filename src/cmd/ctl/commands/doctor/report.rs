@@ -4,15 +4,15 @@ use std::io::{self, IsTerminal as _, Write};
 
 use serde_json::{Value, json};
 
+use crate::base::container::Routes;
+use crate::base::excerpt::Url;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::output::{
     Color, OutputOptions, Show, ShowError, fit, humanize, single_line, table,
 };
-use crate::container::Routes;
 use crate::doctor::cluster::{self, Finding, Member, Survey};
 use crate::doctor::repair::{Fix, Kind, Procedure, Route};
 use crate::doctor::{self, Severity};
-use crate::excerpt::Url;
 use crate::ops::survey::Roles;
 
 pub(super) struct Report {
@@ -61,7 +61,8 @@ impl Report {
             if fix.reads_metrics() && !self.metrics_urls.is_empty() {
                 flags.push(format!("--metrics-urls={}", Url::join(&self.metrics_urls, ",")));
             }
-            let flags: Vec<_> = flags.iter().map(|flag| crate::text::shell::quote(flag)).collect();
+            let flags: Vec<_> =
+                flags.iter().map(|flag| crate::base::text::shell::quote(flag)).collect();
             Route { target: flags.join(" "), ..Route::default() }
         };
         finding.clone().map(|plan| plan.finish(&route))

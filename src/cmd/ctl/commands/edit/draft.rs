@@ -10,8 +10,8 @@ use std::process::Command;
 use nix::sys::signal::Signal;
 use tempfile::TempDir;
 
+use crate::base::os::signals::ignore_signal;
 use crate::cmd::{Error, config};
-use crate::os::signals::ignore_signal;
 
 /// Returns the shell command that starts the user's editor.
 pub(super) fn editor() -> Result<OsString, Error> {

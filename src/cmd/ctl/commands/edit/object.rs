@@ -3,12 +3,14 @@
 use serde::de::IgnoredAny;
 use serde_json::Value;
 
+use crate::base::diagnostic::Diagnostic;
+use crate::base::go::flags::quoted;
 use crate::cmd::Error;
 use crate::cmd::analysis::k8s::{explain_defects, explain_encoding};
 use crate::cmd::output::yaml;
-use crate::diagnostic::Diagnostic;
-use crate::go::flags::quoted;
-use crate::kubernetes::{Defect, Editable, encode, json_object, parse_object, validate_value};
+use crate::keys::kubernetes::{
+    Defect, Editable, encode, json_object, parse_object, validate_value,
+};
 use crate::pb::mvccpb::KeyValue;
 
 pub(super) struct StoredObject<'a> {

@@ -1,10 +1,10 @@
 //! Prints a range as it arrives.
 
+use crate::base::go::flags::quoted;
 use crate::client::{Client, RangeReader};
 use crate::cmd::Error;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{OutputOptions, RangeWriter};
-use crate::go::flags::quoted;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::RangeRequest;
 

@@ -1,6 +1,5 @@
 //! `get` with `--deleted` or a selection flag, which takes more than one range request.
 
-use crate::analysis::Selector;
 use crate::client::prefix_end;
 use crate::cmd::Error;
 use crate::cmd::analysis::Get;
@@ -8,6 +7,7 @@ use crate::cmd::ctl::long_replay::FOR_GET;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::OutputOptions;
 use crate::inspect::GetRequest;
+use crate::keys::analysis::Selector;
 use crate::ops::analysis::ClusterSource;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::store::{End, KeyRange};

@@ -12,9 +12,9 @@ use std::process::{Command, ExitStatus};
 use rustix::io::Errno;
 use rustix::process::{Pid, Signal, WaitOptions, kill_process};
 
+use crate::base::container::forwarding_processes;
+use crate::base::os::procfs::{self, Stat};
 use crate::client::run_on_thread;
-use crate::container::forwarding_processes;
-use crate::os::procfs::{self, Stat};
 
 /// A process that is not a zombie.
 #[derive(Debug, Clone, Copy)]

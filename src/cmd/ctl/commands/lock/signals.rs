@@ -9,9 +9,9 @@ use rustix::process::getpgrp;
 use rustix::termios::tcgetpgrp;
 use tokio::signal::unix::{Signal, SignalKind};
 
+use crate::base::os::signals::is_default;
 use crate::cmd::Error;
 use crate::cmd::ctl::args::{Stop, listen};
-use crate::os::signals::is_default;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Interruption {

@@ -6,6 +6,9 @@ use std::time::Instant;
 
 use serde_json::{Value, json};
 
+use crate::base::diagnostic::Diagnostic;
+use crate::base::excerpt::Url;
+use crate::base::text::count;
 use crate::client;
 use crate::client::members::{display_name, reason};
 use crate::cmd::ctl::catch_up;
@@ -14,11 +17,8 @@ use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{OutputOptions, Show, single_line, warn};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit};
-use crate::diagnostic::Diagnostic;
-use crate::excerpt::Url;
 use crate::ops::membership::{Forecast, Observation, Presence, Proposal, Risk, Upgrade, observe};
 use crate::ops::survey::{Readiness, Roles};
-use crate::text::count;
 
 const CANNOT_TELL: &str = "cannot tell whether the change is safe";
 

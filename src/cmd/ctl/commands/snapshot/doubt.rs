@@ -4,10 +4,10 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use crate::backup::{RemoteFile, is_url};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::input::{self, InputArgs, environment};
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit, Mode};
-use crate::diagnostic::Diagnostic;
 use crate::inspect::{self, Opening, StatusError};
 use crate::ops::snapshot_source::{Choice, Flaw};
 

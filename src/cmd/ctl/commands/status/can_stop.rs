@@ -7,16 +7,16 @@ use std::time::Instant;
 use serde_json::{Value, json};
 
 use super::{is_text, print_document};
+use crate::base::excerpt::Url;
+use crate::base::text::count;
 use crate::client::members::{display_name, select};
 use crate::cmd::ctl::catch_up;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::{single_line, warn};
 use crate::cmd::{Error, Exit};
-use crate::excerpt::Url;
 use crate::ops::membership::{Observation, observe};
 use crate::ops::survey::METRICS_HINT;
 use crate::pb::etcdserverpb::Member;
-use crate::text::count;
 
 pub(super) fn run(
     wanted: &str,

@@ -5,11 +5,11 @@ use std::io::{self, Write};
 use serde_json::{Value, json};
 
 use super::settings::Settings;
+use crate::base::text::count;
 use crate::client::members::header;
 use crate::cmd::output::{Color, fit, humanize, single_line, table};
 use crate::ops::space::{QUOTA_WARNING_PERCENT, quota_percent};
 use crate::ops::survey::{Activity, METRICS_HINT, MemberView, Overview, Roles};
-use crate::text::count;
 
 pub(super) struct Report<'o> {
     pub(super) overview: &'o Overview,

@@ -6,12 +6,12 @@ use std::io::{self, Write};
 use futures_util::future::join_all;
 use serde_json::{Map, Value, json};
 
+use crate::base::excerpt::{Excerpt, Origin};
 use crate::client::Client;
 use crate::cmd::output::{Color, fit, single_line};
 use crate::deployment::CommandLine;
-use crate::excerpt::{Excerpt, Origin};
+use crate::deployment::server_config::may_show_value;
 use crate::ops::survey::{MemberView, Overview, fetch_arguments};
-use crate::server_config::may_show_value;
 
 const LEGEND: &str =
     "* marks a setting that differs. ETCD_* variables and configuration files are not visible.";

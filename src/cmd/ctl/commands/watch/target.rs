@@ -1,9 +1,9 @@
 //! The keys that one watch follows.
 
-use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
 use crate::cmd::Error;
 use crate::cmd::ctl::session::Session;
 use crate::cmd::selection::warn_empty;
+use crate::keys::analysis::{Fetch, NO_PROGRESS, Selector, Source};
 use crate::ops::analysis::{range_of, readable_scopes, scopes_to_watch};
 use crate::pb::etcdserverpb::RangeRequest;
 

@@ -7,13 +7,13 @@ use std::sync::Arc;
 use tokio::sync::{Notify, mpsc, oneshot};
 
 use super::Target;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::go::flags::quoted;
 use crate::client::{Client, WatchError};
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::reader::Reader;
 use crate::cmd::output::kv::event_name;
 use crate::cmd::output::{warn, write_note};
-use crate::diagnostic::Diagnostic;
-use crate::go::flags::quoted;
 use crate::ops::analysis::MergedWatch;
 use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::{Event, event::EventType};

@@ -12,16 +12,16 @@ use std::time::SystemTime;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::{Value, json};
 
-use crate::analysis::TreeNode;
-use crate::calendar::{Timestamp, utc_minute};
+use crate::base::calendar::{Timestamp, utc_minute};
+use crate::base::excerpt::Url;
+use crate::base::sha256::Sha256;
 use crate::cmd::analysis::escape;
 use crate::cmd::analysis::tables::{self, Cell, Table, shorten};
 use crate::cmd::output::escape_controls;
 use crate::cmd::utl::analysis::top::figures;
-use crate::excerpt::Url;
 use crate::inspect::analysis::{Overview, Top};
 use crate::inspect::verify::Finding;
-use crate::sha256::Sha256;
+use crate::keys::analysis::TreeNode;
 
 /// The first bytes of every report.
 pub(super) const SIGNATURE: &str = "<!doctype html>\n<!-- etcdkit report -->\n";

@@ -1,0 +1,178 @@
+//! The settings that would have no effect, although they name data or protection.
+//!
+//! Ignoring such a setting would serve the wrong store, or admit unwanted clients. etcd starts
+//! anyway, so this module only collects them, and `ekd` decides by its name and its data.
+
+use std::path::{Path, PathBuf};
+
+use super::image::default_data_dir;
+use super::rules::{bind_ip, is_tcp};
+use super::{Flag, Values};
+use crate::base::go;
+
+/// The flags that are useless without a TLS listener. etcd's sample file sets the versions and the
+/// cipher suites beside plaintext URLs, so those are not among them.
+pub(crate) const TLS_FLAGS: [Flag; 8] = [
+    Flag::CertFile,
+    Flag::KeyFile,
+    Flag::TrustedCaFile,
+    Flag::AutoTls,
+    Flag::ClientCertAuth,
+    Flag::ClientCrlFile,
+    Flag::ClientCertAllowedHostname,
+    Flag::ClientCertAllowedCn,
+];
+
+const OTHER_PROTECTION: [Flag; 7] = [
+    Flag::AutoMtls,
+    Flag::AutoAuth,
+    Flag::AuthToken,
+    Flag::CipherSuites,
+    Flag::TlsMinVersion,
+    Flag::Cors,
+    Flag::HostWhitelist,
+];
+
+/// Parts of a name in any spelling, and the flags that they suggest.
+const NAME_PARTS: [(&str, Flag); 11] = [
+    ("datadir", Flag::DataDir),
+    ("datapath", Flag::DataDir),
+    ("waldir", Flag::WalDir),
+    ("certauth", Flag::ClientCertAuth),
+    ("cafile", Flag::TrustedCaFile),
+    ("cacert", Flag::TrustedCaFile),
+    ("certfile", Flag::CertFile),
+    ("keyfile", Flag::KeyFile),
+    ("autotls", Flag::AutoTls),
+    ("automtls", Flag::AutoMtls),
+    ("autoauth", Flag::AutoAuth),
+];
+
+/// A setting without effect. The text says how to correct it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Ignored {
+    pub(crate) text: String,
+    pub(crate) harm: Harm,
+}
+
+/// When ignoring a setting does harm.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Harm {
+    Always,
+    /// The server would create a store.
+    NewStore,
+    /// The server would create a store, or this directory has the one that the user means.
+    OtherDirectory(PathBuf),
+}
+
+/// Returns the harm of serving with `applied`, although the user has also given `flag` this value.
+pub(crate) fn harm(applied: &Values, flag: Flag, value: &str) -> Option<Harm> {
+    let own = applied.text(flag);
+    let other_directory = |path: PathBuf| {
+        (!is_same_path(&path, &applied.data_dir())).then_some(Harm::OtherDirectory(path))
+    };
+    match flag {
+        _ if value.is_empty() || value == own => None,
+        Flag::DataDir => other_directory(value.into()),
+        Flag::Name if !applied.is_set(Flag::DataDir) && !applied.is_temporary() => {
+            other_directory(default_data_dir(value).into())
+        }
+        Flag::InitialClusterState => (value == "existing").then_some(Harm::NewStore),
+        Flag::ListenClientUrls => (exposure(own) > exposure(value)).then_some(Harm::Always),
+        _ if is_same_path(own.as_ref(), value.as_ref()) => None,
+        Flag::WalDir | Flag::Seed => Some(Harm::NewStore),
+        Flag::From => Some(Harm::Always),
+        _ if !TLS_FLAGS.contains(&flag) && !OTHER_PROTECTION.contains(&flag) => None,
+        // A default value, or a switch that is off, protects nothing.
+        _ if value == flag.default_value() || value == "*" => None,
+        _ => match [value, own].map(|text| go::flags::boolean(text.as_bytes())) {
+            [Ok(false), _] | [Ok(true), Ok(true)] => None,
+            _ => Some(Harm::Always),
+        },
+    }
+}
+
+/// Ranks the most open of these listen URLs: TLS, then local plaintext, then any plaintext.
+fn exposure(urls: &str) -> u8 {
+    let rank = |url: &str| match url.split_once(':') {
+        Some(("https" | "unixs", _)) => 0,
+        _ if !is_tcp(url) || bind_ip(url).is_ok_and(|ip| ip.is_loopback()) => 1,
+        _ => 2,
+    };
+    urls.split(',').map(rank).max().unwrap_or_default()
+}
+
+pub(crate) fn is_same_path(one: &Path, other: &Path) -> bool {
+    let resolve = |path: &Path| path.canonicalize().or_else(|_| std::path::absolute(path));
+    matches!((resolve(one), resolve(other)), (Ok(one), Ok(other)) if one == other)
+}
+
+/// Returns the flag for data or protection that an unknown config key contains the name of.
+pub(super) fn flag_in_key(key: &str) -> Option<Flag> {
+    let letters = letters(key);
+    NAME_PARTS.iter().find(|(part, _)| letters.contains(part)).map(|(_, flag)| *flag)
+}
+
+/// Returns the flag for data or protection that an unknown variable misspells.
+///
+/// This allows only one wrong letter, because applications have `ETCD_` variables of their own.
+pub(super) fn flag_in_variable(name: &str) -> Option<Flag> {
+    let name = name.strip_prefix("ETCD_")?;
+    let name = letters(name.strip_prefix("CFG_").unwrap_or(name));
+    let mut flags =
+        [Flag::DataDir, Flag::WalDir].into_iter().chain(TLS_FLAGS).chain(OTHER_PROTECTION);
+    flags.find(|flag| {
+        strsim::damerau_levenshtein(&name, &letters(flag.name()))
+            <= usize::from(flag.name().len() > 4)
+    })
+}
+
+fn letters(name: &str) -> String {
+    name.to_lowercase().replace(['-', '_', ' '], "")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_lost_directory_or_protection_is_a_harm() {
+        let directory = |path: &str| Some(Harm::OtherDirectory(path.into()));
+        for (applied, flag, value, expected) in [
+            ("", Flag::DataDir, "d", directory("d")),
+            ("", Flag::DataDir, "./default.etcd", None),
+            ("--data-dir=d", Flag::DataDir, "./d/", None),
+            ("", Flag::Name, "a", directory("a.etcd")),
+            ("--data-dir=d", Flag::Name, "a", None),
+            ("", Flag::WalDir, "w", Some(Harm::NewStore)),
+            ("", Flag::ClientCertAuth, "1", Some(Harm::Always)),
+            ("--client-cert-auth", Flag::ClientCertAuth, "1", None),
+            ("--client-cert-auth", Flag::ClientCertAuth, "0", None),
+            ("--cert-file=a", Flag::CertFile, "b", Some(Harm::Always)),
+            ("--cert-file=a", Flag::CertFile, "./a", None),
+            ("", Flag::CertFile, "", None),
+            ("", Flag::PeerCertFile, "a", None),
+            ("", Flag::MaxWals, "1", None),
+            ("", Flag::ListenClientUrls, "https://127.0.0.1:1", Some(Harm::Always)),
+            ("", Flag::ListenClientUrls, "http://0.0.0.0:1", None),
+        ] {
+            let found = harm(&Values::from_line(applied), flag, value);
+            assert_eq!(found, expected, "{applied}: {flag}={value}");
+        }
+    }
+
+    #[test]
+    fn variables_of_applications_are_no_misspellings() {
+        for (name, flag) in [
+            ("ETCD_DATADIR", Some(Flag::DataDir)),
+            ("ETCD_CLIENT_CERT_AUHT", Some(Flag::ClientCertAuth)),
+            ("ETCD_CFG_CERT_FILE", Some(Flag::CertFile)),
+            ("ETCD_CA_FILE", None),
+            ("ETCD_CERT", None),
+            ("ETCD_PORT", None),
+            ("ETCD_CORES", None),
+        ] {
+            assert_eq!(flag_in_variable(name), flag, "{name}");
+        }
+    }
+}

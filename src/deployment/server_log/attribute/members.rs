@@ -1,0 +1,313 @@
+//! Decides which member wrote each part of the logs, and finds the names for IDs.
+//!
+//! A part belongs to the member that it names. Otherwise it belongs to the member of a copy, or to
+//! the only member of its log. If none of these exists, its prefix or file stands for the member.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use super::roster::{Author, Roster};
+use super::writers::{Origin, Part, Writer, Writers};
+use crate::deployment::server_log::Time;
+use crate::deployment::server_log::report::Id;
+
+type Times = Option<(Time, Time)>;
+
+/// The rotated files of one log, and the prefix in them.
+type LogKey<'a> = (&'a str, &'a str);
+
+impl Origin {
+    pub(crate) fn log(&self) -> LogKey<'_> {
+        (&self.family, &self.source)
+    }
+
+    /// Returns what the streams of one member have in common.
+    fn owner(&self) -> &str {
+        if self.source.is_empty() { &self.family } else { &self.source }
+    }
+
+    fn label(&self) -> &str {
+        if self.owner().is_empty() { &self.file } else { self.owner() }
+    }
+
+    fn unknown(&self) -> Author {
+        Author::Unknown(match self.source.as_str() {
+            "" => "unknown".to_owned(),
+            source => format!("unknown ({source})"),
+        })
+    }
+}
+
+/// What is known about a part, or about a whole log.
+#[derive(Debug, Clone, Default)]
+struct Summary {
+    times: Times,
+    ids: BTreeSet<u64>,
+    clusters: BTreeSet<u64>,
+}
+
+impl Summary {
+    fn add_times(&mut self, times: Times) {
+        let all = self.times.into_iter().chain(times);
+        self.times = all.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)));
+    }
+
+    /// Returns whether they share most of the shorter period. A corrected clock causes less overlap.
+    fn is_concurrent(&self, other: &Self) -> bool {
+        self.times.zip(other.times).is_some_and(|(a, b)| {
+            let shortest = a.1.since(a.0).min(b.1.since(b.0));
+            a.1.since(b.0).min(b.1.since(a.0)) > (shortest / 2).max(Duration::from_secs(1))
+        })
+    }
+
+    fn runs_beside(&self, other: &Self) -> bool {
+        differ(&self.ids, &other.ids) && self.is_concurrent(other)
+    }
+
+    fn is_other_member(&self, other: &Self) -> bool {
+        self.runs_beside(other) || differ(&self.clusters, &other.clusters)
+    }
+}
+
+struct Resolver<'w> {
+    writers: &'w Writers,
+    parts: &'w [Part],
+    summaries: Vec<Summary>,
+    /// The author of each part, once it is decided.
+    authors: Vec<Option<Author>>,
+    /// The names that were logged with each ID. A cloned member shares its ID with another.
+    own_names: BTreeMap<u64, BTreeSet<&'w str>>,
+}
+
+/// `copies` has the pairs of parts that are from one log.
+pub(crate) fn resolve(writers: &Writers, copies: &[(usize, usize)]) -> Roster {
+    let mut resolver = Resolver::new(writers);
+    resolver.find_proxies();
+    let parts = &writers.parts;
+    let with_records = (0..parts.len()).filter(|it| resolver.summaries[*it].times.is_some());
+    let owners = group(with_records, |it| parts[it].origin.owner());
+    owners.values().for_each(|relatives| resolver.name_by_id(relatives));
+    resolver.name_other_ids();
+    resolver.name_by_copy(copies);
+    owners.values().for_each(|relatives| resolver.name_by_relatives(relatives));
+    resolver.name_by_copy(copies);
+    let originals: BTreeMap<_, _> = copies.iter().copied().collect();
+    for (index, part) in parts.iter().enumerate() {
+        let original = originals.get(&index).and_then(|it| resolver.authors[*it].clone());
+        let label = || Author::Member(part.origin.label().to_owned());
+        let original = original.filter(|it| matches!(it, Author::Member(_)));
+        resolver.authors[index].get_or_insert_with(|| original.unwrap_or_else(label));
+    }
+    for (name, namesakes) in group(0..parts.len(), |it| resolver.name(it).map(str::to_owned)) {
+        if let Some(name) = name {
+            resolver.separate(&name, &namesakes);
+        }
+    }
+    let names = resolver.names();
+    let authors: Vec<_> = writers.writers.iter().map(|it| resolver.author(it, &names)).collect();
+    Roster::new(writers, &authors, names)
+}
+
+impl<'w> Resolver<'w> {
+    fn new(writers: &'w Writers) -> Self {
+        let parts = &writers.parts;
+        let is_mixed = |part: &Part| writers.mixed_streams.contains(&part.origin.stream);
+        let mut summaries = vec![Summary::default(); parts.len()];
+        let mut own_names = BTreeMap::<_, BTreeSet<_>>::new();
+        for Writer { part, claim, times, .. } in &writers.writers {
+            summaries[*part].add_times(*times);
+            summaries[*part].ids.extend(claim.id);
+            summaries[*part].clusters.extend(claim.cluster);
+            let name = if is_mixed(&parts[*part]) { &claim.name } else { &parts[*part].name };
+            if let Some((id, name)) = claim.id.zip(name.as_deref()) {
+                own_names.entry(id).or_default().insert(name);
+            }
+        }
+        let authors = parts.iter().map(|part| match is_mixed(part) {
+            true => Some(part.origin.unknown()),
+            false => part.name.clone().map(Author::Member),
+        });
+        Self { writers, parts, summaries, authors: authors.collect(), own_names }
+    }
+
+    fn name(&self, part: usize) -> Option<&str> {
+        match &self.authors[part] {
+            Some(Author::Member(name)) => Some(name),
+            _ => None,
+        }
+    }
+
+    /// Once its start is rotated away, a proxy's log has only the records of the gRPC library.
+    fn find_proxies(&mut self) {
+        let parts = self.parts;
+        let logs = group(0..parts.len(), |it| parts[it].origin.log());
+        let is_grpc = |it: &Part| it.records > 0 && it.records == it.grpc_records;
+        let has_server = !parts.iter().all(is_grpc);
+        for log in logs.values() {
+            let own = || log.iter().map(|it| &parts[*it]);
+            let is_proxy = own().all(|it| it.name.is_none() && it.id.is_none())
+                && (own().any(|it| it.is_proxy) || has_server && own().all(is_grpc));
+            if is_proxy {
+                log.iter().for_each(|it| self.authors[*it] = Some(Author::Proxy));
+            }
+        }
+    }
+
+    /// Returns the name that the member itself or an `--initial-cluster` gives to `id`.
+    fn logged_name(&self, id: u64) -> Option<&'w str> {
+        match self.own_names.get(&id) {
+            Some(names) => only(names.iter().copied()),
+            None => self.listed_name(id),
+        }
+    }
+
+    fn listed_name(&self, id: u64) -> Option<&'w str> {
+        Some(self.writers.names_by_address.get(self.writers.addresses.get(&id)?)?)
+    }
+
+    fn fallback_name(&self, id: u64) -> String {
+        self.writers.addresses.get(&id).cloned().unwrap_or_else(|| Id(id).to_string())
+    }
+
+    fn has_concurrent(&self, part: usize, others: &[usize]) -> bool {
+        others.iter().any(|it| self.summaries[*it].is_concurrent(&self.summaries[part]))
+    }
+
+    fn name_by_id(&mut self, relatives: &[usize]) {
+        let parts = self.parts;
+        let named =
+            Vec::from_iter(relatives.iter().copied().filter(|it| parts[*it].name.is_some()));
+        let only_name = only(named.iter().filter_map(|it| parts[*it].name.as_deref()));
+        let has_one_id = only(relatives.iter().flat_map(|it| &self.summaries[*it].ids)).is_some();
+        for &index in relatives {
+            let (Some(id), None) = (parts[index].id, &self.authors[index]) else { continue };
+            let name = self.logged_name(id).or_else(|| {
+                // A start that fails early logs a name, but no ID.
+                let name = only_name.filter(|_| !self.has_concurrent(index, &named));
+                let source = Some(&*parts[index].origin.source).filter(|it| !it.is_empty());
+                let name = name.or(source).filter(|_| has_one_id)?;
+                self.own_names.entry(id).or_default().insert(name);
+                Some(name)
+            });
+            self.authors[index] = name.map(|name| Author::Member(name.to_owned()));
+        }
+    }
+
+    /// Names the IDs for which [`Self::name_by_id`] found no name in their own log.
+    fn name_other_ids(&mut self) {
+        for (index, part) in self.parts.iter().enumerate() {
+            if let (Some(id), None) = (part.id, &self.authors[index]) {
+                self.authors[index] = Some(Author::Member(self.id_name(id)));
+            }
+        }
+    }
+
+    fn name_by_copy(&mut self, copies: &[(usize, usize)]) {
+        for (to, from) in copies.iter().map(|it| (it.1, it.0)).chain(copies.iter().copied()) {
+            if self.authors[to].is_none() && self.name(from).is_some() {
+                self.authors[to] = self.authors[from].clone();
+            }
+        }
+    }
+
+    fn id_name(&self, id: u64) -> String {
+        self.logged_name(id).map_or_else(|| self.fallback_name(id), str::to_owned)
+    }
+
+    fn name_by_relatives(&mut self, relatives: &[usize]) {
+        let (decided, open): (Vec<usize>, Vec<usize>) =
+            relatives.iter().partition(|it| self.authors[**it].is_some());
+        let author = only(decided.iter().filter_map(|it| self.authors[*it].clone()));
+        for index in open.into_iter().filter(|_| !decided.is_empty()) {
+            let origin = &self.parts[index].origin;
+            let is_proven = !origin.source.is_empty() || !self.has_concurrent(index, &decided);
+            let author = author.clone().filter(|_| is_proven);
+            self.authors[index] = Some(author.unwrap_or_else(|| origin.unknown()));
+        }
+    }
+
+    /// Gives longer names to different members of one name, such as `default` or `etcd-0`.
+    fn separate(&mut self, name: &str, namesakes: &[usize]) {
+        let parts = self.parts;
+        let renamed = |label: &str| Author::Member(format!("{name} ({label})"));
+        let logs = group(namesakes.iter().copied(), |it| parts[it].origin.log());
+        let is_joined = |log: &Vec<usize>| {
+            let mut own = Vec::from_iter(log.iter().map(|it| &self.summaries[*it]));
+            own.retain(|it| !it.ids.is_empty());
+            own.sort_by_key(|it| it.times);
+            own.windows(2).any(|it| it[0].runs_beside(it[1]))
+        };
+        if logs.values().any(is_joined) {
+            for &index in namesakes {
+                let author = parts[index].id.map(|id| renamed(&Id(id).to_string()));
+                self.authors[index] = Some(author.unwrap_or_else(|| parts[index].origin.unknown()));
+            }
+            return;
+        }
+        let totals = Vec::from_iter(logs.values().map(|it| (&parts[it[0]].origin, self.total(it))));
+        if !totals.iter().any(|a| totals.iter().any(|b| a.1.is_other_member(&b.1))) {
+            return;
+        }
+        for (log, own) in logs.values().zip(&totals) {
+            let is_same =
+                |it: &Summary| !it.ids.is_disjoint(&own.1.ids) && !it.is_other_member(&own.1);
+            let origin = totals.iter().find(|it| is_same(&it.1)).unwrap_or(own).0;
+            let is_unique = totals.iter().filter(|it| it.0.label() == origin.label()).count() == 1;
+            let author = renamed(if is_unique { origin.label() } else { &origin.family });
+            log.iter().for_each(|it| self.authors[*it] = Some(author.clone()));
+        }
+    }
+
+    fn total(&self, parts: &[usize]) -> Summary {
+        let mut total = Summary::default();
+        for summary in parts.iter().map(|it| &self.summaries[*it]) {
+            total.add_times(summary.times);
+            total.ids.extend(&summary.ids);
+            total.clusters.extend(&summary.clusters);
+        }
+        total
+    }
+
+    /// Returns the best name for each ID.
+    fn names(&self) -> BTreeMap<u64, String> {
+        let ids = self.summaries.iter().flat_map(|it| &it.ids).chain(self.writers.addresses.keys());
+        let mut names = BTreeMap::from_iter(ids.map(|id| (*id, self.id_name(*id))));
+        let mut parts = Vec::from_iter(self.summaries.iter().enumerate());
+        parts.sort_by_key(|it| it.1.times.map(|times| times.1));
+        for (index, summary) in parts {
+            names.extend(summary.ids.iter().filter_map(|id| Some((*id, self.name(index)?.into()))));
+        }
+        // A clone logs the ID of another member, to which the peers still refer.
+        for (id, own) in self.own_names.iter().filter(|it| it.1.len() > 1) {
+            let listed = self.listed_name(*id).filter(|name| own.contains(name));
+            names.extend(listed.map(|name| (*id, name.to_owned())));
+        }
+        names
+    }
+
+    fn author(&self, writer: &Writer, names: &BTreeMap<u64, String>) -> Author {
+        let Writer { part, claim, .. } = writer;
+        let is_mixed = self.writers.mixed_streams.contains(&self.parts[*part].origin.stream);
+        let claimed = claim.name.as_ref().or_else(|| names.get(&claim.id?)).filter(|_| is_mixed);
+        let author = claimed.cloned().map(Author::Member).or_else(|| self.authors[*part].clone());
+        author.unwrap_or_else(|| self.parts[*part].origin.unknown())
+    }
+}
+
+fn differ(a: &BTreeSet<u64>, b: &BTreeSet<u64>) -> bool {
+    !a.is_empty() && !b.is_empty() && a.is_disjoint(b)
+}
+
+pub(crate) fn group<K: Ord>(
+    items: impl Iterator<Item = usize>,
+    key: impl Fn(usize) -> K,
+) -> BTreeMap<K, Vec<usize>> {
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    items.for_each(|item| groups.entry(key(item)).or_default().push(item));
+    groups
+}
+
+/// Returns the item if all items are equal.
+pub(crate) fn only<T: PartialEq>(mut items: impl Iterator<Item = T>) -> Option<T> {
+    items.next().filter(|first| items.all(|item| item == *first))
+}

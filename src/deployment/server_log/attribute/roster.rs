@@ -1,0 +1,135 @@
+//! The members, after all files are read.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::members::group;
+use super::writers::Writers;
+use crate::deployment::server_log::Time;
+use crate::deployment::server_log::collect::fact::host_of;
+use crate::deployment::server_log::report::{Id, Member};
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Author {
+    Member(String),
+    /// Nothing proves the member. The text stands in for its name.
+    Unknown(String),
+    Proxy,
+}
+
+/// Whose records a writer has.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Attribution {
+    /// The position in [`Roster::members`].
+    pub(crate) member: usize,
+    pub(crate) run: usize,
+    /// The same number for the rotated files of one log.
+    pub(crate) log: usize,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Roster {
+    /// The members by name, and then the stand-ins for unknown ones.
+    pub(crate) members: Vec<Member>,
+    /// The number of members before the stand-ins.
+    pub(crate) known: usize,
+    /// The records of a copy or of a proxy do not count, and have `None`.
+    pub(crate) by_writer: Vec<Option<Attribution>>,
+    pub(crate) interleaved: bool,
+    pub(crate) has_copies: bool,
+    pub(crate) has_several_clusters: bool,
+    /// The number of records of proxies, if there is a proxy.
+    pub(crate) proxy_records: Option<u64>,
+    names: BTreeMap<u64, String>,
+    addresses: BTreeMap<u64, String>,
+}
+
+impl Roster {
+    /// `authors` has the author of each writer.
+    pub(crate) fn new(all: &Writers, authors: &[Author], names: BTreeMap<u64, String>) -> Self {
+        let Writers { writers, parts, .. } = all;
+        let clusters = BTreeSet::from_iter(writers.iter().filter_map(|it| it.claim.cluster));
+        let mut roster = Self {
+            by_writer: vec![None; writers.len()],
+            interleaved: !all.mixed_streams.is_empty(),
+            has_several_clusters: clusters.len() > 1,
+            names,
+            addresses: all.addresses.clone(),
+            ..Self::default()
+        };
+        let is_unknown = |writer: usize| matches!(authors[writer], Author::Unknown(_));
+        let mut logs = BTreeMap::new();
+        for (author, mut own) in group(0..writers.len(), |it| &authors[it]) {
+            let (Author::Member(name) | Author::Unknown(name)) = author else {
+                let own = BTreeSet::from_iter(own.iter().map(|it| writers[*it].part));
+                roster.proxy_records = Some(own.iter().map(|it| parts[*it].records).sum());
+                continue;
+            };
+            if own.iter().all(|it| writers[*it].times.is_none()) {
+                continue;
+            }
+            for &index in &own {
+                let is_copy = writers[index].copy_of.is_some_and(|original| {
+                    authors[original] == *author || is_unknown(original) || is_unknown(index)
+                });
+                let part = &parts[writers[index].part];
+                let log = *logs.entry(part.origin.log()).or_insert(index);
+                let attribution = Attribution { member: roster.members.len(), run: part.run, log };
+                roster.by_writer[index] = (!is_copy).then_some(attribution);
+                roster.has_copies |= is_copy;
+            }
+            own.retain(|it| writers[*it].times.is_some());
+            own.sort_by_key(|it| writers[*it].times.map(|times| times.1));
+            roster.members.push(member(name, all, &own));
+            roster.known += usize::from(matches!(author, Author::Member(_)));
+        }
+        roster
+    }
+
+    /// Returns the name of the member for which the records of `writer` count.
+    pub(crate) fn author(&self, writer: usize) -> Option<&str> {
+        Some(&self.members[self.by_writer[writer]?.member].name)
+    }
+
+    pub(crate) fn name(&self, id: u64) -> String {
+        self.names.get(&id).cloned().unwrap_or_else(|| Id(id).to_string())
+    }
+
+    /// Returns whether all `hosts` belong to members, and one of them to the member `id`.
+    pub(crate) fn are_peer_hosts(&self, hosts: &[String], id: u64) -> bool {
+        let is_peer = |host: &String| self.addresses.values().any(|it| host_of(it) == host);
+        hosts.iter().all(is_peer)
+            && self
+                .addresses
+                .get(&id)
+                .is_some_and(|it| hosts.iter().any(|host| host == host_of(it)))
+    }
+
+    pub(crate) fn is_same(&self, a: u64, b: u64) -> bool {
+        a == b || self.names.get(&a).is_some_and(|name| Some(name) == self.names.get(&b))
+    }
+
+    /// Returns the member with this ID, if its log was read.
+    pub(crate) fn find(&self, id: u64) -> Option<usize> {
+        let name = self.names.get(&id)?;
+        self.members[..self.known].binary_search_by(|member| member.name.cmp(name)).ok()
+    }
+}
+
+/// `own` has the member's writers, sorted by the time of their last record.
+fn member(name: &str, all: &Writers, own: &[usize]) -> Member {
+    let writers = || own.iter().rev().map(|it| &all.writers[*it]);
+    let times = || writers().filter_map(|it| it.times).filter(|it| it.1 != Time::UNKNOWN);
+    let files: BTreeSet<_> = writers().map(|it| &*all.parts[it.part].origin.file).collect();
+    Member {
+        name: name.to_owned(),
+        id: writers().find_map(|it| it.claim.id).map(Id),
+        cluster_id: writers().find_map(|it| it.claim.cluster).map(Id),
+        version: None,
+        first: times().map(|times| times.0).min().unwrap_or(Time::UNKNOWN),
+        last: times().map(|times| times.1).max().unwrap_or(Time::UNKNOWN),
+        files: files.into_iter().map(str::to_owned).collect(),
+        last_start: None,
+        defragmenting_since: None,
+        activity: Vec::new(),
+    }
+}

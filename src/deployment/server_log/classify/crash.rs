@@ -1,0 +1,118 @@
+//! The failures that Go prints outside the log: panics and unknown flags.
+//!
+//! Every Go program prints the same first line, so the lines after it decide whose failure it is.
+
+use crate::base::causes::{CauseId, Group};
+use crate::base::excerpt::{Excerpt, Origin};
+use crate::deployment::server_log::report::Span;
+
+/// The number of lines with text in the usage message after a flag error.
+const USAGE_LINES: u64 = 17;
+
+fn is_panic(text: &str) -> bool {
+    text.starts_with("panic: ") || text.starts_with("fatal error: ") || is_signal(text)
+}
+
+fn is_signal(text: &str) -> bool {
+    text.strip_prefix("SIG").is_some_and(|rest| {
+        ["ABRT: ", "BUS: ", "ILL: ", "QUIT: ", "SEGV: ", "SYS: ", "TRAP: "]
+            .iter()
+            .any(|name| rest.starts_with(name))
+    })
+}
+
+fn is_flag_error(text: &str) -> bool {
+    text.starts_with("flag provided but not defined: ")
+        || text.starts_with("flag needs an argument: ")
+        || text.starts_with("invalid value ") && text.contains(" for flag -")
+        || text.starts_with("invalid boolean value ") && text.contains(" for -")
+}
+
+/// Returns whether `text` looks like a line of a stack trace.
+pub(crate) fn is_stack_line(text: &str) -> bool {
+    let first = text.split(' ').next().unwrap_or_default();
+    ["goroutine ", "created by ", "[signal ", "panic("].iter().any(|it| text.starts_with(it))
+        || first.contains(".go:")
+        || first.contains(".s:")
+        || first.contains('.') && (first == text || first.contains('(') && text.ends_with(')'))
+}
+
+#[derive(Debug)]
+pub(crate) struct Crash {
+    pub(crate) text: Excerpt,
+    pub(crate) span: Span,
+    pub(crate) lines: u64,
+    goroutines: u64,
+    /// A later line names some program's code.
+    has_trace: bool,
+    names_etcd: bool,
+    /// The goroutine that failed was inside bbolt.
+    in_bbolt: bool,
+}
+
+impl Crash {
+    pub(crate) fn starts_at(text: &str) -> bool {
+        is_panic(text) || is_flag_error(text)
+    }
+
+    pub(crate) fn new(text: &str, span: Span) -> Self {
+        let text = Excerpt::new(text, Origin::Known);
+        Self {
+            text,
+            span,
+            lines: 1,
+            goroutines: 0,
+            has_trace: false,
+            names_etcd: false,
+            in_bbolt: false,
+        }
+    }
+
+    pub(crate) fn is_panic(&self) -> bool {
+        is_panic(&self.text)
+    }
+
+    /// Takes a later line, if it belongs to this failure.
+    pub(crate) fn take(&mut self, text: &str) -> bool {
+        if Self::starts_at(text) {
+            // A deferred function can panic again before the trace is printed.
+            if !self.is_panic() || !is_panic(text) || self.has_trace {
+                return false;
+            }
+        } else if !self.is_panic() && self.lines <= USAGE_LINES {
+            self.has_trace |= text.starts_with("Usage");
+            self.names_etcd |= text.contains("etcd [flags]");
+        } else if is_stack_line(text) {
+            let has = |names: [&str; 2]| names.iter().any(|name| text.contains(name));
+            self.goroutines += u64::from(text.starts_with("goroutine "));
+            self.has_trace |= text.contains(".go:") && !text.contains("runtime/");
+            self.names_etcd |= has(["/etcdserver", "/etcdmain"])
+                || has(["go.etcd.io/", "/etcd/"])
+                    && (has(["/server/", "/raft"]) || has(["/mvcc.", "/mvcc/backend"]));
+            self.in_bbolt |= self.goroutines <= 1 && has(["/bbolt", "boltdb/bolt"]);
+        } else {
+            return false;
+        }
+        self.lines += 1;
+        true
+    }
+
+    pub(crate) fn kind(&self) -> CauseId {
+        match CauseId::of_exit(&self.text) {
+            _ if !self.is_panic() => CauseId::InvalidSettings,
+            // etcd used a transaction after its end, which says nothing about the file.
+            kind if self.text.contains("tx closed") => kind,
+            CauseId::UnknownFatal if self.in_bbolt && !is_signal(&self.text) => {
+                CauseId::DamagedDatabase
+            }
+            kind => kind,
+        }
+    }
+
+    /// `follows_etcd` means that the previous line with this prefix was etcd's.
+    pub(crate) fn is_etcds(&self, follows_etcd: bool, has_prefix: bool) -> bool {
+        self.names_etcd
+            || follows_etcd && !self.has_trace
+            || (follows_etcd || !has_prefix) && self.kind().is_in(Group::Data)
+    }
+}

@@ -1,0 +1,267 @@
+//! Reads the lines of other programs: those that start etcd, and its clients.
+//!
+//! There is no table of their messages. A starter that fails ends with its error, so only the last
+//! error of each host or Pod is kept.
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use regex::Regex;
+
+use crate::base::excerpt::{Excerpt, Origin, clip};
+use crate::deployment::server_log::attribute::writers::file_family;
+use crate::deployment::server_log::parse::fields::Value;
+use crate::deployment::server_log::parse::wrapper::{Prefix, logrus_message};
+use crate::deployment::server_log::report::{Span, StarterError};
+use crate::deployment::server_log::{Options, Time};
+
+/// A program that writes more lines after an error has survived it.
+const MAX_LATER_LINES: u64 = 100;
+/// systemd reports a failure within this many lines of the program's own error.
+const MAX_LINES_TO_STATUS: u64 = 3;
+/// The most hosts and Pods in a file, and the most errors in all files.
+const MAX_SOURCES: usize = 4096;
+/// The programs that embed or supervise etcd. They log many errors, so only fatal ones count.
+const DISTRIBUTIONS: [&str; 3] = ["k3s", "rke2", "k0s"];
+
+fn regex(pattern: &str) -> Regex {
+    Regex::new(pattern).expect("the pattern is valid")
+}
+
+static ERROR: LazyLock<Regex> = LazyLock::new(|| {
+    regex(concat!(
+        r"(?i-u)\b(err|error|fatal|failed|cannot|can't|could not|unable|denied|refused|invalid",
+        r"|not found|no such|not permitted|unbound variable|timed out|deadline exceeded)\b"
+    ))
+});
+/// A shell trace, JSON, or a line whose level says that the program continues.
+static SURVIVED: LazyLock<Regex> = LazyLock::new(|| {
+    regex(r#"^[+$#{"]|(^| )\++ |^[IWE][0-9]{4} |(?-u:\b(level=|(INFO|DEBUG|WARN|WARNING)\b))"#)
+});
+static CLIENT: LazyLock<Regex> = LazyLock::new(|| {
+    regex(concat!(
+        "etcdserver: |etcd[- ]client|etcd-endpoints:|clientv3|:2379|Etcd[A-Z]|check-etcd",
+        "|(to|with|from) etcd|etcd cluster"
+    ))
+});
+
+/// Returns the message of a fatal line in the format of logrus or klog.
+pub(crate) fn fatal_message(text: &str) -> Option<String> {
+    let message = match text.as_bytes() {
+        [b'F', b'0' | b'1', _, _, _, b' ', ..] => text.split_once("] ")?.1.into(),
+        [b'F', b'A', b'T', b'A', b'[', ..] => text.split_once("] ")?.1.into(),
+        [b't', ..] if text.contains(" level=fatal ") => Value(logrus_message(text)?.0).text(),
+        _ => return None,
+    };
+    // k3s ends a requested stop with this error.
+    (!message.ends_with("context canceled")).then(|| message.into_owned())
+}
+
+/// Splits a line of systemd about a unit that runs etcd into that unit's program and the message.
+pub(crate) fn unit_message<'a>(
+    prefix: Prefix<'_>,
+    text: &'a str,
+) -> Option<(&'static str, &'a str)> {
+    if prefix.program != "systemd" && !prefix.program.starts_with('(') {
+        return None;
+    }
+    let (unit, message) = text.split_once(".service: ")?;
+    let program = match unit.split('@').next()? {
+        "etcd" | "etcd3" | "etcd-member" | "snap.etcd.etcd" => "etcd",
+        "k3s" => "k3s",
+        "rke2-server" => "rke2",
+        "k0scontroller" => "k0s",
+        _ => return None,
+    };
+    Some((program, message))
+}
+
+/// An error that is not redacted yet. Most are replaced by a later one.
+type RawError = StarterError<String>;
+
+/// The lines of one host or Pod in the current file.
+#[derive(Debug, Default)]
+struct Source {
+    error: Option<RawError>,
+    later_lines: u64,
+    /// The latest error of any program in a journal. A failure of the unit confirms it.
+    suspect: Option<RawError>,
+    /// systemd has begun another attempt since the error.
+    is_retried: bool,
+    /// The lines are from a program that is known to start etcd.
+    runs_etcd: bool,
+    client_errors: Option<Span>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Starters {
+    sources: BTreeMap<String, Source>,
+    /// The current file has had an error.
+    has_error: bool,
+    errors: Vec<RawError>,
+    /// The last errors of inputs that show no relation to etcd.
+    unrelated: Vec<RawError>,
+    /// When etcd was last ready, by the family of the file and the prefix.
+    ready: BTreeMap<(String, String), Time>,
+    pub(crate) client_errors: Option<Span>,
+}
+
+impl Starters {
+    /// Notes one of etcd's records.
+    pub(crate) fn record(&mut self, source: &str) {
+        if self.has_error
+            && let Some(source) = self.sources.get_mut(source)
+        {
+            source.later_lines += 1;
+        }
+    }
+
+    /// Notes that a start succeeded, so that the errors before it are over.
+    pub(crate) fn ready(&mut self, (family, source): (&str, &str), time: Time) {
+        if let Some(source) = self.sources.get_mut(source) {
+            source.error.take_if(|it| it.span.last == Time::UNKNOWN || it.span.last <= time);
+        }
+        if time != Time::UNKNOWN {
+            let latest = self.ready.entry((family.into(), source.into())).or_insert(time);
+            *latest = time.max(*latest);
+        }
+    }
+
+    /// Reads a line that has no header of etcd.
+    pub(crate) fn line(&mut self, prefix: Prefix<'_>, text: &str, span: &dyn Fn() -> Span) {
+        if !self.sources.contains_key(prefix.source) && self.sources.len() < MAX_SOURCES {
+            self.sources.insert(prefix.source.to_owned(), Source::default());
+        }
+        let Some(source) = self.sources.get_mut(prefix.source) else { return };
+        let name = |name: &str| (!name.is_empty()).then(|| clip(name).to_owned());
+        let error = |text: &str| RawError {
+            source: name(prefix.source),
+            program: name(prefix.program),
+            text: clip(text).to_owned(),
+            is_status: false,
+            span: span(),
+        };
+        if let Some((_, message)) = unit_message(prefix, text) {
+            self.has_error = true;
+            return source.unit(message, error(text));
+        }
+        let is_distribution = DISTRIBUTIONS.contains(&prefix.program);
+        let is_starter = is_distribution || prefix.program.is_empty();
+        // Bitnami's scripts put the product's name before the time.
+        let is_script = matches!(text.as_bytes(), [b'e', b't', b'c', b'd', b' ', _, _, b':', ..]);
+        source.runs_etcd |= is_distribution || is_script;
+        source.later_lines += u64::from(is_starter);
+        let (fatal, is_error) = (fatal_message(text), ERROR.is_match(text));
+        if is_error && prefix.program != "etcd" && CLIENT.is_match(text) {
+            add(&mut source.client_errors, span());
+        }
+        // Such a script can also wait forever, with a warning that says for what.
+        // A later step shows that it did not wait.
+        if is_script && text.contains(" INFO ") {
+            source.error.take_if(|it| it.text.contains(" WARN "));
+        }
+        let is_final = is_error && !SURVIVED.is_match(text)
+            || is_script
+                && text.contains(" WARN ")
+                && source.error.as_ref().is_none_or(|it| it.text.contains(" WARN "));
+        match fatal.as_deref().or(is_final.then_some(text)) {
+            Some(text) if is_starter && (fatal.is_some() || !is_distribution) => {
+                self.has_error = true;
+                source.fail(error(text))
+            }
+            Some(text) if prefix.program != "systemd" => source.suspect = Some(error(text)),
+            _ => {}
+        }
+    }
+
+    /// Reads the error of a structured record of another program.
+    pub(crate) fn foreign_record(&mut self, source: &str, fields: &str, span: &dyn Fn() -> Span) {
+        if CLIENT.is_match(fields) && self.sources.len() < MAX_SOURCES {
+            add(&mut self.sources.entry(source.to_owned()).or_default().client_errors, span());
+        }
+    }
+
+    /// Ends a file. `has_etcd` says whether it has records of etcd behind a prefix.
+    pub(crate) fn close(&mut self, file: &str, has_etcd: impl Fn(&str) -> bool) {
+        self.has_error = false;
+        for (name, source) in std::mem::take(&mut self.sources) {
+            let runs_etcd = source.runs_etcd || has_etcd(&name) || is_named_after_etcd(file, &name);
+            if let Some(span) = source.client_errors.filter(|_| !runs_etcd) {
+                add(&mut self.client_errors, span);
+            }
+            let list = if runs_etcd { &mut self.errors } else { &mut self.unrelated };
+            if source.later_lines <= MAX_LATER_LINES && list.len() < MAX_SOURCES {
+                list.extend(source.error);
+            }
+        }
+    }
+
+    /// Returns the last error of each log. `is_named` says whether the user asked for a file.
+    pub(crate) fn finish(
+        self,
+        options: Options,
+        is_named: impl Fn(&str) -> bool,
+    ) -> Vec<StarterError> {
+        let mut errors = self.errors;
+        // A file with several prefixes holds the logs of unrelated programs.
+        let files = self.unrelated.chunk_by(|a, b| a.span.file == b.span.file);
+        let named = files.filter(|it| it.len() == 1 && is_named(&it[0].span.file)).flatten();
+        errors.extend(named.filter(|it| it.source.is_none() || self.ready.is_empty()).cloned());
+        errors.sort_by_key(|it| it.span.last);
+        let mut latest = BTreeMap::new();
+        for error in errors.into_iter().filter(|it| !options.is_late(it.span.last)) {
+            let log = (file_family(&error.span.file), error.source.clone().unwrap_or_default());
+            if self.ready.get(&log).is_none_or(|ready| *ready <= error.span.last) {
+                latest.insert(log, error);
+            }
+        }
+        let redacted = |RawError { source, program, text, is_status, span }| {
+            let text = Excerpt::new(&text, Origin::Unknown);
+            StarterError { source, program, text, is_status, span }
+        };
+        latest.into_values().map(redacted).collect()
+    }
+}
+
+impl Source {
+    fn fail(&mut self, error: RawError) {
+        // An export can have the newest line first.
+        let is_newer = |it: &RawError| !it.span.last.since(error.span.last).is_zero();
+        if !self.error.as_ref().is_some_and(is_newer) {
+            (self.error, self.later_lines, self.is_retried) = (Some(error), 0, false);
+        }
+    }
+
+    /// Reads a line of systemd. Its first error in an attempt is the cause of the others.
+    fn unit(&mut self, message: &str, error: RawError) {
+        self.runs_etcd = true;
+        let is_exit = message.contains("rocess exited, ")
+            && !["status=0/", "status=15/"].iter().any(|it| message.contains(it));
+        let is_result = message.starts_with("Failed with result");
+        let is_first =
+            self.error.is_none() || self.is_retried || self.later_lines > MAX_LATER_LINES;
+        if is_result && self.error.is_some() {
+            self.is_retried = true;
+        } else if is_first && (is_exit || ERROR.is_match(message)) {
+            let is_near = |it: &RawError| it.span.line + MAX_LINES_TO_STATUS >= error.span.line;
+            let suspect =
+                self.suspect.take().filter(is_near).filter(|_| message.contains("=exited"));
+            self.fail(suspect.unwrap_or(RawError { is_status: is_exit || is_result, ..error }));
+        }
+    }
+}
+
+/// Returns whether the prefix, or else the path of a log file, names etcd's Pod or container.
+fn is_named_after_etcd(file: &str, source: &str) -> bool {
+    static NAME: LazyLock<Regex> =
+        LazyLock::new(|| regex(r"(^|[/_-])etcd(-?[0-9]+)?(/logs/(current|previous))?$"));
+    NAME.is_match(&if source.is_empty() { file_family(file) } else { source.to_owned() })
+        && (!source.is_empty() || file.contains(".log"))
+}
+
+fn add(total: &mut Option<Span>, span: Span) {
+    match total {
+        Some(total) => total.merge(&span),
+        None => *total = Some(span),
+    }
+}

@@ -1,0 +1,424 @@
+//! Turns each of etcd's records into facts.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::copies::Copies;
+use super::fact::{
+    Exit, ExitSource, Fact, Proof, Sighting, StartStep, Subject, Symptom, add_address, host_of,
+};
+use super::marks::{Marks, Place};
+use super::requests::Requests;
+use super::slow::Slow;
+use super::warnings::Warnings;
+use crate::base::causes::CauseId;
+use crate::base::excerpt::{Excerpt, Origin, truncate};
+use crate::deployment::server_log::attribute::identity;
+use crate::deployment::server_log::attribute::writers::{Cursor, Writers};
+use crate::deployment::server_log::classify::messages::{Meaning, NO_CERTIFICATE, harmless_name};
+use crate::deployment::server_log::classify::pattern::Match;
+use crate::deployment::server_log::classify::starter::Starters;
+use crate::deployment::server_log::history::settings::Logged;
+use crate::deployment::server_log::parse::fields::Value;
+use crate::deployment::server_log::parse::record::{Format, Level, Record, with_cause};
+use crate::deployment::server_log::report::{EventKind, Lines};
+use crate::deployment::server_log::{Options, Time};
+
+/// The state of one program's lines in one file.
+#[derive(Debug)]
+pub(crate) struct Stream {
+    file: Arc<str>,
+    pub(crate) cursor: Cursor,
+    /// Its latest start was inside k3s or RKE2.
+    pub(crate) is_embedded: bool,
+    /// Its latest start had no header.
+    pub(crate) is_bare: bool,
+    /// It has logged a start, and the member's name is still to come.
+    awaits_name: bool,
+}
+
+impl Stream {
+    fn place(&self, time: Time, line: u64) -> Place<'_> {
+        Place { writer: self.cursor.writer, part: self.cursor.part, time, file: &self.file, line }
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct Collector {
+    pub(crate) options: Options,
+    pub(crate) writers: Writers,
+    pub(crate) marks: Marks,
+    pub(crate) slow: Slow,
+    /// If present, this takes all `request stats` records.
+    pub(crate) requests: Option<Requests>,
+    pub(crate) copies: Copies,
+    pub(crate) warnings: Warnings,
+    pub(crate) starters: Starters,
+    /// The counts by writer and name.
+    pub(crate) harmless: BTreeMap<(usize, &'static str), u64>,
+    pub(crate) lines: Lines,
+    pub(crate) lacks_zone: bool,
+    pub(crate) lacks_year: bool,
+}
+
+impl Collector {
+    pub(crate) fn new(options: Options) -> Self {
+        Self {
+            options,
+            writers: Writers::default(),
+            marks: Marks::new(options.until),
+            slow: Slow::default(),
+            requests: None,
+            copies: Copies::default(),
+            warnings: Warnings::default(),
+            starters: Starters::default(),
+            harmless: BTreeMap::new(),
+            lines: Lines::default(),
+            lacks_zone: false,
+            lacks_year: false,
+        }
+    }
+
+    pub(crate) fn open_stream(&mut self, file: &Arc<str>, source: &str) -> Stream {
+        let cursor = self.writers.open(file, source);
+        Stream {
+            file: file.clone(),
+            cursor,
+            is_embedded: false,
+            is_bare: false,
+            awaits_name: false,
+        }
+    }
+
+    /// Takes an exit or a stop that is not one of etcd's records.
+    pub(crate) fn end(&mut self, stream: &mut Stream, fact: Fact, time: Time, line: u64) {
+        (stream.cursor.has_exited, stream.cursor.starting_since) = (true, None);
+        self.writers.saw(stream.cursor.writer, time);
+        self.marks.push(stream.place(time, line), fact);
+    }
+
+    pub(crate) fn record(
+        &mut self,
+        stream: &mut Stream,
+        record: &Record<'_>,
+        known: Option<&Match<'_>>,
+        time: Time,
+        line: u64,
+    ) {
+        let fields = record.fields.0.trim_ascii_end();
+        let is_cut = !fields.is_empty() && !fields.ends_with('}');
+        self.lines.etcd += 1;
+        self.lines.cut += u64::from(is_cut);
+        self.lacks_zone |= matches!(record.format, Format::Capnslog | Format::Raft);
+        let known = known.filter(|it| it.meaning != Meaning::Name || stream.awaits_name);
+        let meaning = known.map(|known| known.meaning);
+        let writer = self.identify(stream, record, known, time);
+        let exit = match meaning {
+            Some(Meaning::Exit(source)) => Some(source),
+            _ if record.level == Level::Fatal => Some(ExitSource::Record),
+            Some(Meaning::Nothing) => return,
+            None if record.level == Level::Info => return,
+            _ => None,
+        };
+        if exit.is_some() {
+            (stream.cursor.has_exited, stream.cursor.starting_since) = (true, None);
+        }
+        let place = Place { writer, ..stream.place(time, line) };
+        let counted =
+            Place { writer: self.copies.check(&mut self.writers, writer, record, time), ..place };
+        if let Some(source) = exit {
+            return self.marks.push(counted, Fact::Exit(exit_of(record, source)));
+        }
+        let is_selected = self.options.contains(time);
+        let mut has_rule = false;
+        if let Some(known) = known {
+            let harmless = harmless_name(known, stream.cursor.is_restarting == Some(true));
+            // Facts outside `--since` and `--until` still explain those inside.
+            self.add_facts(place, record, known, harmless.is_some());
+            if let Some(name) = harmless.filter(|_| is_selected) {
+                return self.count_harmless(counted, record, name);
+            }
+            if is_selected || known.meaning.is_alarm() && !self.options.is_late(time) {
+                has_rule = self.count(counted, record, known, is_cut);
+            }
+        }
+        match (meaning, stream.cursor.is_restarting) {
+            _ if has_rule || !is_selected => {}
+            (Some(Meaning::HarmlessInRestart(_)), None) => {
+                self.warnings.add_provisional(counted, record);
+            }
+            _ => self.unknown(counted, record),
+        }
+    }
+
+    fn count_harmless(&mut self, place: Place<'_>, record: &Record<'_>, name: &'static str) {
+        *self.harmless.entry((place.writer, name)).or_default() += 1;
+        // An excerpt that was read earlier may lack the stop that explains this record.
+        if let Some(writer) = self.writers.writers[place.writer].copy_of
+            && let Some(count) = self.warnings.withdraw(Place { writer, ..place }, record)
+        {
+            *self.harmless.entry((writer, name)).or_default() += count;
+        }
+    }
+
+    /// Returns the writer of the record.
+    fn identify(
+        &mut self,
+        stream: &mut Stream,
+        record: &Record<'_>,
+        known: Option<&Match<'_>>,
+        time: Time,
+    ) -> usize {
+        let cursor = &mut stream.cursor;
+        if record.time.is_some() {
+            self.writers.advance(cursor, record.format, time);
+        }
+        let claim = identity::read(record, known, &mut self.writers);
+        match known.map(|known| known.meaning) {
+            Some(
+                meaning @ (Meaning::Start(StartStep::Process | StartStep::Server) | Meaning::Name),
+            ) => {
+                let previous = cursor.writer;
+                self.writers.start(cursor, &claim, time);
+                if meaning == Meaning::Start(StartStep::Process) {
+                    stream.is_bare = record.format == Format::Bare;
+                } else if stream.awaits_name {
+                    self.marks.reassign_start(previous, cursor.writer);
+                }
+                stream.awaits_name = claim.name.is_none();
+                cursor.is_restarting = Some(true);
+                stream.is_embedded = record.fields.0.contains("/server/db/etcd");
+            }
+            Some(Meaning::Ready) => {
+                (cursor.starting_since, cursor.is_restarting) = (None, Some(false));
+                self.starters.ready(self.writers.parts[cursor.part].origin.log(), time);
+            }
+            Some(Meaning::Signal | Meaning::Closing) => {
+                (cursor.starting_since, cursor.is_restarting) = (None, Some(true));
+            }
+            _ => {}
+        }
+        let part = &mut self.writers.parts[cursor.part];
+        part.records += 1;
+        part.grpc_records += u64::from(record.caller.starts_with("zapgrpc/"));
+        let writer = self.writers.claim(cursor, claim);
+        self.writers.saw(writer, time);
+        writer
+    }
+
+    fn add_facts(
+        &mut self,
+        place: Place<'_>,
+        record: &Record<'_>,
+        known: &Match<'_>,
+        is_harmless: bool,
+    ) {
+        match fact_of(record, known) {
+            Some(Fact::Start { .. }) if is_harmless => self.marks.push(place, Fact::ThrowawayStart),
+            Some(fact) => self.marks.push(place, fact),
+            None => {}
+        }
+        if matches!(known.meaning, Meaning::Start(_) | Meaning::Setting)
+            && let Some(settings) = Logged::read(known)
+        {
+            self.marks.push(place, Fact::Settings(settings));
+        }
+    }
+
+    fn unknown(&mut self, place: Place<'_>, record: &Record<'_>) {
+        if record.level != Level::Error {
+            return self.warnings.add(place, record);
+        }
+        let subject = Subject::new(CauseId::UnknownError, None).with_error(record.message);
+        self.marks.symptom(place, subject, Proof::Direct).detail.get_or_insert_with(|| {
+            let cause = Excerpt::new(&record.cause(), Origin::Unknown);
+            record.format.quote(&record.text()).with_cause(&cause)
+        });
+    }
+
+    /// Counts a message that can repeat many times. Returns whether a rule explains it.
+    fn count(
+        &mut self,
+        place: Place<'_>,
+        record: &Record<'_>,
+        known: &Match<'_>,
+        is_cut: bool,
+    ) -> bool {
+        let mut plain =
+            |kind, proof| _ = self.marks.symptom(place, Subject::new(kind, None), proof);
+        match known.meaning {
+            Meaning::SlowApply => self.slow.apply(place, known, is_cut),
+            Meaning::SlowCall => self.slow.call(place, known),
+            Meaning::Trace => self.slow.trace(place, known),
+            Meaning::ReadRetry => self.slow.read_retry(place),
+            // A failure is also listed with its error.
+            Meaning::DefragEnd => return record.level == Level::Info,
+            Meaning::Symptom(kind, proof) => plain(kind, proof),
+            Meaning::Campaign => plain(CauseId::NoLeader, Proof::IfLasting),
+            Meaning::Alarm(field) => match CauseId::of_alarm(known.get([field])[0].0) {
+                Some(kind) => plain(kind, Proof::Direct),
+                // etcd 3.4 puts the request before the error, where redaction would hide both.
+                None if record.format != Format::Zap
+                    && field == "error"
+                    && self.options.contains(place.time) =>
+                {
+                    let message = &with_cause("failed to apply request", known.get([field])[0].0);
+                    self.warnings.add(place, &Record { message, ..Record::default() });
+                }
+                None => return record.level == Level::Info,
+            },
+            // Only the history shows whether this is an eviction, so it is a warning too.
+            Meaning::RemovedPeer => {
+                let peer = known.get(["remote-peer-id-from"])[0].id();
+                self.marks.symptom(place, Subject::new(CauseId::Eviction, peer), Proof::Direct);
+                return false;
+            }
+            Meaning::Delay(kind, field) => {
+                let [delay, peer, interval] =
+                    known.get([field, "remote-peer-id", "heartbeat-interval"]);
+                // etcd logs by how much the gap between two heartbeats exceeded two intervals.
+                let allowed = interval.duration().unwrap_or_default().saturating_mul(2);
+                let symptom =
+                    self.marks.symptom(place, Subject::new(kind, peer.id()), Proof::Direct);
+                symptom.longest =
+                    symptom.longest.max(delay.duration().map(|it| it.saturating_add(allowed)));
+                if kind == CauseId::SlowSync {
+                    self.slow.sync(place);
+                }
+            }
+            Meaning::PeerError(field, proof) => {
+                let [peer, error, url] = known.get([field, "error", "address"]);
+                self.writers.add_address([peer, url]);
+                let subject = match CauseId::of_tls(error.0) {
+                    Some(kind) => Subject::new(kind, peer.id()),
+                    // The member closed the stream itself.
+                    None if error.0.contains("context canceled") => return true,
+                    // Other records report these.
+                    None if error.0.contains("ID mismatch")
+                        || error.0.contains("permanently removed") =>
+                    {
+                        return true;
+                    }
+                    None => Subject::new(CauseId::UnreachablePeer, peer.id()),
+                };
+                // A peer gives this answer for a moment while it starts or stops.
+                let is_brief = error.0.contains("failed to find local node");
+                let proof = if is_brief { Proof::IfLasting } else { proof };
+                describe(self.marks.symptom(place, subject, proof), error);
+            }
+            Meaning::Mismatch => {
+                let subject = Subject::new(CauseId::ClusterIdMismatch, None);
+                let symptom = self.marks.symptom(place, subject, Proof::Direct);
+                if symptom.detail.is_none()
+                    && let [Some(own), Some(other)] = known
+                        .get(["local-member-cluster-id", "remote-peer-cluster-id"])
+                        .map(Value::id)
+                {
+                    let text = format!("its cluster is {own:x}, and the peer's is {other:x}");
+                    symptom.detail = Some(Excerpt::new(&text, Origin::Known));
+                }
+            }
+            Meaning::HarmlessInRestart(_) => return false,
+            Meaning::Rejected => self.rejected(place, record, known),
+            _ => {}
+        }
+        true
+    }
+
+    fn rejected(&mut self, place: Place<'_>, record: &Record<'_>, known: &Match<'_>) {
+        let [address, error] = known.get(["remote-addr", "error"]);
+        let on_client_port = record.message.ends_with("client endpoint");
+        // Older versions do not name the port, so this is either a probe or a client's mistake.
+        if !on_client_port && error.0.contains(NO_CERTIFICATE) {
+            let (message, format) =
+                ("rejected a client or a probe without a certificate", Format::Zap);
+            self.warnings.add(place, &Record { message, format, ..Record::default() });
+            return;
+        }
+        let kind = match CauseId::of_tls(error.0) {
+            Some(kind) => kind,
+            // Go begins the error of a socket with the failed operation.
+            None if ["read ", "write "].iter().any(|it| error.0.starts_with(it)) => {
+                CauseId::StalledHandshake
+            }
+            None => CauseId::FailedHandshake,
+        };
+        let subject = Subject::new(kind, None).with_error(error.0);
+        let symptom = self.marks.symptom(place, subject, Proof::Direct);
+        add_address(&mut symptom.addresses, host_of(address.0));
+        symptom.on_client_port =
+            on_client_port && (symptom.on_client_port || symptom.detail.is_none());
+        describe(symptom, error);
+    }
+}
+
+fn describe(symptom: &mut Symptom, error: Value<'_>) {
+    if symptom.detail.is_none() && !matches!(error.0, "" | "<nil>") {
+        let text = error.text();
+        // The row names the peer, so only the cause is of interest.
+        let cause = match text.split(' ').next() {
+            Some("Get") => text.split_once(": "),
+            Some("failed") => text.split_once(" ("),
+            _ => None,
+        };
+        let text = cause.map_or(&*text, |it| it.1);
+        let is_unbalanced = text.matches(')').count() > text.matches('(').count();
+        let text = text.strip_suffix(')').filter(|_| is_unbalanced).unwrap_or(text);
+        symptom.detail = Some(Excerpt::new(text, Origin::Known));
+    }
+}
+
+fn exit_of(record: &Record<'_>, source: ExitSource) -> Exit {
+    let mut text = record.error_text();
+    let [Value(variable)] = record.fields.get(["environment-variable"]);
+    if let Some(name) = variable.split('=').next().filter(|name| !name.is_empty()) {
+        text = format!("{name}: {text}");
+    }
+    // etcd says "discovery failed" for any failed start.
+    let detail =
+        Excerpt::new(text.strip_prefix("discovery failed: ").unwrap_or(&text), Origin::Known);
+    Exit { kind: CauseId::of_exit(&text), source, detail }
+}
+
+/// Returns the fact of a message that changes the state of a member or of the cluster.
+fn fact_of(record: &Record<'_>, known: &Match<'_>) -> Option<Fact> {
+    let field = |name| known.get([name])[0];
+    let leader = || field("leader").id().or(known.own_id);
+    // A pager can cut a line within the number.
+    let term = || field("term").0.trim_end().parse().ok();
+    Some(match known.meaning {
+        Meaning::Start(step) => {
+            let version =
+                Some(truncate(field("etcd-version").0.trim_end(), 32)).filter(|it| !it.is_empty());
+            Fact::Start { step, version: version.map(str::to_owned) }
+        }
+        Meaning::ForceNewCluster => Fact::Event(EventKind::ForcedNewCluster),
+        Meaning::Ready => Fact::Ready,
+        Meaning::Signal => Fact::Signal(match field("signal").0 {
+            "terminated" => "SIGTERM",
+            "interrupt" => "SIGINT",
+            _ => "a signal",
+        }),
+        Meaning::Closing => Fact::Closing,
+        Meaning::Won | Meaning::Follows => Fact::Leader(Sighting {
+            term: term()?,
+            id: leader()?,
+            is_win: known.meaning == Meaning::Won,
+            is_coarse: record.format == Format::Raft,
+        }),
+        Meaning::Campaign | Meaning::PreVote => Fact::Timeout(term()?),
+        Meaning::Transfer => Fact::Handover { term: term()?, to: leader()? },
+        Meaning::Membership(change, id) => {
+            let [id, is_learner] = known.get([id, "added-peer-is-learner"]);
+            let change = if is_learner.0 == "true" { EventKind::AddedLearner } else { change };
+            Fact::Membership { change, id: id.id() }
+        }
+        Meaning::Event(kind) => Fact::Event(kind),
+        Meaning::ReceivingSnapshot => Fact::ReceivingSnapshot,
+        Meaning::DefragStart => Fact::DefragStart,
+        Meaning::DefragEnd => Fact::DefragEnd,
+        Meaning::PeerActive => Fact::PeerActive(field("peer-id").id()?),
+        Meaning::Disarmed => Fact::Disarmed(CauseId::of_alarm(field("alarm").0)?),
+        _ => return None,
+    })
+}

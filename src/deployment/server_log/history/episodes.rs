@@ -1,0 +1,137 @@
+//! Follows each problem from its first record to the record that ends it.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::time::Duration;
+
+use crate::deployment::server_log::Time;
+use crate::deployment::server_log::attribute::roster::Roster;
+use crate::deployment::server_log::collect::fact::{Proof, Subject, Symptom, add_address};
+use crate::deployment::server_log::report::{Period, Phase, Problem, Span};
+
+/// A normal election is over within this time.
+const LASTING: Duration = Duration::from_secs(5);
+
+type Key = (usize, Phase, Subject);
+
+#[derive(Debug)]
+pub(crate) struct Episode {
+    pub(crate) member: usize,
+    pub(crate) phase: Phase,
+    pub(crate) symptom: Symptom,
+    pub(crate) span: Span,
+    /// How many starts of the member came before its last record.
+    pub(crate) run: u64,
+    /// A planned stop or a replay of the WAL explains it, provided that it ends.
+    pub(crate) is_expected: bool,
+    pub(crate) ended: Option<Time>,
+    /// The episodes that were merged into this one after they were closed.
+    pub(crate) periods: Vec<Period>,
+}
+
+impl Episode {
+    fn merge_into(self, episodes: &mut BTreeMap<Key, Self>) {
+        let earlier = match episodes.entry((self.member, self.phase, self.symptom.subject)) {
+            Entry::Vacant(entry) => {
+                entry.insert(self);
+                return;
+            }
+            Entry::Occupied(entry) => entry.into_mut(),
+        };
+        earlier.span.merge(&self.span);
+        earlier.periods.extend(self.periods);
+        (earlier.run, earlier.ended) = (self.run, self.ended);
+        earlier.is_expected &= self.is_expected;
+        let (merged, later) = (&mut earlier.symptom, self.symptom);
+        merged.on_client_port &= later.on_client_port;
+        merged.proof = merged.proof.max(later.proof);
+        merged.detail = later.detail.or(merged.detail.take());
+        merged.longest = merged.longest.max(later.longest);
+        later.addresses.iter().for_each(|host| add_address(&mut merged.addresses, host));
+    }
+
+    pub(crate) fn is_problem(&self) -> bool {
+        let is_brief = self.span.last.since(self.span.first) < LASTING;
+        !(self.is_expected && self.ended.is_some()
+            || self.symptom.proof == Proof::IfLasting && is_brief)
+    }
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Episodes {
+    open: BTreeMap<Key, Episode>,
+    closed: BTreeMap<Key, Episode>,
+    /// Episodes that ended before this time are left out.
+    since: Option<Time>,
+}
+
+impl Episodes {
+    pub(crate) fn new(since: Option<Time>) -> Self {
+        Self { since, ..Self::default() }
+    }
+
+    pub(crate) fn add(&mut self, episode: Episode) {
+        episode.merge_into(&mut self.open);
+    }
+
+    /// Ends the chosen episodes, unless they have a record after `time`.
+    pub(crate) fn end(&mut self, time: Time, chosen: impl Fn(&Episode) -> bool) {
+        self.close(|it| it.span.last <= time && chosen(it), |it| it.ended = Some(time));
+    }
+
+    /// Marks the chosen episodes as expected.
+    pub(crate) fn expect(&mut self, chosen: impl Fn(&Episode) -> bool) {
+        self.open.values_mut().for_each(|episode| episode.is_expected |= chosen(episode));
+    }
+
+    /// Drops the chosen episodes, which have turned out to be no problem.
+    pub(crate) fn excuse(&mut self, chosen: impl Fn(&Episode) -> bool) {
+        self.open.retain(|_, episode| !chosen(episode));
+    }
+
+    /// Keeps later records from extending the chosen episodes.
+    fn close(&mut self, chosen: impl Fn(&Episode) -> bool, change: impl Fn(&mut Episode)) {
+        let keys: Vec<_> = self.open.iter().filter(|it| chosen(it.1)).map(|it| *it.0).collect();
+        for mut episode in keys.iter().filter_map(|key| self.open.remove(key)) {
+            change(&mut episode);
+            if episode.is_problem() && (episode.ended.is_none() || episode.ended >= self.since) {
+                let Span { first, last, .. } = episode.span;
+                episode.periods.push(Period { first, last, ended: episode.ended });
+                episode.merge_into(&mut self.closed);
+            }
+        }
+    }
+
+    /// `runs` has the number of starts of each member.
+    pub(crate) fn finish(mut self, roster: &Roster, runs: &[u64]) -> Vec<Problem> {
+        self.close(|_| true, |_| {});
+        let mut problems = Vec::from_iter(self.closed.into_values().map(|episode| {
+            let Symptom { subject, detail, longest, mut addresses, on_client_port, .. } =
+                episode.symptom;
+            let member = &roster.members[episode.member];
+            let cause = subject.kind.entry();
+            addresses.sort();
+            Problem {
+                kind: subject.kind,
+                phase: episode.phase,
+                member: member.name.clone(),
+                peer: subject.peer.map(|id| roster.name(id)),
+                addresses,
+                on_client_port,
+                ended: episode.ended,
+                periods: episode.periods,
+                quiet_seconds: member.last.since(episode.span.last).as_secs(),
+                since_last_start: episode.run == runs[episode.member],
+                span: episode.span,
+                detail,
+                longest,
+                meaning: cause.meaning,
+                next_step: cause.repair,
+            }
+        }));
+        problems.sort_by_cached_key(|it| {
+            (it.kind, it.phase, it.member.clone(), it.peer.clone(), it.span.first)
+        });
+        problems
+    }
+}

@@ -1,0 +1,391 @@
+//! Replays the facts of all members in time order, to find the timeline and the problems.
+
+mod process;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use super::episodes::{Episode, Episodes};
+use super::leaders::Leaders;
+use super::restarts::Restarts;
+use super::settings::Tracker;
+use super::throwaway::Throwaways;
+use super::timeline::fold_loops;
+use crate::base::causes::{CauseId, Group};
+use crate::deployment::server_log::attribute::roster::Roster;
+use crate::deployment::server_log::collect::copies::is_copy;
+use crate::deployment::server_log::collect::fact::{
+    Fact, Mark, Proof, Sighting, StartStep, Subject, Symptom,
+};
+use crate::deployment::server_log::report::{
+    Event, EventKind, Leader, Phase, Problem, Settings, Span,
+};
+use crate::deployment::server_log::{Options, Time};
+
+/// etcd probes a peer every four seconds, and a failing probe takes two more.
+const MAX_PROBE_AGE: Duration = Duration::from_secs(7);
+/// How long after an event its last records can appear.
+const MAX_LAG: Duration = Duration::from_secs(10);
+const MAX_SKEW: Duration = Duration::from_secs(1);
+/// Records this long before a start are from an earlier process.
+const EARLIER_PROCESS: Duration = Duration::from_secs(60);
+
+/// Why a starting member has not joined its cluster. A later variant is more specific.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum JoinFailure {
+    Unexplained,
+    ClusterIdMismatch,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+enum State {
+    /// The log begins after the start.
+    #[default]
+    Unknown,
+    Starting(StartStep),
+    Serving,
+    Stopped,
+    Exited,
+}
+
+/// What is known about a member at the current time of the replay.
+#[derive(Debug, Clone, Default)]
+struct Process {
+    state: State,
+    starts: u64,
+    has_served: bool,
+    /// The row of the latest start.
+    event: usize,
+    /// The text of that row, without the failure to join.
+    start_text: String,
+    join_failure: Option<JoinFailure>,
+    /// The previous process logged no stop.
+    follows_gap: bool,
+    /// It has not served since a planned stop, or since its log began with a start.
+    is_down_on_purpose: bool,
+    /// When it stopped or exited, unless it has started since.
+    down_at: Option<Time>,
+    term: u64,
+    /// Since when each working link to a peer has been active.
+    links: BTreeMap<u64, Time>,
+    /// Failed probes that could be older than their link. They count if the failures continue.
+    doubtful_probes: BTreeMap<Subject, Span>,
+    /// Its latest start had `--force-new-cluster`.
+    is_forced: bool,
+    restarts: Restarts,
+}
+
+impl Process {
+    /// Returns whether a record at `time` is among the last ones of a process that is ending.
+    fn is_ending(&self, time: Time) -> bool {
+        self.down_at.is_some_and(|down| time.since(down) < MAX_LAG)
+    }
+
+    /// Also rewrites the row of the latest start.
+    fn set_join_failure(&mut self, failure: Option<JoinFailure>, events: &mut [Event]) {
+        let ending = match failure {
+            None => "",
+            Some(JoinFailure::Unexplained) => ", but could not join",
+            Some(JoinFailure::ClusterIdMismatch) => ", but could not join: cluster ID mismatch",
+        };
+        self.join_failure = failure;
+        events[self.event].text = format!("{}{ending}", self.start_text);
+    }
+
+    fn is_starting(&self) -> bool {
+        matches!(self.state, State::Starting(_))
+    }
+}
+
+struct History<'r> {
+    options: Options,
+    /// No fact was dropped.
+    is_complete: bool,
+    roster: &'r mut Roster,
+    processes: Vec<Process>,
+    events: Vec<Event>,
+    episodes: Episodes,
+    leaders: Leaders,
+    settings: Tracker,
+    /// The members that were added, and have not connected yet.
+    joining: BTreeSet<u64>,
+    /// When each membership change was last logged.
+    changes: BTreeMap<(EventKind, Option<u64>), Time>,
+}
+
+/// Also gives each member its version and its last start.
+pub(crate) fn replay(
+    mut marks: Vec<Mark>,
+    is_complete: bool,
+    roster: &mut Roster,
+    options: Options,
+) -> (Vec<Problem>, Vec<Event>, Vec<Leader>, Settings) {
+    let mut throwaways = Throwaways::default();
+    marks.retain_mut(|Mark { writer, span, fact }| {
+        roster.by_writer[*writer].is_some_and(|it| throwaways.admit(it.log, fact, span.first))
+    });
+    let mut history = History {
+        options,
+        is_complete,
+        processes: vec![Process::default(); roster.members.len()],
+        roster,
+        events: Vec::new(),
+        episodes: Episodes::new(options.since),
+        leaders: Leaders::default(),
+        settings: Tracker::default(),
+        joining: BTreeSet::new(),
+        changes: BTreeMap::new(),
+    };
+    for marks in marks.chunk_by(|a, b| a.span.first == b.span.first) {
+        for (index, mark) in marks.iter().enumerate() {
+            let Some(own) = history.roster.by_writer[mark.writer] else { continue };
+            if !is_copy(marks, index, history.roster) {
+                history.apply(own.member, &mark.fact, &mark.span);
+            }
+        }
+    }
+    drop(marks);
+    (0..history.roster.known).for_each(|member| history.report_loops(member));
+    for (member, process) in history.processes.iter().enumerate().filter(|it| it.1.is_starting()) {
+        let is_receiving = history.is_receiving(member);
+        let text = &mut history.events[process.event].text;
+        if is_receiving {
+            text.push_str("; the log ends while it receives a snapshot");
+        } else if process.join_failure.is_none() {
+            text.push_str("; the log ends before it is ready");
+        }
+    }
+    let runs: Vec<_> = history.processes.iter().map(|process| process.starts).collect();
+    let problems = history.episodes.finish(history.roster, &runs);
+    let (mut leaders, rows): (Vec<_>, Vec<_>) =
+        history.leaders.finish(history.roster).into_iter().unzip();
+    leaders.retain(|leader| options.contains(leader.time));
+    let mut events = history.events;
+    events.extend(rows);
+    events.retain(|event| options.contains(event.span.first));
+    events.sort_by_key(|event| event.span.first);
+    let settings = history.settings.finish(&mut history.roster.members, &runs);
+    (problems, fold_loops(events), leaders, settings)
+}
+
+impl History<'_> {
+    fn apply(&mut self, member: usize, fact: &Fact, span: &Span) {
+        let (time, state) = (span.first, self.processes[member].state);
+        self.follow_defragmentation(member, fact, time);
+        match *fact {
+            // These could be from different processes, so they prove no state.
+            Fact::Start { .. }
+            | Fact::Settings(_)
+            | Fact::Ready
+            | Fact::Signal(_)
+            | Fact::Closing
+                if member >= self.roster.known => {}
+            Fact::ThrowawayStart | Fact::DefragStart | Fact::DefragEnd => {}
+            Fact::Settings(ref logged) => self.settings(member, logged, span),
+            Fact::Start { step, ref version } => self.start(member, step, version.as_ref(), span),
+            Fact::Ready => self.ready(member, time),
+            Fact::Signal(name) => {
+                self.count_stop(member, name, span);
+                self.stop(member, format!("was stopped by {name}"), span);
+            }
+            // A failed start also closes the server, before it logs its error.
+            Fact::Closing if state == State::Serving => self.stop(member, "stopped".into(), span),
+            Fact::Closing if state == State::Unknown => {
+                self.processes[member].state = State::Stopped
+            }
+            Fact::Closing => {}
+            Fact::Exit(ref exit) => self.exit(member, exit, span),
+            Fact::Leader(sighting) => self.leader(member, sighting, span),
+            Fact::Timeout(term) => self.leaders.add_cause(term, None, time),
+            Fact::Handover { term, to } => self.leaders.add_cause(term, Some(to), time),
+            Fact::Membership { change, id } => self.membership(member, change, id, span),
+            Fact::ReceivingSnapshot => self.begin_transfer(member, time),
+            Fact::Event(kind) => {
+                if kind == EventKind::ReceivedSnapshot {
+                    self.end_transfer(member);
+                }
+                self.processes[member].is_forced |= kind == EventKind::ForcedNewCluster;
+                self.event(member, kind, kind.text().into(), span);
+            }
+            Fact::Symptom(ref symptom) => self.symptom(member, symptom, span),
+            Fact::PeerActive(peer) => {
+                self.joining.remove(&peer);
+                self.processes[member].links.insert(peer, time);
+                self.end_link_problems(member, peer, time);
+            }
+            Fact::Disarmed(kind) => {
+                self.episodes.end(time, |it| it.symptom.subject.kind == kind && it.member == member)
+            }
+        }
+    }
+
+    fn event(&mut self, member: usize, kind: EventKind, text: String, span: &Span) {
+        let member = self.roster.members[member].name.clone();
+        self.events.push(Event { kind, member, text, span: span.clone() });
+    }
+
+    fn problem(
+        &mut self,
+        member: usize,
+        phase: Phase,
+        symptom: Symptom,
+        span: &Span,
+        is_expected: bool,
+    ) {
+        if !self.options.is_late(span.first) {
+            let (span, run) = (span.clone(), self.processes[member].starts);
+            self.episodes.add(Episode {
+                member,
+                phase,
+                symptom,
+                span,
+                run,
+                is_expected,
+                ended: None,
+                periods: Vec::new(),
+            });
+        }
+    }
+
+    fn leader(&mut self, member: usize, sighting: Sighting, span: &Span) {
+        let previous = std::mem::replace(&mut self.processes[member].term, sighting.term);
+        self.leaders.was_reset |= sighting.term < previous && !sighting.is_coarse;
+        self.leaders.add(sighting, span, self.processes[member].is_starting());
+        // In a mixed log of 3.4, a start has only an ID, and the record of readiness only a name.
+        if self.roster.interleaved && self.processes[member].is_starting() {
+            self.processes[member].is_down_on_purpose = false;
+        }
+        // After a partition, the old connections can resume without a record. It is over when both
+        // sides have learned of the same new term.
+        let is_in_term = |member: usize| self.processes[member].term == sighting.term;
+        self.episodes.end(span.first, |it| match it.symptom.subject {
+            Subject { kind: CauseId::NoLeader, .. } => it.member == member,
+            Subject { kind: CauseId::UnreachablePeer, peer: Some(id), .. } => {
+                let peer = self.roster.find(id);
+                sighting.term > previous
+                    && (it.member == member || peer == Some(member))
+                    && is_in_term(it.member)
+                    && (id == sighting.id || peer.is_some_and(is_in_term))
+            }
+            _ => false,
+        });
+    }
+
+    fn membership(&mut self, member: usize, change: EventKind, id: Option<u64>, span: &Span) {
+        let time = span.first;
+        if let (EventKind::Removed, Some(id)) = (change, id) {
+            // The removed member can close its connections before this one applies the change.
+            self.episodes.excuse(|it| {
+                let Subject { kind, peer, .. } = it.symptom.subject;
+                let is_exit = (kind, it.phase) == (CauseId::RemovedMember, Phase::Exit)
+                    && it.member != member
+                    && self.roster.find(id) == Some(it.member)
+                    && !self.processes[member].is_starting();
+                (peer == Some(id) && kind != CauseId::Eviction || is_exit)
+                    && time.since(it.span.first) <= MAX_SKEW
+            });
+            self.end_link_problems(member, id, time);
+        }
+        // A starting member replays old changes, and every member logs a new one.
+        let can_repeat = change == EventKind::Updated || id.is_none();
+        if !self.processes[member].is_starting()
+            && self
+                .changes
+                .insert((change, id), time)
+                .is_none_or(|last| can_repeat && time.since(last) > MAX_LAG)
+        {
+            self.joining.extend(
+                id.filter(|_| matches!(change, EventKind::Added | EventKind::AddedLearner)),
+            );
+            let member = id.map_or("a member".to_owned(), |id| self.roster.name(id));
+            self.events.push(Event {
+                kind: change,
+                member,
+                text: change.text().into(),
+                span: span.clone(),
+            });
+        }
+    }
+
+    fn end_link_problems(&mut self, member: usize, peer: u64, time: Time) {
+        self.episodes.end(time, |it| {
+            let subject = it.symptom.subject;
+            it.member == member
+                && match subject.kind {
+                    CauseId::ClusterIdMismatch => true,
+                    CauseId::ClockDrift | CauseId::Eviction => false,
+                    // A received connection has only an address.
+                    kind if kind.is_in(Group::Tls) && subject.peer.is_none() => {
+                        self.roster.are_peer_hosts(&it.symptom.addresses, peer)
+                    }
+                    // A restore gives the peer a new ID.
+                    _ => subject.peer.is_some_and(|id| self.roster.is_same(id, peer)),
+                }
+        });
+    }
+
+    fn symptom(&mut self, member: usize, symptom: &Symptom, span: &Span) {
+        let Subject { kind, peer, .. } = symptom.subject;
+        if kind == CauseId::Eviction
+            && (!self.processes[member].is_forced || self.was_removed(peer))
+        {
+            return;
+        }
+        match (kind, symptom.proof) {
+            (CauseId::NotJoined, _) if self.is_receiving(member) => return,
+            // The sender of a snapshot may be gone.
+            (CauseId::UnreachablePeer, Proof::Direct) | (CauseId::NoLeader, _) => {
+                self.end_transfer(member)
+            }
+            _ => {}
+        }
+        let process = &mut self.processes[member];
+        let is_side_effect =
+            matches!(kind, CauseId::UnreachablePeer | CauseId::NotJoined | CauseId::UnknownError);
+        if is_side_effect && member < self.roster.known && process.is_ending(span.last) {
+            return;
+        }
+        let mut span = span.clone();
+        if kind == CauseId::UnreachablePeer || kind.is_in(Group::Tls) {
+            let is_removed = self
+                .changes
+                .get(&(EventKind::Removed, peer))
+                .is_some_and(|time| span.last.since(*time) < MAX_LAG);
+            let active = peer.and_then(|peer| process.links.get(&peer));
+            let is_stale = symptom.proof == Proof::Periodic
+                && active.is_some_and(|since| span.last.since(*since) < MAX_PROBE_AGE);
+            if is_removed {
+                return;
+            }
+            if symptom.proof == Proof::Periodic
+                && let Some(earlier) = process.doubtful_probes.remove(&symptom.subject)
+                && span.first.since(earlier.last) < MAX_PROBE_AGE
+            {
+                span.merge(&earlier);
+            }
+            if is_stale {
+                process.doubtful_probes.insert(symptom.subject, span);
+                return;
+            }
+            process.links.retain(|id, _| Some(*id) != peer);
+        }
+        let failure = match kind {
+            CauseId::NotJoined => Some(JoinFailure::Unexplained),
+            CauseId::ClusterIdMismatch => Some(JoinFailure::ClusterIdMismatch),
+            _ => None,
+        };
+        if process.is_starting() && failure > process.join_failure {
+            process.set_join_failure(failure, &mut self.events);
+        }
+        let is_expected = match kind {
+            CauseId::QuotaExceeded | CauseId::Divergence => process.is_starting(),
+            CauseId::UnreachablePeer if peer.is_some_and(|id| self.joining.contains(&id)) => true,
+            CauseId::UnreachablePeer => {
+                let peer = peer.and_then(|id| self.roster.find(id));
+                peer.is_some_and(|peer| self.processes[peer].is_down_on_purpose)
+            }
+            _ => false,
+        };
+        self.problem(member, Phase::Running, symptom.clone(), &span, is_expected);
+    }
+}

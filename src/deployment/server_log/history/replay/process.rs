@@ -1,0 +1,289 @@
+//! Follows each member's process through its starts, stops and exits.
+
+use std::collections::BTreeMap;
+
+use super::{EARLIER_PROCESS, History, MAX_SKEW, State};
+use crate::base::causes::CauseId;
+use crate::base::excerpt::{Excerpt, Origin};
+use crate::deployment::server_log::MAX_TRANSFERS;
+use crate::deployment::server_log::Time;
+use crate::deployment::server_log::attribute::members::only;
+use crate::deployment::server_log::collect::fact::{
+    Exit, ExitSource, Fact, Proof, StartStep, Subject, Symptom,
+};
+use crate::deployment::server_log::history::settings::Logged;
+use crate::deployment::server_log::report::{EventKind, Phase, Span, Start};
+
+/// The fatal records that can follow another fatal record of the same process.
+const ECHOES: [&str; 2] = ["listener failed", "execute job failed"];
+
+impl History<'_> {
+    fn update_start(&mut self, member: usize, update: impl FnOnce(&mut Start)) {
+        self.roster.members[member].last_start.as_mut().map(update);
+    }
+
+    fn new_process(&mut self, member: usize, span: &Span, follows_gap: bool) {
+        let process = &mut self.processes[member];
+        process.is_down_on_purpose |= process.state == State::Unknown && !follows_gap;
+        process.starts += 1;
+        (process.down_at, process.is_forced) = (None, false);
+        process.links.clear();
+        (process.event, process.follows_gap) = (self.events.len(), follows_gap);
+        let lost_data = self.roster.members[member].last_start.as_ref().and_then(|it| it.lost_data);
+        let start = Start {
+            time: span.first,
+            ready: None,
+            stopped: None,
+            failure: None,
+            settings: BTreeMap::new(),
+            urls: BTreeMap::new(),
+            lost_data,
+            receiving_since: None,
+            transfers: 0,
+        };
+        self.roster.members[member].last_start = Some(start);
+        self.event(member, EventKind::Started, String::new(), span);
+        self.episodes.excuse(|it| it.member == member && !it.is_problem());
+    }
+
+    pub(super) fn start(
+        &mut self,
+        member: usize,
+        step: StartStep,
+        version: Option<&String>,
+        span: &Span,
+    ) {
+        let state = self.processes[member].state;
+        if !matches!(state, State::Starting(earlier) if earlier < step) {
+            let follows_gap = match state {
+                _ if self.roster.interleaved => false,
+                State::Starting(_) | State::Serving => true,
+                State::Stopped | State::Exited => false,
+                State::Unknown => {
+                    self.is_complete
+                        && span.first.since(self.roster.members[member].first) > EARLIER_PROCESS
+                }
+            };
+            if follows_gap {
+                let subject = Subject::new(CauseId::UnloggedStop, None);
+                self.problem(
+                    member,
+                    Phase::Exit,
+                    Symptom::new(subject, Proof::Direct),
+                    span,
+                    false,
+                );
+            }
+            self.new_process(member, span, follows_gap);
+        }
+        if step == StartStep::NewWal && self.processes[member].has_served {
+            self.update_start(member, |start| start.lost_data = Some(span.first));
+        }
+        let known = &mut self.roster.members[member].version;
+        *known = version.cloned().or(known.take());
+        let process = &mut self.processes[member];
+        process.state = State::Starting(step);
+        process.start_text = [
+            "started",
+            &known.as_ref().map_or(String::new(), |version| format!(" etcd {version}")),
+            if step == StartStep::NewWal { " without data" } else { "" },
+            if process.follows_gap { "; no stop was logged before" } else { "" },
+        ]
+        .concat();
+        process.set_join_failure(None, &mut self.events);
+    }
+
+    pub(super) fn ready(&mut self, member: usize, time: Time) {
+        let process = &mut self.processes[member];
+        // A stopping process can still log that it is ready.
+        if process.state == State::Stopped {
+            return;
+        }
+        if process.is_starting() {
+            process.set_join_failure(None, &mut self.events);
+        }
+        (process.state, process.is_down_on_purpose) = (State::Serving, false);
+        process.has_served = true;
+        self.update_start(member, |start| _ = start.ready.get_or_insert(time));
+        self.end_transfer(member);
+        self.episodes.end(time, |it| {
+            use CauseId::{LockedData, NoLeader, NotJoined};
+            let Subject { kind, peer, .. } = it.symptom.subject;
+            let is_evicted = kind == CauseId::Eviction
+                && peer.and_then(|id| self.roster.find(id)) == Some(member);
+            let blocks_start = matches!(kind, LockedData | NoLeader | NotJoined);
+            it.member == member && (it.phase != Phase::Running || blocks_start) || is_evicted
+        });
+    }
+
+    /// A leader sends the snapshot, so the member's earlier attempts to join were only too early.
+    pub(super) fn begin_transfer(&mut self, member: usize, time: Time) {
+        self.update_start(member, |start| start.transfers += 1);
+        let (process, start) = (&self.processes[member], &self.roster.members[member].last_start);
+        let keeps_failing = start.as_ref().is_some_and(|it| it.transfers > MAX_TRANSFERS);
+        if !process.is_starting() || keeps_failing {
+            return self.end_transfer(member);
+        }
+        self.processes[member].set_join_failure(None, &mut self.events);
+        self.episodes
+            .excuse(|it| it.member == member && it.symptom.subject.kind == CauseId::NotJoined);
+        self.update_start(member, |start| start.receiving_since = Some(time));
+    }
+
+    pub(super) fn end_transfer(&mut self, member: usize) {
+        self.update_start(member, |start| start.receiving_since = None);
+    }
+
+    pub(super) fn follow_defragmentation(&mut self, member: usize, fact: &Fact, time: Time) {
+        // These records do not name their member, so a mixed log cannot pair them.
+        let can_begin = !self.roster.interleaved && !self.options.is_late(time);
+        let since = &mut self.roster.members[member].defragmenting_since;
+        match fact {
+            Fact::DefragStart if can_begin => _ = since.get_or_insert(time),
+            Fact::DefragEnd
+            | Fact::Event(EventKind::Defragmented)
+            | Fact::Start { .. }
+            | Fact::Exit(_) => *since = None,
+            _ => {}
+        }
+    }
+
+    pub(super) fn is_receiving(&self, member: usize) -> bool {
+        let start = self.roster.members[member].last_start.as_ref();
+        start.is_some_and(|start| start.receiving_since.is_some())
+    }
+
+    pub(super) fn stop(&mut self, member: usize, text: String, span: &Span) {
+        let process = &mut self.processes[member];
+        (process.state, process.is_down_on_purpose) = (State::Stopped, true);
+        process.down_at = Some(span.first);
+        // With inexact clocks, the peers seem to notice the stop before it happens.
+        self.episodes.expect(|it| {
+            let Subject { kind, peer, .. } = it.symptom.subject;
+            kind == CauseId::UnreachablePeer
+                && span.first.since(it.span.first) <= MAX_SKEW
+                && peer.and_then(|id| self.roster.find(id)) == Some(member)
+        });
+        self.update_start(member, |start| start.stopped = Some(span.first));
+        self.event(member, EventKind::Stopped, text, span);
+    }
+
+    pub(super) fn exit(&mut self, member: usize, exit: &Exit, span: &Span) {
+        let is_echo = self.processes[member].is_ending(span.first)
+            && (matches!(
+                exit.source,
+                ExitSource::Panic | ExitSource::Starter | ExitSource::Systemd
+            ) || ECHOES.iter().any(|it| exit.detail.starts_with(it)));
+        let phase = match (self.processes[member].state, exit.source) {
+            (State::Exited, _) if is_echo => return,
+            // After a clean stop, etcd sends the signal to itself again.
+            (State::Stopped, ExitSource::Systemd) if !exit.detail.contains("KILL") => return,
+            (State::Starting(StartStep::Process), _) => Phase::FailedStart,
+            (State::Starting(_), _) if exit.kind != CauseId::InvalidSettings => Phase::FailedStart,
+            (_, ExitSource::Startup) => {
+                self.new_process(member, span, false);
+                Phase::FailedStart
+            }
+            _ => Phase::Exit,
+        };
+        let meaning = exit.kind.entry().meaning;
+        if phase == Phase::FailedStart {
+            let event = &mut self.events[self.processes[member].event];
+            (event.kind, event.text) =
+                (EventKind::FailedStart, format!("failed to start: {meaning}"));
+        } else {
+            self.event(member, EventKind::Exited, format!("exited: {meaning}"), span);
+        }
+        self.processes[member].state = State::Exited;
+        self.processes[member].down_at = Some(span.first);
+        self.update_start(member, |start| start.failure = Some(exit.kind));
+        if exit.kind == CauseId::RemovedMember {
+            let id = self.roster.members[member].id.map(|id| id.0);
+            if !self.was_removed(id) {
+                let forced = (0..self.roster.known)
+                    .filter(|it| *it != member && self.processes[*it].is_forced);
+                let cluster = |it: usize| self.roster.members[it].cluster_id;
+                let is_peer =
+                    |it: &usize| cluster(member).is_none() || cluster(*it) == cluster(member);
+                if let Some(forced) = only(forced.filter(is_peer)) {
+                    let symptom = Symptom::new(Subject::new(CauseId::Eviction, id), Proof::Direct);
+                    self.problem(forced, Phase::Running, symptom, span, false);
+                }
+            } else if phase == Phase::Exit && self.processes.len() > 1 {
+                // In the logs of a cluster, this exit is the normal end of `member remove`.
+                return;
+            }
+        }
+        // etcd can log an error, and then exit with the same one.
+        self.episodes.excuse(|it| {
+            let cause = it.symptom.detail.as_deref().and_then(|it| it.rsplit_once(": "));
+            (it.member, it.symptom.subject.kind) == (member, CauseId::UnknownError)
+                && cause
+                    .is_some_and(|it| Excerpt::new(&exit.detail, Origin::Unknown).ends_with(it.1))
+        });
+        // The previous process logged no stop, because it still holds the port.
+        if exit.detail.contains("address already in use") {
+            self.episodes.excuse(|it| {
+                it.member == member && it.symptom.subject.kind == CauseId::UnloggedStop
+            });
+        }
+        let subject = Subject::new(exit.kind, None).with_error(&exit.detail);
+        let symptom =
+            Symptom { detail: Some(exit.detail.clone()), ..Symptom::new(subject, Proof::Direct) };
+        self.problem(member, phase, symptom, span, false);
+    }
+
+    /// Returns whether a running member logged the removal of `id`, or of any member if it is unknown.
+    pub(super) fn was_removed(&self, id: Option<u64>) -> bool {
+        let mut later = self.changes.range((EventKind::Removed, id)..).map(|it| it.0);
+        later.next().is_some_and(|it| it.0 == EventKind::Removed && (id.is_none() || it.1 == id))
+    }
+
+    pub(super) fn settings(&mut self, member: usize, logged: &Logged, span: &Span) {
+        let process = &mut self.processes[member];
+        let own = (member, &self.roster.members[member]);
+        let changes = self.settings.update(own, process.starts, logged, span);
+        // Someone restarted the member to change it.
+        if !changes.is_empty() {
+            process.restarts.excuse();
+        }
+        if self.options.contains(span.first) {
+            self.settings.keep(changes);
+        }
+    }
+
+    pub(super) fn count_stop(&mut self, member: usize, signal: &'static str, span: &Span) {
+        let members = &self.roster.members;
+        let Some(start) = members[member].last_start.as_ref().filter(|it| it.stopped.is_none())
+        else {
+            return;
+        };
+        // In a rolling restart, the members take turns, and each waits until the others are back.
+        let others = || members.iter().filter_map(|it| it.last_start.as_ref());
+        let is_rolling = start.ready.is_some_and(|ready| others().any(|it| it.time > ready))
+            && others().all(|it| it.ready.is_some() && it.stopped < Some(start.time));
+        let restarts = &mut self.processes[member].restarts;
+        restarts.ran_until(start.time, span.first);
+        if !is_rolling && !self.options.is_late(span.first) {
+            restarts.stop(start.time, signal, span);
+        }
+    }
+
+    pub(super) fn report_loops(&mut self, member: usize) {
+        let mut restarts = std::mem::take(&mut self.processes[member].restarts);
+        let own = &self.roster.members[member];
+        if let Some(start) = own.last_start.as_ref().filter(|it| it.stopped.is_none()) {
+            restarts.ran_until(start.time, own.last);
+        }
+        let subject = Subject::new(CauseId::RestartLoop, None);
+        for each in restarts.finish() {
+            let detail =
+                Some(Excerpt::new(&format!("it was stopped by {}", each.signal), Origin::Known));
+            let symptom = Symptom { detail, ..Symptom::new(subject, Proof::Direct) };
+            self.problem(member, Phase::Running, symptom, &each.stops, false);
+            if let Some(time) = each.ended {
+                self.episodes.end(time, |it| (it.member, it.symptom.subject) == (member, subject));
+            }
+        }
+    }
+}

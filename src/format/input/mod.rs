@@ -1,0 +1,35 @@
+//! Turns a backup, in whatever form it is stored, into a path that the readers can open.
+//!
+//! ```text
+//!  file or pipe -> age -> gzip | zstd | xz -> tar | zip -> snapshot, data directory, .wal or .snap
+//! ```
+//!
+//! Each step is optional and is detected by content. Plain files and directories are used in
+//! place. Everything else is unpacked into a private temporary directory. Only regular files and
+//! directories are created there, so an archive cannot redirect a write with a link.
+//!
+//! A directory that holds one snapshot, and is not part of a data directory, means that snapshot.
+//! The output of `etcdctl backup` does not count as a data directory, because it has no v3 keys.
+
+mod archive;
+mod bundle;
+mod compression;
+pub(crate) mod encryption;
+mod error;
+mod extract;
+mod format;
+mod gardener;
+mod open;
+mod scratch;
+mod select;
+mod text;
+mod v2_backup;
+
+pub(crate) use crate::base::text::{decode_text, to_utf8};
+pub(crate) use bundle::Bundle;
+pub(crate) use compression::decompress;
+pub(crate) use error::Error;
+pub(crate) use open::{History, Input, Options, Subject, open, open_fetched};
+pub(crate) use scratch::{Scratch, remove_all_before_exit};
+pub(crate) use select::is_backup;
+pub(crate) use text::{Content, NotText, open_text};

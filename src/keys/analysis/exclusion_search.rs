@@ -1,0 +1,381 @@
+//! Finds the exclusions that match no key, and the selected keys that they were meant to leave out.
+//!
+//! All exclusions and all their likely meanings share one pass over each list of keys.
+
+use std::cell::Cell;
+use std::ops::ControlFlow;
+
+use bytes::Bytes;
+
+use super::{Fetch, Glob, GlobSet, NO_PROGRESS, Scope, Selector, Source, SourceError, Stream};
+use crate::pb::mvccpb::KeyValue;
+
+/// The keys from which a command selects.
+#[derive(Clone, Copy)]
+pub(crate) enum Keys<'a> {
+    Live(&'a dyn Source),
+    /// Like `Live`, for a command that would otherwise list the same keys again.
+    Recorded(&'a dyn Source, &'a Recording<'a>),
+    Deleted(&'a dyn Source),
+    /// The new names that a copy gives to the keys of a selector.
+    Renamed(&'a dyn Source, &'a Selector, &'a dyn Fn(&[u8]) -> Vec<u8>),
+    Listed(&'a [Bytes]),
+}
+
+/// Receives the keys of a selector, if the search happens to read them all.
+pub(crate) struct Recording<'a> {
+    selector: &'a Selector,
+    pairs: Cell<Option<Vec<KeyValue>>>,
+}
+
+impl<'a> Recording<'a> {
+    pub(crate) fn new(selector: &'a Selector) -> Self {
+        Self { selector, pairs: Cell::new(None) }
+    }
+
+    /// Returns what a scan with [`Fetch::Keys`] would, once.
+    pub(crate) fn take(&self) -> Option<Vec<KeyValue>> {
+        self.pairs.take()
+    }
+
+    /// Records a scan of `area`, whose filters must accept every key of the selector.
+    fn tap<'s>(&'s self, area: &Selector, mut scan: Stream<'s, KeyValue>) -> Stream<'s, KeyValue> {
+        let scopes = self.selector.scopes();
+        if Scope::intersect_all(scopes, area.scopes()) != scopes {
+            return scan;
+        }
+        let mut pairs = Some(Vec::new());
+        Box::new(std::iter::from_fn(move || {
+            let item = scan.next();
+            match &item {
+                Some(Ok(pair)) if self.selector.contains(&pair.key) => {
+                    pairs.as_mut()?.push(pair.clone())
+                }
+                Some(_) => {}
+                None => self.pairs.set(Some(pairs.take()?)),
+            }
+            item
+        }))
+    }
+}
+
+impl Keys<'_> {
+    /// Visits the keys of `area`. Returns whether `visit` has ended that early.
+    fn visit(
+        self,
+        area: &Selector,
+        visit: &mut dyn FnMut(&[u8]) -> ControlFlow<()>,
+    ) -> Result<bool, SourceError> {
+        let key_of = |pair: Result<KeyValue, _>| pair.map(|pair| pair.key);
+        let keys: Stream<'_, Bytes> = match self {
+            Self::Live(source) => {
+                Box::new(source.scan(area, Fetch::Keys, NO_PROGRESS)?.map(key_of))
+            }
+            Self::Recorded(source, recording) => {
+                let scan = source.scan(area, Fetch::Keys, NO_PROGRESS)?;
+                Box::new(recording.tap(area, scan).map(key_of))
+            }
+            Self::Deleted(source) => source.deleted_keys(area)?,
+            Self::Renamed(source, sources, rename) => {
+                let pairs = source.scan(sources, Fetch::Keys, NO_PROGRESS)?;
+                Box::new(pairs.map(move |it| Ok(rename(&it?.key).into())))
+            }
+            Self::Listed(keys) => {
+                Box::new(keys.iter().filter(|key| area.contains(key)).cloned().map(Ok))
+            }
+        };
+        for key in keys {
+            if visit(&key?).is_break() {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Returns whether `pattern` matches a key of `selector`.
+    pub(crate) fn has_match(
+        self,
+        selector: &Selector,
+        pattern: &Glob,
+    ) -> Result<bool, SourceError> {
+        self.visit(&selector.near([pattern]), &mut |key| match pattern.matches(key) {
+            true => ControlFlow::Break(()),
+            false => ControlFlow::Continue(()),
+        })
+    }
+
+    /// Returns whether these are the live keys of a source.
+    pub(crate) fn are_live(self) -> bool {
+        matches!(self, Self::Live(_) | Self::Recorded(..))
+    }
+
+    fn can_seek(self) -> bool {
+        matches!(self, Self::Live(source) | Self::Recorded(source, _) if source.can_seek())
+    }
+}
+
+/// A part of a command line that may be meant to leave out other keys than it does.
+pub(crate) struct Suspect {
+    /// The exclusion that it is, if any. One key that this matches ends the suspicion.
+    pub(crate) exclusion: Option<Glob>,
+    /// The exclusions that it may stand for, the most likely first.
+    pub(crate) meanings: Vec<Glob>,
+}
+
+/// A selected key that one meaning of a suspect would leave out.
+pub(crate) struct Miss {
+    /// The index of the suspect.
+    pub(crate) suspect: usize,
+    pub(crate) meaning: Glob,
+    pub(crate) key: Vec<u8>,
+}
+
+pub(crate) struct ExclusionSearch<'a> {
+    pub(crate) suspects: &'a [Suspect],
+    pub(crate) selector: &'a Selector,
+    /// The keys in which an exclusion needs a match. They include those of `selector`.
+    pub(crate) known: &'a Selector,
+    /// Returns whether a key shows that an exclusion means what it says, so that it is no miss.
+    pub(crate) excuses: fn(exclusion: &[u8], key: &[u8]) -> bool,
+}
+
+pub(crate) struct Evidence {
+    /// Whether the exclusion of each suspect matches a key. A failed read counts as a match,
+    /// because the user needs no permission for excluded keys.
+    pub(crate) is_used: Vec<bool>,
+    /// The first miss of each unused suspect, in the order of the keys.
+    pub(crate) misses: Vec<Miss>,
+}
+
+impl Evidence {
+    fn has_miss(&self, suspect: usize) -> bool {
+        self.misses.iter().any(|miss| miss.suspect == suspect)
+    }
+}
+
+/// What one pass looks for.
+#[derive(Clone, Copy)]
+enum Wanted {
+    Exclusion(usize),
+    Meaning(usize),
+}
+
+impl ExclusionSearch<'_> {
+    pub(crate) fn run(&self, all_keys: &[Keys<'_>]) -> Result<Evidence, SourceError> {
+        let mut found = Evidence { is_used: vec![false; self.suspects.len()], misses: Vec::new() };
+        for &keys in all_keys {
+            // The first key under a prefix settles it, and the pass would read all the others.
+            let (alone, shared): (Vec<_>, Vec<_>) =
+                self.unused(&found).partition(|(_, it)| keys.can_seek() && it.is_plain());
+            self.probe_each(keys, &alone, &mut found);
+            if let Err(error) = self.pass(keys, &shared, &mut found) {
+                if shared.is_empty() {
+                    return Err(error);
+                }
+                // The user may be unable to read only what some of the exclusions cover.
+                self.probe_each(keys, &shared, &mut found);
+                self.pass(keys, &[], &mut found)?;
+            }
+        }
+        found.misses.retain(|miss| !found.is_used[miss.suspect]);
+        Ok(found)
+    }
+
+    /// Returns the exclusions that have matched no key so far, each with the index of its suspect.
+    fn unused(&self, found: &Evidence) -> impl Iterator<Item = (usize, &Glob)> {
+        let unused = self.suspects.iter().enumerate().filter(|(at, _)| !found.is_used[*at]);
+        unused.filter_map(|(at, suspect)| Some((at, suspect.exclusion.as_ref()?)))
+    }
+
+    fn probe_each(&self, keys: Keys<'_>, exclusions: &[(usize, &Glob)], found: &mut Evidence) {
+        for &(at, exclusion) in exclusions {
+            found.is_used[at] =
+                found.is_used[at] || !matches!(keys.has_match(self.known, exclusion), Ok(false));
+        }
+    }
+
+    /// Looks for `exclusions`, and for the meanings of all open suspects.
+    fn pass(
+        &self,
+        keys: Keys<'_>,
+        exclusions: &[(usize, &Glob)],
+        found: &mut Evidence,
+    ) -> Result<(), SourceError> {
+        let mut patterns =
+            Vec::from_iter(exclusions.iter().map(|&(at, it)| (Wanted::Exclusion(at), it)));
+        for (at, suspect) in self.suspects.iter().enumerate() {
+            if !found.is_used[at] && !found.has_miss(at) {
+                patterns.extend(suspect.meanings.iter().map(|it| (Wanted::Meaning(at), it)));
+            }
+        }
+        if patterns.is_empty() {
+            return Ok(());
+        }
+        let set = GlobSet::from_iter(patterns.iter().map(|(_, pattern)| (*pattern).clone()));
+        let area = if exclusions.is_empty() { self.selector } else { self.known };
+        let mut is_open = vec![true; patterns.len()];
+        let mut open = patterns.len();
+        keys.visit(&area.near(&set), &mut |key| {
+            for position in set.positions(key) {
+                let (wanted, pattern) = patterns[position];
+                if !is_open[position] || !self.record(keys, wanted, pattern, key, found) {
+                    continue;
+                }
+                for (is_open, (other, _)) in is_open.iter_mut().zip(&patterns) {
+                    if *is_open && wanted.settles(*other) {
+                        *is_open = false;
+                        open -= 1;
+                    }
+                }
+            }
+            if open == 0 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        })?;
+        Ok(())
+    }
+
+    /// Records that `pattern` matches `key`. Returns false if that proves nothing.
+    fn record(
+        &self,
+        keys: Keys<'_>,
+        wanted: Wanted,
+        pattern: &Glob,
+        key: &[u8],
+        found: &mut Evidence,
+    ) -> bool {
+        match wanted {
+            Wanted::Exclusion(suspect) => found.is_used[suspect] = true,
+            Wanted::Meaning(suspect) => {
+                let is_selected = matches!(keys, Keys::Renamed(..)) || self.selector.contains(key);
+                let exclusion = self.suspects[suspect].exclusion.as_ref();
+                if !is_selected || exclusion.is_some_and(|it| (self.excuses)(it.typed(), key)) {
+                    return false;
+                }
+                found.misses.push(Miss { suspect, meaning: pattern.clone(), key: key.to_vec() });
+            }
+        }
+        true
+    }
+}
+
+impl Wanted {
+    /// Returns whether a match of this pattern ends the search for `other`. After a miss, the
+    /// exclusion can still match a later key.
+    fn settles(self, other: Self) -> bool {
+        match (self, other) {
+            (Self::Exclusion(a), Self::Exclusion(b) | Self::Meaning(b))
+            | (Self::Meaning(a), Self::Meaning(b)) => a == b,
+            (Self::Meaning(_), Self::Exclusion(_)) => false,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::keys::analysis::{Deletions, KeyHistory, OnProgress, Patterns};
+
+    /// A file of sorted keys that counts its scans, and fails those that include `denied`.
+    #[derive(Default)]
+    struct File {
+        keys: Vec<&'static str>,
+        denied: Option<&'static str>,
+        scans: Cell<usize>,
+    }
+
+    impl File {
+        fn read(&self, selector: &Selector) -> Result<Stream<'static, Bytes>, SourceError> {
+            self.scans.update(|scans| scans + 1);
+            if self.denied.is_some_and(|key| selector.scope_of(key.as_bytes()).is_some()) {
+                return Err(SourceError::other("denied"));
+            }
+            let keys = self.keys.iter().map(|key| Bytes::from(*key));
+            let keys = Vec::from_iter(keys.filter(|key| selector.contains(key)));
+            Ok(Box::new(keys.into_iter().map(Ok)))
+        }
+    }
+
+    impl Source for File {
+        fn revision(&self) -> i64 {
+            1
+        }
+
+        fn scan<'a>(
+            &'a self,
+            selector: &'a Selector,
+            _: Fetch<'a>,
+            _: OnProgress<'a>,
+        ) -> Result<Stream<'a, KeyValue>, SourceError> {
+            Ok(Box::new(
+                self.read(selector)?.map(|key| Ok(KeyValue { key: key?, ..KeyValue::default() })),
+            ))
+        }
+
+        fn changes(&self, _: &Selector, _: OnProgress<'_>) -> Result<KeyHistory<'_>, SourceError> {
+            unreachable!("the search reads no values")
+        }
+
+        fn deleted<'a>(
+            &'a self,
+            _: &'a Selector,
+            _: OnProgress<'a>,
+        ) -> Result<Deletions<'a>, SourceError> {
+            unreachable!("the search reads no values")
+        }
+
+        fn deleted_keys<'a>(
+            &'a self,
+            selector: &'a Selector,
+        ) -> Result<Stream<'a, Bytes>, SourceError> {
+            self.read(selector)
+        }
+
+        fn lease_ttl(&self, _: i64) -> Result<Option<i64>, SourceError> {
+            Ok(None)
+        }
+    }
+
+    /// Searches for exclusions that each have one meaning. Returns the used ones and the misses.
+    fn search(exclusions: &[(&str, &str)], keys: &[Keys<'_>]) -> (Vec<bool>, Vec<(usize, String)>) {
+        let glob = |text: &str| Glob::exclusion(text.as_bytes()).unwrap();
+        let suspects = Vec::from_iter(exclusions.iter().map(|(typed, meant)| Suspect {
+            exclusion: Some(glob(typed)),
+            meanings: vec![glob(meant)],
+        }));
+        let exclusions = exclusions.iter().map(|(typed, _)| glob(typed)).collect();
+        let known = &Selector::prefix(b"/");
+        let selector = &known.clone().matching(Patterns { exclusions, ..Patterns::default() });
+        let search =
+            ExclusionSearch { suspects: &suspects, selector, known, excuses: |_, _| false };
+        let Evidence { is_used, misses } = search.run(keys).unwrap();
+        let misses = misses.into_iter().map(|it| (it.suspect, String::from_utf8(it.key).unwrap()));
+        (is_used, misses.collect())
+    }
+
+    #[test]
+    fn each_list_of_keys_is_read_once() {
+        let live = File { keys: vec!["/a/1", "/a/2", "/b/1", "/c/1", "/z.tmp"], ..File::default() };
+        let deleted = File { keys: vec!["/d/1", "/e/1"], ..File::default() };
+        let exclusions = [
+            ("e/", "/e/"),
+            ("a/", "/a/"),
+            // A later match cancels a miss.
+            ("*.tmp", "/a/"),
+            ("/d/", "/a/"),
+            // A key that another exclusion covers is no miss.
+            ("/b/", "/none"),
+            ("b/", "/b/"),
+        ];
+        let (is_used, misses) = search(&exclusions, &[Keys::Live(&live), Keys::Deleted(&deleted)]);
+        assert_eq!(is_used, [false, false, true, true, true, false]);
+        assert_eq!(misses, [(1, "/a/1".into()), (0, "/e/1".into())]);
+        assert_eq!((live.scans.get(), deleted.scans.get()), (1, 1));
+    }
+
+    #[test]
+    fn unreadable_exclusion_hides_no_other_mistake() {
+        let file = File { keys: vec!["/a/1"], denied: Some("/secret/1"), ..File::default() };
+        let exclusions = [("/secret/", "/none"), ("/a/*.tmp", "/none"), ("a/", "*/1")];
+        let found = search(&exclusions, &[Keys::Live(&file)]);
+        assert_eq!(found, (vec![true, false, false], vec![(2, "/a/1".into())]));
+    }
+}

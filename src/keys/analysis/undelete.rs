@@ -1,0 +1,47 @@
+//! Chooses the value with which a deleted key is restored.
+//!
+//! Kubernetes deletes many objects in two steps: it sets `metadata.deletionTimestamp`, and removes
+//! the key when the finalizers are done. If an object is restored with that field set, Kubernetes
+//! deletes it again.
+
+use super::{Deletion, PastValue, SourceError};
+use crate::keys::kubernetes::{DecodeError, Decoder};
+
+/// Which value was chosen.
+#[derive(Debug)]
+pub(crate) enum Choice {
+    /// The last value, which has no `deletionTimestamp`.
+    Last,
+    /// The newest value without a `deletionTimestamp`.
+    Earlier,
+    /// The last value, because no retained value is known to lack a `deletionTimestamp`.
+    Terminating,
+    /// The last value, which could not be decoded.
+    Unchecked(DecodeError),
+}
+
+pub(crate) fn undelete(
+    deletion: Deletion<'_>,
+    decoder: &Decoder,
+) -> Result<(PastValue, Choice), SourceError> {
+    let is_terminating = |PastValue { pair, .. }: &PastValue| {
+        let decoded = decoder.decode(&pair.key, &pair.value, 0)?;
+        Ok(decoded
+            .is_some_and(|decoded| !decoded.object["metadata"]["deletionTimestamp"].is_null()))
+    };
+    match is_terminating(&deletion.last) {
+        Ok(true) => {}
+        Ok(false) => return Ok((deletion.last, Choice::Last)),
+        Err(error) => return Ok((deletion.last, Choice::Unchecked(error))),
+    }
+    for value in deletion.earlier {
+        let value = value?;
+        match is_terminating(&value) {
+            Ok(true) => {}
+            Ok(false) => return Ok((value, Choice::Earlier)),
+            // Stop at an undecodable value, because skipping it could restore an outdated one.
+            Err(_) => break,
+        }
+    }
+    Ok((deletion.last, Choice::Terminating))
+}

@@ -1,0 +1,119 @@
+//! The keys for which a file is complete. If the file lacks such a key, so did its source.
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use serde::{Deserialize, Serialize};
+
+use crate::keys::analysis::{Glob, ObjectFilter, Patterns, Selector};
+use crate::keys::key_file::seed::KeyFile;
+use crate::keys::kubernetes::{ResourceName, Root};
+
+/// The keys that are in every selection. An export of an export has two.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(transparent)]
+pub(crate) struct Extent(Vec<Selection>);
+
+/// The selection flags of an export. The values are in base64, so that a search of the file for a
+/// key does not find the header.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+struct Selection {
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    prefix: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    exact_key: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    glob: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    exclude: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    namespace: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    resource: Vec<String>,
+    /// Absent if the roots follow from the prefixes.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    k8s_root: Vec<String>,
+    /// The file may lack any key.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    partial: bool,
+}
+
+impl Extent {
+    /// A map, and an export that records no selection, count as complete.
+    pub(crate) fn of_file(file: &KeyFile) -> Self {
+        match file {
+            KeyFile::Export(export) => export.extent.clone(),
+            KeyFile::Get(_) => Self::none(),
+            KeyFile::Document(_) => Self::default(),
+        }
+    }
+
+    /// Returns an extent without keys.
+    pub(crate) fn none() -> Self {
+        Self(vec![Selection { partial: true, ..Selection::default() }])
+    }
+
+    pub(crate) fn narrowed_to(mut self, selector: &Selector) -> Self {
+        self.0.extend((!selector.is_all()).then(|| Selection::of(selector)));
+        self
+    }
+
+    pub(crate) fn is_all(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns a test for the keys of the extent.
+    pub(crate) fn matcher(&self) -> impl Fn(&[u8]) -> bool + use<> {
+        let selectors: Option<Vec<_>> = self.0.iter().map(Selection::selector).collect();
+        move |key| selectors.as_ref().is_some_and(|all| all.iter().all(|it| it.contains(key)))
+    }
+}
+
+impl Selection {
+    fn of(selector: &Selector) -> Self {
+        let ObjectFilter { root, namespaces, resources } = selector.objects();
+        let Patterns { globs, exclusions } = selector.patterns();
+        let has_own_root = selector.objects().is_set()
+            && !root.prefixes().eq(Root::for_prefixes(selector.prefixes()).prefixes());
+        Self {
+            prefix: encode(selector.prefixes()),
+            exact_key: encode(selector.without_patterns().exact_keys()),
+            glob: encode(globs.iter().map(Glob::typed)),
+            exclude: encode(exclusions.iter().map(Glob::typed)),
+            namespace: encode(namespaces),
+            resource: encode(resources.iter().map(ResourceName::to_string)),
+            k8s_root: encode(root.prefixes().filter(|_| has_own_root)),
+            partial: false,
+        }
+    }
+
+    /// Returns `None` if no key is known to be selected.
+    fn selector(&self) -> Option<Selector> {
+        let names = |values| -> Option<Vec<_>> {
+            decode(values)?.into_iter().map(|name| String::from_utf8(name).ok()).collect()
+        };
+        let prefixes = decode(&self.prefix).filter(|_| !self.partial)?;
+        let objects = ObjectFilter {
+            root: match decode(&self.k8s_root)? {
+                roots if roots.is_empty() => Root::for_prefixes(&prefixes),
+                roots => Root::new(roots),
+            },
+            namespaces: names(&self.namespace)?,
+            resources: names(&self.resource)?.iter().map(|name| ResourceName::new(name)).collect(),
+        };
+        let globs = decode(&self.glob)?.into_iter().map(|it| Glob::new(&it).ok());
+        let exclusions = decode(&self.exclude)?.into_iter().map(|it| Glob::exclusion(&it).ok());
+        let patterns = Patterns {
+            globs: globs.collect::<Option<_>>()?,
+            exclusions: exclusions.collect::<Option<_>>()?,
+        };
+        Some(Selector::new(prefixes, decode(&self.exact_key)?, objects).matching(patterns))
+    }
+}
+
+fn encode(values: impl IntoIterator<Item: AsRef<[u8]>>) -> Vec<String> {
+    values.into_iter().map(|value| BASE64_STANDARD.encode(value)).collect()
+}
+
+fn decode(values: &[String]) -> Option<Vec<Vec<u8>>> {
+    values.iter().map(|value| BASE64_STANDARD.decode(value).ok()).collect()
+}
