@@ -27,7 +27,7 @@ pub(crate) fn write_as_original(out: &mut Vec<u8>, message: &'static Message, by
         .message(message, bytes, MAX_DEPTH);
 }
 
-/// Like [`write()`], but replaces the new password of a password change by `<value removed>`. As in
+/// Like `write`, but replaces the new password of a password change by `<value removed>`. As in
 /// etcd 3.6, other passwords and hashes are printed.
 pub fn write_without_password(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8]) {
     let merge_budget = bytes.len().saturating_mul(4);

@@ -231,7 +231,7 @@ impl Appender {
     }
 }
 
-/// A log that is open for writing. A caller can [split](Self::split) it to drive the encoder and
+/// A log that is open for writing. A caller can split it to drive the encoder and
 /// the appender separately.
 #[derive(Debug)]
 pub struct Writer {
