@@ -230,9 +230,9 @@ impl Edit<'_> {
     fn add_role(&mut self, name: &str) -> Result<(), AuthError> {
         reject_if(name.is_empty(), AuthError::RoleEmpty)?;
         reject_if(self.state.role(name).is_ok(), AuthError::RoleExists)?;
-        self.store_role(name, Vec::new());
-        self.advance_revision();
-        Ok(())
+        let role = Role { name: name.to_owned().into(), key_permission: Vec::new() };
+        self.state.roles.insert_mut(role.name.clone(), role);
+        self.store_role(name)
     }
 
     fn delete_role(&mut self, name: &str) -> Result<(), AuthError> {
@@ -253,7 +253,7 @@ impl Edit<'_> {
         let permission = grant.perm.as_ref().ok_or(AuthError::PermissionNotGiven)?;
         reject_if(!is_valid_range(permission), AuthError::InvalidManagement)?;
         let Permission { perm_type, key, range_end } = permission;
-        let mut permissions = self.state.role(&grant.name)?.key_permission.clone();
+        let permissions = self.state.permissions_mut(&grant.name)?;
         // Like etcd, look only at the first permission that has this start key. If its range end
         // differs, add a new permission, even if a later permission has exactly the requested
         // range. Updating that later permission instead could remove access that etcd kept. A
@@ -267,22 +267,18 @@ impl Edit<'_> {
                 permissions.sort_by(|a, b| a.key.cmp(&b.key));
             }
         }
-        self.store_role(&grant.name, permissions);
-        self.advance_revision();
-        Ok(())
+        self.store_role(&grant.name)
     }
 
     fn revoke_permission(
         &mut self,
         revoke: &pb::AuthRoleRevokePermissionRequest,
     ) -> Result<(), AuthError> {
-        let mut permissions = self.state.role(&revoke.role)?.key_permission.clone();
+        let permissions = self.state.permissions_mut(&revoke.role)?;
         let before = permissions.len();
         permissions.retain(|old| old.key != revoke.key || old.range_end != revoke.range_end);
         reject_if(permissions.len() == before, AuthError::PermissionNotGranted)?;
-        self.store_role(&revoke.role, permissions);
-        self.advance_revision();
-        Ok(())
+        self.store_role(&revoke.role)
     }
 
     fn advance_revision(&mut self) -> u64 {
@@ -302,13 +298,14 @@ impl Edit<'_> {
         self.state.index_user(user, password_set_at);
     }
 
-    fn store_role(&mut self, name: &str, key_permission: Vec<Permission>) {
-        let role = Role { name: name.to_owned().into(), key_permission };
-        self.writer.set(Bucket::AuthRoles, name, Some(role.encode_to_vec()));
-        self.state.roles.insert_mut(role.name.clone(), role);
+    /// Completes the change of a role: writes its row, renews its holders and advances the revision.
+    fn store_role(&mut self, name: &str) -> Result<(), AuthError> {
+        self.writer.set(Bucket::AuthRoles, name, Some(self.state.role(name)?.encode_to_vec()));
         for account in self.state.holders(name) {
             self.state.index_user(account.record.clone(), account.password_set_at);
         }
+        self.advance_revision();
+        Ok(())
     }
 }
 

@@ -12,7 +12,7 @@ use super::key_set::KeySet;
 use super::permission_check::Access;
 use crate::format::bolt::Tx;
 use crate::format::schema::{Bucket, Row, keys};
-use crate::pb::authpb::{Role, User, permission};
+use crate::pb::authpb::{Permission, Role, User, permission};
 use crate::store::{Error, KeyRange, load};
 
 /// The name of both the administrator and the role that permits everything.
@@ -185,6 +185,15 @@ impl AuthState {
         self.roles.get(name.as_bytes()).ok_or(AuthError::RoleNotFound)
     }
 
+    /// Returns a role's permissions for editing. They are copied only if a clone shares them.
+    pub(super) fn permissions_mut(
+        &mut self,
+        role: &str,
+    ) -> Result<&mut Vec<Permission>, AuthError> {
+        let role = self.roles.get_mut(role.as_bytes()).ok_or(AuthError::RoleNotFound)?;
+        Ok(&mut role.key_permission)
+    }
+
     pub(crate) fn user_names(&self) -> Vec<String> {
         self.users.keys().map(|name| String::from_utf8_lossy(name).into_owned()).collect()
     }
@@ -207,7 +216,6 @@ mod tests {
     use std::collections::BTreeMap;
 
     use super::*;
-    use crate::pb::authpb::Permission;
 
     #[test]
     fn keys_are_merged_on_demand_and_each_clone_keeps_its_own() {
