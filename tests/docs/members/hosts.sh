@@ -39,10 +39,21 @@ follow_on_each_host() {
   for n in 1 2 3; do follow "$1" $n "${2:-}"; done
 }
 
+# usage: hand_over_leadership HOST
+# The guides say to do this before a leader restarts. In the simple layout, `--can-stop` can read
+# the metrics, so the leader keeps its role there to test that answer.
+hand_over_leadership() {
+  [ "$LAYOUT" = production ] || return 0
+  local leads
+  leads=$(ekctl endpoint status --member "m$1" -w json | jq '.[0].Status | .leader == .header.member_id')
+  [ "$leads" = false ] || ekctl move-leader "m$(($1 % 3 + 1))"
+}
+
 # Follows a section on one host at a time, and restarts that member.
 change_each_member() {
   for n in 1 2 3; do
     follow "$1" $n
+    hand_over_leadership $n
     follow certificates#restart-a-member $n
   done
 }

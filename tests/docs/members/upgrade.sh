@@ -7,6 +7,7 @@ versions="s/3\.6/NEW/g; s/3\.5/$old/g; s/NEW/$new/g"
 
 # usage: change_program HOST PROGRAM
 change_program() {
+  hand_over_leadership "$1"
   follow upgrade#4-upgrade-one-member "$1" "s#etcd-3\.6/etcd#$2#"
   local running
   running=$(ekctl endpoint status --member "m$1" -w json | jq -r '.[0].Status.version')
