@@ -3,6 +3,9 @@
 //! etcd sends a watch that is behind [`BATCH_REVISIONS`] revisions at a time. For each batch, it
 //! reads every later revision of every key, and applies no write meanwhile. A watch of a quiet range
 //! therefore costs one pass over the history, and a watch of a busy range takes quadratic time.
+//!
+//! Several watches that start at different revisions would share each pass. They also lengthen it,
+//! and so the longest wait of a write. A replay therefore has only one watch for each range.
 
 use std::cell::Cell;
 
