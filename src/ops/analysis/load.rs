@@ -4,8 +4,8 @@
 //! reads every later revision of every key, and applies no write meanwhile. A watch of a quiet range
 //! therefore costs one pass over the history, and a watch of a busy range takes quadratic time.
 //!
-//! Several watches that start at different revisions would share each pass. They also lengthen it,
-//! and so the longest wait of a write. A replay therefore has only one watch for each range.
+//! Several watches that start at different revisions would need fewer passes. But each pass would
+//! take longer, and writes wait for a whole pass. A replay therefore has one watch for each range.
 
 use std::cell::Cell;
 

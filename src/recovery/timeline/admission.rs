@@ -13,6 +13,8 @@ use super::journal::{Checkpoint, Journal, Step};
 use super::request::Action;
 use crate::format::schema::{Bucket, Version};
 use crate::format::wal::{Entry, Payload};
+use crate::keys::key_file::seed::access_by_range;
+use crate::pb::authpb::Role;
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::recovery::Error;
 use crate::recovery::buckets::{AUTH, Buckets};
@@ -30,7 +32,7 @@ pub(super) struct Admission {
     pub(super) restricted: HashMap<usize, Restricted>,
     /// The buckets with the auth data and the alarms after the last step.
     pub(super) buckets: Buckets,
-    /// The steps whose permission depends on etcd's patch release.
+    /// The steps whose outcome the WAL does not determine.
     pub(super) ambiguous: Vec<(usize, Ambiguity)>,
     /// What a tree has differently from a replay.
     pub(super) differences: Vec<&'static str>,
@@ -53,12 +55,12 @@ pub(super) fn belief_in(
     match verdict {
         Verdict::Allowed => Belief::TRUE,
         Verdict::Denied => Belief::FALSE,
-        Verdict::DependsOnPatch(ambiguity) => {
-            if let Some(is_allowed) = release.and_then(|release| ambiguity.outcome_in(release)) {
+        Verdict::DependsOnPatch(doubt) => {
+            if let Some(is_allowed) = release.and_then(|release| doubt.outcome_in(release)) {
                 return Belief::proven(is_allowed);
             }
-            let likely = ambiguity.is_applied();
-            ambiguous.push((step, ambiguity));
+            let likely = doubt.is_applied();
+            ambiguous.push((step, Ambiguity::Patch(doubt)));
             Belief::guess(likely, Doubt::Rules)
         }
     }
@@ -205,8 +207,7 @@ impl Walker<'_, '_> {
                 let store = self.store()?;
                 store.apply(entry)?;
                 if let Some((_, ambiguity)) = store.replayer.ambiguous.pop()
-                    && release.and_then(|release| ambiguity.outcome_in(release))
-                        != Some(ambiguity.is_applied())
+                    && !ambiguity.is_settled_by(release)
                 {
                     self.result.ambiguous.push((self.position(), ambiguity));
                     (self.auth.known, self.checksummed) = (false, false);
@@ -258,6 +259,11 @@ impl Walker<'_, '_> {
             let users = |buckets: &Buckets| -> Vec<_> {
                 buckets.users().into_iter().map(|user| (user.name, user.roles)).collect()
             };
+            // Permissions with the same start key can differ in order and in number.
+            let roles = |buckets: &Buckets| -> Vec<_> {
+                let access = |role: Role| (role.name, access_by_range(&role.key_permission));
+                buckets.roles().into_iter().map(access).collect()
+            };
             // A replay can count auth revisions differently, but a backup has the real number.
             let mut earlier =
                 self.journal.checkpoints.iter().take_while(|other| other.number != point.number);
@@ -266,7 +272,7 @@ impl Walker<'_, '_> {
             });
             let checks = [
                 ("users", users(stored) != users(replayed)),
-                ("roles", stored.roles() != replayed.roles()),
+                ("roles", roles(stored) != roles(replayed)),
                 ("whether auth is enabled", stored.auth_enabled() != replayed.auth_enabled()),
                 (
                     "the auth revision",

@@ -202,15 +202,18 @@ impl<'j> Replay<'j> {
                 && !self.journal.coverage.shows_successor(trees, span)
     }
 
-    /// Describes the requests whose permission depends on etcd's patch release, unless a tree
-    /// shows their outcome.
+    /// Describes the requests whose outcome the WAL does not determine, unless a tree shows it.
     pub(in crate::recovery) fn ambiguous_permissions(&self) -> impl Iterator<Item = String> {
         let first = self.journal.checkpoints.last().map_or(0, |point| point.position);
         let open = self.ambiguous.iter().filter(move |(step, _)| *step >= first);
         let open: BTreeMap<_, _> = open.map(|(step, ambiguity)| (step, ambiguity)).collect();
         open.into_iter().map(|(step, ambiguity)| {
             let index = self.journal.steps[*step].index;
-            format!("WAL entry {index}: {ambiguity}; --etcd-version can settle this")
+            let advice = match ambiguity {
+                Ambiguity::Patch(_) => "; --etcd-version can settle this",
+                Ambiguity::GrantOrder(_) => "",
+            };
+            format!("WAL entry {index}: {ambiguity}{advice}")
         })
     }
 

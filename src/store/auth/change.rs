@@ -257,7 +257,7 @@ impl Edit<'_> {
         // Like etcd, look only at the first permission that has this start key. If its range end
         // differs, add a new permission, even if a later permission has exactly the requested
         // range. Updating that later permission instead could remove access that etcd kept. A
-        // replay would then reject writes that etcd accepted.
+        // replay would then reject writes that etcd accepted. See also the `grant_order` module.
         match permissions.iter_mut().find(|old| old.key == *key) {
             Some(old) if old.range_end == *range_end => old.perm_type = *perm_type,
             _ => {

@@ -41,7 +41,7 @@ pub(crate) enum Verdict {
     Allowed,
     Denied,
     /// Some patch releases of the cluster version allow the request, and others deny it.
-    DependsOnPatch(Ambiguity),
+    DependsOnPatch(PatchDoubt),
 }
 
 /// A check that changed in a patch release.
@@ -74,7 +74,41 @@ impl Rule {
 
 /// A request whose outcome is unknown. `Display` says what a replay did with it, and why.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Ambiguity {
+pub(crate) enum Ambiguity {
+    Patch(PatchDoubt),
+    /// A grant to this role asks for less access, which etcd may not have removed. The
+    /// `grant_order` module explains why.
+    GrantOrder(String),
+}
+
+impl Ambiguity {
+    /// Returns whether etcd has done what a replay does, as far as its `release` shows that.
+    pub(crate) fn is_settled_by(&self, release: Option<&Version>) -> bool {
+        match self {
+            Self::Patch(doubt) => {
+                release.and_then(|release| doubt.outcome_in(release)) == Some(doubt.is_applied())
+            }
+            Self::GrantOrder(_) => false,
+        }
+    }
+}
+
+impl fmt::Display for Ambiguity {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Patch(doubt) => doubt.fmt(f),
+            Self::GrantOrder(role) => write!(
+                f,
+                "applied a grant that reduces the access of role {role:?}. Its effect in etcd \
+                 depends on the order of the permissions with that start key, so check the role"
+            ),
+        }
+    }
+}
+
+/// A request that only some patch releases permit.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct PatchDoubt {
     rule: Rule,
     /// The minor and patch version that changed the rule.
     release: (i64, i64),
@@ -83,7 +117,7 @@ pub(crate) struct Ambiguity {
     subject: String,
 }
 
-impl Ambiguity {
+impl PatchDoubt {
     /// Returns whether a replay applies the request.
     ///
     /// A replay applies a write that etcd may have acknowledged, unless the write could change keys
@@ -106,7 +140,7 @@ impl Ambiguity {
     }
 }
 
-impl fmt::Display for Ambiguity {
+impl fmt::Display for PatchDoubt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { rule, release: (minor, patch), user, subject } = self;
         let action = if self.is_applied() { "applied" } else { "skipped" };
@@ -170,7 +204,7 @@ impl AuthState {
             && !is_from_ekd(request)
         {
             let user = who.map(|who| who.user.to_string()).unwrap_or_default();
-            Verdict::DependsOnPatch(Ambiguity { rule, release: (minor, patch), user, subject })
+            Verdict::DependsOnPatch(PatchDoubt { rule, release: (minor, patch), user, subject })
         } else if allowed {
             Verdict::Allowed
         } else {

@@ -9,6 +9,7 @@
 
 mod change;
 mod error;
+mod grant_order;
 mod key_set;
 mod logged;
 mod password;
@@ -17,6 +18,7 @@ mod state;
 
 pub(crate) use change::{AuthChange, MAX_NAME_BYTES};
 pub(crate) use error::AuthError;
+pub(crate) use grant_order::GrantOrder;
 pub(crate) use key_set::KeySet;
 pub(crate) use logged::{Ambiguity, Verdict, is_from_ekd, mark_request_id};
 pub(crate) use password::{

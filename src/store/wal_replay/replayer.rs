@@ -7,7 +7,7 @@ use crate::format::schema::{Bucket, Row, StorageVersion, Version};
 use crate::format::wal::{Entry, Payload, PayloadError};
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::store::apply::{Alarms, Applied, Failure, Op, apply};
-use crate::store::auth::{Ambiguity, AuthChange, AuthState, Identity, Verdict};
+use crate::store::auth::{Ambiguity, AuthChange, AuthState, GrantOrder, Identity, Verdict};
 use crate::store::load::{Loaded, each_row};
 use crate::store::{AlarmDoubts, Error, ReplayError};
 
@@ -18,13 +18,14 @@ pub(crate) struct Replayer {
     pub(crate) applied: u64,
     /// The number of requests that the replay rejected.
     pub(crate) refused: u64,
-    /// The entries that some etcd patch releases permit and others deny. The caller reports them.
+    /// The entries whose outcome in etcd is unknown. The caller reports them.
     pub(crate) ambiguous: Vec<(u64, Ambiguity)>,
     pub(crate) alarm_doubts: AlarmDoubts,
     cluster_version: Option<Version>,
     alarms: Alarms,
     auth: AuthState,
     auth_is_damaged: bool,
+    grant_order: GrantOrder,
     /// Whether the storage version is 3.6 or later. etcd stores lease checkpoints from 3.6 on.
     stores_checkpoints: bool,
     path: PathBuf,
@@ -55,6 +56,7 @@ impl Replayer {
             alarms: Alarms::load(&view)?,
             auth,
             auth_is_damaged: !damaged.is_empty(),
+            grant_order: GrantOrder::default(),
             stores_checkpoints: matches!(version, StorageVersion::Stored(_)),
             path,
         })
@@ -134,12 +136,15 @@ impl Replayer {
         let allowed = match verdict {
             Verdict::Allowed => true,
             Verdict::Denied => false,
-            Verdict::DependsOnPatch(ambiguity) => {
-                let allowed = ambiguity.is_applied();
-                self.ambiguous.push((index, ambiguity));
+            Verdict::DependsOnPatch(doubt) => {
+                let allowed = doubt.is_applied();
+                self.ambiguous.push((index, Ambiguity::Patch(doubt)));
                 allowed
             }
         };
+        if allowed && let Some(ambiguity) = self.grant_order.observe(&self.auth, &request) {
+            self.ambiguous.push((index, ambiguity));
+        }
         let identity = Identity::from_header(request.header.as_ref());
         let change = AuthChange::take_from(&mut request);
         let (writer, op) = (&mut self.loaded.writer, Op::of(&request));

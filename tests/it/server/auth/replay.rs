@@ -209,3 +209,50 @@ fn nested_put_during_nospace_is_reported() {
         }
     }
 }
+
+/// Grants random permissions with few start keys to one role, and lets its user write after each.
+/// Returns the keys that the server accepted.
+fn grant_and_write(program: &Path, data: &Path, kinds: &[&str]) -> Vec<String> {
+    let server = AuthHarness::start(program, Some(data), &[]);
+    server.add_user(ANONYMOUS, "root", &[]);
+    server.add_user(ANONYMOUS, "app", &[]);
+    server.ok(ANONYMOUS, "AuthEnable", json!({}));
+    let (root, app) = (server.token("root"), server.token("app"));
+    let (mut random, mut accepted) = (fastrand::Rng::with_seed(1), Vec::new());
+    for number in 0..80 {
+        let start = random.char('a'..='l');
+        let end = [String::new(), format!("{start}~")][random.usize(..2)].clone();
+        let kind = kinds[random.usize(..kinds.len())];
+        let perm = json!({"permType": kind, "key": start.to_string(), "range_end": end});
+        server.ok(&root, "RoleGrantPermission", json!({"name": "app", "perm": perm}));
+        let key = format!("{start}/{number}");
+        if server.call(&app, "Put", json!({"key": key})).is_ok() {
+            accepted.push(key);
+        }
+    }
+    server.stop(Signal::TERM);
+    accepted.sort();
+    accepted
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn order_of_a_large_role_is_no_damage() {
+    for (version, etcd) in etcd::servers() {
+        for kinds in [&["READWRITE"][..], &["READ", "READWRITE"]] {
+            let directory = TempDir::new().unwrap();
+            let accepted = grant_and_write(&etcd, &directory.path().join("data"), kinds);
+            let run = |command: &str| bash(directory.path(), command);
+            assert!(run("ekutl verify data").contains("sound"), "{version}: {kinds:?}");
+            let restored = run("ekutl snapshot restore data --data-dir new >/dev/null 2>&1
+                ekutl get '' --prefix --keys-only new");
+            assert_eq!(Vec::from_iter(restored.split_whitespace()), accepted, "{version}");
+
+            // Without the database, only a grant that reduces access leaves a doubt.
+            let report =
+                run("rm data/member/snap/db; ekutl salvage data --out out.db 2>&1 || true");
+            let has_doubt = report.contains("reduces the access");
+            assert_eq!(has_doubt, kinds.contains(&"READ"), "{version}: {report}");
+        }
+    }
+}
