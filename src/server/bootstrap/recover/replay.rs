@@ -3,12 +3,14 @@
 use crate::format::wal::{Entry, Payload};
 use crate::server::write::apply::Applier;
 use crate::server::write::entry;
-use crate::store::{self, AlarmDoubts, auth::Verdict};
+use crate::store::auth::{GrantOrder, Verdict};
+use crate::store::{self, AlarmDoubts};
 
 /// Applies one entry. A request that was originally rejected is rejected again and has no effect.
 pub(super) fn replay_entry(
     applier: &mut Applier,
     doubts: &mut AlarmDoubts,
+    grant_order: &mut GrantOrder,
     entry: &Entry<'_>,
 ) -> Result<(), store::Error> {
     let mut skip_check = false;
@@ -17,6 +19,11 @@ pub(super) fn replay_entry(
             let (version, leases) = (applier.cluster.version(), applier.writer.leases());
             let verdict = applier.auth.check_logged(version, &request, Some(leases));
             doubts.observe(entry.index, &request, version, &applier.alarms, &verdict);
+            if verdict == Verdict::Allowed
+                && let Some(ambiguity) = grant_order.observe(&applier.auth, &request)
+            {
+                tracing::warn!("WAL entry {}: {ambiguity}", entry.index);
+            }
             if let Verdict::DependsOnPatch(ambiguity) = verdict {
                 tracing::warn!("WAL entry {}: {ambiguity}", entry.index);
                 skip_check = ambiguity.is_applied();

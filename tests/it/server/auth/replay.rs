@@ -241,7 +241,10 @@ fn order_of_a_large_role_is_no_damage() {
     for (version, etcd) in etcd::servers() {
         for kinds in [&["READWRITE"][..], &["READ", "READWRITE"]] {
             let directory = TempDir::new().unwrap();
-            let accepted = grant_and_write(&etcd, &directory.path().join("data"), kinds);
+            let data = directory.path().join("data");
+            AuthHarness::start(&etcd, Some(&data), &[]).stop(Signal::TERM);
+            std::fs::copy(data.join("member/snap/db"), directory.path().join("empty")).unwrap();
+            let accepted = grant_and_write(&etcd, &data, kinds);
             let run = |command: &str| bash(directory.path(), command);
             assert!(run("ekutl verify data").contains("sound"), "{version}: {kinds:?}");
             let restored = run("ekutl snapshot restore data --data-dir new >/dev/null 2>&1
@@ -249,10 +252,14 @@ fn order_of_a_large_role_is_no_damage() {
             assert_eq!(Vec::from_iter(restored.split_whitespace()), accepted, "{version}");
 
             // Without the database, only a grant that reduces access leaves a doubt.
-            let report =
-                run("rm data/member/snap/db; ekutl salvage data --out out.db 2>&1 || true");
-            let has_doubt = report.contains("reduces the access");
-            assert_eq!(has_doubt, kinds.contains(&"READ"), "{version}: {report}");
+            for command in [
+                "rm data/member/snap/db; ekutl salvage data --out out.db 2>&1 || true",
+                "cp empty data/member/snap/db; ekd run --log-level warn --data-dir data -- true 2>&1",
+            ] {
+                let report = run(command);
+                let has_doubt = report.contains("reduces the access");
+                assert_eq!(has_doubt, kinds.contains(&"READ"), "{version}: {command}: {report}");
+            }
         }
     }
 }
