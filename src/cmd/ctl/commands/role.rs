@@ -9,13 +9,15 @@ use crate::cmd::output::Note;
 pub(super) use crate::cmd::output::permission::RoleView;
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::{warn, write_hint};
-use crate::cmd::{Error, formats};
-use crate::pb::authpb::Permission;
+use crate::cmd::{Error, Mode, formats};
+use crate::keys::key_file::seed::{Range, access_by_range};
 use crate::pb::authpb::permission::Type;
 use crate::pb::etcdserverpb::{
     AuthRoleAddRequest, AuthRoleDeleteRequest, AuthRoleGetRequest, AuthRoleGetResponse,
-    AuthRoleGrantPermissionRequest, AuthRoleRevokePermissionRequest,
+    AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse,
+    AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse,
 };
+use crate::store::auth::ROOT;
 use crate::store::{End, KeyRange};
 
 #[derive(Debug, clap::Args)]
@@ -44,6 +46,10 @@ pub(crate) enum RoleCommand {
     #[command(after_long_help = "  ekctl role list")]
     List(RoleArgs),
     /// Give a role read, write or readwrite access to keys
+    ///
+    /// The grant replaces the access that the role has to exactly that range. If another permission
+    /// has the same start key, less access can need a revoke first, which briefly denies the range.
+    /// `ekctl auth apply` makes that change without an interruption.
     #[command(
         override_usage = "grant-permission [options] <role name> <permission type> <key> [endkey]"
     )]
@@ -169,18 +175,53 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
     }
     let role = text(role)?;
     let session = context.connect()?;
-    let client = session.client_with_timeout();
-    let perm =
-        Permission { perm_type: perm_type as i32, key: key.into(), range_end: range_end.into() };
-    let request = AuthRoleGrantPermissionRequest { name: role.clone(), perm: Some(perm) };
-    let answer = client.role_grant_permission(request);
-    let answer = session.run_logged(Rpc::ROLE_GRANT_PERMISSION, answer)?;
+    let range = Range { key: key.into(), end: range_end.into() };
+    let mut answer = send_grant(&role, &range, perm_type, &session)?;
+    if context.mode == Mode::Native && perm_type != Type::Readwrite {
+        let replaced = replace_old_access(&role, &range, perm_type, &session).map_err(|error| {
+            let summary = format!("cannot confirm the access of role {role:?} to that range");
+            error.under(&summary).hint("run the command again")
+        })?;
+        answer = replaced.unwrap_or(answer);
+    }
     if context.behavior.warns && keys[0].as_bytes().contains(&b'*') {
         warn("* is not a wildcard in a permission, so it matches only that character");
         write_hint("to grant every key that starts with P, pass P --prefix, without the *");
     }
     let line = format!("Role {role} updated");
     context.show(&session.output, &Note { line, message: &answer })
+}
+
+fn send_grant(
+    role: &str,
+    range: &Range,
+    access: Type,
+    session: &Session,
+) -> Result<AuthRoleGrantPermissionResponse, Error> {
+    let client = session.client_with_timeout();
+    let perm = Some(range.with_access(access));
+    let request = AuthRoleGrantPermissionRequest { name: role.to_owned(), perm };
+    session.run_logged(Rpc::ROLE_GRANT_PERMISSION, client.role_grant_permission(request))
+}
+
+/// Revokes a range and grants it again if the role still has more than `access` after a grant.
+///
+/// etcd can leave the old access if another permission has the same start key. The range is denied
+/// between the two calls. `auth apply` avoids that with temporary permissions, but their keys
+/// contain a NUL byte, so `role revoke-permission` could not remove them after an interruption.
+fn replace_old_access(
+    role: &str,
+    range: &Range,
+    access: Type,
+    session: &Session,
+) -> Result<Option<AuthRoleGrantPermissionResponse>, Error> {
+    let stored = access_by_range(&read(role, session)?.perm);
+    // etcd lists no stored permissions for the role `root`, only one that permits everything.
+    if role == ROOT || stored.get(range) != Some(&Type::Readwrite) {
+        return Ok(None);
+    }
+    send_revoke(role, range, session)?;
+    send_grant(role, range, access, session).map(Some)
 }
 
 fn grant_arity() -> Error {
@@ -198,16 +239,21 @@ fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Error> {
     }
     let role = text(role)?;
     let session = context.connect()?;
-    let client = session.client_with_timeout();
-    let request = AuthRoleRevokePermissionRequest {
-        role: role.clone(),
-        key: key.into(),
-        range_end: range_end.clone().into(),
-    };
-    let answer = client.role_revoke_permission(request);
-    let answer = session.run_logged(Rpc::ROLE_REVOKE_PERMISSION, answer)?;
-    let line = revoked(&role, typed.as_bytes(), &range_end);
+    let range = Range { key: key.into(), end: range_end.into() };
+    let answer = send_revoke(&role, &range, &session)?;
+    let line = revoked(&role, typed.as_bytes(), &range.end);
     context.show(&session.output, &Note { line, message: &answer })
+}
+
+fn send_revoke(
+    role: &str,
+    range: &Range,
+    session: &Session,
+) -> Result<AuthRoleRevokePermissionResponse, Error> {
+    let client = session.client_with_timeout();
+    let Range { key, end: range_end } = range.clone();
+    let request = AuthRoleRevokePermissionRequest { role: role.to_owned(), key, range_end };
+    session.run_logged(Rpc::ROLE_REVOKE_PERMISSION, client.role_revoke_permission(request))
 }
 
 /// Returns the message for a revoked permission. `key` is the key as the user typed it.

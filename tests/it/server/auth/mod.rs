@@ -1,6 +1,7 @@
 //! Authentication and permissions, tested against `ekd` as a process.
 
 mod advisories;
+mod grant;
 mod harness;
 mod limits;
 mod permission_check;
