@@ -179,8 +179,8 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
     let mut answer = send_grant(&role, &range, perm_type, &session)?;
     if context.mode == Mode::Native && perm_type != Type::Readwrite {
         let replaced = replace_old_access(&role, &range, perm_type, &session).map_err(|error| {
-            let summary = format!("cannot confirm the access of role {role:?} to that range");
-            error.under(&summary).hint("run the command again")
+            let summary = format!("role {role:?} may have its old access to that range, or none");
+            error.under(&summary).without_hints().hint("run the command again")
         })?;
         answer = replaced.unwrap_or(answer);
     }
