@@ -8,6 +8,8 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
+use prost::Message;
+
 use super::belief::{Belief, Doubt};
 use super::journal::{Checkpoint, Journal, Step};
 use super::request::Action;
@@ -90,6 +92,7 @@ pub(super) fn evaluate(journal: &Journal<'_>, scratch: &Path) -> Result<Admissio
         alarms: Tracker { known: true, changes: alarm_changes(steps) },
         toggles: find(|action| matches!(action, Action::Auth { toggles: true })),
         checksummed: true,
+        doubtful_roles: Some(HashSet::new()),
         alarm_doubts: AlarmDoubts::default(),
     };
     sources.logs.each_entry(0..=u64::MAX, |entry| {
@@ -162,6 +165,8 @@ struct Walker<'j, 's> {
     toggles: Vec<usize>,
     /// The auth data derives only from checksummed input.
     checksummed: bool,
+    /// The roles whose ranges can have another access in etcd. `None` if more auth data is unknown.
+    doubtful_roles: Option<HashSet<Vec<u8>>>,
 }
 
 impl Walker<'_, '_> {
@@ -191,6 +196,7 @@ impl Walker<'_, '_> {
             (Action::Gap(0), _) => {}
             (Action::Gap(_), _) | (_, None) => {
                 (self.auth.known, self.alarms.known, self.checksummed) = (false, false, false);
+                self.doubtful_roles = None;
             }
             (Action::Version, Some(entry)) => {
                 let payload = Payload::decode(entry).ok();
@@ -209,8 +215,14 @@ impl Walker<'_, '_> {
                 if let Some((_, ambiguity)) = store.replayer.ambiguous.pop()
                     && !ambiguity.is_settled_by(release)
                 {
+                    match (&ambiguity, &mut self.doubtful_roles) {
+                        (Ambiguity::GrantOrder(role), Some(roles)) => {
+                            roles.insert(role.clone().into_bytes());
+                        }
+                        _ => (self.doubtful_roles, self.checksummed) = (None, false),
+                    }
                     self.result.ambiguous.push((self.position(), ambiguity));
-                    (self.auth.known, self.checksummed) = (false, false);
+                    self.auth.known = false;
                 }
             }
             (_, Some(entry)) => {
@@ -238,6 +250,7 @@ impl Walker<'_, '_> {
             } else if is_here && !self.auth.known {
                 self.close_store()?;
                 self.result.buckets.copy_from(stored, &AUTH);
+                (self.doubtful_roles, self.checksummed) = (None, false);
             }
             if applies(&self.alarms) && stored.are_intact(&ALARMS) {
                 self.close_store()?;
@@ -251,10 +264,29 @@ impl Walker<'_, '_> {
         Ok(())
     }
 
+    /// Takes each doubtful role from a tree if it has the expected ranges there. Returns whether the
+    /// replayed auth data can now be compared with that tree.
+    fn settle_roles(&mut self, stored: &Buckets) -> bool {
+        let Some(names) = self.doubtful_roles.replace(HashSet::new()) else { return false };
+        for name in names {
+            let role = |buckets: &Buckets| {
+                Role::decode(buckets.get(Bucket::AuthRoles).get(&name)?.as_slice()).ok()
+            };
+            let ranges = |role: &Role| access_by_range(&role.key_permission).into_keys();
+            if let (Some(stored), Some(replayed)) = (role(stored), role(&self.result.buckets))
+                && ranges(&stored).eq(ranges(&replayed))
+            {
+                self.result.buckets.set(Bucket::AuthRoles, &name, stored.encode_to_vec());
+            }
+        }
+        true
+    }
+
     fn take_auth(&mut self, point: &Checkpoint<'_>) {
+        let is_comparable = self.settle_roles(&point.tree.buckets);
         let (stored, replayed) = (&point.tree.buckets, &self.result.buckets);
         let mut differences = Vec::new();
-        if self.auth.known && !any_in(&self.auth.changes, point.position..point.reach) {
+        if is_comparable && !any_in(&self.auth.changes, point.position..point.reach) {
             // etcd 3.4 salts a password when it applies the entry, so hashes may differ.
             let users = |buckets: &Buckets| -> Vec<_> {
                 buckets.users().into_iter().map(|user| (user.name, user.roles)).collect()

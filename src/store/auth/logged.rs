@@ -100,7 +100,8 @@ impl fmt::Display for Ambiguity {
             Self::GrantOrder(role) => write!(
                 f,
                 "applied a grant that reduces the access of role {role:?}. Its effect in etcd \
-                 depends on the order of the permissions with that start key, so check the role"
+                 depends on the order of the permissions with that start key, so check the role \
+                 and the later writes of its users"
             ),
         }
     }

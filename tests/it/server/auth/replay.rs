@@ -216,6 +216,7 @@ fn grant_and_write(program: &Path, data: &Path, kinds: &[&str]) -> Vec<String> {
     let server = AuthHarness::start(program, Some(data), &[]);
     server.add_user(ANONYMOUS, "root", &[]);
     server.add_user(ANONYMOUS, "app", &[]);
+    server.add_user(ANONYMOUS, "other", &[("READ", "unrelated", "")]);
     server.ok(ANONYMOUS, "AuthEnable", json!({}));
     let (root, app) = (server.token("root"), server.token("app"));
     let (mut random, mut accepted) = (fastrand::Rng::with_seed(1), Vec::new());
@@ -250,6 +251,15 @@ fn order_of_a_large_role_is_no_damage() {
             let restored = run("ekutl snapshot restore data --data-dir new >/dev/null 2>&1
                 ekutl get '' --prefix --keys-only new");
             assert_eq!(Vec::from_iter(restored.split_whitespace()), accepted, "{version}");
+
+            // A doubt about one role hides no damage to another.
+            let report = run("cp -R data changed
+                LC_ALL=C sed s/unrelated/unrelatee/g data/member/snap/db >changed/member/snap/db
+                ekutl verify changed 2>&1 || echo exit $?");
+            assert!(report.contains("roles") && report.contains("exit"), "{version}: {report}");
+            run("ekutl salvage changed --out fixed.db");
+            let access = |input: &str| run(&format!("ekutl auth show {input} | sort -u"));
+            assert_eq!(access("fixed.db"), access("data"), "{version}: {kinds:?}");
 
             // Without the database, only a grant that reduces access leaves a doubt.
             for command in [
