@@ -137,7 +137,8 @@ impl fmt::Display for Fix {
                 write!(f, "member update {id:x} --peer-urls {urls} --if-safe")
             }
             Self::Identify { id } => write!(f, "endpoint status --member={id:x}"),
-            Self::CanStop { member } => write!(f, "status --can-stop {}", word(member)),
+            // A member that the previous step restarted may not have all its peer connections yet.
+            Self::CanStop { member } => write!(f, "status --can-stop {} --wait=20s", word(member)),
             Self::ListMembers => f.write_str("member list"),
             Self::ShowStatus => f.write_str("endpoint status -w table"),
             // The data that a plan compares is often damaged, and its readable keys still count.

@@ -112,7 +112,7 @@ fn running_pod_is_saved_and_compared_instead_of_stopped() {
     let expected = [
         "ekctl snapshot save backup-etcd-1.db --force",
         "ekctl diff backup-etcd-1.db --removed --force",
-        "ekctl status --can-stop 1",
+        "ekctl status --can-stop 1 --wait=20s",
         "ekctl member remove 1 --wait=1m",
     ];
     assert!(plan.lines().map(str::trim).take(4).eq(expected), "{plan}");
