@@ -8,6 +8,7 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
+use bytes::Bytes;
 use prost::Message;
 
 use super::belief::{Belief, Doubt};
@@ -92,7 +93,7 @@ pub(super) fn evaluate(journal: &Journal<'_>, scratch: &Path) -> Result<Admissio
         alarms: Tracker { known: true, changes: alarm_changes(steps) },
         toggles: find(|action| matches!(action, Action::Auth { toggles: true })),
         checksummed: true,
-        doubtful_roles: Some(HashSet::new()),
+        doubtful_roles: Some(HashMap::new()),
         alarm_doubts: AlarmDoubts::default(),
     };
     sources.logs.each_entry(0..=u64::MAX, |entry| {
@@ -165,8 +166,9 @@ struct Walker<'j, 's> {
     toggles: Vec<usize>,
     /// The auth data derives only from checksummed input.
     checksummed: bool,
-    /// The roles whose ranges can have another access in etcd. `None` if more auth data is unknown.
-    doubtful_roles: Option<HashSet<Vec<u8>>>,
+    /// For each role, the start keys of the ranges that can have another access in etcd. `None` if
+    /// more auth data is unknown.
+    doubtful_roles: Option<HashMap<String, HashSet<Bytes>>>,
 }
 
 impl Walker<'_, '_> {
@@ -216,8 +218,8 @@ impl Walker<'_, '_> {
                     && !ambiguity.is_settled_by(release)
                 {
                     match (&ambiguity, &mut self.doubtful_roles) {
-                        (Ambiguity::GrantOrder(role), Some(roles)) => {
-                            roles.insert(role.clone().into_bytes());
+                        (Ambiguity::GrantOrder { role, key }, Some(roles)) => {
+                            roles.entry(role.clone()).or_default().insert(key.clone());
                         }
                         _ => (self.doubtful_roles, self.checksummed) = (None, false),
                     }
@@ -264,19 +266,25 @@ impl Walker<'_, '_> {
         Ok(())
     }
 
-    /// Takes each doubtful role from a tree if it has the expected ranges there. Returns whether the
-    /// replayed auth data can now be compared with that tree.
-    fn settle_roles(&mut self, stored: &Buckets) -> bool {
-        let Some(names) = self.doubtful_roles.replace(HashSet::new()) else { return false };
-        for name in names {
-            let role = |buckets: &Buckets| {
-                Role::decode(buckets.get(Bucket::AuthRoles).get(&name)?.as_slice()).ok()
+    /// Takes the doubtful permissions from a tree if they have the expected ranges there. Returns
+    /// whether the replayed auth data can now be compared with that tree.
+    fn settle_roles(&mut self, tree: &Buckets) -> bool {
+        let Some(doubtful) = self.doubtful_roles.replace(HashMap::new()) else { return false };
+        for (name, starts) in doubtful {
+            // Returns a role's doubtful permissions, and the role without them.
+            let split = |buckets: &Buckets| {
+                let row = buckets.get(Bucket::AuthRoles).get(name.as_bytes())?;
+                let mut role = Role::decode(row.as_slice()).ok()?;
+                let taken = role.key_permission.extract_if(.., |it| starts.contains(&it.key));
+                Some((Vec::from_iter(taken), role))
             };
-            let ranges = |role: &Role| access_by_range(&role.key_permission).into_keys();
-            if let (Some(stored), Some(replayed)) = (role(stored), role(&self.result.buckets))
-                && ranges(&stored).eq(ranges(&replayed))
+            if let Some((stored, _)) = split(tree)
+                && let Some((replayed, mut role)) = split(&self.result.buckets)
+                && access_by_range(&stored).keys().eq(access_by_range(&replayed).keys())
             {
-                self.result.buckets.set(Bucket::AuthRoles, &name, stored.encode_to_vec());
+                role.key_permission.extend(stored);
+                role.key_permission.sort_by(|a, b| a.key.cmp(&b.key));
+                self.result.buckets.set(Bucket::AuthRoles, name.as_bytes(), role.encode_to_vec());
             }
         }
         true

@@ -211,7 +211,7 @@ impl<'j> Replay<'j> {
             let index = self.journal.steps[*step].index;
             let advice = match ambiguity {
                 Ambiguity::Patch(_) => "; --etcd-version can settle this",
-                Ambiguity::GrantOrder(_) => "",
+                Ambiguity::GrantOrder { .. } => "",
             };
             format!("WAL entry {index}: {ambiguity}{advice}")
         })

@@ -49,6 +49,6 @@ impl GrantOrder {
             && same_start()
                 .any(|old| old.range_end == new.range_end && old.perm_type != new.perm_type);
         (reduces_access && self.diverged.contains(&start))
-            .then(|| Ambiguity::GrantOrder(grant.name.clone()))
+            .then_some(Ambiguity::GrantOrder { role: start.0, key: start.1 })
     }
 }

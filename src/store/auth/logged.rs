@@ -6,6 +6,8 @@
 
 use std::fmt;
 
+use bytes::Bytes;
+
 use super::change::{AuthChange, is_valid_range};
 use super::permission_check::{Access, Identity, TxnChecks};
 use super::state::AuthState;
@@ -76,9 +78,12 @@ impl Rule {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Ambiguity {
     Patch(PatchDoubt),
-    /// A grant to this role asks for less access, which etcd may not have removed. The
-    /// `grant_order` module explains why.
-    GrantOrder(String),
+    /// A grant asks for less access to a range that starts at `key`, and etcd may have kept the old
+    /// access. The `grant_order` module explains why.
+    GrantOrder {
+        role: String,
+        key: Bytes,
+    },
 }
 
 impl Ambiguity {
@@ -88,7 +93,7 @@ impl Ambiguity {
             Self::Patch(doubt) => {
                 release.and_then(|release| doubt.outcome_in(release)) == Some(doubt.is_applied())
             }
-            Self::GrantOrder(_) => false,
+            Self::GrantOrder { .. } => false,
         }
     }
 }
@@ -97,7 +102,7 @@ impl fmt::Display for Ambiguity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Patch(doubt) => doubt.fmt(f),
-            Self::GrantOrder(role) => write!(
+            Self::GrantOrder { role, .. } => write!(
                 f,
                 "applied a grant that reduces the access of role {role:?}. Its effect in etcd \
                  depends on the order of the permissions with that start key, so check the role \

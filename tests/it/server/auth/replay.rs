@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use regex::bytes::Regex;
 use rustix::process::Signal;
 use serde_json::json;
 use tempfile::TempDir;
@@ -215,7 +216,7 @@ fn nested_put_during_nospace_is_reported() {
 fn grant_and_write(program: &Path, data: &Path, kinds: &[&str]) -> Vec<String> {
     let server = AuthHarness::start(program, Some(data), &[]);
     server.add_user(ANONYMOUS, "root", &[]);
-    server.add_user(ANONYMOUS, "app", &[]);
+    server.add_user(ANONYMOUS, "app", &[("WRITE", "zone", "")]);
     server.add_user(ANONYMOUS, "other", &[("READ", "unrelated", "")]);
     server.ok(ANONYMOUS, "AuthEnable", json!({}));
     let (root, app) = (server.token("root"), server.token("app"));
@@ -252,14 +253,26 @@ fn order_of_a_large_role_is_no_damage() {
                 ekutl get '' --prefix --keys-only new");
             assert_eq!(Vec::from_iter(restored.split_whitespace()), accepted, "{version}");
 
-            // A doubt about one role hides no damage to another.
-            let report = run("cp -R data changed
-                LC_ALL=C sed s/unrelated/unrelatee/g data/member/snap/db >changed/member/snap/db
-                ekutl verify changed 2>&1 || echo exit $?");
-            assert!(report.contains("roles") && report.contains("exit"), "{version}: {report}");
-            run("ekutl salvage changed --out fixed.db");
-            let access = |input: &str| run(&format!("ekutl auth show {input} | sort -u"));
-            assert_eq!(access("fixed.db"), access("data"), "{version}: {kinds:?}");
+            // A doubt about some ranges hides no damage to another role, or to another range.
+            let stored = std::fs::read(data.join("member/snap/db")).unwrap();
+            for (old, new) in [("unrelated", "unrelatee"), ("\x01\x12\x04zone", "\x02\x12\x04zone")]
+            {
+                run("rm -rf changed fixed.db; cp -R data changed");
+                let changed = directory.path().join("changed/member/snap/db");
+                std::fs::write(
+                    changed,
+                    Regex::new(old).unwrap().replace_all(&stored, new.as_bytes()),
+                )
+                .unwrap();
+                let report = run("ekutl verify changed 2>&1 || echo exit $?");
+                assert!(
+                    report.contains("roles") && report.contains("exit 1"),
+                    "{version}: {report}"
+                );
+                run("ekutl salvage changed --out fixed.db");
+                let access = |input: &str| run(&format!("ekutl auth show {input} | sort -u"));
+                assert_eq!(access("fixed.db"), access("data"), "{version}: {kinds:?}: {old:?}");
+            }
 
             // Without the database, only a grant that reduces access leaves a doubt.
             for command in [
