@@ -254,6 +254,7 @@ fn order_of_a_large_role_is_no_damage() {
             assert_eq!(Vec::from_iter(restored.split_whitespace()), accepted, "{version}");
 
             // A doubt about some ranges hides no damage to another role, or to another range.
+            // The second edit changes the encoded access to `zone` from write (1) to readwrite (2).
             let stored = std::fs::read(data.join("member/snap/db")).unwrap();
             for (old, new) in [("unrelated", "unrelatee"), ("\x01\x12\x04zone", "\x02\x12\x04zone")]
             {
