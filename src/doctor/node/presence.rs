@@ -12,7 +12,9 @@ const MAX_WARNING_AGE: Duration = Duration::from_secs(60);
 
 /// `seen` is what the files and `/proc` show.
 pub(in crate::doctor) fn refine(seen: MemberState, node: &Node<'_>) -> MemberState {
-    let runs = seen.runs() || runtime::is_up(node.settings, node.now);
+    // Each attempt of a crash loop locks the database until it fails, and serves no client.
+    let has_lasting_lock = seen.runs() && !runtime::is_retrying(node.settings, node.now);
+    let runs = has_lasting_lock || runtime::is_up(node.settings, node.now);
     let mut version = match node.log.map(|log| &log.members[..]) {
         Some([only]) => only.version.as_deref(),
         _ => None,

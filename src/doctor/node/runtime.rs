@@ -29,6 +29,13 @@ pub(super) fn is_up(settings: &Settings, now: Time) -> bool {
     })
 }
 
+/// Returns whether the runtime is restarting etcd, and the latest attempt is not past its start.
+pub(super) fn is_retrying(settings: &Settings, now: Time) -> bool {
+    settings.state.as_ref().is_some_and(|state| {
+        state.is_restarting || state.is_running && state.restarts > 0 && !is_up(settings, now)
+    })
+}
+
 pub(super) fn is_paused(settings: &Settings) -> bool {
     settings.state.as_ref().is_some_and(|state| state.status == "paused")
 }

@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::scene::Scene;
+use crate::support::advice::commands;
 
 #[test]
 fn a_copy_of_the_data_lists_the_checks_that_it_skips() {
@@ -57,6 +58,37 @@ fn a_container_that_ran_out_of_memory_needs_a_repair() {
     });
     let report = scene.run("ekutl doctor --container store").exits(1).stdout;
     assert!(report.contains("OOMKilled"), "{report}");
+}
+
+/// The server holds the lock throughout, as each attempt of a crash loop does for a moment.
+#[test]
+fn a_container_in_a_crash_loop_is_not_saved_although_its_database_is_locked() {
+    let scene = Scene::new();
+    scene.run("ekctl --endpoints 127.0.0.1:$(cat port) put later value").ok();
+    let damage = "cd *.etcd; sed -i s/blue/glue/ member/wal/*.wal; printf %s \"$PWD\"";
+    let data = scene.run(damage).ok();
+    let running = |since: &str| json!({"Status": "running", "Running": true, "StartedAt": since});
+    // A start in the future stays recent, however slow the test is.
+    let (young, stable) = (running("2200-01-01T00:00:00Z"), running("2020-01-01T00:00:00Z"));
+    let waiting = json!({"Status": "restarting", "Running": true, "Restarting": true});
+    for (state, restarts, flags, first_command) in [
+        (&waiting, 1, "", "docker stop"),
+        (&young, 1, "--offline", "docker stop"),
+        (&young, 1, "", "ekctl snapshot save"),
+        (&young, 0, "--offline", "ekctl snapshot save"),
+        (&stable, 1, "--offline", "ekctl snapshot save"),
+    ] {
+        scene.container(|it| {
+            it["State"] = state.clone();
+            it["RestartCount"] = json!(restarts);
+            it["HostnamePath"] = json!(data);
+            it["Mounts"] = json!([{"Type": "bind", "Source": data, "Destination": "/data"}]);
+        });
+        let outcome = scene.run(&format!("ekutl doctor --container store -w json {flags}"));
+        let report = &outcome.exits(1).json_lines()[0];
+        assert!(commands(&report["steps"][0])[0].starts_with(first_command), "{report:#}");
+        assert_eq!(report["node"]["running"], *state != waiting, "{report:#}");
+    }
 }
 
 #[test]
