@@ -51,7 +51,7 @@ fn follow(host: &Host, step: &Value) {
     assert!(commands.last().is_some_and(|last| last.contains(" doctor")), "{step:#}");
     for command in commands {
         let outcome = host.run(&command);
-        assert_eq!(outcome.code, 0, "{command}\n{outcome:#?}\n{step:#}");
+        assert_eq!(outcome.code, 0, "{step:#}\n{command}\n{outcome:#?}");
     }
 }
 
