@@ -174,7 +174,7 @@ fn set_snap_files_aside(subject: &Subject<'_>) -> Procedure {
 fn is_running(subject: &Subject<'_>) -> bool {
     // A copy of a container's data has no lock.
     subject.state.runs()
-        || subject.is_in_use()
+        || subject.evidence.report.live
         || subject.settings.state.as_ref().is_some_and(|it| it.is_running)
 }
 

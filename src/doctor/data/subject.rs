@@ -51,11 +51,6 @@ impl<'a> Subject<'a> {
         data_dir(&self.evidence, self.archive).is_some_and(|it| self.settings.has_data_dir(&it))
     }
 
-    /// Returns whether the database is locked, and not only by an attempt of a crash loop.
-    pub(crate) fn is_in_use(&self) -> bool {
-        self.evidence.report.live && self.state.is_up()
-    }
-
     /// Returns the path that the user gave.
     pub(crate) fn path(&self) -> &'a Path {
         self.archive.unwrap_or(self.input.path)

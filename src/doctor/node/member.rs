@@ -84,7 +84,7 @@ impl<'a> Member<'a> {
             subject.is_none() && !is_empty && matches!(reply, Some(Reply::Status { .. }));
         let is_up = is_known_by_answer
             || runs_without_file
-            || subject.is_some_and(Subject::is_in_use)
+            || evidence.is_some_and(|evidence| evidence.report.live)
             || runtime::is_up(settings, node.now);
         let log = node.log.and_then(|log| Log::of(log, name, evidence, is_up, reply, node.now));
         let lock_holder = process::find(settings, subject, found);
@@ -141,7 +141,7 @@ impl<'a> Member<'a> {
             self.settings.command_line.is_some() || self.log.is_some() || self.data().is_some();
         self.is_known_by_answer
             || self.runs_without_file
-            || self.subject.is_some_and(Subject::is_in_use)
+            || self.subject.is_some_and(|subject| subject.evidence.report.live)
             || self.settings.state.as_ref().is_some_and(|it| it.is_running)
                 && is_etcd
                 && !self.has_failed()

@@ -12,9 +12,11 @@ const MAX_WARNING_AGE: Duration = Duration::from_secs(60);
 
 /// `seen` is what the files and `/proc` show.
 pub(in crate::doctor) fn refine(seen: MemberState, node: &Node<'_>) -> MemberState {
-    // Each attempt of a crash loop locks the database until it fails, and serves no client.
-    let has_lasting_lock = seen.runs() && !runtime::is_retrying(node.settings, node.now);
-    let runs = has_lasting_lock || runtime::is_up(node.settings, node.now);
+    let runs = seen.runs() || runtime::is_up(node.settings, node.now);
+    let needs_login = node.answer.is_some_and(|it| it.needs_login);
+    // Each attempt of a crash loop runs and locks the database until it fails. It never gets as far
+    // as asking for a login.
+    let may_be_attempt = !needs_login && runtime::may_be_looping(node.settings, node.now);
     let mut version = match node.log.map(|log| &log.members[..]) {
         Some([only]) => only.version.as_deref(),
         _ => None,
@@ -36,12 +38,13 @@ pub(in crate::doctor) fn refine(seen: MemberState, node: &Node<'_>) -> MemberSta
                 Presence::Down
             }
         }
+        _ if runs && may_be_attempt => Presence::Unknown,
         _ if runs => Presence::Runs,
         _ if node.settings.state.is_some() => Presence::Down,
         _ => seen.presence,
     };
     let cluster = ClusterFacts {
-        needs_login: node.answer.is_some_and(|it| it.needs_login),
+        needs_login,
         hides_metrics: node.settings.is_set(Flag::ListenClientHttpUrls),
         view: match node.answer.map(|it| &it.reply) {
             Some(Reply::Status { quorum, .. }) if presence == Presence::Answers => Some(*quorum),

@@ -29,11 +29,11 @@ pub(super) fn is_up(settings: &Settings, now: Time) -> bool {
     })
 }
 
-/// Returns whether the runtime is restarting etcd, and the latest attempt is not past its start.
-pub(super) fn is_retrying(settings: &Settings, now: Time) -> bool {
-    settings.state.as_ref().is_some_and(|state| {
-        state.is_restarting || state.is_running && state.restarts > 0 && !is_up(settings, now)
-    })
+/// Returns whether the runtime is about to restart etcd, or has done so recently.
+pub(super) fn may_be_looping(settings: &Settings, now: Time) -> bool {
+    let Some(state) = &settings.state else { return false };
+    let is_new = state.started.zip(now.utc()).is_some_and(|(time, now)| is_recent(time, now));
+    state.is_restarting || (state.restarts > 0 && is_new)
 }
 
 pub(super) fn is_paused(settings: &Settings) -> bool {

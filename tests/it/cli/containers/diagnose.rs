@@ -60,34 +60,40 @@ fn a_container_that_ran_out_of_memory_needs_a_repair() {
     assert!(report.contains("OOMKilled"), "{report}");
 }
 
-/// The server holds the lock throughout, as each attempt of a crash loop does for a moment.
+/// The server holds the lock throughout, as each attempt of a crash loop does until it fails.
 #[test]
-fn a_container_in_a_crash_loop_is_not_saved_although_its_database_is_locked() {
+fn a_restarted_container_gets_a_backup_command_only_if_it_answers() {
     let scene = Scene::new();
     scene.run("ekctl --endpoints 127.0.0.1:$(cat port) put later value").ok();
-    let damage = "cd *.etcd; sed -i s/blue/glue/ member/wal/*.wal; printf %s \"$PWD\"";
-    let data = scene.run(damage).ok();
-    let running = |since: &str| json!({"Status": "running", "Running": true, "StartedAt": since});
-    // A start in the future stays recent, however slow the test is.
-    let (young, stable) = (running("2200-01-01T00:00:00Z"), running("2020-01-01T00:00:00Z"));
+    let data =
+        scene.run("cd *.etcd; sed -i s/blue/glue/ member/wal/*.wal; printf %s \"$PWD\"").ok();
+    let running = |age: &str| {
+        let since = scene.run(&format!("date -ud '{age} ago' +%FT%TZ")).ok();
+        json!({"Status": "running", "Running": true, "StartedAt": since.trim_end()})
+    };
     let waiting = json!({"Status": "restarting", "Running": true, "Restarting": true});
-    for (state, restarts, flags, first_command) in [
-        (&waiting, 1, "", "docker stop"),
-        (&young, 1, "--offline", "docker stop"),
-        (&young, 1, "", "ekctl snapshot save"),
-        (&young, 0, "--offline", "ekctl snapshot save"),
-        (&stable, 1, "--offline", "ekctl snapshot save"),
+    let (command, sentence) = ("Save the data of default.", "If default still answers, save its");
+    for (state, restarts, flags, backup) in [
+        (waiting, 1, "", sentence),
+        (running("0 seconds"), 1, "--offline", sentence),
+        (running("30 seconds"), 1, "--offline", sentence),
+        (running("30 seconds"), 1, "", command),
+        (running("30 seconds"), 0, "--offline", command),
+        (running("1 hour"), 1, "--offline", command),
     ] {
         scene.container(|it| {
-            it["State"] = state.clone();
+            it["State"] = state;
             it["RestartCount"] = json!(restarts);
             it["HostnamePath"] = json!(data);
             it["Mounts"] = json!([{"Type": "bind", "Source": data, "Destination": "/data"}]);
         });
         let outcome = scene.run(&format!("ekutl doctor --container store -w json {flags}"));
-        let report = &outcome.exits(1).json_lines()[0];
-        assert!(commands(&report["steps"][0])[0].starts_with(first_command), "{report:#}");
-        assert_eq!(report["node"]["running"], *state != waiting, "{report:#}");
+        let plan = &outcome.exits(1).json_lines()[0]["steps"][0];
+        let first = if backup == command { "ekctl snapshot save" } else { "docker stop" };
+        assert!(commands(plan)[0].starts_with(first), "{plan:#}");
+        for text in [backup, "This stops the whole cluster"] {
+            assert!(plan.to_string().contains(text), "{plan:#}");
+        }
     }
 }
 
