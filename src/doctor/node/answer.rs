@@ -26,8 +26,10 @@ pub(crate) struct Answer {
 }
 
 pub(crate) enum Reply {
-    /// The doctor lacks credentials or a route, which says nothing about the member.
+    /// The doctor lacks credentials, which says nothing about the member.
     NoAccess(String),
+    /// The connection failed. The cause can be the member, or the route to it.
+    NoConnection(String),
     None(String),
     /// The member rejects the certificates that its own settings name.
     Rejected(String),
@@ -66,7 +68,7 @@ pub(super) fn check(
     let Some(Answer { reply, checks, alarm, .. }) = answer else { return Request::NotTried };
     let mut problems = checks.iter().filter_map(|check| Some((check.cause?, check)));
     let request = match reply {
-        Reply::NoAccess(reason) => {
+        Reply::NoAccess(reason) | Reply::NoConnection(reason) => {
             found.skipped.extend(member.is_running().then(|| format!("the cluster: {reason}")));
             // The files of a running member show an alarm without a login.
             let alarm = if data.alarms.contains(&"NOSPACE") { Some("NOSPACE") } else { *alarm };

@@ -13,10 +13,6 @@ const MAX_WARNING_AGE: Duration = Duration::from_secs(60);
 /// `seen` is what the files and `/proc` show.
 pub(in crate::doctor) fn refine(seen: MemberState, node: &Node<'_>) -> MemberState {
     let runs = seen.runs() || runtime::is_up(node.settings, node.now);
-    let needs_login = node.answer.is_some_and(|it| it.needs_login);
-    // Each attempt of a crash loop runs and locks the database until it fails. It never gets as far
-    // as asking for a login.
-    let may_be_attempt = !needs_login && runtime::may_be_looping(node.settings, node.now);
     let mut version = match node.log.map(|log| &log.members[..]) {
         Some([only]) => only.version.as_deref(),
         _ => None,
@@ -38,13 +34,13 @@ pub(in crate::doctor) fn refine(seen: MemberState, node: &Node<'_>) -> MemberSta
                 Presence::Down
             }
         }
-        _ if runs && may_be_attempt => Presence::Unknown,
+        _ if runs && may_be_in_crash_loop(node) => Presence::Unknown,
         _ if runs => Presence::Runs,
         _ if node.settings.state.is_some() => Presence::Down,
         _ => seen.presence,
     };
     let cluster = ClusterFacts {
-        needs_login,
+        needs_login: node.answer.is_some_and(|it| it.needs_login),
         hides_metrics: node.settings.is_set(Flag::ListenClientHttpUrls),
         view: match node.answer.map(|it| &it.reply) {
             Some(Reply::Status { quorum, .. }) if presence == Presence::Answers => Some(*quorum),
@@ -53,6 +49,14 @@ pub(in crate::doctor) fn refine(seen: MemberState, node: &Node<'_>) -> MemberSta
         ..seen.cluster
     };
     MemberState { presence, cluster, version: version.and_then(Version::parse), ..seen }
+}
+
+/// Each attempt of a crash loop runs and locks the database until it fails, but serves no client.
+fn may_be_in_crash_loop(node: &Node<'_>) -> bool {
+    let Some(state) = &node.settings.state else { return false };
+    // A healthy container can also have restarted, so that alone is not enough.
+    let is_unreachable = matches!(node.answer.map(|it| &it.reply), Some(Reply::NoConnection(_)));
+    state.is_restarting || (is_unreachable && runtime::has_just_restarted(state, node.now))
 }
 
 /// Returns the names of the members that are sending a snapshot to a client.

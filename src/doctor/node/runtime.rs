@@ -29,11 +29,8 @@ pub(super) fn is_up(settings: &Settings, now: Time) -> bool {
     })
 }
 
-/// Returns whether the runtime is about to restart etcd, or has done so recently.
-pub(super) fn may_be_looping(settings: &Settings, now: Time) -> bool {
-    let Some(state) = &settings.state else { return false };
-    let is_new = state.started.zip(now.utc()).is_some_and(|(time, now)| is_recent(time, now));
-    state.is_restarting || (state.restarts > 0 && is_new)
+pub(super) fn has_just_restarted(state: &State, now: Time) -> bool {
+    state.restarts > 0 && state.started.zip(now.utc()).is_some_and(|(at, now)| is_recent(at, now))
 }
 
 pub(super) fn is_paused(settings: &Settings) -> bool {

@@ -1,6 +1,6 @@
 //! What `ekutl doctor` concludes from the state that a runtime reports.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::scene::Scene;
 use crate::support::advice::commands;
@@ -62,39 +62,48 @@ fn a_container_that_ran_out_of_memory_needs_a_repair() {
 
 /// The server holds the lock throughout, as each attempt of a crash loop does until it fails.
 #[test]
-fn a_restarted_container_gets_a_backup_command_only_if_it_answers() {
+fn only_a_container_that_may_be_in_a_crash_loop_gets_no_backup_command() {
     let scene = Scene::new();
-    scene.run("ekctl --endpoints 127.0.0.1:$(cat port) put later value").ok();
-    let data =
-        scene.run("cd *.etcd; sed -i s/blue/glue/ member/wal/*.wal; printf %s \"$PWD\"").ok();
+    let ekctl = format!("ekctl --endpoints 127.0.0.1:{}", scene.port());
+    scene.run(&format!("{ekctl} put later value")).ok();
+    let damage = r#"cd *.etcd; wal=$(ls member/wal/*.wal); at=$(grep -abo blue "$wal" | cut -d: -f1)
+        printf X | dd of="$wal" bs=1 seek="$at" conv=notrunc status=none; printf %s "$PWD""#;
+    let data = scene.run(damage).ok();
     let running = |age: &str| {
         let since = scene.run(&format!("date -ud '{age} ago' +%FT%TZ")).ok();
         json!({"Status": "running", "Running": true, "StartedAt": since.trim_end()})
     };
-    let waiting = json!({"Status": "restarting", "Running": true, "Restarting": true});
-    let (command, sentence) = ("Save the data of default.", "If default still answers, save its");
-    for (state, restarts, flags, backup) in [
-        (waiting, 1, "", sentence),
-        (running("0 seconds"), 1, "--offline", sentence),
-        (running("30 seconds"), 1, "--offline", sentence),
-        (running("30 seconds"), 1, "", command),
-        (running("30 seconds"), 0, "--offline", command),
-        (running("1 hour"), 1, "--offline", command),
-    ] {
+    let has_backup_command = |state: Value, restarts: u32, change: fn(&mut Value)| {
         scene.container(|it| {
             it["State"] = state;
             it["RestartCount"] = json!(restarts);
             it["HostnamePath"] = json!(data);
             it["Mounts"] = json!([{"Type": "bind", "Source": data, "Destination": "/data"}]);
+            change(it);
         });
-        let outcome = scene.run(&format!("ekutl doctor --container store -w json {flags}"));
+        let outcome = scene.run("ekutl doctor --container store -w json");
         let plan = &outcome.exits(1).json_lines()[0]["steps"][0];
-        let first = if backup == command { "ekctl snapshot save" } else { "docker stop" };
-        assert!(commands(plan)[0].starts_with(first), "{plan:#}");
-        for text in [backup, "This stops the whole cluster"] {
+        // A command or a sentence saves the member in every case.
+        for text in ["This stops the whole cluster", "ekctl snapshot save"] {
             assert!(plan.to_string().contains(text), "{plan:#}");
         }
-    }
+        commands(plan)[0].starts_with("ekctl snapshot save")
+    };
+    let unchanged = |_: &mut Value| {};
+    let no_port = |it: &mut Value| it["NetworkSettings"] = json!({});
+    let tls = |it: &mut Value| it["Args"][1] = json!("--listen-client-urls=https://0.0.0.0:2379");
+
+    let waiting = json!({"Status": "restarting", "Running": true, "Restarting": true});
+    assert!(!has_backup_command(waiting, 1, unchanged));
+    assert!(!has_backup_command(running("0 seconds"), 1, no_port));
+    assert!(!has_backup_command(running("30 seconds"), 1, no_port));
+
+    assert!(has_backup_command(running("30 seconds"), 0, no_port));
+    assert!(has_backup_command(running("1 hour"), 1, no_port));
+    assert!(has_backup_command(running("30 seconds"), 1, unchanged));
+    assert!(has_backup_command(running("30 seconds"), 1, tls));
+    scene.run(&format!("{ekctl} user add root:pw; {ekctl} auth enable")).exits(0);
+    assert!(has_backup_command(running("30 seconds"), 1, unchanged));
 }
 
 #[test]

@@ -50,7 +50,8 @@ pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> An
             let needs_login = denials
                 .iter()
                 .any(|it| error.is(it) || error.is(&it.replace("etcdserver", "auth")));
-            let reply = failed(cause, text, connection);
+            let reply =
+                if needs_login { Reply::NoAccess(text) } else { failed(cause, text, connection) };
             let alarm = needs_login.then(|| read_alarm(access)).flatten();
             Answer { reply, checks: Vec::new(), needs_login, alarm }
         }
@@ -85,7 +86,8 @@ fn failed(cause: Option<&Cause>, text: String, connection: Connection) -> Reply 
         {
             Reply::FailedHandshake(text)
         }
-        _ => Reply::NoAccess(text),
+        Some(cause) if cause.is_tls_failure() => Reply::NoAccess(text),
+        _ => Reply::NoConnection(text),
     }
 }
 
