@@ -31,7 +31,7 @@ impl Release {
         let (found, others): (Vec<_>, Vec<_>) =
             all.partition(|it| it.home.path().join(name).exists());
         assert_eq!(others.len(), older, "{name}");
-        assert!(found.len() + older >= 11, "a release's fixture is missing");
+        assert!(found.len() + older >= 12, "a release's fixture is missing");
         found
     }
 
