@@ -1,4 +1,5 @@
-//! The command-line side of the input layer: its flags, progress bar and cleanup on a signal.
+//! The command-line side of the input layer: its flags, progress bar and cleanup on a signal, and
+//! the search for a member's WAL.
 
 use std::cell::OnceCell;
 use std::io::Write;
@@ -11,11 +12,13 @@ use super::{Mode, Progress};
 use crate::backup::{self, Environment};
 use crate::base::os::signals::TerminationHook;
 use crate::base::text::shell::quote_path;
-use crate::cmd::output::{stderr, warn};
+use crate::cmd::output::{stderr, warn, write_note};
 use crate::deployment::server_log::is_server_log;
+use crate::deployment::{configured_wal, settings_of};
 use crate::format::input::encryption::Identities;
-use crate::format::input::{self, Input, Options, Subject};
-use crate::inspect;
+use crate::format::input::{self, Input, Options, SeparateWal, Subject};
+use crate::inspect::{self, Opening};
+use crate::recovery;
 
 // The flags that control unpacking. A doc comment here would replace the tool's description.
 #[derive(Debug, Clone, Default, PartialEq, Eq, clap::Args)]
@@ -66,6 +69,37 @@ pub(crate) fn parse_size(text: &str) -> Result<u64, String> {
     crate::base::text::size::parse(text).ok_or_else(|| crate::base::text::size::EXPECTED.to_owned())
 }
 
+/// Where a command gets a WAL that is outside the data directory.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum WalChoice<'a> {
+    /// The command reads no WAL, or has other settings than those of this machine.
+    Unused,
+    Configured,
+    Given(&'a Path),
+}
+
+impl<'a> WalChoice<'a> {
+    /// A flag overrides the node's settings.
+    pub(crate) fn of(flag: Option<&'a Path>) -> Self {
+        flag.map_or(Self::Configured, Self::Given)
+    }
+
+    pub(crate) fn apply(self, input: &mut Input, mode: Mode) {
+        let wal = match self {
+            Self::Given(path) => {
+                Some(SeparateWal { directory: path.to_owned(), configured_in: None })
+            }
+            Self::Configured if mode == Mode::Native && !input.is_unpacked() => {
+                configured_wal(input.path(), settings_of)
+            }
+            Self::Configured | Self::Unused => None,
+        };
+        if let Some(wal) = wal {
+            input.set_wal(wal);
+        }
+    }
+}
+
 /// An input whose temporary files are also removed if a signal ends the process.
 #[derive(Debug)]
 pub(crate) struct Opened {
@@ -76,6 +110,30 @@ pub(crate) struct Opened {
 }
 
 impl Opened {
+    /// Takes `path` as it is, for a command that changes it or that imitates etcd's tool.
+    pub(crate) fn plain(path: &Path, wal: WalChoice<'_>, mode: Mode) -> Self {
+        let mut input = Input::plain(path);
+        wal.apply(&mut input, mode);
+        Self { input, backup: None, _cleanup: None }
+    }
+
+    /// Returns what the readers of the data take.
+    pub(crate) fn files<'a>(&'a self, opening: &'a Opening) -> recovery::Input<'a> {
+        recovery::Input { path: self.path(), wal_dir: self.wal_dir(), opening }
+    }
+
+    /// Returns the path to show in a report.
+    pub(crate) fn shown_path(&self) -> PathBuf {
+        self.name_of(self.path()).unwrap_or_else(|| self.path().to_owned())
+    }
+
+    /// Says that the WAL comes from the node's settings, if it does.
+    pub(crate) fn note_configured_wal(&self) {
+        if let Some(text) = self.describe_configured_wal() {
+            write_note(text);
+        }
+    }
+
     /// Unpacks the chain's snapshot, if this is a continuous backup.
     pub(crate) fn chain_snapshot(&self, options: &Options) -> Result<Option<Self>, backup::Error> {
         let Some(choice) = &self.backup else { return Ok(None) };
@@ -104,22 +162,31 @@ pub(crate) fn environment() -> Environment {
 /// Opens a path, a URL or a continuous backup, and shows a progress bar if that takes work.
 ///
 /// Call it outside the async runtime, because a download blocks.
-pub(crate) fn open(path: &Path, options: &Options, mode: Mode) -> Result<Opened, input::Error> {
-    let opened = open_for_checks(path, options, mode)?;
+pub(crate) fn open(
+    path: &Path,
+    options: &Options,
+    wal: WalChoice<'_>,
+    mode: Mode,
+) -> Result<Opened, input::Error> {
+    // Only the checks give a WAL to a database file.
+    let wal = if wal == WalChoice::Configured && !path.is_dir() { WalChoice::Unused } else { wal };
+    let opened = open_for_checks(path, options, wal, mode)?;
+    opened.note_configured_wal();
     if let Some(omission) = opened.omission() {
         warn(format_args!("{}: {omission}", escape_controls(opened.name())));
     }
     Ok(opened)
 }
 
-/// Like [`open`], but leaves an omission to the checks that follow.
+/// Like [`open`], but leaves an omission and the note on the WAL to the checks that follow.
 pub(crate) fn open_for_checks(
     path: &Path,
     options: &Options,
+    wal: WalChoice<'_>,
     mode: Mode,
 ) -> Result<Opened, input::Error> {
     let unpacking = OnceCell::new();
-    let (input, choice) = backup::open_input(path, options, &environment(), &|done, total| {
+    let (mut input, choice) = backup::open_input(path, options, &environment(), &|done, total| {
         let (_, progress) = unpacking.get_or_init(|| {
             let cleanup = TerminationHook::install(input::remove_all_before_exit);
             (cleanup, Progress::start(mode, "unpacking"))
@@ -130,11 +197,12 @@ pub(crate) fn open_for_checks(
     .map_err(|error| {
         if is_server_log(path) { input::Error::server_log(path.display()) } else { error }
     })?;
+    wal.apply(&mut input, mode);
     let cleanup = unpacking.into_inner().map(|(cleanup, _)| cleanup);
     let name = escape_controls(input.name()).to_string();
     if let Some(choice) = &choice {
         let _ = writeln!(stderr(), "{name}: {choice}");
-    } else if path.is_dir() && input.path() != path {
+    } else if path.is_dir() && input.path() != path && !input.is_narrowed_to_snapshot() {
         // The user may have taken the directory for a member's current data.
         let _ = writeln!(stderr(), "reading the snapshot {name}");
     }
@@ -142,7 +210,9 @@ pub(crate) fn open_for_checks(
     if mode == Mode::Native && is_server_log(input.path()) {
         warn(format_args!("{name} looks like a server log; read it with `ekutl logs`"));
     }
-    if options.subject == Subject::Keys && inspect::is_of_another_program(input.path()) {
+    if matches!(options.subject, Subject::Keys | Subject::Member)
+        && inspect::is_of_another_program(input.path())
+    {
         return Err(input::Error::other_program(input.name()));
     }
     for warning in input.warnings() {

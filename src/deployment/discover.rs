@@ -1,12 +1,17 @@
 //! Finds the configuration of the etcd on a node.
 
+use std::borrow::Borrow;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
 use super::config::unit;
 use super::error::unreadable;
 use super::{Error, Installer, Root, Settings, load};
+use crate::base::disk::parent_of;
 use crate::deployment::server_config::Flag;
+use crate::format::data_dir::{layout, member_of};
+use crate::format::input::SeparateWal;
+use crate::format::wal::has_segments;
 
 /// The file of a second etcd on the node.
 pub(crate) struct OtherConfiguration(PathBuf);
@@ -15,6 +20,44 @@ impl fmt::Display for OtherConfiguration {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "another configuration: pass --config {}", self.0.display())
     }
+}
+
+/// Returns the settings of the etcd on this machine whose data directory is `data_dir`.
+///
+/// Settings that cannot be read name no directory.
+pub(crate) fn settings_of(data_dir: &Path) -> Option<Settings> {
+    let root = Root::default();
+    let first = discover(&root).ok()?;
+    if first.has_data_dir(data_dir) {
+        return Some(first);
+    }
+    let others = first.other_configurations.iter();
+    others.filter_map(|other| load(&other.0, &root).ok()).find(|it| it.has_data_dir(data_dir))
+}
+
+/// Returns the configured WAL of `path`, which is a data directory or the database in one.
+///
+/// `find` returns the settings that name a data directory. They count only if `member/wal` has no
+/// segments, because a stale unit can name the WAL of earlier data.
+pub(crate) fn configured_wal<S: Borrow<Settings>>(
+    path: &Path,
+    find: impl FnOnce(&Path) -> Option<S>,
+) -> Option<SeparateWal> {
+    let lacks_segments = |directory: &Path| matches!(has_segments(directory), Ok(false));
+    let member = std::path::absolute(member_of(path)?).ok()?;
+    let usual = member.join(layout::WAL_NAME);
+    // The configured WAL does not belong to `member.old`.
+    if !member.ends_with(layout::MEMBER) || !lacks_segments(&usual) {
+        return None;
+    }
+    let settings = find(parent_of(&member))?;
+    let settings = settings.borrow();
+    let directory = settings.path(Flag::WalDir).ok()??;
+    // A database file can be read alone. The errors for a directory must name its lost WAL.
+    if directory == usual || !path.is_dir() && lacks_segments(&directory) {
+        return None;
+    }
+    Some(SeparateWal { directory, configured_in: Some(settings.place()) })
 }
 
 pub(crate) fn discover(root: &Root) -> Result<Settings, Error> {

@@ -39,7 +39,7 @@ pub(crate) use config::{
     Requirement, UnitNeed, connection_settings, identity, load, load_for_client, load_process,
     load_workload, read_named, service, target_service,
 };
-pub(crate) use discover::discover;
+pub(crate) use discover::{configured_wal, discover, settings_of};
 pub(crate) use error::Error;
 pub(crate) use installer::Installer;
 pub(crate) use logged_settings::{add_logged_settings, is_of_another_etcd, logged_wal_dir};

@@ -127,8 +127,9 @@ impl fmt::Display for UnexpectedFile {
 impl Kind {
     /// Detects what `path` contains.
     ///
-    /// A file named `db` is always a database. Other files are identified by their content. A WAL
-    /// segment or `.snap` whose first record is damaged is identified by its name.
+    /// A file named `db` is a database, or a snapshot if it has the length of one. Other files are
+    /// identified by their content. A WAL segment or `.snap` whose first record is damaged is
+    /// identified by its name.
     ///
     /// # Errors
     /// Fails if the path cannot be read, or is neither a data directory nor a regular file.
@@ -146,7 +147,8 @@ impl Kind {
         // Either a symlink or its target may have the name `db`.
         let named_db = |path: &Path| path.file_name().is_some_and(|name| name == "db");
         if named_db(&path) || std::fs::canonicalize(&path).is_ok_and(|target| named_db(&target)) {
-            return Ok(Self::Database(path));
+            let has_hash = trailer::offset(image.len()).is_some();
+            return Ok(if has_hash { Self::Snapshot(path) } else { Self::Database(path) });
         }
         let metas = Metas::read(image)?;
         let is_meta = |page: &Result<_, MetaFault>| {
@@ -282,6 +284,25 @@ impl DataDir {
     pub fn wal(&self) -> &Path {
         &self.wal
     }
+}
+
+/// Returns the `member` directory of `path`, which is a data directory or the database in one.
+pub(crate) fn member_of(path: &Path) -> Option<PathBuf> {
+    if path.is_dir() {
+        return Some(DataDir::open(path).ok()?.member);
+    }
+    let spellings = [std::path::absolute(path), path.canonicalize()];
+    let database =
+        spellings.into_iter().flatten().find(|path| path.ends_with(layout::DATABASE_IN_MEMBER))?;
+    database.ancestors().nth(2).map(Path::to_owned)
+}
+
+/// Returns whether `file` ends in its own SHA-256, which the first commit of a server breaks.
+///
+/// An unreadable file has none, and its reader reports the error.
+pub(crate) fn has_valid_hash(file: &Path) -> bool {
+    let compare = || trailer::matches(&Positioned::new(file, disk::open_read_only(file)?)?);
+    matches!(compare(), Ok(Some(true)))
 }
 
 /// Returns the enclosing data directory, if `path` is its `member/snap` or `member/wal`.

@@ -8,7 +8,7 @@ use super::{
     Database, MemberFacts, MembersReport, OpenError, Opening, database_path, members, unapplied,
     with_database,
 };
-use crate::format::data_dir::layout;
+use crate::format::data_dir::{has_valid_hash, member_of};
 use crate::format::mvcc::{KeyValue, RowKey};
 use crate::format::schema::{self, Bucket, Row};
 use crate::keys::kubernetes::ObjectKey;
@@ -86,11 +86,11 @@ pub(crate) fn has_only_founding_entries(database: &Database<'_>) -> Result<bool,
 }
 
 /// Returns the `member` directory, if `file` is the database inside one.
+///
+/// A snapshot belongs to no member, wherever it lies.
 pub(crate) fn member_around(file: &Path) -> Option<PathBuf> {
-    let spellings = [std::path::absolute(file), file.canonicalize()];
-    let database =
-        spellings.into_iter().flatten().find(|path| path.ends_with(layout::DATABASE_IN_MEMBER))?;
-    database.ancestors().nth(2).map(Path::to_owned)
+    let member = member_of(file)?;
+    if file.is_dir() || has_valid_hash(file) { None } else { Some(member) }
 }
 
 /// Reads the members of a data directory. For the only member of a cluster, this skips the old WAL

@@ -86,12 +86,14 @@ pub(crate) fn reset_root(
     input: Input<'_>,
     out: &Path,
     password: &[u8],
+    include_uncommitted: Option<bool>,
 ) -> Result<SalvageReport, Error> {
     if let Err(Flaw::Empty | Flaw::TooLong) = password::check(password, Origin::Indirect) {
         return Err(Error::PasswordLength);
     }
     let hash = hash_password(password, DEFAULT_BCRYPT_COST)?;
-    salvage_with(input, out, &SalvageOptions::default(), |buckets, report| {
+    let options = SalvageOptions { include_uncommitted, ..SalvageOptions::default() };
+    salvage_with(input, out, &options, |buckets, report| {
         if let Some(problem) = report.problems.first() {
             let problem = problem.clone();
             return Err(match report.has_unread_wal {

@@ -19,6 +19,20 @@ pub(crate) struct Input<'a> {
     pub(crate) opening: &'a Opening,
 }
 
+/// An older backup, or the data of another member.
+#[derive(Debug)]
+pub(crate) struct SalvageBase {
+    pub(crate) path: PathBuf,
+    /// The WAL directory, if it is outside the data directory.
+    pub(crate) wal_dir: Option<PathBuf>,
+}
+
+impl SalvageBase {
+    pub(super) fn input<'a>(&'a self, opening: &'a Opening) -> Input<'a> {
+        Input { path: &self.path, wal_dir: self.wal_dir.as_deref(), opening }
+    }
+}
+
 impl Input<'_> {
     /// Returns the data directory, or `None` if the input is a file.
     pub(crate) fn directory(&self) -> Result<Option<DataDir>, Error> {

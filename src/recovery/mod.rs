@@ -42,7 +42,7 @@ pub(crate) use attribution::{Attribution, Receiver, Unattributed};
 pub(crate) use buckets::Buckets;
 pub(crate) use database::read_buckets;
 pub(crate) use error::Error;
-pub(crate) use input::Input;
+pub(crate) use input::{Input, SalvageBase};
 pub(crate) use log::Log;
 pub(crate) use logged_requests::{LoggedRequests, RequestedWrite};
 pub(crate) use salvage::{

@@ -31,7 +31,7 @@ pub(crate) struct Change {
     pub(crate) is_likely: bool,
 }
 
-/// The stored history of a data directory, extended by its committed WAL entries.
+/// The stored history of a data directory, extended by its WAL entries.
 pub(crate) struct WalHistory<'j> {
     replay: Replay<'j>,
     cache: RefCell<ValueCache>,
@@ -54,13 +54,17 @@ pub(crate) enum WalUse {
 pub(crate) fn with_wal_history<T>(
     input: Input<'_>,
     usage: WalUse,
+    includes_uncommitted: bool,
     read: impl FnOnce(&WalHistory<'_>) -> T,
 ) -> Result<T, Error> {
     let Some(directory) = input.directory()? else {
         return Err(Error::NoWal(input.path.to_owned()));
     };
     let lacks_wal = matches!(wal::has_segments(directory.wal()), Ok(false));
-    Sources::open(input, &[], Distrust::None, None, |sources| {
+    Sources::open(input, &[], Distrust::None, None, |mut sources| {
+        if includes_uncommitted {
+            sources.include_uncommitted();
+        }
         let journal = Journal::read(&sources, &input.opening.temporary, None)?;
         let strict = if usage == WalUse::Attribution { solve_strictly(&journal)? } else { None };
         let (is_strict, receivers) = (strict.is_some(), Receivers::of(&sources));

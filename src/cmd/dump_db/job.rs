@@ -11,7 +11,7 @@ use super::format::Format;
 use super::{DumpError, failure};
 use crate::base::go::flags::{GoDuration, quoted};
 use crate::cmd::Mode;
-use crate::cmd::input::{self, Opened};
+use crate::cmd::input::{self, Opened, WalChoice};
 use crate::cmd::output::Encoding;
 use crate::format::data_dir::layout;
 use crate::format::input::{Options, Subject};
@@ -73,7 +73,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
             ));
         }
         let options = Options { subject: Subject::Buckets, ..globals.input.options() };
-        let opened = input::open(given, &options, Mode::Native)?;
+        let opened = input::open(given, &options, WalChoice::Unused, Mode::Native)?;
         expect_database(opened.path())
             .map_err(|error| failure(opened.display(&error.to_string())))?;
         // `check` lists an invalid meta page among its findings.

@@ -9,6 +9,7 @@ use clap::CommandFactory;
 use super::args::{self, Cli, Format, Options, Parsed};
 use super::errors::DumpError;
 use super::{Paths, all, frames, json, normal, raw, table};
+use crate::cmd::input::WalChoice;
 use crate::cmd::output::Escaping;
 use crate::cmd::output::{self, OutputOptions, Show};
 use crate::cmd::{Error, Exit, Mode, Output, Progress, completion, input};
@@ -53,9 +54,10 @@ pub fn run(args: &[OsString]) -> Exit {
         && let Some(path) = &mut options.data_dir
     {
         let unpacking = InputOptions { subject: Subject::RaftFiles, ..options.input.options() };
-        match input::open(path, &unpacking, mode) {
+        match input::open(path, &unpacking, WalChoice::of(options.wal_dir.as_deref()), mode) {
             Ok(opened) => {
                 *path = opened.path().to_owned();
+                options.wal_dir = opened.wal_dir().map(Path::to_owned);
                 input = Some(opened);
             }
             Err(error) => return report_failure(DumpError::Input(error), mode, None, &mut errors),

@@ -2,12 +2,13 @@
 
 use std::ffi::OsStr;
 use std::fs::File;
-use std::path::{Path, PathBuf};
+use std::path::Path;
+use std::rc::Rc;
 
 use super::{CheckArgs, Reader};
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{key_file_hint, may_be_error_message, misnamed_map};
-use crate::cmd::input::InputArgs;
+use crate::cmd::input::{InputArgs, Opened, WalChoice, open_for_checks};
 use crate::cmd::output::escape_controls;
 use crate::cmd::{Error, Exit, Mode};
 use crate::format::input::Options;
@@ -19,7 +20,7 @@ use crate::keys::key_file::seed::{KeyFile, Verify};
 
 pub(crate) enum KeyInput {
     /// A snapshot, a database file or a data directory.
-    Database(PathBuf),
+    Database(Rc<Opened>),
     /// Any file that `ekctl import` reads.
     File(Box<KeyFile>),
 }
@@ -44,20 +45,28 @@ impl KeyInput {
     /// Like [`Reader::source`], but also accepts a key file.
     ///
     /// It warns if a key file seems to be incomplete.
-    pub(crate) fn open(argument: &OsStr, verify: Verify, reader: &Reader) -> Result<Self, Error> {
+    pub(crate) fn open(
+        argument: &OsStr,
+        wal_dir: Option<&Path>,
+        verify: Verify,
+        reader: &Reader,
+    ) -> Result<Self, Error> {
         let options = Options { accepts_json: true, ..reader.options.clone() };
-        let (path, name) = reader.open(Path::new(argument), &options)?;
-        if !KeyFile::is_text(&path) {
-            return reader.check_kind(path).map(Self::Database);
+        let wal = WalChoice::of(wal_dir);
+        let input = reader.open(open_for_checks, Path::new(argument), wal, &options)?;
+        if !KeyFile::is_text(input.path()) {
+            reader.check_kind(&input)?;
+            return Ok(Self::Database(input));
         }
-        let file = File::open(path).map_err(ReadError::Io);
+        let name = input.name();
+        let file = File::open(input.path()).map_err(ReadError::Io);
         let file = file.and_then(|file| KeyFile::open(file, verify)).map_err(|error| {
             Error::new(format_args!("{name}: {error}")).hint(key_file_hint(&error))
         })?;
-        if let Some((reason, hint)) = misnamed_map(&file, &name) {
+        if let Some((reason, hint)) = misnamed_map(&file, name) {
             return Err(Error::new(format_args!("{name}: {reason}")).hint(hint));
         }
-        if may_be_error_message(&file, &name) {
+        if may_be_error_message(&file, name) {
             let text = format!("{name} is not a snapshot; reading it as a map of keys");
             reader.note(Diagnostic::lone_note(text));
         }
@@ -71,18 +80,15 @@ impl KeyInput {
     pub(crate) fn read<C: AsRef<Reader>, T>(
         &self,
         flags: CheckArgs,
-        wal_dir: Option<&Path>,
         revision: i64,
         context: &mut C,
         read: impl FnOnce(StoredKeys<'_>, &mut C) -> Result<T, Error>,
     ) -> Result<T, Error> {
         match self {
-            Self::Database(path) => {
-                super::Source { path, wal_dir }.read(flags, context, |database, context| {
-                    let rows = Rows::open(database)?;
-                    read(StoredKeys::Database(&file_source(&rows, revision)?), context)
-                })
-            }
+            Self::Database(input) => input.read(flags, context, |database, context| {
+                let rows = Rows::open(database)?;
+                read(StoredKeys::Database(&file_source(&rows, revision)?), context)
+            }),
             Self::File(file) if revision == 0 || revision == file.revision() => {
                 read(StoredKeys::File(file), context)
             }
@@ -124,10 +130,10 @@ pub(crate) fn read_backup<T>(
     reader.accepts_wal_dir = false;
     // Scripts pass --force to `revert` for other reasons, and must not write a damaged value.
     reader.requires_hash = true;
-    let opened = KeyInput::open(argument, verify, &reader).and_then(|input| {
+    let opened = KeyInput::open(argument, None, verify, &reader).and_then(|input| {
         // The keys are compared with a cluster, so even a running member's must be current.
         let checks = CheckArgs { force, replay: Some(true), include_uncommitted: None };
-        input.read(checks, None, revision, &mut reader, |keys, _| Ok(read(keys)))
+        input.read(checks, revision, &mut reader, |keys, _| Ok(read(keys)))
     });
     opened.map_err(|error| {
         let escape = |line: &str| escape_controls(line).into_owned();

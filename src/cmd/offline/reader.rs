@@ -4,15 +4,19 @@ use std::cell::RefCell;
 use std::ffi::OsStr;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
-use crate::backup::{self, WriteTimes};
+use crate::backup;
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::note;
 use crate::cmd::compat::go_error;
-use crate::cmd::input::{self, Opened, damage_hint};
+use crate::cmd::input::{self, Opened, WalChoice, damage_hint};
 use crate::cmd::{Error, ErrorKind, Mode};
 use crate::format::input::{History, Options, Subject};
 use crate::inspect::{self, Opening};
+
+type InputOpener =
+    fn(&Path, &Options, WalChoice<'_>, Mode) -> Result<Opened, crate::format::input::Error>;
 
 pub(crate) struct Reader {
     pub(super) mode: Mode,
@@ -24,8 +28,8 @@ pub(crate) struct Reader {
     pub(super) requires_hash: bool,
     /// The flags of `ekutl` that a hint repeats. `None` in `ekctl`, whose hints name no such flag.
     pub(crate) input_flags: Option<String>,
-    /// Keeps unpacked files alive until the command ends.
-    inputs: RefCell<Vec<Opened>>,
+    /// The inputs whose names replace their temporary paths in a message.
+    inputs: RefCell<Vec<Rc<Opened>>>,
 }
 
 impl AsRef<Self> for Reader {
@@ -48,116 +52,105 @@ impl Reader {
         }
     }
 
-    /// Unpacks an argument if it needs that. Returns a readable path, and the name to show.
-    ///
-    /// The caller must check the input with [`super::Source`].
-    pub(super) fn open(
+    /// Opens an argument, unpacking archives and stdin. `wal_dir` is the value of the flag.
+    pub(crate) fn input(
         &self,
-        argument: &Path,
-        options: &Options,
-    ) -> Result<(PathBuf, String), Error> {
-        Ok(self.keep(input::open_for_checks(argument, options, self.mode)?))
+        argument: impl AsRef<OsStr>,
+        wal_dir: Option<&Path>,
+        subject: Subject,
+    ) -> Result<Rc<Opened>, Error> {
+        let options = Options { subject, ..self.options.clone() };
+        self.open(input::open, Path::new(&argument), WalChoice::of(wal_dir), &options)
     }
 
-    fn keep(&self, opened: Opened) -> (PathBuf, String) {
-        let names = (opened.path().to_owned(), opened.name().to_owned());
-        self.inputs.borrow_mut().push(opened);
-        names
-    }
-
-    /// Returns a readable path for a file argument, unpacking archives and stdin.
-    ///
-    /// Compatibility mode unpacks nothing, because scripts use etcdutl to validate a file.
-    pub(crate) fn input(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Error> {
-        self.unpack(Path::new(&argument), &self.options)
-    }
-
-    /// Like [`Reader::open`], and chooses what a continuous backup gives of its history.
-    pub(crate) fn input_with(&self, argument: &Path, history: History) -> Result<PathBuf, Error> {
-        if self.mode == Mode::Compat {
-            return Ok(argument.to_owned());
-        }
-        Ok(self.open(argument, &Options { history, ..self.options.clone() })?.0)
-    }
-
-    /// Like [`Reader::input`], for a command that reads something other than the keys.
-    pub(crate) fn input_for(
+    /// Like [`Reader::input`], but does not look for a WAL.
+    pub(crate) fn input_without_wal(
         &self,
         argument: impl AsRef<OsStr>,
         subject: Subject,
-    ) -> Result<PathBuf, Error> {
-        self.unpack(Path::new(&argument), &Options { subject, ..self.options.clone() })
+    ) -> Result<Rc<Opened>, Error> {
+        let options = Options { subject, ..self.options.clone() };
+        self.open(input::open, Path::new(&argument), WalChoice::Unused, &options)
     }
 
-    fn unpack(&self, argument: &Path, options: &Options) -> Result<PathBuf, Error> {
-        if self.mode == Mode::Compat {
-            return Ok(argument.to_owned());
-        }
-        Ok(self.keep(input::open(argument, options, self.mode)?).0)
+    /// Opens an argument that the caller checks with [`Opened::open_source`] or its like.
+    ///
+    /// `history` is what a continuous backup gives of its earlier revisions.
+    pub(crate) fn input_with(
+        &self,
+        argument: &Path,
+        wal_dir: Option<&Path>,
+        history: History,
+    ) -> Result<Rc<Opened>, Error> {
+        let options = Options { history, ..self.options.clone() };
+        self.open(input::open_for_checks, argument, WalChoice::of(wal_dir), &options)
     }
 
-    /// Like [`Reader::input`], but requires a database, snapshot or data directory.
+    /// Like [`Reader::input_with`], but requires a database, snapshot or data directory.
+    pub(crate) fn source(
+        &self,
+        argument: impl AsRef<OsStr>,
+        wal_dir: Option<&Path>,
+    ) -> Result<Rc<Opened>, Error> {
+        let input = self.input_with(Path::new(&argument), wal_dir, History::Keep)?;
+        self.check_kind(&input)?;
+        Ok(input)
+    }
+
+    /// Returns the readable path of a database, snapshot or data directory whose WAL is not read.
     pub(crate) fn database(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Error> {
-        self.check_kind(self.input(argument)?).inspect(|path| self.warn_about_lost_meta(path))
+        let input = self.input_without_wal(argument, Subject::Keys)?;
+        self.check_kind(&input)?;
+        if self.mode == Mode::Native {
+            input::warn_about_lost_meta(&input);
+        }
+        Ok(input.path().to_owned())
     }
 
-    /// Like [`Reader::database`], for a caller that checks the input with [`super::Source`].
-    pub(crate) fn source(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Error> {
-        self.check_kind(self.input_with(Path::new(&argument), History::Keep)?)
-    }
-
-    /// Describes the part of the opened input `path` that is not read.
-    pub(super) fn omission(&self, path: &Path) -> Option<String> {
-        let inputs = self.inputs.borrow();
-        inputs.iter().find(|input| input.path() == path)?.omission().map(str::to_owned)
-    }
-
-    /// Warns if the database of the opened input `path` has only one valid meta page.
-    pub(crate) fn warn_about_lost_meta(&self, path: &Path) {
-        if let Some(input) = self.inputs.borrow().iter().find(|input| input.path() == path) {
-            input::warn_about_lost_meta(input);
+    /// Compatibility mode unpacks nothing, because scripts use etcdutl to validate a file.
+    pub(super) fn open(
+        &self,
+        open: InputOpener,
+        argument: &Path,
+        wal: WalChoice<'_>,
+        options: &Options,
+    ) -> Result<Rc<Opened>, Error> {
+        match self.mode {
+            Mode::Native => Ok(self.keep(open(argument, options, wal, self.mode)?)),
+            Mode::Compat => Ok(Rc::new(Opened::plain(argument, wal, self.mode))),
         }
     }
 
-    /// Checks that the path of an opened input is a database, snapshot or data directory.
-    pub(crate) fn check_kind(&self, path: PathBuf) -> Result<PathBuf, Error> {
-        match std::fs::metadata(&path) {
-            Ok(_) if self.mode == Mode::Native => inspect::expect_database(&path)?,
-            Ok(_) => {}
+    fn keep(&self, opened: Opened) -> Rc<Opened> {
+        let opened = Rc::new(opened);
+        self.inputs.borrow_mut().push(Rc::clone(&opened));
+        opened
+    }
+
+    /// Checks that an input is a database, snapshot or data directory.
+    pub(crate) fn check_kind(&self, input: &Opened) -> Result<(), Error> {
+        let path = input.path();
+        match std::fs::metadata(path) {
+            Ok(_) if self.mode == Mode::Native => Ok(inspect::expect_database(path)?),
+            Ok(_) => Ok(()),
             Err(source) => {
                 let text = format!("stat {}: {}", path.display(), go_error(&source));
-                return Err(Error::new(text).with_kind(ErrorKind::NoInput));
+                Err(Error::new(text).with_kind(ErrorKind::NoInput))
             }
         }
-        Ok(path)
     }
 
-    /// Reads when the revisions were written, if `path` is the copy of a continuous backup.
-    pub(crate) fn write_times(&self, path: &Path) -> Result<Option<WriteTimes>, backup::Error> {
-        let inputs = self.inputs.borrow();
-        let choice =
-            inputs.iter().find(|input| input.path() == path).and_then(|it| it.backup.as_ref());
-        choice.map(|choice| choice.write_times(&self.options, &input::environment())).transpose()
-    }
-
-    /// Unpacks the chain's snapshot, if `path` is the copy of a continuous backup.
-    pub(crate) fn chain_snapshot(&self, path: &Path) -> Result<Option<PathBuf>, backup::Error> {
-        let mut inputs = self.inputs.borrow_mut();
-        let Some(input) = inputs.iter().find(|input| input.path() == path) else { return Ok(None) };
-        let snapshot = input.chain_snapshot(&self.options)?;
-        let path = snapshot.as_ref().map(|snapshot| snapshot.path().to_owned());
-        inputs.extend(snapshot);
-        Ok(path)
+    /// Unpacks the chain's snapshot, if `input` is a continuous backup.
+    pub(crate) fn chain_snapshot(
+        &self,
+        input: &Opened,
+    ) -> Result<Option<Rc<Opened>>, backup::Error> {
+        Ok(input.chain_snapshot(&self.options)?.map(|snapshot| self.keep(snapshot)))
     }
 
     /// Deletes the temporary copies of the inputs that were opened so far.
     pub(crate) fn close_inputs(&mut self) {
         self.inputs.get_mut().clear();
-    }
-
-    /// Returns whether `path` is in the temporary copy of an input.
-    pub(crate) fn is_unpacked(&self, path: &Path) -> bool {
-        self.inputs.borrow().iter().any(|input| input.name_of(path).is_some())
     }
 
     /// Returns the name to show for `path`, which may be in the temporary copy of an input.

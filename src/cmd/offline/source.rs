@@ -3,7 +3,9 @@
 use std::path::Path;
 
 use super::{Reader, salvage_hint};
-use crate::cmd::input::describe_truncation;
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::count;
+use crate::cmd::input::{Opened, describe_truncation, warn_about_lost_meta};
 use crate::cmd::{Error, ErrorKind, Progress};
 use crate::inspect::restored::member_around;
 use crate::inspect::verify::VerifyError;
@@ -34,112 +36,122 @@ impl CheckArgs {
     }
 }
 
-/// A snapshot, database file or data directory.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Source<'a> {
-    pub(crate) path: &'a Path,
-    pub(crate) wal_dir: Option<&'a Path>,
-}
-
 type Opener = fn(Input<'_>, Checks<'_>) -> Result<source::Source, SourceError>;
 
-impl Source<'_> {
+impl Opened {
     /// Checks the input, replays its WAL, and prints the warnings.
-    pub(crate) fn open(self, checks: Checks<'_>, reader: &Reader) -> Result<source::Source, Error> {
+    pub(crate) fn open_source(
+        &self,
+        checks: Checks<'_>,
+        reader: &Reader,
+    ) -> Result<source::Source, Error> {
         self.open_with(source::open, checks, reader)
     }
 
-    /// Like [`Self::open`], without the replay.
-    pub(crate) fn check(self, checks: Checks<'_>, reader: &Reader) -> Result<(), Error> {
+    /// Like [`Self::open_source`], without the replay.
+    pub(crate) fn check(&self, checks: Checks<'_>, reader: &Reader) -> Result<(), Error> {
         self.open_with(source::check, checks, reader).map(drop)
     }
 
     /// Calls `read` on a view of the database that does not change. `read` also gets the `context`.
     pub(crate) fn read<C: AsRef<Reader>, T>(
-        self,
+        &self,
         flags: CheckArgs,
         context: &mut C,
         read: impl FnOnce(&Database<'_>, &mut C) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        let source = self.open(flags.checks(), context.as_ref())?;
+        let source = self.open_source(flags.checks(), context.as_ref())?;
         source.with_database(&context.as_ref().opening.clone(), |database| read(database, context))
     }
 
     /// Checks the input, and calls `read` with the history of the database and the WAL together.
     pub(crate) fn open_wal_history<C: AsRef<Reader>, T>(
-        self,
+        &self,
         flags: CheckArgs,
         usage: WalUse,
         context: &mut C,
         read: impl FnOnce(&WalHistory<'_>, &mut C) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        if flags.replay == Some(false) || flags.include_uncommitted == Some(true) {
-            return Err(Error::usage(
-                "--from-wal reads the committed WAL entries, so it cannot be used with \
-                 --replay=false or --include-uncommitted",
-            ));
+        if flags.replay == Some(false) {
+            return Err(Error::usage("--from-wal cannot be used with --replay=false"));
         }
-        self.check(flags.checks(), context.as_ref())?;
-        self.read_wal_history(usage, context, read)
+        let mut source = self.open_source(flags.checks(), context.as_ref())?;
+        source.discard_replay();
+        self.read_wal_history(&source, usage, context, read)
     }
 
-    /// Like [`Self::open_wal_history`], for an input that is already open.
+    /// Like [`Self::open_wal_history`], for an input that is already open as `source`.
     pub(crate) fn read_wal_history<C: AsRef<Reader>, T>(
-        self,
+        &self,
+        source: &source::Source,
         usage: WalUse,
         context: &mut C,
         read: impl FnOnce(&WalHistory<'_>, &mut C) -> Result<T, Error>,
     ) -> Result<T, Error> {
         let opening = context.as_ref().opening.clone();
-        let input = Input { path: self.path, wal_dir: self.wal_dir, opening: &opening };
+        let input = Input { path: source.member().unwrap_or(self.path()), ..self.files(&opening) };
         let progress = Progress::start(context.as_ref().mode, "reading the WAL");
-        with_wal_history(input, usage, |history| {
+        with_wal_history(input, usage, source.includes_uncommitted(), |history| {
             drop(progress);
             for warning in &history.warnings {
-                context.as_ref().warn(format_args!("{}: {warning}", self.path.display()));
+                context.as_ref().warn(format_args!("{}: {warning}", self.path().display()));
             }
             read(history, context)
         })?
     }
 
     fn open_with(
-        self,
+        &self,
         open: Opener,
         checks: Checks<'_>,
         reader: &Reader,
     ) -> Result<source::Source, Error> {
-        let Self { path, wal_dir } = self;
-        if wal_dir.is_some() && !path.is_dir() && member_around(path).is_none() {
+        let path = self.path();
+        if self.wal_dir().is_some() && !path.is_dir() && member_around(path).is_none() {
             let flag = wal_flag(checks.usage);
             return Err(Error::usage(format!("{flag} needs a data directory as input")));
         }
-        let omitted = reader.omission(path);
         let checks =
-            Checks { omitted: omitted.as_deref(), requires_hash: reader.requires_hash, ..checks };
+            Checks { omitted: self.omission(), requires_hash: reader.requires_hash, ..checks };
         let progress = Progress::start(reader.mode, "verifying");
-        let opened = open(Input { path, wal_dir, opening: &reader.opening }, checks);
+        let opened = open(self.files(&reader.opening), checks);
         drop(progress);
+        self.note_replay(opened.as_ref().ok(), checks, reader);
         let source = opened.map_err(|error| self.explain(error, checks.usage, reader))?;
         if source.is_running() {
-            reader.warn_about_lost_meta(path);
+            warn_about_lost_meta(self);
         }
         source.warnings.iter().for_each(|warning| reader.warn(warning));
         Ok(source)
     }
 
-    fn explain(self, error: SourceError, usage: Usage, reader: &Reader) -> Error {
+    /// Says what a configured WAL has added, because it can be newer than the user expects.
+    fn note_replay(&self, source: Option<&source::Source>, checks: Checks<'_>, reader: &Reader) {
+        if checks.replay == Some(false) {
+            return;
+        }
+        let Some(mut text) = self.describe_configured_wal() else { return };
+        if let Some(replayed) = source.and_then(source::Source::replayed)
+            && replayed.to > replayed.from
+        {
+            text += &format!("; applied {}", count(replayed.to - replayed.from, "entry"));
+            if checks.usage == Usage::Read && reader.input_flags.is_some() {
+                text += ", which --replay=false leaves out";
+            }
+        }
+        reader.note(Diagnostic::lone_note(text));
+    }
+
+    fn explain(&self, error: SourceError, usage: Usage, reader: &Reader) -> Error {
         match error {
             SourceError::Refused(refusal) => self.explain_refusal(&refusal, usage, reader),
             SourceError::UncommittedDelete { .. } if reader.input_flags.is_none() => {
                 Error::new(error).hint("to leave out the uncommitted entries, add --force")
             }
-            SourceError::UncommittedDelete { .. } => Error::new(error).hint(
-                "add --include-uncommitted=true if the delete succeeded, or \
-                 --include-uncommitted=false to leave out all uncommitted entries",
-            ),
+            SourceError::UncommittedDelete { .. } => explain_uncommitted(error),
             SourceError::InUse { file } if usage == Usage::Defragment => {
                 let error = DefragError::Lock(LockError::Disk(DiskError::Locked { file }));
-                super::defrag_error(self.path, &error)
+                super::defrag_error(self.path(), &error)
             }
             SourceError::InUse { file } => RestoreError::InUse { file }.into(),
             SourceError::Unreadable(VerifyError::Open(error)) => error.into(),
@@ -147,7 +159,7 @@ impl Source<'_> {
         }
     }
 
-    fn explain_refusal(self, refusal: &Refusal, usage: Usage, reader: &Reader) -> Error {
+    fn explain_refusal(&self, refusal: &Refusal, usage: Usage, reader: &Reader) -> Error {
         let mut error = Error::new(refusal);
         let name = reader.name_of(&refusal.path);
         let flags = reader.input_flags.as_deref().unwrap_or_default();
@@ -159,9 +171,9 @@ impl Source<'_> {
             error = error.hint(format_args!("if the WAL is stored elsewhere, {advice}"));
         }
         if refusal.is_damage() {
-            let truncation = describe_truncation(self.path);
+            let truncation = describe_truncation(self.path());
             let salvage = match &reader.input_flags {
-                Some(flags) => salvage_hint(&name, self.wal_dir, flags),
+                Some(flags) => salvage_hint(&name, self.wal_dir(), flags),
                 None => "recover the keys with `ekutl salvage`, and use its snapshot".to_owned(),
             };
             error = error
@@ -179,6 +191,14 @@ impl Source<'_> {
             || reader.requires_hash && refusal.has(LossKind::WrongHash);
         error.hints((!is_final).then_some(force))
     }
+}
+
+/// Adds the choices to [`SourceError::UncommittedDelete`].
+pub(crate) fn explain_uncommitted(error: SourceError) -> Error {
+    Error::new(error).hint(
+        "add --include-uncommitted=true if the delete succeeded, or --include-uncommitted=false \
+         to leave out all uncommitted entries",
+    )
 }
 
 /// In a restore, `--wal-dir` names the output.

@@ -6,7 +6,7 @@ use super::data_dir::is_named_like_seed;
 use super::error::Error;
 use crate::backup::open_input;
 use crate::base::text::shell::quote;
-use crate::cmd::input::{describe_truncation, environment, identities, parse_size};
+use crate::cmd::input::{WalChoice, describe_truncation, environment, identities, parse_size};
 use crate::cmd::offline::salvage_hint;
 use crate::cmd::{Mode, Progress};
 use crate::deployment::server_config::{Flag, Values};
@@ -63,7 +63,7 @@ impl Backup {
             progress.set_position(done);
         };
         let opened = open_input(&self.path, &options, &environment(), &report);
-        let (input, choice) = opened.map_err(|error| {
+        let (mut input, choice) = opened.map_err(|error| {
             if is_named_like_seed(&self.path) && !error.is_fetch() {
                 return Error::Data {
                     message: error.to_string(),
@@ -74,6 +74,10 @@ impl Backup {
         })?;
         if let Some(choice) = choice {
             tracing::info!(backup = input.name(), "{choice}");
+        }
+        WalChoice::Configured.apply(&mut input, mode);
+        if let Some(text) = input.describe_configured_wal() {
+            tracing::info!(backup = input.name(), "{text}");
         }
         input.log_warnings();
         Ok(input)

@@ -11,7 +11,6 @@ use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 use crate::doctor::data::V2Content;
 use crate::format::input::Subject;
-use crate::recovery::Input;
 
 /// Check a data directory before an upgrade
 #[derive(Debug, clap::Args)]
@@ -51,10 +50,9 @@ struct V2storeArgs {
 
 pub(super) fn run(args: &CheckArgs, context: &mut Context) -> Result<Exit, Error> {
     let Command::V2store(args) = &args.command;
-    let path = context.reader.input_for(&args.data_dir, Subject::RaftFiles)?;
     let wal_dir = args.wal_dir.as_deref().filter(|path| !path.as_os_str().is_empty());
-    let content =
-        V2Content::read(Input { path: &path, wal_dir, opening: &context.reader.opening })?;
+    let input = context.reader.input(&args.data_dir, wal_dir, Subject::RaftFiles)?;
+    let content = V2Content::read(input.files(&context.reader.opening))?;
     // Upgrade scripts match on etcdutl's messages.
     let found = match (content.in_store, content.in_wal) {
         (true, true) => "detected custom v2 content in both v2store and WAL records",

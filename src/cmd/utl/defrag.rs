@@ -11,7 +11,8 @@ use super::super::output::humanize;
 use super::etcd_log::log;
 use super::{Context, Mode};
 use crate::base::go::flags::GoDuration;
-use crate::cmd::offline::{Source, defrag_error};
+use crate::cmd::input::{Opened, WalChoice};
+use crate::cmd::offline::defrag_error;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
 use crate::maintain::{self, Defragmented, OnDisk, Storage};
@@ -43,8 +44,8 @@ pub(super) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
     if context.mode == Mode::Native {
         let accept = if args.force { Accept::Everything } else { Accept::Nothing };
         context.reader.opening.timeout = Some(context.wait);
-        let source = Source { path: &directory, wal_dir: None };
-        source.check(Checks { accept, ..Checks::new(Usage::Defragment) }, &context.reader)?;
+        let input = Opened::plain(&directory, WalChoice::Configured, context.mode);
+        input.check(Checks { accept, ..Checks::new(Usage::Defragment) }, &context.reader)?;
     }
     let started = Instant::now();
     let Defragmented { before: old, after: new } =

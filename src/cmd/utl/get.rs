@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use super::Context;
 use super::analysis::explain_order;
 use crate::cmd::analysis::{ChecksumArgs, KubernetesArgs, get_hints};
-use crate::cmd::offline::{CheckArgs, KeyInput, Source};
+use crate::cmd::offline::{CheckArgs, KeyInput};
 use crate::cmd::parser;
 use crate::cmd::selection::{KeyArgs, RangeArgs, reject_file_as_range_end, sort_before_limit};
 use crate::cmd::utl::cli::reader_timeout;
@@ -102,28 +102,23 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
     let printer = Printer::new(args, selector(args)?, context)?;
     let (request, file) = request(args)?;
     let verify = args.checksum.verify(Verify::IfHeader);
-    let input = match args.from_wal {
-        true => context.reader.source(file).map(KeyInput::Database),
-        false => KeyInput::open(file, verify, &context.reader),
+    let wal_dir = args.wal_dir.as_deref();
+    let input = if args.from_wal {
+        context.reader.source(file, wal_dir).map(KeyInput::Database)
+    } else {
+        KeyInput::open(file, wal_dir, verify, &context.reader)
     };
     let input = input.map_err(|failure| explain_order(failure, &args.args, "get KEY"))?;
-    let path = match input {
-        KeyInput::Database(path) => path,
+    let input = match input {
+        KeyInput::Database(input) => input,
         file => {
-            return file.read(
-                args.checks,
-                None,
-                args.range.rev.max(0),
-                context,
-                |keys, context| {
-                    let header =
-                        ResponseHeader { revision: keys.source().revision(), ..Default::default() };
-                    printer.print_source(keys.source(), &request, header, &mut context.out)
-                },
-            );
+            return file.read(args.checks, args.range.rev.max(0), context, |keys, context| {
+                let header =
+                    ResponseHeader { revision: keys.source().revision(), ..Default::default() };
+                printer.print_source(keys.source(), &request, header, &mut context.out)
+            });
         }
     };
-    let input = Source { path: &path, wal_dir: args.wal_dir.as_deref() };
     if args.from_wal {
         super::analysis::check_from_wal(args.deleted, args.range.rev)?;
         return input.open_wal_history(
@@ -133,14 +128,15 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
             |history, context| printer.print_from_wal(history, &request, &mut context.out),
         );
     }
-    let source = input.open(args.checks.checks(), &context.reader)?;
+    let source = input.open_source(args.checks.checks(), &context.reader)?;
     let origin = match source.replayed() {
         Some(it) => {
             Origin { cluster_id: it.cluster_id, member_id: it.member_id, term: Some(it.term) }
         }
         None => {
+            let member = member_around(input.path());
             let ids =
-                inspect::logged_ids(&member_around(&path).unwrap_or(path.clone()), input.wal_dir);
+                inspect::logged_ids(member.as_deref().unwrap_or(input.path()), input.wal_dir());
             Origin { cluster_id: ids.cluster_id, member_id: ids.node_id, term: None }
         }
     };
@@ -152,7 +148,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
     }
     // A small result is buffered, which avoids copying a database that is in use.
     let mut buffer = Vec::new();
-    let found = inspect::with_database(&path, opening, |database| {
+    let found = inspect::with_database(input.path(), opening, |database| {
         buffer.clear();
         printer.print(database, &request, origin, &mut buffer)
     })?;

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::Context;
 use super::cli::reader_timeout;
 use crate::cmd::analysis::SummaryFormat;
-use crate::cmd::offline::{CheckArgs, Source};
+use crate::cmd::offline::CheckArgs;
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::{Format, printable_bytes, table};
 use crate::cmd::parser::NATIVE_ONLY;
@@ -58,9 +58,8 @@ pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> 
         return Err(Error::usage("lease list takes one snapshot, database or data directory"));
     };
     let format = context.output()?.format;
-    let path = context.reader.source(input)?;
-    let source = Source { path: &path, wal_dir: args.wal_dir.as_deref() };
-    let found = source.read(args.checks, context, |database, context| {
+    let input = context.reader.source(input, args.wal_dir.as_deref())?;
+    let found = input.read(args.checks, context, |database, context| {
         let progress = Progress::start(context.mode, "scanning");
         Ok(leases(&Rows::open(database)?, args.keys, &|done, total| progress.update(done, total))?)
     })?;

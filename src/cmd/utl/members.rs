@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use super::super::output::{OutputOptions, Show, ShowError, escape_controls, json, table};
 use super::{Context, Exit};
+use crate::cmd::input::warn_about_lost_meta;
 use crate::cmd::output::write_note;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
@@ -39,15 +40,15 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Err
         return Err(Error::usage("members takes one data directory or snapshot"));
     };
     let output = context.output()?;
-    let wal = args.wal_dir.as_deref();
-    let path = context.reader.input_for(input, Subject::Buckets)?;
-    context.reader.warn_about_lost_meta(&path);
+    let input = context.reader.input(input, args.wal_dir.as_deref(), Subject::Buckets)?;
+    warn_about_lost_meta(&input);
+    let path = input.path();
     let report = if path.is_file() {
-        inspect::expect_database(&path)?;
-        if wal.is_some() {
+        inspect::expect_database(path)?;
+        if input.wal_dir().is_some() {
             return Err(Error::new("--wal-dir is for a data directory, and the input is a file"));
         }
-        let report = with_names(MembersReport::of_file(&path, &context.reader.opening)?, context);
+        let report = with_names(MembersReport::of_file(path, &context.reader.opening)?, context);
         context.show(&output, &FileMembers(&report))?;
         if report.database.iter().flat_map(|it| it.members.values()).any(|it| it.is_learner) {
             write_note(
@@ -57,7 +58,8 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Err
         }
         report
     } else {
-        let report = with_names(inspect::members(&path, wal, &context.reader.opening)?, context);
+        let report =
+            with_names(inspect::members(path, input.wal_dir(), &context.reader.opening)?, context);
         context.show(&output, &report)?;
         report
     };

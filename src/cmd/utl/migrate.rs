@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use super::etcd_log::log;
 use super::{Context, Mode};
 use crate::base::go::flags::{int, quoted};
+use crate::cmd::input::{Opened, WalChoice};
 use crate::cmd::parser;
 use crate::cmd::{Error, formats};
 use crate::maintain::{self, MigrateError, OLDEST_TARGET_VERSION, OnDisk, Plan, Storage, Version};
@@ -54,7 +55,9 @@ pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Error
     let storage: Arc<dyn Storage> =
         Arc::new(OnDisk { no_mmap: context.reader.opening.no_mmap, ..OnDisk::default() });
     let directory = &PathBuf::from(&args.data_dir);
-    let place = context.data_dir(directory)?.with_wal_in(args.wal_dir.as_deref());
+    let input = Opened::plain(directory, WalChoice::of(args.wal_dir.as_deref()), context.mode);
+    let place = context.data_dir(directory)?.with_wal_in(input.wal_dir());
+    input.note_configured_wal();
     // etcdutl ignores what would stop the server.
     let needs_check = context.mode == Mode::Native && !args.force;
     if args.dry_run || needs_check {

@@ -43,24 +43,24 @@ pub(super) fn run(args: &SnapArgs, context: &mut Context) -> Result<Exit, Error>
         return Err(Error::usage("snap takes one .snap file or directory"));
     };
     let output = context.output()?;
-    let path = context.reader.input_for(input, Subject::RaftFiles)?;
+    let input = context.reader.input(input, args.wal_dir.as_deref(), Subject::RaftFiles)?;
+    let path = input.path();
     let errors: Vec<String> = if path.is_dir() {
         if args.data {
             let failure = Error::usage("--data needs a .snap file, not a directory");
             return Err(failure.hint("omit --data to list the files"));
         }
-        let mut listing =
-            SnapListing::read(&path, args.wal_dir.as_deref(), &context.reader.opening)?;
+        let mut listing = SnapListing::read(path, input.wal_dir(), &context.reader.opening)?;
         listing.directory = context.reader.name_of(&listing.directory);
         context.reader.name_inputs(listing.files.iter_mut().flat_map(|file| &mut file.error));
         context.reader.name_inputs(listing.records.as_mut().err());
         context.show(&output, &listing)?;
         listing.files.into_iter().filter_map(|file| file.error).collect()
     } else {
-        reject_other_files(&path, context)?;
-        let name = context.reader.name_of(&path);
+        reject_other_files(path, context)?;
+        let name = input.shown_path();
         let report =
-            SnapReport::read(&path, &name, context.reader.opening.no_mmap).map_err(damaged)?;
+            SnapReport::read(path, &name, context.reader.opening.no_mmap).map_err(damaged)?;
         if args.data {
             context.out.write_all(report.snap.json())?;
         } else {

@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use super::Context;
 use super::cli::reader_timeout;
@@ -10,6 +10,7 @@ use crate::base::text::count;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::output::{Color, humanize, single_line};
 use crate::cmd::{Error, Exit, Progress, formats};
+use crate::format::input::Subject;
 use crate::inspect::logs;
 use crate::recovery::overview::{Content, FileSpan, InputKind, Overview};
 use crate::recovery::{self, Input, source};
@@ -49,20 +50,20 @@ pub(super) fn run(args: &StatusArgs, context: &mut Context) -> Result<Exit, Erro
     };
     let format = SummaryFormat::of(context.output()?.format);
     // An invalid meta page is one of the report's problems, so it gets no warning.
-    let path = context.reader.check_kind(context.reader.input(argument)?)?;
-    if args.wal_dir.is_some() && !path.is_dir() {
+    let input = context.reader.input(argument, args.wal_dir.as_deref(), Subject::Keys)?;
+    context.reader.check_kind(&input)?;
+    if input.wal_dir().is_some() && !input.path().is_dir() {
         return Err(Error::usage("--wal-dir is for a data directory, and the input is a file"));
     }
-    let mut overview = read(&path, args.wal_dir.as_deref(), context)?;
+    let mut overview = read(input.files(&context.reader.opening), context)?;
     context.reader.name_inputs(&mut overview.problems);
-    let report = Report { path: context.reader.name_of(&path).display().to_string(), overview };
+    let report = Report { path: input.shown_path().display().to_string(), overview };
     format.write(&report, &mut context.out, write_text)?;
     Ok(if report.overview.problems.is_empty() { Exit::Success } else { Exit::Error })
 }
 
-fn read(path: &Path, wal_dir: Option<&Path>, context: &Context) -> Result<Overview, Error> {
+fn read(input: Input<'_>, context: &Context) -> Result<Overview, Error> {
     let progress = Progress::start(context.mode, "reading");
-    let input = Input { path, wal_dir, opening: &context.reader.opening };
     let replay = || {
         let replayed = source::replay(input, ReplayEnd::Committed);
         drop(progress);
@@ -70,7 +71,7 @@ fn read(path: &Path, wal_dir: Option<&Path>, context: &Context) -> Result<Overvi
         let is_running = input.is_running().map_err(|error| error.to_string())?;
         let end = source::describe_end(&replayed).filter(|_| !is_running);
         for warning in replayed.warnings.iter().cloned().chain(end) {
-            context.warn(format_args!("{}: {warning}", path.display()));
+            context.warn(format_args!("{}: {warning}", input.path.display()));
         }
         if !is_running {
             warn_about_end(input, context);

@@ -17,7 +17,7 @@ use crate::inspect::logs::Fault;
 use crate::inspect::verify::{
     As, Cause, DatabaseFacts, Kind, LogFacts, Place, Report, Severity, VerifyError,
 };
-use crate::recovery::{Depth, Input, assess};
+use crate::recovery::{Depth, assess};
 
 /// Check a snapshot, data directory, .wal or .snap file for damage
 ///
@@ -107,9 +107,10 @@ fn check(
     taken_for: Option<As>,
     context: &Context,
 ) -> Result<Answer, Error> {
-    let subject = if taken_for.is_some() { Subject::Buckets } else { Subject::Keys };
-    let path = context.reader.input_for(path, subject);
-    let path = path.map_err(|failure| failure.with_exit(Exit::CannotTell))?;
+    let subject = if taken_for.is_some() { Subject::Buckets } else { Subject::Member };
+    let input = context.reader.input(path, args.wal_dir.as_deref(), subject);
+    let input = input.map_err(|failure| failure.with_exit(Exit::CannotTell))?;
+    let path = input.path();
     let directory = path.is_dir();
     if let Some(named) = args.taken_for.as_ref().filter(|_| directory) {
         return Err(Error::usage(format!(
@@ -125,9 +126,8 @@ fn check(
         )));
     }
     let progress = Progress::start(context.mode, "verifying");
-    let input =
-        Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.reader.opening };
-    let assessment = assess(input, taken_for, Depth::Full).map_err(|error| {
+    let files = input.files(&context.reader.opening);
+    let assessment = assess(files, taken_for, Depth::Full).map_err(|error| {
         let is_foreign = matches!(error, VerifyError::Foreign { .. });
         Error::from(error).hints(is_foreign.then_some("use --as db to check it as a database"))
     })?;

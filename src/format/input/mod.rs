@@ -10,6 +10,9 @@
 //!
 //! A directory that holds one snapshot, and is not part of a data directory, means that snapshot.
 //! The output of `etcdctl backup` does not count as a data directory, because it has no v3 keys.
+//!
+//! A file that ends in a valid SHA-256 never gets a WAL. If such a file was copied over a member's
+//! database, the keys of that data directory are those of the file.
 
 mod archive;
 mod bundle;
@@ -29,7 +32,7 @@ pub(crate) use crate::base::text::{decode_text, to_utf8};
 pub(crate) use bundle::Bundle;
 pub(crate) use compression::decompress;
 pub(crate) use error::Error;
-pub(crate) use open::{History, Input, Options, Subject, open, open_fetched};
+pub(crate) use open::{History, Input, Options, SeparateWal, Subject, open, open_fetched};
 pub(crate) use scratch::{Scratch, remove_all_before_exit};
 pub(crate) use select::is_backup;
 pub(crate) use text::{Content, NotText, open_text};

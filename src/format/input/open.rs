@@ -17,7 +17,7 @@ use super::select::{choose, siblings, snapshot_in};
 use super::v2_backup::is_v2_backup;
 use super::{decompress, gardener};
 use crate::base::diagnostic::Diagnostic;
-use crate::format::data_dir::layout;
+use crate::format::data_dir::{has_valid_hash, layout, member_of};
 
 /// The most layers of packaging. A compressed tar archive counts as one.
 pub(super) const MAX_DEPTH: usize = 4;
@@ -48,6 +48,9 @@ pub(crate) struct Options {
 pub(crate) enum Subject {
     /// The keys. The output of `etcdctl backup` is an error, unless a snapshot is beside it.
     Keys,
+    /// The files that etcd would start on. Unlike `Keys`, this never narrows a data directory to a
+    /// snapshot that was copied over its database.
+    Member,
     /// Any part of a database. That output gets a warning, unless a snapshot is beside it.
     Buckets,
     /// The WAL or the `.snap` files. That output gets a warning, because no snapshot has them.
@@ -86,6 +89,15 @@ pub(crate) struct Input {
     path: PathBuf,
     scratch: Option<Scratch>,
     notes: Notes,
+    wal: Option<SeparateWal>,
+}
+
+/// A WAL directory outside the data directory.
+#[derive(Debug)]
+pub(crate) struct SeparateWal {
+    pub(crate) directory: PathBuf,
+    /// Names the settings that it comes from. `None` means a flag.
+    pub(crate) configured_in: Option<String>,
 }
 
 /// What the unpacking has not read.
@@ -93,6 +105,10 @@ pub(crate) struct Input {
 struct Notes {
     warnings: Vec<String>,
     omission: Option<String>,
+    /// The input is a snapshot in the place of a member's database.
+    rejects_wal: bool,
+    /// The argument was the data directory around that snapshot.
+    is_narrowed: bool,
 }
 
 impl Notes {
@@ -106,6 +122,36 @@ impl Notes {
 }
 
 impl Input {
+    /// Takes `path` as it is, without unpacking it.
+    pub(crate) fn plain(path: &Path) -> Self {
+        let name = path.display().to_string();
+        Self { name, path: path.to_owned(), scratch: None, notes: Notes::default(), wal: None }
+    }
+
+    /// Sets the WAL directory, unless the input is a snapshot in the place of a member's database.
+    pub(crate) fn set_wal(&mut self, wal: SeparateWal) {
+        if !self.notes.rejects_wal {
+            self.wal = Some(wal);
+        }
+    }
+
+    /// Returns the WAL directory, if it is outside the data directory.
+    pub(crate) fn wal_dir(&self) -> Option<&Path> {
+        Some(&self.wal.as_ref()?.directory)
+    }
+
+    /// Says which WAL is used, if the user has not named it.
+    pub(crate) fn describe_configured_wal(&self) -> Option<String> {
+        let SeparateWal { directory, configured_in } = self.wal.as_ref()?;
+        let place = configured_in.as_ref()?;
+        Some(format!("using the WAL in {}, as configured in {place}", directory.display()))
+    }
+
+    /// Returns whether the user named a data directory, of which only a snapshot is read.
+    pub(crate) fn is_narrowed_to_snapshot(&self) -> bool {
+        self.notes.is_narrowed
+    }
+
     pub(crate) fn path(&self) -> &Path {
         &self.path
     }
@@ -177,7 +223,8 @@ pub(crate) fn open(
     }
     let name = if is_stdin(path) { "<stdin>".to_owned() } else { path.display().to_string() };
     match unpack(path, options, progress, &mut notes) {
-        Ok((path, scratch)) => Ok(Input { name, path, scratch, notes }),
+        Ok((path, None)) => Ok(Input { notes, ..Input::plain(&path) }),
+        Ok((path, scratch)) => Ok(Input { name, path, scratch, notes, wal: None }),
         Err(kind) => Err(Error { name, kind }),
     }
 }
@@ -196,9 +243,10 @@ pub(crate) fn open_fetched(
     let mut open = || {
         let fetched = new_scratch(options, progress)?;
         let (file, warnings) = fetch(fetched.path()).map_err(ErrorKind::Fetch)?;
-        let mut notes = Notes { warnings, omission: None };
+        let mut notes = Notes { warnings, ..Notes::default() };
         let (path, unpacked) = unpack(&file, options, progress, &mut notes)?;
-        Ok(Input { name: name.clone(), path, scratch: unpacked.or(Some(fetched)), notes })
+        let scratch = unpacked.or(Some(fetched));
+        Ok(Input { name: name.clone(), path, scratch, notes, wal: None })
     };
     open().map_err(|kind| Error { name, kind })
 }
@@ -221,13 +269,36 @@ fn unpack(
     let (path, scratch) = remove_layers(path, options, progress, notes)?;
     if is_v2_backup(&path) {
         match options.subject {
-            Subject::Keys => return Err(ErrorKind::V2Backup),
+            Subject::Keys | Subject::Member => return Err(ErrorKind::V2Backup),
             Subject::Buckets | Subject::RaftFiles => {
                 notes.warnings.push(format!("the input {V2_BACKUP}"))
             }
         }
     }
-    Ok((path, scratch))
+    Ok((separate_snapshot(path, options.subject, notes), scratch))
+}
+
+/// Keeps the WAL from a snapshot that was copied over a member's database. Returns the path to read.
+fn separate_snapshot(path: PathBuf, subject: Subject, notes: &mut Notes) -> PathBuf {
+    let Some(member) = member_of(&path) else { return path };
+    let is_directory = path.is_dir();
+    let file = if is_directory { member.join(layout::DATABASE_IN_MEMBER) } else { path.clone() };
+    match subject {
+        Subject::Keys if has_valid_hash(&file) => {
+            let text = "the member's database is a snapshot, so no WAL is applied to it";
+            notes.warnings.push(text.to_owned());
+            notes.rejects_wal = true;
+            notes.is_narrowed = is_directory;
+            file
+        }
+        Subject::Member if is_directory && has_valid_hash(&file) => {
+            let text = "the member's database is a snapshot, and etcd would apply the WAL to it; \
+                to get the snapshot's keys, restore it instead";
+            notes.warnings.push(text.to_owned());
+            path
+        }
+        _ => path,
+    }
 }
 
 fn remove_layers(

@@ -102,7 +102,7 @@ fn merge_v2_backups(candidates: &mut Vec<&Path>, root: &Path, subject: Subject) 
     let parents = candidates.iter().copied().filter_map(Path::parent);
     let directories: Vec<&Path> = parents.filter(is_v2_directory).collect();
     candidates.retain(|path| match subject {
-        Subject::Keys | Subject::Buckets => !directories.contains(path),
+        Subject::Keys | Subject::Member | Subject::Buckets => !directories.contains(path),
         Subject::RaftFiles => path.parent().is_none_or(|parent| !directories.contains(&parent)),
     });
 }

@@ -120,6 +120,16 @@ impl SalvageReport {
         self.has_loss() || self.weights.first().is_some_and(|worst| *worst <= Weight::Keys)
     }
 
+    /// Records that only the snapshot in a data directory was read.
+    pub(crate) fn mark_snapshot_of_directory(&mut self) {
+        self.may_end_early = true;
+        self.add_problem(
+            Weight::Loss,
+            "the member's database is a snapshot, so its WAL was not used; for the later writes, \
+             move the snapshot out of the directory, and pass it with --base",
+        );
+    }
+
     /// Records that a server is using the input. Its later writes cannot change a chosen revision.
     pub(super) fn mark_running(&mut self, to_revision: Option<i64>) {
         self.is_running = true;

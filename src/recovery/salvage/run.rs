@@ -1,6 +1,6 @@
 //! Runs the stages of a salvage in order.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use super::assemble::Assembly;
 use super::hidden_keys::{self, ShortTree};
@@ -19,16 +19,16 @@ use crate::recovery::rows::gaps;
 use crate::recovery::sources::Sources;
 use crate::recovery::span::{Span, UNBOUNDED, union};
 use crate::recovery::timeline::{Journal, Replay, Timeline, solve};
-use crate::recovery::{Error, Input, v2_keys};
+use crate::recovery::{Error, Input, SalvageBase, v2_keys};
 
 #[derive(Debug, Default)]
 pub(crate) struct SalvageOptions {
-    /// Older backups, and the data of other members.
-    pub(crate) bases: Vec<PathBuf>,
+    pub(crate) bases: Vec<SalvageBase>,
     /// Recovers the keys as of this revision. Users and roles are always the newest ones, so that
     /// going back in time never restores a revoked permission.
     pub(crate) to_revision: Option<i64>,
-    pub(crate) include_uncommitted: bool,
+    /// `None` leaves out the writes that are not known to be committed, and counts them as a loss.
+    pub(crate) include_uncommitted: Option<bool>,
     /// The patch release that wrote the WAL. A few permission checks depend on it.
     pub(crate) etcd_version: Option<Version>,
 }
@@ -77,7 +77,7 @@ pub(in crate::recovery) fn salvage_with(
     options: &SalvageOptions,
     edit: impl Fn(&mut Buckets, &SalvageReport) -> Result<(), Error>,
 ) -> Result<SalvageReport, Error> {
-    let bases = options.bases.iter().map(|path| Input { path, wal_dir: None, ..input });
+    let bases = options.bases.iter().map(|base| base.input(input.opening));
     for source in [input].into_iter().chain(bases) {
         output::check_destination(out, source.directory()?.as_ref())?;
     }
@@ -238,13 +238,16 @@ fn start_report(
         check_wal_beside(input.path, sources.last_index, &mut report);
     }
     // Uncommitted writes come after every revision that can be recovered without them.
-    if options.include_uncommitted || options.to_revision.is_none() {
+    let is_included = options.include_uncommitted == Some(true);
+    if is_included || options.to_revision.is_none() {
         report.uncommitted_writes = uncommitted::list(sources)?;
     }
-    if options.include_uncommitted {
+    if is_included {
         report.uncommitted_writes.included = true;
         sources.include_uncommitted();
-    } else if let count @ 1.. = report.uncommitted_writes.count {
+    } else if let count @ 1.. = report.uncommitted_writes.count
+        && options.include_uncommitted.is_none()
+    {
         report.add_problem(
             Weight::Loss,
             format!(
@@ -297,7 +300,7 @@ fn recover(
     report: &mut SalvageReport,
 ) -> Result<Assembly, Error> {
     let sources = timeline.replay.journal.sources;
-    let left_out = report.uncommitted_writes.count > 0 && !options.include_uncommitted;
+    let left_out = report.uncommitted_writes.count > 0 && !report.uncommitted_writes.included;
     if options.to_revision.is_some()
         || left_out
         || sources.end_problem.is_some()

@@ -6,7 +6,8 @@
 //!    check would copy its whole database.
 //! 2. It runs the checks of `verify`, and keeps each finding that can change the keys as a [`Loss`].
 //!    Any loss that the user has not accepted is a [`Refusal`].
-//! 3. It replays the WAL in memory, also if the input names the `db` file beside it.
+//! 3. It replays the WAL in memory, also if the input names the `db` file beside it. A file that
+//!    ends in a valid SHA-256 is a snapshot, and gets no WAL.
 //!
 //! # The uncommitted end of a WAL
 //!
@@ -20,5 +21,7 @@ mod open;
 mod replay;
 
 pub(crate) use losses::{LossKind, Refusal};
-pub(crate) use open::{Accept, Checks, Source, SourceError, Usage, check, open};
+pub(crate) use open::{
+    Accept, Checks, Source, SourceError, Usage, check, decide_uncommitted, open,
+};
 pub(crate) use replay::{describe_end, replay};

@@ -102,8 +102,10 @@ pub(crate) struct Source {
     file: PathBuf,
     /// The directory whose WAL belongs to the database.
     member: Option<PathBuf>,
+    wal_dir: Option<PathBuf>,
     is_behind_wal: bool,
     replayed: Option<Replayed>,
+    includes_uncommitted: bool,
     /// Keeps a server from changing what was checked. `None` if a server has the database.
     lock: Option<Lockable>,
     /// The accepted losses, the harmless damage, and the doubts of the replay.
@@ -123,6 +125,26 @@ impl Source {
     /// Returns the database with its WAL applied. `None` means that the file is used as it is.
     pub(crate) fn replayed(&self) -> Option<&Replayed> {
         self.replayed.as_ref()
+    }
+
+    /// Frees the replayed database, for a caller that only needs to know where the replay ended.
+    pub(crate) fn discard_replay(&mut self) {
+        self.replayed = None;
+    }
+
+    /// Returns whether the replay went beyond the last entry that is known to be committed.
+    pub(crate) fn includes_uncommitted(&self) -> bool {
+        self.includes_uncommitted
+    }
+
+    /// Returns the directory whose WAL belongs to the database.
+    pub(crate) fn member(&self) -> Option<&Path> {
+        self.member.as_deref()
+    }
+
+    /// Returns the WAL directory, if it is outside the data directory.
+    pub(crate) fn wal_dir(&self) -> Option<&Path> {
+        self.wal_dir.as_deref()
     }
 
     pub(crate) fn is_running(&self) -> bool {
@@ -157,12 +179,7 @@ impl Source {
     }
 
     fn replay_wal(&mut self, input: Input<'_>, checks: Checks<'_>) -> Result<(), SourceError> {
-        let end = match checks.include_uncommitted {
-            Some(true) => ReplayEnd::Last,
-            // A running member commits or discards these entries within moments.
-            None if !self.is_running() => ReplayEnd::LastUnlessRangeDelete,
-            None | Some(false) => ReplayEnd::Committed,
-        };
+        let end = replay_end(checks.include_uncommitted, self.is_running());
         let mut replayed = match replay(input, end) {
             Ok(replayed) => replayed,
             Err(error) if checks.is_rescue() && !self.path.is_dir() => {
@@ -181,12 +198,10 @@ impl Source {
             self.accept(input.path, vec![loss], checks)?;
         }
         let is_forced_read = checks.usage == Usage::Read && checks.accept == Accept::Everything;
-        if let Some(index) = replayed.uncommitted_writes.and_then(|writes| writes.range_delete)
-            && end == ReplayEnd::LastUnlessRangeDelete
-            && !is_forced_read
-        {
-            return Err(SourceError::UncommittedDelete { path: self.path.clone(), index });
+        if !is_forced_read {
+            expect_no_range_delete(&self.path, &replayed, end)?;
         }
+        self.includes_uncommitted = has_uncommitted(&replayed);
         let end = describe_end(&replayed).filter(|_| !self.is_running());
         for warning in std::mem::take(&mut replayed.warnings).into_iter().chain(end) {
             self.warnings.push(format!("{}: {warning}", self.path.display()));
@@ -194,6 +209,45 @@ impl Source {
         self.replayed = Some(replayed);
         Ok(())
     }
+}
+
+fn replay_end(include_uncommitted: Option<bool>, is_running: bool) -> ReplayEnd {
+    match include_uncommitted {
+        Some(true) => ReplayEnd::Last,
+        // A running member commits or discards these entries within moments.
+        None if !is_running => ReplayEnd::LastUnlessRangeDelete,
+        None | Some(false) => ReplayEnd::Committed,
+    }
+}
+
+fn expect_no_range_delete(
+    path: &Path,
+    replayed: &Replayed,
+    end: ReplayEnd,
+) -> Result<(), SourceError> {
+    match replayed.uncommitted_writes.and_then(|writes| writes.range_delete) {
+        Some(index) if end == ReplayEnd::LastUnlessRangeDelete => {
+            Err(SourceError::UncommittedDelete { path: path.to_owned(), index })
+        }
+        _ => Ok(()),
+    }
+}
+
+fn has_uncommitted(replayed: &Replayed) -> bool {
+    replayed.uncommitted_writes.is_some_and(|writes| replayed.to > writes.after)
+}
+
+/// Returns whether [`open`] would include the uncommitted writes, for a caller that repairs damage.
+///
+/// `None` means that there are none, or that the input is too damaged to replay.
+pub(crate) fn decide_uncommitted(
+    input: Input<'_>,
+    is_running: bool,
+) -> Result<Option<bool>, SourceError> {
+    let end = replay_end(None, is_running);
+    let Ok(replayed) = replay(input, end) else { return Ok(None) };
+    expect_no_range_delete(input.path, &replayed, end)?;
+    Ok(replayed.uncommitted_writes.map(|_| has_uncommitted(&replayed)))
 }
 
 /// Opens a snapshot, a database or a data directory. The module's docs list the steps.
@@ -225,14 +279,16 @@ pub(crate) fn check(input: Input<'_>, checks: Checks<'_>) -> Result<Source, Sour
         lock: lock(&file, input.opening, checks)?,
         file,
         member: None,
+        wal_dir: input.wal_dir.map(Path::to_owned),
         is_behind_wal: false,
         replayed: None,
+        includes_uncommitted: false,
         warnings: Vec::new(),
     };
     if checks.replay != Some(false) {
         source.member = match kind {
             Kind::DataDir(_) => Some(input.path.to_owned()),
-            Kind::Database(_) => member_with_wal(input, &mut source),
+            Kind::Database(_) | Kind::Snapshot(_) => member_with_wal(input, &mut source),
             _ => None,
         };
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use super::Logs;
 use super::base::UnprovenBase;
@@ -14,7 +14,7 @@ use crate::recovery::database::{Database, Distrust, Loss, MAX_TREES, Tree};
 use crate::recovery::log::{Log, Tail};
 use crate::recovery::rows::{Row, Table};
 use crate::recovery::span::Span;
-use crate::recovery::{Error, Input};
+use crate::recovery::{Error, Input, SalvageBase};
 use crate::store::Op;
 
 /// A row has one bit for each tree.
@@ -65,7 +65,7 @@ impl<'i> Sources<'i> {
     /// Calls `read` while all files are open. The bases need proof up to the `wanted` revision.
     pub(in crate::recovery) fn open<T>(
         input: Input<'_>,
-        bases: &[PathBuf],
+        bases: &[SalvageBase],
         distrust: Distrust,
         wanted: Option<i64>,
         read: impl FnOnce(Sources<'_>) -> Result<T, Error>,
@@ -250,14 +250,14 @@ pub(super) fn read_database(image: &dyn Image, log: Option<&Log>, distrust: Dist
 
 fn open_bases<T>(
     input: Input<'_>,
-    paths: &[PathBuf],
+    bases: &[SalvageBase],
     opened: Vec<Opened<'_>>,
     read: impl FnOnce(Vec<Opened<'_>>) -> Result<T, Error>,
 ) -> Result<T, Error> {
-    let Some((path, rest)) = paths.split_first() else { return read(opened) };
-    Input { path, wal_dir: None, ..input }.open(|image, log| {
+    let Some((base, rest)) = bases.split_first() else { return read(opened) };
+    base.input(input.opening).open(|image, log| {
         let mut opened: Vec<Opened<'_>> = opened;
-        opened.push((path, image, log));
+        opened.push((&base.path, image, log));
         open_bases(input, rest, opened, read)
     })
 }

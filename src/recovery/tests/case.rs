@@ -21,7 +21,9 @@ use crate::pb::raftpb::{ConfState, HardState};
 use crate::pb::write::Release;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::{Database, Distrust};
-use crate::recovery::{Depth, Error, Input, SalvageOptions, SalvageReport, assess, salvage};
+use crate::recovery::{
+    Depth, Error, Input, SalvageBase, SalvageOptions, SalvageReport, assess, salvage,
+};
 
 pub(super) const DB: &str = "data/member/snap/db";
 const SEGMENT: &str = "data/member/wal/0000000000000000-0000000000000000.wal";
@@ -213,10 +215,10 @@ impl<'m> Case<'m> {
     }
 
     /// Saves a commit as a snapshot.
-    pub(super) fn backup(&self, commit: &Commit) -> Vec<PathBuf> {
+    pub(super) fn backup(&self, commit: &Commit) -> Vec<SalvageBase> {
         let path = self.path("backup.db");
         fs::write(&path, [&commit.file[..], &Sha256::digest(&commit.file)].concat()).unwrap();
-        vec![path]
+        vec![SalvageBase { path, wal_dir: None }]
     }
 
     pub(super) fn with_input<T>(&self, name: &str, read: impl FnOnce(Input<'_>) -> T) -> T {

@@ -461,7 +461,8 @@ fn wal_history_has_every_logged_put_and_proves_only_real_changes(case: &mut Case
             assert!(deleted.deleted_revision.is_none_or(|main| main == delete.mod_revision));
         }
     };
-    case.with_input("data", |input| with_wal_history(input, WalUse::Changes, check)).unwrap();
+    case.with_input("data", |input| with_wal_history(input, WalUse::Changes, false, check))
+        .unwrap();
 }
 
 fn attribution_names_only_the_real_entry(case: &mut Case<'_>, random: &mut Rng) {
@@ -476,7 +477,8 @@ fn attribution_names_only_the_real_entry(case: &mut Case<'_>, random: &mut Rng) 
             }
         }
     };
-    case.with_input("data", |input| with_wal_history(input, WalUse::Attribution, check)).unwrap();
+    case.with_input("data", |input| with_wal_history(input, WalUse::Attribution, false, check))
+        .unwrap();
 }
 
 fn every_logged_put_and_delete_is_a_listed_request(case: &mut Case<'_>, _: &mut Rng) {
@@ -497,5 +499,6 @@ fn every_logged_put_and_delete_is_a_listed_request(case: &mut Case<'_>, _: &mut 
             has_unlogged_lease.extend((!is_logged && event.pair.lease != 0).then_some(key));
         }
     };
-    case.with_input("data", |input| with_wal_history(input, WalUse::Attribution, check)).unwrap();
+    case.with_input("data", |input| with_wal_history(input, WalUse::Attribution, false, check))
+        .unwrap();
 }

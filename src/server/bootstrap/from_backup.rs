@@ -62,8 +62,8 @@ pub(crate) fn check_backup(
     let opening = &Opening { temporary: temporary.to_owned(), ..Opening::default() };
     let checks = Checks { omitted: input.omission(), ..Checks::new(Usage::Serve) };
     let open = if replays { source::open } else { source::check };
-    let source = match open(recovery::Input { path: input.path(), wal_dir: None, opening }, checks)
-    {
+    let files = recovery::Input { path: input.path(), wal_dir: input.wal_dir(), opening };
+    let source = match open(files, checks) {
         Err(SourceError::InUse { file }) => return Err(Error::InUse { path: file }),
         source => source.map_err(Error::Source)?,
     };
@@ -83,8 +83,9 @@ pub(super) fn copy_backup(
     // The lock stops a server, but not `cp`.
     let version = || path.metadata().ok().map(|it| (it.len(), it.mtime(), it.mtime_nsec()));
     let before = version();
-    let source = check_backup(input, temporary, !path.is_dir())?;
-    if path.is_dir() {
+    let has_own_wal = path.is_dir() && input.wal_dir().is_none();
+    let source = check_backup(input, temporary, !has_own_wal)?;
+    if has_own_wal {
         // The user may have named either the data directory or its `member` directory.
         let member = source.database_file().ancestors().nth(2).unwrap_or(path);
         return copy_directory(member, &options.data_dir.join(layout::MEMBER));

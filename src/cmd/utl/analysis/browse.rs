@@ -30,17 +30,17 @@ pub(super) fn run(args: &BrowseArgs, context: &mut Context) -> Result<Exit, Erro
     let (selector, inputs) = flags.selector.with_inputs(&flags.args, 1).map_err(Error::usage)?;
     let input = one_input("browse", &inputs)?;
     let browser = Browser::new(flags, selector.root()).map_err(Error::usage)?;
-    let path = match args.source.input(input, context)? {
-        KeyInput::Database(path) => path,
+    let opened = match args.source.input(input, context)? {
+        KeyInput::Database(opened) => opened,
         KeyInput::File(file) => {
             let store = MemoryStore::load(&*file, selector)?;
             return browser.run(&input.to_string_lossy(), &store).map_err(Error::new);
         }
     };
-    let name = context.reader.name_of(&path);
-    args.source.open(&path, context, |rows, _| {
+    let name = opened.shown_path();
+    args.source.open(&opened, context, |rows, _| {
         browser
-            .run(&input.to_string_lossy(), &FileStore::new(rows, selector, &path, &name))
+            .run(&input.to_string_lossy(), &FileStore::new(rows, selector, opened.path(), &name))
             .map_err(Error::new)
     })
 }

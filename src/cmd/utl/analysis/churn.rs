@@ -7,6 +7,7 @@ use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables};
 use crate::cmd::selection::warn_empty;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
+use crate::format::input::Subject;
 use crate::inspect::analysis::{churn, open_wal};
 use crate::keys::analysis::ChurnCounter;
 
@@ -26,9 +27,11 @@ pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Error
     let (query, files) = args.query.query_of_wal(&args.args).map_err(Error::usage)?;
     let [input] = &files[..] else { return Err(Error::usage(USAGE)) };
     let format = SummaryFormat::of(context.output()?.format);
-    let log = open_wal(&context.reader.input(input)?, context.reader.opening.no_mmap).map_err(
-        |error| Error::new(error).hint(format_args!("{USAGE}; for a snapshot, use `ekutl top`")),
-    )?;
+    let input = context.reader.input(input, None, Subject::Member)?;
+    let log = open_wal(input.wal_dir().unwrap_or(input.path()), context.reader.opening.no_mmap)
+        .map_err(|error| {
+            Error::new(error).hint(format_args!("{USAGE}; for a snapshot, use `ekutl top`"))
+        })?;
     let progress = Progress::start(context.mode, "reading the WAL");
     let counter = match args.query.is_by_user() {
         true => ChurnCounter::by_user(&query),

@@ -1,6 +1,7 @@
 //! `diff`: compares two snapshots, members, key files or revisions.
 
 use std::ffi::OsString;
+use std::path::{Path, PathBuf};
 
 use super::source::SourceArgs;
 use crate::cmd::analysis::{Comparison, DiffFlags, SummaryFormat, warn_if_unmatched};
@@ -14,6 +15,9 @@ use crate::keys::analysis::{Fetch, NO_PROGRESS, Source, Unmatched};
 pub(in crate::cmd::utl) struct DiffArgs {
     #[command(flatten)]
     flags: DiffFlags,
+    /// WAL directory of the one input that is a data directory, if it is outside that
+    #[arg(long, value_name = "dir")]
+    wal_dir: Option<PathBuf>,
     #[command(flatten)]
     checks: CheckArgs,
     #[arg(hide = true)]
@@ -72,13 +76,21 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
         warn_if_unmatched(&unmatched);
         Ok(exit)
     };
-    context.reader.accepts_wal_dir = false;
-    let inputs = files.iter().map(|input| KeyInput::open(input, flags.verify(), &context.reader));
-    let inputs = inputs.collect::<Result<Vec<_>, _>>()?;
+    let is_member = |file: &Path| files.len() == 1 || file.is_dir();
+    let has_one_member = files.iter().filter(|file| is_member(Path::new(file))).count() == 1;
+    if args.wal_dir.is_some() && !has_one_member {
+        return Err(Error::usage("--wal-dir needs exactly one data directory among the inputs"));
+    }
+    context.reader.accepts_wal_dir = has_one_member;
+    let mut inputs = Vec::new();
+    for file in &files {
+        let wal_dir = if is_member(Path::new(file)) { args.wal_dir.as_deref() } else { None };
+        inputs.push(KeyInput::open(file, wal_dir, flags.verify(), &context.reader)?);
+    }
     let source = SourceArgs::new(args.checks);
     match &inputs[..] {
-        [KeyInput::Database(path)] => {
-            source.open(path, context, |rows, context| show(rows, rows, context))
+        [KeyInput::Database(input)] => {
+            source.open(input, context, |rows, context| show(rows, rows, context))
         }
         [KeyInput::Database(a), KeyInput::Database(b)] => source.open(a, context, |a, context| {
             source.open(b, context, |b, context| show(a, b, context))

@@ -32,8 +32,8 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
     let prepared = args.flags.prepare(&args.args, 1, args.source.force());
     let (mut export, files) = prepared.map_err(Error::usage)?;
     let format = SummaryFormat::of(context.output()?.format);
-    let path = match args.source.input(one_input("export", &files)?, context)? {
-        KeyInput::Database(path) => path,
+    let input = match args.source.input(one_input("export", &files)?, context)? {
+        KeyInput::Database(input) => input,
         KeyInput::File(_) if args.from_wal => return Err(Error::new(NO_WAL)),
         file => {
             if let KeyInput::File(keys) = &file {
@@ -49,7 +49,7 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
     if args.from_wal {
         check_from_wal(args.flags.deleted, export.revision)?;
         return args.source.open_wal_history(
-            &path,
+            &input,
             WalUse::Changes,
             context,
             |history, context| {
@@ -83,7 +83,7 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
             },
         );
     }
-    args.source.open(&path, context, |rows, context| {
+    args.source.open(&input, context, |rows, context| {
         let wal_may_help = args.flags.deleted && rows.compact_revision() > 0;
         let summary = export
             .run(&file_source(rows, export.revision)?, format, &mut context.out)

@@ -1,18 +1,18 @@
 //! `history`: shows every stored revision of the selected keys, and who wrote it.
 
-use std::path::Path;
-
 use super::deleted::FROM_WAL_HINT;
 use super::source::{SourceArgs, explain_order, one_input};
 use super::who::WhoFinder;
 use crate::backup::WriteTimes;
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{FindWho, HistoryFlags, HistoryStyle, HistoryView, Logged};
+use crate::cmd::input::{Opened, environment};
 use crate::cmd::offline::{KeyInput, file_source};
 use crate::cmd::output::{Format, OutputOptions};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
 use crate::format::data_dir::Kind;
+use crate::inspect::analysis::Rows;
 use crate::keys::analysis::{KeyHistory, Selector, Source};
 use crate::keys::kubernetes::Decoder;
 use crate::pb::mvccpb::Event;
@@ -47,19 +47,19 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
     }
     .map_err(Error::usage)?;
     let explain = |failure| explain_order(failure, args.flags.arguments(), "history KEY");
-    let KeyInput::Database(path) =
+    let KeyInput::Database(input) =
         args.source.input(one_input("history", &files)?, context).map_err(explain)?
     else {
         return Err(
             Error::new("a key file has no history").hint("use a snapshot or a data directory")
         );
     };
-    let times = if args.who { read_times(&path, context)? } else { None };
-    let is_snapshot = matches!(Kind::of(&path), Ok(Kind::Snapshot(_)));
+    let times = if args.who { read_times(&input, context)? } else { None };
+    let is_snapshot = matches!(Kind::of(input.path()), Ok(Kind::Snapshot(_)));
     let printer = Printer { selector: &selector, output, style, decoder, times, is_snapshot };
     let usage = if args.who { WalUse::Attribution } else { WalUse::Changes };
     if args.from_wal {
-        return args.source.open_wal_history(&path, usage, context, |wal, context| {
+        return args.source.open_wal_history(&input, usage, context, |wal, context| {
             let changes = wal.changes(&selector)?;
             let cannot_mark = output.format.is_kubernetes() || output.format == Format::Table;
             for (change, number) in changes.iter().zip(1..) {
@@ -79,7 +79,9 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
             printer.show(history, Some(wal), Some(&changes), context)
         });
     }
-    args.source.open(&path, context, |rows, context| {
+    let opened = args.source.source(&input, context)?;
+    opened.with_database(&context.reader.opening.clone(), |database| {
+        let rows = &Rows::open(database)?;
         let source = file_source(rows, 0)?;
         let progress = Progress::start(context.mode, "scanning");
         if let Some(recent) = args.flags.recent(&printer.style, source.revision()) {
@@ -94,22 +96,24 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
         if history.compact_revision > 0 && first.is_none_or(|pair| pair.version != 1) {
             context.note(Diagnostic::lone_hint(FROM_WAL_HINT));
         }
-        if !args.who || !path.is_dir() {
+        if !args.who || !input.path().is_dir() && opened.member().is_none() {
             return printer.show(history, None, None, context);
         }
         // The WAL is read second, so it has these revisions even if the member is running.
-        args.source.at(&path).read_wal_history(usage, context, |wal, context| {
+        input.read_wal_history(&opened, usage, context, |wal, context| {
             printer.show(history, Some(wal), None, context)
         })
     })
 }
 
-fn read_times(path: &Path, context: &Context) -> Result<Option<WriteTimes>, Error> {
-    let times = context.reader.write_times(path)?;
-    for warning in times.iter().flat_map(|times| &times.warnings) {
+/// Reads when the revisions were written, if the input is a continuous backup.
+fn read_times(input: &Opened, context: &Context) -> Result<Option<WriteTimes>, Error> {
+    let Some(choice) = &input.backup else { return Ok(None) };
+    let times = choice.write_times(&context.reader.options, &environment())?;
+    for warning in &times.warnings {
         context.note(Diagnostic::warning(format_args!("times may be missing: {warning}")));
     }
-    Ok(times)
+    Ok(Some(times))
 }
 
 struct Printer<'a> {

@@ -11,14 +11,16 @@ use serde_json::json;
 
 use super::source::one_input;
 use crate::cmd::analysis::{OutFile, SummaryFormat, parse_delimiter};
+use crate::cmd::input::warn_about_lost_meta;
 use crate::cmd::output::escape_controls;
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
+use crate::format::input::Subject;
 use crate::inspect::analysis::{Overview, Rows, overview};
 use crate::inspect::verify::{Kind, Severity};
 use crate::inspect::{Database, HistoryError, database_path, with_steady_database};
 use crate::recovery::source::{self, Accept, Checks, Usage};
-use crate::recovery::{Depth, Input, assess};
+use crate::recovery::{Depth, assess};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct ReportArgs {
@@ -39,13 +41,14 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
     let delimiter = parse_delimiter(&args.delimiter).map_err(Error::usage)?;
     let format = SummaryFormat::of(context.output()?.format);
     let input = one_input("report", &args.args)?;
-    let path = context.reader.database(input)?;
+    let opened = context.reader.input(input, args.wal_dir.as_deref(), Subject::Keys)?;
+    context.reader.check_kind(&opened)?;
+    warn_about_lost_meta(&opened);
     let file = (args.out != Path::new("-")).then(|| OutFile::create(&args.out, html::SIGNATURE));
     let file = file.transpose()?;
 
     let progress = Progress::start(context.mode, "verifying and scanning");
-    let files =
-        Input { path: &path, wal_dir: args.wal_dir.as_deref(), opening: &context.reader.opening };
+    let files = opened.files(&context.reader.opening);
     let verified = assess(files, None, Depth::Full)?.report;
     let scan = |database: &Database<'_>| {
         let rows = Rows::open(database)?;
@@ -58,7 +61,7 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
     let source = (verified.kind != Kind::Snapshot).then(|| source::open(files, checks));
     let overview = match source {
         Some(Ok(source)) => source.with_database(files.opening, scan),
-        Some(Err(_)) | None => with_steady_database(&path, files.opening, scan),
+        Some(Err(_)) | None => with_steady_database(files.path, files.opening, scan),
     };
     drop(progress);
     // A damaged database still gets a report, with its findings.

@@ -4,11 +4,13 @@ use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 
 use crate::cmd::analysis::ChecksumArgs;
-use crate::cmd::offline::{CheckArgs, KeyInput, Source, StoredKeys};
+use crate::cmd::input::Opened;
+use crate::cmd::offline::{CheckArgs, KeyInput, StoredKeys};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, ErrorKind};
 use crate::inspect::analysis::Rows;
 use crate::keys::key_file::seed::Verify;
+use crate::recovery::source::Source;
 use crate::recovery::{WalHistory, WalUse};
 
 #[derive(Debug, clap::Args)]
@@ -33,11 +35,13 @@ impl SourceArgs {
 
     /// Opens a database or a key file.
     pub(super) fn input(&self, argument: &OsStr, context: &Context) -> Result<KeyInput, Error> {
-        KeyInput::open(argument, self.checksum.verify(Verify::IfHeader), &context.reader)
+        let verify = self.checksum.verify(Verify::IfHeader);
+        KeyInput::open(argument, self.wal_dir.as_deref(), verify, &context.reader)
     }
 
-    pub(super) fn at<'a>(&'a self, path: &'a Path) -> Source<'a> {
-        Source { path, wal_dir: self.wal_dir.as_deref() }
+    /// Checks a database, and replays its WAL.
+    pub(super) fn source(&self, input: &Opened, context: &Context) -> Result<Source, Error> {
+        input.open_source(self.checks.checks(), &context.reader)
     }
 
     /// Calls `read` on the keys at the value of a revision flag. 0 means the newest revision.
@@ -48,29 +52,28 @@ impl SourceArgs {
         context: &mut Context,
         read: impl FnOnce(StoredKeys<'_>, &mut Context) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        input.read(self.checks, self.wal_dir.as_deref(), revision, context, read)
+        input.read(self.checks, revision, context, read)
     }
 
     /// Calls `read` on a view of the database that does not change.
     pub(super) fn open<T>(
         &self,
-        path: &Path,
+        input: &Opened,
         context: &mut Context,
         read: impl FnOnce(&Rows<'_>, &mut Context) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        let source = self.at(path);
-        source.read(self.checks, context, |database, context| read(&Rows::open(database)?, context))
+        input.read(self.checks, context, |database, context| read(&Rows::open(database)?, context))
     }
 
     /// Calls `read` with the history that the database and the WAL hold together.
     pub(super) fn open_wal_history<T>(
         &self,
-        path: &Path,
+        input: &Opened,
         usage: WalUse,
         context: &mut Context,
         read: impl FnOnce(&WalHistory<'_>, &mut Context) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        self.at(path).open_wal_history(self.checks, usage, context, read)
+        input.open_wal_history(self.checks, usage, context, read)
     }
 }
 

@@ -25,14 +25,14 @@ pub(in crate::cmd::utl) struct TopArgs {
 pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Error> {
     let (query, files) = args.query.query(&args.args, 1).map_err(Error::usage)?;
     let format = SummaryFormat::of(context.output()?.format);
-    let path = match args.source.input(one_input("top", &files)?, context)? {
-        KeyInput::Database(path) => path,
+    let input = match args.source.input(one_input("top", &files)?, context)? {
+        KeyInput::Database(input) => input,
         KeyInput::File(file) => {
             LiveTop::read(&*file, &query)?.write(format, &mut context.out)?;
             return Ok(Exit::Success);
         }
     };
-    let found = args.source.open(&path, context, |rows, context| {
+    let found = args.source.open(&input, context, |rows, context| {
         let progress = Progress::start(context.mode, "scanning");
         Ok(top(rows, &query, &|done, total| progress.update(done, total))?)
     })?;

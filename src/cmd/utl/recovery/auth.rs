@@ -7,6 +7,7 @@ use super::common::{self, SourceArgs};
 use super::next_restore::Task;
 use super::salvage::Written;
 use super::{Context, Error, Exit};
+use crate::cmd::offline::explain_uncommitted;
 use crate::cmd::output::permission::describe_keys;
 use crate::cmd::output::{Format, OutputOptions, Show, json, stderr, table};
 use crate::cmd::parser;
@@ -14,6 +15,7 @@ use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Progress, formats, password};
 use crate::keys::key_file::seed::Accounts;
 use crate::recovery::auth::{self, AuthListing};
+use crate::recovery::source::decide_uncommitted;
 use crate::store::auth::ROOT;
 
 #[derive(Debug, clap::Args)]
@@ -74,6 +76,9 @@ struct ResetRootArgs {
     /// Copy a running member, although the snapshot lacks its later writes
     #[arg(long)]
     force: bool,
+    /// Apply WAL entries that are not known to be committed, even a range delete; =false omits all
+    #[arg(long, value_name = "bool", num_args = 0..=1, default_missing_value = "true", hide_short_help = true)]
+    include_uncommitted: Option<bool>,
     #[command(flatten)]
     source: SourceArgs,
 }
@@ -105,9 +110,9 @@ fn list(
     context: &mut Context,
     print: impl FnOnce(AuthListing, &mut Context) -> Result<(), Error>,
 ) -> Result<Exit, Error> {
-    let path = source.unpack(context)?;
+    let input = source.open(context)?;
     let progress = Progress::start(context.mode, "reading");
-    let listing = auth::list(source.input(&path, context)).map_err(common::failure)?;
+    let listing = auth::list(input.files(&context.reader.opening)).map_err(common::failure)?;
     drop(progress);
     let is_partial = listing.partial;
     print(listing, context)?;
@@ -126,25 +131,32 @@ fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Error
             "the password is read from stdin, so the input must be a file or directory",
         ));
     }
-    let path = args.source.unpack(context)?;
-    if !args.force && args.source.input(&path, context).is_running().map_err(common::failure)? {
+    let input = args.source.open(context)?;
+    let files = input.files(&context.reader.opening);
+    let is_running = files.is_running().map_err(common::failure)?;
+    if is_running && !args.force {
         let text = "is in use by a running server, whose later writes a restore would lose";
-        return Err(Error::with(Exit::CannotTell, format!("{} {text}", path.display()))
+        return Err(Error::with(Exit::CannotTell, format!("{} {text}", input.name()))
             .hint("stop every member first")
             .hint("if a stop would erase the data, as in a Pod without a volume, add --force"));
     }
+    let include_uncommitted = match args.include_uncommitted {
+        None => decide_uncommitted(files, is_running)
+            .map_err(|error| explain_uncommitted(error).with_exit(Exit::CannotTell))?,
+        given => given,
+    };
     let password = new_password().map_err(|error| {
         Error::new(format!("cannot read the new password: {error}")).with_exit(Exit::CannotTell)
     })?;
     let progress = Progress::start(context.mode, "copying");
-    let mut report = auth::reset_root(args.source.input(&path, context), out, &password)
-        .map_err(common::failure)?;
+    let mut report =
+        auth::reset_root(files, out, &password, include_uncommitted).map_err(common::failure)?;
     drop(progress);
     report.notes.push(
         "root has the new password in this snapshot; apply it with `ekutl snapshot restore`".into(),
     );
     let mut written = Written::new(out, report, context);
-    written.add_restore(Task::NewPassword, args.source.input(&path, context), context);
+    written.add_restore(Task::NewPassword, &input, context);
     context.show(&output, &written)?;
     Ok(Exit::Success)
 }

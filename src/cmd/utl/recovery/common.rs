@@ -3,11 +3,14 @@
 use std::ffi::OsString;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use super::{Context, Error, Exit};
 use crate::cmd::analysis::reject_age_name;
+use crate::cmd::input::Opened;
 use crate::cmd::output::{Color, escape_controls, fit};
-use crate::recovery::{self, Input};
+use crate::format::input::Subject;
+use crate::recovery;
 
 const LINE_WIDTH: usize = 100;
 
@@ -52,31 +55,37 @@ impl SourceArgs {
         }
     }
 
-    /// Returns the path to read, after unpacking an archive.
-    pub(super) fn unpack(&self, context: &Context) -> Result<PathBuf, Error> {
-        self.unpack_one(self.argument()?, context)
+    /// Opens the only argument, for its keys.
+    pub(super) fn open(&self, context: &Context) -> Result<Rc<Opened>, Error> {
+        self.check(context.reader.input(self.argument()?, self.wal_dir(), Subject::Keys))
     }
 
-    /// Like `unpack`, for one of several arguments.
-    pub(super) fn unpack_one(&self, argument: &Path, context: &Context) -> Result<PathBuf, Error> {
-        let path = context
-            .reader
-            .input(argument)
-            .map_err(|failure| failure.with_exit(Exit::CannotTell))?;
+    /// Opens an argument of the doctor. With `has_settings`, those of this machine do not apply.
+    pub(super) fn open_member(
+        &self,
+        argument: &Path,
+        has_settings: bool,
+        context: &Context,
+    ) -> Result<Rc<Opened>, Error> {
+        if has_settings && self.wal_dir.is_none() {
+            return self.check(context.reader.input_without_wal(argument, Subject::Member));
+        }
+        self.check(context.reader.input(argument, self.wal_dir(), Subject::Member))
+    }
+
+    fn check(&self, input: Result<Rc<Opened>, Error>) -> Result<Rc<Opened>, Error> {
+        let input = input.map_err(|failure| failure.with_exit(Exit::CannotTell))?;
         match &self.wal_dir {
-            Some(_) if path.is_file() => Err(Error::usage(format!(
+            Some(_) if input.wal_dir().is_none() => Ok(input),
+            Some(_) if input.path().is_file() => Err(Error::usage(format!(
                 "--wal-dir is for a data directory, and {} is a file",
-                path.display()
+                input.path().display()
             ))),
             Some(wal) if !wal.is_dir() => {
                 Err(Error::usage(format!("--wal-dir {} is not a directory", wal.display())))
             }
-            _ => Ok(path),
+            _ => Ok(input),
         }
-    }
-
-    pub(super) fn input<'a>(&'a self, path: &'a Path, context: &'a Context) -> Input<'a> {
-        Input { path, wal_dir: self.wal_dir.as_deref(), opening: &context.reader.opening }
     }
 }
 

@@ -15,7 +15,7 @@ use crate::cmd::output::{
     Color, Format, OutputOptions, Report, Show, escape_controls, humanize, table,
 };
 use crate::cmd::parser;
-use crate::deployment::{self, Root, Settings};
+use crate::deployment::{Settings, configured_wal, settings_of};
 use crate::doctor::data::subject::adjacent_wal;
 use crate::doctor::data::{ClusterDiagnosis, compare_members, diagnose};
 use crate::doctor::repair::{Kind, Procedure};
@@ -89,24 +89,26 @@ fn diagnose_files(
     context: &Context,
 ) -> Result<Diagnosis, Error> {
     // A truncated archive is a finding, as in `verify`.
-    let path = source.unpack(context).map_err(|error| match error.kind() {
-        ErrorKind::Damage => error.with_exit(Exit::Error),
-        _ => error,
-    })?;
-    let archive = context.reader.is_unpacked(&path).then_some(source.argument()?);
-    let _progress = Progress::start(context.mode, "diagnosing");
-    let (wal, mut input) = (adjacent_wal(&path), source.input(&path, context));
-    input.wal_dir = input.wal_dir.or(wal.as_deref());
     let argument = source.argument()?;
-    let mut diagnosis =
-        diagnose(input, version, archive, &settings_of(&path)).map_err(|error| {
-            // A backup is not recognized after its start was lost, or after text was put before it.
-            let is_foreign = matches!(error, recovery::Error::Verify(VerifyError::Foreign { .. }));
-            let salvage = salvage_hint(argument, None, &input_flags(&context.given));
-            let hint = format!("if it is a damaged backup and you have no other copy, {salvage}");
-            common::failure(error).hints(is_foreign.then_some(hint))
+    let opened =
+        source.open_member(argument, false, context).map_err(|error| match error.kind() {
+            ErrorKind::Damage => error.with_exit(Exit::Error),
+            _ => error,
         })?;
-    diagnosis.path = context.reader.name_of(&path).display().to_string();
+    let archive = opened.is_unpacked().then_some(argument);
+    let _progress = Progress::start(context.mode, "diagnosing");
+    let wal = adjacent_wal(opened.path());
+    let mut input = opened.files(&context.reader.opening);
+    input.wal_dir = input.wal_dir.or(wal.as_deref());
+    let settings = settings_of(opened.path()).unwrap_or_default();
+    let mut diagnosis = diagnose(input, version, archive, &settings).map_err(|error| {
+        // A backup is not recognized after its start was lost, or after text was put before it.
+        let is_foreign = matches!(error, recovery::Error::Verify(VerifyError::Foreign { .. }));
+        let salvage = salvage_hint(argument, None, &input_flags(&context.given));
+        let hint = format!("if it is a damaged backup and you have no other copy, {salvage}");
+        common::failure(error).hints(is_foreign.then_some(hint))
+    })?;
+    diagnosis.path = opened.shown_path().display().to_string();
     Ok(diagnosis)
 }
 
@@ -124,12 +126,6 @@ fn explain_set_aside(error: Error, arguments: &[&Path]) -> Error {
     }
 }
 
-/// Returns the settings of this machine's etcd if `path` is its data directory, and otherwise none.
-fn settings_of(path: &Path) -> Settings {
-    let found = deployment::discover(&Root::default()).ok();
-    found.filter(|settings| settings.has_data_dir(path)).unwrap_or_default()
-}
-
 fn compare(
     args: &DoctorArgs,
     arguments: &[&Path],
@@ -138,9 +134,10 @@ fn compare(
 ) -> Result<Exit, Error> {
     let output = output(context)?;
     let mut containers = args.node.cluster_settings()?;
-    let paths = arguments.iter().map(|argument| args.source.unpack_one(argument, context));
-    let paths = paths.collect::<Result<Vec<_>, _>>()?;
-    let is_given = |settings: &Settings| paths.iter().any(|path| settings.has_data_dir(path));
+    let has_settings = !containers.is_empty();
+    let members = arguments.iter().map(|it| args.source.open_member(it, has_settings, context));
+    let members = members.collect::<Result<Vec<_>, _>>()?;
+    let is_given = |settings: &Settings| members.iter().any(|it| settings.has_data_dir(it.path()));
     if !containers.is_empty() && !containers.iter().any(is_given) {
         return Err(Error::usage("no directory is on a volume of that container or its peers")
             .hint(
@@ -149,8 +146,13 @@ fn compare(
             ));
     }
     let mut inputs = Vec::new();
-    let wals: Vec<_> = paths.iter().map(|path| adjacent_wal(path)).collect();
-    for ((path, argument), wal) in paths.iter().zip(arguments).zip(&wals) {
+    let find_wal = |path: &Path| {
+        let of_container = |data: &Path| containers.iter().find(|it| it.has_data_dir(data));
+        configured_wal(path, of_container).map(|wal| wal.directory).or_else(|| adjacent_wal(path))
+    };
+    let wals: Vec<_> = members.iter().map(|member| find_wal(member.path())).collect();
+    for ((member, argument), wal) in members.iter().zip(arguments).zip(&wals) {
+        let path = member.path();
         if path.is_file() {
             return Err(Error::usage(format!(
                 "{} is not a data directory; check it alone, or compare files with `ekutl diff`",
@@ -158,12 +160,12 @@ fn compare(
             )));
         }
         let owner = containers.iter().position(|settings| settings.has_data_dir(path));
-        let mut input = args.source.input(path, context);
+        let mut input = member.files(&context.reader.opening);
         input.wal_dir = input.wal_dir.or(wal.as_deref());
         inputs.push((
             input,
-            context.reader.is_unpacked(path).then_some(*argument),
-            owner.map_or_else(|| settings_of(path), |at| containers.remove(at)),
+            member.is_unpacked().then_some(*argument),
+            owner.map_or_else(|| settings_of(path).unwrap_or_default(), |at| containers.remove(at)),
         ));
     }
     let progress = Progress::start(context.mode, "comparing");

@@ -80,7 +80,13 @@ impl NodeArgs {
         }
         let workload = self.workload.find(Exit::CannotTell)?;
         let root = self.root.as_deref().map(Root::at).unwrap_or_default();
-        let data_dir = (!source.is_empty()).then(|| source.unpack(context)).transpose()?;
+        let has_settings = workload.is_some() || self.config.is_some() || self.root.is_some();
+        let input = if source.is_empty() {
+            None
+        } else {
+            Some(source.open_member(source.argument()?, has_settings, context)?)
+        };
+        let data_dir = input.as_ref().map(|input| input.path());
         let is_discovery = self.config.is_none() && (source.is_empty() || self.root.is_some());
         let now = Time::now();
         let given_log = self.read_given_log(&root, now)?;
@@ -105,7 +111,7 @@ impl NodeArgs {
             _ => None,
         };
         if let Ok(log) = &log {
-            add_logged_settings(&mut settings, log, data_dir.as_deref(), opening);
+            add_logged_settings(&mut settings, log, data_dir, opening);
         }
         match &log {
             Ok(report) => settings
@@ -113,7 +119,7 @@ impl NodeArgs {
                 .extend(report.unread.iter().map(|it| format!("a part of the log: {it}"))),
             Err(NoLog { reason, .. }) => settings.skipped.push(format!("the log: {reason}")),
         }
-        let is_unpacked = data_dir.as_ref().is_some_and(|path| context.reader.is_unpacked(path));
+        let is_unpacked = input.as_ref().is_some_and(|input| input.is_unpacked());
         let copy =
             if source.is_empty() { container_data::copy(&settings, context) } else { Ok(None) };
         settings.skipped.extend(copy.as_ref().err().map(|it| format!("a copy of the data: {it}")));
@@ -129,9 +135,9 @@ impl NodeArgs {
                 .map_or_else(|it| &it.starter_errors, |it| &it.starter_errors),
             settings: &settings,
             log: log.as_ref().ok(),
-            data_dir: data_dir.as_deref(),
+            data_dir,
             archive: source.argument().ok().filter(|_| is_unpacked),
-            wal_dir: source.wal_dir(),
+            wal_dir: input.as_ref().map_or(source.wal_dir(), |input| input.wal_dir()),
             version,
             opening,
             now,

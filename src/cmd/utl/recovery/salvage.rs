@@ -2,6 +2,7 @@
 
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use super::common::{self, SourceArgs, abridge, paragraph, section};
 use super::next_restore::{self, Task};
@@ -9,12 +10,14 @@ use super::{Context, Error, Exit};
 use crate::base::text;
 use crate::base::text::shell::quote_path;
 use crate::cmd::Progress;
+use crate::cmd::input::Opened;
 use crate::cmd::offline::input_flags;
 use crate::cmd::output::{OutputOptions, Report, Show, escape_controls};
 use crate::cmd::parser;
 use crate::doctor::repair::Procedure;
+use crate::format::input::Subject;
 use crate::recovery::{
-    Input, KeyList, ListedKey, MAX_BASES, Revisions, SalvageOptions, SalvageReport,
+    KeyList, ListedKey, MAX_BASES, Revisions, SalvageBase, SalvageOptions, SalvageReport,
     UncommittedWrite, salvage,
 };
 use crate::store::{End, KeyRange};
@@ -67,27 +70,33 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Err
         return Err(Error::usage(format!("--on-loss must be stop or continue, found {text:?}")));
     }
     let output = context.output()?;
-    let path = args.source.unpack(context)?;
-    let (bases, arguments): (_, Vec<_>) = open_bases(&args.base, context)?.into_iter().unzip();
+    let input = args.source.open(context)?;
+    let bases = open_bases(&args.base, context)?;
+    let to_base = |base: &Opened| SalvageBase {
+        path: base.path().to_owned(),
+        wal_dir: base.wal_dir().map(Path::to_owned),
+    };
     let options = SalvageOptions {
-        bases,
+        bases: bases.iter().map(|(base, _)| to_base(base)).collect(),
         to_revision,
-        include_uncommitted: args.include_uncommitted,
+        include_uncommitted: args.include_uncommitted.then_some(true),
         etcd_version,
     };
     let progress = Progress::start(context.mode, "salvaging");
-    let report =
-        salvage(args.source.input(&path, context), out, &options).map_err(common::failure)?;
+    let files = input.files(&context.reader.opening);
+    let mut report = salvage(files, out, &options).map_err(common::failure)?;
     drop(progress);
-    let mut bases = options.bases.iter().zip(arguments);
-    let holder = bases.find(|(path, _)| report.base_with_revision.as_ref() == Some(path));
+    if input.is_narrowed_to_snapshot() && to_revision.is_none() {
+        report.mark_snapshot_of_directory();
+    }
+    let holder =
+        bases.iter().find(|(base, _)| report.base_with_revision.as_deref() == Some(base.path()));
     let base_command = holder.map(|(_, base)| base_command(base, report.revision, out, context));
-    let input = args.source.input(&path, context);
     let mut written = Written { base_command, ..Written::new(out, report, context) };
     // A script or a plan has its own restore command.
     if args.on_loss.is_none() {
         let task = if to_revision.is_some() { Task::EarlierRevision } else { Task::Repair };
-        written.add_restore(task, input, context);
+        written.add_restore(task, &input, context);
     }
     let stops = args.on_loss.as_deref() == Some("stop") && written.report.has_loss();
     if stops {
@@ -105,18 +114,19 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Err
     Ok(if written.complete || args.on_loss.is_some() { Exit::Success } else { Exit::Error })
 }
 
-/// Returns the readable path of each base, with the argument that supplied it.
+/// Returns each base, with the argument that supplied it.
 ///
 /// A continuous backup also supplies its chain's snapshot, because only that has an exact raft index.
 fn open_bases<'a>(
     arguments: &'a [PathBuf],
     context: &Context,
-) -> Result<Vec<(PathBuf, &'a PathBuf)>, Error> {
+) -> Result<Vec<(Rc<Opened>, &'a PathBuf)>, Error> {
     let (reader, mut bases) = (&context.reader, Vec::new());
     let mut room = MAX_BASES.saturating_sub(arguments.len());
     for argument in arguments {
-        let path = reader.input(argument).map_err(|error| error.with_exit(Exit::CannotTell))?;
-        match if room > 0 { reader.chain_snapshot(&path) } else { Ok(None) } {
+        let base = reader.input(argument, None, Subject::Keys);
+        let base = base.map_err(|error| error.with_exit(Exit::CannotTell))?;
+        match if room > 0 { reader.chain_snapshot(&base) } else { Ok(None) } {
             Ok(Some(snapshot)) => {
                 bases.push((snapshot, argument));
                 room -= 1;
@@ -124,7 +134,7 @@ fn open_bases<'a>(
             Ok(None) => {}
             Err(error) => reader.warn(format_args!("the chain's snapshot is left out: {error}")),
         }
-        bases.push((path, argument));
+        bases.push((base, argument));
     }
     Ok(bases)
 }
@@ -162,9 +172,11 @@ impl Written {
     }
 
     /// Adds the steps that restore the snapshot, which was made from `input`.
-    pub(super) fn add_restore(&mut self, task: Task, input: Input<'_>, context: &Context) {
-        let (is_copy, snapshot) = (context.reader.is_unpacked(input.path), Path::new(&self.out));
-        self.restore = Some(next_restore::steps(task, input, is_copy, snapshot, &self.report));
+    pub(super) fn add_restore(&mut self, task: Task, input: &Opened, context: &Context) {
+        let files = input.files(&context.reader.opening);
+        let snapshot = Path::new(&self.out);
+        self.restore =
+            Some(next_restore::steps(task, files, input.is_unpacked(), snapshot, &self.report));
     }
 
     /// Says how much was recovered, and how much was not.

@@ -9,7 +9,7 @@ use crate::base::os::signals::TerminationHook;
 use crate::base::text::shell::quote_path;
 use crate::cmd::input::{describe_truncation, environment};
 use crate::cmd::utl::backup::parse_target;
-use crate::cmd::{Error, Progress, offline};
+use crate::cmd::{Error, Progress};
 use crate::format::input::{History, Scratch, remove_all_before_exit};
 use crate::inspect::restored::active_alarms;
 use crate::inspect::{self, OpenError, Opening};
@@ -73,6 +73,10 @@ pub(super) fn open(
     let cleanup = TerminationHook::install(remove_all_before_exit);
     let scratch = Scratch::new(&context.reader.opening.temporary)?;
     let snapshot = scratch.path().join("snapshot.db");
+    let wal_dir = match &checked {
+        CheckedSource::Opened(source) => source.wal_dir(),
+        CheckedSource::AsEtcdutl(_) => wal_dir,
+    };
     cut_at(checked.path(), wal_dir, revision, &snapshot, args, context)?;
     let checked = check(&snapshot, None, args, context)?;
     Ok(Opened { checked, _scratch: Some((scratch, cleanup)) })
@@ -109,7 +113,7 @@ fn cut_at(
     };
     let options = SalvageOptions {
         to_revision: Some(revision),
-        include_uncommitted: args.include_uncommitted.unwrap_or(true),
+        include_uncommitted: args.include_uncommitted.or(Some(true)),
         ..SalvageOptions::default()
     };
     let _progress = Progress::start(context.mode, "going back");
@@ -136,7 +140,8 @@ fn check(
 ) -> Result<CheckedSource, Error> {
     // No client can read the history after --mark-compacted, but it counts toward the quota.
     let history = if args.mark_compacted { History::Drop } else { History::DropIfLarge };
-    let path = context.reader.input_with(argument, history)?;
+    let input = context.reader.input_with(argument, wal_dir, history)?;
+    let path = input.path().to_owned();
     // The restore itself reports every error with etcdutl's message.
     if context.mode == Mode::Compat {
         return Ok(CheckedSource::AsEtcdutl(path));
@@ -155,7 +160,7 @@ fn check(
     // A revision says by itself whether an uncommitted entry is wanted.
     let include_uncommitted = args.include_uncommitted.or(args.to_rev.map(|_| true));
     let checks = Checks { accept, include_uncommitted, ..Checks::new(Usage::Restore) };
-    let source = offline::Source { path: &path, wal_dir }.open(checks, &context.reader)?;
+    let source = input.open_source(checks, &context.reader)?;
     Ok(CheckedSource::Opened(Box::new(source)))
 }
 

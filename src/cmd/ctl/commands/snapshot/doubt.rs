@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use crate::backup::{RemoteFile, is_url};
 use crate::base::diagnostic::Diagnostic;
-use crate::cmd::input::{self, InputArgs, environment};
+use crate::cmd::input::{self, InputArgs, WalChoice, environment};
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit, Mode};
 use crate::inspect::{self, Opening, StatusError};
@@ -47,7 +47,8 @@ fn is_vacant(path: &Path) -> bool {
 }
 
 fn read_revision(path: &Path) -> Option<i64> {
-    let input = input::open_for_checks(path, &InputArgs::default().options(), Mode::Native).ok()?;
+    let options = InputArgs::default().options();
+    let input = input::open_for_checks(path, &options, WalChoice::Unused, Mode::Native).ok()?;
     let read = inspect::with_database(input.path(), &Opening::default(), |database| {
         Ok::<_, StatusError>(inspect::current_revision(database.tx()).ok())
     });
