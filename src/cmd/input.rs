@@ -1,5 +1,5 @@
-//! The command-line side of the input layer: its flags, progress bar and cleanup on a signal, and
-//! the search for a member's WAL.
+//! The command-line side of the input layer: its flags, its progress bar, and the search for a
+//! member's WAL.
 
 use std::cell::OnceCell;
 use std::io::Write;
@@ -10,7 +10,6 @@ use super::output::escape_controls;
 use super::parser::NATIVE_ONLY;
 use super::{Mode, Progress};
 use crate::backup::{self, Environment};
-use crate::base::os::signals::TerminationHook;
 use crate::base::text::shell::quote_path;
 use crate::cmd::output::{stderr, warn, write_note};
 use crate::deployment::server_log::is_server_log;
@@ -106,7 +105,6 @@ pub(crate) struct Opened {
     input: Input,
     /// Present if the input is a continuous backup.
     pub(crate) backup: Option<backup::Choice>,
-    _cleanup: Option<TerminationHook>,
 }
 
 impl Opened {
@@ -114,7 +112,7 @@ impl Opened {
     pub(crate) fn plain(path: &Path, wal: WalChoice<'_>, mode: Mode) -> Self {
         let mut input = Input::plain(path);
         wal.apply(&mut input, mode);
-        Self { input, backup: None, _cleanup: None }
+        Self { input, backup: None }
     }
 
     /// Returns what the readers of the data take.
@@ -138,8 +136,7 @@ impl Opened {
     pub(crate) fn chain_snapshot(&self, options: &Options) -> Result<Option<Self>, backup::Error> {
         let Some(choice) = &self.backup else { return Ok(None) };
         let input = choice.open_snapshot(options, &environment())?;
-        // The hook of `self` removes the temporary files of every input.
-        Ok(input.map(|input| Self { input, backup: None, _cleanup: None }))
+        Ok(input.map(|input| Self { input, backup: None }))
     }
 }
 
@@ -187,10 +184,7 @@ pub(crate) fn open_for_checks(
 ) -> Result<Opened, input::Error> {
     let unpacking = OnceCell::new();
     let (mut input, choice) = backup::open_input(path, options, &environment(), &|done, total| {
-        let (_, progress) = unpacking.get_or_init(|| {
-            let cleanup = TerminationHook::install(input::remove_all_before_exit);
-            (cleanup, Progress::start(mode, "unpacking"))
-        });
+        let progress = unpacking.get_or_init(|| Progress::start(mode, "unpacking"));
         progress.set_total_bytes(total.unwrap_or(0));
         progress.set_position(done);
     })
@@ -198,7 +192,7 @@ pub(crate) fn open_for_checks(
         if is_server_log(path) { input::Error::server_log(path.display()) } else { error }
     })?;
     wal.apply(&mut input, mode);
-    let cleanup = unpacking.into_inner().map(|(cleanup, _)| cleanup);
+    drop(unpacking);
     let name = escape_controls(input.name()).to_string();
     if let Some(choice) = &choice {
         let _ = writeln!(stderr(), "{name}: {choice}");
@@ -218,7 +212,7 @@ pub(crate) fn open_for_checks(
     for warning in input.warnings() {
         warn(format_args!("{name}: {warning}"));
     }
-    Ok(Opened { input, backup: choice, _cleanup: cleanup })
+    Ok(Opened { input, backup: choice })
 }
 
 /// Warns if a reader of the input's database has to fall back on one meta page.

@@ -3,13 +3,12 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use tempfile::TempPath;
-
 use super::Error;
 use super::buckets::{AUTH, Buckets};
 use super::log::Log;
 use super::rows::{Row, SPILL, Source, Status, Table};
 use crate::base::disk::{Handle, OnDisk, Open, Storage, Unsynced, Window};
+use crate::base::os::temporary_path::TemporaryPath;
 use crate::format::bolt::{self, Bulk, Db};
 use crate::format::mvcc::{KeyValue, Revision};
 use crate::format::schema::Bucket;
@@ -21,13 +20,15 @@ const PAGE_SIZE: u32 = 4096;
 const SPILL_BUFFER_BYTES: usize = 1 << 20;
 
 /// Creates a private file in `directory` that ignores fsync. Dropping the path unlinks it.
-pub(super) fn temporary_file(directory: &Path) -> Result<(Arc<dyn Handle>, TempPath), Error> {
-    let file = tempfile::Builder::new().prefix("ekutl-").suffix(".part").tempfile_in(directory);
+pub(super) fn temporary_file(directory: &Path) -> Result<(Arc<dyn Handle>, TemporaryPath), Error> {
+    let mut builder = tempfile::Builder::new();
+    builder.prefix("ekutl-").suffix(".part");
+    let created = TemporaryPath::create(|| Ok(builder.tempfile_in(directory)?.keep()?));
     let failed = |source: std::io::Error| Error::Output {
         path: directory.to_owned(),
         source: source.kind().into(),
     };
-    let path = file.map_err(failed)?.into_temp_path();
+    let (_, path) = created.map_err(failed)?;
     Ok((Unsynced(OnDisk::default()).open(&path, Open::Write)?, path))
 }
 

@@ -11,6 +11,7 @@ use tempfile::TempPath;
 
 use super::sync::sync_all;
 use super::{Owner, parent_of};
+use crate::base::os::temporary_path::TemporaryPath;
 
 /// A file that appears at its path only when it is complete. Dropping it discards the content.
 ///
@@ -18,9 +19,9 @@ use super::{Owner, parent_of};
 #[derive(Debug)]
 pub(crate) struct AtomicFile {
     path: PathBuf,
+    /// `None` while the file has no name. It is dropped first, while `file` still holds its lock.
+    temporary: Option<TemporaryPath>,
     file: File,
-    /// `None` while the file has no name.
-    temporary: Option<PathBuf>,
     replace: bool,
     owner: Option<Owner>,
 }
@@ -37,7 +38,8 @@ impl AtomicFile {
     /// Creates a file with a random temporary name, and returns that name. The umask limits `mode`.
     pub(crate) fn create_named(path: &Path, mode: u32) -> io::Result<(Self, PathBuf)> {
         let (file, name) = with_random_name(path, |name| create_new(name, mode))?;
-        Ok((Self::new(path, file, Some(name.clone())), name))
+        let copy = name.to_path_buf();
+        Ok((Self::new(path, file, Some(name)), copy))
     }
 
     /// Uses the name `temporary` if it is free, and otherwise behaves like [`AtomicFile::create`].
@@ -51,15 +53,20 @@ impl AtomicFile {
             Err(error) if error.kind() == ErrorKind::NotFound => {}
             Err(error) => return Err(error),
         }
-        let file = match create_new(temporary, Self::PRIVATE) {
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => return Self::create(path),
-            file => file?,
-        };
-        // Until the file is locked, another writer can remove it as abandoned.
-        if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) || !is_at(&file, temporary) {
-            return Self::create(path);
+        let created = TemporaryPath::create(|| {
+            let file = create_new(temporary, Self::PRIVATE)?;
+            // Until the file is locked, another writer can remove it as abandoned.
+            if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) || !is_at(&file, temporary)
+            {
+                return Err(ErrorKind::AlreadyExists.into());
+            }
+            Ok((file, temporary.to_owned()))
+        });
+        match created {
+            Ok((file, name)) => Ok(Self::new(path, file, Some(name))),
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => Self::create(path),
+            Err(error) => Err(error),
         }
-        Ok(Self::new(path, file, Some(temporary.to_owned())))
     }
 
     /// Durably replaces the file at `path` with `content`.
@@ -69,7 +76,7 @@ impl AtomicFile {
         file.commit()
     }
 
-    fn new(path: &Path, file: File, temporary: Option<PathBuf>) -> Self {
+    fn new(path: &Path, file: File, temporary: Option<TemporaryPath>) -> Self {
         Self { path: path.to_owned(), file, temporary, replace: true, owner: None }
     }
 
@@ -103,15 +110,14 @@ impl AtomicFile {
     /// Renames the file into place. For durability, also do the syncs of [`AtomicFile::commit`].
     pub(crate) fn rename(&mut self) -> io::Result<()> {
         let name = match self.temporary.take() {
-            Some(name) if is_at(&self.file, &name) => {
-                let name = TempPath::try_from_path(name)?;
-                self.set_owner(&self.file).map(|()| name)?
-            }
+            Some(name) if is_at(&self.file, &name) => self.set_owner(&self.file).map(|()| name)?,
             Some(_) => return Err(io::Error::other("another program removed the temporary file")),
             None => self.link()?,
         };
-        let path = &self.path;
-        Ok(if self.replace { name.persist(path) } else { name.persist_noclobber(path) }?)
+        if self.replace {
+            return fs::rename(&*name, &self.path);
+        }
+        Ok(TempPath::try_from_path(&*name)?.persist_noclobber(&self.path)?)
     }
 
     /// Closes the file and makes its name durable. This needs read permission on the directory.
@@ -123,18 +129,16 @@ impl AtomicFile {
     }
 
     /// Gives an unnamed file a temporary name. Only Linux can do so without a copy.
-    fn link(&mut self) -> io::Result<TempPath> {
+    fn link(&mut self) -> io::Result<TemporaryPath> {
         let source = format!("/proc/self/fd/{}", self.file.as_raw_fd());
         let link = |name: &Path| Ok(linkat(CWD, &source, CWD, name, AtFlags::SYMLINK_FOLLOW)?);
         let private = self.file.set_permissions(Permissions::from_mode(Self::PRIVATE));
         if let Ok(((), name)) = private.and_then(|()| with_random_name(&self.path, link)) {
-            let name = TempPath::try_from_path(name)?;
             self.set_owner(&self.file)?;
             return sync_all(&self.file).map(|()| name);
         }
         let (mut copy, name) =
             with_random_name(&self.path, |name| create_new(name, Self::PRIVATE))?;
-        let name = TempPath::try_from_path(name)?;
         self.file.rewind()?;
         io::copy(&mut self.file, &mut copy)?;
         self.set_owner(&copy)?;
@@ -152,14 +156,6 @@ impl Write for AtomicFile {
     }
 }
 
-impl Drop for AtomicFile {
-    fn drop(&mut self) {
-        if let Some(name) = self.temporary.as_ref().filter(|name| is_at(&self.file, name)) {
-            let _ = fs::remove_file(name);
-        }
-    }
-}
-
 fn create_new(path: &Path, mode: u32) -> io::Result<File> {
     File::options().write(true).create_new(true).mode(mode).open(path)
 }
@@ -168,9 +164,10 @@ fn create_new(path: &Path, mode: u32) -> io::Result<File> {
 fn with_random_name<T>(
     path: &Path,
     create: impl FnMut(&Path) -> io::Result<T>,
-) -> io::Result<(T, PathBuf)> {
+) -> io::Result<(T, TemporaryPath)> {
     let mut builder = tempfile::Builder::new();
-    Ok(builder.prefix("etcdkit-").suffix(".part").make_in(parent_of(path), create)?.keep()?)
+    builder.prefix("etcdkit-").suffix(".part");
+    TemporaryPath::create(|| Ok(builder.make_in(parent_of(path), create)?.keep()?))
 }
 
 /// Removes a temporary file, unless its writer may still be running.

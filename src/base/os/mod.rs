@@ -4,3 +4,4 @@ pub(crate) mod error;
 pub(crate) mod parallel;
 pub(crate) mod procfs;
 pub(crate) mod signals;
+pub(crate) mod temporary_path;

@@ -53,10 +53,11 @@ pub(crate) fn discard_nonfatal_signals() {
 
 const TERMINATION_SIGNALS: [Signal; 3] = [Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP];
 
-/// Makes SIGINT, SIGTERM and SIGHUP end the process even if it is PID 1.
+/// Makes SIGINT, SIGTERM and SIGHUP remove temporary files, and end the process even if it is PID 1.
 ///
 /// The kernel discards a signal to a container's first process if the signal has no handler.
 pub(crate) fn enable_termination_as_init() {
+    super::temporary_path::remove_all_on_termination();
     if std::process::id() != 1 {
         return;
     }
@@ -79,7 +80,7 @@ fn default_handler(signal: Signal) -> SigHandler {
 extern "C" fn terminate(signal: libc::c_int) {
     // If a command has installed a tokio handler, that handler calls this function too. Do not exit
     // then, because the command shuts down by itself.
-    if current_handler(signal) == Some(terminate as *const () as libc::sighandler_t) {
+    if is_handled_by(signal, terminate) {
         // Safety: `_exit` is async-signal-safe.
         unsafe { libc::_exit(128 + signal) };
     }
@@ -113,11 +114,6 @@ impl TerminationHook {
     /// Installs the hook. Only the `cleanup` of the first call in a process is used.
     pub(crate) fn install(cleanup: fn()) -> Self {
         static STARTED: OnceLock<bool> = OnceLock::new();
-        extern "C" fn wake(signal: libc::c_int) {
-            let number = [signal as u8];
-            // Safety: `write` is async-signal-safe, and the pipe is never closed.
-            unsafe { libc::write(WAKE_FD.load(Ordering::Acquire), number.as_ptr().cast(), 1) };
-        }
         let started = *STARTED.get_or_init(|| start_cleanup_thread(cleanup).is_ok());
         let mut signals = TERMINATION_SIGNALS.to_vec();
         signals.retain(|&signal| {
@@ -130,9 +126,24 @@ impl TerminationHook {
 impl Drop for TerminationHook {
     fn drop(&mut self) {
         for &signal in &self.signals {
-            let _ = set_handler(signal, default_handler(signal));
+            if is_handled_by(signal as libc::c_int, wake) {
+                let _ = set_handler(signal, default_handler(signal));
+            }
         }
     }
+}
+
+extern "C" fn wake(signal: libc::c_int) {
+    // As in `terminate`, a tokio handler that was installed later has taken over the signal.
+    if is_handled_by(signal, wake) {
+        let number = [signal as u8];
+        // Safety: `write` is async-signal-safe, and the pipe is never closed.
+        unsafe { libc::write(WAKE_FD.load(Ordering::Acquire), number.as_ptr().cast(), 1) };
+    }
+}
+
+fn is_handled_by(signal: libc::c_int, handler: extern "C" fn(libc::c_int)) -> bool {
+    current_handler(signal) == Some(handler as libc::sighandler_t)
 }
 
 /// Returns whether `signal` is neither ignored nor handled.

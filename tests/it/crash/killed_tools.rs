@@ -17,9 +17,11 @@ use etcdkit::testing::disk::simulator::Random;
 use etcdkit::testing::pb::write::Release;
 use etcdkit::testing::wal;
 use prost::Message;
+use rustix::process::Signal;
 use sha2::{Digest, Sha256};
 
 use crate::support::database::forward;
+use crate::support::process::send_signal;
 use crate::support::sandbox;
 
 const ROWS: i64 = 30_000;
@@ -235,4 +237,31 @@ fn killed_migration_leaves_the_old_or_the_new_version() {
         runner.run(&["migrate", "--data-dir", "data", "--target-version", "3.7"]);
     assert!(succeeded, "{output}");
     assert_eq!(content(&db), (keys, Some("3.7.0".to_owned())));
+}
+
+#[test]
+fn salvage_leaves_no_part_file_after_a_signal() {
+    let runner = Runner::new();
+    create_database(&runner.path("s.db"));
+    let has_unfinished_output = || {
+        let mut entries = runner.dir.path().read_dir().unwrap().flatten();
+        entries.any(|entry| entry.file_name().as_encoded_bytes().starts_with(b"etcdkit-"))
+    };
+    let is_interrupted = |signal: Signal| {
+        let mut child = runner.start(&["salvage", "s.db", "--out", "out.db"]);
+        while child.try_wait().unwrap().is_none() {
+            if has_unfinished_output() {
+                send_signal(&child, signal);
+                break;
+            }
+        }
+        let status = child.wait().unwrap();
+        let is_complete = std::fs::remove_file(runner.path("out.db")).is_ok();
+        assert_eq!(runner.dir.path().read_dir().unwrap().count(), 1, "{signal:?}");
+        status.code().is_none() && !is_complete
+    };
+    for signal in [Signal::INT, Signal::TERM, Signal::HUP] {
+        // On a busy machine, the command may finish first.
+        assert!((0..100).any(|_| is_interrupted(signal)), "{signal:?}");
+    }
 }

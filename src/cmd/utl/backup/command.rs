@@ -5,7 +5,6 @@ use std::path::Path;
 
 use super::{list, prune, restore};
 use crate::backup::{self, Backup, Keyring};
-use crate::base::os::signals::TerminationHook;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::input::environment;
 use crate::cmd::parser::NATIVE_ONLY;
@@ -130,13 +129,12 @@ pub(super) fn keyring(context: &Context) -> Keyring {
     Keyring::for_reading(context.reader.options.identities.clone())
 }
 
-/// Runs `work` with a progress bar. A signal removes its temporary files.
+/// Runs `work` with a progress bar.
 pub(super) fn with_progress<T>(
     context: &Context,
     activity: &str,
     work: impl FnOnce(&dyn Fn(u64, u64)) -> Result<T, backup::Error>,
 ) -> Result<T, Error> {
-    let _cleanup = TerminationHook::install(crate::format::input::remove_all_before_exit);
     let progress = Progress::start(context.mode, activity);
     work(&|done, total| progress.update(done, total)).map_err(Error::from)
 }

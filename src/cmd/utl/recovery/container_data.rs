@@ -7,7 +7,6 @@ use std::path::{Path, PathBuf};
 use super::Context;
 use crate::base::container::Workload;
 use crate::base::diagnostic::Diagnostic;
-use crate::base::os::signals::TerminationHook;
 use crate::cmd::Progress;
 use crate::deployment::Settings;
 use crate::doctor::node::{Node, diagnose_node};
@@ -18,7 +17,6 @@ use crate::format::input::{self, Input};
 /// A temporary copy of a data directory. Its name is `CONTAINER:DIRECTORY`.
 pub(super) struct DataCopy {
     input: Input,
-    _cleanup: TerminationHook,
 }
 
 impl DataCopy {
@@ -61,7 +59,6 @@ pub(super) fn copy(settings: &Settings, context: &Context) -> Result<Option<Data
         return Ok(None);
     }
     let name = PathBuf::from(format!("{}:{}", container.name, directory.display()));
-    let cleanup = TerminationHook::install(input::remove_all_before_exit);
     let _progress = Progress::start(context.mode, "copying the data");
     let mut exists = true;
     let mut fetch = |scratch: &Path| {
@@ -72,7 +69,7 @@ pub(super) fn copy(settings: &Settings, context: &Context) -> Result<Option<Data
     };
     let options = &context.reader.options;
     match input::open_fetched(&name, options, &|_, _| ControlFlow::Continue(()), &mut fetch) {
-        Ok(input) => Ok(Some(DataCopy { input, _cleanup: cleanup })),
+        Ok(input) => Ok(Some(DataCopy { input })),
         Err(_) if !exists && volume.is_some() => Ok(None),
         Err(error) => Err(error.to_string()),
     }

@@ -5,12 +5,11 @@ use std::path::{Path, PathBuf};
 
 use super::{Context, Mode, RestoreArgs};
 use crate::backup::{Backup, Target, is_backup, is_url, split_location};
-use crate::base::os::signals::TerminationHook;
 use crate::base::text::shell::quote_path;
 use crate::cmd::input::{describe_truncation, environment};
 use crate::cmd::utl::backup::parse_target;
 use crate::cmd::{Error, Progress};
-use crate::format::input::{History, Scratch, remove_all_before_exit};
+use crate::format::input::{History, Scratch};
 use crate::inspect::restored::active_alarms;
 use crate::inspect::{self, OpenError, Opening};
 use crate::maintain::{OnDisk, RestoreError, expect_hash};
@@ -22,7 +21,7 @@ use crate::recovery::{Input, SalvageOptions, salvage};
 pub(super) struct Opened {
     pub(super) checked: CheckedSource,
     /// Holds the snapshot that `--to-rev` has cut from the input.
-    _scratch: Option<(Scratch, TerminationHook)>,
+    _scratch: Option<Scratch>,
 }
 
 /// Opens the input at the revision that the flags choose.
@@ -70,7 +69,6 @@ pub(super) fn open(
         }
         context.warn(text);
     }
-    let cleanup = TerminationHook::install(remove_all_before_exit);
     let scratch = Scratch::new(&context.reader.opening.temporary)?;
     let snapshot = scratch.path().join("snapshot.db");
     let wal_dir = match &checked {
@@ -79,7 +77,7 @@ pub(super) fn open(
     };
     cut_at(checked.path(), wal_dir, revision, &snapshot, args, context)?;
     let checked = check(&snapshot, None, args, context)?;
-    Ok(Opened { checked, _scratch: Some((scratch, cleanup)) })
+    Ok(Opened { checked, _scratch: Some(scratch) })
 }
 
 fn is_continuous(location: &Path) -> bool {
