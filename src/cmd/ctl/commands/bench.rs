@@ -15,8 +15,11 @@ use crate::cmd::ctl::session::Context;
 use crate::cmd::{Error, formats};
 use harness::{Harness, run_single};
 
+const KEYS_STAY: &str =
+    "The keys that a benchmark writes stay in the cluster. They have no prefix.";
+
 #[derive(Debug, clap::Args)]
-#[command(arg = formats::report())]
+#[command(arg = formats::report(), after_help = KEYS_STAY)]
 pub(crate) struct Bench {
     #[command(subcommand)]
     pub command: BenchCommand,
@@ -25,7 +28,7 @@ pub(crate) struct Bench {
 #[derive(Debug, clap::Subcommand)]
 pub(crate) enum BenchCommand {
     /// Measure writes of random or sequential keys
-    #[command(override_usage = "put [options]")]
+    #[command(override_usage = "put [options]", after_help = KEYS_STAY)]
     #[command(after_long_help = "  ekctl bench put --clients 100 --conns 10 --total 100000")]
     Put(put::PutArgs),
     /// Measure reads of a key, range or prefix
@@ -33,19 +36,19 @@ pub(crate) enum BenchCommand {
     #[command(after_long_help = "  ekctl bench range /app/ --prefix --clients 10")]
     Range(range::RangeArgs),
     /// Measure transactions of one or more writes
-    #[command(override_usage = "txn-put [options]")]
+    #[command(override_usage = "txn-put [options]", after_help = KEYS_STAY)]
     #[command(after_long_help = "  ekctl bench txn-put --txn-ops 8 --key-space-size 1000")]
     TxnPut(txn::TxnPutArgs),
     /// Measure a mix of read and write transactions
-    #[command(override_usage = "txn-mixed [options]")]
+    #[command(override_usage = "txn-mixed [options]", after_help = KEYS_STAY)]
     #[command(after_long_help = "  ekctl bench txn-mixed --rw-ratio 4")]
     TxnMixed(txn::TxnMixedArgs),
     /// Measure watch creation and event delivery
-    #[command(override_usage = "watch [options]")]
+    #[command(override_usage = "watch [options]", after_help = KEYS_STAY)]
     #[command(after_long_help = "  ekctl bench watch --streams 10 --watch-per-stream 100")]
     Watch(watch::WatchArgs),
     /// Measure the delay between a write and its watch events
-    #[command(override_usage = "watch-latency [options]")]
+    #[command(override_usage = "watch-latency [options]", after_help = KEYS_STAY)]
     #[command(after_long_help = "  ekctl bench watch-latency --put-rate 100")]
     WatchLatency(watch::LatencyArgs),
     /// Measure lease renewals, with one lease per client
@@ -53,7 +56,7 @@ pub(crate) enum BenchCommand {
     #[command(after_long_help = "  ekctl bench lease-keepalive --clients 50")]
     LeaseKeepalive(lease::LeaseArgs),
     /// Measure read-modify-write transactions that retry on conflict
-    #[command(override_usage = "stm [options]")]
+    #[command(override_usage = "stm [options]", after_help = KEYS_STAY)]
     #[command(after_long_help = "  ekctl bench stm --keys 100 --keys-per-txn 2 --clients 10")]
     Stm(stm::StmArgs),
 }

@@ -6,11 +6,14 @@ use std::os::unix::ffi::OsStrExt;
 use std::rc::Rc;
 
 use bytes::Bytes;
+use nix::sys::signal::Signal;
 
 use super::{
-    DatascaleArgs, clients, compact, defragment, delete_all, is_used, model, no_errors, random_key,
+    CLEANUP_TIMEOUT, DatascaleArgs, clients, compact, defragment, delete_all, is_used, model,
+    no_errors, random_key, until_signal,
 };
 use crate::base::go::flags::quoted;
+use crate::base::os::signals::ignore_signal;
 use crate::client::Client;
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
@@ -51,12 +54,22 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Err
         counted.add(1);
         put.map(|_| ())
     };
-    session.block_on(locally(bar.during(drive(&clients, &turns, &samples, put))));
+    let load = until_signal(drive(&clients, &turns, &samples, put), &turns);
+    let is_interrupted = session.block_on(locally(bar.during(load)))?;
     bar.finish();
 
-    let after = memory(&session, "after", context)?;
-    let deleted = session.client.delete_range(delete_all(&prefix));
-    let deleted = session.run_logged(Rpc::DELETE_RANGE, deleted)?;
+    let after = if is_interrupted {
+        Err(Error::with(Exit::Status(130), "interrupted"))
+    } else {
+        memory(&session, "after", context)
+    };
+    let client = session.client.within(CLEANUP_TIMEOUT);
+    let deleted =
+        session.run_logged(Rpc::DELETE_RANGE, client.delete_range(delete_all(&prefix)))?;
+    let after = after?;
+    // The keys are gone, so a signal may end the process again.
+    ignore_signal(Signal::SIGINT, false);
+    ignore_signal(Signal::SIGTERM, false);
     if args.auto_compact {
         compact(deleted.header.unwrap_or_default().revision, &session, context)?;
     }
@@ -81,7 +94,7 @@ fn used(prefix: &[u8], tool: &str) -> String {
 /// Returns the resident memory of the first endpoint's process, in bytes.
 fn memory(session: &Session, when: &str, context: &mut Context) -> Result<f64, Error> {
     let endpoint = session.client.endpoints().swap_remove(0);
-    let client = session.client.at(&endpoint);
+    let client = session.client.at(&endpoint).within(CLEANUP_TIMEOUT);
     let message = match session.block_on(client.metrics()) {
         Err(error) => Err(format!("fetch error: {}", Error::from(&error).diagnostic())),
         Ok(page) => resident(&page),

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use crate::base::go::flags::GoDuration;
+use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::load::Samples;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{OutputOptions, Show};
@@ -74,15 +75,16 @@ pub(super) fn run(args: &DiskArgs, context: &mut Context) -> Result<(), Error> {
     }
 }
 
-/// Runs `work` on another thread. An interrupt sets its flag, so that it can clean up.
+/// Runs `work` on another thread. SIGINT or SIGTERM sets its flag, so that it can clean up.
 fn interruptible<T: Send>(work: impl FnOnce(&AtomicBool) -> T + Send) -> Result<T, Error> {
     let stopped = AtomicBool::new(false);
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
         .map_err(|error| Error::new(format!("cannot start the async runtime: {error}")))?;
+    let mut stop = runtime.block_on(async { Stop::listen() })?;
     std::thread::scope(|scope| {
-        let (done, mut finished) = tokio::sync::oneshot::channel();
+        let (done, finished) = tokio::sync::oneshot::channel();
         let stopped = &stopped;
         let measure = move || {
             let result = work(stopped);
@@ -94,14 +96,9 @@ fn interruptible<T: Send>(work: impl FnOnce(&AtomicBool) -> T + Send) -> Result<
             .spawn_scoped(scope, measure)
             .map_err(|error| Error::new(format!("cannot start a thread: {error}")))?;
         runtime.block_on(async {
-            loop {
-                tokio::select! {
-                    _ = &mut finished => break,
-                    signal = tokio::signal::ctrl_c() => match signal {
-                        Ok(()) => stopped.store(true, Ordering::Relaxed),
-                        Err(_) => break,
-                    },
-                }
+            tokio::select! {
+                _ = finished => {}
+                () = stop.wanted() => stopped.store(true, Ordering::Relaxed),
             }
         });
         Ok(worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))

@@ -10,7 +10,7 @@ use bytes::Bytes;
 
 use super::{
     CLEANUP_TIMEOUT, PerfArgs, clients, compact, defragment, delete_all, is_used, model, no_errors,
-    random_key,
+    random_key, until_signal,
 };
 use crate::base::go::flags::quoted;
 use crate::client::Client;
@@ -46,8 +46,8 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Error> {
     };
     let interrupted = session.block_on(locally(async {
         let load = drive(&clients, &turns, &samples, put);
-        bar.during(until_interrupt(load, &bar, &turns)).await
-    }));
+        bar.during(until_signal(count_seconds(load, &bar), &turns)).await
+    }))?;
     samples.borrow_mut().end();
     if !interrupted {
         bar.set(SECONDS);
@@ -75,23 +75,16 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Error> {
     }
 }
 
-/// Runs the load and advances the bar each second. Returns whether an interrupt ended it early.
-async fn until_interrupt(load: impl Future<Output = ()>, bar: &Bar, turns: &Turns) -> bool {
+/// Runs the load, and advances the bar each second.
+async fn count_seconds(load: impl Future<Output = ()>, bar: &Bar) {
     let mut load = std::pin::pin!(load);
     let second = Duration::from_secs(1);
     let mut seconds = tokio::time::interval_at(tokio::time::Instant::now() + second, second);
-    let mut interrupted = false;
     loop {
         tokio::select! {
             biased;
-            () = &mut load => return interrupted,
+            () = &mut load => return,
             _ = seconds.tick() => bar.add(1),
-            signal = tokio::signal::ctrl_c(), if !interrupted => {
-                interrupted = true;
-                if signal.is_ok() {
-                    turns.stop();
-                }
-            }
         }
     }
 }
