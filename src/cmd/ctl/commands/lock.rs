@@ -3,6 +3,7 @@
 mod guard;
 pub(crate) mod list;
 mod process_tree;
+mod shutdown;
 mod signals;
 
 use std::ffi::{OsStr, OsString};
@@ -59,7 +60,9 @@ pub(crate) struct LockArgs {
     /// With stop, the command and its children get SIGTERM when no renewal has been confirmed for two
     /// thirds of the TTL, and SIGKILL before the TTL ends. They get SIGTERM at once if the lock's key
     /// is deleted. If ekctl gets a signal, or one second after the command fails, they get SIGTERM,
-    /// and SIGKILL one TTL later. The lock is then released after all of them have exited.
+    /// and SIGKILL one TTL later. The lock is then released after all of them have exited. A command
+    /// that ends by itself keeps its daemons, which are the processes with a session of their own.
+    /// A second signal kills the processes at once, and ends ekctl.
     /// With warn, the command keeps running. ekctl then warns about a lost lease, but does not notice
     /// a deleted key.
     #[arg(long, value_name = "action", default_value = "stop", value_parser = ["stop", "warn"], help_heading = NATIVE_ONLY)]

@@ -1,8 +1,9 @@
 //! Keeps the command of `lock` and its descendants from outliving the lock.
 //!
-//! After a signal or a failure of the command, the lock is held until they have all exited. If
-//! renewals fail, they are stopped on this schedule, which starts when the last acknowledged
-//! renewal was sent:
+//! After a signal or a failure of the command, the lock is held until they have all exited. A
+//! command that ends by itself keeps its daemons, which are the processes in other sessions. If
+//! renewals fail, the processes are stopped on this schedule, which starts when the last
+//! acknowledged renewal was sent:
 //!
 //! ```text
 //! sent                       2/3 TTL    9/10 TTL   TTL
@@ -17,26 +18,23 @@ use std::process::ExitStatus;
 use std::time::Duration;
 
 use futures_util::future::maybe_done;
-use rustix::process::Signal;
-use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio::sync::oneshot;
+use tokio::time::{Instant, timeout};
 
-use super::process_tree::ProcessTree;
+use super::process_tree::{ProcessTree, Recipient};
+use super::shutdown::{POLL_INTERVAL, Shutdown, listed, wait_for_exit};
 use super::signals::{Interruption, Signals};
-use crate::client::{Mutex, Session as Lease, run_on_thread};
+use crate::client::{Mutex, Session as Lease};
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::exec::{self, Ended};
-use crate::cmd::output::warn;
-use crate::cmd::{Error, Exit};
+use crate::cmd::{Error, Exit, Mode};
 
-const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The time between the signals if the lock is already gone, so that another holder may be running.
 const DELETED_GRACE: Duration = Duration::from_secs(1);
 /// The time that the rest of a failed job gets before SIGTERM, so that a logger can store the error.
 const FAILURE_GRACE: Duration = Duration::from_secs(1);
-/// The longest wait for processes to disappear after SIGKILL.
-const KILL_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Runs the command, and returns how it ended. Fails if the lock was lost, after stopping it.
+/// Runs the command, and returns how it ended. Fails after a lost lock or a second signal.
 pub(super) async fn run(
     words: &[OsString],
     variables: &[(&str, OsString)],
@@ -44,8 +42,6 @@ pub(super) async fn run(
     mutex: &Mutex,
     listener: &mut Stop,
 ) -> Result<Result<(), Ended>, Error> {
-    let lost =
-        |outcome, cause| Error::with(Exit::Conflict, format!("lost the lock, {outcome}: {cause}"));
     if lease.is_overdue() {
         return Err(lost("so the command was not started", mutex.lost().await.reason()));
     }
@@ -55,106 +51,96 @@ pub(super) async fn run(
         Ok(tree) => tree,
         Err(error) => return Ok(Err(not_started(error))),
     };
-    let cause = tokio::select! {
+    let mut shutdown = Shutdown::default();
+    let (sender, first_signal) = oneshot::channel();
+    let guarded = async {
+        let cause = tokio::select! {
+            biased;
+            loss = mutex.lost() => loss.reason(),
+            status = supervise(&mut tree, &mut shutdown, first_signal, lease.ttl()) => {
+                return Ok(status);
+            }
+        };
+        let survivors = shutdown.stop(&mut tree, kill_time(lease)).await;
+        if survivors.is_empty() {
+            return Err(lost("so the command was stopped", cause));
+        }
+        Err(lost("but the command could not be stopped", cause).hint(end_yourself(&survivors)))
+    };
+    tokio::select! {
         biased;
-        loss = mutex.lost() => loss.reason(),
-        status = supervise(&mut tree, &mut signals, lease.ttl()) => return Ok(match status {
+        () = signals.until_second(sender) => Err(abort(&mut tree, &mut shutdown).await),
+        status = guarded => Ok(match status? {
             Ok(status) if status.success() => Ok(()),
             Ok(status) => Err(Ended::Status(status)),
             Err(error) => Err(not_started(error)),
         }),
-    };
-    // Nothing is printed before the command has ended, because a full pipe would delay the signals.
-    let latest = lease.confirmed_at() + lease.ttl() * 9 / 10;
-    let kill_at =
-        if lease.is_overdue() { latest } else { latest.min(Instant::now() + DELETED_GRACE) };
-    let survivors = stop(&mut tree, kill_at).await;
-    if survivors.is_empty() {
-        return Err(lost("so the command was stopped", cause));
     }
-    Err(lost("but the command could not be stopped", cause)
-        .hint(format!("end these processes yourself: {}", listed(&survivors))))
+}
+
+fn lost(outcome: &str, cause: impl std::fmt::Display) -> Error {
+    Error::with(Exit::Conflict, format!("lost the lock, {outcome}: {cause}"))
+}
+
+fn end_yourself(survivors: &[Recipient]) -> String {
+    format!("end these processes yourself: {}", listed(survivors))
+}
+
+/// Returns when the processes get SIGKILL, if the lock is lost now.
+fn kill_time(lease: &Lease) -> Instant {
+    let latest = lease.confirmed_at() + lease.ttl() * 9 / 10;
+    if lease.is_overdue() { latest } else { latest.min(Instant::now() + DELETED_GRACE) }
 }
 
 /// Returns the command's status once the lock may be released.
-///
-/// A command that succeeds may have started a daemon on purpose, which is left running.
 async fn supervise(
     tree: &mut ProcessTree,
-    signals: &mut Signals<'_>,
+    shutdown: &mut Shutdown,
+    mut first_signal: oneshot::Receiver<Interruption>,
     grace: Duration,
 ) -> io::Result<ExitStatus> {
     let mut command = pin!(maybe_done(tree.wait()));
-    let interruption = tokio::select! {
+    let mut interruption = tokio::select! {
         biased;
-        interruption = signals.next() => Some(interruption),
+        signal = &mut first_signal => signal.ok(),
         () = &mut command => None,
     };
-    if interruption == Some(Interruption::CtrlC) {
-        // SIGTERM would abort the cleanup that the command has just started.
-        tokio::select! {
-            _ = timeout(grace, &mut command) => {}
-            _ = signals.next() => {}
-        }
+    if interruption.is_none() {
+        // A command that handles a signal to the whole group can exit before this process sees it.
+        interruption = timeout(POLL_INTERVAL, &mut first_signal).await.ok().and_then(Result::ok);
     }
     let has_succeeded =
         matches!(command.as_mut().output_mut(), Some(Ok(status)) if status.success());
-    if interruption.is_none() && !has_succeeded {
-        tokio::select! {
-            () = wait_for_exit(tree, Instant::now() + FAILURE_GRACE) => {}
-            _ = signals.next() => {}
+    match interruption {
+        Some(Interruption::CtrlC) => {
+            // SIGTERM would abort the cleanup that the command has just started.
+            let _ = timeout(grace, &mut command).await;
+            shutdown.stop_and_wait(tree, grace).await;
         }
-    }
-    // A command that handles a signal to the whole group can exit before this process sees it.
-    if interruption.is_some()
-        || !has_succeeded
-        || timeout(POLL_INTERVAL, signals.next()).await.is_ok()
-    {
-        stop_and_wait(tree, grace).await;
+        Some(Interruption::Other) => shutdown.stop_and_wait(tree, grace).await,
+        // Whatever a successful command leaves running is meant to stay.
+        None if has_succeeded => {}
+        None => {
+            tree.exclude_daemons();
+            tokio::select! {
+                () = wait_for_exit(tree, Instant::now() + FAILURE_GRACE) => {}
+                _ = first_signal => {}
+            }
+            shutdown.stop_and_wait(tree, grace).await;
+        }
     }
     command.as_mut().await;
     command.take_output().expect("the future has completed")
 }
 
-/// Stops the tree, and waits for any process that cannot be killed, such as another user's.
-async fn stop_and_wait(tree: &mut ProcessTree, grace: Duration) {
-    let survivors = stop(tree, Instant::now() + grace).await;
+/// Kills the processes at once, and returns the error with which `lock` ends.
+async fn abort(tree: &mut ProcessTree, shutdown: &mut Shutdown) -> Error {
+    let survivors = shutdown.kill(tree).await;
+    let error = Error::with(Exit::Status(130), "interrupted by a second signal");
     if survivors.is_empty() {
-        return;
+        return error;
     }
-    let text = format!(
-        "holding the lock until these processes exit, because they cannot be killed: {}",
-        listed(&survivors)
-    );
-    // A full pipe must not block the renewals.
-    let _ = run_on_thread(move || warn(text)).await;
-    while !tree.signal(Signal::KILL).is_empty() {
-        sleep(KILL_TIMEOUT).await;
-    }
-}
-
-fn listed(pids: &[i32]) -> String {
-    pids.iter().map(i32::to_string).collect::<Vec<_>>().join(" ")
-}
-
-/// Returns when every process has exited, or at `deadline`.
-async fn wait_for_exit(tree: &mut ProcessTree, deadline: Instant) {
-    while Instant::now() < deadline && !tree.running().is_empty() {
-        sleep_until(deadline.min(Instant::now() + POLL_INTERVAL)).await;
-    }
-}
-
-/// Sends SIGTERM, and SIGKILL at `kill_at`. Returns the IDs of the processes that outlive both.
-async fn stop(tree: &mut ProcessTree, kill_at: Instant) -> Vec<i32> {
-    tree.signal(Signal::TERM);
-    wait_for_exit(tree, kill_at).await;
-    // A process can fork between the listing and its signal, so this repeats.
-    let give_up = Instant::now() + KILL_TIMEOUT;
-    loop {
-        let signaled = tree.signal(Signal::KILL);
-        if signaled.is_empty() || Instant::now() >= give_up {
-            return signaled;
-        }
-        sleep(POLL_INTERVAL).await;
-    }
+    let error = error.map_text(|text| format!("{text}; the lock stays until its lease expires"));
+    // After an error that is already reported, the caller does not revoke the lease.
+    Error::reported(error.hint(end_yourself(&survivors)).report(Mode::Native))
 }

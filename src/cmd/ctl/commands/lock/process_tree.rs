@@ -5,10 +5,11 @@
 //! orphans, so that a background job whose parent has exited is found too.
 
 use std::collections::BTreeSet;
-use std::io;
 use std::os::unix::process::ExitStatusExt as _;
 use std::process::{Command, ExitStatus};
+use std::{fmt, io};
 
+use nix::unistd::getsid;
 use rustix::io::Errno;
 use rustix::process::{Pid, Signal, WaitOptions, kill_process};
 
@@ -23,6 +24,24 @@ struct Process {
     parent: i32,
 }
 
+/// A process that a signal was meant for.
+#[derive(Debug)]
+pub(super) struct Recipient {
+    pub(super) pid: i32,
+    name: Option<String>,
+    /// The signal was not permitted, as for a process of another user.
+    pub(super) is_denied: bool,
+}
+
+impl fmt::Display for Recipient {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.name {
+            Some(name) => write!(f, "{} ({name})", self.pid),
+            None => write!(f, "{}", self.pid),
+        }
+    }
+}
+
 #[derive(Debug)]
 pub(super) struct ProcessTree {
     root: Pid,
@@ -30,6 +49,7 @@ pub(super) struct ProcessTree {
     earlier: BTreeSet<i32>,
     /// The members of the tree at the last listing. They stay members if they lose their parent.
     known: BTreeSet<i32>,
+    includes_daemons: bool,
 }
 
 impl ProcessTree {
@@ -39,7 +59,20 @@ impl ProcessTree {
         #[cfg(target_os = "linux")]
         tie_to_this_process(&mut command)?;
         let root = Pid::from_child(&command.spawn()?);
-        Ok(Self { root, earlier, known: BTreeSet::from([root.as_raw_nonzero().get()]) })
+        let known = BTreeSet::from([root.as_raw_nonzero().get()]);
+        Ok(Self { root, earlier, known, includes_daemons: true })
+    }
+
+    /// From now on, leaves out the descendants that have started a session, and their children.
+    pub(super) fn exclude_daemons(&mut self) {
+        self.includes_daemons = false;
+    }
+
+    /// Returns whether a process is outside the sessions of this process and of the command.
+    fn is_daemon(&self, pid: i32) -> bool {
+        getsid(Some(nix::unistd::Pid::from_raw(pid))).is_ok_and(|session| {
+            getsid(None) != Ok(session) && session.as_raw() != self.root.as_raw_nonzero().get()
+        })
     }
 
     /// Waits for the command itself. Adopted orphans that exit meanwhile are reaped too.
@@ -74,17 +107,20 @@ impl ProcessTree {
         found.insert(own_pid());
         self.known = descendants(&all, found, &excluded);
         self.known.remove(&own_pid());
-        self.known.iter().copied().collect()
+        let pids = self.known.iter().copied();
+        pids.filter(|pid| self.includes_daemons || !self.is_daemon(*pid)).collect()
     }
 
-    /// Signals every running process, and returns their IDs.
-    pub(super) fn signal(&mut self, signal: Signal) -> Vec<i32> {
-        let pids = self.running();
-        for pid in pids.iter().copied().filter_map(Pid::from_raw) {
-            // The process may have just exited. If it belongs to another user, it stays listed.
-            let _ = kill_process(pid, signal);
-        }
-        pids
+    /// Signals every running process.
+    pub(super) fn signal(&mut self, signal: Signal) -> Vec<Recipient> {
+        // The names come first, because a child may exit as soon as its parent has the signal.
+        let named = |pid: i32| (pid, procfs::program_name(pid.cast_unsigned()));
+        let processes = Vec::from_iter(self.running().into_iter().map(named));
+        let send = |(pid, name)| {
+            let is_denied = kill_process(Pid::from_raw(pid)?, signal) == Err(Errno::PERM);
+            Some(Recipient { pid, name, is_denied })
+        };
+        processes.into_iter().filter_map(send).collect()
     }
 }
 

@@ -3,15 +3,22 @@
 use std::fs::File;
 use std::future::poll_fn;
 use std::task::Poll;
+use std::time::Duration;
 
 use nix::sys::signal::Signal::{SIGHUP, SIGQUIT};
 use rustix::process::getpgrp;
 use rustix::termios::tcgetpgrp;
 use tokio::signal::unix::{Signal, SignalKind};
+use tokio::sync::oneshot;
+use tokio::time::Instant;
 
 use crate::base::os::signals::is_default;
 use crate::cmd::Error;
 use crate::cmd::ctl::args::{Stop, listen};
+
+/// Signals this close together count as one. `timeout` signals both its child and its group, and
+/// a closed terminal can send SIGHUP twice.
+const REPEAT_WINDOW: Duration = Duration::from_millis(250);
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Interruption {
@@ -33,8 +40,19 @@ impl<'a> Signals<'a> {
         Ok(Self { stop, others: others.collect::<Result<_, _>>()? })
     }
 
-    /// Waits for a signal. This method is cancel safe.
-    pub(super) async fn next(&mut self) -> Interruption {
+    /// Sends the first signal to `first`, and returns at the second.
+    pub(super) async fn until_second(&mut self, first: oneshot::Sender<Interruption>) {
+        let _ = first.send(self.next().await);
+        let repeats_until = Instant::now() + REPEAT_WINDOW;
+        loop {
+            self.next().await;
+            if Instant::now() >= repeats_until {
+                return;
+            }
+        }
+    }
+
+    async fn next(&mut self) -> Interruption {
         let other = poll_fn(|cx| {
             let has_arrived = self.others.iter_mut().any(|signal| signal.poll_recv(cx).is_ready());
             if has_arrived { Poll::Ready(()) } else { Poll::Pending }

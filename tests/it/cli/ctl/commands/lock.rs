@@ -143,11 +143,12 @@ until [ -s orphan ] && [ -s grouped ]; do sleep 0.1; done
 ekctl del $ETCD_LOCK_KEY >/dev/null &
 while :; do wait; done
 END
-ekctl lock job -- sh job; echo "exit $?"
+ekctl lock job -- sh job 2>said; echo "exit $?"; tail -1 said
+grep -o "SIGTERM.* $(<grouped) " said | cut -d: -f1; grep -o "SIGKILL.* $(<orphan) " said | cut -d: -f1
 grep -hs '^State:.[^Z]' /proc/$(<orphan)/status /proc/$(<grouped)/status || true"#,
     );
     let error = "Error: lost the lock, so the command was stopped: its key was deleted";
-    assert_eq!(output, format!("terminated\n{error}\nexit 7\n"));
+    assert_eq!(output, format!("terminated\nexit 7\n{error}\nSIGTERM\nSIGKILL\n"));
 }
 
 #[test]
@@ -217,7 +218,7 @@ ekctl lock job -- bash job; cat log; ekctl lock ls"#,
 #[test]
 fn on_loss_stop_kills_a_command_that_ignores_sigterm() {
     let output = with_server(
-        r#"ekctl lock job --ttl 5 -- sh -c 'trap "" TERM; kill $PPID; exec sleep 600'
+        r#"ekctl lock job --ttl 5 -- sh -c 'trap "" TERM; kill $PPID; exec sleep 600' 2>&1 | tail -1
 ekctl lock ls"#,
     );
     assert_eq!(output, "Error: signal: killed\n");
@@ -231,6 +232,73 @@ ekctl lock job -- sh -c 'echo alive >pipe & kill -HUP $PPID; sleep 0.3'
 echo "exit $?"; timeout 60 cat pipe"#,
     );
     assert_eq!(output, "exit 0\nalive\n");
+}
+
+/// The daemon's child is in the daemon's session, and the child of `timeout` has only its own group.
+#[test]
+#[cfg(target_os = "linux")]
+fn failed_command_keeps_its_daemon_and_loses_its_other_processes() {
+    let output = with_server(
+        r#"cat >job <<'END'
+setsid sh -c 'sleep 600 & echo $$ $! >daemon; wait' >/dev/null 2>&1 &
+timeout 600 sh -c 'echo $$ >grouped; exec sleep 600' &
+until [ -s daemon ] && grep -qs sleep /proc/$(cat grouped 2>/dev/null)/comm; do sleep 0.1; done
+exit 3
+END
+for wrapper in "" setsid; do
+    rm -f daemon grouped; ekctl lock job -- $wrapper sh job 2>said; echo "exit $?"; ekctl lock ls
+    for pid in $(cat daemon grouped); do grep -qs '^State:.[^Z]' /proc/$pid/status && echo runs; done
+    grep -c "SIGTERM:.* $(<grouped) (sleep)" said; grep -o '([a-z]*)' said | sort | xargs
+    kill $(<daemon)
+done"#,
+    );
+    assert_eq!(output, "exit 3\nruns\nruns\n1\n(sleep) (timeout)\n".repeat(2));
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn signal_also_stops_a_daemon() {
+    let output = with_server(
+        r#"ekctl lock job -- sh -c 'setsid sh -c "echo \$\$ >daemon; kill $PPID; exec sleep 600"; :' 2>said
+grep -hs '^State:.[^Z]' /proc/$(<daemon)/status; grep -c "SIGTERM:.* $(<daemon) " said"#,
+    );
+    assert_eq!(output, "1\n");
+}
+
+#[test]
+fn second_signal_kills_the_command_and_releases_the_lock() {
+    let output = with_server(
+        r#"ekctl lock job --ttl 1h -- sh -c 'trap "" TERM; while kill $PPID; do sleep 0.1; done' 2>said
+echo "exit $?"; tail -1 said; ekctl lock ls"#,
+    );
+    assert_eq!(output, "exit 130\nError: interrupted by a second signal\n");
+}
+
+/// Without CAP_KILL, root may not signal another user's process. The long TTL delays no message.
+#[test]
+#[cfg(target_os = "linux")]
+fn process_that_cannot_be_stopped_keeps_the_lock_also_as_root() {
+    if !rustix::process::geteuid().is_root() {
+        return;
+    }
+    let output = with_server(
+        r#"cat >job <<'END'
+setpriv --reuid 65534 sleep 600 >/dev/null 2>&1 &
+until grep -q sleep /proc/$!/comm; do sleep 0.1; done; echo $! >other; exit 3
+END
+start() {
+    : >said; setpriv --bounding-set -kill ekctl lock $1 --ttl 1h -- sh job 2>said &
+    until [ -s said ]; do sleep 0.1; done; ekctl lock ls $1 | grep -c $1
+}
+start first; kill $(<other); wait $!; echo "exit $?"; sed "s/$(<other)/PID/" said
+start second; while kill $! 2>/dev/null; do sleep 0.1; done; wait $!; echo "exit $?"
+sed "1d; s/$(<other)/PID/" said; kill $(<other); ekctl lock ls | cut -d, -f1"#,
+    );
+    let expected = "1\nexit 3\nwarning: holding the lock until a second signal, or until these \
+        processes exit, because ekctl cannot stop them: PID (sleep)\nError: exit status 3\n\
+        1\nexit 130\nError: interrupted by a second signal; the lock stays until its lease expires\n\
+        hint: end these processes yourself: PID (sleep)\nsecond\n";
+    assert_eq!(output, expected);
 }
 
 /// `setsid -c` puts `ekctl` in the foreground of the terminal, and `kill -INT 0` acts as Ctrl-C.
