@@ -44,10 +44,12 @@ pub(crate) fn configured_wal<S: Borrow<Settings>>(
     find: impl FnOnce(&Path) -> Option<S>,
 ) -> Option<SeparateWal> {
     let lacks_segments = |directory: &Path| matches!(has_segments(directory), Ok(false));
-    let member = std::path::absolute(member_of(path)?).ok()?;
-    let usual = member.join(layout::WAL_NAME);
+    let member = member_of(path)?;
+    let spellings = [std::path::absolute(&member), member.canonicalize()];
     // The configured WAL does not belong to `member.old`.
-    if !member.ends_with(layout::MEMBER) || !lacks_segments(&usual) {
+    let member = spellings.into_iter().flatten().find(|it| it.ends_with(layout::MEMBER))?;
+    let usual = member.join(layout::WAL_NAME);
+    if !lacks_segments(&usual) {
         return None;
     }
     let settings = find(parent_of(&member))?;
@@ -98,4 +100,41 @@ pub(crate) fn discover(root: &Root) -> Result<Settings, Error> {
         settings.other_configurations.push(other);
     }
     Ok(settings)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn configured_wal_is_only_for_the_named_member_without_segments() {
+        let top = tempfile::tempdir().unwrap();
+        let path = |name: &str| top.path().join(name);
+        let create = |name: &str| {
+            fs::create_dir_all(parent_of(&path(name))).unwrap();
+            fs::write(path(name), "").unwrap();
+        };
+        for member in ["data/member", "data/member.old", "copy/member"] {
+            create(&format!("{member}/snap/db"));
+        }
+        let mut settings = Settings::default();
+        settings.set(Flag::DataDir, path("data").to_str().unwrap());
+        settings.set(Flag::WalDir, path("disk").to_str().unwrap());
+        let find = |data: &Path| settings.has_data_dir(data).then_some(&settings);
+        let wal_of = |name: &str| Some(configured_wal(&path(name), find)?.directory);
+
+        assert_eq!(wal_of("data"), Some(path("disk")));
+        assert_eq!(wal_of("data/member/snap/db"), None);
+        create("disk/0000000000000000-0000000000000000.wal");
+        for input in ["data", "data/member", "data/member/snap/..", "data/member/snap/db"] {
+            assert_eq!(wal_of(input), Some(path("disk")), "{input}");
+        }
+        for input in ["copy", "data/member.old", "data/member.old/snap/db"] {
+            assert_eq!(wal_of(input), None, "{input}");
+        }
+        create("data/member/wal/0000000000000000-0000000000000000.wal");
+        assert_eq!(wal_of("data"), None);
+    }
 }

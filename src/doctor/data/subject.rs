@@ -210,7 +210,8 @@ impl<'a> Subject<'a> {
             member,
             salvage: Some(Salvage {
                 input: source.path(),
-                wal_dir: source.input.wal_dir,
+                // `salvage` rejects a WAL directory that is lost.
+                wal_dir: source.input.wal_dir.filter(|wal| wal.is_dir()),
                 bases: bases.iter().map(|base| base.path()).collect(),
                 // The leader acknowledges a write before the followers record that it is committed.
                 include_uncommitted: has_peers && wal.last_index > wal.committed,

@@ -17,3 +17,4 @@ mod sandbox;
 mod single_files;
 mod status;
 mod verify_inputs;
+mod wal_choice;

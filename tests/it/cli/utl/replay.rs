@@ -28,7 +28,7 @@ const FLAGS: &[&str] =
     &["--backend-batch-interval=1h", "--heartbeat-interval=20", "--election-timeout=200"];
 
 /// Returns the first `count` writes. Each value spans a whole sector.
-fn written(count: usize) -> Keys {
+pub(super) fn written(count: usize) -> Keys {
     (0..count).map(|n| (format!("key{n:02}"), format!("{n:01500}"))).collect()
 }
 
@@ -58,7 +58,7 @@ async fn running(program: &Path) -> (OfflineSandbox, Server, Vec<u8>) {
 }
 
 /// Returns the directory of a killed server, with 19 of its 20 keys only in the WAL.
-async fn killed(program: &Path) -> OfflineSandbox {
+pub(super) async fn killed(program: &Path) -> OfflineSandbox {
     let (sandbox, server, early) = running(program).await;
     drop(server);
     sandbox.write(DATABASE, early);
@@ -139,7 +139,7 @@ impl Reading {
 }
 
 /// Parses the NDJSON of `get` or `export`.
-fn parse(text: &str) -> Option<Keys> {
+pub(super) fn parse(text: &str) -> Option<Keys> {
     let rows = text.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
     let pairs =
         rows.filter_map(|row| Some((row["key"].as_str()?.into(), row["value"].as_str()?.into())));
@@ -293,6 +293,19 @@ async fn uncommitted_put_is_included_with_a_warning() {
     }
     sandbox.run("ekutl salvage --include-uncommitted input --out all.db");
     assert!(sandbox.succeeds("ekutl get pending all.db").stdout.starts_with("pending\n"));
+    let history = sandbox.succeeds("ekutl history pending input --from-wal --who");
+    assert!(history.stdout.contains("xxx"), "{history:?}");
+    assert!(!history.stderr.contains("may be missing"), "{history:?}");
+    assert_eq!(reset_root(&sandbox, "").unwrap().len(), 21);
+}
+
+/// Returns the keys in the snapshot that `auth reset-root` writes.
+fn reset_root(sandbox: &OfflineSandbox, flags: &str) -> Option<Keys> {
+    let script = format!(
+        "rm -f root.db; echo secret | ekutl auth reset-root input --out root.db {flags} >&2
+         ekutl export root.db"
+    );
+    parse(&bash(&sandbox.path(""), &script))
 }
 
 #[tokio::test]
@@ -308,6 +321,14 @@ async fn uncommitted_range_delete_needs_a_choice() {
     {
         let outcome = sandbox.succeeds(&format!("ekutl export input {flag}"));
         assert!(parse(&outcome.stdout) == Some(written(keys)), "{flag}");
+    }
+    let deleted = "ekutl export input --deleted --from-wal";
+    sandbox.fails(deleted, 1, "--include-uncommitted=true");
+    sandbox.fails("ekutl auth reset-root input --out root.db", 2, "--include-uncommitted=true");
+    for (flag, keys) in [("--include-uncommitted=true", 5), ("--include-uncommitted=false", 20)] {
+        assert!(reset_root(&sandbox, flag) == Some(written(keys)), "{flag}");
+        let export = sandbox.succeeds(&format!("{deleted} {flag}")).stdout;
+        assert_eq!(export.matches("\"key\":").count(), 20 - keys, "{flag}");
     }
 }
 
