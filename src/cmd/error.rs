@@ -8,6 +8,7 @@ use super::output::{ShowError, write_stderr};
 use super::{Exit, Mode};
 use crate::base::diagnostic::Diagnostic;
 use crate::inspect::HistoryError;
+use crate::inspect::reader_locks::DatabaseTaken;
 
 /// Why a command failed: a message, its hints and an exit code.
 ///
@@ -225,7 +226,13 @@ impl From<io::Error> for Error {
             // Exit as if killed by SIGPIPE.
             return Self::with(Exit::Status(128 + 13), "").with_kind(ErrorKind::ClosedPipe);
         }
-        Self::new(format_args!("writing to stdout: {error}")).with_kind(ErrorKind::Stdout)
+        match error.downcast::<DatabaseTaken>() {
+            Ok(taken) => Self::with(Exit::CannotTell, format!("{taken}; the output is incomplete"))
+                .hint("run the command again, and redirect its output to a file"),
+            Err(error) => {
+                Self::new(format_args!("writing to stdout: {error}")).with_kind(ErrorKind::Stdout)
+            }
+        }
     }
 }
 

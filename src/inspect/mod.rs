@@ -60,7 +60,7 @@ mod unapplied;
 pub mod verify;
 
 pub use crate::base::disk::Error as DiskError;
-pub(crate) use crate::base::disk::clean;
+pub(crate) use crate::base::disk::{clean, reader_locks};
 pub use crate::format::bolt::Error as BoltError;
 pub use crate::format::data_dir::{DataDir, Error as DataDirError};
 pub use crate::format::mvcc::OutOfRange;

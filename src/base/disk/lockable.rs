@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use rustix::fs::{FlockOperation, flock};
 use rustix::io::Errno;
 
-use super::{Error, Lock};
+use super::{Error, Lock, reader_locks};
 
 /// A file that explicitly releases its locks when it is dropped. A [`Handle`](super::Handle) shares
 /// this value with each [`Window`](super::Window) that it creates.
@@ -40,6 +40,7 @@ impl Deref for Lockable {
 impl Drop for Lockable {
     fn drop(&mut self) {
         if *self.locked.get_mut() {
+            reader_locks::remove(&self.file);
             // If an unlock fails, the lock ends when the last descriptor is closed.
             let _ = flock(&self.file, FlockOperation::NonBlockingUnlock);
             let _ = ofd_lock(&self.file, LockAction::Unlock);
@@ -63,7 +64,11 @@ impl Lockable {
     /// Tries to take a shared lock without waiting. Returns false if a writer holds the file.
     pub fn try_lock_shared(&self, path: &Path) -> Result<bool, Error> {
         let failed = |source| Error::Io { file: path.to_owned(), source };
-        self.try_lock(Lock::DatabaseShared).map_err(failed)
+        let is_locked = self.try_lock(Lock::DatabaseShared).map_err(failed)?;
+        if is_locked {
+            reader_locks::add(&self.file, path);
+        }
+        Ok(is_locked)
     }
 
     /// Returns whether a server holds the lock of this WAL segment. This takes no lock, because a

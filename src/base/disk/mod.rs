@@ -20,6 +20,7 @@ pub(crate) mod memory;
 mod open;
 mod owner;
 pub(crate) mod positioned;
+pub(crate) mod reader_locks;
 mod real;
 #[cfg(any(test, feature = "test-util"))]
 pub(crate) mod simulator;

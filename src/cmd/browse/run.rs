@@ -78,7 +78,7 @@ impl Browser {
                 });
                 lane
             });
-            let signal = interact(app, &lanes, sender.clone(), messages)?;
+            let signal = interact(app, store, &lanes, sender.clone(), messages)?;
             // The signal's previous action removes temporary files and ends the process.
             Ok(signal.map_or(Exit::Success, |signal| {
                 let _ = raise(signal);
@@ -98,9 +98,10 @@ impl Drop for Closer<'_> {
     }
 }
 
-/// Runs until the user quits, or returns the signal that should end the process.
+/// Runs until the user quits or the store is invalid, or returns the signal that should end the process.
 fn interact(
     mut app: App,
+    store: &dyn Store,
     lanes: &[SyncSender<Request>],
     sender: SyncSender<Message>,
     messages: Receiver<Message>,
@@ -146,6 +147,10 @@ fn interact(
                     actions.extend(event?.as_key_press_event().and_then(|key| app.press(key)))
                 }
             }
+        }
+        // This check comes after each reply is received, and before it is drawn or copied.
+        if store.is_invalid() {
+            return Ok(None);
         }
         for action in actions {
             match action {

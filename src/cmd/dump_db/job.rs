@@ -12,7 +12,7 @@ use super::{DumpError, failure};
 use crate::base::go::flags::{GoDuration, quoted};
 use crate::cmd::Mode;
 use crate::cmd::input::{self, Opened, WalChoice};
-use crate::cmd::output::Encoding;
+use crate::cmd::output::{Encoding, yield_locks_while_blocked};
 use crate::format::data_dir::layout;
 use crate::format::input::{Options, Subject};
 use crate::inspect::{Opening, database_path, expect_database};
@@ -80,6 +80,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
         if !matches!(command, Command::Check(_)) {
             input::warn_about_lost_meta(&opened);
         }
+        yield_locks_while_blocked();
         input = Some(opened);
     }
     let given = input.as_ref().map_or(given, |input| input.path());

@@ -6,6 +6,7 @@ use super::{Reader, salvage_hint};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::count;
 use crate::cmd::input::{Opened, describe_truncation, warn_about_lost_meta};
+use crate::cmd::output::yield_locks_while_blocked;
 use crate::cmd::{Error, ErrorKind, Progress};
 use crate::inspect::restored::member_around;
 use crate::inspect::verify::VerifyError;
@@ -113,6 +114,9 @@ impl Opened {
         }
         let checks =
             Checks { omitted: self.omission(), requires_hash: reader.requires_hash, ..checks };
+        if checks.usage == Usage::Read {
+            yield_locks_while_blocked();
+        }
         let progress = Progress::start(reader.mode, "verifying");
         let opened = open(self.files(&reader.opening), checks);
         drop(progress);

@@ -3,6 +3,7 @@
 //! Each response type implements [`Show`], and [`OutputOptions`] selects the format. The `simple`, `json`,
 //! `fields`, `table` and `protobuf` formats match etcdctl byte for byte.
 
+mod blocked;
 pub(crate) mod cluster;
 pub(crate) mod color;
 mod columns;
@@ -30,6 +31,7 @@ pub(crate) mod yaml;
 pub(crate) use crate::base::text::size::humanize;
 pub(crate) use crate::pb::base64::decode as decode_base64;
 pub(crate) use crate::pb::json_encoding::Encoding;
+pub(crate) use blocked::yield_locks_while_blocked;
 pub(crate) use color::Color;
 pub(crate) use format::{Format, OutputOptions, Show, ShowError};
 pub(crate) use note::{Headed, Note};

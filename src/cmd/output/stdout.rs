@@ -2,6 +2,7 @@
 
 use std::io::{self, BufWriter, IsTerminal, Write};
 
+use super::blocked::WatchedStdout;
 use super::terminal::Escaping;
 use crate::cmd::Mode;
 use crate::keys::kubernetes::contains_binary_object;
@@ -9,7 +10,7 @@ use crate::keys::kubernetes::contains_binary_object;
 /// Buffered stdout that knows whether it is a terminal.
 #[derive(Debug)]
 pub(crate) struct Output {
-    out: Escaping<BufWriter<io::StdoutLock<'static>>>,
+    out: Escaping<BufWriter<WatchedStdout>>,
     terminal: bool,
     escaped_object: bool,
 }
@@ -19,7 +20,8 @@ impl Output {
     pub(crate) fn stdout() -> Self {
         let stdout = io::stdout();
         let terminal = stdout.is_terminal();
-        let out = Escaping::new(BufWriter::with_capacity(64 * 1024, stdout.lock()), false);
+        let out =
+            Escaping::new(BufWriter::with_capacity(64 * 1024, WatchedStdout(stdout.lock())), false);
         Self { out, terminal, escaped_object: false }
     }
 

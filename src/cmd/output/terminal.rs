@@ -8,6 +8,7 @@ use std::fmt::{Display, Write as _};
 use std::io::{self, IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
+use super::blocked::WatchedStderr;
 use super::color::{self, Color};
 use super::escape_controls;
 use crate::base::diagnostic::Diagnostic;
@@ -183,8 +184,8 @@ pub(crate) fn escape_stderr() {
 }
 
 /// Returns the stderr for messages and prompts.
-pub(crate) fn stderr() -> Escaping<io::Stderr> {
-    Escaping::new(io::stderr(), ESCAPES_STDERR.load(Relaxed)).for_stderr()
+pub(crate) fn stderr() -> Escaping<WatchedStderr> {
+    Escaping::new(WatchedStderr, ESCAPES_STDERR.load(Relaxed)).for_stderr()
 }
 
 /// Writes to stderr. A failure is ignored, because there is nowhere left to report it.

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use super::select::scan_live;
 use super::{FileSource, RowId, Rows};
-use crate::inspect::HistoryError;
+use crate::inspect::{HistoryError, reader_locks};
 use crate::keys::analysis::browse::{Listing, Page, Store, Update};
 use crate::keys::analysis::{KeyList, NO_PROGRESS, Selector, Source, SourceError};
 use crate::pb::mvccpb::KeyValue;
@@ -63,6 +63,10 @@ impl Store for FileStore<'_> {
     fn describe(&self, error: &SourceError) -> String {
         let [path, name] = &self.names;
         error.to_string().replace(path, name)
+    }
+
+    fn is_invalid(&self) -> bool {
+        reader_locks::check().is_err()
     }
 
     fn updates(&self) -> Box<dyn Iterator<Item = Update> + '_> {

@@ -179,6 +179,19 @@ fn truncating_the_file_restores_the_terminal() {
 }
 
 #[test]
+fn browser_holds_no_lock_and_ends_when_the_file_changes() {
+    let sandbox = KubernetesSandbox::new();
+    let browser = Browser::start(&sandbox, EKUTL, "k8s.db");
+    browser.expect("", &["configmaps/"]);
+    let mut database = File::options().write(true).open(sandbox.path("k8s.db")).unwrap();
+    database.try_lock().unwrap();
+    browser.expect("?", &["Help"]);
+    database.write_all(b"changed").unwrap();
+    browser.wait("the error", || browser.output().contains("k8s.db was opened for writing"));
+    assert_eq!(browser.finish(""), 2);
+}
+
+#[test]
 fn suspending_restores_the_terminal_until_the_job_continues() {
     let sandbox = KubernetesSandbox::new();
     // The leader of its own session could not be suspended.

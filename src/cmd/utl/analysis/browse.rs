@@ -24,6 +24,7 @@ pub(super) fn run(args: &BrowseArgs, context: &mut Context) -> Result<Exit, Erro
     use crate::cmd::browse::Browser;
     use crate::cmd::offline::KeyInput;
     use crate::inspect::analysis::FileStore;
+    use crate::inspect::reader_locks;
     use crate::keys::analysis::browse::MemoryStore;
 
     let flags = &args.flags;
@@ -39,8 +40,12 @@ pub(super) fn run(args: &BrowseArgs, context: &mut Context) -> Result<Exit, Erro
     };
     let name = opened.shown_path();
     args.source.open(&opened, context, |rows, _| {
-        browser
-            .run(&input.to_string_lossy(), &FileStore::new(rows, selector, opened.path(), &name))
-            .map_err(Error::new)
+        let store = FileStore::new(rows, selector, opened.path(), &name);
+        reader_locks::release();
+        let exit = browser.run(&input.to_string_lossy(), &store).map_err(Error::new)?;
+        reader_locks::check().map_err(|taken| {
+            Error::new(taken).with_exit(Exit::CannotTell).hint("run the command again")
+        })?;
+        Ok(exit)
     })
 }

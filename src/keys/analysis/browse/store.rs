@@ -30,6 +30,11 @@ pub(crate) trait Store: Sync {
         error.to_string()
     }
 
+    /// Returns whether the results so far may mix two states, so that none may be shown.
+    fn is_invalid(&self) -> bool {
+        false
+    }
+
     /// Ends the updates, and interrupts requests to a server.
     fn close(&self) {}
 }

@@ -3,6 +3,7 @@
 mod archives;
 mod backup_layouts;
 mod bad_input;
+mod blocked_output;
 mod commands;
 mod get_formats;
 mod lease;
