@@ -327,7 +327,7 @@ async fn uncommitted_range_delete_needs_a_choice() {
     sandbox.fails("ekutl auth reset-root input --out root.db", 2, "--include-uncommitted=true");
     for (flag, keys) in [("--include-uncommitted=true", 5), ("--include-uncommitted=false", 20)] {
         assert!(reset_root(&sandbox, flag) == Some(written(keys)), "{flag}");
-        let export = sandbox.succeeds(&format!("{deleted} {flag}")).stdout;
+        let export = sandbox.succeeds(&format!("{deleted} {flag} --force")).stdout;
         assert_eq!(export.matches("\"key\":").count(), 20 - keys, "{flag}");
     }
 }
