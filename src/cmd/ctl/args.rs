@@ -58,9 +58,35 @@ fn describe_extra(summary: &str, arguments: &[OsString]) -> Diagnostic {
 /// clientv3's default session TTL, in seconds.
 pub(crate) const TTL: i64 = 60;
 
+/// How long a signal waits for the reply to a grant, so that the lease can be revoked.
+const GRANT_GRACE: Duration = Duration::from_secs(2);
+
+/// Grants the lease of a lock or an election, and installs the signal handlers.
+pub(crate) async fn grant_and_listen(
+    ttl: i64,
+    by: Option<Instant>,
+    session: &Session,
+) -> Result<(Lease, Stop), Error> {
+    let mut grant = std::pin::pin!(grant_ordered_lease(ttl, by, session));
+    if !session.behavior.revokes_leases {
+        return Ok((grant.await?, Stop::listen()?));
+    }
+    let mut stop = Stop::listen()?;
+    tokio::select! {
+        biased;
+        () = stop.wanted() => {}
+        lease = &mut grant => return Ok((lease?, stop)),
+    }
+    if let Ok(Ok(lease)) = stop.clean_up(tokio::time::timeout(GRANT_GRACE, grant)).await? {
+        // If this fails, the lease expires.
+        let _ = stop.clean_up(lease.close()).await?;
+    }
+    Err(Error::new("context canceled"))
+}
+
 /// Grants a lease whose ID increases with time, as server-chosen IDs do. Lock keys contain the
 /// lease ID, so they sort in order of arrival.
-pub(crate) async fn grant_ordered_lease(
+async fn grant_ordered_lease(
     ttl: i64,
     by: Option<Instant>,
     session: &Session,

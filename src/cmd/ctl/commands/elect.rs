@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{Election, Observer, Session as Lease};
-use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
+use crate::cmd::ctl::args::{Stop, TTL, grant_and_listen, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::reader::Reader;
 use crate::cmd::ctl::session::{Context, Rpc, Session, monitor_leader};
 use crate::cmd::{Error, Mode, formats};
@@ -77,8 +77,7 @@ async fn stand(
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Error> {
-    let lease = grant_ordered_lease(TTL, None, session).await?;
-    let mut stop = Stop::listen()?;
+    let (lease, mut stop) = grant_and_listen(TTL, None, session).await?;
     let result = lead(name, proposal, &lease, &mut stop, session, context).await;
 
     if session.behavior.revokes_leases && !result.as_ref().is_err_and(Error::is_reported) {

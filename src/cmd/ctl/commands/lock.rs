@@ -15,7 +15,7 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::base::go::flags::GoDuration;
 use crate::client::{Mutex, RecipeError, Session as Lease};
-use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, recipe_failure, report_failed_revoke};
+use crate::cmd::ctl::args::{Stop, TTL, grant_and_listen, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::effect::Effect;
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::log::Field;
@@ -118,7 +118,8 @@ async fn hold(
             &[("current-session-ttl", Field::Number(TTL.unsigned_abs()))],
         );
     }
-    let lease = grant_ordered_lease(ttl, by, session).await.map_err(|failure| match by {
+    let granted = grant_and_listen(ttl, by, session).await;
+    let (lease, mut stop) = granted.map_err(|failure| match by {
         // No holder was seen, so this is not a conflict. The server enforces the same deadline and
         // may reach it slightly earlier.
         Some(by) if by <= Instant::now() + DEADLINE_SLACK => failure.map_text(|text| {
@@ -126,7 +127,6 @@ async fn hold(
         }),
         _ => failure,
     })?;
-    let mut stop = Stop::listen()?;
     let result = with_lease(args, by, command, &lease, &mut stop, session, context).await;
 
     if session.behavior.revokes_leases && !result.as_ref().is_err_and(Error::is_reported) {
