@@ -18,6 +18,11 @@ fn set(formats: &[Format]) -> Arg {
     parser::formats(&Vec::from_iter(formats.iter().map(|format| format.name())))
 }
 
+/// Returns whether any command has this format. `text` is the default of `ek-dump-db`.
+pub(super) fn is_format(name: &[u8]) -> bool {
+    name == b"text" || Format::value_variants().iter().any(|it| it.name().as_bytes() == name)
+}
+
 /// Parses the value of `--write-out`.
 ///
 /// Native mode rejects a format that the command does not declare. etcd's tools fail only when they

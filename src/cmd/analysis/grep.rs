@@ -3,15 +3,15 @@
 use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
 use std::ops::Range;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
 use bytes::Bytes;
 use serde_json::{Value, json};
 
 use super::tally::Tally;
-use super::{KubernetesArgs, SummaryFormat, check_revision, count, escape, load_decoder};
+use super::{KubernetesArgs, SummaryFormat, check_revision, escape, load_decoder};
 use crate::base::diagnostic::Diagnostic;
+use crate::cmd::formats::is_format;
 use crate::cmd::output::{Color, color, escape_controls, warn, write_note};
 use crate::cmd::selection::{Coverage, SelectorArgs};
 use crate::cmd::{Exit, Mode, Progress};
@@ -23,7 +23,8 @@ use crate::keys::kubernetes::{DecodeError, Decoder};
 use crate::pb::mvccpb::KeyValue;
 
 pub(crate) const GREP_HELP: &str = "Prints KEY:LINE for each matching line of a value, or KEY if only the key matches. A Kubernetes \
-     object has one line per field. The data of Secrets is searched only with --show-secrets.\n\n\
+     object has one line per field. The data of Secrets is searched, but printed only with \
+     --show-secrets.\n\n\
      Exit codes: 0 if a key is found, 1 if none is, 2 on an error, or if none is found and a value \
      could not be searched.";
 
@@ -81,9 +82,8 @@ pub(crate) struct GrepFlags {
     max_count: Option<usize>,
     /// Decode every value, and exit with 2 if one cannot be fully searched
     ///
-    /// That includes a value that cannot be decrypted or decoded. Masked data does not count: to
-    /// search the data of Secrets, also pass --show-secrets. Without this flag, such a value causes
-    /// exit code 2 only if nothing matches.
+    /// That includes a value that cannot be decrypted or decoded. Without this flag, such a value
+    /// causes exit code 2 only if nothing matches.
     #[arg(long, value_name = "bool", num_args = 0..=1, default_missing_value = "true")]
     strict: Option<bool>,
     /// On a terminal, also print the matches in metadata.managedFields
@@ -113,6 +113,16 @@ impl GrepFlags {
             }
             [] => return Err("grep takes a pattern".into()),
         };
+        if self.only_matching
+            && let Some(format) = rest.iter().find(|word| is_format(word.as_encoded_bytes()))
+        {
+            let format = format.display();
+            let text =
+                format!("in grep, -o prints only the matches, so {format} would be a prefix");
+            let hint =
+                format!("write -w {format} for the format, or --prefix {format} for the keys");
+            return Err(Diagnostic::new(text).hint(hint));
+        }
         let (selector, files) = self.keys.with_inputs(rest, inputs)?;
         if self.regexp.iter().any(String::is_empty) {
             warn("--regexp has an empty value");
@@ -194,7 +204,6 @@ struct Searched {
 /// What the test of one pair has found.
 struct Verdict {
     is_listed: bool,
-    masked: bool,
     error: Option<DecodeError>,
     limit: Option<Limit>,
 }
@@ -210,7 +219,6 @@ impl Grep<'_> {
         let flags = self.flags;
         let unsearched = Mutex::new(Tally::default());
         let unfinished = Mutex::new(Tally::default());
-        let masked = AtomicU64::new(0);
         let coverage = Coverage::new(&self.selector);
         let add_unfinished = |limit: Option<Limit>, key: &[u8]| {
             if let Some(limit) = limit {
@@ -222,8 +230,6 @@ impl Grep<'_> {
             add_unfinished(verdict.limit, key);
             if let Some(error) = &verdict.error {
                 unsearched.lock().unwrap_or_else(PoisonError::into_inner).add(error, key);
-            } else if verdict.masked {
-                masked.fetch_add(1, Relaxed);
             }
             verdict.is_listed
         };
@@ -283,12 +289,6 @@ impl Grep<'_> {
         if has_hidden {
             write_note("pass --show-managed-fields to see the matches in metadata.managedFields");
         }
-        if let (secrets @ 1.., false) = (masked.into_inner(), flags.quiet) {
-            write_note(format_args!(
-                "pass --show-secrets to search the data of {}",
-                count(secrets, "Secret")
-            ));
-        }
         let needs_all_values = flags.strict.unwrap_or(keys == 0);
         Ok(match keys {
             _ if needs_all_values && unsearched.total() + unfinished.total() > 0 => {
@@ -302,12 +302,12 @@ impl Grep<'_> {
     fn test(&self, key: &[u8], value: &[u8]) -> Verdict {
         let found = self.matcher.find_first(&self.decoder, key, value);
         let is_match = found.is_match();
-        let Found { masked, error, limit, .. } = found;
+        let Found { error, limit, .. } = found;
         // A value that was not searched is not known to lack a match.
         let lacks_match = !is_match && error.is_none() && limit.is_none();
         let is_listed = if self.flags.invert_match { lacks_match } else { is_match };
         // If the lines of a match are printed, that search reports its own limit.
-        Verdict { is_listed, masked, error, limit: limit.filter(|_| !is_match) }
+        Verdict { is_listed, error, limit: limit.filter(|_| !is_match) }
     }
 
     /// Prints a pair, unless its test has failed.

@@ -3,6 +3,7 @@
 //! A plain value is searched line by line. A Kubernetes object becomes one line per field, such as
 //! `spec.containers[0].image: nginx`. Patterns are tried on that line and on the value alone.
 //! If no field matches a pattern that may be copied JSON, the stored JSON is searched as well.
+//! The data of a Secret is searched like any field, but its line is reported with a placeholder.
 
 use std::collections::VecDeque;
 use std::io::Write;
@@ -14,7 +15,7 @@ use serde_json::Value;
 
 use super::decode_under;
 use super::search_budget::{Budget, Limit, first_prefix};
-use crate::keys::kubernetes::{DecodeError, Decoder, Prefilter, Root, mask_secret};
+use crate::keys::kubernetes::{DecodeError, Decoder, MASKED, Prefilter, Root, masked_copy};
 
 /// The start of the lines that [`Found::hide_managed_fields`] removes.
 const MANAGED_FIELDS: &[u8] = b"metadata.managedFields[";
@@ -65,8 +66,6 @@ pub(crate) struct FoundLine {
 pub(crate) struct Found {
     pub(crate) key: bool,
     pub(crate) lines: Vec<FoundLine>,
-    /// The value is a Secret whose data was left out.
-    pub(crate) masked: bool,
     /// Why the value could not be searched.
     pub(crate) error: Option<DecodeError>,
     /// Why only a part of the value was searched.
@@ -203,7 +202,7 @@ impl Matcher {
             section: Section::default(),
         };
         match self.decode(decoder, key, value) {
-            Ok(Some(object)) => search.object(object, value),
+            Ok(Some(object)) => search.object(&object, value),
             Ok(None) => {
                 let result = search.text(value);
                 search.finish(result);
@@ -306,27 +305,23 @@ struct Section {
 
 impl Search<'_> {
     /// Searches the fields of an object. If none matches, it searches `stored` if that is JSON.
-    fn object(&mut self, mut object: Value, stored: &[u8]) {
-        let options = &self.matcher.options;
+    fn object(&mut self, object: &Value, stored: &[u8]) {
         self.is_secret = object["kind"] == "Secret" && object["apiVersion"] == "v1";
-        if !options.show_secrets {
-            mask_secret(&mut object, None);
-            self.found.masked = self.is_secret;
-        }
-        let result = self.field(&object);
+        let masked = if self.matcher.options.show_secrets { None } else { masked_copy(object) };
+        let result = self.field(object, masked.as_ref());
         self.finish(result);
         match &self.matcher.stored_json {
             StoredJson::None => return,
             StoredJson::Some(matcher) => self.matcher = matcher,
             StoredJson::All => {}
         }
-        if self.found.lines.is_empty()
-            && !self.found.masked
-            && stored.trim_ascii_start().starts_with(b"{")
-        {
+        if self.found.lines.is_empty() && stored.trim_ascii_start().starts_with(b"{") {
             self.path.clear();
             self.section = Section::default();
-            let result = self.text(stored);
+            let result = match masked {
+                Some(_) => self.confidential(|search| search.text(stored)),
+                None => self.text(stored),
+            };
             self.finish(result);
         }
     }
@@ -338,36 +333,96 @@ impl Search<'_> {
     }
 
     /// Searches a field and its children. The decoder's nesting limit bounds the recursion.
-    fn field(&mut self, value: &Value) -> Result<(), Stop> {
+    ///
+    /// `masked` is the same field in the masked copy of a Secret.
+    fn field(&mut self, value: &Value, masked: Option<&Value>) -> Result<(), Stop> {
+        if masked.is_some_and(|masked| masked == MASKED) {
+            return self.confidential(|search| search.field(value, None));
+        }
         let parent = self.path.len();
         match value {
             Value::Object(members) if !members.is_empty() => {
                 members.iter().try_for_each(|(name, member)| {
                     self.path.truncate(parent);
-                    self.path.extend((parent > 0).then_some(b'.'));
+                    if parent > 0 {
+                        self.path.push(b'.');
+                    }
                     self.path.extend_from_slice(name.as_bytes());
-                    self.field(member)
+                    self.field(member, masked.map(|masked| &masked[name]))
                 })
             }
             Value::Array(items) if !items.is_empty() => {
                 items.iter().enumerate().try_for_each(|(index, item)| {
                     self.path.truncate(parent);
                     let _ = write!(self.path, "[{index}]");
-                    self.field(item)
+                    self.field(item, masked.map(|masked| &masked[index]))
                 })
             }
-            // The name of a masked field can match. Its placeholder cannot.
-            Value::String(text) if self.found.masked && text == "<masked>" => {
-                self.budget.add_line(parent)?;
-                let line = [&self.path[..], b": ", text.as_bytes()].concat();
-                self.record(&line, &[(0, &line[..parent])])
-            }
             Value::String(text) if self.is_secret && self.path.starts_with(b"data.") => {
-                self.text(BASE64_STANDARD.decode(text).as_deref().unwrap_or(text.as_bytes()))
+                self.secret_data(text.as_bytes())
             }
             Value::String(text) => self.text(text.as_bytes()),
             other => self.text(other.to_string().as_bytes()),
         }
+    }
+
+    /// Searches the decoded data of a Secret. If that has no match, it searches the base64 text,
+    /// which is the form that manifests have.
+    fn secret_data(&mut self, base64: &[u8]) -> Result<(), Stop> {
+        let Ok(decoded) = BASE64_STANDARD.decode(base64) else { return self.text(base64) };
+        if self.has_match(|search| search.text(base64))?
+            && !self.has_match(|search| search.text(&decoded))?
+        {
+            return self.text(base64);
+        }
+        self.text(&decoded)
+    }
+
+    /// Runs `search` without keeping its lines, and returns whether it found a match.
+    fn has_match(
+        &mut self,
+        search: impl FnOnce(&mut Search<'_>) -> Result<(), Stop>,
+    ) -> Result<bool, Stop> {
+        let mut trial = Search {
+            found: Found::default(),
+            report: Report::FirstLine,
+            path: self.path.clone(),
+            budget: std::mem::take(&mut self.budget),
+            section: Section::default(),
+            ..*self
+        };
+        let result = search(&mut trial);
+        self.budget = trial.budget;
+        match result {
+            Ok(()) => Ok(false),
+            Err(Stop::Found) => Ok(true),
+            Err(limit) => Err(limit),
+        }
+    }
+
+    /// Runs `search`, and reports one line with a placeholder instead of its lines.
+    fn confidential(
+        &mut self,
+        search: impl FnOnce(&mut Search<'_>) -> Result<(), Stop>,
+    ) -> Result<(), Stop> {
+        let is_match = self.has_match(search)?;
+        let mut line = self.path.clone();
+        if !line.is_empty() {
+            line.extend_from_slice(b": ");
+        }
+        line.extend_from_slice(MASKED.as_bytes());
+        self.line_number += 1;
+        if is_match {
+            // Only a match in the field's name may be highlighted, or be reported by itself.
+            let reported = self.found.lines.len();
+            self.add(&line, 0, &line[..self.path.len()])?;
+            if self.found.lines.len() == reported {
+                self.found.lines.push(self.line(MASKED.as_bytes()));
+            }
+        } else if self.report == Report::Lines {
+            self.add_context(&line);
+        }
+        Ok(())
     }
 
     fn text(&mut self, text: &[u8]) -> Result<(), Stop> {

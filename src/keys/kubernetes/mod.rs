@@ -48,6 +48,6 @@ pub(crate) use managed_fields::hide_managed_fields;
 pub(crate) use prefilter::Prefilter;
 pub(crate) use resource::ResourceName;
 pub(crate) use restore_order::in_restore_order;
-pub(crate) use secret::mask_secret;
+pub(crate) use secret::{MASKED, mask_secret, masked_copy};
 pub(crate) use storage::{Binding, Replicas, Storage};
 pub(crate) use validate::{Defect, validate, validate_value};

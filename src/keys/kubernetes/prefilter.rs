@@ -16,8 +16,8 @@ use super::{cbor, protobuf};
 
 /// The trace of a shorter word would be in most values.
 const MIN_WORD: usize = 4;
-/// What the decoder and the masking generate, apart from the schema's names, numbers and times.
-const GENERATED: &str = "apiVersion kind metadata true false null base64 masked";
+/// What the decoder generates, apart from the schema's names, numbers and times.
+const GENERATED: &str = "apiVersion kind metadata true false null base64";
 
 #[derive(Debug)]
 pub(crate) struct Prefilter(Regex);

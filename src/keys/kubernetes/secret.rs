@@ -13,7 +13,7 @@ const COPIES: [&str; 4] = [
     "openshift.io/token-secret.value",
 ];
 
-const MASKED: &str = "<masked>";
+pub(crate) const MASKED: &str = "<masked>";
 const MASKED_AND_CHANGED: &str = "<masked, changed>";
 
 /// Replaces each confidential value of a Secret with a placeholder. Other kinds are unchanged.
@@ -36,6 +36,16 @@ pub(crate) fn mask_secret(object: &mut Value, previous: Option<&Value>) {
             }
         }
     }
+}
+
+/// Returns a copy that [`mask_secret`] has masked, or `None` if the object is no Secret.
+pub(crate) fn masked_copy(object: &Value) -> Option<Value> {
+    if !may_be_secret(object) {
+        return None;
+    }
+    let mut copy = object.clone();
+    mask_secret(&mut copy, None);
+    Some(copy)
 }
 
 /// Returns the path of a map in a Secret and the name of its first entry that is a placeholder.

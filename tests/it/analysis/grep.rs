@@ -68,15 +68,23 @@ fn objects_match_as_the_api_server_returns_them() {
 }
 
 #[test]
-fn masked_data_neither_matches_nor_prints() {
+fn data_of_a_secret_matches_but_does_not_print() {
     const KEY: &str = "/registry/secrets/shop-gudido/kakazo";
     let sandbox = KubernetesSandbox::new();
     let grep = |flags| {
         sandbox.utl(&format!("grep {flags} --exact-key {KEY} --encryption-config keys.yaml k8s.db"))
     };
-    // The password, its base64 form and its placeholder.
-    grep("loduza|bG9kdXph|masked").exits(1).warns("--show-secrets to search the data of 1 Secret");
-    grep("loduza --strict").exits(1).warns("--show-secrets to search the data of 1 Secret");
+    grep("masked").exits(1);
+    grep("loduza -v").exits(1);
+    let masked = format!("{KEY}:data.password: <masked>\n");
+    for flags in ["loduza", "bG9kdXph", "-x loduza --strict", "-i LODUZA", "password:.lodu"] {
+        assert_eq!(grep(flags).ok(), masked, "{flags}");
+    }
+    assert_eq!(grep("-o lod.*").ok(), format!("{KEY}:<masked>\n"));
+    for flags in [". -w json", "-o .+", "-C 99 ^kind", "loduza --color always"] {
+        let output = grep(flags).ok();
+        assert!(!output.contains("loduza") && !output.contains("bG9kdXph"), "{flags}: {output}");
+    }
     assert_eq!(grep("^data.password").ok(), format!("{KEY}:data.password: <masked>\n"));
     assert_eq!(grep("loduza --show-secrets").ok(), format!("{KEY}:data.password: loduza\n"));
 }
@@ -143,22 +151,28 @@ fn widget(metadata: &str, spec: &str) -> String {
 }
 
 #[test]
-fn stored_json_matches_unless_it_is_masked() {
+fn stored_json_matches_and_a_secret_stays_masked() {
     let sandbox = KubernetesSandbox::with_ekd("");
     let pool = widget("", r#"{"ipipMode":"Always"}"#);
     let secret = r#"{"apiVersion":"v1","kind":"Secret","data":{"ipipMode":"Always"}}"#;
     sandbox.fill([("/pool".into(), pool.clone()), ("/secret".into(), secret.into())]);
-    assert_eq!(sandbox.ctl(r#"grep -F "ipipMode":"Always""#).ok(), format!("/pool:{pool}\n"));
+    assert_eq!(
+        sandbox.ctl(r#"grep -F "ipipMode":"Always""#).ok(),
+        format!("/pool:{pool}\n/secret:<masked>\n")
+    );
     assert_eq!(
         sandbox.ctl(r#"grep -lF "ipipMode":"Always" --show-secrets"#).ok(),
         "/pool\n/secret\n"
     );
-    assert_eq!(sandbox.ctl("grep Always").ok(), "/pool:spec.ipipMode: Always\n");
-    assert_eq!(sandbox.ctl(r#"grep -l "ipipMode":"A.*s""#).ok(), "/pool\n");
+    assert_eq!(
+        sandbox.ctl("grep Always").ok(),
+        "/pool:spec.ipipMode: Always\n/secret:data.ipipMode: <masked>\n"
+    );
+    assert_eq!(sandbox.ctl(r#"grep -l "ipipMode":"A.*s""#).ok(), "/pool\n/secret\n");
     // A pattern without a quote does not match across fields.
     sandbox.ctl("grep Widget.*Always").exits(1);
     sandbox.ctl(r#"grep -e Widget.*Always -e absent""#).exits(1);
-    assert_eq!(sandbox.ctl(r#"grep -l -e absent -e "Always""#).ok(), "/pool\n");
+    assert_eq!(sandbox.ctl(r#"grep -l -e absent -e "Always""#).ok(), "/pool\n/secret\n");
 }
 
 #[test]
