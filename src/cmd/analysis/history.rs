@@ -29,8 +29,11 @@ pub(crate) struct HistoryFlags {
     #[arg(long)]
     diff: bool,
     /// Print whole values, with Kubernetes objects decoded and binary values escaped
-    #[arg(long)]
-    decode: bool,
+    ///
+    /// Without this flag, a terminal gets long values shortened. --decode=false prints the stored
+    /// bytes, including those of Secrets.
+    #[arg(long, value_name = "bool", num_args = 0..=1, default_missing_value = "true")]
+    decode: Option<bool>,
     #[command(flatten)]
     keys: SelectorArgs,
     #[command(flatten)]
@@ -74,17 +77,16 @@ impl HistoryFlags {
             .hint("--last 20 lists the latest changes of all keys"))
     }
 
-    /// Chooses how to print. `decodes` is the default for values.
+    /// Chooses how to print.
     pub(crate) fn style(
         &self,
         selector: &Selector,
         output: &OutputOptions,
-        decodes: bool,
     ) -> Result<HistoryStyle, String> {
         if self.kubernetes.is_set() && !can_decode(output) {
             return Err(KubernetesArgs::UNUSED.into());
         }
-        self.choose_style(selector, output, decodes)
+        self.choose_style(selector, output)
     }
 
     /// Like [`Self::style`] for `--who`, which decodes objects in every format.
@@ -97,16 +99,15 @@ impl HistoryFlags {
             return Err("--who needs the default format or -w json".into());
         }
         let decoder = load_decoder(self.kubernetes.encryption_config.as_deref())?;
-        Ok((self.choose_style(selector, output, true)?, decoder))
+        Ok((self.choose_style(selector, output)?, decoder))
     }
 
     fn choose_style(
         &self,
         selector: &Selector,
         output: &OutputOptions,
-        decodes: bool,
     ) -> Result<HistoryStyle, String> {
-        if self.decode && !can_decode(output) {
+        if self.decode == Some(true) && !can_decode(output) {
             return Err(
                 "--decode applies to the default format; use -w k8s-json for decoded JSON".into()
             );
@@ -118,14 +119,13 @@ impl HistoryFlags {
             return Err(ChangeTable::NO_HEX.into());
         }
         let as_events = output.format.is_kubernetes();
-        let decodes =
-            (decodes && (self.diff || !output.hex)) || self.decode || self.kubernetes.is_set();
+        let decodes = self.decode.unwrap_or(!output.hex || self.diff) || self.kubernetes.is_set();
         let format = if as_events { output.format } else { Format::Yaml };
         let printer = (as_events || decodes).then(|| self.kubernetes.printer(format));
         let printer = printer.transpose().map_err(|error| error.to_string())?;
         let is_on_screen = io::stdout().is_terminal();
         // Each of these flags asks for the values themselves.
-        let wants_whole = self.decode || self.kubernetes.show_secrets || as_events;
+        let wants_whole = self.decode == Some(true) || self.kubernetes.show_secrets || as_events;
         let shortens = is_on_screen && !wants_whole && !output.hex;
         let printer = printer.map(|printer| {
             let hides_managed_fields = shortens || is_on_screen && self.diff;

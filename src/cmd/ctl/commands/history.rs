@@ -9,6 +9,8 @@ use crate::keys::analysis::{NO_PROGRESS, Source};
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "history [options] <key | prefix... --prefix | --last N>",
+    after_help = "The default output decodes Kubernetes objects and masks Secrets. Use -w json for \
+                  the stored bytes.",
     after_long_help = "  ekctl history /app/config --diff\n  ekctl history --last 20 -w table",
     arg = formats::history()
 )]
@@ -20,10 +22,7 @@ pub(crate) struct HistoryArgs {
 pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Result<(), Error> {
     let (selector, _) = args.flags.selector(0).map_err(Error::usage)?;
     let session = context.connect()?;
-    // Scripts rely on the stored bytes in a pipe.
-    let decodes = context.out.is_terminal();
-    let style = args.flags.style(&selector, &session.output, decodes);
-    let style = &style.map_err(Error::usage)?;
+    let style = &args.flags.style(&selector, &session.output).map_err(Error::usage)?;
     let source = session.source(&selector, 0)?.on_long_replay(FOR_HISTORY);
     let history = match args.flags.recent(style, source.revision()) {
         Some(recent) => source.recent(&selector, recent),

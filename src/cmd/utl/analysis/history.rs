@@ -43,7 +43,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
         let found = args.flags.style_with_decoder(&selector, &output);
         found.map(|(style, decoder)| (style, Some(decoder)))
     } else {
-        args.flags.style(&selector, &output, true).map(|style| (style, None))
+        args.flags.style(&selector, &output).map(|style| (style, None))
     }
     .map_err(Error::usage)?;
     let explain = |failure| explain_order(failure, args.flags.arguments(), "history KEY");

@@ -177,15 +177,21 @@ fn only_the_published_outputs_show_a_secret() {
 }
 
 #[test]
-fn history_warns_once_before_it_pipes_a_secret() {
+fn history_pipes_a_secret_only_on_request() {
     let home = Home::with_server(&[]);
     home.ok(&format!("{PRELUDE}for n in 1 2; do secret $n | ekctl put $KEY; done"));
-    let history = "ekctl history /registry/secrets/a/s --diff";
+    let history = "ekctl history /registry/secrets/a/s";
     let warning = "warning: this prints Secrets as stored, without masking\n\
                    hint: pass --decode to mask them\n";
-    assert_eq!(home.run(history).stderr, warning);
-    let masked = home.run(&format!("{history} --decode; ekctl history /app/port")).exits(0);
-    assert!(masked.stderr.is_empty() && !shows(&masked.stdout, SECRET), "{masked:?}");
+    for flag in ["--hex", "--decode=false"] {
+        let stored = home.run(&format!("{history} {flag}"));
+        assert!(stored.stderr == warning && shows(&stored.stdout, SECRET), "{stored:?}");
+    }
+    for flags in ["", "--diff", "--last 5", "--hex --decode"] {
+        let masked = home.run(&format!("{history} {flags}")).exits(0);
+        assert!(masked.stderr.is_empty() && !shows(&masked.stdout, SECRET), "{masked:?}");
+        assert!(masked.stdout.contains("<masked>"), "{masked:?}");
+    }
 }
 
 #[test]
