@@ -22,6 +22,8 @@ use crate::keys::analysis::{
 const FOLLOWER_HINT: &str =
     "a plain argument selects keys; repeat --exclude for each pattern, or quote the braces";
 
+const CASE_HINT: &str = "an exclusion is case-sensitive; write it as the key is spelled";
+
 const LIST_HINT: &str = "an exclusion is not a list; repeat --exclude for each pattern";
 
 /// The patterns that fail to protect a selected key. No flag overrides them.
@@ -150,7 +152,9 @@ pub(crate) fn find_mistakes(
         let (name, hint) = match &suspects[suspect].exclusion {
             None => (misspellings[suspect].name.clone(), misspellings[suspect].hint.clone()),
             Some(exclusion) if is_meant_elsewhere(exclusion, known, keys) => continue,
-            Some(exclusion) => (format!("--exclude {exclusion}"), correction(exclusion, &meaning)),
+            Some(exclusion) => {
+                (format!("--exclude {exclusion}"), correction(exclusion, &meaning, &key))
+            }
         };
         let text = format!("{name} does not leave out {}", escape(&key));
         mistakes.push(Diagnostic::new(text).hint(hint));
@@ -161,7 +165,10 @@ pub(crate) fn find_mistakes(
     Ok(Mistakes(mistakes))
 }
 
-fn correction(exclusion: &Glob, meaning: &Glob) -> String {
+fn correction(exclusion: &Glob, meaning: &Glob, key: &[u8]) -> String {
+    if !meaning.matches(key) {
+        return CASE_HINT.to_owned();
+    }
     if is_list(exclusion.typed()) {
         return LIST_HINT.to_owned();
     }

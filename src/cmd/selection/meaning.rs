@@ -6,6 +6,8 @@ const SEPARATORS: &[u8] = b", \n|;";
 
 /// Returns the exclusions that `exclusion` stands for in the syntax of gitignore, a list or a
 /// regular expression. A relative pattern may start below any of `bases`.
+///
+/// The search ignores the case of these patterns, so the exclusion itself is one of them.
 pub(super) fn likely_meanings(exclusion: &Glob, bases: &[&[u8]]) -> Vec<Glob> {
     let typed = exclusion.typed();
     let mut spellings = vec![typed.to_vec(), exclusion.with_sets_as_braces(), from_regex(typed)];
@@ -16,10 +18,15 @@ pub(super) fn likely_meanings(exclusion: &Glob, bases: &[&[u8]]) -> Vec<Glob> {
     let relative = spellings.iter().flat_map(|text| from_relative(text, bases));
     let mut texts = Vec::from_iter(spellings.iter().cloned().chain(relative));
     texts.extend(texts.clone().iter().filter_map(|text| subtree_of(text)));
+    let exclusions = texts.iter().map(|text| Glob::exclusion(text));
+    // A final slash can be a habit, after the name of a single key.
+    let names = texts.iter().filter_map(|text| text.strip_suffix(b"/"));
+    let single_keys = names.filter(|name| !name.ends_with(b"*")).map(Glob::new);
     let mut meanings: Vec<Glob> = Vec::new();
-    for text in texts {
-        let is_new = text != typed && meanings.iter().all(|known| known.typed() != text);
-        meanings.extend(Glob::exclusion(&text).ok().filter(|it| is_new && !it.is_all()));
+    for glob in exclusions.chain(single_keys).flatten() {
+        if !glob.is_all() && meanings.iter().all(|known| known.typed() != glob.typed()) {
+            meanings.push(glob);
+        }
     }
     meanings
 }
@@ -134,6 +141,10 @@ mod tests {
             ("/app/", "/app/a/;/app/b/", "/app/b/1", true),
             ("/app/", "/app/a,b", "/app/b/1", true),
             ("/app/", "/app/a/ /app/b/", "/app/a/1", true),
+            ("/app/", "/app/license/", "/app/license", true),
+            ("/app/", "/app/*/license/", "/app/eu/license", true),
+            ("/app/", "/app/license/", "/app/licenses", false),
+            ("/app/", "/app/*/", "/app/port", false),
             ("/app/", "/app/My Files/", "/app/MySQL", false),
             ("/app/", "/app/locks/", "/app/port", false),
             ("/app/", "/locks/", "/app/eu/locks/1", false),

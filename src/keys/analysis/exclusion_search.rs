@@ -98,7 +98,9 @@ impl Keys<'_> {
         selector: &Selector,
         pattern: &Glob,
     ) -> Result<bool, SourceError> {
-        self.visit(&selector.near([pattern]), &mut |key| match pattern.matches(key) {
+        self.visit(&selector.within(vec![pattern.scope.clone()]), &mut |key| match pattern
+            .matches(key)
+        {
             true => ControlFlow::Break(()),
             false => ControlFlow::Continue(()),
         })
@@ -118,7 +120,7 @@ impl Keys<'_> {
 pub(crate) struct Suspect {
     /// The exclusion that it is, if any. One key that this matches ends the suspicion.
     pub(crate) exclusion: Option<Glob>,
-    /// The exclusions that it may stand for, the most likely first.
+    /// The exclusions that it may stand for, the most likely first. Their case does not matter.
     pub(crate) meanings: Vec<Glob>,
 }
 
@@ -211,11 +213,12 @@ impl ExclusionSearch<'_> {
         if patterns.is_empty() {
             return Ok(());
         }
-        let set = GlobSet::from_iter(patterns.iter().map(|(_, pattern)| (*pattern).clone()));
-        let area = if exclusions.is_empty() { self.selector } else { self.known };
+        let globs = patterns.iter().map(|(_, pattern)| (*pattern).clone()).collect();
+        let set = GlobSet::new(globs, |at| matches!(patterns[at].0, Wanted::Meaning(_)));
+        let area = self.area(&patterns, !exclusions.is_empty());
         let mut is_open = vec![true; patterns.len()];
         let mut open = patterns.len();
-        keys.visit(&area.near(&set), &mut |key| {
+        keys.visit(&area, &mut |key| {
             for position in set.positions(key) {
                 let (wanted, pattern) = patterns[position];
                 if !is_open[position] || !self.record(keys, wanted, pattern, key, found) {
@@ -231,6 +234,19 @@ impl ExclusionSearch<'_> {
             if open == 0 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         })?;
         Ok(())
+    }
+
+    /// Returns the keys among which `patterns` can match.
+    fn area(&self, patterns: &[(Wanted, &Glob)], has_exclusions: bool) -> Selector {
+        let starts = patterns.iter().map(|(wanted, pattern)| {
+            let start = pattern.literal_start();
+            match (wanted, start.iter().position(u8::is_ascii_alphabetic)) {
+                (Wanted::Meaning(_), Some(letter)) => Scope::Prefix(start[..letter].to_vec()),
+                _ => pattern.scope.clone(),
+            }
+        });
+        let keys = if has_exclusions { self.known } else { self.selector };
+        keys.within(starts.collect())
     }
 
     /// Records that `pattern` matches `key`. Returns false if that proves nothing.

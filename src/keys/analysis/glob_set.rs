@@ -19,6 +19,24 @@ pub(crate) struct GlobSet {
 }
 
 impl GlobSet {
+    /// `ignores_case` says whether the pattern at an index matches ASCII letters of either case.
+    pub(super) fn new(globs: Vec<Glob>, ignores_case: impl Fn(usize) -> bool) -> Self {
+        if globs.is_empty() {
+            return Self::default();
+        }
+        let regexes = globs.iter().enumerate().map(|(at, glob)| {
+            let flags = if ignores_case(at) { "(?i)" } else { "" };
+            format!("{flags}{}", glob.to_regex())
+        });
+        let regexes = RegexSetBuilder::new(regexes)
+            .dot_matches_new_line(true)
+            .size_limit(usize::MAX)
+            .dfa_size_limit(MAX_CACHE_BYTES)
+            .build()
+            .expect("each pattern compiles, and the set has no size limit");
+        Self { globs, regexes: Some(regexes) }
+    }
+
     /// Returns whether one of the patterns matches.
     pub(crate) fn matches(&self, key: &[u8]) -> bool {
         self.regexes.as_ref().is_some_and(|regexes| regexes.is_match(key))
@@ -35,16 +53,7 @@ impl GlobSet {
 
 impl FromIterator<Glob> for GlobSet {
     fn from_iter<I: IntoIterator<Item = Glob>>(globs: I) -> Self {
-        let globs = Vec::from_iter(globs);
-        let regexes = (!globs.is_empty()).then(|| {
-            RegexSetBuilder::new(globs.iter().map(Glob::to_regex))
-                .dot_matches_new_line(true)
-                .size_limit(usize::MAX)
-                .dfa_size_limit(MAX_CACHE_BYTES)
-                .build()
-                .expect("each pattern compiles, and the set has no size limit")
-        });
-        Self { globs, regexes }
+        Self::new(Vec::from_iter(globs), |_| false)
     }
 }
 

@@ -131,10 +131,9 @@ impl Selector {
         self.without_patterns().clone().matching(globs)
     }
 
-    /// Limits the selector to the keys that begin with the literal start of one of `patterns`.
-    pub(crate) fn near<'a>(&self, patterns: impl IntoIterator<Item = &'a Glob>) -> Self {
-        let starts = Scope::disjoint(patterns.into_iter().map(|it| it.scope.clone()).collect());
-        let scopes = Scope::intersect_all(&self.scopes, &starts);
+    /// Limits the selector to some keys and prefixes.
+    pub(super) fn within(&self, starts: Vec<Scope>) -> Self {
+        let scopes = Scope::intersect_all(&self.scopes, &Scope::disjoint(starts));
         Self { scopes, ..self.clone() }
     }
 

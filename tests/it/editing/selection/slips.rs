@@ -220,3 +220,25 @@ fn shared_exclusions_and_names_with_commas_are_accepted() {
     assert_eq!(etcd.ok("ekctl del /app/ --prefix --exclude /db/ --exclude /app/locks/"), "1\n");
     assert_eq!(etcd.ok("ekctl del /dn/ --prefix --exclude /dn/cn=a,dc=z"), "1\n");
 }
+
+#[test]
+fn wrong_case_or_a_slash_after_a_key_is_refused() {
+    let etcd = EmbeddedServer::with("/app/license=x /app/secrets/db=x /app/tmp=x");
+    for (exclusion, key, hint) in [
+        ("/app/Secrets/", "/app/secrets/db", "an exclusion is case-sensitive"),
+        ("'/APP/*/db'", "/app/secrets/db", "an exclusion is case-sensitive"),
+        (
+            "/app/license/",
+            "/app/license",
+            "an exclusion is one prefix, or one glob for the whole key, as in --exclude /app/license\n",
+        ),
+    ] {
+        for command in ["del", "export"] {
+            let script = format!("ekctl {command} /app/ --prefix --exclude {exclusion}");
+            etcd.exits(&script, 128, &format!("does not leave out {key}\nhint: {hint}"));
+        }
+    }
+    etcd.exits("ekctl export /app/ --exclude /app/Locks/", 0, "matches no selected key");
+    etcd.ok("ekctl del /app/ --prefix --exclude /app/license --exclude /app/secrets/");
+    assert_eq!(etcd.state(), "/app/license=x /app/secrets/db=x");
+}
