@@ -42,8 +42,10 @@ pub(crate) struct Connection {
     pub(crate) flags: Inherited,
     pub(crate) sources: Sources,
     pub(crate) password: Option<PendingPassword>,
-    /// One note for each variable or context that is ignored.
+    /// One note for each variable that another variable overrides.
     pub(crate) notes: Vec<String>,
+    /// One note for each variable that a flag overrides.
+    pub(crate) overrides: Vec<String>,
     /// The name of the context that was applied.
     pub(crate) context: Option<String>,
     /// The variables that replace a login or a TLS setting of that context.
@@ -68,7 +70,8 @@ pub(crate) fn resolve(
         .extend(variables.given.iter().filter(|it| Flag::named(&it.name).is_none()).cloned());
 
     let mut inputs = Inputs::new(line, variables);
-    let mut notes = inputs.choose_target()?;
+    let mut overrides = inputs.choose_target()?;
+    let mut notes = Vec::new();
     let selection = selection::select(&inputs, saved).map_err(Error::usage)?;
     let mut replaced = Vec::new();
     match &selection {
@@ -79,9 +82,11 @@ pub(crate) fn resolve(
         Selection::Overridden(flag, _) => {
             inputs.drop_local_credentials(None);
             if let Some(name) = inputs.variables.context_name() {
-                let source =
-                    if inputs.line.has(*flag) { &flag.to_string() } else { flag.variable() };
-                notes.push(format!("{source} overrides context {name}"));
+                if inputs.line.has(*flag) {
+                    overrides.push(format!("{flag} overrides context {name}"));
+                } else {
+                    notes.push(format!("{} overrides context {name}", flag.variable()));
+                }
             }
         }
         Selection::None => {}
@@ -90,7 +95,7 @@ pub(crate) fn resolve(
     let mut given = inputs.merged();
     given.remove(Flag::Context);
 
-    let connection = Connection { flags, password, notes, ..Connection::default() };
+    let connection = Connection { flags, password, notes, overrides, ..Connection::default() };
     match selection {
         Selection::Applied(name, context) => connection
             .noting_replaced(&name, &replaced, &given.sources())
@@ -138,7 +143,7 @@ impl Connection {
             [] => String::new(),
             variables => format!(", but not {}", and_list(variables)),
         };
-        self.notes.extend(replaced.iter().map(|flag| {
+        self.overrides.extend(replaced.iter().map(|flag| {
             format!("context {name} overrides the environment variable for {flag}{remaining}")
         }));
         self

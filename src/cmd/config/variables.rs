@@ -8,6 +8,7 @@ use std::os::unix::ffi::OsStrExt as _;
 
 use super::local_server::LocalServer;
 use super::{PREFIX, variable_of};
+use crate::base::text::and_list;
 use crate::cmd::parser::{Given, Inherited};
 
 /// An environment variable that could not be applied.
@@ -69,6 +70,24 @@ impl Variables {
             }
         }
         Self { given: merged.given.split_off(line.given.len()), local, issues }
+    }
+
+    /// Names the flags that replace another value in their variables, if there are any.
+    pub(crate) fn describe_overridden(&self) -> Option<String> {
+        let mut flags = Vec::new();
+        let mut variables = Vec::new();
+        for issue in &self.issues {
+            if let VariableIssue::Shadowed { variable, flag, differs: true } = issue {
+                flags.push(format!("--{flag}"));
+                variables.push(variable.as_str());
+            }
+        }
+        let verb = match flags.len() {
+            0 => return None,
+            1 => "overrides",
+            _ => "override",
+        };
+        Some(format!("{} {verb} {}", and_list(&flags), and_list(&variables)))
     }
 
     /// Returns the flags of `line` and of the variables, without any further rule.

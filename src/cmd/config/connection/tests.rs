@@ -237,7 +237,8 @@ fn describe(scene: &Scene) -> String {
         Some(PendingPassword::Context { .. }) => ", password from the context",
         None => "",
     };
-    connection.notes.iter().fold(text, |text, note| format!("{text}\n       note: {note}"))
+    let notes = connection.overrides.iter().chain(&connection.notes);
+    notes.fold(text, |text, note| format!("{text}\n       note: {note}"))
 }
 
 fn table(saved: &str, lines: impl IntoIterator<Item = String>) -> String {

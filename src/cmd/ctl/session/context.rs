@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
-use std::io;
+use std::io::{self, IsTerminal};
 use std::path::PathBuf;
 use std::time::Instant;
 
@@ -282,10 +282,16 @@ impl Context {
             let flags = variables.added_to(&self.inherited);
             return Ok(Connection { flags, ..Connection::default() });
         }
+        let mut overrides = Vec::from_iter(variables.describe_overridden());
         let mut connection =
             connection::resolve(&self.inherited, variables, SavedContexts::load())?;
         for note in &connection.notes {
             write_note(note);
+        }
+        overrides.append(&mut connection.overrides);
+        // A script overrides its variables on purpose, and would repeat the note on every call.
+        if !overrides.is_empty() && io::stderr().is_terminal() {
+            write_note(overrides.join("; "));
         }
         self.sources = connection.sources.clone();
         if let Some(password) = connection.password.take() {
@@ -333,10 +339,8 @@ impl Context {
                 .write();
                 return Err(Error::reported(Exit::Error));
             }
-            (VariableIssue::Shadowed { differs: false, .. }, Mode::Native) => {}
-            (VariableIssue::Shadowed { variable, flag, .. }, Mode::Native) => {
-                write_note(format_args!("--{flag} overrides {variable}"));
-            }
+            // One note names all of them.
+            (VariableIssue::Shadowed { .. }, Mode::Native) => {}
             (VariableIssue::Unrecognized(text), Mode::Compat) => LogLine {
                 level: "warn",
                 logger: "",

@@ -45,11 +45,9 @@ fn messages_name_the_variables_in_effect() {
         say ekd stop --name far"#;
     insta::assert_snapshot!(run(&format!("{FAR}{script}")).ok(), @r#"
     > ETCDCTL_USER=own:wrong ekctl --context far get k
-    note: context far overrides the environment variable for --endpoints, but not ETCDCTL_USER
     note: the endpoints come from context far
     note: the login comes from ETCDCTL_USER
     > ETCDCTL_CACERT=missing ekctl --context far get k
-    note: context far overrides the environment variable for --endpoints, but not ETCDCTL_CACERT
     note: the TLS settings come from ETCDCTL_CACERT and context far
     > ekctl context use far
     warning: ETCDCTL_ENDPOINTS overrides the current context far

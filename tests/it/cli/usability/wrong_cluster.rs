@@ -67,10 +67,29 @@ fn only_an_override_by_another_value_gets_a_note() {
         "ETCDCTL_COMMAND_TIMEOUT=60s ekctl --command-timeout 1m",
         "ETCDCTL_COMMAND_TIMEOUT= ekctl --command-timeout 1m",
     ] {
-        assert_eq!(home.run(&format!("{line} get k")).exits(0).stderr, "", "{line}");
+        assert_eq!(home.on_terminal(200, &format!("{line} get k >/dev/null"), ""), "", "{line}");
     }
-    let other = home.run("ETCDCTL_COMMAND_TIMEOUT=61s ekctl --command-timeout 1m get k");
-    assert_eq!(other.stderr, "note: --command-timeout overrides ETCDCTL_COMMAND_TIMEOUT\n");
+    let line = "ETCDCTL_COMMAND_TIMEOUT=61s ETCDCTL_DIAL_TIMEOUT=61s ekctl --command-timeout 1m \
+                --dial-timeout 1m get k >/dev/null";
+    assert_eq!(home.run(line).exits(0).stderr, "");
+    let screen = home.on_terminal(200, &format!("NO_COLOR=1 {line}"), "");
+    assert_eq!(screen.lines().count(), 1, "{screen}");
+    for part in ["note: --", " override ", "ETCDCTL_COMMAND_TIMEOUT", "ETCDCTL_DIAL_TIMEOUT"] {
+        assert!(screen.contains(part), "{screen}");
+    }
+}
+
+#[test]
+fn misspelled_target_does_not_change_the_current_context() {
+    let home = production();
+    let run = |line: &str| home.run(&format!("unset ETCDCTL_ENDPOINTS; {line}"));
+    for variable in ["ETCDCTL_ENDPOINT", "ETCDCTL_CONTEX", "EKCTL_ENDPOINTS"] {
+        run(&format!("{variable}=staging ekctl del /app/ --prefix")).exits(1).warns("was not sent");
+        let read = run(&format!("{variable}=staging ekctl get /app/port"));
+        assert_eq!(read.warns("reads go to the current context prod").ok(), "/app/port\n8080\n");
+        run(&format!("{variable}=staging ekctl --context prod put a b")).exits(0);
+    }
+    run("ETCDCTL_API=3 ETCD_ENDPOINT=application ekctl put a b").exits(0);
 }
 
 #[test]

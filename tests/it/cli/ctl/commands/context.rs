@@ -60,16 +60,8 @@ async fn context_selects_the_cluster() {
     let own = at(words("get k --context guarded --endpoints=127.0.0.1:1")).await;
     assert!(own.code == 2 && own.stderr.contains("ASKED"), "{own:?}");
     for (variables, part, reached) in [
-        (
-            &[("ETCDCTL_ENDPOINTS", &*address)][..],
-            "context guarded overrides the environment variable",
-            false,
-        ),
-        (
-            &[("ETCDCTL_DISCOVERY_SRV", "a..b")],
-            "context guarded overrides the environment variable",
-            false,
-        ),
+        (&[("ETCDCTL_ENDPOINTS", &*address)][..], "the endpoints come from context guarded", false),
+        (&[("ETCDCTL_DISCOVERY_SRV", "a..b")], "the endpoints come from context guarded", false),
         (
             &[("ETCDCTL_ENDPOINTS", &*address), ("ETCDCTL_CONTEXT", "guarded")],
             "ETCDCTL_ENDPOINTS overrides context guarded",
