@@ -16,5 +16,7 @@ pub(crate) use admin_login::{AdminLogin, find_admin_login};
 pub(crate) use caller::Caller;
 pub(crate) use change::Change;
 pub(crate) use cluster::{is_auth_enabled, read_accounts};
-pub(crate) use passwords::{PasswordError, Passwords, find_unwanted_passwords};
+pub(crate) use passwords::{
+    PasswordError, Passwords, find_rejected_passwords, find_unwanted_passwords,
+};
 pub(crate) use plan::{Options, plan};

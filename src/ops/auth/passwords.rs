@@ -122,6 +122,30 @@ pub(crate) async fn find_unwanted_passwords(
     Ok(found)
 }
 
+/// Describes each existing user whose password in the file is rejected. Authentication must be on.
+///
+/// It skips a password that cannot be read, because a job that looks for drift may lack the secrets.
+pub(crate) async fn find_rejected_passwords(
+    file: &Seed,
+    cluster: &Accounts,
+    reader: &PasswordReader<'_>,
+    client: &Client,
+) -> Result<Vec<seed::Error>, client::Error> {
+    let mut found = Vec::new();
+    for user in file.users.iter().filter(|user| cluster.users.contains_key(&user.name)) {
+        let Ok(Some(password)) = read(user, reader) else { continue };
+        match is_current(user, &password, client).await {
+            Ok(true) => {}
+            Ok(false) => found.push(user.error(
+                "has another password in the cluster; to replace it, pass --update-passwords",
+            )),
+            Err(PasswordError::File(error)) => found.push(error),
+            Err(PasswordError::Rpc(error)) => return Err(error),
+        }
+    }
+    Ok(found)
+}
+
 async fn is_current(user: &User, password: &str, client: &Client) -> Result<bool, PasswordError> {
     match client.is_password_valid(&user.name, password).await {
         // etcd would report success for a new password, and still reject every login.

@@ -249,7 +249,9 @@ fn check_passwords(cluster: &Cluster) {
     }
     cluster.run("ROOT=pw ekctl auth apply etc/f; ekctl user get web --user 'web:first one'").ok();
     // The server accepts a password for this user, but the password never works.
-    cluster.run("echo pw | ekctl user passwd cron --interactive=false").ok();
+    let passwd = cluster.run("echo pw | ekctl user passwd cron --interactive=false");
+    assert_eq!(passwd.exits(1).warns("was created without a password").stdout, "");
+    cluster.apply("users: {cron: {password: pw}}", "").exits(7).warns("without a password");
     cluster.run("ekctl user get cron --user cron:pw").exits(2);
     cluster
         .apply("users: {cron: {password: pw}}", "--update-passwords")
@@ -262,7 +264,14 @@ fn check_passwords(cluster: &Cluster) {
         .warns("etcd cannot remove it");
 
     cluster.write("etc/web", "second");
-    assert_eq!(cluster.run("ekctl auth apply etc/f").ok(), "No changes\n");
+    let drift = cluster.run("ekctl auth apply etc/f").exits(7).warns("pass --update-passwords");
+    assert_eq!(drift.stdout, "Found 1 rejected password\n");
+    cluster.run("ekctl auth apply etc/f --dry-run --exit-code").exits(1);
+    let skipped = cluster.run("ekctl auth apply etc/f --update-passwords=false");
+    assert_eq!(skipped, outcome("No changes\n", "", 0));
+    let rest = cluster.apply("{users: {web: {password: other}}, roles: {later: []}}", "-w json");
+    assert_eq!(rest.exits(7).json_lines()[0]["rejected_passwords"], 1);
+    cluster.run("ekctl role delete later; ekctl auth apply etc/f --update-passwords=false").ok();
     let update = "ROOT=new ekctl auth apply etc/f --update-passwords";
     let changes = "~ user web: password\n~ user root: password\nApplied 2 changes\n";
     assert_eq!(cluster.run(update), outcome(changes, "", 0));

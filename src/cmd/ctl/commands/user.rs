@@ -15,6 +15,7 @@ use crate::cmd::output::{Format, Note, warn};
 use crate::cmd::{Error, Mode, formats, password};
 use crate::keys::analysis::json::member;
 use crate::pb::authpb::{Permission, UserAddOptions};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     AuthUserAddRequest, AuthUserChangePasswordRequest, AuthUserDeleteRequest, AuthUserGetRequest,
     AuthUserGrantRoleRequest, AuthUserRevokeRoleRequest,
@@ -312,10 +313,36 @@ fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Error> {
     )?;
     let session = context.connect()?;
     let client = session.client_with_timeout();
-    let request = AuthUserChangePasswordRequest { name, password, ..Default::default() };
+    let request = AuthUserChangePasswordRequest {
+        name: name.clone(),
+        password: password.clone(),
+        ..Default::default()
+    };
     let answer = client.user_change_password(request);
     let answer = session.run_logged(Rpc::USER_CHANGE_PASSWORD, answer)?;
+    if session.mode == Mode::Native {
+        expect_password_login(&name, &password, &session)?;
+    }
     context.show(&session.output, &Note { line: "Password updated".to_owned(), message: &answer })
+}
+
+/// etcd accepts a new password for a user who was created without one, and never uses it.
+///
+/// The login follows the change, because an earlier one would fail and cause a warning in etcd's log.
+fn expect_password_login(name: &str, password: &str, session: &Session) -> Result<(), Error> {
+    match session.block_on(session.client_with_timeout().is_password_valid(name, password)) {
+        Err(error) if error.is(errors::NO_PASSWORD_USER) => {
+            let text =
+                format!("user {name:?} was created without a password, and etcd cannot add one");
+            Err(Error::new(text)
+                .hint("delete the user, add it with a password, and grant its roles again"))
+        }
+        Err(error) if !error.is(errors::AUTH_NOT_ENABLED) => {
+            warn(format_args!("cannot test the new password: {error}"));
+            Ok(())
+        }
+        _ => Ok(()),
+    }
 }
 
 fn grant(args: &UserArgs, context: &mut Context) -> Result<(), Error> {

@@ -21,7 +21,7 @@ use crate::keys::key_file::export::ReadError;
 use crate::keys::key_file::seed::{self, Accounts, KeyFile, PasswordReader, Seed};
 use crate::ops::auth::{
     AdminLogin, Change, Options, PasswordError, Passwords, find_admin_login,
-    find_unwanted_passwords, plan,
+    find_rejected_passwords, find_unwanted_passwords, plan,
 };
 use crate::store::auth::ROOT;
 
@@ -40,8 +40,11 @@ pub(crate) struct ApplyArgs {
     #[arg(long)]
     prune: bool,
     /// Also set the passwords of users that exist
-    #[arg(long)]
-    update_passwords: bool,
+    ///
+    /// Without this flag, a password that the cluster rejects is reported as a difference, and
+    /// causes exit code 7. --update-passwords=false skips that test.
+    #[arg(long, value_name = "bool", num_args = 0..=1, default_missing_value = "true")]
+    update_passwords: Option<bool>,
     /// Skip the confirmation prompt
     #[arg(long, short = 'y')]
     yes: bool,
@@ -76,6 +79,7 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
     let options = Options { prune: args.prune, caller: caller.as_deref(), passwords: &passwords };
     let changes = plan(&file, &cluster, &options).map_err(|error| rejected(name, &error))?;
     let unwanted_passwords = check_no_password(args, name, &file, &cluster, &session)?;
+    let rejected_passwords = check_passwords(args, name, &file, &cluster, &session)?;
     let needs_login = changes.contains(&Change::EnableAuth) && !args.exit_code;
     let login = needs_login.then(|| check_login(name, &file, &changes, &session)).transpose()?;
     note_ignored_input(&file);
@@ -84,6 +88,7 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
     let mut report = Report {
         changes: &changes,
         unwanted_passwords,
+        rejected_passwords,
         dry_run: args.dry_run,
         complete: true,
         is_listed: false,
@@ -107,10 +112,11 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
     // The report follows the last call, so that a closed pipe cannot stop a plan halfway.
     let written = report.write(format, &mut context.out);
     result.and(written)?;
-    if unwanted_passwords > 0 && !args.dry_run {
+    let wrong_passwords = unwanted_passwords + rejected_passwords;
+    if wrong_passwords > 0 && !args.dry_run {
         return Err(Error::reported(Exit::Conflict));
     }
-    Ok(changes.len() + unwanted_passwords)
+    Ok(changes.len() + wrong_passwords)
 }
 
 fn read_file(path: Option<&OsStr>) -> Result<Seed, seed::Error> {
@@ -147,7 +153,7 @@ fn read_passwords<'a>(
     if !args.exit_code {
         passwords.add_new(file, cluster, &reader).map_err(|error| rejected(name, &error))?;
     }
-    if args.update_passwords {
+    if args.update_passwords == Some(true) {
         let _progress = Progress::start(session.mode, "checking passwords");
         let client = session.client_with_timeout();
         let checked = session.block_on(passwords.add_changed(file, cluster, &reader, &client));
@@ -197,6 +203,28 @@ fn note_auth_state(file: &Seed, cluster: &Accounts, changes: &[Change<'_>], prog
     }
 }
 
+/// Reports the users who cannot log in with their password in the file, and returns their number.
+fn check_passwords(
+    args: &ApplyArgs,
+    name: &Path,
+    file: &Seed,
+    cluster: &Accounts,
+    session: &Session,
+) -> Result<usize, Error> {
+    // etcd rejects every login while authentication is off.
+    if args.update_passwords.is_some() || !cluster.auth_enabled {
+        return Ok(0);
+    }
+    let progress = Progress::start(session.mode, "checking passwords");
+    let reader = PasswordReader::new(name, Some(config::variable));
+    let client = session.client_with_timeout();
+    let users = session.block_on(find_rejected_passwords(file, cluster, &reader, &client));
+    drop(progress);
+    let users = users.map_err(|error| session.advise(&error))?;
+    users.iter().for_each(|user| warn(user.in_file(name)));
+    Ok(users.len())
+}
+
 /// Reports the users who have a password despite `no-password: true`, and returns their number.
 fn check_no_password(
     args: &ApplyArgs,
@@ -206,7 +234,7 @@ fn check_no_password(
     session: &Session,
 ) -> Result<usize, Error> {
     let client = session.client_with_timeout();
-    let must_match = args.update_passwords && cluster.auth_enabled;
+    let must_match = args.update_passwords == Some(true) && cluster.auth_enabled;
     let found = session.block_on(find_unwanted_passwords(file, cluster, &client, SNAPSHOT_TIMEOUT));
     match found.map_err(|error| format!("cannot check `no-password: true`: {error}")) {
         Ok(users) if must_match && !users.is_empty() => Err(rejected(name, &users[0])),

@@ -17,6 +17,8 @@ pub(super) struct Report<'a> {
     pub(super) changes: &'a [Change<'a>],
     /// The number of users who have a password despite `no-password: true`.
     pub(super) unwanted_passwords: usize,
+    /// The number of users who cannot log in with their password in the file.
+    pub(super) rejected_passwords: usize,
     pub(super) dry_run: bool,
     /// No change of the plan is missing from `changes`.
     pub(super) complete: bool,
@@ -35,6 +37,9 @@ impl Report<'_> {
             if self.unwanted_passwords > 0 {
                 report["unwanted_passwords"] = self.unwanted_passwords.into();
             }
+            if self.rejected_passwords > 0 {
+                report["rejected_passwords"] = self.rejected_passwords.into();
+            }
             SummaryFormat::of(format).write(&report, out, |_, out| self.write_text(out))?;
         }
         Ok(out.flush()?)
@@ -49,6 +54,10 @@ impl Report<'_> {
             0 if self.unwanted_passwords > 0 => {
                 let passwords = count(self.unwanted_passwords as u64, "unwanted password");
                 writeln!(out, "Cannot remove {passwords}")
+            }
+            0 if self.rejected_passwords > 0 => {
+                let passwords = count(self.rejected_passwords as u64, "rejected password");
+                writeln!(out, "Found {passwords}")
             }
             0 => writeln!(out, "No changes"),
             total if self.dry_run => writeln!(out, "Dry run: {}", count(total, "change")),
