@@ -153,9 +153,16 @@ impl DiffPrinter<'_> {
         let observe = |pair: &Result<KeyValue, SourceError>| {
             pair.iter().for_each(|pair| unmatched.borrow_mut().observe(&pair.key));
         };
-        let old = Box::new(a.scan(selector, Fetch::Values, NO_PROGRESS)?.inspect(observe));
-        let new = Box::new(b.scan(selector, Fetch::Values, progress)?.inspect(observe));
-        let changes = differences(old, new, [0, 0], self.flags.strict);
+        let mut old = a.scan(selector, Fetch::Values, NO_PROGRESS)?.inspect(observe).peekable();
+        let mut new = b.scan(selector, Fetch::Values, progress)?.inspect(observe).peekable();
+        // With a mistyped prefix, a job that looks for drift would never find any.
+        let has_key_file = a.is_filled_key_file() || b.is_filled_key_file();
+        if has_key_file && old.peek().is_none() && new.peek().is_none() {
+            return Err(SourceError::other(format!(
+                "no key on either side matches the {selector}, so nothing was compared"
+            )));
+        }
+        let changes = differences(Box::new(old), Box::new(new), [0, 0], self.flags.strict);
         let found = Comparison { revisions, changes, totals: None, divergence: None };
         let exit = self.write(found, format, out)?;
         warn_if_unmatched(&unmatched.borrow());

@@ -120,6 +120,11 @@ pub(crate) trait Source {
         progress: OnProgress<'a>,
     ) -> Result<Stream<'a, KeyValue>, SourceError>;
 
+    /// Returns whether no key is selected.
+    fn is_empty_in(&self, selector: &Selector) -> Result<bool, SourceError> {
+        Ok(self.scan(selector, Fetch::Keys, NO_PROGRESS)?.next().transpose()?.is_none())
+    }
+
     /// Returns the changes of the selected keys up to the source's revision, ordered by key and
     /// then by revision.
     fn changes(
@@ -146,6 +151,11 @@ pub(crate) trait Source {
         selector: &'a Selector,
     ) -> Result<Stream<'a, Bytes>, SourceError> {
         Ok(Box::new(self.deleted(selector, NO_PROGRESS)?.keys.map(|it| Ok(it?.last.pair.key))))
+    }
+
+    /// Returns whether this is a key file that has keys. Such a file is written for one selection.
+    fn is_filled_key_file(&self) -> bool {
+        false
     }
 
     /// Returns whether a scan reads only the keys that the caller takes. A scan of a file reads all

@@ -3,12 +3,13 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
+use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote;
 use crate::cmd::analysis::{escape, get_hints};
-use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, UndoCommand, name_permission};
+use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, UndoCommand, name_permission, needs_force};
 use crate::cmd::ctl::findings::Findings;
 use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{warn, write_hint};
+use crate::cmd::output::warn;
 use crate::cmd::parser::{NATIVE_ONLY, PREFIX_SOURCE};
 use crate::cmd::selection::{Keys, ObjectArgs, PatternArgs};
 use crate::cmd::{Error, Progress, formats};
@@ -39,7 +40,7 @@ pub(crate) struct CopyArgs {
     ignore_leases: bool,
     #[command(flatten)]
     bulk: BulkArgs,
-    /// Accept Kubernetes objects, which do not work under another key
+    /// Accept Kubernetes objects, an empty destination, or a final slash on only one name
     #[arg(long)]
     force: bool,
     #[arg(hide = true)]
@@ -104,11 +105,16 @@ pub(crate) fn run(
     copy(args, operation, options, context).map_err(|failure| name_permission(failure, &needed))
 }
 
-/// Warns if only one name ends with a slash, because a slash has no special meaning in a key.
-fn warn_about_slash(options: CopyOptions<'_>) {
+/// Describes new names that the user probably does not expect. A slash has no special meaning in a key.
+fn describe_odd_names(options: CopyOptions<'_>) -> Option<Diagnostic> {
     let CopyOptions { from, to, prefix, .. } = options;
+    if to.is_empty() {
+        let from = escape(from);
+        let text = format!("the destination is empty, so the key {from}NAME becomes the key NAME");
+        return Some(needs_force(text));
+    }
     if from.ends_with(b"/") == to.ends_with(b"/") {
-        return;
+        return None;
     }
     let from = escape(from);
     let to = escape(to);
@@ -119,18 +125,21 @@ fn warn_about_slash(options: CopyOptions<'_>) {
         let name = from.rsplit('/').next().unwrap_or_default();
         format!("{} {}", quote(&from), quote(&format!("{to}{name}")))
     };
-    let rest = match prefix {
-        false => "",
-        true if from.ends_with('/') || from.is_empty() => "NAME",
-        true => "/NAME",
+    // In `user:`, the colon already separates the levels.
+    let lacks_separator = from.ends_with(char::is_alphanumeric);
+    let rest = match (prefix, lacks_separator) {
+        (false, _) => "",
+        (true, false) => "NAME",
+        (true, true) => "/NAME",
     };
-    warn(format_args!(
+    let mut finding = needs_force(format_args!(
         "only one of the names ends with a slash, so the key {from}{rest} becomes the key {to}{rest}"
     ));
-    if !from.is_empty() {
+    if !prefix || lacks_separator || from.ends_with('/') {
         // A whole command would lack the user's other flags, such as `--dry-run`.
-        write_hint(format_args!("you may have meant the arguments `{arguments}`"));
+        finding.hints.insert(0, format!("you may have meant the arguments `{arguments}`"));
     }
+    Some(finding)
 }
 
 fn copy(
@@ -140,12 +149,6 @@ fn copy(
     context: &mut Context,
 ) -> Result<(), Error> {
     let session = context.connect()?;
-    if options.to.is_empty() {
-        let from = escape(options.from);
-        warn(format_args!("the destination is empty, so the key {from}NAME becomes the key NAME"));
-    } else {
-        warn_about_slash(options);
-    }
     let [from, to] = options.selectors();
     let cluster = session.source(&from, 0)?;
     let written = options.written_keys();
@@ -159,10 +162,15 @@ fn copy(
     // An exclusion also applies to the destinations.
     let rename = |key: &[u8]| options.destination_of(key);
     let keys = [Keys::Live(&cluster), Keys::Renamed(&cluster, &from, &rename)];
-    let findings = Findings::of_selection(args.patterns.without_followers().check(&from, &keys)?);
+    let mistakes = args.patterns.without_followers().check(&from, &keys)?;
+    let mut findings = Findings::of_selection(mistakes);
+    match describe_odd_names(options) {
+        Some(finding) if args.force => findings.warn(finding.text.into()),
+        Some(finding) => findings.refuse(finding),
+        None => {}
+    }
     if plan.summary.is_empty() {
-        let is_moved = operation == Operation::Move
-            && cluster.scan(&to, Fetch::Keys, NO_PROGRESS)?.next().transpose()?.is_some();
+        let is_moved = operation == Operation::Move && !cluster.is_empty_in(&to)?;
         let hint = match (is_moved, options.prefix) {
             (_, true) if args.patterns.is_set() => {
                 "a glob must match the whole source key, and --exclude also applies to destinations"

@@ -25,6 +25,7 @@ use crate::keys::analysis::Source;
 use crate::keys::key_file::export::ReadError;
 use crate::keys::key_file::seed::{KeyFile, Verify};
 use crate::ops::edit::{Action, Change, EditError, Goal, Import, Plan, Prune, Summary, Writer};
+use crate::pb::errors;
 
 /// How often a key is compared and written before the import gives up.
 const MAX_ATTEMPTS: u32 = 32;
@@ -195,6 +196,14 @@ fn merge(
     let selected = plan.summary.written() + plan.summary.skipped() + plan.summary.unchanged;
     let unselected = import.file.key_count().saturating_sub(selected);
     warn_about_unselected(unselected, import.selector, &mut findings);
+    if unselected > 0 && selected == 0 && matches_nothing(import, session)? {
+        bulk.force = args.force;
+        findings.refuse(needs_force(format_args!(
+            "no key in {} or in the cluster matches {}",
+            name(path),
+            import.selector
+        )));
+    }
     bulk.decide(&format!("Import {}", name(path)), &plan, Ask::IfRisky, findings)?;
     let mut summary = Summary::default();
     if !args.bulk.dry_run {
@@ -223,6 +232,20 @@ fn merge(
     match resumed_at {
         Some(_) => bulk.report_skipped(&summary),
         None => report_skipped(&summary, import.file),
+    }
+}
+
+/// Returns whether neither the file nor the cluster has a selected key, as with a mistyped prefix.
+fn matches_nothing(import: Import<'_>, session: &Session) -> Result<bool, Error> {
+    let selector = import.selector;
+    if !import.file.is_empty_in(selector)? {
+        return Ok(false);
+    }
+    let cluster = session.source(selector, 0);
+    match cluster.and_then(|it| it.is_empty_in(selector).map_err(|error| session.explain(error))) {
+        // The selection can be wider than the user's permissions.
+        Err(error) if error.is(errors::PERMISSION_DENIED) => Ok(false),
+        result => result,
     }
 }
 

@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{ChecksumArgs, count, escape};
 use crate::cmd::ctl::bulk::{
     Ask, Bulk, BulkArgs, Kind, UndoCommand, check_deletions, explain, is_compacted,
@@ -17,7 +18,7 @@ use crate::cmd::output::warn;
 use crate::cmd::selection::{
     Keys, Positional, SelectorArgs, describe_empty_prefix, name_in_prompt,
 };
-use crate::cmd::{Error, Progress, formats};
+use crate::cmd::{Error, Exit, Progress, formats};
 use crate::inspect::analysis::FileSource;
 use crate::keys::analysis::{Selector, Source};
 use crate::keys::key_file::seed::{KeyFile, Verify};
@@ -242,8 +243,12 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
                 ask = Ask::IfRisky;
             }
             let (revert, mut findings) = compare(file)?;
-            if !args.force {
-                check_origin(&revert, file, current, &target, &session, &mut findings)?;
+            match check_origin(&revert, file, current, &target, &session, &mut findings) {
+                Err(error) if args.force => {
+                    let cause = &error.diagnostic().text;
+                    warn(format_args!("cannot check the origin of {target}: {cause}"));
+                }
+                checked => checked?,
             }
             Ok((revert, findings))
         })?,
@@ -261,10 +266,16 @@ fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Resu
         }
         None => compare(&session.source(selector, revision)?)?,
     };
-    if newest.is_none() && plan.len() == 0 && !args.force {
-        let hint = "pass --prefix to select every key that starts with it";
-        return Err(Error::new(format!("nothing matches {selector}, now or in {target}"))
-            .hints((!missing.is_empty()).then_some(hint)));
+    if newest.is_none() && plan.len() == 0 {
+        let mut finding =
+            Diagnostic::new(format!("nothing matches {selector}, now or in {target}"));
+        if !missing.is_empty() {
+            finding = finding.hint("pass --prefix to select every key that starts with it");
+        }
+        if !args.force {
+            return Err(Error::with(Exit::Error, finding));
+        }
+        findings.refuse(finding);
     }
     let spared = plan.summary.leased;
     if newest.is_none() && plan.len() > spared {

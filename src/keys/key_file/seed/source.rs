@@ -16,6 +16,10 @@ impl From<ReadError> for SourceError {
 }
 
 impl Source for KeyFile {
+    fn is_filled_key_file(&self) -> bool {
+        self.key_count() > 0
+    }
+
     /// Returns 0 unless the file is an export with a header.
     fn revision(&self) -> i64 {
         if let Self::Export(export) = self { export.revision.unwrap_or(0) } else { 0 }

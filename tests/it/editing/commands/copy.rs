@@ -128,15 +128,19 @@ fn one_slash_gets_the_likely_arguments() {
         ("cp /apple 'a b/'", "/apple becomes the key a b/\n", "/apple 'a b/apple'"),
     ] {
         let message = format!("{result}hint: you may have meant the arguments `{likely}`\n");
-        cluster.exits(&format!("ekctl {arguments} --dry-run"), 0, &message);
+        cluster.exits(&format!("ekctl {arguments}"), 1, &message);
+        cluster.exits(&format!("ekctl {arguments} --force --dry-run"), 0, result);
     }
+    assert_eq!(cluster.state(), "/app/a=x /apple=x");
 }
 
 #[test]
-fn empty_destination_gets_a_warning() {
+fn empty_destination_needs_force() {
     let cluster = EmbeddedServer::with("/app/a=x");
     let warning = "warning: the destination is empty, so the key /app/NAME becomes the key NAME\n";
-    cluster.exits("ekctl mv --prefix /app/ ''", 0, warning);
+    cluster.exits("ekctl mv --prefix /app/ ''", 1, "then pass --force");
+    assert_eq!(cluster.state(), "/app/a=x");
+    cluster.exits("ekctl mv --prefix /app/ '' --force", 0, warning);
     assert_eq!(cluster.state(), "a=x");
 }
 

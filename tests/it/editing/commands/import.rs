@@ -110,3 +110,19 @@ fn incomplete_or_foreign_input_writes_nothing() {
     cluster.ok("ekctl get a1 -w json --keys-only | ekctl import --overwrite --force");
     assert_eq!(cluster.state(), "a1= a2=y");
 }
+
+#[test]
+fn selection_that_matches_nothing_fails() {
+    let cluster = EmbeddedServer::with("/live/a=x");
+    cluster.ok("echo '/app/a: x' >f.yaml; echo '{}' >empty.yaml; ekctl snapshot save a.db");
+    cluster.exits("ekctl import --prefix /ap/ f.yaml", 3, "no key in f.yaml or in the cluster");
+    cluster.exits("ekctl import --prefix /ap/ f.yaml --force", 0, "warning: no key in f.yaml");
+    cluster.exits("ekctl import --prefix /live/ f.yaml", 0, "ignored 1 key");
+    for diff in ["ekctl diff f.yaml", "ekutl diff f.yaml a.db", "ekutl diff a.db f.yaml"] {
+        assert_eq!(cluster.exits(&format!("{diff} --prefix /ap/"), 2, "nothing was compared"), "");
+        cluster.exits(&format!("{diff} --prefix /live/"), 1, "");
+        cluster.exits(&format!("{diff} --prefix /app/"), 1, "");
+    }
+    cluster.exits("ekctl diff empty.yaml --prefix /ap/", 0, "no key on either side");
+    assert_eq!(cluster.state(), "/live/a=x");
+}

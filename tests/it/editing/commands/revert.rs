@@ -54,7 +54,8 @@ fn doubtful_target_writes_nothing() {
         cluster.exits(&format!("ekctl revert --yes {arguments}"), code, message);
     }
     assert_eq!(cluster.state(), "a=x b=x c=x");
-    cluster.ok("ekctl revert --prefix '' --from other.db --force");
+    let overridden = "warning: other.db may be from another cluster: they disagree about a";
+    cluster.exits("ekctl revert --prefix '' --from other.db --force", 0, overridden);
     assert_eq!(cluster.state(), "a=y");
 }
 
