@@ -110,6 +110,7 @@ ROWS = [
     # etcd's time for a watch grows with the square of the revisions, for any client. These shapes have few.
     Row("ekctl watch {prefix} --prefix --rev 1", "values transactions", PUTS, on=S, compare=True, endless=True),
     Row("ekctl watch {prefix} --prefix --initial --count {keys}", "transactions", KEYS, on=S),
+    Row("ekctl ls -r {prefix}", "kubernetes deep transactions", LINES, on=S),
     Row("ekctl tree {prefix}", "kubernetes deep transactions", LINES, on=S),
     Row("ekctl grep -c . {prefix} --in values", "deep values", number("{keys}"), on=S),
     Row("ekctl grep image:.*[a-z] {prefix}", "kubernetes", IMAGES, on=S),
@@ -178,6 +179,7 @@ ROWS = [
     Row("ekutl get {prefix} --prefix {export}", "deep values", KEYS),
     Row("ekutl get {prefix} --prefix -w k8s-yaml {snapshot}", "kubernetes", OBJECTS),
     Row("ekutl get {prefix} --prefix --deleted {data}", ALL, KEYS),
+    Row("ekutl ls -r {prefix} {snapshot}", MANY, LINES),
     Row("ekutl tree {prefix} {snapshot}", MANY, LINES),
     Row("ekutl grep -c . {prefix} --in values {snapshot}", "deep values", number("{keys}")),
     Row("ekutl grep image:.*[a-z] {snapshot}", "kubernetes", IMAGES),

@@ -113,15 +113,13 @@ impl GrepFlags {
             }
             [] => return Err("grep takes a pattern".into()),
         };
-        if self.only_matching
-            && let Some(format) = rest.iter().find(|word| is_format(word.as_encoded_bytes()))
-        {
+        if let Some(format) = self.format_after_only_matching(rest, inputs) {
             let format = format.display();
-            let text =
-                format!("in grep, -o prints only the matches, so {format} would be a prefix");
-            let hint =
-                format!("write -w {format} for the format, or --prefix {format} for the keys");
-            return Err(Diagnostic::new(text).hint(hint));
+            return Err(Diagnostic::new(
+                "in grep, -o prints only the matches, and takes no format",
+            )
+            .hint(format_args!("write -w {format} for the format"))
+            .hint("otherwise, mark the pattern with -e, and a prefix with --prefix"));
         }
         let (selector, files) = self.keys.with_inputs(rest, inputs)?;
         if self.regexp.iter().any(String::is_empty) {
@@ -149,6 +147,19 @@ impl GrepFlags {
             Grep { flags: self, selector, revision: check_revision(self.rev)?, matcher, decoder },
             files,
         ))
+    }
+
+    /// Finds `-o json`, which would turn the format or the real pattern into a prefix. `rest` has
+    /// the arguments after the pattern, of which the last `inputs` are files.
+    fn format_after_only_matching(&self, rest: &[OsString], inputs: usize) -> Option<&OsString> {
+        if !self.only_matching || rest.len() <= inputs {
+            return None;
+        }
+        // `grep -o json /app/` searches that prefix for the word.
+        if rest[0].as_encoded_bytes().starts_with(b"/") && self.args.len() > rest.len() {
+            return self.args[1..].iter().find(|word| is_format(word.as_encoded_bytes()));
+        }
+        self.args.iter().find(|word| is_format(word.as_encoded_bytes()))
     }
 
     pub(crate) fn arguments(&self) -> &[OsString] {

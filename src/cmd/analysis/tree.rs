@@ -8,7 +8,9 @@ use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::{Color, OutputOptions, Show, json, printable_bytes};
 use crate::cmd::selection::{Coverage, Positional, SelectorArgs};
 use crate::cmd::{Mode, Progress};
-use crate::keys::analysis::{Fetch, KeyNode, KeyTree, Scope, Selector, Source, SourceError};
+use crate::keys::analysis::{
+    AddedKey, Fetch, KeyNode, KeyTree, Scope, Selector, Source, SourceError,
+};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct TreeFlags {
@@ -72,15 +74,28 @@ impl TreeFlags {
         {
             let key = pair?.key;
             coverage.add(&key);
-            let rest = key.get(name.len()..).unwrap_or_default();
-            // The delimiter that completes the prefix is not a level: `/app` lists as deep as `/app/`.
-            let completes_prefix = rest.starts_with(delimiter) && !name.ends_with(delimiter);
-            keys.add(rest, delimiter, depth.saturating_add(completes_prefix.into()));
+            add_key(&mut keys, &key, delimiter, depth);
         }
         drop(progress);
         coverage.warn();
         Ok(Tree { keys, count: self.count })
     }
+}
+
+/// Adds a key that starts with the name of the root.
+pub(super) fn add_key<'t>(
+    keys: &'t mut KeyTree,
+    key: &[u8],
+    delimiter: &[u8],
+    mut depth: usize,
+) -> AddedKey<'t> {
+    let name = keys.root().name();
+    let rest = key.get(name.len()..).unwrap_or_default();
+    // The delimiter that completes the prefix is not a level: `/app` lists as deep as `/app/`.
+    if rest.starts_with(delimiter) && !name.ends_with(delimiter) {
+        depth = depth.saturating_add(1);
+    }
+    keys.add(rest, delimiter, depth)
 }
 
 impl Tree {

@@ -9,8 +9,8 @@ use clap::Args as _;
 use super::commands::{
     alarm, auth, backup, bench, browse, check, compaction, context, copy, defrag, del, diff,
     doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, k8s, lease, lock,
-    make_mirror, member, move_leader, put, revert, role, snapshot, status, top, tree, txn, user,
-    wait, watch,
+    ls, make_mirror, member, move_leader, put, revert, role, snapshot, status, top, tree, txn,
+    user, wait, watch,
 };
 use super::globals::Globals;
 use crate::cmd::formats;
@@ -107,6 +107,14 @@ commands! {
         /// Browse live keys, values and history in the terminal
         "browse" Browse(browse::BrowseArgs)
             .next_help_heading(NATIVE_ONLY);
+        /// List one level of keys
+        "ls" Ls(ls::LsArgs)
+            .next_help_heading(NATIVE_ONLY);
+        /// Show how long a key has left until it expires
+        "ttl" Ttl(lease::TimetoliveArgs)
+            .next_help_heading(NATIVE_ONLY)
+            .override_usage("ttl [options] <key>")
+            .after_long_help("  ekctl ttl /app/session");
         /// Show keys as a directory tree
         "tree" Tree(tree::TreeArgs)
             .next_help_heading(NATIVE_ONLY);
@@ -205,6 +213,7 @@ pub(crate) const STYLE: Style = Style {
             "Keys",
             &[
                 "get",
+                "ls",
                 "put",
                 "del",
                 "watch",
@@ -214,6 +223,7 @@ pub(crate) const STYLE: Style = Style {
                 "revert",
                 "wait",
                 "lease",
+                "ttl",
                 "txn",
                 "compaction",
             ],

@@ -8,8 +8,8 @@ use super::cli::{Command, Ctl, Ignored, STYLE};
 use super::commands::{
     alarm, auth, backup, bench, browse, check, compaction, context, copy, defrag, del, diff,
     doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, k8s, lease, lock,
-    make_mirror, member, move_leader, put, revert, role, snapshot, status, top, tree, txn, user,
-    wait, watch,
+    ls, make_mirror, member, move_leader, put, revert, role, snapshot, status, top, tree, txn,
+    user, wait, watch,
 };
 use super::effect::Effect;
 use super::session::{Context, Reach};
@@ -108,6 +108,8 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Error> {
         Command::Elect(args) => elect::run(args, context),
         Command::MakeMirror(args) => make_mirror::run(args, context),
         Command::Browse(args) => browse::run(args, context),
+        Command::Ls(args) => ls::run(args, context),
+        Command::Ttl(args) => lease::time_to_live_of_key(args, context),
         Command::Tree(args) => tree::run(args, context),
         Command::History(args) => history::run(args, context),
         Command::K8s(args) => k8s::run(args, context),

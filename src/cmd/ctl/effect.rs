@@ -66,10 +66,12 @@ impl Effect {
             | Command::Grep(_)
             | Command::History(_)
             | Command::K8s(_)
+            | Command::Ls(_)
             | Command::Options(_)
             | Command::Status(_)
             | Command::Top(_)
             | Command::Tree(_)
+            | Command::Ttl(_)
             | Command::Version(_)
             | Command::Wait(_)
             | Command::Watch(_) => true,

@@ -104,7 +104,7 @@ pub(crate) struct Cli {
     ///
     /// `table` has one readable line per entry, and shows each value only by its size. `json` and
     /// `ndjson` have one object per line. Keys and values are base64 in `json`, and text in `ndjson`.
-    #[arg(short = 'w', long, value_name = "FORMAT", default_value = "simple",
+    #[arg(short = 'w', short_alias = 'o', long, value_name = "FORMAT", default_value = "simple",
         conflicts_with_all = ["raw", "stream_decoder"])]
     write_out: Format,
     /// Read files with pread instead of mapping them

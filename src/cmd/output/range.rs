@@ -1,11 +1,12 @@
 //! Prints a range page by page, with the same bytes as a single response.
 
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 
 use prost::Message;
 
 use super::kv::{fields_pair, json_pair, pair_row, simple_pair};
-use super::{Format, OutputOptions, fields, json, plain};
+use super::{Format, OutputOptions, fields, json, plain, write_hint};
+use crate::keys::kubernetes::Decoder;
 use crate::pb::etcdserverpb::{RangeResponse, ResponseHeader};
 use crate::pb::mvccpb::KeyValue;
 
@@ -17,6 +18,9 @@ pub(crate) struct RangeWriter {
     /// The buffered table rows. Only a table is buffered, because its column widths depend on all
     /// rows.
     rows: Vec<Vec<String>>,
+    /// Whether a person reads YAML, in which a Kubernetes object is one long string.
+    suggests_decoding: bool,
+    has_undecoded_object: bool,
 }
 
 impl RangeWriter {
@@ -45,7 +49,14 @@ impl RangeWriter {
             }
             _ => {}
         }
-        Ok(Self { output, any: false, rows: Vec::new() })
+        let suggests_decoding = output.format == Format::Yaml && io::stdout().is_terminal();
+        Ok(Self {
+            output,
+            any: false,
+            rows: Vec::new(),
+            suggests_decoding,
+            has_undecoded_object: false,
+        })
     }
 
     pub(crate) fn pairs(&mut self, pairs: &[KeyValue], out: &mut dyn Write) -> io::Result<()> {
@@ -75,6 +86,10 @@ impl RangeWriter {
             Format::Yaml => {
                 if !self.any {
                     out.write_all(b"kvs:\n")?;
+                }
+                if self.suggests_decoding && !self.has_undecoded_object {
+                    let decoded = Decoder::default().decode(&pair.key, &pair.value, 0);
+                    self.has_undecoded_object = !matches!(decoded, Ok(None));
                 }
                 let mut text = Vec::new();
                 json_pair(pair, &mut text)?;
@@ -110,7 +125,14 @@ impl RangeWriter {
                 if more {
                     out.write_all(b"more: true\n")?;
                 }
-                if count != 0 { writeln!(out, "count: {count}") } else { Ok(()) }
+                if count != 0 {
+                    writeln!(out, "count: {count}")?;
+                }
+                if self.has_undecoded_object {
+                    out.flush()?;
+                    write_hint("use -w k8s-yaml to decode Kubernetes objects");
+                }
+                Ok(())
             }
             Format::Fields => {
                 fields::plain(out, "More", more)?;

@@ -87,6 +87,11 @@ impl<'c> Grammar<'c> {
             return Some(exact);
         }
         if self.is_native()
+            && let Some(aliased) = self.children(command).find(|each| has_alias(each, name))
+        {
+            return Some(aliased);
+        }
+        if self.is_native()
             && matches!(name, b"ls" | b"list")
             && let Some(list) =
                 ["list", "ls", "show"].into_iter().find_map(|name| named(name.as_bytes()))
@@ -137,6 +142,10 @@ impl<'c> Grammar<'c> {
         }
         text
     }
+}
+
+fn has_alias(command: &Command, name: &[u8]) -> bool {
+    command.get_all_aliases().any(|alias| alias.as_bytes() == name)
 }
 
 /// Returns whether cobra treats the argument after `word` as its value.

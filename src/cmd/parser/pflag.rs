@@ -15,6 +15,7 @@ use super::lost_values::Losses;
 use super::{FlagError, annotation};
 use crate::base::go;
 use crate::base::go::flags::{GoDuration, NumError, quoted};
+use crate::cmd::formats::is_format;
 use crate::cmd::period::{TTL_HINT, parse_seconds};
 use crate::pb::redact::debug_only;
 
@@ -79,6 +80,8 @@ enum Help<'c> {
 pub(super) struct Flag<'c> {
     pub(super) name: &'c str,
     pub(super) short: Option<char>,
+    /// Another letter for the flag, unless the command has a flag of its own with that letter.
+    short_alias: Option<char>,
     pub(super) kind: Kind,
     /// The default as Go prints it: `5s`, `true`, `[a,b]`.
     pub(super) default: String,
@@ -128,6 +131,7 @@ impl<'c> Flag<'c> {
         Self {
             name: "help",
             short: Some('h'),
+            short_alias: None,
             kind: Kind::Bool,
             default: "false".to_owned(),
             help: Help::For(command.to_owned()),
@@ -161,6 +165,7 @@ impl<'c> Flag<'c> {
         Some(Self {
             name: arg.get_long()?,
             short: arg.get_short(),
+            short_alias: None,
             kind,
             default,
             help: Help::Of(arg),
@@ -181,6 +186,7 @@ impl<'c> Flag<'c> {
         Self {
             name,
             short: None,
+            short_alias: None,
             kind,
             default: String::new(),
             help: Help::None,
@@ -226,6 +232,11 @@ impl<'c> Flag<'c> {
             Help::Of(arg) => arg.get_possible_values(),
             _ => Vec::new(),
         }
+    }
+
+    /// Returns kubectl's letter for the flag. clap rejects an alias that `grep` also uses.
+    fn native_letter(&self) -> Option<char> {
+        if self.name == annotation::WRITE_OUT { Some('o') } else { None }
     }
 
     /// Returns whether the flag is a number of bytes. Other `-size` flags count keys.
@@ -373,6 +384,7 @@ impl<'c> Flags<'c> {
                     .filter(|arg| is_native || arg.get_help_heading() != Some(NATIVE_ONLY))
                     .filter_map(|arg| Flag::of(arg, depth < last, hide && depth == 0))
                     .map(|flag| Flag {
+                        short_alias: if is_native { flag.native_letter() } else { None },
                         is_size: is_native && flag.counts_bytes(),
                         is_ttl: is_native && flag.kind == Kind::Int && flag.name == "ttl",
                         rejects_flags: is_native && !USER_TEXT.contains(&flag.name),
@@ -393,7 +405,13 @@ impl<'c> Flags<'c> {
     }
 
     pub(super) fn find_short(&self, byte: u8) -> Option<&Flag<'c>> {
-        self.0.iter().find(|flag| flag.short == Some(char::from(byte)))
+        let letter = Some(char::from(byte));
+        let own = self.0.iter().find(|flag| flag.short == letter);
+        // In `export -o yaml`, the letter could also mean `--format`.
+        if own.is_some() || self.find(b"format").is_some() {
+            return own;
+        }
+        self.0.iter().find(|flag| flag.short_alias == letter)
     }
 
     /// Parses a command line. The error is pflag's message for the first problem.
@@ -445,6 +463,21 @@ impl<'c> Flags<'c> {
             b"help" => HELP.to_owned().into(),
             _ => FlagError::UnknownLong(shown.to_string()),
         })?;
+        match self.set_long(flag, &shown, value, words, parsed) {
+            Err(FlagError::Other(text)) if flag.name == "wait" => Err(FlagError::Wait(text)),
+            result => result,
+        }
+    }
+
+    /// Sets a flag that was typed as `--shown`. Without a `value`, it may take the next word.
+    fn set_long(
+        &self,
+        flag: &Flag<'c>,
+        shown: &str,
+        value: Option<&[u8]>,
+        words: &mut std::slice::Iter<'_, OsString>,
+        parsed: &mut Parsed,
+    ) -> Result<(), FlagError> {
         let receivers = match value {
             Some(value) => self.receivers(flag, value, parsed),
             None => vec![flag],
@@ -520,6 +553,9 @@ impl<'c> Flags<'c> {
                     value
                 }
             };
+            if flag.short != Some(char::from(letter)) && !is_format(value) {
+                return Err(FlagError::NoFormat(String::from_utf8_lossy(value).into_owned()));
+            }
             set(flag, value, parsed)?;
         }
         Ok(())

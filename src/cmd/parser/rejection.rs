@@ -12,6 +12,12 @@ pub(crate) enum FlagError {
     /// `name` has the unknown letter and those after it, which may be meant as a long flag.
     #[error("unknown shorthand flag: {place}")]
     UnknownShort { name: String, place: String },
+    /// `--wait` has no valid duration. In other tools, it is a switch.
+    #[error("{0}")]
+    Wait(String),
+    /// In other tools, `-o` names an output file. A command that ignores `-w` must not drop that.
+    #[error("-o takes an output format, such as json, but found {0:?}")]
+    NoFormat(String),
     /// `--prefix` is a switch, but has a value that is no boolean.
     #[error("{0}")]
     PrefixSwitch(String),

@@ -8,7 +8,7 @@ use crate::cmd::definitions::sibling;
 
 /// Names that other tools use for the same action. Only commands that exist are suggested.
 const COMMAND_SYNONYMS: &[&[&str]] = &[
-    &["ls", "list", "dir", "keys", "tree", "list-bucket"],
+    &["ls", "list", "dir", "keys", "list-bucket"],
     &["rm", "del", "delete", "remove", "rmdir", "revoke"],
     &["get", "cat", "read", "show", "describe"],
     &["put", "set", "write", "mk", "create", "add", "grant"],
@@ -18,7 +18,6 @@ const COMMAND_SYNONYMS: &[&[&str]] = &[
     &["revert", "rollback", "undo", "undelete"],
     &["history", "log"],
     &["whoami", "can-i"],
-    &["top", "du"],
     &["diff", "compare"],
     &["export", "dump"],
     &["import", "load"],
@@ -38,14 +37,16 @@ const COMMAND_SYNONYMS: &[&[&str]] = &[
 
 /// Each flag, and what other tools call it.
 const FLAG_SYNONYMS: &[(&str, &[&str])] = &[
-    ("write-out", &["o", "ojson", "oyaml", "output", "format", "json", "yaml"]),
+    ("write-out", &["output", "format", "json", "yaml"]),
     ("out", &["o", "output"]),
+    ("format", &["o", "ojson", "oyaml"]),
     ("endpoints", &["e", "host", "server", "url", "peers"]),
     ("prefix", &["r", "recursive"]),
     ("namespace", &["n"]),
     ("file", &["f"]),
     ("user", &["u", "username"]),
     ("rev", &["revision"]),
+    ("to-rev", &["revision", "to-revision"]),
     ("cacert", &["ca", "ca-file", "trusted-ca-file"]),
     ("cert", &["cert-file"]),
     ("key", &["key-file"]),
@@ -68,6 +69,13 @@ const WAL_COMMANDS: [&str; 3] = ["wal", "dump-wal", "dump-logs"];
 const COMPACT_HINT: &str = "to compact and defragment a stopped single member, run \
                             `test -d DIR/member && ekd run --data-dir DIR -- ekctl defrag \
                             --compact --disarm`; for a running cluster, use `ekctl compaction`";
+
+const CERTIFICATES_HINT: &str = "`ekctl doctor` checks the certificates that the members serve, and \
+                                 `ekutl doctor` on a member's host checks its certificate files";
+const COMPARE_HINT: &str = "`ekutl diff A B` compares the keys of two inputs, and `ekutl doctor \
+                            DIR...` compares the data directories of a cluster's members";
+const HEALTH_HINT: &str = "`wait` waits for a key; to wait until the members are healthy, run \
+                           `ekctl endpoint health --cluster --wait-for-ready --command-timeout 1m`";
 
 /// The flags of the `backup` command of etcdctl and etcdutl 3.5 and earlier.
 const OLD_BACKUP_FLAGS: [&str; 5] =
@@ -108,9 +116,11 @@ impl<'c> Grammar<'c> {
         match (self.native_path(path).as_str(), typed) {
             _ if !self.is_native() => None,
             ("ekutl", "compact" | "compaction") => Some(COMPACT_HINT),
-            ("ekctl snapshot" | "ekutl snapshot", "verify") => {
+            ("ekctl snapshot", "verify") => {
                 Some("to check a snapshot for damage, run `ekutl verify FILE`")
             }
+            ("ekctl" | "ekutl", "certs" | "cert" | "certificates") => Some(CERTIFICATES_HINT),
+            ("ekutl", "compare") => Some(COMPARE_HINT),
             // These two are commands of bbolt, which users reach through `ekutl bbolt`.
             ("ek-dump-db", "compact") => {
                 Some("to shrink the database of a stopped member, run `ekutl defrag DATA_DIR`")
@@ -129,10 +139,21 @@ impl<'c> Grammar<'c> {
         let unknown = match error {
             FlagError::UnknownLong(name) | FlagError::UnknownShort { name, .. } => Some(name),
             FlagError::Syntax(_) | FlagError::Other(_) => None,
+            FlagError::Wait(_) => return vec!["say how long to wait, as in --wait 2m".into()],
+            FlagError::NoFormat(_) if self.all_flags(path).find(b"out").is_some() => {
+                return vec!["to name the output file, pass --out".into()];
+            }
+            FlagError::NoFormat(_) if takes_program(command) => {
+                return vec![super::lock_flags::HINT.to_owned()];
+            }
+            FlagError::NoFormat(_) => None,
             FlagError::PrefixSwitch(_) => {
                 return vec!["--prefix is a switch here; pass the prefix as an argument".into()];
             }
         };
+        if command.get_name() == "wait" && unknown.is_some_and(|name| name == "for") {
+            return vec![HEALTH_HINT.to_owned()];
+        }
         let is_old_backup_flag = unknown.is_some_and(|it| OLD_BACKUP_FLAGS.contains(&it.as_str()));
         if is_old_backup_flag && command.get_name() == "backup" {
             return vec![OLD_BACKUP_HINT.to_owned()];

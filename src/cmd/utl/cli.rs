@@ -92,7 +92,7 @@ pub(super) enum Command {
     Lease(super::lease::LeaseArgs),
     #[command(next_help_heading = parser::NATIVE_ONLY)]
     Snap(snap::SnapArgs),
-    #[command(next_help_heading = parser::NATIVE_ONLY)]
+    #[command(next_help_heading = parser::NATIVE_ONLY, alias = "info")]
     Status(super::status::StatusArgs),
     #[command(next_help_heading = parser::NATIVE_ONLY)]
     Verify(verify::VerifyArgs),
@@ -137,7 +137,7 @@ pub(crate) const STYLE: Style = Style {
         (
             "Read and analyze",
             &[
-                "get", "tree", "grep", "history", "diff", "top", "churn", "browse", "export",
+                "get", "ls", "tree", "grep", "history", "diff", "top", "churn", "browse", "export",
                 "report", "k8s",
             ],
         ),

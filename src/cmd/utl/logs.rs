@@ -19,6 +19,7 @@ use crate::cmd::output::{Format, Report};
 use crate::cmd::workload::{CONTAINER_HINT, WorkloadArgs, read_cluster_logs};
 use crate::cmd::{Error, Progress, formats, period};
 use crate::deployment::server_log::{self, LogReader, Options, Time};
+use crate::format::input::is_backup;
 
 /// Explain the logs of etcd servers
 ///
@@ -69,6 +70,16 @@ fn parse_time(text: &str) -> Result<Time, String> {
 }
 
 pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error> {
+    explain_logs(args, context).map_err(|error| {
+        // `ekutl log` abbreviates this command, but someone who knows git means the history.
+        if args.args.iter().any(|path| is_backup(path)) {
+            return error.hint("for the revisions of a key, run `ekutl history KEY FILE`");
+        }
+        error
+    })
+}
+
+fn explain_logs(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error> {
     let output = context.output()?;
     let format = output.format;
     if args.since.zip(args.until).is_some_and(|(since, until)| since > until) {

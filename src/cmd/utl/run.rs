@@ -37,7 +37,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
     // etcdutl lists its commands without groups.
     let style = if mode == Mode::Native { STYLE } else { parser::Style { groups: &[], ..STYLE } };
     let (line, surplus) =
-        match parser::parse_with_surplus::<Utl>(&expand_snap(arguments), mode, &style) {
+        match parser::parse_with_surplus::<Utl>(&expand_snap(arguments, mode), mode, &style) {
             Ok(parsed) => parsed,
             Err(rejection) => return print_message(&rejection.message),
         };
@@ -73,9 +73,12 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
             context.warn(format_args!("ignoring the extra argument {argument:?}"));
         }
     }
-    let verifying = matches!(command, Command::Verify(_));
+    let verifying = match &command {
+        Command::Snapshot(snapshot) => snapshot.is_verify(),
+        other => matches!(other, Command::Verify(_)),
+    };
     let done = match command {
-        Command::Snapshot(command) => snapshot::run(&command, &mut context).map(|()| Exit::Success),
+        Command::Snapshot(command) => snapshot::run(&command, &mut context),
         Command::Defrag(args) => defrag::run(&args, &mut context).map(|()| Exit::Success),
         Command::Migrate(args) => migrate::run(&args, &mut context).map(|()| Exit::Success),
         Command::Hashkv(args) => hashkv::run(&args, &mut context).map(|()| Exit::Success),
@@ -129,19 +132,20 @@ fn print_error(error: &Error, mode: Mode, arguments: &[OsString]) {
 }
 
 /// Returns the index and text of each argument that is not a flag or the value of a global flag.
-fn positionals(arguments: &[OsString]) -> impl Iterator<Item = (usize, &OsString)> {
+fn positionals(arguments: &[OsString], mode: Mode) -> impl Iterator<Item = (usize, &OsString)> {
     let mut is_value = false;
     arguments.iter().enumerate().filter(move |(_, argument)| {
         let text = argument.to_string_lossy();
         let was_value = is_value;
-        is_value = !was_value && GLOBAL_VALUE_FLAGS.contains(&&*text);
+        let is_alias = mode == Mode::Native && text == "-o";
+        is_value = !was_value && (is_alias || GLOBAL_VALUE_FLAGS.contains(&&*text));
         !was_value && !text.starts_with('-')
     })
 }
 
 /// Returns the line without `bbolt`, if it runs one of those commands. They have their own flags.
 fn bbolt_line(arguments: &[OsString], mode: Mode) -> Option<Vec<OsString>> {
-    let mut names = positionals(arguments);
+    let mut names = positionals(arguments, mode);
     let (index, _) = names.next().filter(|(_, name)| *name == "bbolt")?;
     let wants_own_help = mode == Mode::Native && names.next().is_none();
     // The global flags of etcdutl have no effect on its `bbolt` commands.
@@ -150,9 +154,9 @@ fn bbolt_line(arguments: &[OsString], mode: Mode) -> Option<Vec<OsString>> {
 }
 
 /// Keeps `snap status` and `snap restore` working as abbreviations of the `snapshot` commands.
-fn expand_snap(arguments: &[OsString]) -> Vec<OsString> {
+fn expand_snap(arguments: &[OsString], mode: Mode) -> Vec<OsString> {
     let mut expanded = arguments.to_vec();
-    let mut names = positionals(arguments);
+    let mut names = positionals(arguments, mode);
     if let (Some((index, first)), Some((_, second))) = (names.next(), names.next())
         && first == "snap"
         && !second.is_empty()

@@ -8,10 +8,11 @@ use std::time::Duration;
 
 use super::super::Progress;
 use super::super::output::{OutputOptions, Show, ShowError, humanize, json, table};
+use super::verify::{self, VerifyArgs};
 use super::{Context, Mode, restore};
-use crate::cmd::parser::timeout_help;
+use crate::cmd::parser::{NATIVE_ONLY, timeout_help};
 use crate::cmd::utl::cli::reader_timeout;
-use crate::cmd::{Error, formats};
+use crate::cmd::{Error, Exit, formats};
 use crate::inspect::{self, Status};
 
 /// Show the status of a snapshot, or restore it
@@ -49,6 +50,15 @@ enum Command {
         arg = formats::status()
     )]
     Status(StatusArgs),
+    /// Check a snapshot for damage, as `ekutl verify` does
+    #[command(long_about = None, next_help_heading = NATIVE_ONLY)]
+    Verify(VerifyArgs),
+}
+
+impl Snapshot {
+    pub(super) fn is_verify(&self) -> bool {
+        matches!(self.command, Command::Verify(_))
+    }
 }
 
 #[derive(Debug, clap::Args)]
@@ -57,10 +67,11 @@ struct StatusArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(command: &Snapshot, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(command: &Snapshot, context: &mut Context) -> Result<Exit, Error> {
     match &command.command {
-        Command::Restore(args) => restore::run(args, context),
-        Command::Status(args) => status(args, context),
+        Command::Restore(args) => restore::run(args, context).map(|()| Exit::Success),
+        Command::Status(args) => status(args, context).map(|()| Exit::Success),
+        Command::Verify(args) => verify::run(args, context),
     }
 }
 

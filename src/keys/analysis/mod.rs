@@ -52,7 +52,7 @@ pub(crate) use source::{
     Deletion, Deletions, Fetch, KeyHistory, PastValue, Predicate, Recent, Source, SourceError,
     Stream,
 };
-pub(crate) use tree::{KeyNode, KeyTree};
+pub(crate) use tree::{AddedKey, KeyNode, KeyTree};
 pub(crate) use treemap::{TreeNode, prefix_tree};
 pub(crate) use undelete::{Choice, undelete};
 pub(crate) use usage::{LargeKey, Usage, UsageCounter, UsageSummary, live_usage};

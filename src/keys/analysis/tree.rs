@@ -5,7 +5,7 @@
 
 use std::iter;
 
-/// Keys below this depth are counted but get no nodes, because printing recurses.
+/// A node at this depth is named by the whole rest of its key, because printing recurses.
 const MAX_DEPTH: usize = 250;
 
 #[derive(Debug, Default)]
@@ -25,6 +25,14 @@ pub(crate) struct KeyTree {
     path: Vec<usize>,
 }
 
+/// The place of a key in a tree. The numbers are those of [`KeyNode::index`].
+pub(crate) struct AddedKey<'t> {
+    /// The nodes that count the key, from the root downward.
+    pub(crate) nodes: &'t [usize],
+    /// `None` if the key is below the deepest level.
+    pub(crate) own_node: Option<usize>,
+}
+
 impl KeyTree {
     /// Creates a tree whose root is the prefix `name`.
     pub(crate) fn new(name: &[u8]) -> Self {
@@ -38,13 +46,13 @@ impl KeyTree {
 
     /// Adds the part of a key that follows the prefix, down to `depth` levels. The keys must be
     /// added in ascending order.
-    pub(crate) fn add(&mut self, mut rest: &[u8], delimiter: &[u8], depth: usize) {
+    pub(crate) fn add(&mut self, mut rest: &[u8], delimiter: &[u8], depth: usize) -> AddedKey<'_> {
         let mut level = 0;
-        while !rest.is_empty() && level < depth.min(MAX_DEPTH) {
-            let end = rest
-                .windows(delimiter.len())
-                .position(|window| window == delimiter)
-                .map_or(rest.len(), |at| at + delimiter.len());
+        while !rest.is_empty() && level < depth {
+            let end = match rest.windows(delimiter.len()).position(|it| it == delimiter) {
+                Some(at) if level + 1 < MAX_DEPTH => at + delimiter.len(),
+                _ => rest.len(),
+            };
             let name;
             (name, rest) = rest.split_at(end);
             level += 1;
@@ -54,7 +62,12 @@ impl KeyTree {
             }
         }
         self.path[..=level].iter().for_each(|&index| self.slots[index].keys += 1);
-        self.slots[self.path[level]].is_key |= rest.is_empty();
+        let mut own_node = None;
+        if rest.is_empty() {
+            self.slots[self.path[level]].is_key = true;
+            own_node = Some(self.path[level]);
+        }
+        AddedKey { nodes: &self.path[..=level], own_node }
     }
 
     /// Adds a child to the last node of `path`.
@@ -82,6 +95,11 @@ impl<'t> KeyNode<'t> {
     /// Returns the last segment of the prefix, including its delimiter.
     pub(crate) fn name(self) -> &'t [u8] {
         self.tree.name(self.index)
+    }
+
+    /// Returns the number of nodes that were created before this one.
+    pub(crate) fn index(self) -> usize {
+        self.index
     }
 
     pub(crate) fn keys(self) -> u64 {

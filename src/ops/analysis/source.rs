@@ -5,6 +5,7 @@ use tokio::runtime::Runtime;
 
 use super::deleted_values::{DeletedValues, pair_before};
 use super::history::{changes, deletions};
+use super::leases::remaining_ttls;
 use super::load::Load;
 use super::recent::recent_changes;
 use super::replay::Replay;
@@ -76,6 +77,11 @@ impl<'r> ClusterSource<'r> {
     /// Sets what happens before a read of the history that can stall the cluster's writes.
     pub(crate) fn on_long_replay(self, long_replay: LongReplay) -> Self {
         Self { long_replay, ..self }
+    }
+
+    /// Returns the seconds that each lease has left, or `None` for a lease that is gone.
+    pub(crate) fn remaining_ttls(&self, ids: &[i64]) -> Result<Vec<Option<i64>>, SourceError> {
+        Ok(self.runtime.block_on(remaining_ttls(&self.client, &Pipeline::default(), ids))?)
     }
 
     fn replay<'a>(&'a self, selector: &'a Selector) -> Result<Replay<'a>, AnalysisError> {

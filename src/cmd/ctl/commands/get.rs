@@ -10,7 +10,7 @@ use std::path::Path;
 use crate::client::{self, Client, Code, RangeReader};
 use crate::cmd::analysis::{KubernetesArgs, get_hints};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
-use crate::cmd::output::{Format, OutputOptions, write_count, write_note};
+use crate::cmd::output::{Format, OutputOptions, RangeWriter, write_count, write_note};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::selection::{KeyArgs, RangeArgs, reject_file_as_range_end, sort_before_limit};
 use crate::cmd::{Error, Exit, Mode, formats};
@@ -135,6 +135,13 @@ impl GetArgs {
                 .write_pairs::<Error>(response.kvs.iter().cloned().map(Ok), &mut context.out)?,
             // The count includes the keys that a revision filter left out, and is not a record.
             None if session.output.format == Format::Ndjson && response.kvs.is_empty() => {}
+            None if session.output.format == Format::Yaml => {
+                let out = &mut context.out;
+                let header = response.header.as_ref();
+                let mut writer = RangeWriter::begin(self.output(session.output), header, out)?;
+                writer.pairs(&response.kvs, out)?;
+                writer.end(response.more, response.count, out)?;
+            }
             None => context.show(&self.output(session.output), response)?,
         }
         Ok(!response.kvs.is_empty())

@@ -19,7 +19,9 @@ use crate::cmd::parser::{NATIVE_ONLY, compat_usage};
 use crate::cmd::period::{TTL_HINT, parse_seconds};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::pb::errors;
-use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseTimeToLiveRequest, RangeRequest};
+use crate::pb::etcdserverpb::{
+    LeaseGrantRequest, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, RangeRequest,
+};
 
 #[derive(Debug, clap::Args)]
 #[command(arg = formats::response())]
@@ -90,6 +92,7 @@ pub(crate) struct ListArgs {
 }
 
 #[derive(Debug, clap::Args)]
+#[command(arg = formats::response())]
 pub(crate) struct TimetoliveArgs {
     /// Also list the keys that use the lease
     #[arg(long)]
@@ -181,6 +184,30 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
     context.show(&session.output, &response)
 }
 
+/// Runs `ttl`. Its argument is always a key, even if it looks like a lease ID, as `db` does.
+pub(crate) fn time_to_live_of_key(
+    args: &TimetoliveArgs,
+    context: &mut Context,
+) -> Result<(), Error> {
+    let key = id_of(&args.args, "ttl takes one key")?;
+    let session = context.connect()?;
+    let Some(id) = find_lease_of_key(key.as_bytes(), &session)? else {
+        return Err(Error::new(format!("key {} not found", go::flags::quoted(key.as_bytes())))
+            .hint("for a lease ID, use `ekctl lease timetolive`"));
+    };
+    let response = read_lease(id, args.keys, &session)?;
+    context.show(&session.output, &TimeToLive { response, keys: args.keys })
+}
+
+fn read_lease(id: i64, keys: bool, session: &Session) -> Result<LeaseTimeToLiveResponse, Error> {
+    let request = LeaseTimeToLiveRequest { id, keys };
+    let client = session.client_with_timeout();
+    let reply = session.run_current(Rpc::LEASE_TIME_TO_LIVE, &client, async |member| {
+        member.lease_time_to_live(request).await
+    });
+    reply.map_err(|failure| failure.with_exit(Exit::BadConnection))
+}
+
 fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Error> {
     let word = id_of(&args.args, "lease timetolive command needs lease ID as argument")?;
     let session = context.connect()?;
@@ -191,12 +218,7 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Erro
         }
         parsed => parsed?,
     };
-    let request = LeaseTimeToLiveRequest { id, keys: args.keys };
-    let client = session.client_with_timeout();
-    let reply = session.run_current(Rpc::LEASE_TIME_TO_LIVE, &client, async |member| {
-        member.lease_time_to_live(request).await
-    });
-    let response = reply.map_err(|failure| failure.with_exit(Exit::BadConnection))?;
+    let response = read_lease(id, args.keys, &session)?;
     if session.behavior.warns && response.granted_ttl == 0 && parse_id(&word).is_ok() {
         warn_if_leased_key(word.as_bytes(), &session);
     }
@@ -212,18 +234,25 @@ fn warn_if_leased_key(word: &[u8], session: &Session) {
 }
 
 fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Error> {
+    find_lease_of_key(key, session)?.ok_or_else(|| {
+        let name = go::flags::quoted(key);
+        Error::usage(format!("bad lease ID arg {name}, expecting ID in Hex or an existing key"))
+            .hints(decimal_hint(key))
+    })
+}
+
+/// Returns `None` if the key does not exist, and fails if it has no lease.
+fn find_lease_of_key(key: &[u8], session: &Session) -> Result<Option<i64>, Error> {
     // A read of only the key would omit the lease in etcd 3.7.
     let request = RangeRequest::new(key);
     let name = go::flags::quoted(key);
-    let unknown = format!("bad lease ID arg {name}, expecting ID in Hex or an existing key");
     let reply = session.run(session.client_with_timeout().range(request));
     let reply = reply.map_err(|failure| {
         failure.under(&format!("failed to read key {name}")).with_exit(Exit::BadConnection)
     })?;
     match reply.kvs.first().map(|pair| pair.lease) {
-        None => Err(Error::usage(unknown).hints(decimal_hint(key))),
         Some(0) => Err(Error::new(format!("key {name} has no lease, so it does not expire"))),
-        Some(id) => Ok(id),
+        lease => Ok(lease),
     }
 }
 

@@ -25,6 +25,7 @@ pub(crate) mod import;
 pub(crate) mod k8s;
 pub(crate) mod lease;
 pub(crate) mod lock;
+pub(crate) mod ls;
 pub(crate) mod make_mirror;
 pub(crate) mod member;
 pub(crate) mod move_leader;

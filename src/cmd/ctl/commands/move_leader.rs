@@ -30,7 +30,9 @@ pub(crate) struct MoveLeaderArgs {
 
 pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Error> {
     let [target] = &args.args[..] else {
-        return Err(Error::usage("move-leader command needs 1 argument"));
+        let hint = "name the new leader, as in `ekctl move-leader NAME`; `ekctl status` lists the \
+                    members and their roles";
+        return Err(Error::usage("move-leader command needs 1 argument").hint(hint));
     };
     let target = MemberRef::parse(target, context.mode).map_err(Error::usage)?;
     let setup = context.configure()?;

@@ -18,6 +18,7 @@ use crate::ops::space::lease_space;
 
 #[derive(Debug, clap::Args)]
 #[command(
+    alias = "du",
     override_usage = "top [options] [prefix...]",
     after_help = "Reads all matching keys and values in pages, at one revision. To see the space \
                   that old revisions use, run `ekutl top` on a snapshot.",

@@ -118,7 +118,8 @@ pub(super) fn control_commands() -> [Command; 8] {
 fn control(name: &'static str, about: &'static str) -> Command {
     let directory = Arg::new("data-dir").long("data-dir").value_name("DIR");
     let directory = directory.value_parser(value_parser!(std::path::PathBuf));
-    let format = Arg::new("write-out").short('w').long("write-out").value_name("FORMAT");
+    let format =
+        Arg::new("write-out").short('w').short_alias('o').long("write-out").value_name("FORMAT");
     described(name, about)
         .arg(directory.value_hint(ValueHint::DirPath).help("The directory of the cluster"))
         .arg(

@@ -1,6 +1,6 @@
 //! The list of analysis commands and their help.
 
-use super::{browse, churn, diff, export, grep, history, k8s, report, top, tree};
+use super::{browse, churn, diff, export, grep, history, k8s, ls, report, top, tree};
 use crate::cmd::analysis::GREP_HELP;
 use crate::cmd::parser;
 use crate::cmd::utl::Context;
@@ -20,6 +20,18 @@ pub(in crate::cmd::utl) enum Command {
         arg = formats::no_effect()
     )]
     Browse(browse::BrowseArgs),
+    /// List one level of keys
+    ///
+    /// Prints one full name on each line. A directory ends with a slash, and /app lists the
+    /// directory /app/. The TTL is the one that the key's lease was granted.
+    #[command(
+        override_usage = "ls [options] [prefix] <file|data-dir>",
+        next_help_heading = parser::NATIVE_ONLY,
+        after_long_help = "  ekutl ls backup.db\n  ekutl ls -l /registry/secrets backup.db",
+        arg = reader_timeout(),
+        arg = formats::report()
+    )]
+    Ls(ls::LsArgs),
     /// Show keys as a directory tree
     #[command(
         override_usage = "tree [options] [prefix] <file|data-dir>",
@@ -46,6 +58,7 @@ pub(in crate::cmd::utl) enum Command {
     /// keys and values. "Live" is the newest revision of each key that exists. "History" is every
     /// other revision, which compaction removes.
     #[command(
+        alias = "du",
         override_usage = "top [options] [prefix] <file|data-dir>",
         next_help_heading = parser::NATIVE_ONLY,
         after_long_help = "  ekutl top backup.db\n  \
@@ -133,6 +146,7 @@ pub(in crate::cmd::utl) enum Command {
 pub(in crate::cmd::utl) fn run(command: &Command, context: &mut Context) -> Result<Exit, Error> {
     match command {
         Command::Browse(args) => browse::run(args, context),
+        Command::Ls(args) => ls::run(args, context),
         Command::Tree(args) => tree::run(args, context),
         Command::K8s(args) => k8s::run(args, context),
         Command::Grep(args) => grep::run(args, context),

@@ -9,6 +9,7 @@ mod export;
 mod grep;
 mod history;
 mod k8s;
+mod ls;
 mod report;
 mod source;
 mod top;

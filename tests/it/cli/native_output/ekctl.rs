@@ -248,6 +248,11 @@ fn top() {
 }
 
 #[test]
+fn ls() {
+    Example::online("ekctl ls /app").check();
+}
+
+#[test]
 fn tree() {
     Example::online("ekctl tree").check();
 }

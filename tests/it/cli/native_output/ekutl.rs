@@ -157,6 +157,11 @@ fn top() {
 }
 
 #[test]
+fn ls() {
+    Example::offline("ekutl ls -l /app tuesday.db").check();
+}
+
+#[test]
 fn tree() {
     Example::offline("ekutl tree /app/ tuesday.db").check();
 }

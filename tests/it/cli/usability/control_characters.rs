@@ -61,6 +61,8 @@ const COMMANDS: &[(&str, &str)] = &[
     ("ekctl member add new --dry-run --peer-urls unix://new:2 @", "simple json"),
     ("ekctl status --settings @", "simple json"),
     ("ekctl doctor --sample 0 @", "simple json"),
+    ("ekctl ls -r @", "simple json"),
+    ("ekctl ls -rl", ""),
     ("ekctl tree @", "simple json"),
     ("ekctl grep end @", "simple json yaml"),
     ("ekctl top @", "simple json"),

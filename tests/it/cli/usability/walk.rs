@@ -18,6 +18,7 @@ const SCRIPTS: &[(&str, &str)] = &[
     ("ekctl lease grant", "@ 600"),
     ("ekctl lease revoke", "@ $(lease)"),
     ("ekctl lease timetolive", "@ $(lease)"),
+    ("ekctl ttl", "quiet put leased v --ttl 600; @ leased"),
     ("ekctl lease keep-alive", "@ --once $(lease)"),
     (
         "ekctl member add",
@@ -88,12 +89,12 @@ const WITHOUT_SETUP: &[(&str, &str)] = &[
         "ekctl",
         "alarm disarm, alarm list, auth export, auth status, context list, context show, defrag, \
          downgrade cancel, downgrade enable, downgrade validate, endpoint hashkv, endpoint health, \
-         endpoint status, get, grep, history, lease list, member list, member promote, role get, \
+         endpoint status, get, grep, history, lease list, ls, member list, member promote, role get, \
          role list, status, top, tree, user get, user grant-role, user list, auth whoami, wait",
     ),
     (
         "ekutl",
-        "auth export, auth show, get, grep, hashkv, history, members, snapshot status, status, top, \
+        "auth export, auth show, get, grep, hashkv, history, ls, members, snapshot status, snapshot verify, status, top, \
          tree, verify",
     ),
     (

@@ -72,6 +72,7 @@ pub(super) const COLUMNS: &[Column] = &[
     column(Reader, Everything, "ekutl get after @"),
     column(Reader, Everything, "ekutl export @"),
     column(Reader, Everything, "ekutl grep a @"),
+    column(Reader, Everything, "ekutl ls @"),
     column(Reader, Everything, "ekutl tree @"),
     column(Reader, Everything, "ekutl top @"),
     column(Reader, Everything, "ekutl history --last 3 @"),

@@ -9,6 +9,7 @@ mod del;
 mod get;
 mod lease;
 mod lock;
+mod ls;
 mod make_mirror;
 mod put;
 mod role;
