@@ -61,8 +61,8 @@ pub use lock::LockError;
 pub use migrate::{MigrateError, Migrated, OLDEST_TARGET_VERSION, Obstacle, Plan, migrate, plan};
 pub use peer_url::PeerUrl;
 pub(crate) use restore::{
-    InPlaceError, Marker, expect_hash, expect_stopped, restore_in_place, undo_interrupted,
-    wal_segments,
+    InPlaceError, Marker, bumped_revision, expect_hash, expect_stopped, restore_in_place,
+    settle_interrupted, undo_restore, unused_old_name, wal_segments,
 };
 pub use restore::{
     Occupant, Restore, RestoreError, RestoreSource, Restored, SEGMENT_BYTES, check_target, restore,

@@ -15,8 +15,10 @@
 
 mod copy;
 mod in_place;
+mod marker;
 mod separate_wal;
 mod target;
+mod undo;
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -36,10 +38,14 @@ use crate::pb::write::Release;
 use super::cluster::{ClusterError, InitialCluster, cluster_id};
 
 use copy::{SnapshotFile, Source};
-pub(crate) use in_place::{InPlaceError, expect_stopped, restore_in_place, undo_interrupted};
-pub(crate) use separate_wal::{Marker, wal_segments};
+pub(crate) use in_place::{
+    InPlaceError, expect_stopped, restore_in_place, settle_interrupted, unused_old_name,
+};
+pub(crate) use marker::Marker;
+pub(crate) use separate_wal::wal_segments;
 pub use target::Occupant;
 use target::Target;
+pub(crate) use undo::undo_restore;
 
 /// The source and the target of a restore.
 #[derive(Debug, Clone, Copy)]
@@ -267,11 +273,7 @@ fn update_database(
     };
     let (rows, meta) = (required(&mut tx, Bucket::Key)?, required(&mut tx, Bucket::Meta)?);
     if bump > 0 {
-        let too_far = RestoreError::TooFar { bump, revision: newest.main };
-        let main = i64::try_from(bump).ok().and_then(|bump| newest.main.checked_add(bump));
-        // Reject a revision so high that it leaves no room for later writes.
-        let main = main.filter(|main| *main <= Revision::LAST);
-        newest = Revision::new(main.ok_or(too_far)?, 0);
+        newest = Revision::new(bumped_revision(newest.main, bump)?, 0);
         tx.put(rows, &newest.encode(), &[])?;
         tx.put(meta, keys::SCHEDULED_COMPACT, &newest.encode())?;
     }
@@ -283,6 +285,14 @@ fn update_database(
     tx.put(meta, keys::TERM, &1_u64.to_be_bytes())?;
     tx.commit()?;
     Ok(newest.main)
+}
+
+/// Adds `bump` to `revision`. Rejects a sum so high that it leaves no room for later writes.
+pub(crate) fn bumped_revision(revision: i64, bump: u64) -> Result<i64, RestoreError> {
+    match revision.checked_add_unsigned(bump) {
+        Some(sum) if bump == 0 || sum <= Revision::LAST => Ok(sum),
+        _ => Err(RestoreError::TooFar { bump, revision }),
+    }
 }
 
 /// Returns the revision of the last row in the `key` bucket, or revision 0 if it has no rows.

@@ -13,15 +13,49 @@ use super::{Error, sync_all};
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Owner {
     user: u32,
-    group: u32,
+    /// `None` leaves the group as it is.
+    group: Option<u32>,
 }
 
 impl Owner {
     /// Returns the owner of `directory` if this process is root and the owner is not.
     pub(crate) fn of_target(directory: &Path) -> Option<Self> {
         let metadata = directory.metadata().ok()?;
-        let owner = Self { user: metadata.uid(), group: metadata.gid() };
-        (rustix::process::geteuid().is_root() && owner.user != 0).then_some(owner)
+        Some(Self { group: Some(metadata.gid()), ..Self::of_user(metadata.uid())? })
+    }
+
+    /// Returns `user` if this process is root and that user is not.
+    pub(crate) fn of_user(user: u32) -> Option<Self> {
+        (rustix::process::geteuid().is_root() && user != 0).then_some(Self { user, group: None })
+    }
+
+    pub(crate) fn user(self) -> u32 {
+        self.user
+    }
+
+    /// Changes the owner of an existing directory, such as a new mount point, but not that of its
+    /// contents. It skips a path with a link that root does not own, which could lead anywhere.
+    pub(crate) fn take_directory(self, path: &Path) -> Result<(), Error> {
+        let change = || {
+            // A final slash would hide a link.
+            for part in std::path::absolute(path)?.components().as_path().ancestors() {
+                let metadata = part.symlink_metadata()?;
+                if metadata.is_symlink() && metadata.uid() != 0 {
+                    return Ok(());
+                }
+            }
+            let directory = File::open(path)?;
+            if directory.metadata()?.uid() == self.user {
+                return Ok(());
+            }
+            self.take_file(&directory)?;
+            sync_all(&directory)
+        };
+        change().map_err(|source| Error::Failed {
+            operation: "chown",
+            file: path.to_owned(),
+            source,
+        })
     }
 
     /// Changes the owner of a directory tree that this process created.
@@ -32,7 +66,7 @@ impl Owner {
 
     /// Changes the owner of a file that this process created.
     pub(crate) fn take_file(self, file: &File) -> io::Result<()> {
-        if_allowed(fchown(file, Some(self.user), Some(self.group)))
+        if_allowed(fchown(file, Some(self.user), self.group))
     }
 
     /// Changes the owner of `name` recursively. A directory is changed after its contents.
@@ -55,7 +89,7 @@ impl Owner {
                 }
             }
         }
-        fchown(&file, Some(self.user), Some(self.group))?;
+        fchown(&file, Some(self.user), self.group)?;
         sync_all(&file)
     }
 }

@@ -4,23 +4,25 @@
 //! cluster, the target directories, and then the input.
 
 mod alarms;
+mod by_hand;
+mod command_line;
 mod in_place;
+mod job;
 mod member;
 mod owner;
 mod remedy;
+mod report;
 mod source;
 mod target;
-mod way_back;
+mod undo;
 
 use std::ffi::OsString;
 use std::net::ToSocketAddrs;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
 use clap::ValueHint::{DirPath, FilePath};
-use serde_json::json;
 
-use super::etcd_log::log;
 use super::{Context, Mode};
 use crate::base::text::shell::quote_path;
 use crate::cmd::parser::NATIVE_ONLY;
@@ -28,10 +30,12 @@ use crate::cmd::{Error, Progress};
 use crate::format::data_dir::layout;
 use crate::maintain::{
     ClusterError, InitialCluster, PeerUrl, Release, Resolver, Restore, RestoreError, RestoreSource,
-    Restored, SEGMENT_BYTES,
+    SEGMENT_BYTES,
 };
-use crate::recovery::preflight::{Decision, NewTarget, Request, TargetError};
+use crate::recovery::preflight::{NewTarget, Request, TargetError};
+use job::Job;
 use owner::NewFiles;
+use report::RestoreReport;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct RestoreArgs {
@@ -74,6 +78,19 @@ pub(super) struct RestoreArgs {
     /// supplies the directories, the name and the peer URLs, but not --initial-cluster.
     #[arg(long, value_name = "file", value_hint = FilePath, help_heading = NATIVE_ONLY)]
     config: Option<PathBuf>,
+    /// Check everything, and print the command to run
+    ///
+    /// This changes nothing, and works while etcd runs. For several members, the command is the same
+    /// on every host, and refuses any other backup. Without --initial-cluster, a restore in place
+    /// takes the old voters.
+    #[arg(long, help_heading = NATIVE_ONLY)]
+    dry_run: bool,
+    /// Bring back old data, such as DIR/member.old
+    ///
+    /// The member must be stopped. If it has a separate WAL, also pass --wal-dir or --config. The
+    /// restored data stays as member.undone.
+    #[arg(long, value_name = "dir", value_hint = DirPath, help_heading = NATIVE_ONLY, hide_short_help = true)]
+    undo: Option<PathBuf>,
     /// Restore the keys of this earlier revision
     #[arg(long, value_name = "int", help_heading = NATIVE_ONLY)]
     to_rev: Option<i64>,
@@ -105,6 +122,10 @@ impl RestoreArgs {
     fn wal_dir(&self) -> Option<&Path> {
         (!self.wal_dir.is_empty()).then(|| Path::new(&self.wal_dir))
     }
+
+    fn is_in_place(&self) -> bool {
+        self.in_place || self.config.is_some()
+    }
 }
 
 /// The flags that `--member` and `--out` replace.
@@ -123,11 +144,25 @@ fn is_given(flag: &str, context: &Context) -> bool {
 }
 
 pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Error> {
+    // etcdutl ignores the output format here.
+    if context.mode == Mode::Compat {
+        return restore(args, context).map(drop);
+    }
+    let output = context.output()?;
+    if let Some(old) = &args.undo {
+        let report = undo::run(args, old, context)?;
+        return context.show(&output, &report);
+    }
+    let report = restore(args, context)?;
+    context.show(&output, &report)
+}
+
+fn restore(args: &RestoreArgs, context: &Context) -> Result<RestoreReport, Error> {
     let [file] = &args.args[..] else {
         return Err(Error::usage("snapshot restore requires exactly one argument"));
     };
     check_flags(args, context)?;
-    if args.in_place || args.config.is_some() {
+    if args.is_in_place() {
         return in_place::run(args, Path::new(file), context);
     }
     if !args.member.is_empty() {
@@ -201,7 +236,11 @@ fn flag_error(flag: &str, value: &str) -> impl Fn(ClusterError) -> Error {
 }
 
 /// Restores every member that `--member` lists.
-fn restore_cluster(args: &RestoreArgs, file: &Path, context: &Context) -> Result<(), Error> {
+fn restore_cluster(
+    args: &RestoreArgs,
+    file: &Path,
+    context: &Context,
+) -> Result<RestoreReport, Error> {
     let wrong = flag_error("--member", &args.member);
     let cluster = InitialCluster::parse(&args.member).map_err(&wrong)?;
     if cluster.names().next().is_none() {
@@ -252,7 +291,7 @@ fn restore_members(
     input: &Path,
     plans: Vec<Restore<'_>>,
     context: &Context,
-) -> Result<(), Error> {
+) -> Result<RestoreReport, Error> {
     let check = match context.mode {
         Mode::Native => NewTarget::check,
         Mode::Compat => NewTarget::check_as_etcdutl,
@@ -265,16 +304,27 @@ fn restore_members(
         }
         error => target::explain(error),
     })?;
-    let source = source::open(input, args.source_wal_dir.as_deref(), args, context)?;
-    let Some(first) = targets.first().map(NewTarget::plan) else { return Ok(()) };
-    let request = request(args, &source, first.cluster, first.name, context)?;
-    let decision = request.decide(None);
+    if context.mode == Mode::Native && args.wal_dir().is_none() {
+        for target in &targets {
+            target::expect_no_configured_wal(target.plan().data_dir, None, args, context)?;
+        }
+    }
+    let first = targets.first().expect("a cluster has a member").plan();
+    let wal_dir = args.source_wal_dir.as_deref();
+    let mut job = Job::open(input, wal_dir, first.cluster, first.name, args, context)?;
+    let decision = job.decide(None)?;
+    let mut report = RestoreReport::new(&job, &decision);
     for target in &targets {
-        let new_files = NewFiles::of(target.plan().data_dir, target.plan().wal_dir, context.mode);
+        let Restore { name, data_dir, wal_dir, .. } = *target.plan();
+        if args.dry_run {
+            report.add(name, data_dir, Request { name, ..job.request }.predict(&decision)?, &job);
+            continue;
+        }
+        let new_files = NewFiles::of(data_dir, wal_dir, context.mode);
         let progress = Progress::start(context.mode, "restoring");
-        let restored = source.checked.restore(target, &decision)?;
+        let restored = job.source.checked.restore(target, &decision)?;
         drop(progress);
-        report(target.plan(), &restored, context);
+        report.add(name, data_dir, restored, &job);
         new_files.warn_about_owner(None, context);
     }
     if context.mode == Mode::Native {
@@ -286,71 +336,9 @@ fn restore_members(
                 quote_path(data_dir)
             ));
         }
-        if args.member.is_empty() {
-            explain_token(&request, &decision, context);
-        }
-        alarms::warn(data_dir, context);
+        report::explain(&job, &decision, None);
     }
-    Ok(())
-}
-
-/// Returns what decides the revision and the token.
-fn request<'a>(
-    args: &'a RestoreArgs,
-    source: &source::Opened,
-    cluster: &'a InitialCluster,
-    name: &'a str,
-    context: &Context,
-) -> Result<Request<'a>, Error> {
-    let is_explicit = context.mode == Mode::Compat || is_given("bump-revision", context);
-    let bump = is_explicit.then_some(args.bump_revision);
-    let content = source.checked.content(&context.reader.opening)?;
-    let token = &args.initial_cluster_token;
-    let request = Request { cluster, name, token, bump, content, now: SystemTime::now() };
-    let has_other_hosts = request.has_peers() && args.member.is_empty();
-    if has_other_hosts && context.mode == Mode::Native && source::depends_on_the_time(args) {
-        return Err(Error::usage("an age, or the latest state of a continuous backup, can give each member another revision")
-            .hint(format!("on every host, choose the revision with --to-rev {}", content.revision)));
-    }
-    Ok(request)
-}
-
-/// Says how a host with etcdutl can join a cluster whose token was derived.
-fn explain_token(request: &Request<'_>, decision: &Decision, context: &Context) {
-    if decision.token != request.token {
-        context.note(format_args!(
-            "the revision of Kubernetes data was raised; a host that restores with etcdutl needs {}",
-            remedy::flags(decision)
-        ));
-    }
-}
-
-fn report(plan: &Restore<'_>, restored: &Restored, context: &Context) {
-    let Restored { member_id, cluster_id, members, revision } = restored;
-    if context.mode == Mode::Compat {
-        log_members(plan.cluster, *cluster_id, members);
-    }
-    context.note(format_args!(
-        "restored revision {revision} to {} as member {} ({member_id:x}) of the {}-member cluster \
-         {cluster_id:x}",
-        plan.data_dir.display(),
-        plan.name,
-        members.len()
-    ));
-}
-
-fn log_members(cluster: &InitialCluster, cluster_id: u64, members: &[(u64, String)]) {
-    for (id, name) in members {
-        let urls = cluster.urls(name).unwrap_or_default().iter().map(ToString::to_string);
-        let fields = json!({
-            "cluster-id": format!("{cluster_id:x}"),
-            "local-member-id": "0",
-            "added-peer-id": format!("{id:x}"),
-            "added-peer-peer-urls": urls.collect::<Vec<_>>(),
-            "added-peer-is-learner": false,
-        });
-        log("info", "added member", &fields);
-    }
+    Ok(report)
 }
 
 fn lookup(address: &str) -> Result<std::net::SocketAddr, String> {

@@ -22,8 +22,25 @@ pub(crate) const WAL_NAME: &str = "wal";
 /// Ends the name of anything that a restore or a repair has set aside. `disk::numbered_paths` adds it.
 pub(crate) const OLD_SUFFIX: &str = ".old";
 
+/// Ends the name under which the undo of a restore keeps the restored data.
+const UNDONE_SUFFIX: &str = ".undone";
+
 /// Returns whether `name` is [`OLD_MEMBER`], or one of its numbered forms.
 pub(crate) fn is_old_member(name: &str) -> bool {
-    let number = name.strip_prefix("member.").and_then(|rest| rest.strip_suffix(OLD_SUFFIX));
-    name == OLD_MEMBER || number.is_some_and(|number| number.parse::<u32>().is_ok())
+    name.strip_suffix(OLD_SUFFIX).is_some_and(is_numbered_member)
+}
+
+/// Returns whether `name` is `member.undone`, or one of its numbered forms.
+pub(crate) fn is_undone_member(name: &str) -> bool {
+    name.strip_suffix(UNDONE_SUFFIX).is_some_and(is_numbered_member)
+}
+
+/// Returns `member.2.undone` for `member.2.old`.
+pub(crate) fn undone_name(old: &str) -> String {
+    format!("{}{UNDONE_SUFFIX}", old.trim_end_matches(OLD_SUFFIX))
+}
+
+fn is_numbered_member(stem: &str) -> bool {
+    let number = stem.strip_prefix("member.");
+    stem == MEMBER || number.is_some_and(|number| number.parse::<u32>().is_ok())
 }

@@ -16,10 +16,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::separate_wal::{self, SeparateWal, wal_segments};
-use super::target::Target;
-use super::{Restore, RestoreError, Restored, Source, build_member};
-use crate::base::disk::{self, Exchange, Handle, Lock, Open, Storage, parent_of, unused_path};
+use super::marker::Marker;
+use super::separate_wal::{self, NEW, SeparateWal, wal_segments};
+use super::target::{Target, unfinished};
+use super::{Restore, RestoreError, Restored, Source, build_member, undo};
+use crate::base::disk::{
+    self, Exchange, Handle, Lock, Open, Owner, Storage, parent_of, unused_path,
+};
 use crate::format::data_dir::{DataDir, layout};
 use crate::maintain::lock::{Access, LockError, lock_database};
 
@@ -29,9 +32,9 @@ pub(crate) enum InPlaceError {
     Running { file: PathBuf },
     #[error("the file system cannot swap two directories atomically: {0}")]
     NoExchange(#[source] disk::Error),
-    #[error("the restored data is in place, but a crash can undo that: {0}")]
+    #[error("the data is replaced, but a crash can reverse that: {0}")]
     NotDurable(#[source] disk::Error),
-    #[error("a restore with the WAL directory {wal} was interrupted")]
+    #[error("a restore or an undo with the WAL directory {wal} was interrupted")]
     OtherWal { wal: String },
     #[error("{} is not a directory", member.display())]
     NoDirectory { member: PathBuf },
@@ -88,10 +91,10 @@ pub(super) fn lock_member(
     Ok(locks)
 }
 
-/// Puts back the data that an interrupted restore had begun to replace, and removes its files.
+/// Rolls back an interrupted restore, or finishes an interrupted undo. Removes their temporary files.
 ///
 /// The caller must keep other restores in place out of `data_dir`.
-pub(crate) fn undo_interrupted(
+pub(crate) fn settle_interrupted(
     disk: &impl Exchange,
     data_dir: &Path,
     wal_dir: Option<&Path>,
@@ -100,46 +103,107 @@ pub(crate) fn undo_interrupted(
         return Ok(());
     }
     Target::expect_idle(disk, data_dir)?;
-    separate_wal::undo(disk, data_dir, wal_dir)
+    settle_marker(disk, data_dir, wal_dir)
 }
 
-/// Restores into a data directory that may hold a member. Also returns the name under which the
-/// old files are kept, in the data directory and in a separate WAL directory.
+pub(super) fn settle_marker(
+    disk: &impl Exchange,
+    data_dir: &Path,
+    wal_dir: Option<&Path>,
+) -> Result<(), InPlaceError> {
+    let member = data_dir.join(layout::MEMBER);
+    // What a killed process did last may not be durable yet.
+    disk.sync_dir(data_dir)?;
+    if let Some(marker) = Marker::read(disk, &member)? {
+        marker.expect_wal(disk, wal_dir)?;
+        match (&marker.undone, wal_dir) {
+            (Some(_), _) => undo::finish(disk, data_dir, wal_dir, &marker)?,
+            (None, Some(wal_dir)) => separate_wal::roll_back(disk, data_dir, wal_dir, &marker)?,
+            (None, None) => return Err(InPlaceError::NoDirectory { member }),
+        }
+    } else if disk.kind(&member)? == Some(false) {
+        return Err(InPlaceError::NoDirectory { member });
+    }
+    Ok(remove_leftovers(disk, data_dir, wal_dir)?)
+}
+
+/// Removes the files that hold no data of a member that has run.
+pub(super) fn remove_leftovers(
+    storage: &dyn Storage,
+    data_dir: &Path,
+    wal_dir: Option<&Path>,
+) -> Result<(), disk::Error> {
+    let mut paths: Vec<PathBuf> =
+        vec![data_dir.join(NEW), data_dir.join(layout::UNFINISHED_MEMBER)];
+    if let Some(wal_dir) = wal_dir {
+        paths.extend([wal_dir.join(NEW), unfinished(&wal_dir.join(NEW))]);
+    }
+    for entry in storage.list(data_dir)? {
+        let path = data_dir.join(&entry.name);
+        let name = entry.name.to_str().unwrap_or_default();
+        let is_aside = layout::is_old_member(name) || layout::is_undone_member(name);
+        if is_aside && Marker::read(storage, &path)?.is_some() {
+            paths.push(path);
+        }
+    }
+    paths.iter().try_for_each(|path| storage.remove_all(path))
+}
+
+/// Returns the name under which the next restore keeps the old files.
 ///
-/// [`Restore::wal_dir`] must be `None` if the WAL is in `member/wal`.
+/// It skips the number of an undone restore, so that a repeated undo cannot hit a later restore.
+pub(crate) fn unused_old_name(
+    storage: &dyn Storage,
+    data_dir: &Path,
+    wal_dir: Option<&Path>,
+) -> String {
+    let exists = |name: &str| {
+        let mut directories = [data_dir].into_iter().chain(wal_dir);
+        directories.any(|directory| storage.exists(&directory.join(name)).unwrap_or(false))
+    };
+    let is_taken = |name: &Path| {
+        let name = name.to_string_lossy();
+        exists(&name) || exists(&layout::undone_name(&name))
+    };
+    unused_path(Path::new(layout::MEMBER), layout::OLD_SUFFIX, is_taken).display().to_string()
+}
+
+/// Restores into a data directory that may hold a member. The old files are kept under
+/// [`unused_old_name`], in the data directory and in a separate WAL directory.
+///
+/// [`Restore::wal_dir`] must be `None` if the WAL is in `member/wal`. Without an `owner`, the new
+/// files get that of the old ones.
 pub(crate) fn restore_in_place(
     disk: &(impl Exchange + Clone + 'static),
     plan: &Restore<'_>,
-) -> Result<(Restored, PathBuf), InPlaceError> {
+    owner: Option<Owner>,
+) -> Result<Restored, InPlaceError> {
     let storage: Arc<dyn Storage> = Arc::new(disk.clone());
-    let (data_dir, member) = (plan.data_dir, plan.data_dir.join(layout::MEMBER));
-    let is_taken = |name: &Path| {
-        let mut directories = [data_dir].into_iter().chain(plan.wal_dir);
-        directories.any(|directory| disk.exists(&directory.join(name)).unwrap_or(false))
-    };
-    let old_name = unused_path(Path::new(layout::MEMBER), layout::OLD_SUFFIX, is_taken);
+    let data_dir = plan.data_dir;
+    let member = data_dir.join(layout::MEMBER);
+    let old_name = unused_old_name(disk, data_dir, plan.wal_dir);
     let source = Source::open(disk, plan.source)?;
-    let build = |mut target: Target<'_>| {
+    let build = |target: Target<'_>| {
+        let mut target = target.owned_by(owner);
         let built = build_member(&storage, plan, &source, &mut target);
         built.inspect_err(|_| target.undo())
     };
-    let restored = match plan.wal_dir {
+    match plan.wal_dir {
         Some(wal_dir) => {
             let target = separate_wal::target(disk, data_dir, wal_dir);
-            let owner = target.owner();
+            let owner = owner.or(target.owner());
             let restored = build(target)?;
-            SeparateWal { disk, data_dir, wal_dir, old_name: &old_name }.swap(owner)?;
-            restored
+            SeparateWal { disk, data_dir, wal_dir, aside: &old_name }.swap(owner)?;
+            Ok(restored)
         }
         None if disk.exists(&member)? => {
             let old = data_dir.join(&old_name);
             let restored = build(Target::inside(disk, data_dir, &old))?;
             swap(disk, &member, &old)?;
-            restored
+            Ok(restored)
         }
-        None => build(Target::inside(disk, data_dir, &member))?,
-    };
-    Ok((restored, old_name))
+        None => Ok(build(Target::inside(disk, data_dir, &member))?),
+    }
 }
 
 /// Exchanges `member` with the restored directory `other`.

@@ -91,6 +91,14 @@ impl<'s> Target<'s> {
         Self { wal_dir: Some(path), owner, ..self }
     }
 
+    /// Overrides the owner that the directories suggest, unless that is the same user.
+    pub(super) fn owned_by(mut self, owner: Option<Owner>) -> Self {
+        if owner.is_some() && owner.map(Owner::user) != self.owner.map(Owner::user) {
+            self.owner = owner;
+        }
+        self
+    }
+
     pub(super) fn owner(&self) -> Option<Owner> {
         self.owner
     }

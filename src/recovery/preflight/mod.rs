@@ -4,7 +4,8 @@
 //! |---|---|
 //! | [`CheckedSource`] | No known damage changes the keys, or the user has accepted it. |
 //! | [`NewTarget`] | The directories are free. |
-//! | [`InPlaceTarget`] | The member is stopped, and the restore replaces all of its data. |
+//! | [`MemberPaths`] | These directories hold all the data of the member. A dry run stops here. |
+//! | [`InPlaceTarget`] | The member is stopped. |
 //!
 //! A restore is a method of the source that takes a target, so no route can skip a check.
 //! [`Request`] chooses the revision and the cluster token. The code that prints a restore command
@@ -14,12 +15,14 @@ mod old_data;
 mod plan;
 mod source;
 mod target;
+mod token;
 
 pub(crate) use old_data::{Content, OldMember};
 pub(crate) use plan::{
-    Decision, Harm, OldCluster, REVISION_BUMP, Request, new_token, revision_bump,
+    BumpReason, Decision, Harm, OldCluster, REVISION_BUMP, Request, new_token, revision_bump,
 };
 pub(crate) use source::CheckedSource;
 pub(crate) use target::{
-    Directories, InPlaceTarget, NewTarget, TargetError, check_replaceable, other_owner,
+    Directories, InPlaceTarget, MemberPaths, NewTarget, TargetError, check_replaceable, other_owner,
 };
+pub(crate) use token::{WrongToken, has_data_suffix};

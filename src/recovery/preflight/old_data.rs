@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::{OldCluster, Request};
+use crate::base::disk::parent_of;
 use crate::base::excerpt::Url;
 use crate::format::data_dir::layout;
 use crate::inspect::restored::{
@@ -10,7 +11,7 @@ use crate::inspect::restored::{
     plausible_revision, stored_members,
 };
 use crate::inspect::{self, Database, MembersReport, OpenError, Opening};
-use crate::maintain::InitialCluster;
+use crate::maintain::{InitialCluster, Marker, OnDisk, wal_segments};
 use crate::store::{self, ReplayOptions};
 
 /// What decides whether the revision of a backup must be bumped.
@@ -35,19 +36,33 @@ pub(crate) struct OldMember {
     pub(crate) path: PathBuf,
     /// The directory of its segments, if the member has a separate WAL.
     pub(crate) wal: Option<PathBuf>,
+    /// etcd's separate WAL directory, which also holds the segments of the other copies.
+    wal_dir: Option<PathBuf>,
 }
 
 impl OldMember {
-    /// Returns what etcd would start with. An empty `member` is no data.
+    /// Returns what etcd would start with, once a marker is settled. An empty `member` is no data.
     pub(crate) fn current(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Self> {
         let path = data_dir.join(layout::MEMBER);
-        let is_empty = path.read_dir().is_ok_and(|mut entries| entries.next().is_none());
-        (path.is_dir() && !is_empty).then(|| Self { path, wal: wal_dir.map(Path::to_owned) })
+        let wal = wal_dir.map(Path::to_owned);
+        let mut current = Self { path, wal: wal.clone(), wal_dir: wal };
+        if let Ok(Some(marker)) = Marker::read(&OnDisk::default(), &current.path) {
+            current = Self::set_aside(data_dir, wal_dir, &marker.old);
+            if current.existing_wal().is_none() {
+                current.wal = wal_dir.map(Path::to_owned);
+            }
+        }
+        let is_empty = current.path.read_dir().is_ok_and(|mut entries| entries.next().is_none());
+        (current.path.is_dir() && !is_empty).then_some(current)
     }
 
-    /// Returns the data that a restore has kept under `name`.
-    pub(crate) fn set_aside(data_dir: &Path, wal_dir: Option<&Path>, name: &Path) -> Self {
-        Self { path: data_dir.join(name), wal: wal_dir.map(|wal| wal.join(name)) }
+    /// Returns the data that a restore or an undo has kept under `name`.
+    pub(crate) fn set_aside(data_dir: &Path, wal_dir: Option<&Path>, name: &str) -> Self {
+        Self {
+            path: data_dir.join(name),
+            wal: wal_dir.map(|wal| wal.join(name)),
+            wal_dir: wal_dir.map(Path::to_owned),
+        }
     }
 
     /// Returns the data that a server has used last.
@@ -62,14 +77,27 @@ impl OldMember {
         if !current.is_unused_restore(opening) {
             return Some(current);
         }
-        let names = data_dir.read_dir().into_iter().flatten().flatten().map(|it| it.file_name());
-        let names = names.filter(|name| name.to_str().is_some_and(layout::is_old_member));
-        let set_aside = names.map(|name| Self::set_aside(data_dir, wal_dir, name.as_ref()));
-        let has_files = |old: &Self| old.path.read_dir().is_ok_and(|mut it| it.next().is_some());
-        let used = set_aside.filter(|old| has_files(old) && !old.is_unused_restore(opening));
-        used.max_by_key(|old| {
+        current.used_copies(layout::is_old_member, opening).into_iter().max_by_key(|old| {
             old.path.join(layout::DATABASE_IN_MEMBER).metadata().and_then(|it| it.modified()).ok()
         })
+    }
+
+    /// Returns the directories beside this one that a server has used, and whose name is accepted.
+    fn used_copies(&self, accepts: fn(&str) -> bool, opening: &Opening) -> Vec<Self> {
+        let data_dir = parent_of(&self.path);
+        let entries = data_dir.read_dir().into_iter().flatten().flatten();
+        let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
+        let copies = names
+            .filter(|name| accepts(name))
+            .map(|name| Self::set_aside(data_dir, self.wal_dir.as_deref(), &name));
+        let has_files = |old: &Self| old.path.read_dir().is_ok_and(|mut it| it.next().is_some());
+        copies.filter(|old| has_files(old) && !old.is_unused_restore(opening)).collect()
+    }
+
+    /// Returns whether the directory that etcd reads as its WAL is known to have no segments.
+    pub(crate) fn lacks_wal(&self) -> bool {
+        let wal = self.wal.clone().unwrap_or_else(|| self.path.join(layout::WAL_NAME));
+        wal_segments(&OnDisk::default(), &wal).is_ok_and(|names| names.is_empty())
     }
 
     /// An earlier restore may have kept the WAL inside the member, before it became separate.
@@ -98,9 +126,18 @@ impl OldMember {
         }
     }
 
-    /// Returns the highest revision that this member can have served, or `None` if its database is
-    /// missing or damaged. A result below `exact_from` can be too high, which saves a replay.
+    /// Like [`Self::own_revision`], and also counts the restores that have run and were undone.
     pub(crate) fn revision(&self, exact_from: u64, opening: &Opening) -> Option<u64> {
+        let own = self.own_revision(exact_from, opening)?;
+        let undone = self.used_copies(layout::is_undone_member, opening);
+        Some(
+            undone.iter().filter_map(|it| it.own_revision(exact_from, opening)).fold(own, u64::max),
+        )
+    }
+
+    /// Returns the highest revision that this data can have served, or `None` if its database is
+    /// missing or damaged. A result below `exact_from` can be too high, which saves a replay.
+    pub(crate) fn own_revision(&self, exact_from: u64, opening: &Opening) -> Option<u64> {
         let read = |database: &Database<'_>| {
             Ok::<_, OpenError>((plausible_revision(database)?, inspect::applied(database)))
         };

@@ -4,24 +4,25 @@
 //! |---|---|---|
 //! | One | Yes | Bumps past the old data |
 //! | One | No | Raises Kubernetes data to the clock |
-//! | Several | No | Adds a fixed bump to Kubernetes data, and derives another token |
+//! | Several | No | Adds a fixed bump to Kubernetes data |
 //! | Several | Yes | Never bumps, and reports a revision that may fall |
 //!
 //! Each rule answers a failure of real etcd:
 //!
-//! - Members with one cluster ID and different revisions form a healthy cluster, in which a
-//!   transaction succeeds on some members and fails on others. A bump for several members therefore
-//!   never depends on a host's old data or clock, and always comes with a token of its own. That
-//!   token keeps out a host that has restored with etcdutl, or with an earlier command.
+//! - Members with one cluster ID and different data form a healthy cluster, in which a transaction
+//!   succeeds on some members and fails on others. The [`token`] of several members therefore
+//!   depends on the data. Their bump never depends on a host's old data or clock, so that they agree.
 //! - A fixed bump gives two restores of one backup the same revision, and kube-apiserver keeps its
 //!   cache from between them. One member therefore uses the clock.
-//! - An explicit bump keeps the user's token, because other hosts may pass both to etcdutl.
 //! - A restore without old data is never refused, because installers delete that data first.
 
 use std::time::{Duration, SystemTime};
 
 use super::Content;
-use crate::maintain::{ClusterError, InitialCluster, cluster_id};
+use super::token::{self, WrongToken};
+use crate::maintain::{
+    ClusterError, InitialCluster, RestoreError, Restored, bumped_revision, cluster_id,
+};
 
 /// More revisions than a cluster that takes 1,000 writes per second uses in a week.
 pub(crate) const REVISION_BUMP: u64 = 1_000_000_000;
@@ -50,6 +51,8 @@ pub(crate) struct Request<'a> {
     /// The value of `--bump-revision`.
     pub(crate) bump: Option<u64>,
     pub(crate) content: Content,
+    /// The SHA-256 of the database, if the token depends on it.
+    pub(crate) sha256: Option<[u8; 32]>,
     pub(crate) now: SystemTime,
 }
 
@@ -67,6 +70,14 @@ pub(crate) struct OldCluster {
 pub(crate) struct Decision {
     pub(crate) bump: u64,
     pub(crate) token: String,
+    /// Why the restore has chosen a bump by itself.
+    pub(crate) reason: Option<BumpReason>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum BumpReason {
+    OldData,
+    Kubernetes,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -101,27 +112,55 @@ impl Request<'_> {
         self.content.revision.saturating_add(self.bump.unwrap_or(0)).max(1)
     }
 
-    pub(crate) fn cluster_id(&self) -> Result<u64, ClusterError> {
-        Ok(cluster_id(self.cluster.ids(self.token)?.into_iter().map(|(id, _)| id)))
+    fn cluster_id(&self, token: &str) -> Result<u64, ClusterError> {
+        Ok(cluster_id(self.cluster.ids(token)?.into_iter().map(|(id, _)| id)))
     }
 
+    /// Returns the token of a restore with `bump`. It replaces a suffix that the user has given.
+    fn token_for(&self, bump: u64) -> String {
+        let revision = self.content.revision.saturating_add(bump);
+        match &self.sha256 {
+            Some(sha256) => token::with_suffix(self.token, sha256, revision),
+            None => self.token.to_owned(),
+        }
+    }
+
+    /// Returns the bump, and the reason for an automatic one.
+    ///
     /// `old` is the data that a server has used in the target.
-    pub(crate) fn decide(&self, old: Option<&OldCluster>) -> Decision {
-        let with_bump = |bump| Decision { bump, token: self.token.to_owned() };
+    pub(crate) fn choose_bump(&self, old: Option<&OldCluster>) -> (u64, Option<BumpReason>) {
         if let Some(bump) = self.bump {
-            return with_bump(bump);
+            return (bump, None);
         }
+        let kubernetes = Some(BumpReason::Kubernetes);
         match (self.has_peers(), old) {
-            (false, Some(old)) => with_bump(self.bump_past(old.revision)),
-            (false, None) if self.content.is_kubernetes => with_bump(self.bump_past(None)),
-            (true, None) if self.content.is_kubernetes => {
-                // The sum also keeps out a host that has restored another backup.
-                let revision = self.content.revision.saturating_add(REVISION_BUMP);
-                let token = format!("{}-revision-{revision}", self.token);
-                Decision { bump: REVISION_BUMP, token }
-            }
-            _ => with_bump(0),
+            (false, Some(old)) => (self.bump_past(old.revision), Some(BumpReason::OldData)),
+            (false, None) if self.content.is_kubernetes => (self.bump_past(None), kubernetes),
+            (true, None) if self.content.is_kubernetes => (REVISION_BUMP, kubernetes),
+            _ => (0, None),
         }
+    }
+
+    /// Fails if the user's token was derived from other data, or from another bump.
+    pub(crate) fn decide(&self, old: Option<&OldCluster>) -> Result<Decision, WrongToken> {
+        let (bump, reason) = self.choose_bump(old);
+        let token = self.token_for(bump);
+        token::check(self.token, &token)?;
+        Ok(Decision { bump, token, reason })
+    }
+
+    /// Returns what the restore of `decision` creates.
+    pub(crate) fn predict(&self, decision: &Decision) -> Result<Restored, RestoreError> {
+        let ids = self.cluster.ids(&decision.token)?;
+        let Some(&(member_id, _)) = ids.iter().find(|(_, name)| *name == self.name) else {
+            return Err(ClusterError::NoLocalName { name: self.name.to_owned() }.into());
+        };
+        Ok(Restored {
+            member_id,
+            cluster_id: self.cluster_id(&decision.token)?,
+            members: ids.into_iter().map(|(id, name)| (id, name.to_owned())).collect(),
+            revision: bumped_revision(self.content.revision.cast_signed(), decision.bump)?,
+        })
     }
 
     /// Returns the bump of a cluster of one, whose clients have seen the revision `old`.
@@ -143,13 +182,20 @@ impl Request<'_> {
     /// Returns every reason against replacing `old`.
     pub(crate) fn harms(&self, old: &OldCluster) -> Result<Vec<Harm>, ClusterError> {
         let mut harms = Vec::from_iter(self.revision_harm(old.revision));
-        if (self.has_peers() || old.has_peers) && old.id == Some(self.cluster_id()?) {
+        if self.keeps_id(self.bump.unwrap_or(0), old)? {
             harms.push(Harm::SameClusterId);
         }
         if let Some(former) = old.other_member.clone() {
             harms.push(Harm::OtherMember { former, name: self.name.to_owned() });
         }
         Ok(harms)
+    }
+
+    /// Returns whether the former or the new peers could join with their old data.
+    fn keeps_id(&self, bump: u64, old: &OldCluster) -> Result<bool, ClusterError> {
+        // The ID of several members is unknown until their backup has been read.
+        let is_at_risk = if self.has_peers() { self.sha256.is_some() } else { old.has_peers };
+        Ok(is_at_risk && old.id == Some(self.cluster_id(&self.token_for(bump))?))
     }
 
     fn revision_harm(&self, old: Option<u64>) -> Option<Harm> {
@@ -170,14 +216,21 @@ impl Request<'_> {
     }
 
     /// Returns a bump and a token that pass `old`, for the user to give to every host.
-    ///
-    /// The token contains the bump. Otherwise a host without old data, which has accepted the first
-    /// command, would join with another revision.
     pub(crate) fn remedy(&self, old: &OldCluster) -> Result<Decision, ClusterError> {
         let behind = old.revision.unwrap_or(0).saturating_sub(self.content.revision);
-        let bump = revision_bump(behind).max(self.bump.unwrap_or(0));
-        let old_id = old.id.map_or_else(|| self.cluster_id(), Ok)?;
-        Ok(Decision { bump, token: format!("{}-bump-{bump}", new_token(old_id)) })
+        let mut bump = revision_bump(behind).max(self.bump.unwrap_or(0));
+        let mut token = self.token_for(bump);
+        if let Some(old_id) = old.id
+            && self.keeps_id(bump, old)?
+        {
+            if self.has_peers() {
+                bump = bump.saturating_add(REVISION_BUMP);
+                token = self.token_for(bump);
+            } else {
+                token = new_token(old_id);
+            }
+        }
+        Ok(Decision { bump, token, reason: None })
     }
 }
 

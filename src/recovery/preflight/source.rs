@@ -3,10 +3,11 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::{Content, Decision, InPlaceTarget, NewTarget};
-use crate::inspect::{OpenError, Opening};
+use super::{Content, Decision, InPlaceTarget, NewTarget, TargetError};
+use crate::format::bolt::trailer;
+use crate::inspect::{Database, OpenError, Opening};
 use crate::maintain::{
-    self, InPlaceError, OnDisk, Restore, RestoreError, RestoreSource, Restored, Storage,
+    self, OnDisk, Owner, Restore, RestoreError, RestoreSource, Restored, Storage,
 };
 use crate::recovery::source::Source;
 
@@ -33,6 +34,31 @@ impl CheckedSource {
         }
     }
 
+    /// Returns the SHA-256 of the database. etcdutl's restore does not depend on it.
+    ///
+    /// `is_verified` says that a wrong SHA-256 at the end of the file was not accepted.
+    pub(crate) fn sha256(
+        &self,
+        is_verified: bool,
+        opening: &Opening,
+    ) -> Result<Option<[u8; 32]>, OpenError> {
+        let Self::Opened(source) = self else { return Ok(None) };
+        let hash = |database: &Database<'_>| {
+            let reader = database.reader();
+            let image = reader.image();
+            if is_verified
+                && source.replayed().is_none()
+                && let Some(stored) = trailer::read(image)?
+            {
+                return Ok(Some(stored));
+            }
+            // A member's file has unused space after its last page, and a snapshot has none.
+            let used = reader.offset(reader.tx().meta().hwm).min(image.len());
+            Ok(Some(trailer::digest(image, trailer::offset(image.len()).unwrap_or(used))?))
+        };
+        source.with_database(opening, hash)
+    }
+
     pub(crate) fn restore(
         &self,
         target: &NewTarget<'_>,
@@ -42,16 +68,22 @@ impl CheckedSource {
         maintain::restore(&storage, &self.complete(target.plan(), decision))
     }
 
-    /// Also returns the name under which the old files are kept. The paths in `plan` are ignored.
+    /// The paths in `plan` are ignored. Without an `owner`, the files get that of the old ones.
     pub(crate) fn restore_in_place(
         &self,
         target: &InPlaceTarget<'_>,
         plan: &Restore<'_>,
         decision: &Decision,
-    ) -> Result<(Restored, PathBuf), InPlaceError> {
-        let (data_dir, wal_dir) = (target.data_dir(), target.separate_wal());
-        let plan = Restore { data_dir, wal_dir, ..self.complete(plan, decision) };
-        maintain::restore_in_place(&OnDisk::default(), &plan)
+        owner: Option<Owner>,
+    ) -> Result<Restored, TargetError> {
+        let paths = &target.paths;
+        paths.expect_no_link()?;
+        let plan = Restore {
+            data_dir: paths.data_dir,
+            wal_dir: paths.separate_wal(),
+            ..self.complete(plan, decision)
+        };
+        Ok(maintain::restore_in_place(&OnDisk::default(), &plan, owner)?)
     }
 
     fn complete<'a>(&'a self, plan: &Restore<'a>, decision: &'a Decision) -> Restore<'a> {
@@ -62,7 +94,7 @@ impl CheckedSource {
             }
             (Self::AsEtcdutl(path), _) => RestoreSource::Snapshot(path),
         };
-        let Decision { bump, token } = decision;
+        let Decision { bump, token, .. } = decision;
         Restore { source, token, bump_revision: *bump, ..*plan }
     }
 }

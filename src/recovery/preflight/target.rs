@@ -12,7 +12,7 @@ use crate::base::disk::{OnDisk, Storage as _, parent_of};
 use crate::format::data_dir::{LOCK_FILE, layout};
 use crate::maintain::{
     InPlaceError, Marker, Occupant, Restore, RestoreError, check_target, expect_stopped,
-    undo_interrupted,
+    settle_interrupted, undo_restore,
 };
 
 #[derive(Debug, thiserror::Error)]
@@ -36,7 +36,7 @@ pub(crate) enum TargetError {
     NoMember { data_dir: PathBuf },
     #[error("the WAL directory {} is missing", wal.display())]
     MissingWal { wal: PathBuf },
-    #[error("--in-place cannot replace the link or mount point {} atomically", path.display())]
+    #[error("cannot replace the link or mount point {} atomically", path.display())]
     Link { path: PathBuf },
     #[error("{} is missing, so etcd may keep its WAL elsewhere", wal.display())]
     NoWal { wal: PathBuf },
@@ -84,44 +84,71 @@ pub(crate) struct Directories<'a> {
     pub(crate) is_configured: bool,
 }
 
-/// The directories of a stopped member, which this user may replace.
-pub(crate) struct InPlaceTarget<'a> {
-    data_dir: &'a Path,
+/// The directories of a member that may be running, which this user may replace.
+#[derive(Debug, Clone)]
+pub(crate) struct MemberPaths<'a> {
+    pub(crate) data_dir: &'a Path,
+    /// The resolved WAL directory, if it is outside `member`.
     separate_wal: Option<PathBuf>,
-    /// Keeps other restores out of the data directory.
-    _lock: Option<File>,
 }
 
-impl<'a> InPlaceTarget<'a> {
-    /// Also undoes a restore that was interrupted, so that every later check sees the old data.
-    ///
-    /// Waits up to `wait` for the member to exit. A `wait` of zero waits forever.
-    pub(crate) fn check(
-        directories: Directories<'a>,
-        wait: Option<Duration>,
-    ) -> Result<Self, TargetError> {
-        let (data_dir, disk) = (directories.data_dir, OnDisk::default());
+impl<'a> MemberPaths<'a> {
+    /// Only reads, and takes no lock.
+    pub(crate) fn check(directories: Directories<'a>) -> Result<Self, TargetError> {
+        let data_dir = directories.data_dir;
         // Another user may not even see what is in the directory.
         if let Some(owner) = other_owner(data_dir) {
             return Err(TargetError::OtherOwner { data_dir: data_dir.to_owned(), owner });
         }
         // A running ekd explains why `member` is gone.
-        let separate_wal = check_replaceable(directories)
+        let separate_wal = check_layout(directories)
             .map_err(|error| expect_no_ekd(data_dir, None).err().unwrap_or(error))?;
-        let lock = lock_directory(data_dir)?;
-        undo_interrupted(&disk, data_dir, separate_wal.as_deref())?;
-        expect_stopped(&disk, data_dir, separate_wal.as_deref(), wait)?;
-        expect_no_ekd(data_dir, wait)?;
-        Ok(Self { data_dir, separate_wal, _lock: lock })
+        let disk = OnDisk::default();
+        let marker = Marker::read(&disk, &data_dir.join(layout::MEMBER));
+        if let Some(marker) = marker.map_err(RestoreError::from)? {
+            marker.expect_wal(&disk, separate_wal.as_deref())?;
+        }
+        Ok(Self { data_dir, separate_wal })
     }
 
-    pub(crate) fn data_dir(&self) -> &'a Path {
-        self.data_dir
-    }
-
-    /// Returns the WAL directory, if it is outside `member`.
     pub(crate) fn separate_wal(&self) -> Option<&Path> {
         self.separate_wal.as_deref()
+    }
+
+    /// Fails if an exchange of `member` would leave a part of the data behind.
+    pub(crate) fn expect_no_link(&self) -> Result<(), TargetError> {
+        expect_no_link(self.data_dir)
+    }
+}
+
+/// The directories of a stopped member.
+pub(crate) struct InPlaceTarget<'a> {
+    pub(super) paths: MemberPaths<'a>,
+    /// Keeps other restores out of the data directory.
+    _lock: Option<File>,
+}
+
+impl<'a> InPlaceTarget<'a> {
+    /// Also settles an interrupted restore or undo, so that every later check sees whole data.
+    ///
+    /// Waits up to `wait` for the member to exit. A `wait` of zero waits forever.
+    pub(crate) fn lock(
+        paths: &MemberPaths<'a>,
+        wait: Option<Duration>,
+    ) -> Result<Self, TargetError> {
+        let disk = OnDisk::default();
+        let lock = lock_directory(paths.data_dir)?;
+        settle_interrupted(&disk, paths.data_dir, paths.separate_wal())?;
+        expect_stopped(&disk, paths.data_dir, paths.separate_wal(), wait)?;
+        expect_no_ekd(paths.data_dir, wait)?;
+        Ok(Self { paths: paths.clone(), _lock: lock })
+    }
+
+    /// Makes the directory `old_name` the member again. Returns the new name of the current one.
+    pub(crate) fn undo(&self, old_name: &str) -> Result<String, TargetError> {
+        let paths = &self.paths;
+        paths.expect_no_link()?;
+        Ok(undo_restore(&OnDisk::default(), paths.data_dir, paths.separate_wal(), old_name)?)
     }
 }
 
@@ -150,19 +177,37 @@ pub(crate) fn other_owner(data_dir: &Path) -> Option<u32> {
 pub(crate) fn check_replaceable(
     directories: Directories<'_>,
 ) -> Result<Option<PathBuf>, TargetError> {
+    match check_layout(directories) {
+        // A wrong directory is the likelier cause, so it comes first.
+        Err(
+            error @ (TargetError::Missing { .. }
+            | TargetError::MemberDirectory { .. }
+            | TargetError::AboveDataDirectory { .. }),
+        ) => Err(error),
+        found => expect_no_link(directories.data_dir).and(found),
+    }
+}
+
+fn expect_no_link(data_dir: &Path) -> Result<(), TargetError> {
+    for name in [layout::MEMBER, layout::SNAP, layout::WAL] {
+        let path = data_dir.join(name);
+        // A linked WAL counts as a separate one.
+        let is_linked_wal = name == layout::WAL && path.is_symlink();
+        if !is_linked_wal && is_link_or_mount(&path) {
+            return Err(TargetError::Link { path });
+        }
+    }
+    Ok(())
+}
+
+fn check_layout(directories: Directories<'_>) -> Result<Option<PathBuf>, TargetError> {
     let Directories { data_dir, wal_dir, is_configured } = directories;
     match data_dir.metadata() {
         Err(error) if error.kind() == io::ErrorKind::NotFound && is_configured => {}
         Err(source) => return Err(TargetError::Missing { path: data_dir.to_owned(), source }),
         Ok(_) => check_level(data_dir)?,
     }
-    let [member, snap, wal] =
-        [layout::MEMBER, layout::SNAP, layout::WAL].map(|it| data_dir.join(it));
-    for path in [&member, &snap].into_iter().chain(Some(&wal).filter(|wal| !wal.is_symlink())) {
-        if is_link_or_mount(path) {
-            return Err(TargetError::Link { path: path.clone() });
-        }
-    }
+    let [member, wal] = [layout::MEMBER, layout::WAL].map(|it| data_dir.join(it));
     if let Some(separate) = find_separate_wal(data_dir, wal_dir)? {
         // Its disk may be unmounted, and would bring the old WAL back.
         if matches!(separate.try_exists(), Ok(false)) && (member.exists() || !is_configured) {
@@ -187,8 +232,8 @@ fn find_separate_wal(
     wal_dir: Option<&Path>,
 ) -> Result<Option<PathBuf>, RestoreError> {
     let (disk, member) = (OnDisk::default(), data_dir.join(layout::MEMBER));
-    // The link is in the old member while an interrupted restore blocks the directory.
-    let old = Marker::read(&disk, &member)?.map(|marker| data_dir.join(marker.old));
+    // The link is in the displaced member while a marker blocks the directory.
+    let old = Marker::read(&disk, &member)?.map(|marker| data_dir.join(marker.displaced()));
     let inside = old.as_ref().unwrap_or(&member).join(layout::WAL_NAME);
     // Only the parent is resolved, because the last part can be the link.
     let is_default = |path: &Path| {

@@ -22,6 +22,6 @@ mod replay;
 
 pub(crate) use losses::{LossKind, Refusal};
 pub(crate) use open::{
-    Accept, Checks, Source, SourceError, Usage, check, decide_uncommitted, open,
+    Accept, Checks, Source, SourceError, Usage, check, decide_uncommitted, describe_lone_file, open,
 };
 pub(crate) use replay::{describe_end, replay};

@@ -376,7 +376,7 @@ fn find_losses(
     Ok(of_file)
 }
 
-fn describe_lone_file(file: &Path, reason: &dyn std::fmt::Display) -> String {
+pub(crate) fn describe_lone_file(file: &Path, reason: &dyn std::fmt::Display) -> String {
     let file = file.display();
     format!("{file} is read without its WAL, so the last writes may be missing: {reason}")
 }

@@ -33,12 +33,13 @@ check_restored() {
 # The same line again is refused. The reader runs the one that the first host prints on all of them.
 ekctl put /app/color red
 follow_on_each_host backup-restore#2-stop-every-member
-(follow backup-restore#3-restore-every-member 1 2>refusal) && fail "the cluster kept its ID"
+(follow backup-restore#3-restore-every-member 1 "$planned" 2>refusal) && fail "the cluster kept its ID"
 line=$(grep '^  ekutl snapshot restore' refusal) || fail "$(cat refusal)"
 for n in 1 2 3; do eval "${line//hosts\/1\//hosts/$n/}"; done
 check_restored
 
 ekctl put /app/color red
+plan_restore
 follow_on_each_host backup-restore#2-stop-every-member
 for n in 1 2 3; do
   lib=$work/hosts/$n/var/lib
@@ -49,6 +50,6 @@ for n in 1 2 3; do
 done
 # Host 2 has lost only its data disk, and host 3 is new.
 rm -r "$work"/hosts/{2,3}/var/lib/etcd/default "$work/hosts/3/var/lib/etcd-wal"
-follow_on_each_host backup-restore#3-restore-every-member "s/restore-1/restore-3/; s/1000000000/3000000000/"
+follow_on_each_host backup-restore#3-restore-every-member "$planned"
 [ -L "$work/hosts/2/var/lib/etcd-wal" ] || fail "the link was replaced"
 check_restored

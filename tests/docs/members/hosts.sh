@@ -3,7 +3,7 @@
 #
 # Host N is the directory hosts/N and the address 127.0.0.N.
 set -euo pipefail
-work=$PWD host='' writer=''
+work=$PWD host='' writer='' planned=''
 pids=()
 
 fail() {
@@ -145,13 +145,20 @@ check_writes() {
   done
 }
 
+# usage: plan_restore [SED_SCRIPT]
+# Follows the dry run, and sets `planned` to the sed script that puts its token and bump into the guide's line.
+plan_restore() {
+  follow backup-restore#1-plan-the-restore 1 "${1:-}" | tee "$work/plan"
+  planned="s/--initial-cluster-token .*/$(grep -o -- '--initial-cluster-token .*' "$work/plan")/; ${1:-}"
+}
+
 # usage: restore_cluster [SED_SCRIPT]
 # Follows the restore guide, and checks that a later write is gone. The backup must have the key /app/color.
 restore_cluster() {
   ekctl put /app/color red
-  follow backup-restore#1-prepare-every-host 1 "${1:-}"
+  plan_restore "${1:-}"
   follow_on_each_host backup-restore#2-stop-every-member
-  follow_on_each_host backup-restore#3-restore-every-member "${1:-}"
+  follow_on_each_host backup-restore#3-restore-every-member "$planned"
   install_etcd "$OLD_ETCD"
   follow_on_each_host backup-restore#4-start-every-member
   follow backup-restore#5-check-the-cluster

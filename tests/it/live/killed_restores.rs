@@ -1,4 +1,5 @@
-//! Kills the restore of three members with separate WALs at each step, and starts etcd on the result.
+//! Kills the restore of three members with separate WALs, and its undo, at each step. Starts etcd on
+//! the result.
 
 use std::path::{Path, PathBuf};
 
@@ -151,17 +152,64 @@ fn check(version: &str, program: PathBuf) {
             let messages = finish();
             assert_eq!(cluster.served(), new, "{step}");
             if is_blocked {
-                for text in messages {
-                    bash(
-                        cluster.path(),
-                        text.split_once("run:\n").unwrap().1.lines().next().unwrap(),
-                    );
+                for text in &messages {
+                    bash(cluster.path(), printed_undo(text));
                 }
                 assert_eq!(cluster.served(), old, "{step}");
             }
         }
     }
     assert!(!seen.contains(&0), "etcd {version}: blocked, old, new: {seen:?}");
+
+    cluster.reset();
+    let messages = finish();
+    assert_eq!(cluster.served(), new);
+    kill_each_step_of_the_undo(&cluster, printed_undo(&messages[0]));
+    for text in &messages[1..] {
+        bash(cluster.path(), printed_undo(text));
+    }
+    assert_eq!(cluster.served(), old);
+}
+
+fn printed_undo(stderr: &str) -> &str {
+    stderr.split_once("run:\n").unwrap().1.lines().next().unwrap()
+}
+
+/// Ends with the old data in m0.
+fn kill_each_step_of_the_undo(cluster: &Cluster, undo: &str) {
+    let run = |script: &str| bash(cluster.path(), script);
+    let contents = |member: &str, wal: &str| {
+        run(&format!("(cd {member}; cksum snap/*); cd {wal}; stat -c '%n %s %y' *.wal"))
+    };
+    let old = contents("m0/member.old", "m0.log/member.old");
+    let new = contents("m0/member", "m0.log");
+    run("mkdir restored; cp -a --sparse=always m0 m0.log restored");
+    let mut blocked = 0;
+    for call in CALLS {
+        for number in 1.. {
+            run("rm -rf m0 m0.log; cp -a --sparse=always restored/. .");
+            let line = format!(
+                "strace -o /dev/null -e 'inject=?{call}:signal=KILL:when={number}' {undo} || exit"
+            );
+            let outcome = Outcome::from(bash_command(cluster.path(), &line).output().unwrap());
+            let step = format!("killed at {call} {number}: {outcome:?}");
+            assert!([0, 137].contains(&outcome.code), "{step}");
+            if cluster.path().join("m0/member").is_file() {
+                blocked += 1;
+                cluster.assert_blocked(0);
+            } else {
+                assert!([&old, &new].contains(&&contents("m0/member", "m0.log")), "{step}");
+            }
+            run(undo);
+            assert_eq!(contents("m0/member", "m0.log"), old, "{step}");
+            assert_eq!(contents("m0/member.undone", "m0.log/member.undone"), new, "{step}");
+            assert_eq!(run("ls m0"), "member\nmember.undone\n", "{step}");
+            if outcome.code == 0 {
+                break;
+            }
+        }
+    }
+    assert!(blocked > 0);
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Runs the restore that `doctor` or `salvage` prints in each layout, and starts etcd on the result.
 
+mod differing_hosts;
+
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
@@ -49,21 +51,24 @@ impl Members {
         format!("--name m{at} --initial-cluster {all} --initial-advertise-peer-urls {own}")
     }
 
+    fn spawn(&self, dir: &Path, at: usize, wal: Wal) -> Server {
+        let (client, peer) = (&self.clients[at], &self.peers[at]);
+        let line = format!(
+            "{} --data-dir m{at} --listen-client-urls {client} --advertise-client-urls {client} \
+             --listen-peer-urls {peer} --heartbeat-interval 50 --election-timeout 500",
+            self.flags(at)
+        );
+        let mut command = sandbox::command(dir, &self.program);
+        command.args(line.split(' '));
+        if wal == Wal::Separate {
+            command.arg(format!("--wal-dir=m{at}.log"));
+        }
+        Server::spawn(&mut command, client.clone(), dir.join(format!("m{at}.stderr")))
+    }
+
     /// Starts the first `count` members, and waits until they serve.
     fn start(&self, dir: &Path, count: usize, wal: Wal) -> Vec<Server> {
-        let start = |at: usize| {
-            let (client, peer) = (&self.clients[at], &self.peers[at]);
-            let line = format!(
-                "{} --data-dir m{at} --listen-client-urls {client} --advertise-client-urls \
-                 {client} --listen-peer-urls {peer} --heartbeat-interval 50 --election-timeout 500",
-                self.flags(at)
-            );
-            let mut command = sandbox::command(dir, &self.program);
-            command.args(line.split(' '));
-            command.args((wal == Wal::Separate).then(|| format!("--wal-dir=m{at}.log")));
-            Server::spawn(&mut command, client.clone(), dir.join(format!("m{at}.stderr")))
-        };
-        let mut servers = Vec::from_iter((0..count).map(start));
+        let mut servers = Vec::from_iter((0..count).map(|at| self.spawn(dir, at, wal)));
         for server in &mut servers {
             server.wait_until("etcd serves", |it| {
                 it.ctl(&["get", "x"]).status.success().then_some(())
@@ -190,7 +195,10 @@ fn check_every_case(count: usize, prefix: &str) {
     let servers = members.start(original.path(), count, Wal::Inside);
     let mut keys = String::new();
     for number in 0..9 {
-        let (key, value) = (format!("{prefix}{number}"), format!("value {number}"));
+        let (key, value) = (
+            format!("{prefix}{number}"),
+            format!(r#"{{"apiVersion":"v1","kind":"Namespace","number":{number}}}"#),
+        );
         servers[0].stdout(&["put", &key, &value]);
         keys += &format!("{key}\n{value}\n");
     }

@@ -657,7 +657,7 @@ fn errors_match_etcdutl_and_native_mode_reports_each_member() {
     };
     let (a, b) = (log("a"), log("b"));
     assert!(a[..0x30] != b[..0x30], "each has its own id");
-    assert_eq!(stderr.lines().count(), 2);
+    assert_eq!(stderr.lines().filter(|line| line.starts_with("restored ")).count(), 2);
     std::fs::create_dir_all(dir.join("torn/member.unfinished")).unwrap();
     let args = ["snapshot", "restore", "s.db", "--data-dir", "torn"];
     let Outcome { stderr, code, .. } = sandbox::run(dir, "ekutl", &args);

@@ -1,20 +1,19 @@
-//! Warns about an alarm that the restored cluster has inherited from its backup.
-
-use std::path::Path;
+//! Warns about an alarm that the restored cluster inherits from its backup.
 
 use super::Context;
 use crate::base::diagnostic::Diagnostic;
-use crate::inspect;
 use crate::inspect::restored::active_alarms;
 use crate::pb::etcdserverpb::AlarmType;
+use crate::recovery::preflight::CheckedSource;
 
 /// The alarms stay, because a host that restores the same file with etcdutl keeps them too. It
 /// would skip writes that the other members apply.
-pub(super) fn warn(data_dir: &Path, context: &Context) {
-    let alarms = match inspect::with_database(data_dir, &context.reader.opening, active_alarms) {
+pub(super) fn warn(source: &CheckedSource, context: &Context) {
+    let CheckedSource::Opened(source) = source else { return };
+    let alarms = match source.with_database(&context.reader.opening, active_alarms) {
         Ok(alarms) => alarms,
         Err(error) => {
-            return context.warn(format_args!("cannot check the restored database: {error}"));
+            return context.warn(format_args!("cannot read the alarms of the backup: {error}"));
         }
     };
     let warn = |text: &str, hint: &str| context.note(Diagnostic::warning(text).hint(hint));

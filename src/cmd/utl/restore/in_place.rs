@@ -3,118 +3,204 @@
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use super::job::Job;
 use super::member::Member;
 use super::owner::NewFiles;
+use super::report::{self, RestoreReport};
 use super::{
-    Context, RestoreArgs, alarms, is_given, parse_cluster, remedy, source, target, way_back,
+    Context, RestoreArgs, by_hand, command_line, is_given, parse_cluster, remedy, target, undo,
 };
 use crate::base::diagnostic::Diagnostic;
-use crate::base::text::shell::quote_path;
+use crate::base::text::shell::{quote, quote_path};
 use crate::cmd::{Error, Exit, Progress};
 use crate::doctor::repair::Identity;
 use crate::format::data_dir::layout;
 use crate::inspect::restored::{only_member, stored_members};
-use crate::inspect::{MemberFacts, MembersReport};
-use crate::maintain::{InitialCluster, OnDisk, Storage as _, unused_path};
-use crate::recovery::preflight::{
-    Content, Harm, InPlaceTarget, OldCluster, OldMember, Request, new_token,
+use crate::inspect::{MemberFacts, MembersReport, Opening};
+use crate::maintain::{
+    InPlaceError, InitialCluster, OnDisk, RestoreError, Restored, Storage as _, unused_old_name,
+    unused_path,
 };
-
-const SAME_RESTORE: &str = "every member needs the same backup, --initial-cluster, token and \
-    bump, so check that all hosts print this revision and cluster ID before you start any";
+use crate::recovery::preflight::{
+    Content, Decision, Harm, InPlaceTarget, MemberPaths, OldCluster, OldMember, Request,
+    TargetError, new_token,
+};
 
 /// One restore in place, before its source is open.
 struct InPlace<'a> {
     args: &'a RestoreArgs,
     input: &'a Path,
+    /// The separate WAL directory of the input.
+    source_wal: Option<PathBuf>,
     member: &'a Member,
-    target: InPlaceTarget<'a>,
+    paths: MemberPaths<'a>,
+    /// A dry run has none, so it cannot write.
+    target: Option<InPlaceTarget<'a>>,
+    /// How the old data is read. It never waits, because the member may run during a dry run.
+    opening: Opening,
     /// The members of the data that etcd would start with.
     stored: Option<MembersReport>,
     used: Option<OldMember>,
     context: &'a Context,
 }
 
-pub(super) fn run(args: &RestoreArgs, input: &Path, context: &Context) -> Result<(), Error> {
-    let (member, opening) = (&Member::of(args, context)?, &context.reader.opening);
-    let target =
-        InPlaceTarget::check(member.directories(), opening.timeout).map_err(target::explain)?;
-    let (data_dir, wal_dir) = (target.data_dir(), target.separate_wal());
-    let stored = OldMember::current(data_dir, wal_dir).and_then(|it| it.members(opening));
-    let used = OldMember::last_used(data_dir, wal_dir, opening);
-    InPlace { args, input, member, target, stored, used, context }.run()
+pub(super) fn run(
+    args: &RestoreArgs,
+    input: &Path,
+    context: &Context,
+) -> Result<RestoreReport, Error> {
+    let member = &Member::of(args, context)?;
+    let paths = MemberPaths::check(member.directories()).map_err(target::explain)?;
+    if !member.knows_wal() {
+        target::expect_no_configured_wal(paths.data_dir, paths.separate_wal(), args, context)?;
+    }
+    let mut target = None;
+    if !args.dry_run {
+        let locked = InPlaceTarget::lock(&paths, context.reader.opening.timeout);
+        target = Some(locked.map_err(target::explain)?);
+    }
+    let opening = Opening { timeout: None, ..context.reader.opening.clone() };
+    let (data_dir, wal_dir) = (paths.data_dir, paths.separate_wal());
+    let stored = OldMember::current(data_dir, wal_dir).and_then(|it| it.members(&opening));
+    let used = OldMember::last_used(data_dir, wal_dir, &opening);
+    let source_wal = args.source_wal_dir.clone().or_else(|| own_wal(input, &paths));
+    InPlace { args, input, source_wal, member, paths, target, opening, stored, used, context }.run()
+}
+
+/// Returns the name of the `member` directory, or of an old one, that `input` reads.
+fn own_input(input: &Path, data_dir: &Path) -> Option<PathBuf> {
+    let disk = OnDisk::default();
+    let input = disk.resolve(input);
+    let inside = input.strip_prefix(disk.resolve(data_dir)).ok()?;
+    let mut parts = inside.iter();
+    let name = parts.next().map_or(Some(layout::MEMBER), |name| name.to_str())?;
+    let is_whole = ["", layout::DATABASE_IN_MEMBER].map(Path::new).contains(&parts.as_path());
+    let is_member =
+        name == layout::MEMBER || layout::is_old_member(name) || layout::is_undone_member(name);
+    (is_whole && is_member).then(|| name.into())
+}
+
+/// Returns the separate WAL directory of an input that is this member's data.
+fn own_wal(input: &Path, paths: &MemberPaths<'_>) -> Option<PathBuf> {
+    let wal = paths.separate_wal()?;
+    let name = own_input(input, paths.data_dir)?;
+    if name == Path::new(layout::MEMBER) {
+        return Some(wal.to_owned());
+    }
+    Some(wal.join(name)).filter(|it| it.exists())
 }
 
 impl InPlace<'_> {
-    fn run(&self) -> Result<(), Error> {
-        let Self { args, target, context, .. } = self;
-        let (data_dir, wal_dir) = (target.data_dir(), target.separate_wal());
+    fn run(&self) -> Result<RestoreReport, Error> {
         let (name, cluster) = self.choose_cluster()?;
-        if cluster.names().nth(1).is_some() && !args.force {
+        if cluster.names().nth(1).is_some() && !self.args.force {
             self.expect_shared_source()?;
         }
-        let source = self.open_source().map_err(|error| self.add_harms(error, &cluster, &name))?;
-        let request = super::request(args, &source, &cluster, &name, context)?;
-        let old = self.used.as_ref().map(|used| used.cluster(&request, &context.reader.opening));
+        let job = self.open(&cluster, &name);
+        let mut job = job.map_err(|error| self.add_harms(error, &cluster, &name))?;
+        let old = self.used.as_ref().map(|used| used.cluster(&job.request, &self.opening));
+        let decision = job.decide(old.as_ref())?;
         if let Some(old) = &old {
-            self.check(&request, old)?;
+            self.check(&mut job, old)?;
         }
-        let decision = request.decide(old.as_ref());
-        let plan = super::plan(args, self.input, &cluster, &name, data_dir, None);
-
-        let new_files = (!data_dir.exists()).then(|| NewFiles::of(data_dir, wal_dir, context.mode));
-        let progress = Progress::start(context.mode, "restoring");
-        let outcome = source.checked.restore_in_place(target, &plan, &decision);
-        drop(progress);
-        let (restored, old_name) = outcome.map_err(target::explain_in_place)?;
-        super::report(&plan, &restored, context);
-        // After a restore that never ran, the old data is what that restore has set aside.
-        let replaced = OldMember::set_aside(data_dir, wal_dir, &old_name);
-        let earlier = self.used.as_ref().filter(|it| !it.path.ends_with(layout::MEMBER));
-        way_back::show(target, earlier.unwrap_or(&replaced), context);
-        if let Some(new_files) = new_files {
-            new_files.warn_about_owner(self.member.user, context);
+        let mut report = RestoreReport::new(&job, &decision);
+        if !job.request.has_peers() && self.has_stored_peers() {
+            // The restore does not take its cluster from old data with other members.
+            report.command = command_line::without(&["initial-cluster"], self.args, self.context);
+            report.command +=
+                &format!(" --initial-cluster {}", quote(&command_line::entries(&cluster)));
         }
-        self.advise_on_other_hosts(&request, old.as_ref(), restored.cluster_id);
-        super::explain_token(&request, &decision, context);
-        alarms::warn(data_dir, context);
-        Ok(())
-    }
+        let kept = self.kept_data();
+        report.way_back = kept.as_ref().map(|(path, lacks_wal)| {
+            (path.clone(), undo::command(path, self.paths.separate_wal(), *lacks_wal))
+        });
+        let (data_dir, wal_dir) = (self.paths.data_dir, self.paths.separate_wal());
+        let old_name = unused_old_name(&OnDisk::default(), data_dir, wal_dir);
+        let new_files = NewFiles::of(data_dir, wal_dir, self.context.mode);
 
-    /// Returns the name of the `member` directory, or of an old one, that the input reads.
-    fn own_input(&self) -> Option<PathBuf> {
-        let disk = OnDisk::default();
-        let input = disk.resolve(self.input);
-        let inside = input.strip_prefix(disk.resolve(self.target.data_dir())).ok()?;
-        let mut parts = inside.iter();
-        let name = parts.next().map_or(Some(layout::MEMBER), |name| name.to_str())?;
-        let is_whole = ["", layout::DATABASE_IN_MEMBER].map(Path::new).contains(&parts.as_path());
-        (is_whole && (name == layout::MEMBER || layout::is_old_member(name))).then(|| name.into())
-    }
-
-    /// Returns the separate WAL directory of the input.
-    fn source_wal(&self) -> Option<PathBuf> {
-        let own = || {
-            let (wal, name) = (self.target.separate_wal()?, self.own_input()?);
-            let is_current = name == Path::new(layout::MEMBER);
-            if is_current {
-                Some(wal.to_owned())
-            } else {
-                Some(wal.join(name)).filter(|it| it.exists())
+        let restored = self.restore(&job, &decision)?;
+        let cluster_id = restored.cluster_id;
+        report.add(&name, data_dir, restored, &job);
+        if self.target.is_some() {
+            self.show_way_back(&report, &old_name);
+            // Otherwise the files have the owner with which etcd has run.
+            if self.used.is_none() || self.member.user.is_some() {
+                new_files.warn_about_owner(self.member.user, self.context);
             }
-        };
-        self.args.source_wal_dir.clone().or_else(own)
+        }
+        self.advise_on_other_hosts(&job.request, old.as_ref(), cluster_id);
+        report::explain(&job, &decision, old.as_ref());
+        Ok(report)
     }
 
-    fn open_source(&self) -> Result<source::Opened, Error> {
-        source::open(self.input, self.source_wal().as_deref(), self.args, self.context)
+    fn open<'j>(&'j self, cluster: &'j InitialCluster, name: &'j str) -> Result<Job<'j>, Error> {
+        Job::open(self.input, self.source_wal.as_deref(), cluster, name, self.args, self.context)
+    }
+
+    /// Replaces the data. A dry run only computes the result.
+    fn restore(&self, job: &Job<'_>, decision: &Decision) -> Result<Restored, Error> {
+        let owner = self.member.owner();
+        let explain = |error: TargetError| match error {
+            TargetError::Link { .. } | TargetError::InPlace(InPlaceError::NoExchange(_)) => {
+                Error::new(error).hint(by_hand::hint(job, decision, &self.paths, owner))
+            }
+            error => target::explain(error),
+        };
+        let Some(target) = &self.target else {
+            self.paths.expect_no_link().map_err(explain)?;
+            return Ok(job.request.predict(decision)?);
+        };
+        let Request { cluster, name, .. } = job.request;
+        let plan = super::plan(self.args, self.input, cluster, name, self.paths.data_dir, None);
+        let progress = Progress::start(self.context.mode, "restoring");
+        let outcome = job.source.checked.restore_in_place(target, &plan, decision, owner);
+        drop(progress);
+        let restored = outcome.map_err(explain)?;
+        self.member.hand_over_directories().map_err(RestoreError::from)?;
+        Ok(restored)
+    }
+
+    /// Returns where the old data is after the restore, and whether it has no WAL.
+    fn kept_data(&self) -> Option<(PathBuf, bool)> {
+        let (data_dir, wal_dir) = (self.paths.data_dir, self.paths.separate_wal());
+        // After a restore that never ran, the old data is what that restore has set aside.
+        if let Some(earlier) = self.used.as_ref().filter(|it| !it.path.ends_with(layout::MEMBER)) {
+            return Some((earlier.path.clone(), earlier.lacks_wal()));
+        }
+        let current = OldMember::current(data_dir, wal_dir)?;
+        let name = unused_old_name(&OnDisk::default(), data_dir, wal_dir);
+        Some((data_dir.join(name), current.lacks_wal()))
+    }
+
+    fn show_way_back(&self, report: &RestoreReport, old_name: &str) {
+        let context = self.context;
+        let old_wal = |name: &Path| {
+            let path = self.paths.separate_wal()?.join(name);
+            path.exists().then(|| quote_path(&path))
+        };
+        let Some((old, command)) = &report.way_back else {
+            if let Some(wal) = old_wal(Path::new(old_name)) {
+                context.note(format_args!("the old WAL is in {wal}"));
+            }
+            return;
+        };
+        let wal = old.file_name().and_then(|name| old_wal(Path::new(name)));
+        let also = wal.map(|wal| format!(" and {wal}")).unwrap_or_default();
+        let old = quote_path(old);
+        context
+            .note(format_args!("the old data is in {old}{also}; to go back, stop etcd and run:"));
+        context.note(format_args!("  {command}"));
+    }
+
+    fn has_stored_peers(&self) -> bool {
+        self.stored.as_ref().is_some_and(|stored| stored_members(stored).len() > 1)
     }
 
     /// The same path is other data on each host, and members that differ form a healthy cluster.
     fn expect_shared_source(&self) -> Result<(), Error> {
-        let Some(name) = self.own_input() else { return Ok(()) };
-        let input = quote_path(&self.target.data_dir().join(name));
-        let wal = self.source_wal().map(|wal| format!(" --wal-dir {}", quote_path(&wal)));
+        let Some(name) = own_input(self.input, self.paths.data_dir) else { return Ok(()) };
+        let input = quote_path(&self.paths.data_dir.join(name));
+        let wal = self.source_wal.as_ref().map(|wal| format!(" --wal-dir {}", quote_path(wal)));
         let out = quote_path(&unused_path(Path::new("recovered"), ".db", Path::exists));
         Err(Error::usage(
             "every member needs the same backup, but the input is this host's own data",
@@ -140,26 +226,30 @@ impl InPlace<'_> {
             token: &args.initial_cluster_token,
             bump: is_given("bump-revision", context).then_some(args.bump_revision),
             content: Content::default(),
+            sha256: None,
             now: SystemTime::now(),
         };
-        let old = used.cluster(&request, &context.reader.opening);
+        let old = used.cluster(&request, &self.opening);
         let harms = request.harms(&old).unwrap_or_default();
         let describe = |harm: &Harm| match harm {
             Harm::RevisionFalls { old, .. } => format!("\nthe revision may fall below {old}"),
             harm => format!("\n{harm}"),
         };
-        let hints = remedy::hints(&harms, &request, &old, args, context).unwrap_or_default();
+        let Ok(remedy) = request.remedy(&old) else { return error };
+        let hints = remedy::hints(&harms, &request, &remedy, &old, args, context);
         let findings = String::from_iter(harms.iter().map(describe));
         error.map_text(|text| format!("{text}{findings}")).hints(hints)
     }
 
     /// Refuses a restore that would do harm, unless the user has passed `--force`.
-    fn check(&self, request: &Request<'_>, old: &OldCluster) -> Result<(), Error> {
+    fn check(&self, job: &mut Job<'_>, old: &OldCluster) -> Result<(), Error> {
         let Self { args, context, .. } = self;
+        let request = job.request;
         let harms = request.harms(old)?;
         if !harms.is_empty() && !args.force {
+            let remedy = job.remedy(old)?;
             return Err(Error::new(Vec::from_iter(harms.iter().map(Harm::to_string)).join("\n"))
-                .hints(remedy::hints(&harms, request, old, args, context)?)
+                .hints(remedy::hints(&harms, &request, &remedy, old, args, context))
                 .hint("to restore anyway, add --force"));
         }
         harms.iter().for_each(|harm| context.warn(harm));
@@ -185,7 +275,7 @@ impl InPlace<'_> {
         let Self { args, member, context, .. } = self;
         let own = self.stored_self().unwrap_or_default();
         let list = is_given("initial-cluster", context).then_some(&args.initial_cluster);
-        let is_partial = list.is_some() || member.name.is_some() || member.peer_urls.is_some();
+        let is_partial = member.name.is_some() || member.peer_urls.is_some();
         let (mut name, mut urls) = (member.name.clone(), member.peer_urls.clone());
         // An environment file can leave these to the unit, or to etcd's defaults.
         if member.is_configured || !is_partial {
@@ -200,10 +290,21 @@ impl InPlace<'_> {
                 let list = Vec::from_iter(urls.split(',').map(|url| format!("{name}={url}")));
                 (name, urls, list.join(","))
             }
+            (Some(name), Some(urls), None) if args.dry_run && self.has_stored_peers() => {
+                (name, urls, self.stored_voters())
+            }
             (name, urls, _) => return Err(self.ask_for_flags(name.is_some() && urls.is_some())?),
         };
         let cluster = parse_cluster(&name, &urls, &list, context)?;
         Ok((name, cluster))
+    }
+
+    /// Returns the old cluster as a value of `--initial-cluster`.
+    fn stored_voters(&self) -> String {
+        let members = self.stored.as_ref().map(stored_members).unwrap_or_default();
+        // A restore would make a learner a voter.
+        let voters = members.values().map(Identity::stored).filter(|it| !it.is_learner);
+        Vec::from_iter(voters.map(|it| it.cluster_entries())).join(",")
     }
 
     /// Returns the error for a cluster that the flags do not describe. It suggests the old one.
@@ -226,9 +327,7 @@ impl InPlace<'_> {
                  because {reason}"
             ),
         });
-        // A restore would make a learner a voter.
-        let voters = members.values().map(Identity::stored).filter(|it| !it.is_learner);
-        let list = Vec::from_iter(voters.map(|it| it.cluster_entries())).join(",");
+        let list = self.stored_voters();
         if members.len() < 2 {
             return Ok(error.hint(match list.is_empty() {
                 true => "list every member of the new cluster as NAME=PEER_URL".to_owned(),
@@ -237,20 +336,19 @@ impl InPlace<'_> {
         }
         let Ok(cluster) = InitialCluster::parse(&list) else { return Ok(error) };
         self.expect_shared_source()?;
-        let source = self.open_source()?;
-        let request = super::request(args, &source, &cluster, &own.name, context)?;
+        let mut job = self.open(&cluster, &own.name)?;
         // The current data stands in for a restore that only other hosts have run.
-        let current = OldMember::current(self.target.data_dir(), self.target.separate_wal());
+        let current = OldMember::current(self.paths.data_dir, self.paths.separate_wal());
         let old = self.used.as_ref().or(current.as_ref());
-        let old = old.map(|old| old.cluster(&request, &context.reader.opening)).unwrap_or_default();
-        let remedy = request.remedy(&old)?;
+        let old = old.map(|old| old.cluster(&job.request, &self.opening)).unwrap_or_default();
+        let remedy = job.remedy(&old)?;
         Ok(match lacks_only_list {
             true => error.hint(remedy::for_every_host(&cluster, &remedy, args, context)),
             false => error
                 .hint(format!(
                     "the old data has {} {}",
                     own.restore_flags(&list),
-                    remedy::flags(&remedy)
+                    command_line::flags(&remedy)
                 ))
                 .hint("every member needs the same restore, with its own name and peer URLs"),
         })
@@ -269,9 +367,7 @@ impl InPlace<'_> {
                 new_token(id)
             ));
         }
-        if request.has_peers() {
-            context.note(SAME_RESTORE);
-        } else if old.map_or(stored_peers.is_some(), |old| old.has_peers) {
+        if !request.has_peers() && old.map_or(stored_peers.is_some(), |old| old.has_peers) {
             context.note(
                 Diagnostic::warning(
                     "the old data has other members, but the new cluster has only one",

@@ -3,10 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use super::{Context, RestoreArgs};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::Error;
 use crate::deployment::server_config::Flag;
 use crate::deployment::{self, Installer, Root};
 use crate::format::data_dir::layout;
+use crate::format::wal::has_segments;
+use crate::maintain::{DiskError, Owner};
 use crate::recovery::preflight::Directories;
 
 #[derive(Default)]
@@ -24,23 +27,45 @@ pub(super) struct Member {
 }
 
 impl Member {
-    /// A flag overrides the configuration, as it does for the doctor.
     pub(super) fn of(args: &RestoreArgs, context: &Context) -> Result<Self, Error> {
+        Self::at(Path::new(&args.data_dir), args, context)
+    }
+
+    /// `data_dir` may be empty. A flag overrides the configuration, as it does for the doctor.
+    pub(super) fn at(
+        data_dir: &Path,
+        args: &RestoreArgs,
+        context: &Context,
+    ) -> Result<Self, Error> {
         let given = |flag, value: &String| super::is_given(flag, context).then(|| value.clone());
-        let flags = Self {
-            data_dir: PathBuf::from(&args.data_dir),
+        let mut member = Self {
+            data_dir: data_dir.to_owned(),
             wal_dir: args.wal_dir().map(Path::to_owned),
             name: given("name", &args.name),
             peer_urls: given("initial-advertise-peer-urls", &args.initial_advertise_peer_urls),
             ..Self::default()
         };
-        match &args.config {
-            Some(file) => flags.complete_from(file),
-            None if args.data_dir.is_empty() => {
-                Err(Error::usage("--in-place needs the --data-dir of one member, or its --config"))
-            }
-            None => Ok(flags),
+        if let Some(file) = &args.config {
+            member = member.complete_from(file)?;
+        } else if data_dir.as_os_str().is_empty() {
+            return Err(Error::usage(
+                "--in-place needs the --data-dir of one member, or its --config",
+            ));
         }
+        // `member` can also be missing or a marker here, which an input cannot.
+        if member.wal_dir.is_none()
+            && !matches!(has_segments(&member.data_dir.join(layout::WAL)), Ok(true))
+            && let Some((wal_dir, file)) = node_wal(&member.data_dir)
+        {
+            let text = format!(
+                "using the WAL in {}, as configured in {}",
+                wal_dir.display(),
+                file.display()
+            );
+            context.note(Diagnostic::lone_note(text));
+            member.wal_dir = Some(wal_dir);
+        }
+        Ok(member)
     }
 
     /// Never takes `--initial-cluster` from `file`, because it differs between kubeadm's nodes.
@@ -75,6 +100,8 @@ impl Member {
             given => given,
         };
         let facts = settings.member_facts();
+        // An environment file leaves the user to the unit that reads it.
+        let user = settings.user_id.or_else(|| deployment::settings_of(&data_dir)?.user_id);
         Ok(Self {
             wal_dir: wal_dir.or_else(|| settings.is_complete.then(|| data_dir.join(layout::WAL))),
             data_dir,
@@ -82,8 +109,29 @@ impl Member {
             has_configured_path,
             name: self.name.or(facts.name),
             peer_urls: self.peer_urls.or(facts.peer_urls.map(|urls| urls.join(","))),
-            user: settings.user_id,
+            user,
         })
+    }
+
+    /// Returns whether a flag or a configuration has shown where the WAL is.
+    pub(super) fn knows_wal(&self) -> bool {
+        self.wal_dir.is_some()
+    }
+
+    /// Returns etcd's user, if this process can give files to it.
+    pub(super) fn owner(&self) -> Option<Owner> {
+        Owner::of_user(self.user?)
+    }
+
+    /// Gives etcd's user the directories themselves, which belong to root on a new disk.
+    pub(super) fn hand_over_directories(&self) -> Result<(), DiskError> {
+        let Some(owner) = self.owner() else { return Ok(()) };
+        owner.take_directory(&self.data_dir)?;
+        // etcd's user could have made `member/wal` a link to anywhere.
+        match &self.wal_dir {
+            Some(wal_dir) if !wal_dir.ends_with(layout::WAL) => owner.take_directory(wal_dir),
+            _ => Ok(()),
+        }
     }
 
     pub(super) fn directories(&self) -> Directories<'_> {
@@ -93,4 +141,10 @@ impl Member {
             is_configured: self.has_configured_path,
         }
     }
+}
+
+/// Returns the `--wal-dir` and the file of the settings on this machine that name `data_dir`.
+pub(super) fn node_wal(data_dir: &Path) -> Option<(PathBuf, PathBuf)> {
+    let settings = deployment::settings_of(data_dir)?;
+    Some((settings.path(Flag::WalDir).ok()??, settings.files.first()?.clone()))
 }

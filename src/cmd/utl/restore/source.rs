@@ -7,30 +7,61 @@ use super::{Context, Mode, RestoreArgs};
 use crate::backup::{Backup, Target, is_backup, is_url, split_location};
 use crate::base::text::shell::quote_path;
 use crate::cmd::input::{describe_truncation, environment};
+use crate::cmd::offline::salvage_hint;
 use crate::cmd::utl::backup::parse_target;
 use crate::cmd::{Error, Progress};
 use crate::format::input::{History, Scratch};
-use crate::inspect::restored::active_alarms;
-use crate::inspect::{self, OpenError, Opening};
+use crate::inspect::restored::{active_alarms, member_around, newest_revision, plausible_revision};
+use crate::inspect::{self, Database, OpenError, Opening};
 use crate::maintain::{OnDisk, RestoreError, expect_hash};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::preflight::CheckedSource;
-use crate::recovery::source::{Accept, Checks, Usage};
+use crate::recovery::source::{Accept, Checks, Source, Usage, describe_lone_file, replay};
 use crate::recovery::{Input, SalvageOptions, salvage};
+use crate::store::ReplayEnd;
+
+/// An input, and how a restore reads it.
+#[derive(Clone, Copy)]
+pub(super) struct Reading<'a> {
+    pub(super) input: &'a Path,
+    /// The input's separate WAL directory.
+    pub(super) wal_dir: Option<&'a Path>,
+    /// Other hosts restore copies of the input, and a copy of a `db` file has no WAL beside it.
+    pub(super) has_other_hosts: bool,
+    /// No client can read the history after a bump, but it counts toward the quota.
+    pub(super) drops_history: bool,
+}
 
 pub(super) struct Opened {
     pub(super) checked: CheckedSource,
+    pub(super) is_continuous: bool,
     /// Holds the snapshot that `--to-rev` has cut from the input.
-    _scratch: Option<Scratch>,
+    scratch: Option<Scratch>,
+}
+
+impl Opened {
+    pub(super) fn sha256(
+        &self,
+        args: &RestoreArgs,
+        context: &Context,
+    ) -> Result<Option<[u8; 32]>, Error> {
+        let is_verified = !args.force && !args.skip_hash_check;
+        Ok(self.checked.sha256(is_verified, &context.reader.opening)?)
+    }
+
+    /// Returns whether etcdutl would restore the same database from the unpacked input.
+    pub(super) fn is_file_as_it_is(&self) -> bool {
+        !self.is_continuous && self.scratch.is_none() && !self.checked.path().is_dir()
+    }
 }
 
 /// Opens the input at the revision that the flags choose.
 pub(super) fn open(
-    argument: &Path,
-    wal_dir: Option<&Path>,
+    reading: Reading<'_>,
     args: &RestoreArgs,
     context: &Context,
 ) -> Result<Opened, Error> {
+    let argument = reading.input;
     let target = parse_target(args.to_rev, args.to_time.as_deref())?;
     let (location, suffix) = split_location(argument);
     let with_suffix = |point: &dyn Display| {
@@ -53,9 +84,9 @@ pub(super) fn open(
             .hint("use --to-rev"));
         }
     };
-    let checked = check(&argument, wal_dir, args, context)?;
+    let (checked, is_continuous) = check(Reading { input: &argument, ..reading }, args, context)?;
     let Some(revision) = cut else {
-        return Ok(Opened { checked, _scratch: None });
+        return Ok(Opened { checked, is_continuous, scratch: None });
     };
     // The snapshot of an earlier revision has no alarms.
     if let CheckedSource::Opened(source) = &checked
@@ -71,13 +102,16 @@ pub(super) fn open(
     }
     let scratch = Scratch::new(&context.reader.opening.temporary)?;
     let snapshot = scratch.path().join("snapshot.db");
-    let wal_dir = match &checked {
-        CheckedSource::Opened(source) => source.wal_dir(),
-        CheckedSource::AsEtcdutl(_) => wal_dir,
-    };
-    cut_at(checked.path(), wal_dir, revision, &snapshot, args, context)?;
-    let checked = check(&snapshot, None, args, context)?;
-    Ok(Opened { checked, _scratch: Some(scratch) })
+    let mut input = Input { path: checked.path(), wal_dir: None, opening: &context.reader.opening };
+    if let CheckedSource::Opened(source) = &checked
+        && let Some(member) = source.member()
+    {
+        input = Input { path: member, wal_dir: source.wal_dir(), ..input };
+    }
+    cut_at(input, revision, &snapshot, args, context)?;
+    let (checked, _) =
+        check(Reading { input: &snapshot, wal_dir: None, ..reading }, args, context)?;
+    Ok(Opened { checked, is_continuous, scratch: Some(scratch) })
 }
 
 fn is_continuous(location: &Path) -> bool {
@@ -96,19 +130,12 @@ pub(super) fn depends_on_the_time(args: &RestoreArgs) -> bool {
 
 /// Writes a snapshot of `revision`, which can be in the database's history or in the WAL.
 fn cut_at(
-    path: &Path,
-    wal_dir: Option<&Path>,
+    input: Input<'_>,
     revision: i64,
     out: &Path,
     args: &RestoreArgs,
     context: &Context,
 ) -> Result<(), Error> {
-    let member = inspect::restored::member_around(path);
-    let input = Input {
-        path: member.as_deref().unwrap_or(path),
-        wal_dir,
-        opening: &context.reader.opening,
-    };
     let options = SalvageOptions {
         to_revision: Some(revision),
         include_uncommitted: args.include_uncommitted.or(Some(true)),
@@ -129,20 +156,18 @@ fn cut_at(
     Ok(())
 }
 
-/// Unpacks the input, replays its WAL, and checks it.
+/// Unpacks the input, replays its WAL, and checks it. Also returns whether it is a continuous backup.
 fn check(
-    argument: &Path,
-    wal_dir: Option<&Path>,
+    reading: Reading<'_>,
     args: &RestoreArgs,
     context: &Context,
-) -> Result<CheckedSource, Error> {
-    // No client can read the history after --mark-compacted, but it counts toward the quota.
-    let history = if args.mark_compacted { History::Drop } else { History::DropIfLarge };
-    let input = context.reader.input_with(argument, wal_dir, history)?;
+) -> Result<(CheckedSource, bool), Error> {
+    let history = if reading.drops_history { History::Drop } else { History::DropIfLarge };
+    let input = context.reader.input_with(reading.input, reading.wal_dir, history)?;
     let path = input.path().to_owned();
     // The restore itself reports every error with etcdutl's message.
     if context.mode == Mode::Compat {
-        return Ok(CheckedSource::AsEtcdutl(path));
+        return Ok((CheckedSource::AsEtcdutl(path), false));
     }
     if path.exists() {
         inspect::expect_database(&path)?;
@@ -157,9 +182,62 @@ fn check(
     };
     // A revision says by itself whether an uncommitted entry is wanted.
     let include_uncommitted = args.include_uncommitted.or(args.to_rev.map(|_| true));
-    let checks = Checks { accept, include_uncommitted, ..Checks::new(Usage::Restore) };
+    let mut checks = Checks { accept, include_uncommitted, ..Checks::new(Usage::Restore) };
+    let ignored_member = if reading.has_other_hosts { member_around(&path) } else { None };
+    if ignored_member.is_some() {
+        checks.replay = Some(false);
+    }
     let source = input.open_source(checks, &context.reader)?;
-    Ok(CheckedSource::Opened(Box::new(source)))
+    if let Some(member) = &ignored_member {
+        let member = Input { path: member, ..input.files(&context.reader.opening) };
+        expect_nothing_in_wal(&source, member, args, context)?;
+    }
+    Ok((CheckedSource::Opened(Box::new(source)), input.backup.is_some()))
+}
+
+/// Refuses to restore the `db` file `source` alone if the WAL of `member` has later revisions.
+fn expect_nothing_in_wal(
+    source: &Source,
+    member: Input<'_>,
+    args: &RestoreArgs,
+    context: &Context,
+) -> Result<(), Error> {
+    let file = source.path().display();
+    let is_committed_only = args.include_uncommitted == Some(false);
+    let end = if is_committed_only { ReplayEnd::Committed } else { ReplayEnd::Last };
+    let replayed = replay(member, end).map_err(|error| error.to_string());
+    let logged = replayed.and_then(|replayed| match &replayed.corruption {
+        Some(corruption) => Err(corruption.clone()),
+        None => Ok(replayed.view.revision()),
+    });
+    let logged = match logged {
+        Ok(revision) => revision.min(args.to_rev.unwrap_or(i64::MAX)).unsigned_abs(),
+        Err(reason) => {
+            context.warn(describe_lone_file(source.path(), &reason));
+            return Ok(());
+        }
+    };
+    let read = |database: &Database<'_>| match plausible_revision(database)? {
+        Some(revision) => Ok(revision),
+        None => newest_revision(database),
+    };
+    let stored = source.with_database(member.opening, read)?;
+    if logged <= stored {
+        return Ok(());
+    }
+    let text = format!(
+        "{file} has revision {stored}, but its WAL goes on to {logged}; with other hosts, the file \
+         is restored without its WAL"
+    );
+    if args.force {
+        context.warn(text);
+        return Ok(());
+    }
+    let flags = context.reader.input_flags.as_deref().unwrap_or_default();
+    let salvage = salvage_hint(&context.reader.name_of(member.path), member.wal_dir, flags);
+    Err(Error::new(text)
+        .hint(format!("{salvage}, on every host"))
+        .hint("to leave out those writes, add --force"))
 }
 
 /// Replaces an error with its cause. A truncated file or a wrong file also has no hash.

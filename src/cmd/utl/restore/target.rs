@@ -1,15 +1,49 @@
 //! Explains why a directory cannot take a restore.
 
+use std::path::Path;
+
+use super::member::node_wal;
+use super::{Context, RestoreArgs};
 use crate::base::text::shell::quote_path;
 use crate::cmd::Error;
 use crate::format::data_dir::layout;
-use crate::maintain::{InPlaceError, Occupant, RestoreError};
+use crate::format::wal::has_segments;
+use crate::maintain::{InPlaceError, Occupant, OnDisk, RestoreError, Storage as _};
 use crate::recovery::preflight::TargetError;
 
 const EMPTY_DISK: &str = "--in-place needs the member's existing data directory; on an empty disk, \
     use --config, or leave out --in-place";
-const SWAP_BY_HAND: &str = "make sure that nothing can start etcd, restore to new directories \
-    without --in-place, and then swap the old and the new files with `mv`";
+
+/// Refuses a restore if etcd would start the new member with the WAL of earlier data.
+///
+/// `replaced` is the separate WAL directory that the restore replaces.
+pub(super) fn expect_no_configured_wal(
+    data_dir: &Path,
+    replaced: Option<&Path>,
+    args: &RestoreArgs,
+    context: &Context,
+) -> Result<(), Error> {
+    let Some((wal_dir, file)) = node_wal(data_dir) else { return Ok(()) };
+    let disk = OnDisk::default();
+    let replaced = replaced.map_or_else(|| data_dir.join(layout::WAL), Path::to_owned);
+    if disk.resolve(&wal_dir) == disk.resolve(&replaced)
+        || !matches!(has_segments(&wal_dir), Ok(true))
+    {
+        return Ok(());
+    }
+    let text = format!(
+        "etcd would start the restored data with the old WAL in {}, which {} names",
+        wal_dir.display(),
+        file.display()
+    );
+    if args.force {
+        context.warn(text);
+        return Ok(());
+    }
+    Err(Error::new(text)
+        .hint(format!("to replace that WAL too, restore with --config {}", quote_path(&file)))
+        .hint("to restore anyway, add --force"))
+}
 
 pub(super) fn explain(error: TargetError) -> Error {
     let hints = match &error {
@@ -38,12 +72,11 @@ pub(super) fn explain(error: TargetError) -> Error {
                     .to_owned(),
             ]
         }
-        TargetError::Link { .. } => vec![SWAP_BY_HAND.to_owned()],
         TargetError::NoWal { wal } => vec![
             format!("if etcd has no --wal-dir, add --wal-dir {}", quote_path(wal)),
             "otherwise, pass the same --wal-dir as etcd has".to_owned(),
         ],
-        TargetError::Restore(_) | TargetError::InPlace(_) => Vec::new(),
+        TargetError::Link { .. } | TargetError::Restore(_) | TargetError::InPlace(_) => Vec::new(),
     };
     match error {
         TargetError::Restore(error) => name_contents(error),
@@ -52,17 +85,14 @@ pub(super) fn explain(error: TargetError) -> Error {
     }
 }
 
-pub(super) fn explain_in_place(error: InPlaceError) -> Error {
+fn explain_in_place(error: InPlaceError) -> Error {
     let hint = match error {
         InPlaceError::Restore(error) => return error.into(),
         InPlaceError::OtherWal { .. } => "run that command again, with the same --wal-dir",
-        InPlaceError::NoDirectory { .. } => {
-            "if the way back of a restore was interrupted, run the rest of its commands"
-        }
+        InPlaceError::NoDirectory { .. } | InPlaceError::NoExchange(_) => return Error::new(error),
         InPlaceError::Running { .. } => {
             "stop etcd and whatever restarts it; --timeout waits for it to exit"
         }
-        InPlaceError::NoExchange(_) => SWAP_BY_HAND,
         InPlaceError::NotDurable { .. } => "check the disk before you start etcd",
     };
     Error::new(error).hint(hint)
@@ -75,7 +105,7 @@ fn name_contents(error: RestoreError) -> Error {
         return error.into();
     };
     if data_dir.join(layout::MEMBER).is_file() {
-        let hint = "a restore in place was interrupted; run that command again";
+        let hint = "a restore in place or its undo was interrupted; run that command again";
         return Error::from(error).without_hints().hint(hint);
     }
     let entries = data_dir.read_dir().into_iter().flatten().flatten();

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::*;
 use crate::base::disk::Simulator;
 use crate::base::disk::simulator::{Fault, each_seed};
-use crate::maintain::{InitialCluster, Release, RestoreSource, restore};
+use crate::maintain::{InitialCluster, Release, RestoreSource, restore, undo_restore};
 
 const SNAPSHOT: &[u8] =
     include_bytes!("../../../../tests/fixtures/bolt/compacted-3.6.14.snapshot.db");
@@ -46,7 +46,7 @@ fn prepared(seed: u64) -> Simulator {
 }
 
 fn replace(disk: &Simulator) -> Result<(), InPlaceError> {
-    with_plan("/data", None, 7, |plan| restore_in_place(disk, plan).map(drop))
+    with_plan("/data", None, 7, |plan| restore_in_place(disk, plan, None).map(drop))
 }
 
 fn files(disk: &Simulator, member: &str) -> Files {
@@ -82,8 +82,8 @@ fn prepared_with_separate_wal(seed: u64) -> Simulator {
 }
 
 fn replace_both(disk: &Simulator) -> Result<(), InPlaceError> {
-    undo_interrupted(disk, Path::new("/data"), Some(Path::new("/log")))?;
-    let restore = |plan: &Restore<'_>| restore_in_place(disk, plan);
+    settle_interrupted(disk, Path::new("/data"), Some(Path::new("/log")))?;
+    let restore = |plan: &Restore<'_>| restore_in_place(disk, plan, None);
     with_plan("/data", Some("/log"), 7, restore).map(drop)
 }
 
@@ -114,7 +114,7 @@ fn separate_wal_is_never_mixed_and_the_same_command_finishes_the_restore() {
                     assert!(is_new || is_unfinished && outcome.is_err(), "{}", story());
                     if found.is_none() && fault.is_none() {
                         blocked += 1;
-                        interrupt_each_step_of_the_undo(&after, &old);
+                        interrupt_each_step_of_the_rollback(&after, &old);
                     }
                     replace_both(&after).unwrap_or_else(|error| panic!("{error}: {}", story()));
                     assert!(served(&after).as_ref() == Some(&new), "{}", story());
@@ -127,8 +127,8 @@ fn separate_wal_is_never_mixed_and_the_same_command_finishes_the_restore() {
     });
 }
 
-fn interrupt_each_step_of_the_undo(blocked: &Simulator, old: &Files) {
-    let undo = |disk: &Simulator| undo_interrupted(disk, "/data".as_ref(), Some("/log".as_ref()));
+fn interrupt_each_step_of_the_rollback(blocked: &Simulator, old: &Files) {
+    let undo = |disk: &Simulator| settle_interrupted(disk, "/data".as_ref(), Some("/log".as_ref()));
     let undisturbed = blocked.after_kill();
     undo(&undisturbed).unwrap();
     for at in 0..=undisturbed.operations() {
@@ -181,4 +181,50 @@ fn member_that_started_during_the_restore_keeps_its_data() {
         assert!(files(&disk, "/data/member") == old);
         assert_eq!(disk.list(Path::new("/data")).unwrap().len(), 1);
     }
+}
+
+#[test]
+fn interrupted_undo_never_mixes_the_data_and_can_be_repeated() {
+    each_seed(0..2, |seed| {
+        for wal in [None, Some("/log")] {
+            let start =
+                if wal.is_some() { prepared_with_separate_wal(seed) } else { prepared(seed) };
+            let served = |disk: &Simulator| {
+                let is_directory = disk.kind(Path::new("/data/member")).unwrap().unwrap();
+                is_directory
+                    .then(|| files_in(disk, "/data/member", wal.unwrap_or("/data/member/wal")))
+            };
+            let old = served(&start);
+            with_plan("/data", wal, 7, |plan| restore_in_place(&start, plan, None)).unwrap();
+            let new = served(&start);
+            let undo = |disk: &Simulator| {
+                let data_dir = Path::new("/data");
+                settle_interrupted(disk, data_dir, wal.map(Path::new))?;
+                if disk.exists(&data_dir.join("member.old"))? {
+                    undo_restore(disk, data_dir, wal.map(Path::new), "member.old")?;
+                }
+                Ok::<_, InPlaceError>(())
+            };
+            let undisturbed = start.after_power_loss();
+            undo(&undisturbed).unwrap();
+            for at in 0..=undisturbed.operations() {
+                for fault in [None, Some(Fault::NoSpace), Some(Fault::Io)] {
+                    let disk = start.after_power_loss();
+                    fault.map_or_else(|| disk.stop_at(at), |fault| disk.fail_at(at, fault));
+                    let outcome = undo(&disk);
+                    for after in [disk.after_kill(), disk.after_power_loss()] {
+                        let story = || format!("{fault:?} at {at}: {}", disk.story());
+                        let found = served(&after);
+                        let is_unfinished = found.is_none() || found == new;
+                        assert!(found == old || is_unfinished && outcome.is_err(), "{}", story());
+                        undo(&after).unwrap_or_else(|error| panic!("{error}: {}", story()));
+                        assert!(served(&after) == old, "{}", story());
+                        let log = wal.map_or("/data/member.undone/wal", |_| "/log/member.undone");
+                        let kept = files_in(&after, "/data/member.undone", log);
+                        assert!(Some(kept) == new, "{}", story());
+                    }
+                }
+            }
+        }
+    });
 }

@@ -1,5 +1,8 @@
 //! `snapshot restore --in-place`.
 
+mod plan;
+mod undo;
+
 use std::fs::{self, File};
 use std::os::unix::fs::{MetadataExt, chown};
 
@@ -152,7 +155,7 @@ fn separate_or_linked_wal_is_replaced_and_the_way_back_restores_both_also_as_roo
         run(&format!(
             "ekd run --data-dir data{flag} -- ekctl put later 1; rm -r disk/member.2.old"
         ));
-        run(&format!("{back}; rm -f disk/*.tmp; ! ({back})"));
+        run(&format!("{back}; rm -f disk/*.tmp; {back}"));
         assert_eq!(run(listing), before, "{layout}");
         let log = |report: &str| line_after(report, "log: ").to_owned();
         assert_eq!(log(&sandbox.succeeds(&format!("ekutl verify data{flag}")).stdout), log(&old));
@@ -178,7 +181,8 @@ fn restored_revision(sandbox: &OfflineSandbox, line: &str) -> u64 {
 
 fn with_kubernetes_backup(name: &str) -> OfflineSandbox {
     let sandbox = OfflineSandbox::with_data(name);
-    let save = "ekctl put /registry/pods/default/web x && ekctl snapshot save backup";
+    sandbox.write("pod", r#"{"apiVersion":"v1","kind":"Pod"}"#);
+    let save = "ekctl put /registry/pods/default/web <pod && ekctl snapshot save backup";
     bash(&sandbox.path(""), &format!("ekd run -- sh -c '{save}'"));
     sandbox
 }
@@ -193,6 +197,8 @@ fn one_member_with_kubernetes_data_follows_the_clock() {
         let [before, after] = [before, after].map(|it| it.trim().parse::<u64>().unwrap());
         assert!((before..=after).contains(&revision), "{line}: {revision}");
     }
+    let stderr = sandbox.succeeds("ekutl snapshot restore backup --data-dir said").stderr;
+    assert_has(line_after(&stderr, "because this is Kubernetes data"), "--bump-revision 0");
     let restore = "snapshot restore backup --data-dir";
     assert_eq!(restored_revision(&sandbox, &format!("ekutl {restore} a --bump-revision 0")), 2);
     sandbox.succeeds(&format!("etcdutl {restore} b"));
@@ -215,7 +221,7 @@ fn fixed_bump_of_several_members_has_its_own_cluster_id() {
     for other in ["plain", "bumped --bump-revision 1000000000 --mark-compacted"] {
         assert!(!restore("etcdutl", other).contains(id));
     }
-    let flags = line_after(&automatic, "with etcdutl needs ");
+    let flags = line_after(&automatic, "only etcdutl needs this backup and ");
     assert_has(&restore("etcdutl", &format!("same {flags}")), id);
 }
 
@@ -304,7 +310,7 @@ fn config_gives_one_line_for_every_host_also_on_an_empty_disk() {
     write_manifest(&sandbox, "m0", 21101, "data");
     let stderr = refused(&sandbox, LINE, 128, "--config needs --initial-cluster");
     let line = line_after(&stderr, "run:\n  ");
-    assert_has(line, "-bump-1000000000 --bump-revision 1000000000 --mark-compacted");
+    assert_has(line, " --bump-revision 1000000000 --mark-compacted");
     let first = sandbox.succeeds(line).stderr;
     assert_has(&first, "as member m0 ");
 

@@ -98,7 +98,8 @@ fn restore_that_salvage_prints_passes_each_obstacle() {
         ("mv data/member/snap s; ln -s ../../s data/member/snap", "", "the link or mount point"),
     ] {
         let sandbox = OfflineSandbox::new();
-        let fill = "ekd run --data-dir data -- ekctl put /registry/pods/default/web x";
+        sandbox.write("pod", r#"{"apiVersion":"v1","kind":"Pod"}"#);
+        let fill = "ekd run --data-dir data -- ekctl put /registry/pods/default/web <pod";
         bash(&sandbox.path(""), &format!("{fill}; {change}"));
         let next = follow_salvage(&sandbox, flags);
         assert_has(&next, expected);
