@@ -4,14 +4,19 @@
 //! the log. A member answers it only after it has applied that entry, and so every earlier one.
 //! It also succeeds during an alarm, so a caller must check the alarms itself.
 //!
+//! Raft never resends a request that an election has lost, so the probe is sent again after a second
+//! or a new term. The earlier requests stay open, because a slow member still completes them.
+//!
 //! Other signs prove less. A member that shuts down still answers heartbeats, one that receives a
 //! snapshot still reports its status, and one that has lost its WAL still serves linearizable reads.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use futures_util::StreamExt;
 use futures_util::future::join_all;
-use tokio::time::{Instant, sleep};
+use futures_util::stream::FuturesUnordered;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::probe::{MAX_ATTEMPTS, pause};
 use super::{Evidence, Gap, MemberSurvey, Probe, Reply, Source, lag};
@@ -24,6 +29,10 @@ use crate::pb::etcdserverpb::{AlarmRequest, AlarmResponse, Member};
 /// The longest wait for a member. It is a client's usual timeout.
 const MAX_WAIT: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
+const RESEND_INTERVAL: Duration = Duration::from_secs(1);
+const TERM_POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// raft's error during a transfer of the leadership, or without a leader.
+const PROPOSAL_DROPPED: &str = "raft proposal dropped";
 
 /// The result of the raft probe for one member.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -69,7 +78,7 @@ impl Probe {
         };
         let mut attempt = 1;
         loop {
-            let reply = match list_alarms(&port).await {
+            let reply = match list_alarms_despite_elections(&port).await {
                 Err(error) if is_stalled(&error) => return Err(reason(&error)),
                 reply => reply.map_err(|error| reason(&error)),
             };
@@ -107,6 +116,57 @@ impl Probe {
             }
         }
     }
+}
+
+/// Returns the first reply to any of its requests, within the timeout of one. An error is that of
+/// the first request.
+async fn list_alarms_despite_elections(port: &Client) -> Result<AlarmResponse, Error> {
+    let port = &port.with_deadline(port.limit().unwrap_or_else(|| Instant::now() + MAX_WAIT));
+    let repeated = async {
+        let mut requests = FuturesUnordered::new();
+        loop {
+            let mut pause = std::pin::pin!(timeout(RESEND_INTERVAL, wait_for_new_term(port)));
+            loop {
+                tokio::select! {
+                    Some(reply) = requests.next() => if let Ok(reply) = reply {
+                        return reply;
+                    },
+                    _ = &mut pause => break,
+                }
+            }
+            requests.push(list_alarms(port));
+        }
+    };
+    let first = async {
+        let reply = list_alarms(port).await;
+        if reply.as_ref().is_err_and(is_lost_in_election) {
+            sleep_until(port.limit().unwrap_or_else(Instant::now)).await;
+        }
+        reply
+    };
+    tokio::select! {
+        biased;
+        reply = first => reply,
+        reply = repeated => Ok(reply),
+    }
+}
+
+/// Returns when the member follows another leader, or the same one in a later term.
+async fn wait_for_new_term(port: &Client) {
+    let mut first = None;
+    loop {
+        sleep(TERM_POLL_INTERVAL).await;
+        let Ok(status) = port.status().await else { continue };
+        let current = (status.raft_term, status.leader);
+        if *first.get_or_insert(current) != current && status.leader != 0 {
+            return;
+        }
+    }
+}
+
+fn is_lost_in_election(error: &Error) -> bool {
+    [errors::LEADER_CHANGED, errors::TIMEOUT_LEADER_FAILURE].iter().any(|it| error.is(it))
+        || error.status().is_some_and(|status| status.message == PROPOSAL_DROPPED)
 }
 
 /// etcd 3.4 sends this reply without a header. The status on the same connection then names the
