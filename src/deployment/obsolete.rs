@@ -3,11 +3,13 @@
 //! etcd exits on a flag that it lacks, but ignores such a variable or YAML key. It exits on a removed
 //! value in any of these forms.
 
+use super::Settings;
 use crate::base::go;
 use crate::base::release::READABLE;
 use crate::deployment::server_config::Flag;
 use crate::deployment::server_config::environment::variable;
 use crate::deployment::server_config::legacy::{self, Legacy};
+use crate::ops::v2_api::V2Api;
 
 /// The form in which a setting is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -46,6 +48,20 @@ pub(crate) struct Successor {
     pub(crate) text: String,
     /// The first minor version that has it.
     pub(crate) since: i64,
+}
+
+impl Settings {
+    /// Returns whether these settings turn the v2 API on, in a release that has it.
+    pub(crate) fn v2_api(&self) -> V2Api {
+        // The last mention applies.
+        let setting =
+            self.obsolete.iter().rfind(|it| matches!(legacy::find(&it.name), Some(Legacy::V2)));
+        match setting.map(Obsolete::boolean) {
+            Some(Some(true)) => V2Api::On,
+            Some(Some(false)) | None if self.is_complete => V2Api::Off,
+            _ => V2Api::Unknown,
+        }
+    }
 }
 
 impl Obsolete {

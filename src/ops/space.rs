@@ -15,6 +15,11 @@ pub(crate) fn safe_size(quota: i64) -> i64 {
     quota - margin.max(MAX_REQUEST_BYTES.min(quota / 2))
 }
 
+/// etcd 3.3 does not report the size in use, so the size of the file stands for it.
+pub(crate) fn size_in_use(status: &StatusResponse) -> i64 {
+    if status.db_size_in_use > 0 { status.db_size_in_use } else { status.db_size }
+}
+
 pub(crate) fn fits(size: i64, quota: i64) -> bool {
     size < safe_size(quota)
 }

@@ -2,19 +2,21 @@
 //!
 //! The comparison uses both revisions and hashes. Comparing revisions finds lost writes, even if
 //! the members have no common revision to hash. Comparing hashes finds any other difference.
+//! A member applies no write while it hashes, so the members take turns.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use tokio::time::Instant;
 
 use super::survey::Member;
-use crate::client::Client;
 use crate::client::members::{header, reason};
+use crate::client::{Client, Error};
 use crate::doctor::agreement::{Agreement, Progress, Relation};
-use crate::ops::survey::{Evidence, Source};
+use crate::ops::hashing::{LARGE_HASH_TIMEOUT, is_hash_harmless, is_large};
 use crate::pb::errors;
-use crate::pb::etcdserverpb::{HashKvRequest, StatusResponse};
+use crate::pb::etcdserverpb::StatusResponse;
 
 /// A comparison may take several rounds, because a compaction can invalidate a round, and a hash
 /// mismatch must be confirmed by a second round.
@@ -22,10 +24,27 @@ const MAX_ROUNDS: u32 = 8;
 const ROUND_INTERVAL: Duration = Duration::from_millis(100);
 const SAMPLES_PER_ROUND: usize = 5;
 
+/// When the members' hashes are compared.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum HashPolicy {
+    Never,
+    /// Only if no hash delays a write for long.
+    #[default]
+    IfHarmless,
+    Always,
+}
+
+/// Why no hash was requested.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum HashOmission {
+    Declined,
+    TooLarge,
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Comparison {
     pub(super) agreement: Agreement,
-    pub(super) hashes_requested: bool,
+    pub(super) omission: Option<HashOmission>,
     /// Why some voters could not be compared.
     pub(super) obstacle: Option<String>,
     /// The obstacle is that etcd denied a request.
@@ -48,11 +67,13 @@ struct KeyHash {
 struct Failure {
     reason: String,
     is_denied: bool,
+    /// The request timed out, so the member may still be hashing.
+    is_busy: bool,
 }
 
 impl From<String> for Failure {
     fn from(reason: String) -> Self {
-        Self { reason, is_denied: false }
+        Self { reason, is_denied: false, is_busy: false }
     }
 }
 
@@ -100,8 +121,15 @@ pub(super) fn shortfall(low: &[StatusResponse], high: &[StatusResponse]) -> Opti
     })
 }
 
-pub(super) async fn compare(client: &Client, members: &[Member], hashes: bool) -> Comparison {
-    let result = Comparison { hashes_requested: hashes, ..Comparison::default() };
+pub(super) async fn compare(client: &Client, members: &[Member], policy: HashPolicy) -> Comparison {
+    let voters = members.iter().filter(|member| !member.is_learner);
+    let mut statuses = voters.flat_map(|member| &member.state).map(|state| &state.status);
+    let omission = match policy {
+        HashPolicy::Never => Some(HashOmission::Declined),
+        HashPolicy::IfHarmless if !statuses.all(is_hash_harmless) => Some(HashOmission::TooLarge),
+        HashPolicy::IfHarmless | HashPolicy::Always => None,
+    };
+    let result = Comparison { omission, ..Comparison::default() };
     let members: Vec<_> = members.iter().filter(|member| member.state.is_ok()).collect();
     if members.len() < 2 {
         return result;
@@ -110,10 +138,11 @@ pub(super) async fn compare(client: &Client, members: &[Member], hashes: bool) -
     for round in 0..MAX_ROUNDS {
         tokio::time::sleep(ROUND_INTERVAL * round.min(3)).await;
         let samples = run.compare_revisions().await;
-        if hashes {
-            run.compare_hashes(&samples, round).await;
+        if omission.is_some() {
+            break;
         }
-        if !hashes || run.open_pairs(&samples).is_empty() {
+        run.compare_hashes(&samples, round).await;
+        if run.open_pairs(&samples).is_empty() {
             break;
         }
     }
@@ -131,7 +160,7 @@ struct Run<'a> {
 }
 
 impl<'a> Run<'a> {
-    fn give_up_on(&mut self, member: &Member, Failure { reason, is_denied }: Failure) {
+    fn give_up_on(&mut self, member: &Member, Failure { reason, is_denied, .. }: Failure) {
         self.members.retain(|other| other.id != member.id);
         if self.failure.is_none() {
             self.failure = Some(format!("cannot hash {}: {reason}", member.name));
@@ -184,19 +213,19 @@ impl<'a> Run<'a> {
         // lagging members also have.
         let revision = if round.is_multiple_of(2) { common.max() } else { common.min() };
         let Some(revision) = revision else { return };
-        // If no writes are arriving, request revision 0 (the latest), for which etcd always
-        // computes a new hash. An explicit revision is less reliable: if it was just compacted,
-        // etcd fails or returns a cached hash.
         let mut current = pairs.iter().flatten().filter(|samples| samples.revision() >= revision);
         let is_idle = current.all(|samples| samples.is_idle_at(revision));
-        let revision = if is_idle { 0 } else { revision };
         let members: BTreeMap<_, _> =
             pairs.iter().flatten().map(|samples| (samples.member.id, samples.member)).collect();
-        let replies = members.values().map(|member| key_hash(self.client, member, revision));
         let mut hashes = BTreeMap::new();
-        for (member, reply) in members.values().zip(join_all(replies).await) {
-            match reply {
+        for member in members.values() {
+            match key_hash(self.client, member, revision, is_idle).await {
                 Ok(hash) => hashes.extend(hash.map(|hash| (member.id, hash))),
+                Err(failure) if failure.is_busy => {
+                    self.give_up_on(member, failure);
+                    self.members.clear();
+                    break;
+                }
                 Err(failure) => self.give_up_on(member, failure),
             }
         }
@@ -238,29 +267,37 @@ impl<'a> Run<'a> {
     }
 }
 
-/// Hashes the keys at `revision` (0 = latest). Returns `None` for a compacted or future revision.
+/// Hashes the keys at `revision`, or at the latest one of an idle member that lags. Returns `None`
+/// for a compacted or future revision.
 async fn key_hash(
     client: &Client,
     member: &Member,
     revision: i64,
+    was_idle: bool,
 ) -> Result<Option<KeyHash>, Failure> {
-    let reply =
-        match client.at(&member.endpoint.address()).hash_kv(HashKvRequest { revision }).await {
-            Ok(reply) => reply,
-            Err(error) => {
-                return match error.status().map(|status| status.message.as_str()) {
-                    Some(errors::COMPACTED | errors::FUTURE_REVISION) => Ok(None),
-                    message => Err(Failure {
-                        reason: reason(&error),
-                        // etcd's releases put different prefixes before this message.
-                        is_denied: message.is_some_and(|it| it.ends_with(": permission denied")),
-                    }),
-                };
-            }
-        };
-    // A hash is too expensive to repeat until a load balancer picks the right member.
-    let reply = Evidence::new(member.id, &member.name, Source::Address, Ok(reply));
-    let reply = reply.required().map_err(|gap| gap.reason)?;
+    let status = member.status(client).await?;
+    // If no writes are arriving, request revision 0 (the latest), for which etcd always computes a
+    // new hash. An explicit revision is less reliable: if it was just compacted, etcd fails or
+    // returns a cached hash. A write can have arrived during the previous member's turn.
+    let revision = if was_idle && header(&status).revision <= revision { 0 } else { revision };
+    let mut timeout = client.limit().map_or(LARGE_HASH_TIMEOUT, |at| at - Instant::now());
+    if is_large(&status) {
+        timeout = timeout.max(LARGE_HASH_TIMEOUT);
+    }
+    let reply = match member.probe(&client.within(timeout)).hash(revision).await {
+        Ok(reply) => reply.required().map_err(|gap| gap.reason)?,
+        Err(error) => {
+            return match error.status().map(|status| status.message.as_str()) {
+                Some(errors::COMPACTED | errors::FUTURE_REVISION) => Ok(None),
+                message => Err(Failure {
+                    reason: reason(&error),
+                    // etcd's releases put different prefixes before this message.
+                    is_denied: message.is_some_and(|it| it.ends_with(": permission denied")),
+                    is_busy: matches!(error, Error::Deadline { .. }),
+                }),
+            };
+        }
+    };
     let header = reply.header.unwrap_or_default();
     let revision = if revision == 0 { header.revision } else { revision };
     Ok(Some(KeyHash { revision, compact_revision: reply.compact_revision, value: reply.hash }))

@@ -1,12 +1,14 @@
 //! Reports members whose data differs, and the CORRUPT alarm.
 
 use super::checks::Check;
+use super::compare::HashOmission;
 use super::finding::Finding;
 use super::membership::{replace, without};
 use super::survey::{Member, Survey, names};
 use crate::base::causes::CauseId;
 use crate::doctor::Severity;
 use crate::doctor::repair::{Command, Fix};
+use crate::ops::hashing::MAX_HASHED_BYTES;
 
 pub(super) fn hashes(survey: &Survey) -> Finding {
     let finding = |severity, message: &str| Finding::new(Check::Hashes, severity, message);
@@ -18,8 +20,18 @@ pub(super) fn hashes(survey: &Survey) -> Finding {
     if voters.len() < 2 {
         return finding(Severity::Skipped, "there is no second voter to compare with");
     }
+    match comparison.omission {
+        Some(HashOmission::Declined) => return finding(Severity::Skipped, "not requested"),
+        Some(HashOmission::TooLarge) => {
+            let message = format!(
+                "not compared above {} MB in use, unless `ekctl doctor` has --compare-hashes",
+                MAX_HASHED_BYTES / 1_000_000
+            );
+            return compare_anyway(finding(Severity::Skipped, &message), survey);
+        }
+        None => {}
+    }
     match comparison.agreement.common_revision() {
-        _ if !comparison.hashes_requested => finding(Severity::Skipped, "not requested"),
         Some(revision) if survey.all_agree(&voters) => {
             finding(Severity::Ok, &format!("{} members agree at revision {revision}", voters.len()))
         }
@@ -31,6 +43,13 @@ pub(super) fn hashes(survey: &Survey) -> Finding {
             finding(Severity::Warning, &format!("not compared: {obstacle}"))
         }
     }
+}
+
+fn compare_anyway(finding: Finding, survey: &Survey) -> Finding {
+    finding.step(
+        "compare the voters' data; each in turn applies no write while it hashes",
+        [Command::new(Fix::Verify { revision: 0 }, &survey.responding_voters())],
+    )
 }
 
 fn divergence(survey: &Survey) -> Finding {
@@ -77,8 +96,8 @@ fn undecided(survey: &Survey) -> Finding {
     let evidence: Vec<_> = comparison.agreement.differences().map(|(_, text)| text).collect();
     let message = format!("the data differs: {}", evidence.join("; "));
     let finding = Finding::new(Check::Hashes, Severity::Error, message);
-    if !comparison.hashes_requested {
-        return finding.hint("run again without --skip-hash, to learn which members agree");
+    if comparison.omission.is_some() {
+        return compare_anyway(finding, survey);
     }
     if survey.needs_login() && survey.leader().is_none() {
         return finding.hint("restore the quorum first, because a backup needs a password login");

@@ -40,6 +40,7 @@ mod versions;
 
 pub(crate) use certificates::LocalCertificates;
 pub(crate) use checks::{Check, diagnose, most_urgent, urgency};
+pub(crate) use compare::HashPolicy;
 pub(crate) use finding::Finding;
 pub(crate) use outage::explain_outage;
 pub(crate) use revision::check_revision;

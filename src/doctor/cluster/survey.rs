@@ -6,7 +6,7 @@ use std::time::Duration;
 use futures_util::future::{join_all, join3};
 
 use super::client_urls::{self, ClientUrls};
-use super::compare::{Comparison, compare};
+use super::compare::{Comparison, HashPolicy, compare};
 use super::downgrade::{self, Downgrade};
 use super::gateway::{self, Gateway};
 use super::membership::without;
@@ -38,7 +38,7 @@ const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";
 
 #[derive(Debug)]
 pub(crate) struct SurveyOptions<'a> {
-    pub(crate) compare_hashes: bool,
+    pub(crate) hashes: HashPolicy,
     /// The URLs of separate `/metrics` listeners (`--listen-metrics-urls`), in any order.
     pub(crate) metrics_urls: &'a [Url],
     /// The least time between the two readings of the metrics.
@@ -404,7 +404,7 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     };
     let downgrade = downgrade::find(client, &members).await;
     let client_urls = client_urls::examine(client, topology, &members).await;
-    let comparison = compare(client, &members, options.compare_hashes).await;
+    let comparison = compare(client, &members, options.hashes).await;
     metrics::finish(client, probes, &mut members, options.sample).await;
     Ok(Survey {
         leases,

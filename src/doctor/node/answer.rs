@@ -12,7 +12,7 @@ use crate::base::causes::CauseId;
 use crate::deployment::server_config::Flag;
 use crate::doctor::cluster::Check;
 use crate::doctor::repair::{Fix, Plan, Procedure, QuorumView};
-use crate::doctor::{Diagnosis, Finding, Start};
+use crate::doctor::{Diagnosis, Finding, Severity, Start};
 
 /// What came of asking the member.
 pub(crate) struct Answer {
@@ -71,8 +71,8 @@ pub(super) fn check(
         Reply::NoAccess(reason) | Reply::NoConnection(reason) => {
             found.skipped.extend(member.is_running().then(|| format!("the cluster: {reason}")));
             // The files of a running member show an alarm without a login.
-            let alarm = if data.alarms.contains(&"NOSPACE") { Some("NOSPACE") } else { *alarm };
-            if let Some(alarm) = alarm.filter(|_| member.is_running()) {
+            let stored = ["CORRUPT", "NOSPACE"].into_iter().find(|it| data.alarms.contains(it));
+            if let Some(alarm) = alarm.or(stored).filter(|_| member.is_running()) {
                 report_alarm(member, alarm, data, found);
             }
             Request::NoAccess
@@ -145,6 +145,7 @@ pub(super) fn check(
             };
             list.push(check.labelled());
         }
+        found.skipped.extend(checks.iter().filter(|it| awaits_hashes(it)).map(Finding::labelled));
     }
     request
 }
@@ -179,6 +180,13 @@ fn check_defragmentation(member: &Member<'_>, reply: Option<&Reply>, found: &mut
         }
         _ => found.warnings.push(text),
     }
+}
+
+/// Returns whether a finding says that the hashes are compared only on request.
+fn awaits_hashes(finding: &Finding) -> bool {
+    finding.check == Some(Check::Hashes)
+        && finding.severity == Severity::Skipped
+        && finding.repair.is_some()
 }
 
 /// Returns whether a finding says that a member serves no reads while it receives a snapshot.

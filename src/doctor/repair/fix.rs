@@ -71,7 +71,8 @@ pub(crate) enum Fix {
         whole_cluster: bool,
     },
     Diagnose,
-    /// The last check of a plan. `revision` is the lowest one that it accepts, or 0 if that is unknown.
+    /// The last check of a plan, which compares hashes at any size. `revision` is the lowest one
+    /// that it accepts, or 0 if that is unknown.
     Verify {
         revision: i64,
     },
@@ -152,8 +153,11 @@ impl fmt::Display for Fix {
             Self::AwaitMember { name } => {
                 write!(f, "endpoint status --member={} {WAIT}", quote(name))
             }
-            Self::Diagnose | Self::Verify { revision: ..=1 } => f.write_str("doctor"),
-            Self::Verify { revision } => write!(f, "doctor --min-revision {revision}"),
+            Self::Diagnose => f.write_str("doctor"),
+            Self::Verify { revision: ..=1 } => f.write_str("doctor --compare-hashes"),
+            Self::Verify { revision } => {
+                write!(f, "doctor --min-revision {revision} --compare-hashes")
+            }
             Self::DisarmAlarms => f.write_str("alarm disarm"),
             // A plan saves one member's own data, which is often doubtful.
             Self::Backup { file } => write!(f, "snapshot save {} --force", quote_path(file)),

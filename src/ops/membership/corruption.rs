@@ -5,18 +5,15 @@
 //! names no member at all. So the hashes decide if they can.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
-use futures_util::future::join_all;
-
-use crate::client::Client;
-use crate::ops::survey::{Liveness, MemberSurvey, alarmed};
-
-/// A member reads all its revisions for a hash.
-const HASH_TIMEOUT: Duration = Duration::from_secs(60);
+use crate::client::{Client, Error};
+use crate::ops::hashing::LARGE_HASH_TIMEOUT;
+use crate::ops::survey::{Evidence, Liveness, MemberSurvey, alarmed};
 
 /// Returns the IDs of the members that may be corrupt. Sends no request unless an alarm is active.
-pub(super) async fn find_suspects(
+///
+/// The set has the ID 0 if the alarm names no member, and the hashes show none.
+pub(crate) async fn find_suspects(
     client: &Client,
     survey: &MemberSurvey,
     liveness: &BTreeMap<u64, Liveness>,
@@ -26,13 +23,18 @@ pub(super) async fn find_suspects(
         return named;
     }
     // The alarm stops all writes, so the members hash the same revision.
-    let patient = &client.within(HASH_TIMEOUT);
-    let working = survey.members().iter().filter(|it| liveness[&it.id] == Liveness::Works);
-    let hashes = join_all(working.map(async |member| {
-        let reply = survey.probe(patient, member).await.hash().await;
-        Some((member.id, reply.required().ok()?.hash))
-    }));
-    let outvoted = find_outvoted(&hashes.await.into_iter().flatten().collect());
+    let patient = &client.within(LARGE_HASH_TIMEOUT);
+    let mut hashes = BTreeMap::new();
+    for member in survey.members().iter().filter(|it| liveness[&it.id] == Liveness::Works) {
+        match survey.probe(patient, member).await.hash(0).await {
+            Ok(Evidence::Found(reply)) => {
+                hashes.insert(member.id, reply.hash);
+            }
+            Err(Error::Deadline { .. }) => break,
+            Ok(Evidence::Missing(_)) | Err(_) => {}
+        }
+    }
+    let outvoted = find_outvoted(&hashes);
     if outvoted.is_empty() { named } else { outvoted }
 }
 

@@ -10,6 +10,7 @@ mod observation;
 mod observe;
 mod upgrade;
 
+pub(crate) use corruption::find_suspects;
 pub(crate) use downgrade::Downgrade;
 pub(crate) use forecast::{Forecast, Proposal, Risk};
 pub(crate) use observation::{Observation, Presence};

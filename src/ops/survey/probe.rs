@@ -7,10 +7,11 @@ use serde::de::DeserializeOwned;
 use tokio::time::sleep;
 
 use super::{Evidence, Gap, Metrics, Reply, Source};
-use crate::client::Client;
 use crate::client::members::{header, reason};
+use crate::client::{Client, Error};
+use crate::ops::hashing::hash_in_turn;
 use crate::pb::etcdserverpb::{
-    HashKvRequest, HashKvResponse, MemberListRequest, MemberListResponse, StatusResponse,
+    HashKvResponse, MemberListRequest, MemberListResponse, StatusResponse,
 };
 
 /// How often a request is sent while a load balancer passes it to other members.
@@ -100,12 +101,17 @@ impl Probe {
         self.ask(Source::MemberList, list).await
     }
 
-    /// Returns the hash of the member's keys at its latest revision.
-    pub(crate) async fn hash(&self) -> Evidence<HashKvResponse> {
-        let hash = async |port: &Client| {
-            port.hash_kv(HashKvRequest { revision: 0 }).await.map_err(|error| reason(&error))
-        };
-        self.ask(Source::Hash, hash).await
+    /// Returns the hash of the member's keys at `revision` (0 = latest).
+    ///
+    /// A hash is too expensive to repeat until a load balancer picks the right member.
+    pub(crate) async fn hash(&self, revision: i64) -> Result<Evidence<HashKvResponse>, Error> {
+        Ok(match &self.port {
+            Ok(port) => {
+                let reply = hash_in_turn(port, revision).await?;
+                Evidence::new(self.id, &self.name, Source::Hash, Ok(reply))
+            }
+            Err(why) => Evidence::Missing(self.gap(Source::Status, why)),
+        })
     }
 
     pub(crate) async fn metrics(&self) -> Evidence<Metrics> {

@@ -22,7 +22,7 @@ use crate::cmd::output::single_line;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::deployment::connection_settings;
 use crate::doctor::Severity;
-use crate::doctor::cluster::{self, Finding, LocalCertificates, Member, SurveyOptions};
+use crate::doctor::cluster::{self, Finding, HashPolicy, LocalCertificates, Member, SurveyOptions};
 use crate::doctor::repair::{Deployment, Rancher, Site, find_site};
 use crate::doctor::upgrade::parse_target;
 
@@ -51,7 +51,13 @@ pub(crate) struct DoctorArgs {
     /// Also list the passed checks on a terminal
     #[arg(long)]
     all: bool,
-    /// Do not compare data hashes, which makes each member read its whole database
+    /// Compare data hashes also above 200 MB in use
+    ///
+    /// The voters hash one at a time, and each applies no write until its hash is done. During a
+    /// CORRUPT alarm, this is the default.
+    #[arg(long)]
+    compare_hashes: bool,
+    /// Do not compare data hashes
     #[arg(long)]
     skip_hash: bool,
     /// Read metrics from these URLs, for members whose client port does not serve them
@@ -99,13 +105,17 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
         })
     };
     let upgrade = args.etcd_version.as_ref().map(parse).transpose()?;
-    let metrics_urls = Url::list(&args.metrics_urls.join(","));
-    let options = SurveyOptions {
-        compare_hashes: !args.skip_hash,
-        metrics_urls: &metrics_urls,
-        sample: args.sample.wait(),
-        upgrade,
+    let hashes = match (args.compare_hashes, args.skip_hash) {
+        (true, true) => {
+            return Err(Error::usage("--compare-hashes cannot be used with --skip-hash"));
+        }
+        (true, false) => HashPolicy::Always,
+        (false, true) => HashPolicy::Never,
+        (false, false) => HashPolicy::IfHarmless,
     };
+    let metrics_urls = Url::list(&args.metrics_urls.join(","));
+    let options =
+        SurveyOptions { hashes, metrics_urls: &metrics_urls, sample: args.sample.wait(), upgrade };
     let mut report = examine(options, context, &mut Vec::new())?;
     report.lists_all_checks = args.all;
     if let Some(revision) = args.min_revision {

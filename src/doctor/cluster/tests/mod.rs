@@ -72,7 +72,6 @@ fn cluster_with(data: &str, metrics: impl Fn() -> Metrics) -> Survey {
         }
     };
     let mut survey = Survey { members: members.clone().map(member).collect(), ..Survey::default() };
-    survey.comparison.hashes_requested = true;
     survey.comparison.obstacle = data.contains('?').then(|| "cannot hash m3: denied".to_owned());
     let hashed = members.filter(|(_, kind)| kind.is_lowercase());
     let entry = |member: &Member| pb::Member {
