@@ -64,6 +64,12 @@ impl Condition {
         matches!(self.quantity, Quantity::Free | Quantity::Used)
     }
 
+    /// Returns whether the result could change if fewer bytes are in use than `status` reports.
+    pub(super) fn may_change_with_use(self, status: &StatusResponse) -> bool {
+        let empty = StatusResponse { db_size_in_use: 0, ..status.clone() };
+        self.holds(status, None) != self.holds(&empty, None)
+    }
+
     /// Returns `None` if the condition needs the quota, and `quota` is `None`.
     #[expect(clippy::cast_precision_loss, reason = "sizes of files")]
     pub(super) fn holds(self, status: &StatusResponse, quota: Option<i64>) -> Option<bool> {
@@ -89,6 +95,23 @@ mod tests {
 
     fn status(size: i64, used: i64) -> StatusResponse {
         StatusResponse { db_size: size, db_size_in_use: used, ..Default::default() }
+    }
+
+    #[test]
+    fn only_an_open_result_needs_a_new_figure() {
+        for (text, is_open) in [
+            ("free>30%", true),
+            ("free>10%", false),
+            ("free>200", false),
+            ("used<50", true),
+            ("used>50", true),
+            ("used>90", false),
+            ("size>1", false),
+            ("quota>1%", false),
+        ] {
+            let condition = Condition::parse(text).unwrap();
+            assert_eq!(condition.may_change_with_use(&status(100, 80)), is_open, "{text}");
+        }
     }
 
     #[test]

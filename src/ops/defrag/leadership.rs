@@ -1,6 +1,10 @@
 //! Moves the leadership away from a member before it is defragmented.
+//!
+//! A leader that is being defragmented stalls the lease renewals of all members. A move has a cost
+//! too: raft drops some writes, and the new leader restarts every lease at its full TTL.
 
 use std::io;
+use std::time::Duration;
 
 use futures_util::future::{join, join_all};
 
@@ -9,14 +13,28 @@ use super::rolling::{DefragOptions, PROBE_TIMEOUT};
 use crate::base::excerpt::Url;
 use crate::client::members::{Topology, header, reason};
 use crate::client::{Client, Error};
+use crate::ops::membership::find_suspects;
+use crate::ops::space::size_in_use;
 use crate::ops::survey::{
-    Election, Gap, Links, MemberSurvey, Metrics, Probe, Source, Unchecked, describe_broken_links,
+    Election, Gap, Links, MemberSurvey, Metrics, Probe, Source, Unchecked, alarmed,
+    describe_broken_links,
 };
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{Member, MemberListRequest, MoveLeaderRequest, StatusResponse};
 
 /// An election can give the leadership back, so the member is asked again after each transfer.
 const MAX_TRANSFERS: usize = 3;
+
+/// The shortest pause of the leader that is worth a move.
+const LONG_PAUSE: Duration = Duration::from_secs(3);
+/// A defragmentation is assumed to copy this much, unless the run has timed one.
+const BYTES_PER_SECOND: u64 = 100_000_000;
+
+/// `longest` is the longest defragmentation of a follower in this run.
+pub(super) fn predicts_long_pause(leader: &StatusResponse, longest: Option<Duration>) -> bool {
+    let by_size = Duration::from_secs(size_in_use(leader).unsigned_abs() / BYTES_PER_SECOND);
+    longest.unwrap_or(by_size) >= LONG_PAUSE
+}
 
 pub(super) fn is_leader(status: &StatusResponse) -> bool {
     status.leader != 0 && status.leader == header(status).member_id
@@ -71,7 +89,7 @@ struct Successor {
     unchecked: Unchecked,
 }
 
-/// Returns a current voter that reaches the others, or `None` if `leader` is the only voter.
+/// Returns a current, sound voter that reaches the others, or `None` if `leader` is the only voter.
 ///
 /// Raft rejects writes during a transfer, so a transfer to a member that is down would do harm.
 async fn successor(
@@ -94,6 +112,14 @@ async fn successor(
     }
     let survey = MemberSurvey::new(topology, metrics_urls);
     let mut voters: Vec<_> = survey.members().iter().filter(is_other).collect();
+    // etcd takes the leader's data as the reference, and sends it to members that fall behind.
+    if !alarmed(survey.topology.statuses(), "CORRUPT").is_empty() {
+        let suspects = find_suspects(client, &survey, &survey.liveness(client, client).await).await;
+        voters.retain(|member| !suspects.contains(&member.id));
+        if voters.is_empty() || suspects.contains(&0) {
+            return Err("a CORRUPT alarm puts the other voters in doubt".to_owned());
+        }
+    }
     voters.sort_by_key(|member| !done.contains(&member.id));
     let checks = voters.iter().map(async |member| {
         let probe = survey.probe(client, member).await;
@@ -169,4 +195,25 @@ fn choose_linked(
     let name = |id| voters.iter().filter(|(it, _)| it.id == id).map(|(it, _)| &*it.name).collect();
     let links = describe_broken_links(&broken, name);
     unverified.ok_or_else(|| format!("a new leader would be cut off from a voter, because {links}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_followers_time_counts_before_the_size() {
+        for (megabytes, follower_millis, is_long) in [
+            (299, None, false),
+            (300, None, true),
+            (1, Some(2999), false),
+            (1, Some(3000), true),
+            (900, Some(1000), false),
+        ] {
+            let status =
+                StatusResponse { db_size_in_use: megabytes * 1_000_000, ..Default::default() };
+            let longest = follower_millis.map(Duration::from_millis);
+            assert_eq!(predicts_long_pause(&status, longest), is_long, "{megabytes} MB");
+        }
+    }
 }

@@ -6,7 +6,7 @@
 //!     wait         until it sends no backup and no snapshot
 //!     probe        a member that receives a snapshot meanwhile can lose it (etcd#20271)
 //!     compact      wait until this member has deleted the old revisions
-//!     move leader  a leader that is being defragmented stalls the lease renewals of all members
+//!     move leader  before a long pause, which would stall the lease renewals of all members
 //!     defragment
 //!     catch up
 //! disarm           only if every member is below its quota

@@ -26,6 +26,10 @@ pub(crate) enum Event<'e> {
         size: i64,
         in_use: i64,
     },
+    /// A dry run has applied the `Condition` to a size in use that may be too high.
+    Unmeasured {
+        endpoint: &'e str,
+    },
     /// The member was skipped, because it does not answer.
     Unreachable {
         endpoint: &'e str,

@@ -7,7 +7,7 @@ use tokio::time::Instant;
 use super::catch_up::{self, Turn};
 use super::condition::Condition;
 use super::disarm::{disarm, quota};
-use super::leadership::{is_leader, step_down};
+use super::leadership::{is_leader, predicts_long_pause, step_down};
 use super::plan::{check_again, plan};
 use super::report::{DefragError, Event, Report};
 use super::transfers::TransferGuard;
@@ -16,7 +16,7 @@ use crate::base::excerpt::Url;
 use crate::client::Client;
 use crate::client::choice::revision_read;
 use crate::client::members::header;
-use crate::ops::survey::{Listeners, Probe};
+use crate::ops::survey::{Listeners, Probe, alarmed};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{CompactionRequest, StatusResponse};
 
@@ -29,7 +29,8 @@ pub(crate) struct DefragOptions<'a> {
     pub(crate) whole_cluster: bool,
     pub(crate) condition: Option<Condition>,
     pub(crate) compact: bool,
-    pub(crate) move_leader: bool,
+    /// `None` moves the leadership only before a long pause.
+    pub(crate) move_leader: Option<bool>,
     pub(crate) disarm: bool,
     pub(crate) dry_run: bool,
     /// A member need not have caught up, and may be sending its database.
@@ -65,6 +66,7 @@ pub(crate) async fn defragment(
         transfers: TransferGuard::default(),
         revision: None,
         done: Vec::new(),
+        longest: None,
     };
     for (at, member) in members.iter().enumerate() {
         let later = &members[at + 1..];
@@ -111,6 +113,8 @@ struct Run<'r> {
     revision: Option<i64>,
     /// The IDs of the members that are defragmented.
     done: Vec<u64>,
+    /// The longest defragmentation so far.
+    longest: Option<Duration>,
 }
 
 impl Run<'_> {
@@ -122,8 +126,12 @@ impl Run<'_> {
             condition, compact, mut move_leader, dry_run, force, work_timeout, ..
         } = self.options;
         let mut status = member.status().await?;
-        if !dry_run && condition.is_some_and(Condition::depends_on_use) {
-            status = measure(&member, status, work_timeout).await?;
+        if condition.is_some_and(|condition| condition.may_change_with_use(&status)) {
+            if dry_run {
+                (self.report)(Event::Unmeasured { endpoint })?;
+            } else {
+                status = measure(&member, status, work_timeout).await?;
+            }
         }
         if !self.is_selected(probe, &status).await? {
             let StatusResponse { db_size: size, db_size_in_use: in_use, .. } = status;
@@ -134,18 +142,15 @@ impl Run<'_> {
             self.transfers.wait(probe, later, work_timeout, self.report).await?;
             match catch_up::before_turn(probe, self.is_alone, work_timeout, self.report).await? {
                 Turn::CaughtUp => {}
-                Turn::WithoutQuorum => move_leader = false,
+                Turn::WithoutQuorum => move_leader = Some(false),
                 Turn::Skipped => return Ok(false),
             }
         }
         if compact {
             self.compact(endpoint).await?;
         }
-        if move_leader && !self.is_mixed {
-            step_down(self.client, endpoint, &self.done, &self.options, self.report).await?;
-        } else if move_leader && is_leader(&status) {
-            let reason = "another endpoint belongs to another cluster";
-            (self.report)(Event::StaysLeader { endpoint, reason })?;
+        if move_leader != Some(false) {
+            self.move_leader(endpoint).await?;
         }
         self.done.push(header(&status).member_id);
         let before = status.db_size;
@@ -160,9 +165,31 @@ impl Run<'_> {
             let source = Box::new(source);
             return Err(DefragError::Defragment { endpoint: endpoint.to_owned(), took, source });
         }
+        self.longest = self.longest.max(Some(took));
         let after = member.status().await.ok().map(|status| status.db_size);
         (self.report)(Event::Defragmented { endpoint, took: Some(took), before, after })?;
         Ok(true)
+    }
+
+    /// Moves the leadership away from the member, if that was asked for or is worth its cost.
+    async fn move_leader(&mut self, endpoint: &str) -> Result<(), DefragError> {
+        let status = self.client.at(endpoint).status().await?;
+        if !is_leader(&status) {
+            return Ok(());
+        }
+        let is_requested = self.options.move_leader == Some(true);
+        if !is_requested && !predicts_long_pause(&status, self.longest) {
+            return Ok(());
+        }
+        let reason = if self.is_mixed {
+            "another endpoint belongs to another cluster"
+        } else if !is_requested && !alarmed([&status].into_iter(), "CORRUPT").is_empty() {
+            "a CORRUPT alarm is active"
+        } else {
+            step_down(self.client, endpoint, &self.done, &self.options, self.report).await?;
+            return Ok(());
+        };
+        Ok((self.report)(Event::StaysLeader { endpoint, reason })?)
     }
 
     async fn is_selected(

@@ -5,10 +5,10 @@
 
 use std::time::Duration;
 
-use crate::base::release::Version;
+use tokio::time::sleep;
+
 use crate::client::{Client, Error};
 use crate::ops::survey::alarmed;
-use crate::pb::errors;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::{AlarmRequest, AlarmType, CompactionRequest, StatusResponse};
 
@@ -16,11 +16,13 @@ use crate::pb::etcdserverpb::{AlarmRequest, AlarmType, CompactionRequest, Status
 const COMPACTED_REVISION: i64 = -1;
 /// The owner of a temporary alarm. etcd accepts any ID.
 const NO_MEMBER: u64 = u64::MAX;
-/// A commit can end the compaction, two can be needed to release its pages from the previous read
-/// transactions, and the next one counts them. The rest is a margin. The number must be even.
-const COMMITS: usize = 6;
+/// By default, etcd commits a pending write within 100 ms.
+const COMMIT_TIME: Duration = Duration::from_millis(150);
+/// Two commits can be needed to release the pages from the previous read transactions, and the next
+/// one counts them. The last is a margin.
+const COMMITS_DURING_ALARM: usize = 4;
 
-/// Returns a later status than `status`, after several commits that change no key and no history.
+/// Returns a later status than `status`, after a commit that changes no key and no history.
 ///
 /// etcd rejects a physical compaction of a compacted revision, but it first waits for a running
 /// compaction, and commits.
@@ -32,20 +34,26 @@ pub(super) async fn measure(
     if status.leader == 0 {
         return Ok(status);
     }
-    // etcd 3.4 skips an empty commit. A second NOSPACE alarm is a write that has no effect.
-    let needs_write = Version::parse(&status.version).is_some_and(|it| it.minor < 5)
-        && !alarmed([&status].into_iter(), "NOSPACE").is_empty();
-    for action in [AlarmAction::Activate, AlarmAction::Deactivate].repeat(COMMITS / 2) {
-        if needs_write {
-            let (action, alarm) = (action.into(), AlarmType::Nospace.into());
-            member.alarm(AlarmRequest { action, member_id: NO_MEMBER, alarm }).await?;
+    // The forced commit must not be the one that ends a recent compaction.
+    sleep(COMMIT_TIME).await;
+    let request = CompactionRequest { revision: COMPACTED_REVISION, physical: true };
+    // After another error than the rejection, the member keeps its old figure. If it does not work,
+    // the checks before its turn say so.
+    let _ = member.within(work_timeout).compact(request).await;
+    let status = member.status().await?;
+    if alarmed([&status].into_iter(), "NOSPACE").is_empty() {
+        return Ok(status);
+    }
+    // An old figure would keep the cluster full, and etcd 3.4 skips an empty commit. A second
+    // NOSPACE alarm is a write that has no effect.
+    for _ in 0..COMMITS_DURING_ALARM {
+        for action in [AlarmAction::Activate, AlarmAction::Deactivate] {
+            let alarm = AlarmType::Nospace.into();
+            member
+                .alarm(AlarmRequest { action: action.into(), member_id: NO_MEMBER, alarm })
+                .await?;
         }
-        let request = CompactionRequest { revision: COMPACTED_REVISION, physical: true };
-        let reply = member.within(work_timeout).compact(request).await;
-        // The member keeps its old figure. If it does not work, the checks before its turn say so.
-        if !needs_write && reply.is_err_and(|error| !error.is(errors::COMPACTED)) {
-            break;
-        }
+        sleep(COMMIT_TIME).await;
     }
     member.status().await
 }

@@ -48,12 +48,17 @@ pub(crate) struct DefragArgs {
     /// is active.
     #[arg(long, help_heading = NATIVE_ONLY)]
     pub(crate) compact: bool,
-    /// Move the leadership to another voter before the leader is defragmented
+    /// Always move the leadership before the leader's turn, or never with =false
     ///
-    /// The new leader is an up-to-date voter that reaches the others. If there is none, the leader
-    /// stays, and lease renewals stall on all members while it is defragmented.
-    #[arg(long, value_name = "bool", num_args = 0..=1, default_value = "true", default_missing_value = "true", action = clap::ArgAction::Set, help_heading = NATIVE_ONLY)]
-    pub(crate) move_leader: bool,
+    /// Lease renewals stall on all members while the leader is defragmented. But a move fails some
+    /// writes, and restarts every lease at its full TTL. By default, the leadership moves only if a
+    /// follower took 3 seconds or more, or if none was timed and 300 MB are in use. It then never
+    /// moves during a CORRUPT alarm.
+    ///
+    /// The new leader is an up-to-date voter that reaches the others, and is not corrupt. If there
+    /// is none, the leader stays.
+    #[arg(long, value_name = "bool", num_args = 0..=1, default_missing_value = "true", action = clap::ArgAction::Set, help_heading = NATIVE_ONLY)]
+    pub(crate) move_leader: Option<bool>,
     /// Finally clear the NOSPACE alarm, if every member is below its quota
     ///
     /// No other alarm is cleared. If a member is still at its quota, the alarm stays and the

@@ -244,7 +244,7 @@ async fn defragmentation() {
         },
         Case {
             name: "successor with a broken link",
-            command: "defrag",
+            command: "defrag --move-leader",
             danger: break_link,
             finding: "would be cut off from a voter, because m2 has no peer connection to m3",
             passes: |run| run.has("MoveLeader m2") || run.has("MoveLeader m3"),
@@ -253,7 +253,7 @@ async fn defragmentation() {
         },
         Case {
             name: "cut-off successor",
-            command: "defrag",
+            command: "defrag --move-leader",
             danger: |it| it.suspect(2).state = State::CutOff,
             finding: "to m3",
             passes: |run| run.has("MoveLeader m2"),
@@ -374,7 +374,7 @@ async fn healthy_cluster_gets_no_warning() {
             "status --can-stop m1",
             "status --can-stop m2",
             "member remove m1 --dry-run",
-            "defrag --cluster --dry-run",
+            "defrag --cluster --move-leader --dry-run",
             "snapshot save - >/dev/null",
         ] {
             let mut cluster = Cluster::healthy(3);

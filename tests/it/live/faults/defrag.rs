@@ -7,7 +7,7 @@ use crate::support::process::eventually;
 
 const FILL: &str = "while head -c 200000 /dev/zero | ekctl put k 2>error; do :; done
                     grep -q 'space exceeded' error";
-const RECLAIM: &str = "ekctl defrag --cluster --compact --disarm --if 'quota>50%'";
+const RECLAIM: &str = "ekctl defrag --cluster --compact --disarm --move-leader --if 'quota>50%'";
 
 /// Returns the member's last change of role before each defragmentation, from its log.
 fn roles_when_defragmented(log: &str) -> Vec<&'static str> {
@@ -60,7 +60,7 @@ fn leadership_does_not_move_to_a_dead_member() {
     let leader = cluster.leader().unwrap();
     let (dead, alive) = ((leader + 1) % 3, (leader + 2) % 3);
     cluster.control(&["kill", &format!("m{dead}")]);
-    let done = run_at(&cluster, &cluster.url(leader), "ekctl defrag").ok();
+    let done = run_at(&cluster, &cluster.url(leader), "ekctl defrag --move-leader").ok();
     assert_eq!(cluster.leader(), Some(alive), "{done}");
     assert_eq!(roles_when_defragmented(&cluster.log(leader)), ["became follower at term"]);
 }

@@ -25,7 +25,7 @@ ekctl doctor --sample 0 -w json "${METRICS[@]}" >out || :
 is 'any(.findings[]; .check == "quorum" and (.message | endswith("stops if its leader fails")))'
 exits 1 ekctl member remove m0 "${METRICS[@]}"
 grep 'nothing was changed: the change leaves voters that cannot elect a leader' err
-exits 0 ekctl defrag "${METRICS[@]}"
+exits 0 ekctl defrag --move-leader "${METRICS[@]}"
 grep 'stays the leader: a new leader would be cut off from a voter' err
 if has_http_listener; then
     exits 1 ekctl status --can-stop m0

@@ -30,6 +30,10 @@ pub(super) fn print_event(
         Event::AwaitsCatchUp { endpoint } => {
             write_note(format_args!("{endpoint} has not caught up; waiting for it"));
         }
+        Event::Unmeasured { endpoint } => write_note(format_args!(
+            "a dry run cannot tell whether {endpoint} meets the condition, because its size in use \
+             may be from before a compaction"
+        )),
         Event::NotChecked(unchecked) => {
             if let Some(text) = unchecked.describe() {
                 warn(format_args!("not checked: {}", single_line(&text)));
@@ -68,7 +72,10 @@ pub(super) fn print_event(
         }
         Event::LeaderMoved { endpoint, to } => {
             let verb = tense("Moved", "Would move");
-            let line = format!("{verb} the leadership from etcd member[{endpoint}] to {to}");
+            let line = format!(
+                "{verb} the leadership from etcd member[{endpoint}] to {to}. A move renews every \
+                 lease"
+            );
             let object = json!({ "action": "move_leader", "endpoint": endpoint, "to": to });
             print_step(&line, object, args, out)?;
         }
