@@ -164,6 +164,9 @@ pub(super) struct State {
     pub(super) due: Option<Due>,
     #[prost(message, repeated, tag = "11")]
     pub(super) incidents: Vec<Incident>,
+    /// A lower bound of the cluster's raft index minus its revision.
+    #[prost(sint64, optional, tag = "12")]
+    pub(super) index_lead: Option<i64>,
 }
 
 /// The process that wrote a file.

@@ -1,8 +1,9 @@
 //! Decides whether a server continues a stored chain.
 //!
 //! A restored cluster can have the same ID, a higher revision and even the same last write, so
-//! only the data can decide.
+//! the data decides. If the server has compacted that data, its raft index can still show a restore.
 
+use super::index_lead::was_restored;
 use super::recorder::Recorder;
 use super::source::{Member, STALL_TIMEOUT, add_row};
 use crate::backup::Error;
@@ -94,6 +95,9 @@ impl<'a> Comparison<'a> {
         let revision = self.head.state.revision;
         let current = member.revision().await?;
         if member.cluster_id() != self.head.origin.cluster_id || current < revision {
+            return Ok(Match::Different);
+        }
+        if was_restored(member, &self.head.state).await? && !member.has(revision).await? {
             return Ok(Match::Different);
         }
         if matches_summary(member, &self.head.state).await? {

@@ -72,6 +72,7 @@ impl Recorder {
         self.status.note(&format!("saving a snapshot for {name} (reason: {})", plan.reason));
         // A change between this call and the snapshot only causes another snapshot.
         let auth = member.auth_fingerprint().await?;
+        let status = member.status().await?;
         let before = member.revision().await?;
         let (file, time) = self.download(member).await?;
         let found = describe(&file)?;
@@ -118,7 +119,8 @@ impl Recorder {
             encryption,
             ..found
         };
-        let header = first_header(origin, hash, &plan.predecessor);
+        let mut header = first_header(origin, hash, &plan.predecessor);
+        header.state.index_lead = Some(status.index_lead(before));
         let sealed = Arc::new(Sealed::new(&header, &[], &self.keyring)?);
         self.retry(async || {
             // If this chain has lost to a rival, `prune` may have removed the head.

@@ -25,9 +25,9 @@
 //!   pauses the watch. A session discards revisions only if no chain can take them: their chain is
 //!   gone or was never finished, or their member is not proven to continue it.
 //! - **`--once` succeeds only if the current revision and any due snapshot are stored.**
-//! - **One member's word never replaces a history.** A cluster ID is not an identity, so only data
-//!   decides whether a member continues the backup. A new history needs more than half of all
-//!   endpoints, and no live writer. A standby compares histories too.
+//! - **One member's word never replaces a history.** A cluster ID is not an identity, so the data
+//!   decides whether a member continues the backup, or else the raft index. A new history needs more
+//!   than half of all endpoints, and no live writer. A standby compares histories too.
 //! - **A snapshot leaves no gap.** One watch serves successive chains. A new chain takes its first
 //!   revisions from the old one or from the spool, and becomes visible only when it has caught up.
 //! - **Alive means recording.** Health comes from what was stored, not from what was attempted.
@@ -39,6 +39,7 @@ mod compare;
 mod etcd;
 mod full;
 mod host;
+mod index_lead;
 mod link;
 mod machine;
 mod part;

@@ -18,7 +18,8 @@ const MAX_LISTED_PERIODS: usize = 32;
 /// Whole, consecutive revisions that belong to no chain yet.
 #[derive(Clone, Message)]
 pub(super) struct Part {
-    /// Only the marks, the lease fields, and the state's `revision`, `hash` and `rows_crc` count.
+    /// Only the marks, the lease fields, and the state's `revision`, `hash`, `rows_crc` and
+    /// `index_lead` count.
     #[prost(message, required, tag = "1")]
     pub(super) header: Header,
     #[prost(bytes = "bytes", tag = "2")]
@@ -115,6 +116,7 @@ impl Part {
         let rows_length = rows.len() as u64;
         state.revision = stored.max(self.last_revision());
         state.row_bytes += rows_length;
+        state.index_lead = source.state.index_lead.or(state.index_lead);
         match hash {
             Some(_) => (state.hash, state.rows_crc) = (hash, source.state.rows_crc),
             None => state.rows_crc = crc32c::crc32c_append(state.rows_crc, rows),

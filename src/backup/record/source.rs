@@ -62,6 +62,14 @@ impl Vote {
     }
 }
 
+/// What a member reports about itself.
+#[derive(Clone, Copy)]
+pub(super) struct MemberStatus {
+    /// 0 if the server does not report it.
+    pub(super) applied_index: u64,
+    pub(super) committed_index: u64,
+}
+
 /// One connection to one member. Every method fails once another process may have answered.
 pub(super) trait Member: Clone + 'static {
     fn endpoint(&self) -> &str;
@@ -73,6 +81,8 @@ pub(super) trait Member: Clone + 'static {
 
     /// Reads the cluster's revision. A stale or partitioned member cannot answer this.
     async fn revision(&self) -> Result<i64, Error>;
+
+    async fn status(&self) -> Result<MemberStatus, Error>;
 
     /// Returns whether `revision` is not yet compacted.
     async fn has(&self, revision: i64) -> Result<bool, Error>;

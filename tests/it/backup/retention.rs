@@ -103,6 +103,30 @@ fn a_compaction_does_not_hide_a_replacement() {
     setup.expect(0, "ekutl get a b/chain-00000001-*", "a 2");
 }
 
+fn check_bumped_restores(start: impl Fn() -> Setup) {
+    for bump in [1, 1000, 1_000_000_000] {
+        let mut setup = start();
+        setup.run("ekctl put lasting 1; ekctl snapshot save old.db; ekctl put lost 1; once");
+        setup.run("ekutl backup list b -w json | jq -r '.chains[0].cluster_id' >id");
+        let restore = "ekutl snapshot restore old.db --data-dir data --mark-compacted";
+        setup.restart(&format!("rm -r data; {restore} --bump-revision {bump}"));
+        // The compaction removes the revision at which the two histories differ.
+        setup
+            .run("for n in 1 2 3; do ekctl put new $n; done; ekctl compaction --keep 0 --physical");
+        setup.expect(0, "once --full --keep 2", "the cluster was restored or replaced");
+        setup.run("ekutl backup list b -w json | jq -r '.chains[1].cluster_id' | cmp - id");
+        assert_eq!(setup.reasons(), ["first", "history-changed"]);
+        setup.run("once --full --keep 2; once --full --keep 2");
+        assert_eq!(snapshots(&setup), "1 3 4");
+        setup.expect(0, "ekutl get lost b/chain-00000001-*", "lost 1");
+    }
+}
+
+#[test]
+fn a_restore_with_any_bump_begins_a_history() {
+    check_bumped_restores(Setup::new);
+}
+
 #[test]
 fn an_earlier_history_keeps_a_chain_that_can_be_restored() {
     let mut setup = with_three_chains();

@@ -7,7 +7,9 @@ use std::time::{Duration, Instant};
 use super::events::watch_after;
 use crate::backup::Error;
 use crate::backup::format::Hash;
-use crate::backup::record::source::{Events, Member, SCAN_TIMEOUT, STALL_TIMEOUT, add_row};
+use crate::backup::record::source::{
+    Events, Member, MemberStatus, SCAN_TIMEOUT, STALL_TIMEOUT, add_row,
+};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::release::Version;
 use crate::base::release::patches::KEPT_TOMBSTONES;
@@ -97,6 +99,15 @@ impl Member for EtcdMember {
             }
         }
         Err(self.error("the member responds too slowly"))
+    }
+
+    async fn status(&self) -> Result<MemberStatus, Error> {
+        let status = self.client.status().await?;
+        self.check_connection().await?;
+        Ok(MemberStatus {
+            applied_index: status.raft_applied_index,
+            committed_index: status.raft_index.max(status.raft_applied_index),
+        })
     }
 
     async fn has(&self, revision: i64) -> Result<bool, Error> {

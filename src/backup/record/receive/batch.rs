@@ -29,9 +29,9 @@ pub(super) struct Batch {
 }
 
 impl Batch {
-    pub(super) fn after(&State { revision, hash, rows_crc, .. }: &State) -> Self {
+    pub(super) fn after(&State { revision, hash, rows_crc, index_lead, .. }: &State) -> Self {
         Self {
-            passed_on: State { revision, hash, rows_crc, ..State::default() },
+            passed_on: State { revision, hash, rows_crc, index_lead, ..State::default() },
             revision,
             rows: Vec::new(),
             marks: Vec::new(),

@@ -314,7 +314,9 @@ impl<'a, C: Cluster> Receiver<'a, C> {
         self.passed_on = Instant::now();
         self.clear_suspect().await?;
         self.leases.list(&self.member).await?;
-        self.probe(false).await?;
+        let status = self.member.status().await?;
+        let revision = self.probe(false).await?;
+        self.batch.passed_on.index_lead = Some(status.index_lead(revision));
         self.link.requests.borrow_mut().flush_at.take_if(|it| *it <= self.batch.revision);
         Ok(self.batch.cut(self.leases.drain()))
     }

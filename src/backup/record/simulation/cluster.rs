@@ -15,7 +15,9 @@ use tokio::time::sleep;
 
 use crate::backup::Error;
 use crate::backup::format::Hash;
-use crate::backup::record::source::{Cluster, Events, Member, Revisions, Standing, Vote, add_row};
+use crate::backup::record::source::{
+    Cluster, Events, Member, MemberStatus, Revisions, Standing, Vote, add_row,
+};
 use crate::base::disk::{OnDisk, Open, Storage, Unsynced};
 use crate::base::sha256::Sha256;
 use crate::format::bolt::Bulk;
@@ -25,6 +27,8 @@ use crate::pb::mvccpb::KeyValue;
 
 /// The key that is written once, at revision 2.
 const FIRST_KEY: &str = "first";
+/// The raft index of a new or restored cluster.
+const FIRST_INDEX: i64 = 4;
 const LEASE_TTL: i64 = 600;
 /// The time that a slow watch takes for each revision.
 const SLOW_WATCH_DELAY: Duration = Duration::from_secs(3);
@@ -36,6 +40,8 @@ pub(super) struct History {
     /// The row of revision 2 comes first.
     pub(super) rows: Vec<KeyValue>,
     pub(super) compacted: i64,
+    /// The raft index minus the revision.
+    pub(super) index_lead: i64,
     pub(super) auth: u8,
     /// The IDs of the leases, in order. No key uses them.
     pub(super) leases: Vec<i64>,
@@ -43,8 +49,14 @@ pub(super) struct History {
 
 impl History {
     pub(super) fn new(cluster_id: u64) -> Self {
-        let mut history =
-            Self { cluster_id, rows: Vec::new(), compacted: -1, auth: 0, leases: Vec::new() };
+        let mut history = Self {
+            cluster_id,
+            rows: Vec::new(),
+            compacted: -1,
+            index_lead: FIRST_INDEX - 1,
+            auth: 0,
+            leases: Vec::new(),
+        };
         history.write(FIRST_KEY, Some(cluster_id));
         history
     }
@@ -58,6 +70,7 @@ impl History {
         Self {
             rows: self.up_to(revision).to_vec(),
             compacted: -1,
+            index_lead: FIRST_INDEX - revision,
             leases: self.leases.clone(),
             ..*self
         }
@@ -270,6 +283,11 @@ impl Member for FakeMember {
 
     async fn revision(&self) -> Result<i64, Error> {
         self.read(History::revision)
+    }
+
+    async fn status(&self) -> Result<MemberStatus, Error> {
+        let index = self.read(|history| (history.revision() + history.index_lead) as u64)?;
+        Ok(MemberStatus { applied_index: index, committed_index: index })
     }
 
     async fn has(&self, revision: i64) -> Result<bool, Error> {
