@@ -6,6 +6,7 @@
 use super::index_lead::was_restored;
 use super::recorder::Recorder;
 use super::source::{Member, STALL_TIMEOUT, add_row};
+use super::status::Failure;
 use crate::backup::Error;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Hash, Header, State};
@@ -51,6 +52,8 @@ enum Data {
     Hash(Hash),
     /// Old servers cannot hash the compaction revision, and a hash without keys cannot be reproduced.
     Checksums(Vec<u32>),
+    /// The member is too large to hash, and was not restored.
+    Unhashed,
 }
 
 impl Evidence {
@@ -69,6 +72,12 @@ impl Evidence {
         Ok(data.map(|data| Self { revision, data }))
     }
 
+    /// Like [`Evidence::collect`], for a member that was not restored and must not be hashed.
+    pub(super) async fn unhashed(member: &impl Member, end: &State) -> Result<Option<Self>, Error> {
+        let evidence = Self { revision: end.revision, data: Data::Unhashed };
+        Ok(member.has(end.revision).await?.then_some(evidence))
+    }
+
     pub(super) fn hash(&self) -> Option<Hash> {
         if let Data::Hash(hash) = self.data { Some(hash) } else { None }
     }
@@ -76,9 +85,9 @@ impl Evidence {
 
 /// Compares members with one chain. They share its replays.
 pub(super) struct Comparison<'a> {
-    recorder: &'a Recorder,
-    chain: &'a Chain,
-    head: &'a Header,
+    pub(super) recorder: &'a Recorder,
+    pub(super) chain: &'a Chain,
+    pub(super) head: &'a Header,
     /// The chain's hash for each compaction revision that was asked for.
     hashes: Vec<(i64, Option<u32>)>,
     checksums: Option<Vec<u32>>,
@@ -97,18 +106,25 @@ impl<'a> Comparison<'a> {
         if member.cluster_id() != self.head.origin.cluster_id || current < revision {
             return Ok(Match::Different);
         }
-        if was_restored(member, &self.head.state).await? && !member.has(revision).await? {
+        let may_hash = self.recorder.may_hash(member.status().await?);
+        // Only the data can show that a restore has lost nothing.
+        let can_compare_data = may_hash && member.has(revision).await?;
+        if !can_compare_data && was_restored(member, &self.head.state).await? {
             return Ok(Match::Different);
         }
-        if matches_summary(member, &self.head.state).await? {
-            return Ok(Match::Same);
-        }
         let verdict = |is_same| if is_same { Match::Same } else { Match::Different };
-        // Old servers cannot hash the compaction revision, and some hashes cannot be reproduced.
-        if let Some(hash) = member.hash(revision).await?
-            && let Some(stored) = self.stored_hash(hash).await?
-        {
-            return Ok(verdict(stored == hash.value));
+        if may_hash {
+            if matches_summary(member, &self.head.state).await? {
+                return Ok(Match::Same);
+            }
+            // Old servers cannot hash the compaction revision, and some hashes cannot be reproduced.
+            if let Some(hash) = member.hash(revision).await?
+                && let Some(stored) = self.stored_hash(hash).await?
+            {
+                return Ok(verdict(stored == hash.value));
+            }
+        } else if let Some(verdict) = self.compare_sample(member).await? {
+            return Ok(verdict);
         }
         let Some(stored) = self.stored_checksums().await? else { return Ok(Match::Unverified) };
         if let Some(server) = member.checksums(revision, revision).await? {
@@ -130,12 +146,19 @@ impl<'a> Comparison<'a> {
 
     async fn confirms(
         &mut self,
+        member: &impl Member,
         &Evidence { revision, ref data }: &Evidence,
     ) -> Result<bool, Error> {
         Ok(match data {
             // The member may differ from the snapshot in the revisions between the two.
             _ if revision < self.head.origin.revision => false,
             Data::Confirmed => true,
+            Data::Unhashed => match self.compare_sample(member).await {
+                Ok(verdict) => verdict.is_none_or(|verdict| verdict == Match::Same),
+                // The member has failed again, and the spool may be the only copy of its changes.
+                Err(error) if Failure::of(&error) == Failure::Cluster => true,
+                Err(error) => return Err(error),
+            },
             Data::Hash(hash) => self.stored_hash(*hash).await? == Some(hash.value),
             Data::Checksums(server) => {
                 self.replay(move |tx| checksum_keys(tx, revision)).await?.as_ref() == Some(server)
@@ -155,7 +178,7 @@ impl<'a> Comparison<'a> {
         Ok(hash)
     }
 
-    async fn stored_checksums(&mut self) -> Result<Option<&[u32]>, Error> {
+    pub(super) async fn stored_checksums(&mut self) -> Result<Option<&[u32]>, Error> {
         if self.checksums.is_none() {
             self.checksums = self.replay(|tx| checksum_keys(tx, 0)).await?;
         }
@@ -163,7 +186,7 @@ impl<'a> Comparison<'a> {
     }
 
     /// Returns `None` if no retry could replay the chain.
-    async fn replay<T: Send + 'static>(
+    pub(super) async fn replay<T: Send + 'static>(
         &mut self,
         read: impl FnOnce(Tx<'_>) -> Result<T, Error> + Send + 'static,
     ) -> Result<Option<T>, Error> {
@@ -197,7 +220,7 @@ impl<'a> Comparison<'a> {
 }
 
 /// A replay writes only to the temporary directory, so a lack of space is no outage of the storage.
-fn is_outage(error: &Error) -> bool {
+pub(super) fn is_outage(error: &Error) -> bool {
     error.io_kind().is_some() && !error.is_permanent() && !error.is_out_of_space()
 }
 
@@ -211,7 +234,7 @@ impl Recorder {
     ) -> Result<(), Error> {
         let chain = self.chain_of(head)?;
         let mut comparison = Comparison::new(self, &chain, head);
-        if self.retry(async || comparison.confirms(evidence).await).await? {
+        if self.retry(async || comparison.confirms(member, evidence).await).await? {
             return Ok(());
         }
         Err(member.error(format!("cannot confirm that it continues {}", chain.name)))
@@ -279,7 +302,7 @@ pub(super) fn all_keys(revision: i64) -> GetRequest {
     }
 }
 
-fn checksum_keys(tx: Tx<'_>, revision: i64) -> Result<Vec<u32>, Error> {
+pub(super) fn checksum_keys(tx: Tx<'_>, revision: i64) -> Result<Vec<u32>, Error> {
     let mut checksums = Vec::new();
     inspect::get(&Database::of(tx.reader().image())?, &all_keys(revision))?.each(|row| {
         checksums.push(add_row(0, row));

@@ -11,7 +11,7 @@ use tokio::time::sleep;
 use super::part::Sealed;
 use super::peers::compare_hashes;
 use super::recorder::Recorder;
-use super::source::{Cluster, Member};
+use super::source::{Cluster, Member, MemberStatus};
 use super::status::Status;
 use crate::backup::format::{Hash, Header, Incident, Mark, Origin, State, kind};
 use crate::backup::format::{new_chain_name, reason};
@@ -82,9 +82,11 @@ impl Recorder {
                 member.error(format!("the snapshot has the unexpected revision {revision}"))
             );
         }
-        let hash = member.hash(revision).await?;
-        for warning in compare_hashes(cluster, member, hash).await? {
-            self.status.warn(warning);
+        let hash = self.check_against_peers(cluster, member, status, &file, revision).await?;
+        if let Predecessor::Own(head) = &plan.predecessor
+            && (found.oldest()..=revision).contains(&head.state.revision)
+        {
+            self.check_unproven(member, &file, head).await?;
         }
         self.discard_unfinished().await;
         self.unfinished.replace(Some(name.clone()));
@@ -133,6 +135,29 @@ impl Recorder {
             self.status.warn(format_args!("the backup has a gap: {}", IncidentSummary::from(gap)));
         }
         Ok(sealed.head.clone())
+    }
+
+    /// Compares the member of a snapshot with the other endpoints, and returns the snapshot's hash.
+    async fn check_against_peers<C: Cluster>(
+        &self,
+        cluster: &C,
+        member: &C::Member,
+        status: MemberStatus,
+        snapshot: &File,
+        revision: i64,
+    ) -> Result<Option<Hash>, Error> {
+        let may_hash = self.may_hash(status);
+        let hash = if may_hash { member.hash(revision).await? } else { None };
+        // It takes two other members to reject a snapshot, and only that is worth a long pause.
+        let min_peers = if may_hash { 1 } else { 2 };
+        match compare_hashes(cluster, member, hash, min_peers).await? {
+            Some(warnings) => warnings.into_iter().for_each(|warning| self.status.warn(warning)),
+            None if cluster.endpoints().len() > 1 => {
+                self.status.note("the snapshot was not compared with the other members");
+            }
+            None => {}
+        }
+        if may_hash { Ok(hash) } else { self.hash_snapshot(snapshot).await.map(Some) }
     }
 
     /// Returns a head that readers skip, and that tells `prune` when the chain is abandoned.

@@ -32,6 +32,8 @@
 //!   revisions from the old one or from the spool, and becomes visible only when it has caught up.
 //! - **Alive means recording.** Health comes from what was stored, not from what was attempted.
 //!   Gaps, changes of history and overdue snapshots are stored in the backup.
+//! - **A backup does not stall the cluster.** By default, a large database is hashed only to check a
+//!   snapshot against two or more other members.
 //! - The recorder uses one connection to one member.
 //! - The recorder avoids watch fragments, because etcd builds them in quadratic time.
 
@@ -58,6 +60,7 @@ mod standby;
 mod status;
 mod survey;
 mod tip;
+mod unhashed;
 mod upload;
 mod volume;
 mod writes;

@@ -11,6 +11,7 @@ use futures_util::stream::FuturesUnordered;
 use super::source::{Cluster, Member, Standing, Vote};
 use crate::backup::Error;
 use crate::backup::format::Hash;
+use crate::client;
 
 /// How often a comparison of hashes is tried if a compaction gets in between.
 const HASH_ATTEMPTS: usize = 3;
@@ -46,36 +47,54 @@ pub(super) async fn is_outvoted<C: Cluster>(cluster: &C, vote: &Vote, member: &C
 }
 
 /// Compares `hash` with the other members' hashes, and returns a warning for each that differs.
+/// Returns `None` if fewer than `min_peers` respond, or if no hash could be compared.
 ///
 /// Fails if more members agree on another hash than on that of `member`.
 pub(super) async fn compare_hashes<C: Cluster>(
     cluster: &C,
     member: &C::Member,
     mut hash: Option<Hash>,
-) -> Result<Vec<Error>, Error> {
-    if cluster.endpoints().len() == 1 {
-        return Ok(Vec::new());
+    min_peers: usize,
+) -> Result<Option<Vec<Error>>, Error> {
+    if cluster.endpoints().len() <= min_peers {
+        return Ok(None);
     }
     let vote = cluster.vote().await;
     let endpoints = others(&vote, member, &[Standing::Current, Standing::Responding]);
     let peers = join_all(endpoints.into_iter().map(|endpoint| cluster.connect(endpoint))).await;
     let peers: Vec<_> = peers.into_iter().flatten().collect();
+    if peers.len() < min_peers {
+        return Ok(None);
+    }
     for _ in 0..HASH_ATTEMPTS {
         if hash.is_none() {
             hash = member.hash(member.revision().await?).await?;
         }
         let Some(own) = hash.take() else { continue };
-        let replies = join_all(peers.iter().map(|peer| peer.hash(own.revision))).await;
-        let replies = peers.iter().zip(replies).filter_map(|(peer, hash)| Some((peer, hash.ok()?)));
-        let comparable = replies.map(|(peer, hash)| {
-            let hash = hash.filter(|hash| hash.compact_revision == own.compact_revision)?;
-            Some((peer.endpoint(), hash.value))
-        });
-        if let Some(hashes) = comparable.collect::<Option<Vec<_>>>() {
-            return judge(member, own, &hashes);
+        match hash_peers(&peers, own).await {
+            Some(hashes) if hashes.is_empty() => break,
+            Some(hashes) => return judge(member, own, &hashes).map(Some),
+            None => {}
         }
     }
-    Ok(Vec::new())
+    Ok(None)
+}
+
+/// Returns the endpoints and hashes of the peers that answer, or `None` after a compaction.
+async fn hash_peers<M: Member>(peers: &[M], own: Hash) -> Option<Vec<(&str, u32)>> {
+    let mut hashes = Vec::new();
+    for peer in peers {
+        match peer.hash(own.revision).await {
+            Ok(hash) => {
+                let hash = hash.filter(|hash| hash.compact_revision == own.compact_revision)?;
+                hashes.push((peer.endpoint(), hash.value));
+            }
+            // That peer may still be hashing.
+            Err(Error::Cluster(error)) if matches!(*error, client::Error::Deadline { .. }) => break,
+            Err(_) => {}
+        }
+    }
+    Some(hashes)
 }
 
 fn judge(member: &impl Member, own: Hash, hashes: &[(&str, u32)]) -> Result<Vec<Error>, Error> {

@@ -14,6 +14,7 @@ use super::schedule::Schedule;
 use super::settings::Settings;
 use super::source::{Cluster, rejects_user};
 use super::status::{Failure, Observer, Report, Role, Status};
+use super::unhashed::Unhashed;
 use super::volume::{MISSING_VOLUME_TIMEOUT, Volume};
 use crate::backup::catalog::chain_in;
 use crate::backup::chain::Chain;
@@ -54,6 +55,7 @@ pub(crate) struct Recorder {
     /// Each running download of a snapshot holds a clone.
     pub(super) downloads: Rc<()>,
     pub(super) volume: Volume,
+    pub(super) unhashed: Unhashed,
     /// Since when the storage has rejected the credentials as unknown.
     unknown_token_since: Cell<Option<Instant>>,
     host: Box<dyn Host>,
@@ -99,6 +101,7 @@ impl Recorder {
             wake: Notify::new(),
             unfinished: RefCell::default(),
             volume: Volume::default(),
+            unhashed: Unhashed::default(),
             unknown_token_since: Cell::default(),
             downloads: Rc::default(),
             host,

@@ -11,6 +11,8 @@ pub(crate) struct Settings {
     /// The longest time between two uploads. It must not be zero.
     pub(crate) interval: Duration,
     pub(crate) hash_interval: Duration,
+    /// Also hash a database that is so large that its member's writes wait.
+    pub(crate) hashes_any_size: bool,
     /// The age, and the bytes of changes, at which a chain ends.
     pub(crate) full_interval: Duration,
     /// This also limits the changes that wait in the temporary directory.

@@ -4,6 +4,7 @@ use std::fs::File;
 use std::path::Path;
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures_util::stream::{LocalBoxStream, StreamExt};
 use prost::Message;
 
@@ -68,6 +69,8 @@ pub(super) struct MemberStatus {
     /// 0 if the server does not report it.
     pub(super) applied_index: u64,
     pub(super) committed_index: u64,
+    /// A hash would delay no write for long.
+    pub(super) is_hash_harmless: bool,
 }
 
 /// One connection to one member. Every method fails once another process may have answered.
@@ -87,7 +90,10 @@ pub(super) trait Member: Clone + 'static {
     /// Returns whether `revision` is not yet compacted.
     async fn has(&self, revision: i64) -> Result<bool, Error>;
 
-    /// Returns `None` if the revision is compacted.
+    /// Reads one key. Fails with [`Error::Compacted`] if the revision is compacted.
+    async fn get(&self, key: Bytes, revision: i64) -> Result<Option<KeyValue>, Error>;
+
+    /// Returns `None` if the revision is compacted. The member applies no write meanwhile.
     async fn hash(&self, revision: i64) -> Result<Option<Hash>, Error>;
 
     /// Returns `None` if the revision is compacted.

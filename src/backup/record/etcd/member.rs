@@ -4,6 +4,8 @@ use std::fs::File;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
+
 use super::events::watch_after;
 use crate::backup::Error;
 use crate::backup::format::Hash;
@@ -16,8 +18,10 @@ use crate::base::release::patches::KEPT_TOMBSTONES;
 use crate::client::choice::revision_read;
 use crate::client::{self, Client, Code, ConnectionId, PinnedWatch, Pipeline, SaveError, Saving};
 use crate::ops::analysis::granted_ttls;
+use crate::ops::hashing::{hash_in_turn, is_hash_harmless};
 use crate::pb::errors;
-use crate::pb::etcdserverpb::{HashKvRequest, RangeRequest};
+use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::mvccpb::KeyValue;
 
 /// A slower read says too little about when the cluster had its revision.
 const MAX_PROBE_TIME: Duration = Duration::from_secs(2);
@@ -107,6 +111,7 @@ impl Member for EtcdMember {
         Ok(MemberStatus {
             applied_index: status.raft_applied_index,
             committed_index: status.raft_index.max(status.raft_applied_index),
+            is_hash_harmless: is_hash_harmless(&status),
         })
     }
 
@@ -115,6 +120,13 @@ impl Member for EtcdMember {
         let reply = unless_compacted(self.client.range(request).await)?;
         self.check_connection().await?;
         Ok(reply.is_some())
+    }
+
+    async fn get(&self, key: Bytes, revision: i64) -> Result<Option<KeyValue>, Error> {
+        let request = RangeRequest { key, revision, serializable: true, ..Default::default() };
+        let reply = unless_compacted(self.client.range(request).await)?;
+        self.check_connection().await?;
+        Ok(reply.ok_or(Error::Compacted(revision))?.kvs.pop())
     }
 
     async fn count_keys(&self, revision: i64) -> Result<Option<i64>, Error> {
@@ -126,7 +138,7 @@ impl Member for EtcdMember {
 
     async fn hash(&self, revision: i64) -> Result<Option<Hash>, Error> {
         let client = self.client.within(SCAN_TIMEOUT);
-        let reply = match client.hash_kv(HashKvRequest { revision }).await {
+        let reply = match hash_in_turn(&client, revision).await {
             Err(error) if error.code() == Code::Unimplemented => {
                 let text = format!(
                     "a continuous backup needs the HashKV call of etcd 3.3 and later: {error}"

@@ -46,6 +46,8 @@ pub(in crate::backup::record) struct Receiver<'a, C: Cluster> {
     voting: JoinSet<bool>,
     /// The failures since the last period of following.
     failures: u32,
+    /// Whether the member could be hashed when the last part was completed.
+    may_hash: bool,
     responses: usize,
     ticked: Instant,
     probed: Instant,
@@ -75,6 +77,7 @@ impl<'a, C: Cluster> Receiver<'a, C> {
             hashing: JoinSet::new(),
             voting: JoinSet::new(),
             failures: 0,
+            may_hash: false,
             responses: 0,
             ticked: now,
             probed: now,
@@ -124,7 +127,7 @@ impl<'a, C: Cluster> Receiver<'a, C> {
         (self.hashing, self.voting) = (JoinSet::new(), JoinSet::new());
         let (member, evidence) = loop {
             sleep(retry_delay(self.failures)).await;
-            let found = search(self.cluster, &self.member, &self.batch.passed_on).await;
+            let found = search(recorder, self.cluster, &self.member, &self.batch.passed_on).await;
             if let Search::Refused(error) | Search::Unreachable(error) = &found {
                 recorder.report_retry(Failure::Cluster, error, &mut self.failures);
                 recorder.status.set_watch(Err(error));
@@ -315,6 +318,7 @@ impl<'a, C: Cluster> Receiver<'a, C> {
         self.clear_suspect().await?;
         self.leases.list(&self.member).await?;
         let status = self.member.status().await?;
+        self.may_hash = self.recorder.may_hash(status);
         let revision = self.probe(false).await?;
         self.batch.passed_on.index_lead = Some(status.index_lead(revision));
         self.link.requests.borrow_mut().flush_at.take_if(|it| *it <= self.batch.revision);
@@ -324,7 +328,7 @@ impl<'a, C: Cluster> Receiver<'a, C> {
     /// Requests the hash of what was just passed on.
     fn request_hash_if_due(&mut self) {
         let is_due = self.hashed.elapsed() >= self.recorder.settings.hash_interval;
-        if is_due && self.hashing.is_empty() && self.batch.has_unhashed_rows() {
+        if is_due && self.may_hash && self.hashing.is_empty() && self.batch.has_unhashed_rows() {
             let (member, revision) = (self.member.clone(), self.batch.expect_hash());
             self.hashing.spawn_local(async move { member.hash(revision).await });
             self.hashed = Instant::now();
@@ -335,7 +339,7 @@ impl<'a, C: Cluster> Receiver<'a, C> {
         self.clear_suspect().await?;
         let limit = if self.recorder.settings.once { SCAN_TIMEOUT } else { LAST_HASH_TIMEOUT };
         let mut hash = None;
-        if self.batch.has_unhashed_rows() {
+        if self.batch.has_unhashed_rows() && self.recorder.may_hash(self.member.status().await?) {
             hash =
                 timeout(limit, self.member.hash(self.batch.revision)).await.unwrap_or(Ok(None))?;
         }

@@ -3,7 +3,9 @@
 use crate::backup::Error;
 use crate::backup::format::State;
 use crate::backup::record::compare::Evidence;
+use crate::backup::record::index_lead::was_restored;
 use crate::backup::record::peers::is_outvoted;
+use crate::backup::record::recorder::Recorder;
 use crate::backup::record::source::{Cluster, Member, Standing, Vote, rejects_user};
 
 pub(super) enum Search<M> {
@@ -15,6 +17,7 @@ pub(super) enum Search<M> {
 
 /// Tries each endpoint once. `previous` has sent the revisions up to `end`.
 pub(super) async fn search<C: Cluster>(
+    recorder: &Recorder,
     cluster: &C,
     previous: &C::Member,
     end: &State,
@@ -25,7 +28,7 @@ pub(super) async fn search<C: Cluster>(
     vote.endpoints[..current].sort_by_key(|(it, _)| (**it <= *previous.endpoint(), it.clone()));
     let (mut refusal, mut failure) = (None, vote.failure.take());
     for (endpoint, _) in vote.endpoints.iter().filter(|(_, it)| *it != Standing::Silent) {
-        match examine(cluster, &vote, endpoint, previous.cluster_id(), end).await {
+        match examine(recorder, cluster, &vote, endpoint, previous.cluster_id(), end).await {
             Ok(Search::Refused(error)) => refusal = refusal.or(Some(error)),
             Ok(found) => return found,
             Err(error) => failure = failure.or(Some(error)),
@@ -38,6 +41,7 @@ pub(super) async fn search<C: Cluster>(
 }
 
 async fn examine<C: Cluster>(
+    recorder: &Recorder,
     cluster: &C,
     vote: &Vote,
     endpoint: &str,
@@ -51,7 +55,14 @@ async fn examine<C: Cluster>(
     if is_outvoted(cluster, vote, &member).await {
         return Ok(Search::Refused(member.error("most endpoints belong to another cluster")));
     }
-    Ok(match Evidence::collect(&member, end).await? {
+    let evidence = if recorder.may_hash(member.status().await?) {
+        Evidence::collect(&member, end).await?
+    } else if was_restored(&member, end).await? {
+        return Ok(Search::Refused(member.error("it does not continue the backup")));
+    } else {
+        Evidence::unhashed(&member, end).await?
+    };
+    Ok(match evidence {
         Some(evidence) => Search::Found(member, evidence),
         None => Search::Refused(member.error(Error::Compacted(end.revision + 1))),
     })

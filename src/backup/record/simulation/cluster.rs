@@ -8,6 +8,7 @@ use std::path::Path;
 use std::rc::Rc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures_util::{StreamExt, stream};
 use prost::Message;
 use tokio::sync::Notify;
@@ -163,6 +164,11 @@ pub(super) struct World {
     pub(super) drops_tombstones: Cell<bool>,
     /// The additional time that a vote takes.
     pub(super) vote_delay: Cell<Duration>,
+    /// The databases are too large for a hash by default.
+    pub(super) is_large: Cell<bool>,
+    /// How often a member has hashed its keys, and how often it has sent them all.
+    pub(super) hashes: Cell<u32>,
+    pub(super) full_reads: Cell<u32>,
 }
 
 impl World {
@@ -287,11 +293,22 @@ impl Member for FakeMember {
 
     async fn status(&self) -> Result<MemberStatus, Error> {
         let index = self.read(|history| (history.revision() + history.index_lead) as u64)?;
-        Ok(MemberStatus { applied_index: index, committed_index: index })
+        let is_hash_harmless = !self.world.is_large.get();
+        Ok(MemberStatus { applied_index: index, committed_index: index, is_hash_harmless })
     }
 
     async fn has(&self, revision: i64) -> Result<bool, Error> {
         self.read(|history| revision >= history.compacted)
+    }
+
+    async fn get(&self, key: Bytes, revision: i64) -> Result<Option<KeyValue>, Error> {
+        let find = |history: &History| {
+            if revision < history.compacted {
+                return Err(Error::Compacted(revision));
+            }
+            Ok(history.keys(revision).into_iter().find(|row| row.key == key))
+        };
+        self.scan(find).await?
     }
 
     async fn count_keys(&self, revision: i64) -> Result<Option<i64>, Error> {
@@ -302,6 +319,7 @@ impl Member for FakeMember {
         if revision > self.read(History::revision)? {
             return Err(self.error("the revision is in the future"));
         }
+        self.world.hashes.update(|count| count + 1);
         self.scan(|history| {
             let rows = history.backend(revision, revision).into_iter();
             let add = |crc, (key, value): (Vec<u8>, Vec<u8>)| {
@@ -315,6 +333,7 @@ impl Member for FakeMember {
     }
 
     async fn checksums(&self, revision: i64, changed_by: i64) -> Result<Option<Vec<u32>>, Error> {
+        self.world.full_reads.update(|count| count + 1);
         self.scan(|history| {
             let rows = history.keys(revision).into_iter();
             let rows = rows.filter(|row| row.mod_revision <= changed_by);

@@ -29,6 +29,8 @@ pub(super) struct Faults {
     pub(super) missing_bucket: bool,
     /// `--once --full` runs beside the other recorders.
     pub(super) single_runs: bool,
+    /// The recorders may not hash the members as they like.
+    pub(super) large_database: bool,
 }
 
 impl Faults {
@@ -88,6 +90,7 @@ impl Faults {
             restarts: true,
             missing_bucket: true,
             single_runs: true,
+            large_database: false,
             encrypted_from_start: false,
             key_changes: cfg!(feature = "encryption"),
         }

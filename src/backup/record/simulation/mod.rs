@@ -5,6 +5,7 @@
 mod cluster;
 mod faults;
 mod keys;
+mod large;
 mod oracle;
 mod outages;
 mod scenario;
@@ -17,9 +18,13 @@ use std::panic::catch_unwind;
 use faults::Faults;
 use scenario::simulate;
 
-/// Runs every seed below `count`, and then fails if any of them did.
+/// Runs every seed below `count` with a small and a large database, and then fails if any run did.
 fn check_seeds(count: u64) {
-    let fails = |&seed: &u64| catch_unwind(move || simulate(seed, Faults::of(seed))).is_err();
+    let faults =
+        |seed| [false, true].map(|large_database| Faults { large_database, ..Faults::of(seed) });
+    let fails = |&seed: &u64| {
+        faults(seed).into_iter().any(|it| catch_unwind(move || simulate(seed, it)).is_err())
+    };
     let failed: Vec<_> = (0..count).filter(fails).collect();
     assert!(failed.is_empty(), "these seeds failed: {failed:?}");
 }

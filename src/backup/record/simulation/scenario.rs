@@ -135,6 +135,9 @@ impl Run {
         let world = World {
             vote_delay: Duration::ZERO.into(),
             drops_tombstones: false.into(),
+            is_large: faults.large_database.into(),
+            hashes: 0.into(),
+            full_reads: 0.into(),
             histories: RefCell::new(vec![History::new(1)]),
             endpoints: RefCell::new(vec![endpoint; DRILL + 1]),
             changed: Notify::new(),
@@ -143,6 +146,7 @@ impl Run {
         let settings = Settings {
             interval: seconds(random.u64(2..=4)),
             hash_interval: seconds(random.u64(5..=40)),
+            hashes_any_size: false,
             full_interval: seconds(random.u64(15..=50)),
             full_size: u64::MAX,
             file_size: if faults.small_files { 150 } else { FILE_SIZE },

@@ -24,6 +24,8 @@ use crate::format::input::encryption::Recipients;
 mod metrics;
 mod monitoring;
 
+const DEFAULT_HASH_INTERVAL: Duration = Duration::from_secs(300);
+
 const EXAMPLES: &str = "  ekctl backup run /var/backups/etcd
   ekctl backup run s3://backups/etcd --keep-for 7d --listen-metrics-urls http://127.0.0.1:9479
   ekctl backup run s3://backups/etcd --encrypt-to recipients.txt --identity key.txt
@@ -75,8 +77,12 @@ struct RunArgs {
     #[arg(long, value_name = "size", default_value = "512MiB", value_parser = parse_size)]
     full_size: u64,
     /// Record the server's hash this often, for `ekutl backup verify`
-    #[arg(long, value_name = "period", default_value = "5m", value_parser = parse_interval)]
-    hash_interval: Duration,
+    ///
+    /// A member applies no write while it hashes. The default is 5m up to 200 MB in use. Without
+    /// this flag, a larger database is hashed only to compare a snapshot with two or more other
+    /// endpoints.
+    #[arg(long, value_name = "period", value_parser = parse_interval)]
+    hash_interval: Option<Duration>,
     /// Wait at least this long between snapshots for changed users or roles
     #[arg(long, value_name = "period", default_value = "1m", value_parser = parse_interval)]
     auth_interval: Duration,
@@ -126,7 +132,8 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
     let format = SummaryFormat::of(session.output.format);
     let settings = Settings {
         interval: args.interval,
-        hash_interval: args.hash_interval,
+        hash_interval: args.hash_interval.unwrap_or(DEFAULT_HASH_INTERVAL),
+        hashes_any_size: args.hash_interval.is_some(),
         full_interval: args.full_interval,
         full_size: args.full_size,
         file_size: FILE_SIZE,
