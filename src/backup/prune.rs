@@ -25,8 +25,11 @@ pub(crate) struct Pruned {
     pub(crate) kept: Vec<String>,
     /// The chains that stay because a recorder may still be writing them.
     pub(crate) unfinished: Vec<String>,
-    /// Damage, wrong clocks, and why an expired chain stays.
+    /// Damage, wrong clocks, and why an expired chain with a fault stays.
     pub(crate) warnings: Vec<String>,
+    /// Why the last chain of each earlier history stays. That repeats at every prune.
+    #[serde(skip)]
+    pub(crate) protections: Vec<String>,
 }
 
 impl Backup {
@@ -83,6 +86,7 @@ impl Backup {
         pruned.kept = kept.map(|chain| chain.name.clone()).collect();
         pruned.unfinished = plan.unfinished;
         pruned.warnings = plan.warnings;
+        pruned.protections = plan.protections;
         refusal.map_or(Ok(pruned), Err)
     }
 }

@@ -45,6 +45,8 @@ pub(super) struct Plan<'a> {
     /// The chains that a recorder may still be writing.
     pub(super) unfinished: Vec<String>,
     pub(super) warnings: Vec<String>,
+    /// Why the last chain of each earlier history stays.
+    pub(super) protections: Vec<String>,
 }
 
 impl Backup {
@@ -60,6 +62,7 @@ impl Backup {
             abandoned: Vec::new(),
             unfinished: Vec::new(),
             warnings: Vec::new(),
+            protections: Vec::new(),
         };
         self.sort_leftovers(&mut plan)?;
         let furthest = plan.kept.len() - (self.chains.len() - self.furthest());
@@ -87,9 +90,15 @@ impl Backup {
             None => Vec::new(),
         };
         for (index, chain) in plan.kept.drain(..first).enumerate() {
-            let reason = if protected.contains(&index) {
-                Some("the cluster may have been restored or replaced after it".to_owned())
-            } else if chain.is_unreadable {
+            if protected.contains(&index) {
+                plan.expired.push((chain, true));
+                plan.protections.push(format!(
+                    "{} stays: the cluster may have been restored or replaced after it",
+                    chain.name
+                ));
+                continue;
+            }
+            let reason = if chain.is_unreadable {
                 chain.end_problem.clone()
             } else if retention.earlier_histories && self.may_end_history(chain)? {
                 Some("it has lost its head, and may be the last of an earlier history".to_owned())

@@ -132,7 +132,12 @@ impl Recorder {
         .await?;
         let Header { origin, state, .. } = &sealed.head;
         for gap in state.incidents.iter().filter(|it| it.is_gap_before(&origin.name)) {
-            self.status.warn(format_args!("the backup has a gap: {}", IncidentSummary::from(gap)));
+            let gap = IncidentSummary::from(gap);
+            if self.settings.is_snapshot_job() {
+                self.status.note(&gap.to_string());
+            } else {
+                self.status.warn(format_args!("the backup has a gap: {gap}"));
+            }
         }
         Ok(sealed.head.clone())
     }

@@ -127,7 +127,8 @@ impl<C: Cluster> Machine<C> {
                 recorder.stand_by(cluster, &member).await
             }
             Decision::Record(member, start) => {
-                if !self.has_checked_auth && member.hides_password_changes().await? {
+                let needs_check = !self.has_checked_auth && !recorder.settings.is_snapshot_job();
+                if needs_check && member.hides_password_changes().await? {
                     recorder.status.warn(
                         "etcd 3.4 does not report password changes; only the next snapshot \
                          has them",

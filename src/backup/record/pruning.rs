@@ -35,6 +35,7 @@ impl Recorder {
         for text in &pruned.warnings {
             self.status.note(&Diagnostic::warning(text).to_line());
         }
+        pruned.protections.iter().for_each(|text| self.status.note(text));
         pruned.removed.iter().for_each(|chain| self.status.note(&format!("removed {chain}")));
         Ok(())
     }

@@ -36,6 +36,14 @@ pub(crate) struct Settings {
     pub(crate) temporary: PathBuf,
 }
 
+impl Settings {
+    /// Returns whether this run is one of a series of snapshots. Compactions between two such runs
+    /// are normal.
+    pub(super) fn is_snapshot_job(&self) -> bool {
+        self.once && self.full
+    }
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum OnHistoryChange {
     Follow,

@@ -313,7 +313,13 @@ impl<C: Cluster> Survey<'_, C> {
                  --on-history-change=follow",
             )));
         }
-        self.recorder.status.warn(problem);
+        // If a cluster rewrites all keys between two runs, no run can be verified.
+        let was_verified = ![reason::FIRST, reason::UNVERIFIED].contains(&&*end.origin.reason);
+        if settings.is_snapshot_job() && verdict == Match::Compacted && !was_verified {
+            self.recorder.status.note(&format!("{endpoint} has no key left from {chain}"));
+        } else {
+            self.recorder.status.warn(problem);
+        }
         Ok(())
     }
 

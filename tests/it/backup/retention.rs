@@ -87,7 +87,9 @@ fn a_compaction_between_runs_is_no_replacement() {
     // Without a lasting key, nothing shows that the first chain is from the same cluster.
     for (start, kept) in [("ekctl put lasting 1", "4 5"), (":", "1 4 5")] {
         let setup = Setup::new();
-        setup.run(&format!("{start}; for n in {{1..5}}; do {writes}; once --full --keep 2; done"));
+        let nights = format!("for n in {{1..5}}; do {writes}; once --full --keep 2 2>&1; done");
+        let log = setup.run(&format!("{start}; {nights}"));
+        assert!(log.contains("were not recorded") && !log.contains("warning"), "{log}");
         assert_eq!(snapshots(&setup), kept);
     }
 }

@@ -45,9 +45,10 @@ pub(super) fn run(
         earlier_histories: !args.drop_earlier_histories,
     };
     let backup = open(&args.args, None)?;
-    let pruned = with_progress(context, "pruning", |progress| {
+    let mut pruned = with_progress(context, "pruning", |progress| {
         backup.prune(retention, args.dry_run, progress)
     })?;
+    pruned.warnings.append(&mut pruned.protections);
     for warning in &pruned.warnings {
         context.warn(warning);
     }
