@@ -114,3 +114,26 @@ impl Obsolete {
         Some(Successor { text, since: legacy::first_release(flag).0 })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::deployment::{Root, load};
+
+    #[test]
+    fn any_form_turns_the_v2_api_on() {
+        let directory = tempfile::tempdir().unwrap();
+        for (name, text, expected) in [
+            ("etcd.env", "ETCD_NAME=a\nETCD_ENABLE_V2=true\n", V2Api::On),
+            ("etcd.yml", "name: a\nenable-v2: true\n", V2Api::On),
+            ("etcd.service", "[Service]\nExecStart=/usr/bin/etcd --enable-v2\n", V2Api::On),
+            ("etcd.yml", "name: a\nenable-v2: false\n", V2Api::Off),
+            ("etcd.yml", "name: a\n", V2Api::Off),
+        ] {
+            let path = directory.path().join(name);
+            std::fs::write(&path, text).unwrap();
+            assert_eq!(load(&path, &Root::default()).unwrap().v2_api(), expected, "{text}");
+        }
+        assert_eq!(Settings::unavailable(&Root::default(), "").v2_api(), V2Api::Unknown);
+    }
+}

@@ -1,17 +1,14 @@
 //! Runs the cluster checks for `ekutl doctor`, and tells how one member fares in them.
 
-use http::Method;
-
 use super::report::Report;
 use super::{DEFAULT_SAMPLE, examine};
-use crate::base::release::Version;
-use crate::client::{Cause, Client, Failure};
+use crate::client::{Cause, Failure};
 use crate::cmd::ctl::session::Context;
 use crate::deployment::server_config::Flag;
 use crate::deployment::{Access, Settings, accepts};
 use crate::doctor::cluster::{HashPolicy, Member, SurveyOptions, urgency};
 use crate::doctor::node::{Answer, Reply};
-use crate::ops::v2_api::V2Api;
+use crate::ops::v2_api::read_health_alarm;
 use crate::pb::errors;
 
 /// What the doctor knows about its own connection, which decides what a failure proves.
@@ -60,28 +57,11 @@ pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> An
     }
 }
 
-/// `/health` names an active alarm, and needs no login.
 fn read_alarm(settings: &Settings, access: &Access<'_>) -> Option<&'static str> {
     let session = Context::for_member(access).connect().ok()?;
     let client = session.client.within(session.timeout());
-    // The settings can have changed since the member started.
-    if session.block_on(V2Api::ask(&client)).or(settings.v2_api()) != V2Api::Off {
-        return None;
-    }
     let port = access.metrics_url.as_ref().map_or(client.clone(), |it| client.at(&it.address()));
-    if session.block_on(is_before_3_5(&client)) {
-        return None;
-    }
-    let page =
-        session.block_on(port.http_request(Method::GET, "/health?serializable=true")).ok()?;
-    ["CORRUPT", "NOSPACE"].into_iter().find(|it| page.body().contains(&format!("ALARM {it}")))
-}
-
-/// The `/health` of such a member names no alarm, and always sends a v2 request through raft.
-async fn is_before_3_5(member: &Client) -> bool {
-    let page = member.http_page("/version").await.unwrap_or_default();
-    let page: serde_json::Value = serde_json::from_str(&page).unwrap_or_default();
-    page["etcdserver"].as_str().and_then(Version::parse).is_some_and(|it| it.minor < 5)
+    session.block_on(read_health_alarm(&client, &port, settings.v2_api()))
 }
 
 fn failed(cause: Option<&Cause>, text: String, connection: Connection) -> Reply {
