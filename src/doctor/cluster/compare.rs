@@ -221,7 +221,8 @@ impl<'a> Run<'a> {
         for member in members.values() {
             match key_hash(self.client, member, revision, is_idle).await {
                 Ok(hash) => hashes.extend(hash.map(|hash| (member.id, hash))),
-                Err(failure) if failure.is_busy => {
+                // A member that was stalled before is no reason to spare the others.
+                Err(failure) if failure.is_busy && !is_stalled(member) => {
                     self.give_up_on(member, failure);
                     self.members.clear();
                     break;
@@ -265,6 +266,10 @@ impl<'a> Run<'a> {
         );
         Ok(Relation::Different { evidence })
     }
+}
+
+fn is_stalled(member: &Member) -> bool {
+    member.state.as_ref().is_ok_and(|state| state.stall().is_some())
 }
 
 /// Hashes the keys at `revision`, or at the latest one of an idle member that lags. Returns `None`
