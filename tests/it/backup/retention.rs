@@ -105,9 +105,13 @@ fn a_compaction_does_not_hide_a_replacement() {
     setup.expect(0, "ekutl get a b/chain-00000001-*", "a 2");
 }
 
-fn check_bumped_restores(start: impl Fn() -> Setup) {
+#[test]
+fn a_restore_with_any_bump_begins_a_history() {
     for bump in [1, 1000, 1_000_000_000] {
-        let mut setup = start();
+        let mut setup = Setup::new();
+        // Two restores give the same cluster ID.
+        setup.run("ekctl snapshot save empty.db");
+        setup.restart("rm -r data; ekutl snapshot restore empty.db --data-dir data");
         setup.run("ekctl put lasting 1; ekctl snapshot save old.db; ekctl put lost 1; once");
         setup.run("ekutl backup list b -w json | jq -r '.chains[0].cluster_id' >id");
         let restore = "ekutl snapshot restore old.db --data-dir data --mark-compacted";
@@ -122,11 +126,6 @@ fn check_bumped_restores(start: impl Fn() -> Setup) {
         assert_eq!(snapshots(&setup), "1 3 4");
         setup.expect(0, "ekutl get lost b/chain-00000001-*", "lost 1");
     }
-}
-
-#[test]
-fn a_restore_with_any_bump_begins_a_history() {
-    check_bumped_restores(Setup::new);
 }
 
 #[test]
