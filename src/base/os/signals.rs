@@ -56,7 +56,7 @@ const TERMINATION_SIGNALS: [Signal; 3] = [Signal::SIGINT, Signal::SIGTERM, Signa
 /// Makes SIGINT, SIGTERM and SIGHUP remove temporary files, and end the process even if it is PID 1.
 ///
 /// The kernel discards a signal to a container's first process if the signal has no handler.
-pub(crate) fn enable_termination_as_init() {
+pub(crate) fn prepare_termination() {
     super::temporary_path::remove_all_on_termination();
     if std::process::id() != 1 {
         return;

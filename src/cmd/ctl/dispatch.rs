@@ -23,7 +23,7 @@ use crate::cmd::{Error, ErrorKind, Exit, Mode, completion, config};
 /// Runs `ekctl`. The first item of `argv` is the program name, which selects the mode.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
     crate::base::os::signals::discard_nonfatal_signals();
-    crate::base::os::signals::enable_termination_as_init();
+    crate::base::os::signals::prepare_termination();
     let mut argv = argv.into_iter();
     let name = argv.next().unwrap_or_else(|| STYLE.our_name.into());
     let words: Vec<OsString> = argv.collect();

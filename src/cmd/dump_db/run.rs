@@ -16,7 +16,7 @@ use crate::cmd::{Exit, Mode, Output, Progress, completion};
 /// Runs `ek-dump-db`. The first item of `argv` is the program name, which selects the mode.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
     crate::base::os::signals::discard_nonfatal_signals();
-    crate::base::os::signals::enable_termination_as_init();
+    crate::base::os::signals::prepare_termination();
     crate::base::os::signals::exit_on_sigbus(Exit::CannotTell.code());
     let mut argv = argv.into_iter();
     let called = argv.next().unwrap_or_else(|| NATIVE.our_name.into());

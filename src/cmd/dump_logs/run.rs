@@ -22,7 +22,7 @@ use crate::inspect::snap::SnapReport;
 /// Runs `ek-dump-logs`. The first argument is the program name, which selects the mode.
 pub fn run(args: &[OsString]) -> Exit {
     crate::base::os::signals::discard_nonfatal_signals();
-    crate::base::os::signals::enable_termination_as_init();
+    crate::base::os::signals::prepare_termination();
     crate::base::os::signals::exit_on_sigbus(Exit::CannotTell.code());
     let name = args.first().cloned().unwrap_or_else(|| "ek-dump-logs".into());
     let mode = Mode::of(&name);

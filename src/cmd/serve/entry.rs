@@ -33,7 +33,7 @@ use crate::server::{self, RequestSink};
 ///
 /// The first argument is the program name.
 pub fn main(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> ExitCode {
-    crate::base::os::signals::enable_termination_as_init();
+    crate::base::os::signals::prepare_termination();
     let program = args.next().unwrap_or_default();
     crate::cmd::Mode::of(&program).choose_color(None);
     run(&program, &args.collect::<Vec<_>>(), on_ready).unwrap_or_else(|exit| exit).into()

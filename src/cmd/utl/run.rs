@@ -20,7 +20,7 @@ use crate::inspect::Opening;
 /// Runs `ekutl`. The first item of `argv` is the program name, which selects the mode.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
     crate::base::os::signals::discard_nonfatal_signals();
-    crate::base::os::signals::enable_termination_as_init();
+    crate::base::os::signals::prepare_termination();
     crate::base::os::signals::exit_on_sigbus(Exit::CannotTell.code());
     let mut argv = argv.into_iter();
     let name = argv.next().unwrap_or_else(|| STYLE.our_name.into());
