@@ -19,5 +19,6 @@ mod old_release;
 mod printed_restores;
 mod request_stats;
 mod restored_kubernetes;
+mod side_effects;
 mod survey;
 mod written_files;
