@@ -37,7 +37,9 @@ pub(crate) fn has_kubernetes_keys(database: &Database<'_>) -> Result<bool, OpenE
     let mut cursor = bucket.cursor();
     cursor.first()?;
     while let Some(entry) = cursor.entry()? {
-        if KeyValue::decode(entry.value).is_ok_and(|row| ObjectKey::parse(row.key).is_some()) {
+        if KeyValue::decode(entry.value)
+            .is_ok_and(|row| ObjectKey::of_stored(row.key, row.value).is_some())
+        {
             return Ok(true);
         }
         cursor.forward()?;

@@ -164,8 +164,9 @@ impl WalContent {
                     self.last_write = entry.index;
                 }
                 let found = &mut self.has_kubernetes_keys;
-                let mut visit =
-                    |put: &PutRequest| *found = *found || ObjectKey::parse(&put.key).is_some();
+                let mut visit = |put: &PutRequest| {
+                    *found = *found || ObjectKey::of_stored(&put.key, &put.value).is_some()
+                };
                 request.put.iter().for_each(&mut visit);
                 request.txn.iter().for_each(|txn| each_put(txn, &mut visit));
                 if let Some(set) = &request.cluster_version_set {
