@@ -240,6 +240,12 @@ impl DataDir {
             if !(is_directory(&path.join(layout::SNAP_NAME))?
                 || is_directory(&path.join(layout::WAL_NAME))?)
             {
+                let unfinished = path.join(layout::UNFINISHED_MEMBER);
+                if unfinished.is_dir() {
+                    let text = "a restore was interrupted; if none is running, remove this \
+                                directory and run that restore again";
+                    return Err(Error::Io { path: unfinished, source: io::Error::other(text) });
+                }
                 let meant = enclosing_data_dir(path).or_else(|| nested_data_dir(path));
                 return Err(Error::NoDataDir { path: path.to_owned(), above: meant });
             }

@@ -18,6 +18,11 @@ catalog! {
         repair: "Remove that setting before etcd starts again.",
         page: "guides/lost-quorum.md",
     }
+    InterruptedRestore {
+        meaning: "a restore has not finished",
+        repair: "Finish it before etcd starts. `ekutl doctor` on the node prints the step.",
+        page: "guides/backup-restore.md#restore-a-cluster",
+    }
     WrongWalDir {
         meaning: "--wal-dir does not lead to the WAL",
         repair: "Mount that volume, or correct --wal-dir.",
@@ -300,7 +305,8 @@ catalog! {
     ClusterIdMismatch {
         meaning: "peers belong to different clusters (cluster ID mismatch)",
         repair: "Keep the data of both sides. Run `ekctl doctor` with the endpoints of all \
-            members to compare them.",
+            members to compare them. If all hosts were just restored, restore those that differ \
+            again, from the same backup.",
         page: "guides/replace-member.md",
         groups: [Peers],
     }

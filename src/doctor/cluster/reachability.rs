@@ -134,6 +134,11 @@ impl Trouble {
 
     fn hint(self, member: &Member) -> &'static str {
         match self {
+            // A member publishes its client URLs when it first joins, so this one has no log to lose.
+            Self::OtherCluster(_) if member.has_started && member.endpoint.exact().is_empty() => {
+                "it has never joined this cluster; if you restored it together with the others, stop \
+                 it, and restore it again from the same backup file, with the same flags"
+            }
             Self::OtherCluster(_) => {
                 "its clients read and write other data; unless you restored it on purpose, stop it \
                  now, and keep its data directory, which holds their writes"

@@ -133,7 +133,8 @@ pub(crate) fn compare_members(
         });
         result.differences = clusters.collect();
         result.summary = "Cannot tell which to keep: the directories belong to different \
-            clusters. A restore creates a new cluster. Compare their keys with `ekutl diff`."
+            clusters. A restore creates a new cluster, so hosts that are restored together need the \
+            same backup file and flags. Compare their keys with `ekutl diff`."
             .to_owned();
     } else if let Some(split) = split {
         result.differences.push(split);

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde::Serialize;
 
-use super::directories::{Directories, find_wal, locate_data, read_data};
+use super::directories::{Directories, find_interrupted_restore, find_wal, locate_data, read_data};
 use super::findings::Findings;
 use super::log::{Log, on};
 use super::member::Member;
@@ -139,6 +139,12 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     let cluster = identity::summarize(&member, node.answer);
     if let Some(cluster) = &cluster {
         identity::check(&member, cluster, &mut found);
+    }
+    // The other checks have judged files that the restore has yet to replace.
+    if let Some(fault) = member.data_dir.and_then(find_interrupted_restore) {
+        found = Findings { faults: vec![fault], skipped: found.skipped, ..Findings::default() };
+        diagnosis.start = Start::Starts;
+        diagnosis.steps.clear();
     }
     diagnosis.node = Some(NodeReport {
         cluster,

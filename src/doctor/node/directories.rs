@@ -7,13 +7,16 @@ use std::path::{Path, PathBuf};
 use super::Node;
 use super::findings::Findings;
 use crate::base::causes::CauseId;
+use crate::base::disk::OnDisk;
+use crate::base::text::shell::quote_path;
 use crate::deployment::logged_wal_dir;
 use crate::deployment::server_config::Flag;
-use crate::doctor::Start;
 use crate::doctor::data::subject::{Subject, adjacent_wal};
 use crate::doctor::repair::{Procedure, linked_wal};
+use crate::doctor::{Finding, Start};
 use crate::format::data_dir::layout;
 use crate::format::wal;
+use crate::maintain::Marker;
 use crate::recovery::Input;
 
 pub(super) struct Directories {
@@ -86,6 +89,33 @@ pub(super) fn locate_data(node: &Node<'_>, found: &mut Findings) -> Result<Direc
         }
     };
     Ok(Directories { data, wal: Some(wal).filter(|wal| *wal != usual) })
+}
+
+/// Returns the fault of a data directory that a restore has left without a `member` directory.
+pub(super) fn find_interrupted_restore(data: &Path) -> Option<Finding> {
+    let [member, unfinished] = [layout::MEMBER, layout::UNFINISHED_MEMBER].map(|it| data.join(it));
+    let mut command = "ekutl snapshot restore".to_owned();
+    let mut action = "a restore";
+    let (effect, evidence, first) = if let Ok(Some(marker)) =
+        Marker::read(&OnDisk::default(), &member)
+    {
+        if marker.undone.is_some() {
+            command += &format!(" --undo {}", quote_path(&data.join(&marker.old)));
+            action = "the undo of a restore";
+        }
+        let evidence = format!("{} is the file that keeps etcd from starting", member.display());
+        (Start::Fails, evidence, "Run".to_owned())
+    } else if unfinished.is_dir() && is_absent(member) {
+        let evidence = format!("etcd would ignore {}, and have no data", unfinished.display());
+        (Start::Unknown, evidence, format!("Remove {}, run", unfinished.display()))
+    } else {
+        return None;
+    };
+    let text = format!("{action} was interrupted, or is still running: {evidence}");
+    let repair = format!("{first} the same `{command}` command again, and then start etcd.");
+    let repair = Procedure::new(format!("Check that no restore is running. {repair}"), []);
+    let fault = Finding::fault(CauseId::InterruptedRestore, effect, text);
+    Some(Finding { repair: Some(repair.complete()), ..fault })
 }
 
 /// Returns what to rule out before a member with a separate WAL directory counts as damaged.

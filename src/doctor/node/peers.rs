@@ -122,9 +122,10 @@ fn same_cluster_id(member: &Member<'_>, span: &Span, found: &mut Findings) {
 fn join_other_cluster(member: &Member<'_>) -> Procedure {
     let name = member.name;
     let decide = format!(
-        "Keep clients away from {name}. If you restored it on purpose, keep {name} and replace \
-         the others instead. If each member was restored with another token or member list, \
-         none has a quorum: restore them all again with the same flags."
+        "Keep clients away from {name}. If you have just restored all members, their backups or \
+         flags differed. If the others have a quorum, restore {name} again from the same backup \
+         file, with the same flags, and skip the rest. If none has a quorum, do that on every host. \
+         If you restored only {name} on purpose, keep it and replace the others instead."
     );
     Procedure::new(decide, []).then(replace(member, CauseId::ClusterIdMismatch))
 }

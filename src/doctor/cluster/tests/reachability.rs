@@ -36,6 +36,16 @@ fn only_a_member_that_may_be_lost_is_replaced() {
 }
 
 #[test]
+fn only_a_member_that_never_joined_is_restored_again() {
+    let mut survey = cluster("aa-");
+    survey.members[2].peer_port.cluster_id = Some(0xab);
+    let advice = |survey: &_| format!("{:?}", diagnose(survey).remove(0));
+    assert!(!advice(&survey).contains("the same backup"));
+    survey.members[2].endpoint = Url::new("");
+    assert!(advice(&survey).contains("restore it again from the same backup"));
+}
+
+#[test]
 fn member_that_its_peers_reach_is_not_replaced() {
     let mut survey = cluster("aa-");
     for member in &mut survey.members[..2] {

@@ -76,8 +76,36 @@ fn faults_of_the_data() -> String {
     text + &diagnose(&work, "ekutl doctor data", "inconsistent-data damaged-wal")
 }
 
+/// The member has a separate WAL directory, which the restore has emptied.
+fn faults_of_a_restore() -> String {
+    let work = Workspace::fixture("data-3.6");
+    write(&work, "etcd.yml", "name: m0\ndata-dir: /data\nwal-dir: /log\n");
+    fs::create_dir(work.path("log")).unwrap();
+    let doctor = "ekutl doctor --root . --config etcd.yml";
+    let check = || {
+        let steps = work.json(1, doctor)["steps"].to_string();
+        assert!(
+            steps.contains("same `ekutl snapshot restore`") && !steps.contains("WAL"),
+            "{steps}"
+        );
+        work.expect(2, "ekutl doctor data").warns("run that restore again");
+        diagnose(&work, doctor, "interrupted-restore")
+    };
+    fs::rename(work.path("data/member"), work.path("data/member.unfinished")).unwrap();
+    let text = check();
+    fs::rename(work.path("data/member.unfinished"), work.path("data/member.old")).unwrap();
+    write(&work, "data/member", r#"{"note": "", "old": "member.old", "wal": "/log"}"#);
+    let text = text + &check();
+    let undo = r#"{"note": "", "old": "member.old", "undone": "member.undone"}"#;
+    write(&work, "data/member", undo);
+    let steps = work.json(1, doctor)["steps"].to_string();
+    assert!(steps.contains("restore --undo ") && steps.contains("data/member.old"), "{steps}");
+    text
+}
+
 #[test]
 fn each_fault_has_its_cause() {
-    let text = faults_of_a_pod() + &faults_of_a_unit() + &faults_of_the_data();
+    let text =
+        faults_of_a_pod() + &faults_of_a_unit() + &faults_of_the_data() + &faults_of_a_restore();
     insta::assert_snapshot!("causes", text);
 }
