@@ -15,6 +15,7 @@ use crate::format::wal::{Listing, Payload};
 use crate::inspect::logs::expects_snap_files;
 use crate::inspect::restored::stored_members;
 use crate::inspect::snap::SnapListing;
+use crate::inspect::verify::find_wrong_hash;
 use crate::inspect::{self, Database, LostMeta, OpenError, StatusError};
 use crate::store::Replayed;
 
@@ -54,7 +55,7 @@ pub(crate) struct Overview {
     /// Whether entries are missing inside the span, as after a snapshot from the leader.
     pub(crate) wal_has_gap: Option<bool>,
     pub(crate) snap: Option<FileSpan>,
-    /// What could not be read.
+    /// What could not be read, and a wrong SHA-256.
     pub(crate) problems: Vec<String>,
 }
 
@@ -99,7 +100,13 @@ impl Overview {
     ) -> Result<Self, Error> {
         let kind = Kind::with_database(input.path)?;
         let stored = inspect::with_database(input.path, input.opening, |database| {
-            Ok::<_, OpenError>(Self::of_database(database))
+            let (mut overview, buckets) = Self::of_database(database);
+            if !matches!(kind, Kind::DataDir(_))
+                && let Some(problem) = find_wrong_hash(database)?
+            {
+                overview.problems.push(format!("{}: {problem}", database.file().display()));
+            }
+            Ok::<_, OpenError>((overview, buckets))
         });
         let lost_meta = LostMeta::find(input.path).map(|lost| lost.to_string());
         let Kind::DataDir(directory) = kind else {

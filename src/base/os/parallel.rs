@@ -39,6 +39,19 @@ where
     map_on(cores(MAX_THREADS), items, work)
 }
 
+/// Runs `first` on another thread while `second` runs, or afterwards if no thread can be started.
+pub(crate) fn join<A: Send, B>(first: impl Fn() -> A + Sync, second: impl FnOnce() -> B) -> (A, B) {
+    std::thread::scope(|scope| {
+        let thread = std::thread::Builder::new().spawn_scoped(scope, &first);
+        let second = second();
+        let first = match thread {
+            Ok(thread) => thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
+            Err(_) => first(),
+        };
+        (first, second)
+    })
+}
+
 /// Like [`map`], but uses up to `threads` threads.
 pub(crate) fn map_on<I, T: Send>(
     threads: usize,

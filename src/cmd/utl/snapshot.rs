@@ -2,6 +2,8 @@
 //!
 //! Like etcdutl, `status` checks the argument count, then the path, then the output format.
 
+mod list;
+
 use std::ffi::OsString;
 use std::io::{self, Write};
 use std::time::Duration;
@@ -10,12 +12,14 @@ use super::super::Progress;
 use super::super::output::{OutputOptions, Show, ShowError, humanize, json, table};
 use super::verify::{self, VerifyArgs};
 use super::{Context, Mode, restore};
+use crate::base::os::parallel;
 use crate::cmd::parser::{NATIVE_ONLY, timeout_help};
 use crate::cmd::utl::cli::reader_timeout;
-use crate::cmd::{Error, Exit, formats};
-use crate::inspect::{self, Status};
+use crate::cmd::{Error, ErrorKind, Exit, formats};
+use crate::inspect::verify::find_wrong_hash;
+use crate::inspect::{self, Status, StatusError};
 
-/// Show the status of a snapshot, or restore it
+/// Check, list or restore snapshots
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "snapshot <subcommand>",
@@ -43,6 +47,9 @@ enum Command {
     )]
     Restore(Box<restore::RestoreArgs>),
     /// Show the hash, revision, key count and size of a snapshot
+    ///
+    /// ekutl also checks the SHA-256 at the end of the file, if there is one. If that is wrong, it
+    /// prints the result and exits with code 1.
     #[command(
         override_usage = "status <filename>",
         after_long_help = "  ekutl snapshot status backup.db -w table",
@@ -50,6 +57,8 @@ enum Command {
         arg = formats::status()
     )]
     Status(StatusArgs),
+    #[command(next_help_heading = NATIVE_ONLY)]
+    List(list::ListArgs),
     /// Check a snapshot for damage, as `ekutl verify` does
     #[command(long_about = None, next_help_heading = NATIVE_ONLY)]
     Verify(VerifyArgs),
@@ -70,12 +79,13 @@ struct StatusArgs {
 pub(super) fn run(command: &Snapshot, context: &mut Context) -> Result<Exit, Error> {
     match &command.command {
         Command::Restore(args) => restore::run(args, context).map(|()| Exit::Success),
-        Command::Status(args) => status(args, context).map(|()| Exit::Success),
+        Command::Status(args) => status(args, context),
+        Command::List(args) => list::run(args, context),
         Command::Verify(args) => verify::run(args, context),
     }
 }
 
-fn status(args: &StatusArgs, context: &mut Context) -> Result<(), Error> {
+fn status(args: &StatusArgs, context: &mut Context) -> Result<Exit, Error> {
     let [file] = &args.args[..] else {
         return Err(Error::usage("snapshot status requires exactly one argument"));
     };
@@ -87,7 +97,13 @@ fn status(args: &StatusArgs, context: &mut Context) -> Result<(), Error> {
         opening.timeout = Some(Duration::ZERO);
     }
     let progress = Progress::start(context.mode, "checking and hashing");
-    let status = inspect::with_database(&path, &opening, inspect::status)?;
+    // etcdutl does not read the SHA-256.
+    let checks_hash = context.mode == Mode::Native && !path.is_dir();
+    let (status, wrong_hash) = inspect::with_database(&path, &opening, |database| {
+        let hash = || if checks_hash { find_wrong_hash(database) } else { Ok(None) };
+        let (wrong_hash, status) = parallel::join(hash, || inspect::status(database));
+        Ok::<_, StatusError>((status?, wrong_hash?))
+    })?;
     drop(progress);
     if status.unnamed && context.mode == Mode::Native {
         context.note(format_args!(
@@ -97,7 +113,13 @@ fn status(args: &StatusArgs, context: &mut Context) -> Result<(), Error> {
             status.total_key
         ));
     }
-    context.show(&output, &status)
+    context.show(&output, &status)?;
+    let Some(problem) = wrong_hash else { return Ok(Exit::Success) };
+    context.out.flush()?;
+    // The exit code reports a finding, so --strict-exit must not change it.
+    let damage = Error::new(format!("{}: {problem}", path.display())).with_kind(ErrorKind::Damage);
+    context.reader.explain(damage).report(context.mode);
+    Ok(Exit::Error)
 }
 
 impl Status {

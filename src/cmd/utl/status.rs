@@ -19,8 +19,8 @@ use crate::store::ReplayEnd;
 /// Summarize a data directory, snapshot or archive
 ///
 /// The figures of a data directory include the committed writes that are only in its WAL. If a
-/// part of the input is unreadable, the command shows the rest and exits with code 1. It does not
-/// look for all damage; `ekutl verify` does.
+/// part of the input is unreadable, or a snapshot's SHA-256 is wrong, the command shows the rest and
+/// exits with code 1. It does not look for all damage; `ekutl verify` does.
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "status [options] <file|data-dir>",
@@ -107,7 +107,7 @@ fn write_text(Report { path, overview }: &Report, out: &mut dyn Write) -> io::Re
     }
     writeln!(out)?;
     for problem in &overview.problems {
-        writeln!(out, "{} {}", Color::Failure.paint("not read:"), single_line(problem))?;
+        writeln!(out, "{} {}", Color::Failure.paint("problem:"), single_line(problem))?;
     }
     writeln!(out, "For a full check, run `ekutl verify` on the same input.")
 }

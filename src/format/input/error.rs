@@ -96,6 +96,25 @@ impl Error {
         matches!(self.kind, ErrorKind::Truncated | ErrorKind::Corrupt(_))
     }
 
+    /// Returns whether the packaging has no content.
+    pub(crate) fn is_empty(&self) -> bool {
+        matches!(self.kind, ErrorKind::Empty)
+    }
+
+    /// Returns whether reading the input or writing its copy failed, which says nothing about it.
+    pub(crate) fn is_io(&self) -> bool {
+        matches!(self.kind, ErrorKind::Read(_) | ErrorKind::Write { .. })
+    }
+
+    /// Returns whether the input is intact, and holds no snapshot or data directory.
+    pub(crate) fn is_no_backup(&self) -> bool {
+        match self.kind {
+            ErrorKind::Foreign(foreign) => !foreign.may_be_backup,
+            ErrorKind::V2Backup | ErrorKind::OtherProgram | ErrorKind::NoCandidate => true,
+            _ => false,
+        }
+    }
+
     /// Returns the message, with what the user can do next.
     pub(crate) fn diagnostic(&self) -> Diagnostic {
         match &self.kind {

@@ -167,7 +167,7 @@ fn leads_back(link: &Path, directory: &Path) -> bool {
 }
 
 /// Archives and unreadable files count, because an older snapshot must not be read in their place.
-fn may_be_backup(file: &Path) -> bool {
+pub(crate) fn may_be_backup(file: &Path) -> bool {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     // OpenShift stores its static pods in an archive next to the snapshot. A `.part` file is an
     // unfinished download.

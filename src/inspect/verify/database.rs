@@ -6,12 +6,13 @@ use super::findings::{Cause, Findings};
 use super::rows::Rows;
 use super::{DatabaseFacts, Kind, Place, Severity, VerifyError, key_scan};
 use crate::base::disk::Image;
+use crate::base::os::parallel;
 use crate::base::release::{READABLE, Support};
 use crate::format::bolt::check::{self, Problem};
 use crate::format::bolt::{self, MetaFault, Reader};
 use crate::format::mvcc::RowKey;
 use crate::format::schema::{Bucket, StorageVersion, Version};
-use crate::inspect::{OpenError, trailer};
+use crate::inspect::{Database, OpenError, trailer};
 
 pub(super) fn check(
     image: &dyn Image,
@@ -21,16 +22,8 @@ pub(super) fn check(
     let trailer = trailer(image).map_err(OpenError::from)?;
     let mut content = Findings::default();
     // Hash on a separate thread, because hashing takes about as long as all other checks together.
-    let (hash_problem, facts) = std::thread::scope(|scope| {
-        let hash = || check_hash(image, kind, trailer);
-        let thread = std::thread::Builder::new().spawn_scoped(scope, hash);
-        let facts = check_content(image, &mut content);
-        let problem = match thread {
-            Ok(thread) => thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
-            Err(_) => hash(),
-        };
-        (problem, facts)
-    });
+    let (hash_problem, facts) =
+        parallel::join(|| check_hash(image, kind, trailer), || check_content(image, &mut content));
     if let Some((byte, what)) = hash_problem? {
         findings.add(Severity::Damaged, Cause::SnapshotHash, image.path(), Some(byte), what);
     }
@@ -38,12 +31,22 @@ pub(super) fn check(
     Ok(DatabaseFacts { trailer, ..facts? })
 }
 
+/// Says what is wrong with the SHA-256 of a database file. A file without one passes.
+pub(crate) fn find_wrong_hash(database: &Database<'_>) -> Result<Option<String>, OpenError> {
+    let image = database.reader().image();
+    // Any other length is that of a database with a hash, or with a part of one.
+    if database.live || image.len().is_multiple_of(512) {
+        return Ok(None);
+    }
+    Ok(check_hash(image, Kind::Snapshot, database.trailer)?.map(|(_, problem)| problem))
+}
+
 /// Checks the SHA-256. If it is missing or wrong, returns the offset and message of the finding.
 fn check_hash(
     image: &dyn Image,
     kind: Kind,
     trailer: Option<[u8; 32]>,
-) -> Result<Option<(u64, String)>, VerifyError> {
+) -> Result<Option<(u64, String)>, OpenError> {
     let Some(stored) = trailer else {
         let expected = kind == Kind::Snapshot && !image.is_empty();
         return Ok(if expected { Some((image.len(), missing_hash(image)?)) } else { None });
@@ -190,12 +193,12 @@ pub(super) fn version_problem(version: &Version, support: Support) -> Option<(Ca
 }
 
 /// Explains why a snapshot has no SHA-256.
-fn missing_hash(image: &dyn Image) -> Result<String, VerifyError> {
+fn missing_hash(image: &dyn Image) -> Result<String, OpenError> {
     let length = image.len();
     let expected = "expected the SHA-256 of a saved snapshot (32 bytes after the last page), found";
     let end = match Reader::open(image) {
         Ok(reader) => Some(reader.offset(reader.tx().meta().hwm)),
-        Err(bolt::Error::Disk(error)) => return Err(OpenError::from(error).into()),
+        Err(bolt::Error::Disk(error)) => return Err(error.into()),
         Err(_) => None,
     };
     Ok(match end {
@@ -221,14 +224,14 @@ fn missing_hash(image: &dyn Image) -> Result<String, VerifyError> {
 
 /// Hashes the first `length` bytes. Returns `None` if the file has no valid meta page or has a
 /// sparse hole after its last page, because such a file is not a snapshot and may be huge.
-fn hashed_to(image: &dyn Image, length: u64) -> Result<Option<[u8; 32]>, VerifyError> {
+fn hashed_to(image: &dyn Image, length: u64) -> Result<Option<[u8; 32]>, OpenError> {
     let Ok(reader) = Reader::open(image) else { return Ok(None) };
     // A snapshot's pages end exactly at the high-water mark, so a snapshot has no hole there.
     let end = reader.offset(reader.tx().meta().hwm);
     if end < length && image.data_from(end) != Some(end) {
         return Ok(None);
     }
-    Ok(Some(bolt::trailer::digest(image, length).map_err(OpenError::from)?))
+    Ok(Some(bolt::trailer::digest(image, length)?))
 }
 
 #[cfg(test)]

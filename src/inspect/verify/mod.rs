@@ -44,6 +44,7 @@ mod zeros;
 // Some checks need the recovery code, so the function is defined a layer higher.
 pub use crate::recovery::verify;
 pub(crate) use cross_check::StartFiles;
+pub(crate) use database::find_wrong_hash;
 pub(crate) use findings::Cause;
 pub use report::{As, DatabaseFacts, Finding, Kind, LogFacts, Place, Report, Severity};
 pub use run::VerifyError;

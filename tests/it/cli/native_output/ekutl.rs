@@ -147,6 +147,15 @@ fn snap() {
 }
 
 #[test]
+fn snapshot_list() {
+    let setup =
+        "mkdir backups; cp tuesday.db backups; head -c 20000 tuesday.db >backups/wednesday.db
+        touch -d 2026-01-06T02:00:00Z backups/tuesday.db
+        touch -d 2026-01-07T02:00:00Z backups/wednesday.db";
+    Example::offline("ekutl snapshot list backups").after(setup).check();
+}
+
+#[test]
 fn status() {
     Example::offline("ekutl status m0.etcd").check();
 }

@@ -62,6 +62,7 @@ const SCRIPTS: &[(&str, &str)] = &[
     ("ekutl backup restore", "quiet backup run backup --once; @ backup --out $F.restored"),
     ("ekutl backup prune", "quiet backup run backup --once; @ backup --keep-for 7d"),
     ("ekutl backup", "quiet backup run backup --once; @ backup"),
+    ("ekutl snapshot list", "mkdir $F.all; cp a.db $F.all; @ $F.all"),
     ("ekutl snap", "@ $REPO/tests/fixtures/snap/3.6.14-*"),
     ("ekutl logs", "@ $REPO/tests/fixtures/server-logs/3.5-disk"),
     ("ekutl churn", "@ $REPO/tests/fixtures/data-3.6"),

@@ -16,6 +16,7 @@ mod restore_source;
 mod restore_target;
 mod sandbox;
 mod single_files;
+mod snapshot_checks;
 mod status;
 mod verify_inputs;
 mod wal_choice;

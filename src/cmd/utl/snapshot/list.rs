@@ -1,0 +1,215 @@
+//! `ekutl snapshot list`: checks each snapshot in a directory.
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use serde::Serialize;
+
+use crate::base::calendar::Timestamp;
+use crate::base::os::parallel;
+use crate::cmd::analysis::SummaryFormat;
+use crate::cmd::input::{self, WalChoice};
+use crate::cmd::output::{Color, single_line, table};
+use crate::cmd::utl::Context;
+use crate::cmd::utl::cli::reader_timeout;
+use crate::cmd::{Error, Exit, Progress, formats};
+use crate::format::input::may_be_backup;
+use crate::inspect::verify::find_wrong_hash;
+use crate::inspect::{self, BoltError, Database, OpenError};
+
+/// List and check the snapshots in a directory
+///
+/// The oldest file comes first. A snapshot stores no time, so the list shows when each file was
+/// modified. Other files and subdirectories are skipped. The exit code is 1 if a snapshot is
+/// damaged. A file that cannot be read or decrypted is listed as not checked.
+#[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "list <directory>",
+    after_long_help = "  ekutl snapshot list /var/backups/etcd",
+    arg = reader_timeout(),
+    arg = formats::summary()
+)]
+pub(super) struct ListArgs {
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+#[derive(Serialize)]
+struct SnapshotList {
+    snapshots: Vec<ListedSnapshot>,
+}
+
+#[derive(Serialize)]
+struct ListedSnapshot {
+    name: String,
+    modified: String,
+    #[serde(flatten)]
+    check: SnapshotCheck,
+}
+
+#[derive(Default, Serialize)]
+struct SnapshotCheck {
+    revision: Option<i64>,
+    keys: Option<u64>,
+    checksum: HashState,
+    /// The pages can be damaged although the SHA-256 is right, if the member's database was.
+    damaged: bool,
+    /// Why the file is damaged, or was not checked.
+    problem: Option<String>,
+}
+
+#[derive(Default, Clone, Copy, Serialize)]
+#[serde(rename_all = "kebab-case")]
+enum HashState {
+    Ok,
+    Wrong,
+    /// A copy of a member's database has no SHA-256.
+    None,
+    #[default]
+    NotChecked,
+}
+
+pub(super) fn run(args: &ListArgs, context: &mut Context) -> Result<Exit, Error> {
+    let [directory] = &args.args[..] else {
+        return Err(Error::usage("snapshot list takes one directory"));
+    };
+    let directory = Path::new(directory);
+    let format = SummaryFormat::of(context.output()?.format);
+    let files = find_files(directory)
+        .map_err(|error| Error::new(format!("cannot list {}: {error}", directory.display())))?;
+    let mut snapshots = Vec::new();
+    for (modified, file) in files {
+        let Some(check) = check_file(&file, context) else { continue };
+        let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
+        let modified = format!("{}T{}Z", modified.date(), modified.clock());
+        snapshots.push(ListedSnapshot { name, modified, check });
+    }
+    if snapshots.is_empty() {
+        context.note(format_args!(
+            "{} has no snapshot files; `ekutl backup list` reads a continuous backup",
+            directory.display()
+        ));
+    }
+    let is_damaged = snapshots.iter().any(|snapshot| snapshot.check.damaged);
+    format.write(&SnapshotList { snapshots }, &mut context.out, write_text)?;
+    Ok(if is_damaged { Exit::Error } else { Exit::Success })
+}
+
+/// Returns the files that may be snapshots with their modification times, oldest first.
+fn find_files(directory: &Path) -> io::Result<Vec<(Timestamp, PathBuf)>> {
+    let mut files = Vec::new();
+    for entry in directory.read_dir()? {
+        let file = entry?.path();
+        match file.metadata() {
+            Ok(metadata) if may_be_backup(&file) => files.push((metadata.modified()?.into(), file)),
+            // A link can dangle, and a running job can have removed the file.
+            Err(error) if error.kind() != io::ErrorKind::NotFound && !file.is_symlink() => {
+                return Err(error);
+            }
+            _ => {}
+        }
+    }
+    files.sort();
+    Ok(files)
+}
+
+/// Returns `None` if the file turns out to be no snapshot.
+fn check_file(file: &Path, context: &Context) -> Option<SnapshotCheck> {
+    let opened = match input::open_for_checks(
+        file,
+        &context.reader.options,
+        WalChoice::Unused,
+        context.mode,
+    ) {
+        Ok(opened) if opened.path().is_dir() => return None,
+        Ok(opened) => opened,
+        Err(error) if error.is_no_backup() => return None,
+        Err(error) => {
+            return Some(SnapshotCheck::failed(&error, error.is_damage() || error.is_empty()));
+        }
+    };
+    let _progress = Progress::start(context.mode, "checking and hashing");
+    let path = opened.path();
+    let mut check = match inspect::with_database(path, &context.reader.opening, check_database) {
+        Ok(check) => check,
+        // Without a meta page, only the name shows that this was a database.
+        Err(OpenError::Bolt(BoltError::NoMeta { .. } | BoltError::Empty { .. }))
+            if path.extension().is_none_or(|end| end != "db") =>
+        {
+            return None;
+        }
+        Err(OpenError::Bolt(error)) => SnapshotCheck::failed(&error, true),
+        Err(error) => SnapshotCheck::failed(&error, false),
+    };
+    if let Some(problem) = input::describe_truncation(path) {
+        check.damaged = true;
+        check.problem = Some(problem);
+    }
+    check.problem = check.problem.map(|problem| opened.display(&problem));
+    Some(check)
+}
+
+fn check_database(database: &Database<'_>) -> Result<SnapshotCheck, OpenError> {
+    let (wrong_hash, status) =
+        parallel::join(|| find_wrong_hash(database), || inspect::status(database));
+    let mut check = match status {
+        Ok(status) => {
+            let mut keys = status.total_key;
+            // No client can see the key without a name that `--bump-revision` adds.
+            if status.unnamed {
+                keys -= 1;
+            }
+            SnapshotCheck { keys: Some(keys), ..SnapshotCheck::default() }
+        }
+        Err(error) => SnapshotCheck::failed(&error, true),
+    };
+    check.revision = inspect::current_revision(database.tx()).ok();
+    check.checksum = if database.trailer.is_some() { HashState::Ok } else { HashState::None };
+    if let Some(problem) = wrong_hash? {
+        check.checksum = HashState::Wrong;
+        check.damaged = true;
+        check.problem = Some(format!("{}: {problem}", database.file().display()));
+    }
+    Ok(check)
+}
+
+impl SnapshotCheck {
+    fn failed(error: &dyn std::error::Error, damaged: bool) -> Self {
+        Self { damaged, problem: Some(error.to_string()), ..Self::default() }
+    }
+}
+
+fn write_text(SnapshotList { snapshots }: &SnapshotList, out: &mut dyn Write) -> io::Result<()> {
+    if snapshots.is_empty() {
+        return Ok(());
+    }
+    let rows = Vec::from_iter(snapshots.iter().map(row));
+    table::borderless(out, &["name", "modified", "revision", "keys", "checksum"], &rows)?;
+    for ListedSnapshot { check, .. } in snapshots {
+        let Some(problem) = &check.problem else { continue };
+        let label = if check.damaged {
+            Color::Failure.paint("damaged:")
+        } else {
+            Color::Warning.paint("not checked:")
+        };
+        writeln!(out, "{label} {}", single_line(problem))?;
+    }
+    Ok(())
+}
+
+fn row(ListedSnapshot { name, modified, check }: &ListedSnapshot) -> Vec<String> {
+    let checksum = match check.checksum {
+        HashState::Ok => "ok".to_owned(),
+        HashState::Wrong => Color::Failure.paint("wrong").to_string(),
+        HashState::None => "none".to_owned(),
+        HashState::NotChecked => Color::Warning.paint("not checked").to_string(),
+    };
+    vec![
+        name.clone(),
+        modified.clone(),
+        check.revision.map_or("-".to_owned(), |revision| revision.to_string()),
+        check.keys.map_or("-".to_owned(), |keys| keys.to_string()),
+        checksum,
+    ]
+}

@@ -1,0 +1,120 @@
+//! The commands with which a job checks its backups: `snapshot status`, `status` and `snapshot list`.
+
+use std::fs::{self, File};
+use std::time::{Duration, UNIX_EPOCH};
+
+use serde_json::{Value, json};
+
+use super::sandbox::{OfflineSandbox, SNAPSHOT};
+use crate::support::files::files;
+use crate::support::fixtures::read_fixture;
+
+/// Returns the snapshot with a changed bit that only its SHA-256 shows: the end of a meta page is unused.
+fn changed_snapshot() -> Vec<u8> {
+    let mut snapshot = read_fixture(SNAPSHOT);
+    snapshot[4000] ^= 1;
+    snapshot
+}
+
+fn without_end(bytes: usize) -> Vec<u8> {
+    let snapshot = read_fixture(SNAPSHOT);
+    snapshot[..snapshot.len() - bytes].to_vec()
+}
+
+fn packed(bytes: &[u8]) -> Vec<u8> {
+    zstd::encode_all(bytes, 1).unwrap()
+}
+
+#[test]
+fn status_prints_its_result_and_fails_for_a_wrong_hash() {
+    let sandbox = OfflineSandbox::new();
+    for (content, code) in [
+        (read_fixture(SNAPSHOT), 0),
+        (without_end(32), 0),
+        (without_end(1), 1),
+        (changed_snapshot(), 1),
+        (packed(&changed_snapshot()), 1),
+    ] {
+        sandbox.write("input", content);
+        for command in ["snapshot status", "status"] {
+            let outcome = sandbox.run(&format!("ekutl {command} input -w json")).exits(code);
+            // etcdutl reports this revision.
+            assert_eq!(outcome.json_lines()[0]["revision"], 703, "{outcome:?}");
+        }
+    }
+    sandbox.fails("ekutl snapshot status input", 1, "input: the SHA-256 at the end does not match");
+    sandbox.run("ekutl snapshot status input --strict-exit").exits(1);
+    sandbox.write("input", changed_snapshot());
+    sandbox.succeeds("etcdutl snapshot status input");
+}
+
+/// Creates the files in the directory `backups`, a day apart.
+fn with_backups(contents: &[(&str, Vec<u8>)]) -> OfflineSandbox {
+    let sandbox = OfflineSandbox::new();
+    fs::create_dir_all(sandbox.path("backups/older.db")).unwrap();
+    for (day, (name, content)) in (0..).zip(contents) {
+        let path = sandbox.path("backups").join(name);
+        fs::write(&path, content).unwrap();
+        File::open(path)
+            .unwrap()
+            .set_modified(UNIX_EPOCH + Duration::from_secs(day * 86_400))
+            .unwrap();
+    }
+    sandbox
+}
+
+fn list(sandbox: &OfflineSandbox, code: i32) -> Vec<Value> {
+    let mut lines = sandbox.run("ekutl snapshot list backups -w json").exits(code).json_lines();
+    serde_json::from_value(lines[0]["snapshots"].take()).unwrap()
+}
+
+#[test]
+fn list_shows_only_snapshots_and_changes_nothing() {
+    let sandbox = with_backups(&[
+        ("z.db.before-703", read_fixture(SNAPSHOT)),
+        ("packed", packed(&read_fixture(SNAPSHOT))),
+        ("copy.db", without_end(32)),
+        ("secret.db.age", b"age-encryption.org/v1\n".to_vec()),
+        ("notes.txt", b"notes".to_vec()),
+        ("job.log.zst", packed(b"a line\n")),
+        ("program.zst", packed(b"\x7fELF\0\0")),
+        ("state.db", b"SQLite format 3\0".to_vec()),
+        ("next.db.part", without_end(5000)),
+    ]);
+    let before = files(&sandbox.path("backups"));
+    let listed = list(&sandbox, 0);
+    let row = |it: &Value| json!([it["name"], it["modified"], it["revision"], it["checksum"]]);
+    assert_eq!(
+        Vec::from_iter(listed.iter().map(row)),
+        [
+            json!(["z.db.before-703", "1970-01-01T00:00:00Z", 703, "ok"]),
+            json!(["packed", "1970-01-02T00:00:00Z", 703, "ok"]),
+            json!(["copy.db", "1970-01-03T00:00:00Z", 703, "none"]),
+            json!(["secret.db.age", "1970-01-04T00:00:00Z", null, "not-checked"]),
+        ]
+    );
+    let keys = sandbox.run("ekutl get '' --prefix backups/packed -w json").json()["count"].take();
+    assert_eq!(listed[0]["keys"], keys);
+    assert!(files(&sandbox.path("backups")) == before);
+}
+
+#[test]
+fn list_fails_for_each_kind_of_damage_and_shows_the_rest() {
+    let archive = packed(&read_fixture(SNAPSHOT));
+    for (name, content) in [
+        ("changed.db", changed_snapshot()),
+        ("short", without_end(5000)),
+        ("pages.db", without_end(32 + 4096)),
+        ("hash.db", without_end(1)),
+        ("short.db.zst", archive[..archive.len() / 2].to_vec()),
+        ("empty.db", Vec::new()),
+        ("empty.db.zst", packed(b"")),
+        ("zeros.db", vec![0; 20_000]),
+    ] {
+        let sandbox = with_backups(&[(name, content), ("sound.db", read_fixture(SNAPSHOT))]);
+        let listed = list(&sandbox, 1);
+        assert_eq!([&listed[0]["damaged"], &listed[1]["damaged"]], [true, false], "{listed:?}");
+        let problem = listed[0]["problem"].as_str().unwrap();
+        assert!(problem.starts_with(&format!("backups/{name}")), "{problem}");
+    }
+}
