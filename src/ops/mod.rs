@@ -7,6 +7,7 @@ pub(crate) mod auth;
 pub(crate) mod defrag;
 pub(crate) mod edit;
 pub(crate) mod hashing;
+pub(crate) mod kept_snapshot;
 pub(crate) mod membership;
 pub(crate) mod mirror;
 pub(crate) mod snapshot_source;

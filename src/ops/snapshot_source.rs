@@ -2,17 +2,22 @@
 //!
 //! The best source serves a linearizable read, has no CORRUPT alarm, and has every revision that
 //! another member reported before that read. The choice reads no metrics. If no endpoint is such a
-//! source, the other voters in the member list are tried too.
+//! source, the other voters in the member list are tried too. An only voter needs no read, and a
+//! slow member has until the client's timeout to serve it.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures_util::future::{join, join_all};
+use tokio::time::Instant;
 
 use crate::client::choice::{Candidate, Standing, revision_read};
 use crate::client::members::{header, reason, same_address};
 use crate::client::{Client, Endpoint, Error};
-use crate::ops::survey::{Census, Evidence, Gap, Probe, Source, Unchecked, alarmed};
+use crate::ops::survey::{
+    Census, Evidence, Gap, Probe, Source, Unchecked, alarmed, await_current, is_from_only_voter,
+};
+use crate::pb::etcdserverpb::MemberListRequest;
 
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 /// A member without a leader can block on the login token.
@@ -52,6 +57,10 @@ impl Choice {
     pub(crate) fn is_doubtful(&self) -> bool {
         matches!(self.flaw, Some(Flaw::MayBeOutdated(_) | Flaw::MayBeCorrupt(_)))
     }
+
+    fn may_be_outdated(&self) -> bool {
+        matches!(self.flaw, Some(Flaw::MayBeOutdated(_)))
+    }
 }
 
 /// The members that may send the snapshot.
@@ -74,6 +83,8 @@ pub(crate) struct Sources {
     member_ids: Vec<u64>,
     /// The endpoints that come from the member list.
     added: Vec<String>,
+    /// The end of the wait for a slow member. `None` if there is no wait, or it has been made.
+    deadline: Option<Instant>,
 }
 
 #[derive(Default)]
@@ -89,6 +100,7 @@ struct Assessment {
 impl Sources {
     /// Fails if no endpoint responds.
     pub(crate) async fn find(client: &Client) -> Result<Self, Error> {
+        let deadline = client.limit();
         let mut candidates = client.choose_member().await?;
         candidates.retain(Candidate::is_in_cluster);
         let errors: Vec<_> = candidates
@@ -131,6 +143,7 @@ impl Sources {
             gaps,
             member_ids,
             added: Vec::new(),
+            deadline,
         })
     }
 
@@ -140,16 +153,27 @@ impl Sources {
         if !choice.is_doubtful() {
             return Some(choice);
         }
+        if choice.may_be_outdated() && self.is_only_voter(&choice.endpoint).await {
+            return Some(Choice { flaw: None, ..choice });
+        }
+        let deadline = self.deadline.take();
         let census = Census::take(&self.client).await;
         if scope == Scope::Cluster
             && let Some(wider) = self.widen(&census).await
         {
-            *self = wider;
+            *self = Self { deadline: None, ..wider };
+            choice = self.take_best().await?;
+        }
+        if choice.may_be_outdated()
+            && let Some(deadline) = deadline
+            && let Some(again) = self.find_after_wait(&choice.endpoint, deadline).await
+        {
+            *self = again;
             choice = self.take_best().await?;
         }
         let is_corrupt =
             |status| alarmed([status].into_iter(), "CORRUPT").contains(&header(status).member_id);
-        let is_outdated = matches!(choice.flaw, Some(Flaw::MayBeOutdated(_)));
+        let is_outdated = choice.may_be_outdated();
         let has_better = census.voters.iter().any(|(endpoint, status)| {
             let is_newer = header(status).revision > choice.revision;
             !same_address(endpoint, &choice.endpoint)
@@ -158,6 +182,19 @@ impl Sources {
         });
         choice.is_last_resort = census.is_quorum_lost && !has_better;
         Some(choice)
+    }
+
+    async fn is_only_voter(&self, endpoint: &str) -> bool {
+        let member = self.client.at(endpoint).within(PROBE_TIMEOUT);
+        let list = member.member_list(MemberListRequest { linearizable: false }).await;
+        list.is_ok_and(|list| is_from_only_voter(&list))
+    }
+
+    /// Asks all endpoints again, if the member at `endpoint` catches up before `deadline`.
+    async fn find_after_wait(&self, endpoint: &str, deadline: Instant) -> Option<Self> {
+        await_current(&self.client.at(endpoint).with_deadline(deadline)).await.ok()?;
+        let again = Self::find(&self.client).await.ok()?;
+        Some(Self { added: self.added.clone(), deadline: None, ..again })
     }
 
     /// Adds the voters that are not among the endpoints. `None` if there is no such voter.

@@ -1,9 +1,12 @@
 //! Tells a lost quorum from a member that is only cut off.
 //!
 //! Both look the same from that member. The quorum counts as lost only if too few voters can be
-//! serving out of this machine's sight. A lost host is silent, so a voter counts as lost if both its
-//! ports are, and this machine should reach it. That needs an answer from another host, because all
-//! other hosts are silent to one that has lost its own network.
+//! serving out of this machine's sight. A voter is down if both its ports refuse connections.
+//!
+//! A lost host is silent, so a voter also counts as lost if both its ports are, and this machine
+//! should reach it. That needs an answer from a member on another host, because all other hosts are
+//! silent to one that has lost its own network. A refusal is no such answer: that host can be on this
+//! side of a partition.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
 use std::time::Duration;
@@ -12,12 +15,12 @@ use futures_util::future::{join, join_all};
 use tokio::net::lookup_host;
 use tokio::time::{Instant, timeout};
 
-use super::{Liveness, MemberSurvey, for_probes};
+use super::{Liveness, MemberSurvey, Reply, for_probes};
 use crate::base::text::host::is_loopback;
 use crate::client::members::{Topology, advertises};
-use crate::client::{Cause, Client, Endpoint};
+use crate::client::{Cause, Client, Endpoint, Error};
 use crate::format::schema::quorum;
-use crate::pb::etcdserverpb::{Member, StatusResponse};
+use crate::pb::etcdserverpb::{Member, MemberListResponse, StatusResponse};
 
 const PEER_PORT_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -47,7 +50,7 @@ impl Census {
                     may_serve |= liveness.failure().is_none();
                     voters.push((location.endpoint.clone(), status.clone()));
                 }
-                (Err(_), Liveness::Down) => {}
+                (Err(_), Liveness::Down) if !answers_peers(client, member).await => {}
                 (Err(_), _) => absent.push(member),
             }
         }
@@ -62,6 +65,31 @@ impl Census {
     }
 }
 
+/// Returns whether the sender of a member list is its only voter. No member has a newer state then.
+pub(crate) fn is_from_only_voter(list: &MemberListResponse) -> bool {
+    let voters = list.members.iter().filter(|member| !member.is_learner);
+    list.sender().is_some_and(|sender| voters.map(|voter| voter.id).eq([sender]))
+}
+
+/// Like [`Client::confirm_current`], but waits for a slow member as long as the client allows.
+///
+/// A member without a leader rejects the read, so a lost quorum does not use up that time.
+pub(crate) async fn await_current(client: &Client) -> Result<Client, Error> {
+    let Some(deadline) = client.limit() else { return client.confirm_current().await };
+    let client = client.with_deadline(deadline);
+    loop {
+        match client.confirm_current().await {
+            Err(error) if is_pending(&error) && Instant::now() < deadline => {}
+            result => return result,
+        }
+    }
+}
+
+fn is_pending(error: &Error) -> bool {
+    matches!(error, Error::Deadline { .. })
+        && error.failures().iter().any(|failure| matches!(failure.cause, Cause::Pending(_)))
+}
+
 /// Returns whether nothing listens at an address of this machine. On the way to another machine, a
 /// firewall can also refuse a connection.
 pub(crate) fn has_no_listener(address: &Endpoint, cause: Option<&Cause>) -> bool {
@@ -71,7 +99,7 @@ pub(crate) fn has_no_listener(address: &Endpoint, cause: Option<&Cause>) -> bool
 impl MemberSurvey {
     /// Returns whether a voter without a status has stopped, or has vanished with its host.
     async fn is_lost(&self, client: &Client, member: &Member, has_network: bool) -> bool {
-        if self.has_stopped(client, member).await {
+        if self.has_stopped(client, member).await || self.refuses_both_ports(client, member).await {
             return true;
         }
         let location = self.locate(client, member).await;
@@ -87,6 +115,27 @@ impl MemberSurvey {
             true => !answers_peers(client, member).await,
             false => self.has_closed_peer_port(client, member).await,
         }
+    }
+
+    /// Returns whether the host of a member is up, and has no listener on either port.
+    async fn refuses_both_ports(&self, client: &Client, member: &Member) -> bool {
+        let location = self.locate(client, member).await;
+        if location.cause != Some(Cause::Refused)
+            || client.service_at(&location.endpoint).is_some()
+            || member.peer_ur_ls.is_empty()
+        {
+            return false;
+        }
+        let ports = Vec::from_iter(member.peer_ur_ls.iter().map(|url| Endpoint::parse(url, false)));
+        // The loopback address of a remote member leads to this machine.
+        if Endpoint::parse(&location.endpoint, false).is_local()
+            || ports.iter().any(Endpoint::is_local)
+        {
+            return false;
+        }
+        let deadline = Instant::now() + PEER_PORT_TIMEOUT;
+        let greetings = join_all(ports.iter().map(|port| client.observe_port(port, deadline)));
+        greetings.await.iter().all(|greeting| matches!(greeting, Err(Cause::Refused)))
     }
 
     /// Returns whether something shows that a member without a status does not run. Silence does not.

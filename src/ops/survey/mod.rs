@@ -21,7 +21,7 @@ mod roles;
 mod status;
 mod unchecked;
 
-pub(crate) use census::{Census, has_no_listener};
+pub(crate) use census::{Census, await_current, has_no_listener, is_from_only_voter};
 pub(crate) use debug_vars::{CATCH_UP_TIME, fetch_arguments, find_missing_entries, find_zombies};
 pub(crate) use evidence::{Evidence, Gap, Reply, Source};
 pub(crate) use links::{Election, Links, describe_broken_links};

@@ -22,7 +22,7 @@ use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::maintain::PeerUrl;
 use crate::ops::membership::Proposal;
-use crate::ops::survey::Census;
+use crate::ops::survey::{Census, is_from_only_voter};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse,
@@ -289,6 +289,7 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Error> {
     context.show(&session.output, &response)?;
     // Without a quorum, no member can have a list that was changed since.
     if is_unconfirmed
+        && !is_from_only_voter(&response)
         && !session.block_on(Census::take(&session.client_with_timeout())).is_quorum_lost
     {
         let text = "the other voters may have a quorum, and a newer list";

@@ -1,11 +1,16 @@
 //! `snapshot save`: writes a member's database to a file, to S3 or to stdout.
 
 mod doubt;
+mod moved;
+mod old_file;
+mod rotation;
 
 use std::ffi::OsString;
 use std::io::{Seek, Write};
 use std::path::{Path, PathBuf};
 use std::time::Instant;
+
+use moved::MovedArgs;
 
 use crate::backup::{RemoteFile, is_url};
 use crate::base::go::flags::GoDuration;
@@ -46,6 +51,9 @@ pub(crate) enum SnapshotCommand {
     /// ekctl takes the snapshot from a voter that has every acknowledged write and no CORRUPT
     /// alarm. If no endpoint is one, it tries the other members, except with --member.
     ///
+    /// If the old file has a higher revision than the cluster, it stays as FILE.before-REVISION. An
+    /// encrypted file and a file in S3 are not compared.
+    ///
     /// A doubtful snapshot is saved too. The exit code is then 7, or 0 if the quorum is lost and no
     /// better source exists. If the file has a higher or unreadable revision, a doubtful snapshot
     /// goes to FILE.doubtful-REVISION instead, and the exit code is always 7.
@@ -63,34 +71,6 @@ pub(crate) enum SnapshotCommand {
     Restore(MovedArgs),
 }
 
-/// The flags of the commands that moved from etcdctl to etcdutl after 3.5.
-#[derive(Debug, clap::Args)]
-pub(crate) struct MovedArgs {
-    #[arg(long, value_name = "string", hide = true)]
-    pub data_dir: Option<OsString>,
-    #[arg(long, value_name = "string", hide = true)]
-    pub wal_dir: Option<OsString>,
-    #[arg(long, value_name = "string", hide = true)]
-    pub name: Option<OsString>,
-    #[arg(long, value_name = "string", hide = true)]
-    pub initial_cluster: Option<OsString>,
-    #[arg(long, value_name = "string", hide = true)]
-    pub initial_cluster_token: Option<OsString>,
-    #[arg(long, value_name = "string", hide = true)]
-    pub initial_advertise_peer_urls: Option<OsString>,
-    #[arg(long, hide = true)]
-    pub skip_hash_check: bool,
-    #[arg(hide = true)]
-    pub args: Vec<OsString>,
-}
-
-fn moved(name: &str, context: &Context) -> Error {
-    let given = [Flag::Container, Flag::Pod].into_iter().find(|flag| context.inherited.has(*flag));
-    let exception = given.map(|flag| format!(", but without {flag}")).unwrap_or_default();
-    Error::usage(format!("`snapshot {name}` works on files, not on a cluster"))
-        .hint(format!("run `ekutl snapshot {name}` with the same arguments{exception}"))
-}
-
 #[derive(Debug, clap::Args)]
 pub(crate) struct SaveArgs {
     /// Compress the snapshot with gzip or zstd; auto follows the file extension
@@ -99,12 +79,14 @@ pub(crate) struct SaveArgs {
     /// Encrypt to this age recipient, or to those in this file; repeatable
     #[arg(long, value_name = "recipient", help_heading = NATIVE_ONLY)]
     pub(crate) encrypt_to: Vec<PathBuf>,
-    /// Use only the given endpoints, and accept a doubtful snapshot, even over a newer file
+    /// Use only the given endpoints, accept a doubtful snapshot, and replace a newer file
     #[arg(long, help_heading = NATIVE_ONLY)]
     force: bool,
     /// Print the result as JSON, as -w ndjson does
     #[arg(long, help_heading = NATIVE_ONLY)]
     pub json: bool,
+    #[arg(long, value_name = "uint", hide = true, help_heading = NATIVE_ONLY)]
+    keep: Option<usize>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -112,8 +94,8 @@ pub(crate) struct SaveArgs {
 pub(crate) fn run(args: &Snapshot, context: &mut Context) -> Result<(), Error> {
     match &args.command {
         SnapshotCommand::Save(args) => save(args, context),
-        SnapshotCommand::Status(_) => Err(moved("status", context)),
-        SnapshotCommand::Restore(_) => Err(moved("restore", context)),
+        SnapshotCommand::Status(args) => Err(moved::explain("status", args, context)),
+        SnapshotCommand::Restore(args) => Err(moved::explain("restore", args, context)),
     }
 }
 
@@ -143,6 +125,10 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
     }
     let setup = context.configure()?;
     setup.check()?;
+    let path = Path::new(path);
+    if setup.mode == Mode::Native {
+        rotation::reject(args, path, context)?;
+    }
     let endpoints = &setup.globals.endpoints;
     let runtime = runtime()?;
     let interrupted = |failure: Error| failure.with_exit(Exit::Interrupted);
@@ -155,7 +141,6 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
     }
     let session = setup.anonymous(endpoints, &runtime, "client").map_err(interrupted)?;
     session.log_in().map_err(interrupted)?;
-    let path = Path::new(path);
     let job = Job {
         session: &session,
         path,
@@ -174,7 +159,7 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
         return Err(Error::usage(format!("{path}: not a regular file"))
             .hint("give a file name, or - to write to stdout"));
     }
-    let Download { saved, path, warning, verdict } = if is_url(path) {
+    let Download { saved, path, kept, warning, verdict } = if is_url(path) {
         save_to_url(job, compression, recipients)?
     } else {
         job.download(async |client, log| {
@@ -188,6 +173,9 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
         let version = &saved.version;
         let mut result =
             serde_json::json!({ "path": path, "size_bytes": size, "version": version });
+        if let Some(kept) = kept {
+            result["kept_path"] = kept.to_string_lossy().into();
+        }
         if let Some(warning) = warning {
             result["warning"] = warning.into();
         }
@@ -231,6 +219,8 @@ fn save_to_url(
 struct Download {
     saved: Saved,
     path: PathBuf,
+    /// The new name of the replaced file, if that had a higher revision.
+    kept: Option<PathBuf>,
     /// Why the snapshot may be outdated or corrupt. It has been printed.
     warning: Option<String>,
     /// The command's result, once it has printed the path.
@@ -266,7 +256,6 @@ impl Job<'_> {
         };
         let scope =
             if session.globals.member.is_empty() { Scope::Cluster } else { Scope::Endpoints };
-        let has_one_endpoint = scope == Scope::Cluster && session.globals.endpoints.len() == 1;
         let mut given = client.endpoints().into_iter();
         let mut next = || match &mut sources {
             Some(sources) if force => session.block_on(sources.take_best()),
@@ -274,10 +263,16 @@ impl Job<'_> {
             None => given.next().map(|endpoint| Choice { endpoint, ..Choice::default() }),
         };
         let mut refusal = None;
+        let mut kept = None;
+        let protects_file = session.mode == Mode::Native && !force;
         while let Some(choice) = next() {
-            let (path, verdict) = match choice.is_doubtful() && !force {
-                true => doubt::place(path, &choice),
-                false => (path.to_owned(), Ok(())),
+            if protects_file && !choice.is_doubtful() && kept.is_none() {
+                kept = old_file::keep_if_newer(path, &choice, session)?;
+            }
+            let (path, verdict) = if protects_file && choice.is_doubtful() {
+                doubt::place(path, &choice)
+            } else {
+                (path.to_owned(), Ok(()))
             };
             let endpoint = &choice.endpoint;
             let progress = Progress::start(session.mode, "downloading");
@@ -294,7 +289,8 @@ impl Job<'_> {
                     return Ok(Download {
                         saved,
                         path,
-                        warning: doubt::report(&choice, has_one_endpoint),
+                        kept,
+                        warning: doubt::report(&choice),
                         verdict,
                     });
                 }

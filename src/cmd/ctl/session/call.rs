@@ -19,6 +19,7 @@ use crate::cmd::output::{OutputOptions, warn, write_stderr_line};
 use crate::cmd::rpc_error::LIST_MEMBERS;
 use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, Mode};
+use crate::ops::survey::await_current;
 use crate::pb::errors;
 
 /// The timeout of a local read after the search for a current member has timed out.
@@ -181,7 +182,7 @@ impl Session {
         }
         self.block_on(self.wait_until_ready())?;
         let current = async {
-            let error = match client.confirm_current().await {
+            let error = match await_current(client).await {
                 Ok(member) => return Ok((read(&member).await?, false)),
                 Err(error @ client::Error::Deadline { .. }) => self.explained(error).await,
                 Err(error) => return Err(error),

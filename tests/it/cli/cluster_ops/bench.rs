@@ -67,13 +67,14 @@ impl Bench {
     }
 
     pub(super) async fn run(&self, cluster: Cluster, endpoints: &[u64], command: &str) -> Run {
+        let second = cluster.members.len().min(2) as u64;
         let cluster = cluster.start(&self.tls).await;
         let endpoints: Vec<_> = endpoints.iter().map(|id| cluster.url(*id)).collect();
         let proxy = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = proxy.local_addr().unwrap();
         let line = format!(
             "M2={}; export HTTPS_PROXY=http://{address}; exec ekctl --cacert ca.crt --cert root.crt --key root.key --endpoints {} {command}",
-            cluster.url(2),
+            cluster.url(second),
             endpoints.join(",")
         );
         let output = tokio::select! {

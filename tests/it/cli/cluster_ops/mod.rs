@@ -10,3 +10,4 @@ mod read_only;
 mod run;
 mod scripted_cluster;
 mod snapshot;
+mod snapshot_job;

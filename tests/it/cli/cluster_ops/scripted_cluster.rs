@@ -75,6 +75,8 @@ pub(super) struct Cluster {
     /// The host in the client URLs that the members advertise.
     pub(super) advertised_host: &'static str,
     pub(super) leases: i64,
+    /// How many of the next linearizable reads get no reply, as on a slow disk.
+    pub(super) ignored_reads: u32,
     pub(super) db_size: i64,
     /// Each loss has the ID of a member, or 0 for all, and the end of a request's path.
     pub(super) losses: Vec<(u64, &'static str, Loss)>,
@@ -89,6 +91,7 @@ enum Reply {
     Messages(Vec<Vec<u8>>),
     Page(String),
     Rejection(u32, &'static str),
+    Silence,
 }
 
 fn message(message: &impl Message) -> Reply {
@@ -119,6 +122,7 @@ impl Cluster {
             is_downgrading: false,
             advertised_host: "127.0.0.1",
             leases: 0,
+            ignored_reads: 0,
             db_size: 1_000_000,
             losses: Vec::new(),
             effects: Vec::new(),
@@ -206,6 +210,10 @@ impl Cluster {
             }
             "HashKV" => {
                 message(&pb::HashKvResponse { header, hash: own.hash, ..Default::default() })
+            }
+            "Range" if self.ignored_reads > 0 => {
+                self.ignored_reads -= 1;
+                Reply::Silence
             }
             "Range" if self.stored(id) < COMMITTED => Reply::Rejection(INTERNAL, "no read index"),
             "Range" => message(&pb::RangeResponse { header, ..Default::default() }),
@@ -366,6 +374,7 @@ async fn serve(cluster: Arc<Mutex<Cluster>>, port: u64, mut exchange: Exchange) 
         }
         Some(Reply::Page(page)) => exchange.plain(200, page.leak()).await,
         Some(Reply::Rejection(code, text)) => exchange.reject(code, text).await,
+        Some(Reply::Silence) => std::future::pending().await,
         None if is_grpc => exchange.reject(INTERNAL, "removed").await,
         None => exchange.plain(404, "").await,
     }

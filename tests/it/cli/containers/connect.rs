@@ -59,7 +59,7 @@ fn mistaken_targets_get_a_hint() {
         ("ekctl --pod etcd-0 -n shop get color", "--pod NAMESPACE/NAME"),
         ("ekutl logs --pod etcd-0 --kubeconfig a", "KUBECONFIG"),
         ("ekctl --pod pod/etcd-0 get color", "without a kind of object"),
-        ("ekctl --container store snapshot restore a.db", "but without --container"),
+        ("ekctl --container store snapshot restore a.db", "`ekutl snapshot restore a.db`"),
         ("ekctl --container a --container store get color", "--container is repeated"),
     ] {
         scene.run(line).warns(hint);

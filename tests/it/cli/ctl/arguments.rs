@@ -22,7 +22,7 @@ async fn invalid_arguments_fail_before_any_request() {
         (&["lease", "nope"], "unknown command \"nope\" for \"ekctl lease\"", 1),
         (&["get", "k", "--hex", "-w", "table"], "--hex requires -w simple", 128),
         (&["get", "k", "--hex", "-w", "ndjson"], "--hex requires -w simple", 128),
-        (&["snapshot", "save", here], "not a regular file", 128),
+        (&["snapshot", "save", here], "not of a directory", 128),
         (&["snapshot", "save", "/dev/null"], "not a regular file", 128),
         (&["context", "show"], "ekctl context add", 1),
     ] {

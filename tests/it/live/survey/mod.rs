@@ -201,3 +201,13 @@ fn manual_predicted_quorum_is_what_happens() {
 fn production_layout_has_its_own_listeners_wal_and_login() {
     run_in(Layout::Production, etcd::newest_version(), &[], "layout.sh");
 }
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE, unshare, nsenter and ip"]
+fn manual_survivor_is_saved_if_the_other_hosts_refuse_connections() {
+    let home = tempfile::tempdir().unwrap();
+    let mut command = sandbox::command(home.path(), "unshare");
+    command.env("ETCD", etcd::binary(etcd::newest_version(), "etcd"));
+    command.args(["-rn", "bash"]).arg(path_with_space("tests/it/live/survey").join("survivor.sh"));
+    Outcome::from(command.output().unwrap()).exits(0);
+}

@@ -3,18 +3,19 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
+use super::old_file::read_revision;
 use crate::backup::{RemoteFile, is_url};
 use crate::base::diagnostic::Diagnostic;
-use crate::cmd::input::{self, InputArgs, WalChoice, environment};
+use crate::cmd::input::{InputArgs, environment};
 use crate::cmd::output::{warn, write_note};
-use crate::cmd::{Error, Exit, Mode};
-use crate::inspect::{self, Opening, StatusError};
+use crate::cmd::{Error, Exit};
 use crate::ops::snapshot_source::{Choice, Flaw};
 
 /// Returns the path for a doubtful snapshot, and the result of the command that saves it.
 pub(super) fn place(path: &Path, choice: &Choice) -> (PathBuf, Result<(), Error>) {
     let Some(reason) = reason_to_keep(path, choice.revision) else {
-        let doubt = Error::with(Exit::Conflict, "the snapshot was saved, but it is doubtful");
+        let doubt = Error::with(Exit::Conflict, "the snapshot was saved, but it is doubtful")
+            .hint("to accept a doubtful snapshot with exit code 0, pass --force, which also replaces a newer file");
         return (path.to_owned(), if choice.is_last_resort { Ok(()) } else { Err(doubt) });
     };
     let mut beside = path.to_owned();
@@ -28,9 +29,10 @@ fn reason_to_keep(path: &Path, revision: i64) -> Option<String> {
     if path == "-" || is_vacant(path) {
         return None;
     }
-    match read_revision(path) {
-        Some(old) => (old > revision).then(|| format!("it has the higher revision {old}")),
-        None => Some("its revision cannot be read".to_owned()),
+    match read_revision(path, InputArgs::default().options()) {
+        Ok(Some(old)) if old > revision => Some(format!("it has the higher revision {old}")),
+        Ok(Some(_)) => None,
+        Ok(None) | Err(_) => Some("its revision cannot be read".to_owned()),
     }
 }
 
@@ -46,21 +48,9 @@ fn is_vacant(path: &Path) -> bool {
     }
 }
 
-fn read_revision(path: &Path) -> Option<i64> {
-    let options = InputArgs::default().options();
-    let input = input::open_for_checks(path, &options, WalChoice::Unused, Mode::Native).ok()?;
-    let read = inspect::with_database(input.path(), &Opening::default(), |database| {
-        Ok::<_, StatusError>(inspect::current_revision(database.tx()).ok())
-    });
-    read.ok()?
-}
-
 /// Prints why the snapshot may be unsound, or which members were avoided. Returns the warning.
-pub(super) fn report(choice: &Choice, has_one_endpoint: bool) -> Option<String> {
-    let hint = match has_one_endpoint {
-        true => "list all members in --endpoints, including those that are down",
-        false => "`ekctl doctor` shows the state of the members",
-    };
+pub(super) fn report(choice: &Choice) -> Option<String> {
+    let hint = "`ekctl doctor` shows the state of the members";
     let Choice { endpoint, avoided, .. } = choice;
     if choice.flaw.is_none() && !avoided.is_empty() {
         write_note(format_args!(

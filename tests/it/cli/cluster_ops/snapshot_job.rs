@@ -1,0 +1,166 @@
+//! What a nightly `ekctl snapshot save` does to the earlier file, and when it fails.
+
+use std::fs;
+
+use futures_util::future::join_all;
+
+use super::bench::Bench;
+use super::scripted_cluster::{Cluster, Loss, State};
+use crate::support::fixtures::read_fixture;
+use crate::support::shell::bash;
+
+/// etcdutl reports the revision 703 for this file.
+const OLD: &str = "bolt/compacted-3.6.14.snapshot.db";
+
+fn at_revision(revision: i64) -> Cluster {
+    let mut cluster = Cluster::healthy(1);
+    cluster.members[0].revision = revision;
+    cluster
+}
+
+#[tokio::test]
+async fn old_file_stays_only_if_its_revision_is_higher() {
+    let snapshot = read_fixture(OLD);
+    let packed = zstd::encode_all(&snapshot[..], 1).unwrap();
+    for (old, revision, flags, is_kept) in [
+        (&snapshot[..], 702, "", true),
+        (&packed, 1, "--json", true),
+        (&snapshot, 703, "", false),
+        (&snapshot, 702, "--force", false),
+        (b"age-encryption.org/v1\n", 1, "", false),
+        (b"", 1, "", false),
+    ] {
+        let bench = Bench::new();
+        let path = |name: &str| bench.home.path().join(name);
+        fs::write(path("n.db"), old).unwrap();
+        let run =
+            bench.run(at_revision(revision), &[1], &format!("snapshot save n.db {flags}")).await;
+        assert_eq!((run.code, run.stderr.is_empty()), (0, !is_kept), "{run:?}");
+        assert_eq!(run.stderr.contains("stays as n.db.before-703"), is_kept, "{run:?}");
+        assert_eq!(run.stdout.contains(r#""kept_path":"n.db.before-703""#), flags == "--json");
+        assert!(fs::read(path("n.db")).unwrap() != old);
+        assert!(fs::read(path("n.db.before-703")).ok().as_deref() == is_kept.then_some(old));
+    }
+}
+
+#[tokio::test]
+async fn kept_file_is_never_replaced_and_a_failed_save_adds_no_other() {
+    let bench = Bench::new();
+    let path = |name: &str| bench.home.path().join(name);
+    fs::write(path("n.db"), read_fixture(OLD)).unwrap();
+    fs::write(path("n.db.before-703"), "of another cluster").unwrap();
+    let mut failing = at_revision(2);
+    failing.losses.push((1, "/Snapshot", Loss::Removed));
+    for (cluster, code) in [(failing, 5), (at_revision(2), 0)] {
+        let run = bench.run(cluster, &[1], "snapshot save n.db").await;
+        assert!(run.code == code && run.says("stays as n.db.before-703.2\n"), "{run:?}");
+    }
+    assert_eq!(fs::read(path("n.db.before-703")).unwrap(), b"of another cluster");
+    assert!(fs::read(path("n.db.before-703.2")).unwrap() == read_fixture(OLD));
+}
+
+#[tokio::test]
+async fn kept_file_outlasts_the_target_of_a_link() {
+    let bench = Bench::new();
+    let path = |name: &str| bench.home.path().join(name);
+    fs::write(path("monday.db"), read_fixture(OLD)).unwrap();
+    std::os::unix::fs::symlink("monday.db", path("n.db")).unwrap();
+    let run = bench.run(at_revision(2), &[1], "snapshot save n.db").await;
+    fs::remove_file(path("monday.db")).unwrap();
+    assert!(fs::read(path("n.db.before-703")).unwrap() == read_fixture(OLD), "{run:?}");
+}
+
+#[test]
+fn compressed_file_is_compared_without_a_temporary_directory() {
+    let home = tempfile::tempdir().unwrap();
+    let save = "TMPDIR=/missing ekctl snapshot save backups/n.db.gz --compress auto";
+    let script = format!(
+        "mkdir backups; ekd run -- sh -ec 'ekctl put a b; {save}' >&2; ekd run -- sh -ec '{save}' >&2
+         ls -A backups; ekutl get a backups/n.db.gz.before-2"
+    );
+    assert_eq!(bash(home.path(), &script), "n.db.gz\nn.db.gz.before-2\na\nb\n");
+}
+
+#[tokio::test]
+async fn only_voter_needs_no_confirmation() {
+    for (size, code) in [(1, 0), (2, 0), (3, 7)] {
+        let mut cluster = Cluster::healthy(size);
+        cluster.members[0].state = State::Lags;
+        if size == 2 {
+            cluster.members[1].is_listed_as_learner = true;
+        }
+        let bench = Bench::new();
+        // A doubtful snapshot would not replace this file.
+        fs::write(bench.home.path().join("n.db"), "unreadable").unwrap();
+        let run = bench.run(cluster, &[1], "snapshot save n.db").await;
+        assert_eq!((run.code, run.stderr.is_empty()), (code, code == 0), "{size}: {run:?}");
+    }
+}
+
+#[tokio::test]
+async fn slow_member_has_until_the_command_timeout() {
+    let runs = ["snapshot save n.db", "member list"].map(async |command| {
+        let mut cluster = Cluster::healthy(3);
+        cluster.ignored_reads = 1;
+        Bench::new().run(cluster, &[1], &format!("{command} --command-timeout 2m")).await
+    });
+    for run in join_all(runs).await {
+        assert_eq!((run.code, &*run.stderr), (0, ""), "{run:?}");
+    }
+}
+
+#[tokio::test]
+async fn error_for_a_doubtful_snapshot_names_its_override() {
+    let mut cluster = Cluster::healthy(3);
+    cluster.members[0].state = State::CutOff;
+    let run = Bench::new().run(cluster, &[1], "snapshot save n.db").await;
+    assert!(run.code == 7 && run.says("pass --force"), "{run:?}");
+}
+
+/// Runs the command that the hint of a failed `ekctl` command prints.
+const FOLLOW: &str = r#"follow() {
+    ekctl "$@" 2>said && exit 1
+    eval "$(sed -n 's/^hint: .*run `\(.*\)`$/\1/p' said)"
+}"#;
+
+#[test]
+fn save_to_a_directory_prints_the_command_for_a_series() {
+    let home = tempfile::tempdir().unwrap();
+    let job = format!(
+        "{FOLLOW}
+        endpoints=$ETCDCTL_ENDPOINTS; unset ETCDCTL_ENDPOINTS
+        for night in 1 2 3; do
+            ekctl --endpoints $endpoints put night $night
+            follow --endpoints $endpoints snapshot save 'two kept/' --keep 2
+            follow --endpoints $endpoints snapshot save all/
+        done"
+    );
+    fs::write(home.path().join("job"), job).unwrap();
+    let script = "ekd run -- bash -e job >&2
+        for series in 'two kept' all; do ekutl backup list \"$series\" -w json; done";
+    let chains = |line| {
+        serde_json::from_str::<serde_json::Value>(line).unwrap()["chains"].as_array().unwrap().len()
+    };
+    let listings = bash(home.path(), script);
+    assert_eq!(Vec::from_iter(listings.lines().map(chains)), [2, 3]);
+}
+
+#[test]
+fn moved_commands_print_a_line_that_works() {
+    let home = tempfile::tempdir().unwrap();
+    fs::write(home.path().join("-my backup"), read_fixture(OLD)).unwrap();
+    let script = format!(
+        "{FOLLOW}
+        connection='--endpoints https://127.0.0.1:1 --cacert ca.crt --user root:secret'
+        follow $connection snapshot restore --data-dir 'new dir' --bump-revision 100 \\
+            --mark-compacted -- '-my backup' >&2
+        grep -c secret said || :
+        ekutl status 'new dir' -w json
+        follow snapshot status './-my backup' $connection -w json"
+    );
+    let output = bash(home.path(), &script);
+    let lines =
+        Vec::from_iter(output.lines().map(|line| line.parse::<serde_json::Value>().unwrap()));
+    assert_eq!(lines[0], 0);
+    assert_eq!([&lines[1]["revision"], &lines[2]["revision"]], [803, 703]);
+}
