@@ -40,10 +40,10 @@ enum Command {
     #[command(
         override_usage = "restore <filename> --data-dir {output dir} [options]",
         after_long_help = "  ekutl snapshot restore backup.db.gz --data-dir /var/lib/etcd\n  \
-            ekutl snapshot restore backup.db --config /etc/default/etcd\n  \
+            ekutl snapshot restore backup.db --config /etc/default/etcd --dry-run\n  \
             ekutl snapshot restore backups --to-rev 4711 --in-place --data-dir data",
         arg = timeout_help("Wait this long for a member to stop"),
-        arg = formats::no_effect()
+        arg = formats::summary()
     )]
     Restore(Box<restore::RestoreArgs>),
     /// Show the hash, revision, key count and size of a snapshot
