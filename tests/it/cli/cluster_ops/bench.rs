@@ -19,6 +19,7 @@ pub(super) struct Run {
     pub(super) stdout: String,
     pub(super) stderr: String,
     pub(super) effects: Vec<String>,
+    pub(super) work: Vec<String>,
 }
 
 impl Run {
@@ -31,7 +32,7 @@ impl Run {
     }
 
     /// Returns the doctor's findings for `check`, or `None` if it has printed no report.
-    fn findings(&self, check: &str) -> Option<Vec<Value>> {
+    pub(super) fn findings(&self, check: &str) -> Option<Vec<Value>> {
         let report: Value = serde_json::from_str(&self.stdout).ok()?;
         Some(
             report["findings"]
@@ -87,6 +88,7 @@ impl Bench {
             stdout: text(&output.stdout),
             stderr: text(&output.stderr),
             effects: cluster.effects(),
+            work: cluster.work(),
         }
     }
 }

@@ -9,5 +9,6 @@ mod missing_evidence;
 mod read_only;
 mod run;
 mod scripted_cluster;
+mod side_effects;
 mod snapshot;
 mod snapshot_job;

@@ -78,6 +78,11 @@ pub(super) struct Cluster {
     /// How many of the next linearizable reads get no reply, as on a slow disk.
     pub(super) ignored_reads: u32,
     pub(super) db_size: i64,
+    pub(super) db_size_in_use: i64,
+    /// Raft loses this many of each member's probes, so they get no reply.
+    pub(super) lost_probes: usize,
+    /// The hashes and compactions that the members were asked for, such as "HashKV m2".
+    pub(super) work: Vec<String>,
     /// Each loss has the ID of a member, or 0 for all, and the end of a request's path.
     pub(super) losses: Vec<(u64, &'static str, Loss)>,
     /// The changes and downloads that the members have served, such as "Snapshot m2".
@@ -85,6 +90,9 @@ pub(super) struct Cluster {
     leader: u64,
     urls: Vec<String>,
     requests: u64,
+    /// The member of each probe so far.
+    probed: Vec<u64>,
+    running_hashes: usize,
 }
 
 enum Reply {
@@ -124,11 +132,16 @@ impl Cluster {
             leases: 0,
             ignored_reads: 0,
             db_size: 1_000_000,
+            db_size_in_use: 1_000_000,
+            lost_probes: 0,
+            work: Vec::new(),
             losses: Vec::new(),
             effects: Vec::new(),
             leader: 1,
             urls: Vec::new(),
             requests: 0,
+            probed: Vec::new(),
+            running_hashes: 0,
         }
     }
 
@@ -204,11 +217,20 @@ impl Cluster {
             "Alarm" if own.state != State::Works => {
                 Reply::Rejection(EXHAUSTED, "etcdserver: too many requests")
             }
+            "Alarm" if self.probed.iter().filter(|it| **it == id).count() < self.lost_probes => {
+                self.probed.push(id);
+                Reply::Silence
+            }
             "Alarm" => {
                 self.members[id as usize - 1].backlog = own.backlog.map(|entries| entries + 1);
                 message(&pb::AlarmResponse { header, alarms: Vec::new() })
             }
+            "Compact" => {
+                self.work.push(format!("Compact m{id}"));
+                Reply::Rejection(11, "etcdserver: mvcc: required revision has been compacted")
+            }
             "HashKV" => {
+                self.work.push(format!("HashKV m{id}"));
                 message(&pb::HashKvResponse { header, hash: own.hash, ..Default::default() })
             }
             "Range" if self.ignored_reads > 0 => {
@@ -277,7 +299,7 @@ impl Cluster {
             raft_index: self.stored(id),
             raft_applied_index: self.stored(id) - own.backlog.unwrap_or(0),
             db_size: self.db_size,
-            db_size_in_use: 1_000_000,
+            db_size_in_use: self.db_size_in_use,
             db_size_quota: if is_recent { 2_000_000_000 } else { 0 },
             is_learner: own.is_listed_as_learner,
             errors: Vec::from_iter(alarm),
@@ -360,6 +382,16 @@ async fn serve(cluster: Arc<Mutex<Cluster>>, port: u64, mut exchange: Exchange) 
     let is_grpc = exchange.path.starts_with("/etcdserverpb");
     let request =
         if is_grpc { exchange.raw_message().await.unwrap_or_default() } else { Default::default() };
+    if exchange.path.ends_with("/HashKV") {
+        cluster.lock().unwrap().running_hashes += 1;
+        // This gives a concurrent request the time to arrive.
+        tokio::time::sleep(std::time::Duration::from_millis(10)).await;
+        let mut cluster = cluster.lock().unwrap();
+        cluster.running_hashes -= 1;
+        if cluster.running_hashes > 0 {
+            cluster.work.push("concurrent hashes".to_owned());
+        }
+    }
     let reply = {
         let mut cluster = cluster.lock().unwrap();
         cluster.requests += 1;
@@ -389,6 +421,10 @@ pub(super) struct Running {
 impl Running {
     pub(super) fn url(&self, id: u64) -> String {
         self.cluster.lock().unwrap().urls[id as usize - 1].clone()
+    }
+
+    pub(super) fn work(&self) -> Vec<String> {
+        self.cluster.lock().unwrap().work.clone()
     }
 
     pub(super) fn effects(&self) -> Vec<String> {
