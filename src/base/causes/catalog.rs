@@ -281,7 +281,8 @@ catalog! {
     }
     Divergence {
         meaning: "the members' data differs (CORRUPT)",
-        repair: "Keep the data of every member. `ekctl doctor` finds the one that differs.",
+        repair: "Keep the data of every member. `ekctl doctor --compare-hashes` finds the one that \
+                 differs.",
         page: "guides/replace-member.md",
         exits: ["found data inconsistency with peers"],
     }
