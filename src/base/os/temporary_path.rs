@@ -37,7 +37,7 @@ pub(crate) fn remove_all_on_termination() {
 }
 
 /// Removes every [`TemporaryPath`]. The caller must end the process afterwards.
-pub(crate) fn remove_all_before_exit() {
+fn remove_all_before_exit() {
     let registry = registry();
     for (path, created) in registry.paths.values() {
         remove(path, created);

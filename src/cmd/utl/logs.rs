@@ -12,7 +12,6 @@ use std::path::PathBuf;
 
 use super::cli::unused_timeout;
 use super::{Context, Exit};
-use crate::base::os::signals::TerminationHook;
 use crate::base::text::duration;
 use crate::cmd::output::fit::terminal_width;
 use crate::cmd::output::{Format, Report};
@@ -105,7 +104,6 @@ fn explain_logs(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error> {
     if args.requests {
         reader.count_requests();
     }
-    let _cleanup = TerminationHook::install(crate::format::input::remove_all_before_exit);
     if let Some(workload) = workload {
         read_cluster_logs(workload, &mut reader)?;
     }

@@ -33,6 +33,6 @@ pub(crate) use bundle::Bundle;
 pub(crate) use compression::decompress;
 pub(crate) use error::Error;
 pub(crate) use open::{History, Input, Options, SeparateWal, Subject, open, open_fetched};
-pub(crate) use scratch::{Scratch, remove_all_before_exit};
+pub(crate) use scratch::Scratch;
 pub(crate) use select::{is_backup, may_be_backup};
 pub(crate) use text::{Content, NotText, open_text};

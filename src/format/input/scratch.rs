@@ -6,7 +6,6 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use crate::base::os::temporary_path::TemporaryPath;
-pub(crate) use crate::base::os::temporary_path::remove_all_before_exit;
 
 /// A directory of mode 0700 that is removed on drop, or when a signal ends the process.
 #[derive(Debug)]
