@@ -34,5 +34,5 @@ pub(crate) use compression::decompress;
 pub(crate) use error::Error;
 pub(crate) use open::{History, Input, Options, SeparateWal, Subject, open, open_fetched};
 pub(crate) use scratch::Scratch;
-pub(crate) use select::{is_backup, may_be_backup};
+pub(crate) use select::{is_backup, is_blank, is_named_snapshot, may_be_backup};
 pub(crate) use text::{Content, NotText, open_text};

@@ -10,6 +10,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
+
+use regex::Regex;
 
 use super::error::ErrorKind;
 use super::extract::{Extractor, is_macos_metadata};
@@ -179,6 +182,28 @@ pub(crate) fn may_be_backup(file: &Path) -> bool {
         return false;
     }
     File::open(file).and_then(|mut file| may_hold_backup(&name, &mut file, true)).unwrap_or(true)
+}
+
+/// Returns whether a file has a usual name of a snapshot, or one that a save derives from that.
+pub(crate) fn is_named_snapshot(file: &Path) -> bool {
+    static ENDING: LazyLock<Regex> = LazyLock::new(|| {
+        let pattern =
+            r"\.(db|snap|snapshot)(\.(gz|zst|xz))?(\.age)?(\.(before|doubtful)-[0-9.]+)?$";
+        Regex::new(pattern).expect("the pattern is valid")
+    });
+    // A server gives this name to its own `.snap` files.
+    static TERM_AND_INDEX: LazyLock<Regex> = LazyLock::new(|| {
+        Regex::new(r"^[0-9a-f]{16}-[0-9a-f]{16}\.snap$").expect("the pattern is valid")
+    });
+    let name = file.file_name().unwrap_or_default().to_string_lossy();
+    ENDING.is_match(&name) && !TERM_AND_INDEX.is_match(&name)
+}
+
+/// Returns whether a file is empty or starts with zeros, as after a failed job or a crash.
+pub(crate) fn is_blank(file: &Path) -> io::Result<bool> {
+    let mut head = Vec::new();
+    File::open(file)?.take(HEAD_BYTES).read_to_end(&mut head)?;
+    Ok(head.iter().all(|byte| *byte == 0))
 }
 
 /// Returns false if neither the name nor the content suggests a backup, or the content rules it out.

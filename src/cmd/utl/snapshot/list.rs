@@ -14,7 +14,7 @@ use crate::cmd::output::{Color, single_line, table};
 use crate::cmd::utl::Context;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, Exit, Progress, formats};
-use crate::format::input::may_be_backup;
+use crate::format::input::{is_blank, is_named_snapshot, may_be_backup};
 use crate::inspect::verify::find_wrong_hash;
 use crate::inspect::{self, BoltError, Database, OpenError};
 
@@ -22,7 +22,8 @@ use crate::inspect::{self, BoltError, Database, OpenError};
 ///
 /// The oldest file comes first. A snapshot stores no time, so the list shows when each file was
 /// modified. Other files and subdirectories are skipped. The exit code is 1 if a snapshot is
-/// damaged. A file that cannot be read or decrypted is listed as not checked.
+/// damaged, and otherwise 2 if a file cannot be read. An encrypted file without an identity is
+/// listed as not checked, and does not change the exit code.
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "list <directory>",
@@ -57,6 +58,8 @@ struct SnapshotCheck {
     damaged: bool,
     /// Why the file is damaged, or was not checked.
     problem: Option<String>,
+    #[serde(skip)]
+    is_unreadable: bool,
 }
 
 #[derive(Default, Clone, Copy, Serialize)]
@@ -91,9 +94,15 @@ pub(super) fn run(args: &ListArgs, context: &mut Context) -> Result<Exit, Error>
             directory.display()
         ));
     }
-    let is_damaged = snapshots.iter().any(|snapshot| snapshot.check.damaged);
+    let exit = if snapshots.iter().any(|snapshot| snapshot.check.damaged) {
+        Exit::Error
+    } else if snapshots.iter().any(|snapshot| snapshot.check.is_unreadable) {
+        Exit::CannotTell
+    } else {
+        Exit::Success
+    };
     format.write(&SnapshotList { snapshots }, &mut context.out, write_text)?;
-    Ok(if is_damaged { Exit::Error } else { Exit::Success })
+    Ok(exit)
 }
 
 /// Returns the files that may be snapshots with their modification times, oldest first.
@@ -102,7 +111,11 @@ fn find_files(directory: &Path) -> io::Result<Vec<(Timestamp, PathBuf)>> {
     for entry in directory.read_dir()? {
         let file = entry?.path();
         match file.metadata() {
-            Ok(metadata) if may_be_backup(&file) => files.push((metadata.modified()?.into(), file)),
+            Ok(metadata)
+                if metadata.is_file() && (is_named_snapshot(&file) || may_be_backup(&file)) =>
+            {
+                files.push((metadata.modified()?.into(), file));
+            }
             // A link can dangle, and a running job can have removed the file.
             Err(error) if error.kind() != io::ErrorKind::NotFound && !file.is_symlink() => {
                 return Err(error);
@@ -125,6 +138,7 @@ fn check_file(file: &Path, context: &Context) -> Option<SnapshotCheck> {
         Ok(opened) if opened.path().is_dir() => return None,
         Ok(opened) => opened,
         Err(error) if error.is_no_backup() => return None,
+        Err(error) if error.is_io() => return Some(SnapshotCheck::unreadable(&error)),
         Err(error) => {
             return Some(SnapshotCheck::failed(&error, error.is_damage() || error.is_empty()));
         }
@@ -133,14 +147,14 @@ fn check_file(file: &Path, context: &Context) -> Option<SnapshotCheck> {
     let path = opened.path();
     let mut check = match inspect::with_database(path, &context.reader.opening, check_database) {
         Ok(check) => check,
-        // Without a meta page, only the name shows that this was a database.
+        // Without a meta page, only its name or its blank start shows that this was a snapshot.
         Err(OpenError::Bolt(BoltError::NoMeta { .. } | BoltError::Empty { .. }))
-            if path.extension().is_none_or(|end| end != "db") =>
+            if !is_named_snapshot(file) && matches!(is_blank(path), Ok(false)) =>
         {
             return None;
         }
         Err(OpenError::Bolt(error)) => SnapshotCheck::failed(&error, true),
-        Err(error) => SnapshotCheck::failed(&error, false),
+        Err(error) => SnapshotCheck::unreadable(&error),
     };
     if let Some(problem) = input::describe_truncation(path) {
         check.damaged = true;
@@ -177,6 +191,10 @@ fn check_database(database: &Database<'_>) -> Result<SnapshotCheck, OpenError> {
 impl SnapshotCheck {
     fn failed(error: &dyn std::error::Error, damaged: bool) -> Self {
         Self { damaged, problem: Some(error.to_string()), ..Self::default() }
+    }
+
+    fn unreadable(error: &dyn std::error::Error) -> Self {
+        Self { is_unreadable: true, ..Self::failed(error, false) }
     }
 }
 

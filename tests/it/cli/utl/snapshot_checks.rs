@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::sandbox::{OfflineSandbox, SNAPSHOT};
 use crate::support::files::files;
 use crate::support::fixtures::read_fixture;
+use crate::support::sandbox::Outcome;
 
 /// Returns the snapshot with a changed bit that only its SHA-256 shows: the end of a meta page is unused.
 fn changed_snapshot() -> Vec<u8> {
@@ -19,6 +20,12 @@ fn changed_snapshot() -> Vec<u8> {
 fn without_end(bytes: usize) -> Vec<u8> {
     let snapshot = read_fixture(SNAPSHOT);
     snapshot[..snapshot.len() - bytes].to_vec()
+}
+
+fn with_meta_pages(byte: u8) -> Vec<u8> {
+    let mut snapshot = read_fixture(SNAPSHOT);
+    snapshot[..8192].fill(byte);
+    snapshot
 }
 
 fn packed(bytes: &[u8]) -> Vec<u8> {
@@ -76,6 +83,9 @@ fn list_shows_only_snapshots_and_changes_nothing() {
         ("copy.db", without_end(32)),
         ("secret.db.age", b"age-encryption.org/v1\n".to_vec()),
         ("notes.txt", b"notes".to_vec()),
+        ("copy.db.sha256", b"0123  copy.db\n".to_vec()),
+        ("job.lock", Vec::new()),
+        ("0000000000000002-00000000000002ca.snap", b"\x08\x01".to_vec()),
         ("job.log.zst", packed(b"a line\n")),
         ("program.zst", packed(b"\x7fELF\0\0")),
         ("state.db", b"SQLite format 3\0".to_vec()),
@@ -110,6 +120,12 @@ fn list_fails_for_each_kind_of_damage_and_shows_the_rest() {
         ("empty.db", Vec::new()),
         ("empty.db.zst", packed(b"")),
         ("zeros.db", vec![0; 20_000]),
+        ("nothing.db.gz", Vec::new()),
+        ("nothing.snap", Vec::new()),
+        ("zeros.gz", vec![0; 20_000]),
+        ("etcd-20260106", with_meta_pages(0)),
+        ("packed-20260106", packed(&with_meta_pages(0))),
+        ("a.db.before-6.2", with_meta_pages(0xab)),
     ] {
         let sandbox = with_backups(&[(name, content), ("sound.db", read_fixture(SNAPSHOT))]);
         let listed = list(&sandbox, 1);
@@ -117,4 +133,12 @@ fn list_fails_for_each_kind_of_damage_and_shows_the_rest() {
         let problem = listed[0]["problem"].as_str().unwrap();
         assert!(problem.starts_with(&format!("backups/{name}")), "{problem}");
     }
+}
+
+#[test]
+fn list_does_not_pass_a_file_that_it_cannot_read() {
+    let sandbox = with_backups(&[("a.db.zst", packed(&read_fixture(SNAPSHOT)))]);
+    let mut command = sandbox.command("ekutl snapshot list backups");
+    let outcome = Outcome::from(command.env("TMPDIR", "missing").output().unwrap()).exits(2);
+    assert!(outcome.stdout.contains("not checked: backups/a.db.zst"), "{outcome:?}");
 }
