@@ -63,7 +63,8 @@ pub struct Restore<'a> {
     pub wal_dir: Option<&'a Path>,
     /// Whether to treat an existing data directory as a mounted volume. The directory then counts
     /// as empty if it holds only `lost+found` and the files of `ekd start`. A restore that runs as
-    /// root also chowns the new files to the directory's owner.
+    /// root also chowns the new files to the directory's owner. The WAL directory may then exist
+    /// too, if it has no segments.
     pub adopts_directory: bool,
     /// If not 0, raises the revision by this amount and marks all earlier revisions as compacted.
     pub bump_revision: u64,

@@ -9,6 +9,7 @@ mod command_line;
 mod in_place;
 mod job;
 mod member;
+mod node_wal;
 mod owner;
 mod remedy;
 mod report;
@@ -34,6 +35,7 @@ use crate::maintain::{
 };
 use crate::recovery::preflight::{NewTarget, Request, TargetError};
 use job::Job;
+use node_wal::NodeWal;
 use owner::NewFiles;
 use report::RestoreReport;
 
@@ -174,7 +176,16 @@ fn restore(args: &RestoreArgs, context: &Context) -> Result<RestoreReport, Error
         true => PathBuf::from(format!("{}.etcd", args.name)),
         false => PathBuf::from(&args.data_dir),
     };
-    let plan = plan(args, Path::new(file), &cluster, &args.name, &data_dir, args.wal_dir());
+    let mut plan = plan(args, Path::new(file), &cluster, &args.name, &data_dir, args.wal_dir());
+    let reads_settings = context.mode == Mode::Native && plan.wal_dir.is_none();
+    let node_wal = if reads_settings { NodeWal::of(&data_dir) } else { None };
+    if let Some(wal) = &node_wal {
+        // An occupied data directory is the first obstacle.
+        NewTarget::check(plan).map_err(target::explain)?;
+        if wal.takes_new_member(args, context)? {
+            plan.wal_dir = Some(&wal.directory);
+        }
+    }
     restore_members(args, Path::new(file), vec![plan], context)
 }
 
@@ -304,11 +315,6 @@ fn restore_members(
         }
         error => target::explain(error),
     })?;
-    if context.mode == Mode::Native && args.wal_dir().is_none() {
-        for target in &targets {
-            target::expect_no_configured_wal(target.plan().data_dir, None, args, context)?;
-        }
-    }
     let first = targets.first().expect("a cluster has a member").plan();
     let wal_dir = args.source_wal_dir.as_deref();
     let mut job = Job::open(input, wal_dir, first.cluster, first.name, args, context)?;

@@ -183,26 +183,25 @@ pub(crate) fn restore_in_place(
     let member = data_dir.join(layout::MEMBER);
     let old_name = unused_old_name(disk, data_dir, plan.wal_dir);
     let source = Source::open(disk, plan.source)?;
-    let build = |target: Target<'_>| {
-        let mut target = target.owned_by(owner);
+    let build = |mut target: Target<'_>| {
         let built = build_member(&storage, plan, &source, &mut target);
         built.inspect_err(|_| target.undo())
     };
     match plan.wal_dir {
         Some(wal_dir) => {
-            let target = separate_wal::target(disk, data_dir, wal_dir);
-            let owner = owner.or(target.owner());
+            let target = separate_wal::target(disk, data_dir, wal_dir).owned_by(owner);
+            let owner = target.owner();
             let restored = build(target)?;
             SeparateWal { disk, data_dir, wal_dir, aside: &old_name }.swap(owner)?;
             Ok(restored)
         }
         None if disk.exists(&member)? => {
             let old = data_dir.join(&old_name);
-            let restored = build(Target::inside(disk, data_dir, &old))?;
+            let restored = build(Target::inside(disk, data_dir, &old).owned_by(owner))?;
             swap(disk, &member, &old)?;
             Ok(restored)
         }
-        None => Ok(build(Target::inside(disk, data_dir, &member))?),
+        None => Ok(build(Target::inside(disk, data_dir, &member).owned_by(owner))?),
     }
 }
 

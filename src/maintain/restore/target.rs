@@ -11,12 +11,16 @@
 //! At the end, `<wal-dir>.unfinished/log` is renamed to `<wal-dir>`, and then `member.unfinished`
 //! is renamed to `member`. A restore never reuses an existing `.unfinished` directory, so its
 //! cleanup cannot remove the files of another restore.
+//!
+//! If `<wal-dir>` exists, it can be a mount point. The WAL is then built in a directory inside it,
+//! and its segment moves up before `member` appears.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::separate_wal::{NEW, wal_segments};
 use super::{Restore, RestoreError};
 use crate::base::disk::{self, Handle, Lock, Open, Owner, Storage, clean, parent_of, with_suffix};
 use crate::format::data_dir::{GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
@@ -68,6 +72,8 @@ pub(super) struct Target<'s> {
     staging: PathBuf,
     /// The WAL directory, if it is not the default.
     wal_dir: Option<PathBuf>,
+    /// The segment must end up in the parent of `wal_dir`, which already exists.
+    fills_wal_parent: bool,
     /// The parent directories that this restore created, outermost first.
     created_parents: Vec<PathBuf>,
     /// The unfinished directories that this restore created. A failure removes them recursively.
@@ -123,6 +129,7 @@ impl<'s> Target<'s> {
             staging: unfinished(&member),
             member,
             wal_dir: None,
+            fills_wal_parent: false,
             created_parents: Vec::new(),
             unfinished_dirs: Vec::new(),
             owner: None,
@@ -161,16 +168,27 @@ impl<'s> Target<'s> {
             let wal_dir = clean(requested);
             let at = |path: &Path| storage.resolve(path);
             if at(&wal_dir) != at(&target.member.join(layout::WAL_NAME)) {
-                target.check_wal_dir(requested, &wal_dir)?;
-                target.wal_dir = Some(wal_dir);
+                target.fills_wal_parent = adopt
+                    && matches!(storage.kind(&wal_dir), Ok(Some(true)))
+                    && wal_segments(storage, &wal_dir)?.is_empty();
+                let built =
+                    if target.fills_wal_parent { wal_dir.join(NEW) } else { wal_dir.clone() };
+                target.check_wal_dir(requested, &wal_dir, &built)?;
+                target.wal_dir = Some(built);
             }
         }
         Ok(target)
     }
 
-    fn check_wal_dir(&self, requested: &Path, path: &Path) -> Result<(), RestoreError> {
+    /// `built` is the directory that the restore creates for the WAL directory `path`.
+    fn check_wal_dir(
+        &self,
+        requested: &Path,
+        path: &Path,
+        built: &Path,
+    ) -> Result<(), RestoreError> {
         let wal_dir = requested.to_owned();
-        if self.storage.exists(path).unwrap_or(true) {
+        if self.storage.exists(built).unwrap_or(true) {
             return Err(RestoreError::WalExists { wal_dir });
         }
         let at = self.storage.resolve(path);
@@ -182,7 +200,7 @@ impl<'s> Target<'s> {
         if self.storage.resolve(&self.data_dir).starts_with(&at) {
             return Err(RestoreError::WalAbove { wal_dir, data_dir: self.requested.clone() });
         }
-        let unfinished = unfinished(path);
+        let unfinished = unfinished(built);
         if self.storage.exists(&unfinished).unwrap_or(true) {
             return Err(RestoreError::WalUnfinished { wal_dir, unfinished });
         }
@@ -309,12 +327,26 @@ impl<'s> Target<'s> {
             self.storage.rename(&self.wal(), &wal_dir)?;
             self.unfinished_dirs.push(wal_dir.clone());
             self.storage.remove_dir(&unfinished(&wal_dir))?;
+            if self.fills_wal_parent {
+                self.move_segments_up(&wal_dir)?;
+            }
             self.storage.sync_above(&wal_dir, 1)?;
         }
         self.storage.rename(&self.staging, &self.member)?;
         self.unfinished_dirs.clear();
         self.created_parents.clear();
         self.storage.sync_above(&self.member, 1)
+    }
+
+    fn move_segments_up(&mut self, built: &Path) -> Result<(), disk::Error> {
+        for name in wal_segments(self.storage, built)? {
+            let segment = parent_of(built).join(&name);
+            self.storage.rename(&built.join(&name), &segment)?;
+            self.unfinished_dirs.push(segment);
+        }
+        self.storage.sync_dir(parent_of(built))?;
+        self.storage.sync_dir(built)?;
+        self.storage.remove_dir(built)
     }
 
     /// Removes what this restore created, ignoring errors.

@@ -100,6 +100,34 @@ impl OldMember {
         wal_segments(&OnDisk::default(), &wal).is_ok_and(|names| names.is_empty())
     }
 
+    /// Says why the WAL cannot be shown to continue the database, unless that is unreadable.
+    pub(crate) fn wal_mismatch(&self, opening: &Opening) -> Option<String> {
+        let opening = &Opening { timeout: None, ..opening.clone() };
+        let database = MembersReport::of_file(&inspect::database_path(&self.path), opening).ok()?;
+        let stored = database.database.as_ref().ok()?;
+        let log = inspect::unapplied(&self.path, self.wal.as_deref(), stored.index)?;
+        if let Err(error) = log.ahead {
+            return Some(error.to_string());
+        }
+        let writer = log.metadata?.node_id;
+        if stored.members.is_empty() || stored.members.contains_key(&writer) {
+            return None;
+        }
+        Some(format!("it belongs to the unknown member {writer:x}"))
+    }
+
+    /// Returns whether this is a restore that was killed before it took the place of `member`.
+    pub(crate) fn is_abandoned_restore(&self, opening: &Opening) -> bool {
+        // With a separate WAL, the new files never have the name of old ones.
+        if self.wal.is_some() {
+            return false;
+        }
+        // A server does not change the time of these directories.
+        let created = |path: &Path| path.metadata().and_then(|it| it.modified()).ok();
+        let member = created(&parent_of(&self.path).join(layout::MEMBER));
+        member.is_some() && created(&self.path) > member && self.is_unused_restore(opening)
+    }
+
     /// An earlier restore may have kept the WAL inside the member, before it became separate.
     fn existing_wal(&self) -> Option<&Path> {
         self.wal.as_deref().filter(|wal| wal.exists())

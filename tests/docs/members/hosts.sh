@@ -149,7 +149,7 @@ check_writes() {
 # Follows the dry run, and sets `planned` to the sed script that puts its token and bump into the guide's line.
 plan_restore() {
   follow backup-restore#1-plan-the-restore 1 "${1:-}" | tee "$work/plan"
-  planned="s/--initial-cluster-token .*/$(grep -o -- '--initial-cluster-token .*' "$work/plan")/; ${1:-}"
+  planned="s/--initial-cluster-token [^']*/$(grep -o -- '--initial-cluster-token .*' "$work/plan")/; ${1:-}"
 }
 
 # usage: restore_cluster [SED_SCRIPT]

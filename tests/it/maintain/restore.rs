@@ -712,6 +712,7 @@ fn invalid_arguments_are_explained_and_create_nothing() {
         std::fs::create_dir_all(dir.join(made)).unwrap();
     }
     std::fs::write(dir.join("d/member/snap/db"), &snapshot()[..40_960]).unwrap();
+    std::fs::write(dir.join("w/0000000000000000-0000000000000000.wal"), "").unwrap();
     let before = names(dir);
     let two = "b=http://h:1,c=http://h:2";
     for (args, text) in [

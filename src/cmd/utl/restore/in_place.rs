@@ -51,9 +51,6 @@ pub(super) fn run(
 ) -> Result<RestoreReport, Error> {
     let member = &Member::of(args, context)?;
     let paths = MemberPaths::check(member.directories()).map_err(target::explain)?;
-    if !member.knows_wal() {
-        target::expect_no_configured_wal(paths.data_dir, paths.separate_wal(), args, context)?;
-    }
     let mut target = None;
     if !args.dry_run {
         let locked = InPlaceTarget::lock(&paths, context.reader.opening.timeout);

@@ -2,13 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
+use super::node_wal::NodeWal;
 use super::{Context, RestoreArgs};
-use crate::base::diagnostic::Diagnostic;
 use crate::cmd::Error;
 use crate::deployment::server_config::Flag;
 use crate::deployment::{self, Installer, Root};
 use crate::format::data_dir::layout;
-use crate::format::wal::has_segments;
 use crate::maintain::{DiskError, Owner};
 use crate::recovery::preflight::Directories;
 
@@ -52,18 +51,11 @@ impl Member {
                 "--in-place needs the --data-dir of one member, or its --config",
             ));
         }
-        // `member` can also be missing or a marker here, which an input cannot.
         if member.wal_dir.is_none()
-            && !matches!(has_segments(&member.data_dir.join(layout::WAL)), Ok(true))
-            && let Some((wal_dir, file)) = node_wal(&member.data_dir)
+            && let Some(wal) = NodeWal::of(&member.data_dir)
+            && wal.belongs_to(&member.data_dir, args, context)?
         {
-            let text = format!(
-                "using the WAL in {}, as configured in {}",
-                wal_dir.display(),
-                file.display()
-            );
-            context.note(Diagnostic::lone_note(text));
-            member.wal_dir = Some(wal_dir);
+            member.wal_dir = Some(wal.directory);
         }
         Ok(member)
     }
@@ -113,11 +105,6 @@ impl Member {
         })
     }
 
-    /// Returns whether a flag or a configuration has shown where the WAL is.
-    pub(super) fn knows_wal(&self) -> bool {
-        self.wal_dir.is_some()
-    }
-
     /// Returns etcd's user, if this process can give files to it.
     pub(super) fn owner(&self) -> Option<Owner> {
         Owner::of_user(self.user?)
@@ -141,10 +128,4 @@ impl Member {
             is_configured: self.has_configured_path,
         }
     }
-}
-
-/// Returns the `--wal-dir` and the file of the settings on this machine that name `data_dir`.
-pub(super) fn node_wal(data_dir: &Path) -> Option<(PathBuf, PathBuf)> {
-    let settings = deployment::settings_of(data_dir)?;
-    Some((settings.path(Flag::WalDir).ok()??, settings.files.first()?.clone()))
 }

@@ -105,9 +105,12 @@ pub(super) fn explain(job: &Job<'_>, decision: &Decision, old: Option<&OldCluste
     }
     if request.has_peers() && !args.dry_run {
         let flags = command_line::flags(decision);
-        if source.is_file_as_it_is() {
-            context
-                .note(format_args!("a host that has only etcdutl needs this backup and {flags}"));
+        if let Some(file) = source.file() {
+            let unpacked = if context.reader.name_of(file) == file { "" } else { ", unpacked," };
+            let skip = if args.skip_hash_check || args.force { " --skip-hash-check" } else { "" };
+            context.note(format_args!(
+                "a host that has only etcdutl needs this backup{unpacked} and {flags}{skip}"
+            ));
         } else {
             context.note(format_args!("etcdutl cannot restore this input; ekutl has used {flags}"));
         }

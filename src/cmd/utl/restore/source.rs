@@ -49,9 +49,10 @@ impl Opened {
         Ok(self.checked.sha256(is_verified, &context.reader.opening)?)
     }
 
-    /// Returns whether etcdutl would restore the same database from the unpacked input.
-    pub(super) fn is_file_as_it_is(&self) -> bool {
-        !self.is_continuous && self.scratch.is_none() && !self.checked.path().is_dir()
+    /// Returns the file from which etcdutl would restore the same database. It can be a temporary one.
+    pub(super) fn file(&self) -> Option<&Path> {
+        let path = self.checked.path();
+        (!self.is_continuous && self.scratch.is_none() && !path.is_dir()).then_some(path)
     }
 }
 

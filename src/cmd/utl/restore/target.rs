@@ -1,49 +1,13 @@
 //! Explains why a directory cannot take a restore.
 
-use std::path::Path;
-
-use super::member::node_wal;
-use super::{Context, RestoreArgs};
 use crate::base::text::shell::quote_path;
 use crate::cmd::Error;
 use crate::format::data_dir::layout;
-use crate::format::wal::has_segments;
-use crate::maintain::{InPlaceError, Occupant, OnDisk, RestoreError, Storage as _};
+use crate::maintain::{InPlaceError, Occupant, RestoreError};
 use crate::recovery::preflight::TargetError;
 
 const EMPTY_DISK: &str = "--in-place needs the member's existing data directory; on an empty disk, \
     use --config, or leave out --in-place";
-
-/// Refuses a restore if etcd would start the new member with the WAL of earlier data.
-///
-/// `replaced` is the separate WAL directory that the restore replaces.
-pub(super) fn expect_no_configured_wal(
-    data_dir: &Path,
-    replaced: Option<&Path>,
-    args: &RestoreArgs,
-    context: &Context,
-) -> Result<(), Error> {
-    let Some((wal_dir, file)) = node_wal(data_dir) else { return Ok(()) };
-    let disk = OnDisk::default();
-    let replaced = replaced.map_or_else(|| data_dir.join(layout::WAL), Path::to_owned);
-    if disk.resolve(&wal_dir) == disk.resolve(&replaced)
-        || !matches!(has_segments(&wal_dir), Ok(true))
-    {
-        return Ok(());
-    }
-    let text = format!(
-        "etcd would start the restored data with the old WAL in {}, which {} names",
-        wal_dir.display(),
-        file.display()
-    );
-    if args.force {
-        context.warn(text);
-        return Ok(());
-    }
-    Err(Error::new(text)
-        .hint(format!("to replace that WAL too, restore with --config {}", quote_path(&file)))
-        .hint("to restore anyway, add --force"))
-}
 
 pub(super) fn explain(error: TargetError) -> Error {
     let hints = match &error {

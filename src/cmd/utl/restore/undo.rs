@@ -74,7 +74,16 @@ pub(super) fn run(args: &RestoreArgs, old: &Path, context: &Context) -> Result<U
         // Taking the target has finished the interrupted undo, or rolled back the restore.
         undone = marker.undone;
     } else if old.is_dir() {
-        if !args.force && OldMember::set_aside(data_dir, paths.separate_wal(), name).lacks_wal() {
+        let kept = OldMember::set_aside(data_dir, paths.separate_wal(), name);
+        if !args.force && kept.is_abandoned_restore(&context.reader.opening) {
+            return Err(Error::new(format!(
+                "{} holds a restore that was interrupted; the old data is still in {}",
+                old.display(),
+                data_dir.join(layout::MEMBER).display()
+            ))
+            .hint("to put that restore in place, add --force"));
+        }
+        if !args.force && kept.lacks_wal() {
             return Err(Error::new(format!("the WAL of {} is missing", old.display()))
                 .hint("if etcd has a --wal-dir, pass the same one, or pass --config")
                 .hint("to bring back the other files anyway, add --force"));

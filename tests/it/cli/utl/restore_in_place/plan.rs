@@ -3,7 +3,7 @@
 use std::fs::{self, File};
 
 use super::{RESTORE, line_after, member, refused, restored_revision, write_manifest};
-use crate::cli::utl::sandbox::OfflineSandbox;
+use crate::cli::utl::sandbox::{FIRST_SEGMENT, OfflineSandbox};
 use crate::support::assertions::assert_has;
 use crate::support::files::files;
 use crate::support::sandbox::Outcome;
@@ -165,6 +165,33 @@ fn database_file_of_one_of_several_hosts_never_gets_its_wal() {
 }
 
 #[test]
+fn note_for_etcdutl_gives_it_the_same_cluster() {
+    let sandbox = member("data-3.6");
+    bash(&sandbox.path(""), "gzip -k backup; cp data/member/snap/db db");
+    for (input, file, words) in [
+        ("backup.gz", "backup", "this backup, unpacked, and "),
+        ("db --skip-hash-check", "db", "this backup and "),
+    ] {
+        let restore = format!("snapshot restore {PAIR} --data-dir");
+        let stderr = sandbox.succeeds(&format!("ekutl {restore} {file}.a {input}")).stderr;
+        let other = format!("etcdutl {restore} {file}.b {file} {}", line_after(&stderr, words));
+        assert_has(&sandbox.succeeds(&other).stderr, line_after(&stderr, "-member cluster "));
+    }
+}
+
+#[test]
+fn new_member_can_have_its_wal_on_an_empty_volume() {
+    let sandbox = member("data-3.6");
+    fs::create_dir_all(sandbox.path("log/lost+found")).unwrap();
+    let restore = "snapshot restore backup --wal-dir log --data-dir";
+    sandbox.fails(&format!("etcdutl {restore} new"), 1, "exists");
+    sandbox.succeeds(&format!("ekutl {restore} new"));
+    assert_eq!(sandbox.path("log").read_dir().unwrap().count(), 2);
+    assert_has(&sandbox.succeeds("ekutl verify new --wal-dir log").stdout, "entries 1 to 1,");
+    sandbox.fails(&format!("ekutl {restore} other"), 1, "exists");
+}
+
+#[test]
 fn automatic_bump_names_flags_that_keep_the_history() {
     let sandbox = member("data-3.6");
     bash(&sandbox.path(""), "ekd run --data-dir data -- sh -ec 'ekctl put a 1; ekctl put a 2'");
@@ -239,6 +266,7 @@ fn configured_user_gets_the_files_and_the_directories_of_new_disks_also_as_root(
 #[ignore = "needs the right to mount a file system"]
 fn manual_restore_finds_the_wal_and_the_user_in_the_settings_of_the_node() {
     let sandbox = member("data-3.6");
+    let segment = FIRST_SEGMENT.trim_start_matches("member/wal/");
     let script = format!(
         r#"mkdir -p etc/systemd/system; mv data/member/wal log; mv data old
            printf 'ETCD_DATA_DIR=%s\nETCD_WAL_DIR=%s\n' $PWD/data $PWD/log >env
@@ -259,6 +287,18 @@ fn manual_restore_finds_the_wal_and_the_user_in_the_settings_of_the_node() {
            {RESTORE}
            ekutl snapshot restore --undo data/member.old
            test -d log/member.undone
+
+           # The unit is stale: etcd has gone on with a copy of the WAL.
+           cp -a log newer; ekd run --data-dir data --wal-dir newer -- ekctl put a 1
+           {RESTORE} 2>&1 | grep 'does not fit the old database'
+
+           # An installer has emptied both directories, or removed them.
+           for clear in 'log/*' log; do
+             rm -r data $clear
+             $plain
+             test "$(ls data/member log | xargs)" = 'data/member: snap log: {segment}'
+             ekutl verify data
+           done
            mkdir data/member/wal; cp log/*.wal data/member/wal
            {RESTORE} 2>&1 | grep 'with the old WAL in'"#
     );

@@ -69,3 +69,12 @@ fn printed_undo_brings_back_a_member_that_had_no_wal_and_keeps_earlier_undone_da
     assert!(files(&sandbox.path("data/member")) == before);
     assert_eq!(bash(&sandbox.path(""), "ls data"), "member\nmember.2.undone\nmember.undone\n");
 }
+
+#[test]
+fn undo_does_not_install_a_restore_that_was_killed_before_its_exchange() {
+    let sandbox = member("data-3.6");
+    sandbox.succeeds("ekutl snapshot restore backup --data-dir new");
+    bash(&sandbox.path(""), "mv new/member data/member.old; touch -d '1 hour ago' data/member");
+    refused(&sandbox, UNDO, 1, "the old data is still in data/member");
+    sandbox.succeeds(&format!("{UNDO} --force"));
+}
