@@ -100,7 +100,7 @@ impl<C: Cluster> Survey<'_, C> {
             _ if is_damaged => self.report_damage(newest.end_problem.as_deref()),
             Match::Same => {
                 history = Some(end.origin.history.clone());
-                match self.claim(&newest).await? {
+                match self.claim(&member, &newest).await? {
                     Some(obstacle) => obstacle,
                     None => {
                         let start = Start::Extend(newest.head()?.clone().into());
@@ -324,10 +324,17 @@ impl<C: Cluster> Survey<'_, C> {
     }
 
     /// Prepares to extend `chain`, or returns the reason to start a new one.
-    async fn claim(&self, chain: &Chain) -> Result<Option<&'static str>, Error> {
+    async fn claim(
+        &self,
+        member: &C::Member,
+        chain: &Chain,
+    ) -> Result<Option<&'static str>, Error> {
         let recorder = self.recorder;
         let state = &chain.head()?.state;
-        if self.memory.compacted.is_some_and(|revision| revision > state.revision) {
+        // etcd keeps the hashes of its last compactions, so a compacted revision can still match.
+        if self.memory.compacted.is_some_and(|revision| revision > state.revision)
+            || !member.has(state.revision).await?
+        {
             return Ok(Some(reason::COMPACTED));
         }
         let surveyed = chain.clone();

@@ -95,6 +95,14 @@ fn a_compaction_between_runs_is_no_replacement() {
 }
 
 #[test]
+fn a_kept_hash_of_a_compacted_revision_causes_no_second_attempt() {
+    let night = "ekctl put a 1; ekctl put a 2; ekctl compaction --keep 0 --physical; once --full";
+    let log =
+        Setup::new().run(&format!("ekctl put lasting 1; for _ in 1 2 3; do {night}; done 2>&1"));
+    assert!(!log.contains("warning") && log.matches("saving a snapshot").count() == 3, "{log}");
+}
+
+#[test]
 fn a_compaction_does_not_hide_a_replacement() {
     let mut setup = Setup::new();
     setup.run("ekctl put a 2; once --keep 1");
