@@ -40,19 +40,22 @@ pub(super) async fn measure(
     // After another error than the rejection, the member keeps its old figure. If it does not work,
     // the checks before its turn say so.
     let _ = member.within(work_timeout).compact(request).await;
-    let status = member.status().await?;
-    if alarmed([&status].into_iter(), "NOSPACE").is_empty() {
-        return Ok(status);
-    }
-    // An old figure would keep the cluster full, and etcd 3.4 skips an empty commit. A second
-    // NOSPACE alarm is a write that has no effect.
+    // An old figure would keep a full cluster full, and etcd 3.4 skips an empty commit. A second
+    // NOSPACE alarm is a write that has no effect, as long as the first is active.
     for _ in 0..COMMITS_DURING_ALARM {
-        for action in [AlarmAction::Activate, AlarmAction::Deactivate] {
-            let alarm = AlarmType::Nospace.into();
-            member
-                .alarm(AlarmRequest { action: action.into(), member_id: NO_MEMBER, alarm })
-                .await?;
+        let status = member.status().await?;
+        if alarmed([&status].into_iter(), "NOSPACE").is_empty() {
+            return Ok(status);
         }
+        let request = |action: AlarmAction| AlarmRequest {
+            action: action.into(),
+            member_id: NO_MEMBER,
+            alarm: AlarmType::Nospace.into(),
+        };
+        // A request that has failed may still be applied.
+        let raised = member.alarm(request(AlarmAction::Activate)).await;
+        member.alarm(request(AlarmAction::Deactivate)).await?;
+        raised?;
         sleep(COMMIT_TIME).await;
     }
     member.status().await
