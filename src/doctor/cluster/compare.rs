@@ -286,7 +286,7 @@ async fn key_hash(
     // returns a cached hash. A write can have arrived during the previous member's turn.
     let revision = if was_idle && header(&status).revision <= revision { 0 } else { revision };
     let mut timeout = client.limit().map_or(LARGE_HASH_TIMEOUT, |at| at - Instant::now());
-    if is_large(&status) {
+    if is_large(&status) && !is_stalled(member) {
         timeout = timeout.max(LARGE_HASH_TIMEOUT);
     }
     let reply = match member.probe(&client.within(timeout)).hash(revision).await {
