@@ -83,10 +83,8 @@ impl Recorder {
             );
         }
         let hash = self.check_against_peers(cluster, member, status, &file, revision).await?;
-        if let Predecessor::Own(head) = &plan.predecessor
-            && (found.oldest()..=revision).contains(&head.state.revision)
-        {
-            self.check_unproven(member, &file, head).await?;
+        if let Predecessor::Own(head) = &plan.predecessor {
+            self.check_unproven(member, &file, &found, head).await?;
         }
         self.discard_unfinished().await;
         self.unfinished.replace(Some(name.clone()));
@@ -131,9 +129,11 @@ impl Recorder {
         })
         .await?;
         let Header { origin, state, .. } = &sealed.head;
+        let writer = plan.predecessor.head().and_then(|head| head.state.writer);
+        let has_writer_died = writer.is_some_and(|writer| writer.is_running);
         for gap in state.incidents.iter().filter(|it| it.is_gap_before(&origin.name)) {
             let gap = IncidentSummary::from(gap);
-            if self.settings.is_snapshot_job() {
+            if self.settings.is_snapshot_job() && !has_writer_died {
                 self.status.note(&gap.to_string());
             } else {
                 self.status.warn(format_args!("the backup has a gap: {gap}"));

@@ -18,7 +18,7 @@ use super::recorder::Recorder;
 use super::source::{Member, MemberStatus, add_row};
 use crate::backup::Error;
 use crate::backup::chain::Chain;
-use crate::backup::format::{Hash, Header};
+use crate::backup::format::{Hash, Header, Origin};
 use crate::base::disk;
 use crate::format::bolt::Tx;
 use crate::inspect::{self, Database, GetRequest, Order, SortBy};
@@ -71,6 +71,7 @@ impl Recorder {
         &self,
         member: &impl Member,
         snapshot: &File,
+        origin: &Origin,
         head: &Header,
     ) -> Result<(), Error> {
         if !self.unhashed.is_unproven.get() {
@@ -78,6 +79,13 @@ impl Recorder {
         }
         let revision = head.state.revision;
         let chain = self.chain_of(head)?;
+        if !(origin.oldest()..=origin.revision).contains(&revision) {
+            let name = &chain.name;
+            self.status.note(&format!(
+                "the snapshot lacks revision {revision}, so it was not compared with {name}"
+            ));
+            return Ok(());
+        }
         let found = self.read_snapshot(snapshot, move |tx| checksum_keys(tx, revision)).await?;
         let mut comparison = Comparison::new(self, &chain, head);
         // If the chain cannot be replayed, the comparison has logged a warning.
