@@ -3,6 +3,7 @@
 mod datascale;
 mod disk;
 mod perf;
+mod signals;
 
 use std::ffi::OsString;
 use std::io::{self, Write};
@@ -10,8 +11,7 @@ use std::time::Duration;
 
 use crate::base::go::flags::quoted;
 use crate::client::Client;
-use crate::cmd::ctl::args::Stop;
-use crate::cmd::ctl::load::{Samples, Turns, raise_open_file_limit};
+use crate::cmd::ctl::load::{Samples, raise_open_file_limit};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::{Error, formats};
@@ -116,21 +116,6 @@ fn clients(count: usize, context: &mut Context) -> Result<(Session, Vec<Client>)
         clients.push(setup.client(&setup.globals.endpoints)?);
     }
     Ok((session, clients))
-}
-
-/// Runs `load`, and returns whether a signal has ended it early.
-///
-/// The cleanup must follow the last put, so this waits for the requests in flight. From now on,
-/// SIGINT and SIGTERM do not end the process.
-async fn until_signal(load: impl Future<Output = ()>, turns: &Turns) -> Result<bool, Error> {
-    let mut stop = Stop::listen()?;
-    let mut load = std::pin::pin!(load);
-    tokio::select! {
-        () = &mut load => return Ok(false),
-        () = stop.wanted() => turns.stop(),
-    }
-    let _ = tokio::time::timeout(CLEANUP_TIMEOUT, load).await;
-    Ok(true)
 }
 
 /// Returns `prefix` followed by `size` bytes: a random number padded with zeros.

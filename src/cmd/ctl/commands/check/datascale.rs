@@ -6,14 +6,13 @@ use std::os::unix::ffi::OsStrExt;
 use std::rc::Rc;
 
 use bytes::Bytes;
-use nix::sys::signal::Signal;
 
+use super::signals::DelayedSignals;
 use super::{
     CLEANUP_TIMEOUT, DatascaleArgs, clients, compact, defragment, delete_all, is_used, model,
-    no_errors, random_key, until_signal,
+    no_errors, random_key,
 };
 use crate::base::go::flags::quoted;
-use crate::base::os::signals::ignore_signal;
 use crate::client::Client;
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::{Context, Rpc, Session};
@@ -54,22 +53,20 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Err
         counted.add(1);
         put.map(|_| ())
     };
-    let load = until_signal(drive(&clients, &turns, &samples, put), &turns);
-    let is_interrupted = session.block_on(locally(bar.during(load)))?;
+    let load = DelayedSignals::run(drive(&clients, &turns, &samples, put), &turns);
+    let signals = session.block_on(locally(bar.during(load)))?;
     bar.finish();
 
-    let after = if is_interrupted {
-        Err(Error::with(Exit::Status(130), "interrupted"))
-    } else {
-        memory(&session, "after", context)
-    };
+    let interrupted = || Error::with(Exit::Status(130), "interrupted");
+    let after =
+        if signals.has_arrived { Err(interrupted()) } else { memory(&session, "after", context) };
     let client = session.client.within(CLEANUP_TIMEOUT);
-    let deleted =
-        session.run_logged(Rpc::DELETE_RANGE, client.delete_range(delete_all(&prefix)))?;
+    let deleted = client.delete_range(delete_all(&prefix));
+    let deleted = session.run_logged(Rpc::DELETE_RANGE, deleted)?;
     let after = after?;
-    // The keys are gone, so a signal may end the process again.
-    ignore_signal(Signal::SIGINT, false);
-    ignore_signal(Signal::SIGTERM, false);
+    if session.block_on(signals.restore()) {
+        return Err(interrupted());
+    }
     if args.auto_compact {
         compact(deleted.header.unwrap_or_default().revision, &session, context)?;
     }

@@ -8,9 +8,10 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
+use super::signals::DelayedSignals;
 use super::{
     CLEANUP_TIMEOUT, PerfArgs, clients, compact, defragment, delete_all, is_used, model, no_errors,
-    random_key, until_signal,
+    random_key,
 };
 use crate::base::go::flags::quoted;
 use crate::client::Client;
@@ -44,19 +45,21 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Error> {
         let value = Bytes::from_static(VALUE);
         client.put(PutRequest { key, value, ..Default::default() }).await.map(|_| ())
     };
-    let interrupted = session.block_on(locally(async {
+    let signals = session.block_on(locally(async {
         let load = drive(&clients, &turns, &samples, put);
-        bar.during(until_signal(count_seconds(load, &bar), &turns)).await
+        bar.during(DelayedSignals::run(count_seconds(load, &bar), &turns)).await
     }))?;
     samples.borrow_mut().end();
-    if !interrupted {
+    if !signals.has_arrived {
         bar.set(SECONDS);
         bar.finish();
     }
 
     let client = session.client.within(CLEANUP_TIMEOUT);
-    match session.block_on(client.delete_range(delete_all(&prefix))) {
-        Ok(deleted) if args.auto_compact => {
+    let deleted = session.block_on(client.delete_range(delete_all(&prefix)));
+    let is_interrupted = session.block_on(signals.restore());
+    match deleted {
+        Ok(deleted) if args.auto_compact && !is_interrupted => {
             compact(deleted.header.unwrap_or_default().revision, &session, context)?;
         }
         Ok(_) => {}
@@ -65,7 +68,7 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Error> {
             writeln!(context.out, "FAIL: Cleanup failed during key deletion: ERROR({error})")?;
         }
     }
-    if args.auto_defrag {
+    if args.auto_defrag && !is_interrupted {
         defragment(&session, context)?;
     }
     if grade(&samples.borrow(), limit, &mut context.out)? {
