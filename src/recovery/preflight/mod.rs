@@ -17,7 +17,7 @@ mod source;
 mod target;
 mod token;
 
-pub(crate) use old_data::{Content, OldMember};
+pub(crate) use old_data::{Content, OldMember, holds_wal};
 pub(crate) use plan::{
     BumpReason, Decision, Harm, OldCluster, REVISION_BUMP, Request, new_token, revision_bump,
 };

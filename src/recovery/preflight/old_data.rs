@@ -6,6 +6,7 @@ use super::{OldCluster, Request};
 use crate::base::disk::parent_of;
 use crate::base::excerpt::Url;
 use crate::format::data_dir::layout;
+use crate::format::wal::has_segments;
 use crate::inspect::restored::{
     current_members, has_kubernetes_keys, has_only_founding_entries, newest_revision,
     plausible_revision, stored_members,
@@ -13,6 +14,11 @@ use crate::inspect::restored::{
 use crate::inspect::{self, Database, MembersReport, OpenError, Opening};
 use crate::maintain::{InitialCluster, Marker, OnDisk, wal_segments};
 use crate::store::{self, ReplayOptions};
+
+/// Returns whether a directory is known to have WAL segments.
+pub(crate) fn holds_wal(directory: &Path) -> bool {
+    matches!(has_segments(directory), Ok(true))
+}
 
 /// What decides whether the revision of a backup must be bumped.
 #[derive(Debug, Clone, Copy, Default)]

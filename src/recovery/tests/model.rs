@@ -134,7 +134,7 @@ impl Model {
                     store.loaded.committer.compact().unwrap();
                 }
                 let revision = store.loaded.writer.revision();
-                model.commits.push(Commit { index, revision, file: fs::read(&path).unwrap() });
+                model.commits.push(Commit { index, revision, file: fs::read(&*path).unwrap() });
             }
         }
         model

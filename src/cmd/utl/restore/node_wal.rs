@@ -11,9 +11,8 @@ use crate::base::text::shell::quote_path;
 use crate::cmd::Error;
 use crate::deployment::{self, server_config::Flag};
 use crate::format::data_dir::layout;
-use crate::format::wal::has_segments;
 use crate::maintain::{Marker, OnDisk, RestoreError, Storage as _};
-use crate::recovery::preflight::OldMember;
+use crate::recovery::preflight::{OldMember, holds_wal};
 
 pub(super) struct NodeWal {
     pub(super) directory: PathBuf,
@@ -39,7 +38,7 @@ impl NodeWal {
         args: &RestoreArgs,
         context: &Context,
     ) -> Result<bool, Error> {
-        if matches!(has_segments(&self.directory), Ok(true)) {
+        if holds_wal(&self.directory) {
             self.refuse(args, context)?;
             return Ok(false);
         }
@@ -62,8 +61,8 @@ impl NodeWal {
             if marker.expect_wal(&disk, Some(&self.directory)).is_err() {
                 return Ok(false);
             }
-        } else if matches!(has_segments(&data_dir.join(layout::WAL)), Ok(true)) {
-            if matches!(has_segments(&self.directory), Ok(true)) {
+        } else if holds_wal(&data_dir.join(layout::WAL)) {
+            if holds_wal(&self.directory) {
                 self.refuse(args, context)?;
             }
             return Ok(false);

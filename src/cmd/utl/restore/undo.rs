@@ -6,13 +6,12 @@ use std::path::{Path, PathBuf};
 use super::member::Member;
 use super::{Context, RestoreArgs, target};
 use crate::base::diagnostic::Diagnostic;
-use crate::base::disk::parent_of;
 use crate::base::text::shell::quote_path;
 use crate::cmd::Error;
 use crate::cmd::output::{OutputOptions, Show, ShowError, json};
 use crate::format::data_dir::layout;
 use crate::inspect::restored::stored_members;
-use crate::maintain::{Marker, OnDisk, RestoreError};
+use crate::maintain::{Marker, OnDisk, RestoreError, parent_of};
 use crate::recovery::preflight::{Directories, InPlaceTarget, MemberPaths, OldMember};
 
 /// The flags of the restore that an undo accepts.
