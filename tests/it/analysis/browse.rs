@@ -217,7 +217,7 @@ fn secrets_are_masked_in_every_view_until_asked() {
     }
     sandbox.script("snapshot save s.db");
     for browser in [Browser::connect(&sandbox, ""), Browser::start(&sandbox, EKUTL, "s.db")] {
-        browser.expect("/bmV3\r", &["No keys found"]);
+        browser.expect("/^new$\r", &["/registry/secrets/a/b", "<masked>", "!bmV3"]);
         browser.expect(":/registry/secrets/a/b\r", &["<masked>", "!bmV3"]);
         browser.expect("2", &["<masked, changed>", "!bmV3", "!b2xk"]);
         browser.expect("3", &["[3 Versions]", "<masked>", "!bmV3", "!b2xk"]);

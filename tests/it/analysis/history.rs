@@ -91,10 +91,8 @@ fn a_terminal_gets_escaped_values_and_says_what_it_waits_for() {
         String::from_utf8(bytes).unwrap()
     };
     sandbox.script("put k a; put k \x1b[2J");
-    assert!(sandbox.ctl("history k").ok().ends_with("\n\x1b[2J\n"));
-    for text in
-        [screen("history k"), screen("history k --diff"), sandbox.ctl("history k --decode").ok()]
-    {
+    assert!(sandbox.ctl("history k --decode=false").ok().ends_with("\n\x1b[2J\n"));
+    for text in [screen("history k"), screen("history k --diff"), sandbox.ctl("history k").ok()] {
         assert!(text.contains("\\u{1b}[2J") && !text.contains('\x1b'), "{text:?}");
     }
     assert!(screen("top --watch 10ms").starts_with("Counting writes for 10ms."));

@@ -135,7 +135,12 @@ fn export_and_seed_files_load() {
 fn yaml_maps_import() {
     for release in Release::with("map.yaml", 9) {
         let script = format!("ekd run -- sh -c \"ekctl import map.yaml >&2 && ekctl {GET}\"");
-        let [found, expected] = release.keys(&script, "kvs.json").map(|keys| {
+        let [found, mut expected] = release.keys(&script, "kvs.json");
+        // Since 0.12.0, a YAML export leaves out the leased key.
+        if !release.run("cat map.yaml").contains("/app/session") {
+            expected.as_array_mut().unwrap().retain(|pair| pair["lease"].is_null());
+        }
+        let [found, expected] = [found, expected].map(|keys| {
             let keys = keys.as_array().unwrap().iter();
             Vec::from_iter(keys.map(|it| ["key", "value"].map(|field| it[field].clone())))
         });

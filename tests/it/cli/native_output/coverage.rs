@@ -8,11 +8,13 @@ use std::sync::LazyLock;
 use etcdkit::testing::cmd::NATIVE_ONLY;
 
 /// The native commands that have no snapshot, each with the reason.
-const EXEMPT: [(&str, &str); 7] = [
+const EXEMPT: [(&str, &str); 9] = [
     ("ek-dump-db completion", "`repo::generated` compares its script with `completions/`"),
     ("ekd completion", "`repo::generated` compares its script with `completions/`"),
     ("ekctl browse", "it draws a full screen, which `analysis::browse` checks"),
     ("ekutl browse", "it draws a full screen, which `analysis::browse` checks"),
+    ("ekctl ttl", "`usability::suggestions` compares it with `lease timetolive`"),
+    ("ekutl snapshot verify", "`usability::suggestions` compares it with `ekutl verify`"),
     ("ekutl bbolt", "it runs `ek-dump-db`, and has no output of its own"),
     ("ekctl snapshot restore", "it prints only an error that points to `ekutl`"),
     ("ekctl snapshot status", "it prints only an error that points to `ekutl`"),
