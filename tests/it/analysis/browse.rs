@@ -218,7 +218,7 @@ fn secrets_are_masked_in_every_view_until_asked() {
     sandbox.script("snapshot save s.db");
     for browser in [Browser::connect(&sandbox, ""), Browser::start(&sandbox, EKUTL, "s.db")] {
         browser.expect("/^new$\r", &["/registry/secrets/a/b", "<masked>", "!bmV3"]);
-        browser.expect(":/registry/secrets/a/b\r", &["<masked>", "!bmV3"]);
+        browser.expect(":/registry/secrets/a/b\r", &["!Search:", "<masked>", "!bmV3"]);
         browser.expect("2", &["<masked, changed>", "!bmV3", "!b2xk"]);
         browser.expect("3", &["[3 Versions]", "<masked>", "!bmV3", "!b2xk"]);
         browser.expect("x", &["bmV3", "b2xk"]);

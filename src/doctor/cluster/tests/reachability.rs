@@ -39,6 +39,7 @@ fn only_a_member_that_may_be_lost_is_replaced() {
 fn only_a_member_that_never_joined_is_restored_again() {
     let mut survey = cluster("aa-");
     survey.members[2].peer_port.cluster_id = Some(0xab);
+    survey.members[2].endpoint = Url::new("http://m3:2379");
     let advice = |survey: &_| format!("{:?}", diagnose(survey).remove(0));
     assert!(!advice(&survey).contains("the same backup"));
     survey.members[2].endpoint = Url::new("");

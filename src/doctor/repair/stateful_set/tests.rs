@@ -131,5 +131,5 @@ fn restore_leaves_the_revision_to_the_doctor_of_the_volume() {
             others: Vec::new(),
         }))
     });
-    assert!(plan.trim().ends_with("ekctl doctor"), "{plan}");
+    assert!(plan.trim().ends_with("ekctl doctor --compare-hashes"), "{plan}");
 }

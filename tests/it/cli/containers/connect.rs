@@ -75,7 +75,9 @@ fn a_flag_overrides_the_variable_of_another_target() {
         "ETCDCTL_ENDPOINTS=unix:none ekctl --container store",
         "ETCDCTL_POD=a ETCDCTL_KUBE_CONTEXT=b ekctl --endpoints 127.0.0.1:$(cat port)",
     ] {
-        assert_eq!(scene.run(&format!("{line} get color")).warns("overrides").ok(), BLUE);
+        let read = scene.run(&format!("{line} get color"));
+        assert!(!read.stderr.contains("overrides"), "only a terminal gets the note: {read:?}");
+        assert_eq!(read.ok(), BLUE);
     }
 }
 
