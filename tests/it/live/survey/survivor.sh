@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Saves the only survivor on its own host. It runs in a new network namespace, without `common.sh`.
 set -eu -o pipefail
 trap 'kill -KILL $(jobs -p) 2>/dev/null' EXIT
@@ -12,6 +13,7 @@ there="nsenter -n -t $host"
 ip link set lo up
 ip link add near up type veth peer name far netns $host
 ip addr add 192.0.2.1/24 dev near
+# shellcheck disable=SC2016 # The inner shell expands the variable.
 $there sh -ec 'ip link set lo up; ip link set far up; for n in 2 3; do ip addr add 192.0.2.$n/24 dev far; done'
 
 peers=m1=http://192.0.2.1:2380,m2=http://192.0.2.2:2380,m3=http://192.0.2.3:2380
