@@ -117,6 +117,7 @@ const LEFT_OUT: &[(&str, &[&str])] = &[
             "ek-dump-db version",
         ],
     ),
+    ("checks each file as `verify` does", &["ekutl snapshot list", "ekutl snapshot verify"]),
     ("changes its input", &["ekutl defrag", "ekutl migrate"]),
     (
         "opens its input as `get`, `salvage` or `ek-dump-db` does",
@@ -177,6 +178,10 @@ impl Column {
 
     /// Returns the flag with which the command reads a separate WAL.
     fn wal_flag(&self) -> Option<&'static str> {
+        // The flag names the WAL of one directory, and this line has two.
+        if self.line.ends_with("@ @") {
+            return None;
+        }
         let tools = etcdkit::testing::cmd::definitions();
         let mut words = self.line.split(' ');
         let name = words.next()?;
