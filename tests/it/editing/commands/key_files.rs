@@ -125,8 +125,14 @@ fn diff_reports_a_selection_without_keys() {
             ("--prefix /registy/ --summary", "prefix \"/registy/\""),
             ("--exact-key /same/", "key \"/same/\""),
         ] {
-            let warning = format!("warning: no key on either side matches the {term}\n");
-            cluster.exits(&format!("{diff} {selection}"), 0, &warning);
+            let script = format!("{diff} {selection}");
+            let text = format!("no key on either side matches the {term}");
+            // With a key file, a selection that matches nothing at all is an error.
+            if diff.contains(".ndjson") && !selection.contains("shop") {
+                cluster.exits(&script, 2, &format!("Error: {text}, so nothing was compared"));
+            } else {
+                cluster.exits(&script, 0, &format!("warning: {text}\n"));
+            }
         }
         assert_eq!(cluster.ok(&format!("{diff} --namespace shop 2>&1 >/dev/null")), "");
     }
