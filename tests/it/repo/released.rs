@@ -137,7 +137,7 @@ fn yaml_maps_import() {
         let script = format!("ekd run -- sh -c \"ekctl import map.yaml >&2 && ekctl {GET}\"");
         let [found, mut expected] = release.keys(&script, "kvs.json");
         // Since 0.12.0, a YAML export leaves out the leased key.
-        if !release.run("cat map.yaml").contains("/app/session") {
+        if !["1d5249e", "b1bd5b5"].iter().any(|older| release.fixture.ends_with(older)) {
             expected.as_array_mut().unwrap().retain(|pair| pair["lease"].is_null());
         }
         let [found, expected] = [found, expected].map(|keys| {
