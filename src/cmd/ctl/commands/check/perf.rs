@@ -58,8 +58,10 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Error> {
     let client = session.client.within(CLEANUP_TIMEOUT);
     let deleted = session.block_on(client.delete_range(delete_all(&prefix)));
     let is_interrupted = session.block_on(signals.restore());
+    // etcdctl compacts and defragments after an interrupted run too.
+    let skips_maintenance = is_interrupted && session.mode == crate::cmd::Mode::Native;
     match deleted {
-        Ok(deleted) if args.auto_compact && !is_interrupted => {
+        Ok(deleted) if args.auto_compact && !skips_maintenance => {
             compact(deleted.header.unwrap_or_default().revision, &session, context)?;
         }
         Ok(_) => {}
@@ -68,7 +70,7 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Error> {
             writeln!(context.out, "FAIL: Cleanup failed during key deletion: ERROR({error})")?;
         }
     }
-    if args.auto_defrag && !is_interrupted {
+    if args.auto_defrag && !skips_maintenance {
         defragment(&session, context)?;
     }
     if grade(&samples.borrow(), limit, &mut context.out)? {
