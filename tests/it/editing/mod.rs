@@ -1,7 +1,7 @@
 //! Tests of the commands that change keys safely, run through `ekctl`.
 
 mod commands;
-pub(crate) mod harness;
+mod harness;
 mod history;
 mod kubernetes;
 mod safety;

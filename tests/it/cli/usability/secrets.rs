@@ -81,6 +81,7 @@ const SCRIPTS: &[(&str, &str)] = &[
     ("ekutl churn", "@ live; @ etcd"),
     ("ekutl doctor", "@ live"),
     ("ekutl status", "@ live"),
+    ("ekutl snapshot list", "mkdir -p all; ln -sf ../a.db all; @ all"),
     ("ekutl snapshot restore", "@ a.db --data-dir restored"),
     ("ekutl defrag", "@ --data-dir restored"),
     ("ekctl context add", "@ n --endpoints $ETCDCTL_ENDPOINTS"),

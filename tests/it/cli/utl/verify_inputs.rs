@@ -20,9 +20,9 @@ fn each_input_gets_a_verdict_and_the_worst_sets_the_exit_code() {
         let reports = run(dir.path(), "ekutl", &args).exits(code).json_lines();
         assert_eq!(Vec::from_iter(reports.iter().map(|it| it["verdict"].clone())), inputs);
     }
-    for tool in ["ekctl", "ekutl"] {
-        run(dir.path(), tool, &["snapshot", "verify", "sound"])
-            .exits(1)
-            .warns("`ekutl verify FILE`");
-    }
+    run(dir.path(), "ekutl", &["snapshot", "verify", "sound"]).exits(0);
+    run(dir.path(), "ekutl", &["snapshot", "verify", "damaged"]).exits(1);
+    run(dir.path(), "ekctl", &["snapshot", "verify", "sound"])
+        .exits(1)
+        .warns("`ekutl verify FILE`");
 }

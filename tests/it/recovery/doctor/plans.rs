@@ -299,9 +299,9 @@ fn way_back_does_nothing_the_second_time() {
     let restore =
         "ekutl salvage data --out a.db; ekutl snapshot restore a.db --in-place --data-dir data";
     let messages = work.expect(0, restore).stderr;
-    let back = messages.lines().find(|line| line.contains("mv ")).unwrap();
+    let back = messages.lines().find(|line| line.contains("--undo")).unwrap();
     work.expect(0, back);
-    work.expect(1, back);
+    work.expect(0, back).warns("nothing was changed");
     work.expect(0, "diff -r data/member \"$FIXTURES\"/data-3.6/member");
 }
 
@@ -341,19 +341,18 @@ fn repeated_restore_states_the_condition_for_a_new_token() {
 }
 
 #[test]
-fn restore_with_the_founding_flags_is_refused_until_the_token_changes() {
+fn restore_with_the_founding_flags_gets_a_new_cluster_id() {
     let work = Workspace::fixture("data-3.5");
     work.expect(0, "ekutl salvage data --out a.db");
     let restore = "ekutl snapshot restore a.db --in-place --data-dir data --name m0 \
         --initial-advertise-peer-urls http://127.0.0.1:21101 --initial-cluster \
         m0=http://127.0.0.1:21101,m1=http://127.0.0.1:21111,m2=http://127.0.0.1:21121";
-    let refusal = work.expect(1, restore).warns("the cluster would keep its ID").stderr;
-    // The next restore finds the used data in `member.old`.
-    work.expect(0, &format!("{restore} --force")).warns("the cluster would keep its ID");
-    assert_eq!(work.expect(1, restore).stderr, refusal);
-    let flags = refusal.lines().find_map(|line| line.split_once("restore with ")).unwrap().1;
-    let fresh = work.expect(0, &format!("{restore} {flags}"));
-    assert!(!fresh.stderr.contains("rejoin"), "{}", fresh.stderr);
+    let cluster_id = || work.json(0, "ekutl status data")["cluster_id"].take();
+    let founded = cluster_id();
+    let restored = work.expect(0, restore);
+    assert!(!restored.stderr.contains("rejoin"), "{}", restored.stderr);
+    assert!(founded.is_string() && cluster_id().is_string());
+    assert_ne!(cluster_id(), founded);
 }
 
 #[test]

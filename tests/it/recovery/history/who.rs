@@ -71,7 +71,10 @@ fn each_revision_has_its_user_and_request() {
     }
     let text = work.expect(0, "ekutl history /other data --who").stdout;
     assert!(text.contains("DELETE\n  user:    unknown (the lease may have expired"), "{text}");
-    assert_eq!(facts(&work, &format!("/other {DB}"), "/unknown/user")[0], "the input has no WAL");
+    fs::copy(work.path(DB), work.path("copy.db")).unwrap();
+    assert_eq!(facts(&work, "/other copy.db", "/unknown/user")[0], "the input has no WAL");
+    let users = |input| facts(&work, &format!("/other {input}"), "/user");
+    assert_eq!(users(DB), users("data"), "a member's `db` file gets the WAL beside it");
     work.expect(128, "ekutl history /web data --who -w k8s-json");
 }
 
@@ -176,7 +179,8 @@ fn kubernetes_client_is_the_entry_that_changed() {
     work.serve([compact(3)]);
     // The WAL still has the value before the first stored one.
     assert_eq!(facts(&work, &arguments, "/client/manager")[0], "kubectl");
-    assert_eq!(facts(&work, &format!("{KEY} {DB}"), "/client/manager")[0], Value::Null);
+    fs::copy(work.path(DB), work.path("copy.db")).unwrap();
+    assert_eq!(facts(&work, &format!("{KEY} copy.db"), "/client/manager")[0], Value::Null);
     assert_eq!(
         facts(&work, &format!("{arguments} --from-wal"), "/client/manager"),
         json!(managers)

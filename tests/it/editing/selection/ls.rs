@@ -1,0 +1,48 @@
+//! What `ekctl ls` and `ekutl ls` list.
+
+use crate::editing::harness::EmbeddedServer;
+
+#[test]
+fn both_tools_list_full_names() {
+    let etcd = EmbeddedServer::with("/app=1 /app/db/host=1 /app/port=1 /apps/a=1 /mark/=1 top=1");
+    etcd.ok("ekctl snapshot save a.db");
+    for (arguments, names) in [
+        ("", "/app /app/ /apps/ /mark/ top"),
+        ("/", "/app /app/ /apps/ /mark/"),
+        ("/app", "/app/db/ /app/port"),
+        ("/app/ --prefix", "/app/db/ /app/port"),
+        ("/app/port", "/app/port"),
+        ("/mark", "/mark/"),
+        ("/apps /app/db", "/apps/a /app/db/host"),
+        ("-r /app", "/app/db/ /app/db/host /app/port"),
+        ("/app --exclude /app/db/", "/app/port"),
+        ("--exact-key top --exact-key /app/db/host", "/app/db/host top"),
+        ("t --delimiter o", "top"),
+        ("/ap", ""),
+    ] {
+        for script in [format!("ekctl ls {arguments}"), format!("ekutl ls {arguments} a.db")] {
+            assert_eq!(Vec::from_iter(etcd.ok(&script).lines()).join(" "), names, "{script}");
+        }
+    }
+    etcd.exits("ekctl ls /ap", 0, "warning: no keys match the prefix \"/ap/\"");
+}
+
+#[test]
+fn long_listing_has_sizes_revisions_and_ttls() {
+    let etcd = EmbeddedServer::with("/a/d/x=12 /a/d/y=345 /a/k=6");
+    etcd.ok("ekctl put /a/d/z 7 --ttl 1h; ekctl put /a/s 89 --ttl 2h; ekctl snapshot save a.db");
+    let table = "NAME   SIZE  REVISION    TTL\n/a/d/   6 B         5      -\n\
+                 /a/k    1 B         4      -\n/a/s    2 B         6  7200s\n";
+    assert_eq!(etcd.ok("ekutl ls -l /a a.db"), table);
+    let entries = etcd.json("ekctl ls -l /a -w json")["entries"].take();
+    assert_eq!(entries[0]["value_bytes"], 6);
+    assert!(entries[0]["ttl_seconds"].is_null(), "{entries}");
+    assert!((3600..=7200).contains(&entries[2]["ttl_seconds"].as_i64().unwrap()), "{entries}");
+}
+
+#[test]
+fn recursive_listing_has_a_key_of_any_depth() {
+    let key = "/a".repeat(400);
+    let etcd = EmbeddedServer::with(&format!("{key}=x"));
+    assert_eq!(etcd.ok("ekctl ls -r").lines().last(), Some(&*key));
+}
