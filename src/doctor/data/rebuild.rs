@@ -26,7 +26,14 @@ pub(super) fn warning(subject: &Subject<'_>) -> Option<String> {
 fn newest_old_files(member: &Path) -> Option<PathBuf> {
     // The input can be a renamed copy, such as `member.bak`.
     let member = member.with_extension("");
-    numbered_paths(&member, layout::OLD_SUFFIX).take_while(|path| path.is_dir()).last()
+    // An undo leaves `member.undone` in place of `member.old`, and the next restore skips that number.
+    let was_used = |old: &PathBuf| {
+        old.is_dir() || Path::new(&layout::undone_name(&old.to_string_lossy())).exists()
+    };
+    numbered_paths(&member, layout::OLD_SUFFIX)
+        .take_while(was_used)
+        .filter(|old| old.is_dir())
+        .last()
 }
 
 pub(in crate::doctor) fn name_missing(current: &Members, old: &Members) -> Option<String> {
