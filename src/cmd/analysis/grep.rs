@@ -318,7 +318,8 @@ impl Grep<'_> {
         let lacks_match = !is_match && error.is_none() && limit.is_none();
         let is_listed = if self.flags.invert_match { lacks_match } else { is_match };
         // If the lines of a match are printed, that search reports its own limit.
-        Verdict { is_listed, error, limit: limit.filter(|_| !is_match) }
+        let limit = if is_match { None } else { limit };
+        Verdict { is_listed, error, limit }
     }
 
     /// Prints a pair, unless its test has failed.

@@ -72,7 +72,9 @@ pub(super) fn check(
             found.skipped.extend(member.is_running().then(|| format!("the cluster: {reason}")));
             // The files of a running member show an alarm without a login.
             let stored = ["CORRUPT", "NOSPACE"].into_iter().find(|it| data.alarms.contains(it));
-            if let Some(alarm) = alarm.or(stored).filter(|_| member.is_running()) {
+            if member.is_running()
+                && let Some(alarm) = alarm.or(stored)
+            {
                 report_alarm(member, alarm, data, found);
             }
             Request::NoAccess

@@ -239,7 +239,7 @@ fn has_uncommitted(replayed: &Replayed) -> bool {
 
 /// Returns whether [`open`] would include the uncommitted writes, for a caller that repairs damage.
 ///
-/// `None` means that there are none, or that the input is too damaged to replay.
+/// Returns `None` if the input has no such writes, or is too damaged to replay.
 pub(crate) fn decide_uncommitted(
     input: Input<'_>,
     is_running: bool,

@@ -55,8 +55,8 @@ pub(crate) struct DefragArgs {
     /// follower took 3 seconds or more, or if none was timed and 300 MB are in use. It then never
     /// moves during a CORRUPT alarm.
     ///
-    /// The new leader is an up-to-date voter that reaches the others, and is not corrupt. If there
-    /// is none, the leader stays.
+    /// The new leader is an up-to-date voter that reaches the others, and is not corrupt. Without
+    /// such a voter, the leader stays.
     #[arg(long, value_name = "bool", num_args = 0..=1, default_missing_value = "true", action = clap::ArgAction::Set, help_heading = NATIVE_ONLY)]
     pub(crate) move_leader: Option<bool>,
     /// Finally clear the NOSPACE alarm, if every member is below its quota

@@ -17,7 +17,7 @@ use crate::base::go::flags::quoted;
 use crate::client::Client;
 use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
 use crate::cmd::ctl::session::Context;
-use crate::cmd::{Error, Exit};
+use crate::cmd::{Error, Exit, Mode};
 use crate::pb::etcdserverpb::PutRequest;
 
 /// The puts per second and the number of clients for each workload size.
@@ -59,7 +59,7 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Error> {
     let deleted = session.block_on(client.delete_range(delete_all(&prefix)));
     let is_interrupted = session.block_on(signals.restore());
     // etcdctl compacts and defragments after an interrupted run too.
-    let skips_maintenance = is_interrupted && session.mode == crate::cmd::Mode::Native;
+    let skips_maintenance = is_interrupted && session.mode == Mode::Native;
     match deleted {
         Ok(deleted) if args.auto_compact && !skips_maintenance => {
             compact(deleted.header.unwrap_or_default().revision, &session, context)?;
