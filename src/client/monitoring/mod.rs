@@ -1,5 +1,5 @@
 //! Reads a member's ports and HTTP pages without gRPC.
 
 mod metrics;
-mod ports;
+pub(super) mod ports;
 pub(crate) mod prometheus;

@@ -16,6 +16,11 @@ use crate::client::transport::endpoint::Endpoint;
 /// Firewalls often drop connections to peer ports, and that must not delay a report for long.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// Returns the cluster that a peer port names in its reply to `/members`.
+pub(crate) fn peer_cluster_id(page: &Response<String>) -> Option<u64> {
+    u64::from_str_radix(page.headers().get("x-etcd-cluster-id")?.to_str().ok()?, 16).ok()
+}
+
 impl Client {
     /// Returns the container or Pod that an endpoint stands for.
     pub(crate) fn service_at(&self, endpoint: &str) -> Option<&Service> {

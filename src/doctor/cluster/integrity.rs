@@ -4,7 +4,7 @@ use super::checks::Check;
 use super::compare::HashOmission;
 use super::finding::Finding;
 use super::membership::{replace, without};
-use super::survey::{Member, Survey, names};
+use super::survey::{Member, Survey, ids, names};
 use crate::base::causes::CauseId;
 use crate::doctor::Severity;
 use crate::doctor::repair::{Command, Fix};
@@ -67,7 +67,7 @@ fn divergence(survey: &Survey) -> Finding {
     let evidence = evidence.collect::<Vec<_>>().join("; ");
     let message = format!("the data of {list} differs from the majority: {evidence}");
     let finding = Finding::new(Check::Hashes, Severity::Error, message);
-    if !survey.can_spare(&wrong) {
+    if !survey.observation().can_lose(&ids(&wrong)) {
         return finding.hint("restore the quorum first, and run `ekctl doctor` again");
     }
     let healthy = without(survey.active_voters(), &wrong)[0];
@@ -149,7 +149,7 @@ pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
     let disarm = [Command::new(Fix::DisarmAlarms, &voters)];
     Some(if survey.has_diverged() {
         finding.hint("follow the advice of the hashes check; etcd can name the wrong member")
-    } else if !survey.can_spare(&suspects) {
+    } else if !survey.observation().can_lose(&ids(&suspects)) {
         finding.hint("start a majority of the voters, and run `ekctl doctor` again")
     } else if !survey.all_agree(&voters) {
         finding.hint(

@@ -258,7 +258,7 @@ pub(super) fn zombies(survey: &Survey) -> Option<Finding> {
 }
 
 /// Adds the steps that replace the members in `targets`. The caller must have checked with
-/// [`Survey::can_spare`] that the cluster has a quorum without them.
+/// [`Survey::observation`] that the cluster has a quorum without them.
 ///
 /// `condition` precedes the first instruction, such as "only if m3 cannot be started, ".
 pub(super) fn replace(

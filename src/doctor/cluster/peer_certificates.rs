@@ -95,7 +95,7 @@ fn authority_problem(text: String) -> Problem {
     let hint = "every member's --peer-trusted-ca-file must hold the CA of every peer certificate; \
                 compare them, and correct the side that was changed; etcd reads that file only at \
                 its start, so restart each member that is older than its file, one at a time; \
-                if the cluster serves, first check each with `ekctl status --can-stop NAME`";
+                if the cluster serves, use `ekctl member restart NAME... -- COMMAND`";
     Problem { severity: Severity::Error, text, hint: hint.to_owned() }
 }
 

@@ -7,7 +7,7 @@ use tokio::time::Instant;
 
 use super::survey::Member;
 use crate::base::tls::{Chain, Greeting, Handshake};
-use crate::client::{Cause, Client, Endpoint};
+use crate::client::{Cause, Client, Endpoint, peer_cluster_id};
 use crate::format::schema;
 
 const MAX_PROBE_TIME: Duration = Duration::from_secs(2);
@@ -53,8 +53,7 @@ impl PeerPort {
             return;
         }
         let Some(page) = client.peer_page(url, "/members", deadline).await else { return };
-        let id = page.headers().get("x-etcd-cluster-id").and_then(|id| id.to_str().ok());
-        self.cluster_id = id.and_then(|id| u64::from_str_radix(id, 16).ok());
+        self.cluster_id = peer_cluster_id(&page);
         self.members = serde_json::from_str(page.body()).unwrap_or_default();
         self.version = client.peer_page(url, "/version", deadline).await.and_then(|page| {
             let page: serde_json::Value = serde_json::from_str(page.body()).ok()?;

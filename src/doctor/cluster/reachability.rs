@@ -4,7 +4,7 @@ use super::activity::{closed_peer_port, transfer};
 use super::checks::Check;
 use super::finding::Finding;
 use super::membership::replace;
-use super::survey::{Member, Survey, names};
+use super::survey::{Member, Survey, ids, names};
 use crate::base::causes::CauseId;
 use crate::base::excerpt::Url;
 use crate::client::Cause;
@@ -238,7 +238,7 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     if !lost.is_empty()
         && survey.zombies.is_empty()
         && !survey.is_outside()
-        && survey.can_spare(&lost)
+        && survey.observation().can_lose(&ids(&lost))
         && !survey.data_is_in_doubt()
         && let Some(last) = findings.pop()
     {

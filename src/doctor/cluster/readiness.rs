@@ -1,10 +1,11 @@
-//! Finds the voters that lag, by the same rule as `status --can-stop`.
+//! Finds the voters that lag, and those that may stop, by the rules of `status --can-stop`.
 
 use std::collections::BTreeMap;
 
-use super::survey::{Member, Survey};
+use super::survey::{Member, Survey, ids};
 use crate::client::{Cause, Client};
-use crate::ops::survey::{CATCH_UP_TIME, Lag, Readiness, Replication, find_missing_entries};
+use crate::ops::membership::Observation;
+use crate::ops::survey::{CATCH_UP_TIME, Lag, Links, Readiness, Replication, find_missing_entries};
 
 /// Asks the leader how many committed entries each follower lacks. The result is empty if the
 /// leader's `/debug/vars` is unavailable.
@@ -38,6 +39,15 @@ fn running_followers(leader: &Member, members: &[Member]) -> Vec<u64> {
 }
 
 impl Survey {
+    /// Returns the evidence for [`Observation::can_lose`]. Without a member list, it proves nothing.
+    pub(super) fn observation(&self) -> Observation {
+        if self.member_list_error.is_some() {
+            return Observation::default();
+        }
+        let pages = self.members.iter().filter_map(|it| Some((it.id, it.metrics.as_ref()?)));
+        Observation::of_voters(self.roles(), &ids(&self.active_voters()), Links::new(pages))
+    }
+
     /// Returns why a connected voter cannot store a new entry yet.
     pub(super) fn lag_of(&self, voter: &Member) -> Option<Lag> {
         let leader = self.leader().and_then(|(_, id)| self.member(id));

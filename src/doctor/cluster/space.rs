@@ -162,7 +162,7 @@ fn equal_quota_hint(survey: &Survey) -> Option<String> {
     let smaller = names(&smaller.map(|(member, _)| member).collect::<Vec<_>>());
     let restart = match survey.voter_ids().len() {
         ..=2 => "restart it, which stops the whole cluster for a while",
-        _ => "restart one member at a time when `ekctl status --can-stop NAME` succeeds",
+        _ => "restart them with `ekctl member restart NAME... -- COMMAND`",
     };
     helps.then(|| {
         format!(

@@ -9,7 +9,6 @@ use super::client_urls::{self, ClientUrls};
 use super::compare::{Comparison, HashPolicy, compare};
 use super::downgrade::{self, Downgrade};
 use super::gateway::{self, Gateway};
-use super::membership::without;
 use super::metrics;
 use super::peers::{self, PeerState};
 use super::ports::{self, PeerPort};
@@ -26,7 +25,7 @@ use crate::client::members::{
 use crate::client::{Cause, Client, Endpoint, Error, prometheus};
 use crate::doctor::repair::{FreeBytes, Site};
 use crate::doctor::upgrade::Flags;
-use crate::format::schema::{Version, quorum};
+use crate::format::schema::Version;
 use crate::keys::analysis::LeaseSpace;
 use crate::ops::space::{lease_space, quota_of, quota_percent};
 use crate::ops::survey::{
@@ -219,12 +218,6 @@ impl Survey {
         }
     }
 
-    /// Returns whether the cluster has a quorum without `members`.
-    pub(super) fn can_spare(&self, members: &[&Member]) -> bool {
-        self.member_list_error.is_none()
-            && without(self.active_voters(), members).len() >= quorum(self.voter_ids().len())
-    }
-
     /// See [`survey::alarmed`].
     pub(super) fn alarmed(&self, alarm: &str) -> BTreeSet<u64> {
         survey::alarmed(self.reachable().map(|(_, state)| &state.status), alarm)
@@ -252,6 +245,10 @@ impl Survey {
 
 pub(super) fn names(members: &[&Member]) -> String {
     members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>().join(", ")
+}
+
+pub(super) fn ids(members: &[&Member]) -> Vec<u64> {
+    members.iter().map(|member| member.id).collect()
 }
 
 /// Returns a list such as "m2 or m3".

@@ -128,6 +128,7 @@ const REMARKS: &[&str] = &[
     "If the member has run before, replace it",
     "The others remember its old log",
     "This keeps the quota",
+    "`ekctl member restart -- COMMAND` can do the following restarts",
     "Skip the first defragmentation if a disk lacks room",
     "A failed one leaves ",
     "The next commands stop * and the API server",

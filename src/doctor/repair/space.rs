@@ -128,6 +128,13 @@ impl RaiseQuota {
         if !edits_in_turn {
             plan = plan.then(edit("every member"));
         }
+        let all_run = is_running && members.iter().all(|(_, member)| member.state.may_be_up());
+        if all_run && !edits_in_turn && members.len() > 2 {
+            plan = plan.then(Plan::note(
+                "`ekctl member restart -- COMMAND` can do the following restarts, with their checks \
+                 and waits (docs/guides/database-full.md).",
+            ));
+        }
         // Without a quorum, a member that has started does not answer. So all start before any wait.
         let (running, stopped): (Vec<_>, Vec<_>) =
             members.iter().partition(|(_, member)| member.state.may_be_up());

@@ -48,6 +48,18 @@ pub(crate) struct Observation {
 }
 
 impl Observation {
+    /// Describes a cluster that the caller has examined itself. `ready` has the voters that work.
+    pub(crate) fn of_voters(roles: Roles, ready: &[u64], links: Links) -> Self {
+        let voter = |id: &u64| (Member { id: *id, ..Member::default() }, Presence::Unknown);
+        Self {
+            members: roles.voters.iter().map(voter).collect(),
+            readiness: ready.iter().map(|id| (*id, Readiness::Ready)).collect(),
+            roles,
+            links,
+            ..Self::default()
+        }
+    }
+
     pub(crate) fn listed(&self) -> Vec<Member> {
         self.members.iter().map(|(member, _)| member.clone()).collect()
     }
@@ -82,8 +94,12 @@ impl Observation {
     }
 
     pub(super) fn ready_ids_except(&self, id: u64) -> Vec<u64> {
-        let ready = self.voters_except(id).filter(|(_, it)| *it == Readiness::Ready);
-        ready.map(|(member, _)| member.id).collect()
+        self.ready_ids_without(&[id])
+    }
+
+    fn ready_ids_without(&self, lost: &[u64]) -> Vec<u64> {
+        let ids = self.voters().map(|(member, _)| member.id);
+        ids.filter(|id| !lost.contains(id) && self.readiness(*id) == Readiness::Ready).collect()
     }
 
     pub(crate) fn lagging_voters_except(&self, id: u64) -> Vec<(&Member, Lag)> {
@@ -103,12 +119,17 @@ impl Observation {
         )
     }
 
-    /// Returns whether the other voters are proven to have a quorum without this member, and no
+    /// Returns whether the other voters are proven to have a quorum without these members, and no
     /// link or member that they need is known to be faulty.
+    pub(crate) fn can_lose(&self, lost: &[u64]) -> bool {
+        let quorum = self.quorum();
+        self.ready_ids_without(lost).len() >= quorum
+            && !matches!(self.election_without(lost, quorum), Some(Election::Impossible(_)))
+            && lost.iter().all(|id| self.needed_suspects(*id, quorum).is_none())
+    }
+
     pub(crate) fn can_stop(&self, id: u64) -> bool {
-        self.ready_voters_except(id) >= self.quorum()
-            && self.broken_links(id).is_none()
-            && self.needed_suspects(id, self.quorum()).is_none()
+        self.can_lose(&[id])
     }
 
     /// Names the voters that a CORRUPT alarm points to, if a quorum without this member would need one.
@@ -132,16 +153,16 @@ impl Observation {
     }
 
     pub(super) fn broken_links_for(&self, id: u64, quorum: usize) -> Option<String> {
-        match self.election_without(id, quorum)? {
+        match self.election_without(&[id], quorum)? {
             Election::Impossible(pairs) => Some(describe_broken_links(&pairs, |id| self.name(id))),
             Election::Possible | Election::Unknown(_) => None,
         }
     }
 
-    /// Returns `None` if the member does not lead, or if too few voters are ready anyway.
-    fn election_without(&self, id: u64, quorum: usize) -> Option<Election> {
-        let voters = self.ready_ids_except(id);
-        let may_lead = self.roles.leader.is_none_or(|(_, leader)| leader == id);
+    /// Returns `None` if no lost member leads, or if too few voters are ready anyway.
+    fn election_without(&self, lost: &[u64], quorum: usize) -> Option<Election> {
+        let voters = self.ready_ids_without(lost);
+        let may_lead = self.roles.leader.is_none_or(|(_, leader)| lost.contains(&leader));
         (may_lead && voters.len() >= quorum).then(|| self.links.election(&voters, quorum))
     }
 
@@ -165,7 +186,7 @@ impl Observation {
     }
 
     pub(super) fn note_unknown_links(&self, id: u64, quorum: usize, unchecked: &mut Unchecked) {
-        let Some(Election::Unknown(pairs)) = self.election_without(id, quorum) else { return };
+        let Some(Election::Unknown(pairs)) = self.election_without(&[id], quorum) else { return };
         let mut gaps = Vec::new();
         for [a, b] in pairs {
             let unread = [a, b].into_iter().filter(|id| !self.links.has_view(*id));

@@ -249,7 +249,7 @@ fn voter_that_lacks_committed_entries_does_not_count_toward_the_quorum() {
         assert!(lines(&survey).contains(expected), "{}", lines(&survey));
         let view = survey.quorum_view(&survey.members[1]);
         assert!(view.is_needed && view.catching_up_suffices, "{data}");
-        assert!(!survey.can_spare(&[&survey.members[1]]), "{data}");
+        assert!(!survey.observation().can_stop(survey.members[1].id), "{data}");
     }
 }
 
