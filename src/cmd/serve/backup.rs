@@ -9,7 +9,7 @@ use crate::base::text::shell::quote;
 use crate::cmd::input::{WalChoice, describe_truncation, environment, identities, parse_size};
 use crate::cmd::offline::salvage_hint;
 use crate::cmd::{Mode, Progress};
-use crate::deployment::server_config::{Flag, Values};
+use crate::deployment::server_config::{Flag, Property, Values};
 use crate::format::data_dir::layout;
 use crate::format::input::{self, Input};
 use crate::recovery::source::SourceError;
@@ -26,13 +26,10 @@ pub(super) struct Backup {
     flags: String,
 }
 
-const UNPACKING_FLAGS: [Flag; 4] =
-    [Flag::ArchivePath, Flag::MaxUnpackedSize, Flag::MaxArchiveEntries, Flag::Identity];
-
 impl Backup {
     pub(super) fn new(values: &Values) -> Result<Option<Self>, String> {
         let Some(path) = values.path(Flag::From) else {
-            let stray = UNPACKING_FLAGS.into_iter().find(|&flag| values.is_set(flag));
+            let stray = Flag::with(Property::Unpacking).find(|&flag| values.is_set(flag));
             return stray.map_or(Ok(None), |flag| Err(format!("--{flag} requires --from")));
         };
         let select = values.path(Flag::ArchivePath);
@@ -46,7 +43,7 @@ impl Backup {
             unpacking.max_entries = (values.text(Flag::MaxArchiveEntries).parse())
                 .map_err(|_| "--max-archive-entries must be a non-negative integer")?;
         }
-        let given = UNPACKING_FLAGS.into_iter().filter(|&flag| values.is_set(flag));
+        let given = Flag::with(Property::Unpacking).filter(|&flag| values.is_set(flag));
         let flags = given.map(|flag| format!(" --{flag} {}", quote(values.text(flag)))).collect();
         let default_quota = values.int(Flag::QuotaBackendBytes) == 0;
         Ok(Some(Self { path, default_quota, unpacking, flags }))

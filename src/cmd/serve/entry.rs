@@ -9,17 +9,19 @@ use std::sync::Arc;
 use rustix::process::Pid;
 
 use super::background::detach::{self, Detached, Prepared};
+use super::background::launcher::Launcher;
 use super::background::memory::Memory;
 use super::background::restart::Handover;
 use super::background::restart_check::Predecessor;
-use super::background::start_command::StartCommand;
+use super::background::spec::InstanceSpec;
+use super::command_line::{self, ServerFlags};
 use super::error::{Error, stray_argument};
 use super::invocation::{Form, Invocation};
 use super::load::{Loaded, Loader};
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
 use super::settings::Settings;
-use super::{background, cluster, file_limit, habits, help, ignored, parent, signals};
+use super::{background, cluster, file_limit, help, ignored, parent, signals};
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::compat::go_error;
 use crate::cmd::output::color;
@@ -43,16 +45,10 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
     let as_etcd = Path::new(program).file_name() == Some(OsStr::new("etcd"));
     let mode = if as_etcd { Mode::Compat } else { Mode::Native };
     let parent = rustix::process::getppid();
-    let respelled = (!as_etcd).then(|| habits::respell(args));
-    let args = respelled.as_deref().unwrap_or(args);
-    if !as_etcd && let Some(exit) = run_subcommand(args) {
-        return Ok(exit);
+    if !as_etcd && let Some(exit) = run_subcommand(program, args) {
+        return exit;
     }
-    let is_start = !as_etcd && args.first().is_some_and(|first| first == "start");
-    let selected = is_start.then(|| background::select::respell_instance(args)).transpose();
-    let selected = selected.map_err(|error| reject(error, Form::Start))?;
-    let args = selected.as_deref().unwrap_or(args);
-    match Invocation::parse(args, mode).map_err(|error| usage_error(&error))? {
+    match Invocation::parse(args, mode)? {
         Invocation::Help(page) => Ok(print_help(page)),
         Invocation::Version => Ok(print(help::version(as_etcd))),
         Invocation::UnknownCommand(error) => {
@@ -65,7 +61,7 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
             if detaches && !detach::is_server() {
                 return Ok(detach::launch(program, args));
             }
-            let startup = Startup { program, args, form, mode, detaches, parent, on_ready };
+            let startup = Startup { program, form, mode, detaches, parent, on_ready };
             match Predecessor::received().filter(|_| detaches) {
                 Some(predecessor) => predecessor
                     .and_then(|predecessor| startup.check_restart(&predecessor, *values))
@@ -78,21 +74,28 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
 }
 
 /// Runs a subcommand that does not take etcd's flags. Returns `None` for any other line.
-fn run_subcommand(args: &[OsString]) -> Option<Exit> {
+fn run_subcommand(program: &OsStr, args: &[OsString]) -> Option<Result<Exit, Exit>> {
     let lookup = |slot: &Slot<'_>| (slot.name == "MEMBER").then(|| cluster::member_names(args));
     if let Some(exit) = completion::intercept_with("ekd", help::command, args, &lookup) {
-        return Some(exit);
+        return Some(Ok(exit));
     }
-    if args.first().is_some_and(|first| first == "cluster") {
-        return Some(cluster::main(&args[1..]));
-    }
-    background::control::intercept(args)
+    let (name, args) = args.split_first()?;
+    let parse = |name, command| command_line::parse(name, command, ServerFlags::Listed, args);
+    Some(match name.to_str()? {
+        "cluster" => Ok(cluster::main(args)),
+        "version" => parse("version", help::version_command()).map(|_| print(help::version(false))),
+        "help" => parse("help", help::help_command()).and_then(|line| {
+            let topic = line.matches.get_many::<String>("topic").into_iter().flatten();
+            let words = topic.map(String::as_str).chain(["--help"]).map(OsString::from);
+            run(program, &Vec::from_iter(words), || {})
+        }),
+        name => background::control::intercept(name, args)?,
+    })
 }
 
 /// The steps from the flags to a server that runs in this process.
 struct Startup<'a> {
     program: &'a OsStr,
-    args: &'a [OsString],
     form: Form<'a>,
     mode: Mode,
     detaches: bool,
@@ -108,7 +111,8 @@ impl Startup<'_> {
         let command = form.command();
         form.check_selectors(&flags).map_err(reject)?;
         // Recalling the settings can change the working directory.
-        let started_by = StartCommand::current(self.program, self.args);
+        let launcher = Launcher::current(self.program, form == Form::Start);
+        let given = InstanceSpec::given(&flags);
         let (Loaded { mut values, root_password }, memory) = self.load(flags).map_err(reject)?;
         let handover = Handover::received().filter(|_| detaches);
         let remembered = memory.as_ref().and_then(Memory::describe).filter(|_| handover.is_none());
@@ -134,8 +138,8 @@ impl Startup<'_> {
             } else if let Some(memory) = &memory {
                 memory.apply(&mut settings);
             }
-            let (is_start, is_restart) = (form == Form::Start, settings.is_restart);
-            match Detached::prepare(&mut values, started_by, is_start, is_restart)
+            let spec = memory.as_ref().map_or(given, |memory| memory.spec.clone());
+            match Detached::prepare(&mut values, launcher, spec, settings.is_restart)
                 .map_err(reject)?
             {
                 Prepared::New(new) => detached = Some(*new),

@@ -1,32 +1,12 @@
 //! The help, usage and version texts.
 
-use crate::deployment::server_config::{Flag, Kind, Support};
+use crate::deployment::server_config::{Flag, Kind, Property, Support};
 use crate::server::VERSION;
 
 pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd start|stop|restart|rm|status|logs|env [INSTANCE] [OPTIONS]\n       \
                                 ekd list\n       \
                                 ekd run [OPTIONS] -- COMMAND...\n       \
                                 ekd cluster [OPTIONS] [-- COMMAND...]";
-
-/// The flags that `-h` shows for `ekd`, `ekd start` and `ekd run`.
-const DEVELOPMENT: [Flag; 7] = [
-    Flag::Port,
-    Flag::Seed,
-    Flag::From,
-    Flag::AutoAuth,
-    Flag::AutoMtls,
-    Flag::LogRequests,
-    Flag::TestControls,
-];
-
-/// The other flags that `ekd -h` shows.
-const COMMON: [Flag; 5] = [
-    Flag::DataDir,
-    Flag::Ephemeral,
-    Flag::ListenClientUrls,
-    Flag::AdvertiseClientUrls,
-    Flag::ConfigFile,
-];
 
 const ABOUT: &str = "Run a single-node etcd server
 
@@ -66,7 +46,7 @@ Examples:
   ekd run --log-requests -- ./my-service
   ekd run --from backup.db -- ekctl get --prefix /app/";
 
-/// Returns the definition of `ekd` for help, man pages and completions. It is not used to parse.
+/// Returns the definition of `ekd` for help, man pages and completions.
 pub(crate) fn command() -> clap::Command {
     described("ekd", ABOUT)
         .version(env!("CARGO_PKG_VERSION"))
@@ -78,7 +58,23 @@ pub(crate) fn command() -> clap::Command {
         .subcommand(run_command())
         .subcommand(super::cluster::command())
         .subcommand(crate::cmd::completion::command("ekd"))
+        .subcommand(help_command())
+        .subcommand(version_command())
         .disable_help_subcommand(true)
+}
+
+pub(super) fn help_command() -> clap::Command {
+    let topic = clap::Arg::new("topic").value_name("COMMAND").num_args(0..);
+    described("help", "Show the help of a command")
+        .override_usage("ekd help [COMMAND]")
+        .arg(topic.help("The command to describe"))
+        .after_help("Examples:\n  ekd help start")
+}
+
+pub(super) fn version_command() -> clap::Command {
+    described("version", "Print the version")
+        .override_usage("ekd version")
+        .after_help("Examples:\n  ekd version")
 }
 
 pub(super) fn run_command() -> clap::Command {
@@ -87,6 +83,9 @@ pub(super) fn run_command() -> clap::Command {
         .args(development_flags(&[Flag::DataDir]))
         .mut_arg("data-dir", |arg| arg.help("Keep the data here [default: a temporary directory]"))
         .mut_arg("port", |arg| arg.default_value("0"))
+        .arg(
+            subcommand_argument(Flag::Detach).short('d').help("Without a command: run `ekd start`"),
+        )
         .override_usage("ekd run [OPTIONS] -- COMMAND...")
         .after_help(RUN_EXAMPLES)
         .arg(command.help("Program to run, and its arguments"))
@@ -94,8 +93,22 @@ pub(super) fn run_command() -> clap::Command {
 
 /// Returns the flags `first`, and then those that a development server usually needs.
 pub(super) fn development_flags(first: &[Flag]) -> Vec<clap::Arg> {
-    let flags = first.iter().chain(&DEVELOPMENT).copied();
-    flags.map(|flag| argument(flag).help_heading(None).hide_short_help(false)).collect()
+    first
+        .iter()
+        .copied()
+        .chain(Flag::with(Property::Development))
+        .map(subcommand_argument)
+        .collect()
+}
+
+/// Defines a flag of the table for a subcommand, which has short forms.
+pub(super) fn subcommand_argument(flag: Flag) -> clap::Arg {
+    let arg = argument(flag).help_heading(None).hide_short_help(false);
+    match flag {
+        Flag::DataDir => arg.short('D'),
+        Flag::Port => arg.short('p'),
+        _ => arg,
+    }
 }
 
 pub(super) fn described(name: &'static str, about: &'static str) -> clap::Command {
@@ -109,7 +122,7 @@ pub(super) fn argument(flag: Flag) -> clap::Arg {
         .help_heading(flag.heading())
         .value_name(value_name(flag))
         .hide(flag.support() == Support::Obsolete)
-        .hide_short_help(!COMMON.contains(&flag) && !DEVELOPMENT.contains(&flag));
+        .hide_short_help(!flag.has(Property::Common) && !flag.has(Property::Development));
     let arg = match flag {
         Flag::TestControls => {
             arg.help("Let tests inject faults and reset the data").long_help(flag.help())
@@ -129,17 +142,17 @@ pub(super) fn argument(flag: Flag) -> clap::Arg {
 }
 
 fn value_name(flag: Flag) -> &'static str {
-    match (flag.kind(), flag.name().rsplit('-').next().unwrap_or_default()) {
-        (Kind::Bool, _) => "BOOL",
-        (Kind::Duration, _) => "DURATION",
-        (_, "bytes") => "SIZE",
-        (Kind::Int | Kind::Uint | Kind::Uint32, _) | (_, "entries") => "N",
-        (Kind::Urls | Kind::Origins, _) => "URLS",
-        (Kind::List | Kind::Gates, _) => "LIST",
-        (_, "from" | "path") => "PATH",
-        (_, "dir") => "DIR",
-        (_, "size") => "SIZE",
-        (_, "file" | "seed" | "cert" | "key" | "cacert") => "FILE",
+    match flag.kind() {
+        Kind::Bool => "BOOL",
+        Kind::Duration => "DURATION",
+        _ if flag.has(Property::Bytes) || flag == Flag::MaxUnpackedSize => "SIZE",
+        Kind::Int | Kind::Uint | Kind::Uint32 => "N",
+        Kind::Urls | Kind::Origins => "URLS",
+        Kind::List | Kind::Gates => "LIST",
+        _ if flag.has(Property::File) => "FILE",
+        _ if flag.has(Property::Directory) => "DIR",
+        _ if flag.has(Property::Backup) || flag == Flag::ArchivePath => "PATH",
+        _ if flag == Flag::MaxArchiveEntries => "N",
         _ => "TEXT",
     }
 }

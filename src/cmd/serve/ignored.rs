@@ -3,7 +3,7 @@
 //! Under the name `etcd`, such a setting causes only a warning. The exceptions are Bitnami's
 //! password and snapshot variables, whose image obeys them.
 
-use super::background::given::is_stream;
+use super::background::paths::is_stream;
 use super::data_dir::{self, has_store};
 use super::invocation::Form;
 use super::load::own_image;

@@ -2,13 +2,17 @@
 
 use std::ffi::OsString;
 
+use super::command_line::{self, CommandLine, ServerFlags};
+use super::entry::{print_error, usage_error};
 use super::error::unknown_command;
 use super::{background, help};
 use crate::base::diagnostic::Diagnostic;
-use crate::cmd::Mode;
 use crate::cmd::output::help::{learn_more, overview};
 use crate::cmd::parser::with_switches;
+use crate::cmd::{Exit, Mode};
 use crate::deployment::server_config::{self, Flag, Parsed, Values};
+
+const MISSING_COMMAND: &str = "missing command: ekd run [OPTIONS] -- COMMAND...";
 
 /// The three ways to start a server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,18 +58,41 @@ pub(super) enum Invocation<'a> {
 }
 
 impl<'a> Invocation<'a> {
-    /// Fails with the text of a usage error.
-    pub(super) fn parse(args: &'a [OsString], mode: Mode) -> Result<Self, String> {
-        let (form, flags) = match args.first().and_then(|arg| arg.to_str()) {
-            Some(name @ ("grpc-proxy" | "gateway")) => {
-                return Ok(Self::UnknownCommand(unsupported_command(name)));
+    /// The error is the exit after a message.
+    pub(super) fn parse(args: &'a [OsString], mode: Mode) -> Result<Self, Exit> {
+        let parsed = match args.split_first() {
+            Some((name, rest)) if mode == Mode::Native && name == "start" => {
+                let command = background::help::start_command();
+                let line = command_line::parse("start", command, ServerFlags::All, rest)?;
+                let flags = background::select::start_flags(line).map_err(|error| {
+                    print_error(&error);
+                    Exit::Error
+                })?;
+                Self::serve(Form::Start, flags)
             }
-            Some("start") if mode == Mode::Native => (Form::Start, &args[1..]),
-            _ => {
-                let (flags, command) = split_command(args)?;
-                (command.map_or(Form::Plain, Form::Run), flags)
+            Some((name, rest)) if mode == Mode::Native && name == "run" => {
+                let (flags, program) = split_run(rest);
+                let command = help::run_command().mut_arg("command", |arg| arg.required(false));
+                let CommandLine { flags, .. } =
+                    command_line::parse("run", command, ServerFlags::All, flags)?;
+                match program {
+                    [] if flags.boolean(Flag::Detach) => Self::serve(Form::Start, flags),
+                    [] => Err(MISSING_COMMAND.to_owned()),
+                    _ => Self::serve(Form::Run(program), flags),
+                }
             }
+            _ => Self::parse_as_etcd(args, mode),
         };
+        parsed.map_err(|error| usage_error(&error))
+    }
+
+    /// Parses a line without a subcommand, or any line under the name `etcd`.
+    fn parse_as_etcd(args: &'a [OsString], mode: Mode) -> Result<Self, String> {
+        if let Some(name @ ("grpc-proxy" | "gateway")) = args.first().and_then(|arg| arg.to_str()) {
+            return Ok(Self::UnknownCommand(unsupported_command(name)));
+        }
+        let (flags, command) = split_command(args)?;
+        let form = command.map_or(Form::Plain, Form::Run);
         match server_config::parse(flags) {
             Parsed::Values(values) => Self::serve(form, values),
             Parsed::ShortHelp => Ok(Self::Help(short_help(form, mode))),
@@ -107,17 +134,22 @@ fn split_command(args: &[OsString]) -> Result<(&[OsString], Option<&[OsString]>)
         }
         return Ok((args, None));
     }
-    let (flags, command) = match dashes {
-        Some(at) => (&args[1..at], &args[at + 1..]),
-        None if args.get(1).is_some_and(|arg| arg.to_string_lossy().starts_with('-')) => {
-            (&args[1..], &[][..])
-        }
-        None => (&[][..], &args[1..]),
-    };
+    let (flags, command) = split_run(&args[1..]);
     if command.is_empty() && !flags.iter().any(|flag| flag == "--help" || flag == "-h") {
-        return Err("missing command: ekd run [OPTIONS] -- COMMAND...");
+        return Err(MISSING_COMMAND);
     }
     Ok((flags, Some(command)))
+}
+
+/// Splits the words after `run`. A command without flags before it needs no `--`.
+fn split_run(args: &[OsString]) -> (&[OsString], &[OsString]) {
+    match args.iter().position(|arg| arg == "--") {
+        Some(at) => (&args[..at], &args[at + 1..]),
+        None if args.first().is_some_and(|arg| arg.as_encoded_bytes().starts_with(b"-")) => {
+            (args, &[])
+        }
+        None => (&[], args),
+    }
 }
 
 fn unsupported_command(name: &str) -> Diagnostic {
@@ -144,9 +176,8 @@ fn long_help(form: Form<'_>, mode: Mode) -> String {
 
 fn definition(form: Form<'_>, mode: Mode) -> clap::Command {
     let command = match form {
-        Form::Start => background::help::start_command(),
         Form::Run(_) => help::run_command(),
-        Form::Plain => help::command().mut_subcommands(|command| {
+        Form::Plain | Form::Start => help::command().mut_subcommands(|command| {
             let is_hidden = mode == Mode::Compat && command.get_name() != "run";
             command.hide(is_hidden)
         }),

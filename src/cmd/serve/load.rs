@@ -13,52 +13,16 @@ use crate::cmd::compat::go_error;
 use crate::cmd::config;
 use crate::cmd::config::local_server::ENDPOINT_VARIABLES;
 use crate::deployment::server_config::image::OwnImage;
-use crate::deployment::server_config::{Files, Flag, Values, environment, merge};
+use crate::deployment::server_config::{
+    Files, Flag, Property, Support, Values, environment, merge,
+};
 use crate::format::input::decode_text;
 
 /// Bounds the read of a config file that was named by mistake.
 const MAX_CONFIG_BYTES: u64 = 16 << 20;
 
-/// `ekd run` ignores the variables of these flags, since they may describe a production server.
-const LOCATION_FLAGS: [Flag; 7] = [
-    Flag::DataDir,
-    Flag::WalDir,
-    Flag::ListenClientUrls,
-    Flag::ListenClientHttpUrls,
-    Flag::ListenMetricsUrls,
-    Flag::AdvertiseClientUrls,
-    Flag::ConfigFile,
-];
-
-/// `ekd run` also ignores these, with a warning. They describe another member's cluster, keys and
-/// log files, and would stop the server.
-const MEMBER_FLAGS: [&str; 14] = [
-    Flag::InitialCluster.name(),
-    Flag::InitialClusterState.name(),
-    Flag::InitialAdvertisePeerUrls.name(),
-    Flag::ListenPeerUrls.name(),
-    "proxy",
-    "discovery",
-    Flag::DiscoveryToken.name(),
-    Flag::DiscoveryEndpoints.name(),
-    Flag::DiscoverySrv.name(),
-    Flag::DiscoveryFallback.name(),
-    Flag::AuthToken.name(),
-    Flag::LogOutputs.name(),
-    "log-output",
-    Flag::EnableLogRotation.name(),
-];
-
-/// `ekd run` ignores these too, because they would turn on TLS and lock the command out. They apply
-/// with `--listen-client-urls` or `--cert-file`, because the command line then decides on TLS.
-const TLS_FLAGS: [Flag; 6] = [
-    Flag::CertFile,
-    Flag::KeyFile,
-    Flag::TrustedCaFile,
-    Flag::ClientCertAuth,
-    Flag::ClientCrlFile,
-    Flag::ClientCertAllowedHostname,
-];
+/// The flags of earlier releases that would have [`Property::Member`].
+const OLD_MEMBER_FLAGS: [&str; 3] = ["proxy", "discovery", "log-output"];
 
 /// Reads the config file only once, because it can be a pipe.
 pub(super) struct Loader {
@@ -101,10 +65,15 @@ impl Loader {
 }
 
 fn remove_server_variables(variables: &mut Vec<(OsString, OsString)>, values: &mut Values) {
-    remove_variables(variables, &LOCATION_FLAGS.map(Flag::name));
-    let mut ignored = remove_variables(variables, &MEMBER_FLAGS);
+    remove_variables(variables, Flag::with(Property::Location).map(Flag::name));
+    let member_flags = Flag::with(Property::Member).map(Flag::name).chain(OLD_MEMBER_FLAGS);
+    let mut ignored = remove_variables(variables, member_flags);
+    // Unless the command line decides on TLS, these would turn it on and lock the command out. The
+    // command gets the certificate of `--auto-tls`.
     if !values.is_set(Flag::ListenClientUrls) && !values.is_set(Flag::CertFile) {
-        ignored.extend(remove_variables(variables, &TLS_FLAGS.map(Flag::name)));
+        let locks_out = |flag: &Flag| flag.support() == Support::Etcd && *flag != Flag::AutoTls;
+        let flags = Flag::with(Property::Tls).filter(locks_out).map(Flag::name);
+        ignored.extend(remove_variables(variables, flags));
     }
     if !ignored.is_empty() {
         let ignored = ignored.join(", ");
@@ -113,8 +82,11 @@ fn remove_server_variables(variables: &mut Vec<(OsString, OsString)>, values: &m
 }
 
 /// Removes the variables of `flags`, and returns the names of those that had a value.
-fn remove_variables(variables: &mut Vec<(OsString, OsString)>, flags: &[&str]) -> Vec<String> {
-    let names = flags.iter().map(|flag| environment::variable(flag));
+fn remove_variables(
+    variables: &mut Vec<(OsString, OsString)>,
+    flags: impl Iterator<Item = &'static str>,
+) -> Vec<String> {
+    let names = flags.map(environment::variable);
     let had_value = |name: &String| {
         let removed = variables.extract_if(.., |(own, _)| own == name.as_str());
         removed.filter(|(_, value)| !value.is_empty()).count() > 0

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! command line, environment, config file
-//!   -> invocation decides whether the line asks for a server
+//!   -> invocation decides whether the line asks for a server; `command_line` parses each subcommand
 //!   -> load       merges the three sources into `server_config::Values`
 //!   -> settings   validates the values and builds the server's options
 //!   -> ignored    stops a start in which a setting for data or protection has no effect
@@ -17,6 +17,7 @@ mod backup;
 mod child;
 mod claimed_files;
 mod cluster;
+mod command_line;
 mod context_note;
 mod credentials;
 mod data_dir;
@@ -24,7 +25,6 @@ mod drop_in;
 mod entry;
 mod error;
 mod file_limit;
-mod habits;
 mod help;
 mod ignored;
 mod invocation;

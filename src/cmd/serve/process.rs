@@ -204,7 +204,9 @@ fn report_ready(
             memory.save(&plan.settings, endpoint, detached.log(), server.is_created)
         };
         let saved = plan.memory.as_ref().map(save).transpose().map_err(Error::Record)?;
-        detached.release(&plan.log, endpoint, credentials, handover).map_err(Error::Detach)?;
+        detached
+            .release(&plan.log, endpoint, credentials, handover, &plan.settings)
+            .map_err(Error::Detach)?;
         if let Some(saved) = saved {
             saved.sync();
         }

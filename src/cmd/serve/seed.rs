@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::background::given::is_stream;
+use super::background::paths::is_stream;
 use super::error::Error;
 use crate::cmd::config;
 use crate::deployment::server_config::{Flag, Values, own_variables};

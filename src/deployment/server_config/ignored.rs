@@ -7,31 +7,8 @@ use std::path::{Path, PathBuf};
 
 use super::image::default_data_dir;
 use super::rules::{bind_ip, is_tcp};
-use super::{Flag, Values};
+use super::{Flag, Property, Values};
 use crate::base::go;
-
-/// The flags that are useless without a TLS listener. etcd's sample file sets the versions and the
-/// cipher suites beside plaintext URLs, so those are not among them.
-pub(crate) const TLS_FLAGS: [Flag; 8] = [
-    Flag::CertFile,
-    Flag::KeyFile,
-    Flag::TrustedCaFile,
-    Flag::AutoTls,
-    Flag::ClientCertAuth,
-    Flag::ClientCrlFile,
-    Flag::ClientCertAllowedHostname,
-    Flag::ClientCertAllowedCn,
-];
-
-const OTHER_PROTECTION: [Flag; 7] = [
-    Flag::AutoMtls,
-    Flag::AutoAuth,
-    Flag::AuthToken,
-    Flag::CipherSuites,
-    Flag::TlsMinVersion,
-    Flag::Cors,
-    Flag::HostWhitelist,
-];
 
 /// Parts of a name in any spelling, and the flags that they suggest.
 const NAME_PARTS: [(&str, Flag); 11] = [
@@ -82,7 +59,7 @@ pub(crate) fn harm(applied: &Values, flag: Flag, value: &str) -> Option<Harm> {
         _ if is_same_path(own.as_ref(), value.as_ref()) => None,
         Flag::WalDir | Flag::Seed => Some(Harm::NewStore),
         Flag::From => Some(Harm::Always),
-        _ if !TLS_FLAGS.contains(&flag) && !OTHER_PROTECTION.contains(&flag) => None,
+        _ if !flag.has(Property::Tls) && !flag.has(Property::Protection) => None,
         // A default value, or a switch that is off, protects nothing.
         _ if value == flag.default_value() || value == "*" => None,
         _ => match [value, own].map(|text| go::flags::boolean(text.as_bytes())) {
@@ -120,7 +97,7 @@ pub(super) fn flag_in_variable(name: &str) -> Option<Flag> {
     let name = name.strip_prefix("ETCD_")?;
     let name = letters(name.strip_prefix("CFG_").unwrap_or(name));
     let mut flags =
-        [Flag::DataDir, Flag::WalDir].into_iter().chain(TLS_FLAGS).chain(OTHER_PROTECTION);
+        [Property::Directory, Property::Tls, Property::Protection].into_iter().flat_map(Flag::with);
     flags.find(|flag| {
         strsim::damerau_levenshtein(&name, &letters(flag.name()))
             <= usize::from(flag.name().len() > 4)

@@ -14,11 +14,13 @@ pub(crate) mod legacy;
 mod merge;
 pub(crate) mod own_variables;
 mod parse;
+mod property;
 pub(crate) mod rules;
 mod table;
 mod values;
 
 pub(crate) use merge::{Files, merge};
-pub(crate) use parse::{Parsed, parse, takes_value};
+pub(crate) use parse::{Parsed, kind_of, parse};
+pub(crate) use property::Property;
 pub(crate) use table::{DEPRECATED, Flag, Kind, Support, closest, may_show_value};
 pub(crate) use values::Values;

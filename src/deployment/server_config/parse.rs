@@ -75,12 +75,8 @@ fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
     Ok(if version { Parsed::Version } else { Parsed::Values(values) })
 }
 
-/// Returns whether the flag `name`, given without `=`, takes the next argument as its value.
-pub(crate) fn takes_value(name: &str) -> bool {
-    kind_of(name).is_some_and(|kind| kind != Kind::Bool)
-}
-
-fn kind_of(name: &str) -> Option<Kind> {
+/// Returns the syntax of a current or an old flag.
+pub(crate) fn kind_of(name: &str) -> Option<Kind> {
     Flag::from_name(name).map(Flag::kind).or(legacy::find(name).map(Legacy::kind))
 }
 

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use super::access_lists::ACCESS_LISTS;
 use super::ignored::{self, Ignored};
 use super::image::default_data_dir;
+use super::property::Property;
 use super::table::{Flag, Kind, Support};
 use crate::base::go;
 use crate::base::go::flags::quoted;
@@ -45,13 +46,11 @@ impl Values {
     /// The value is invalid. The message is etcd's.
     pub(crate) fn set(&mut self, flag: Flag, value: &str) -> Result<(), String> {
         let number = |good: bool| if good { Ok(()) } else { Err("parse error".to_owned()) };
-        let mut value =
-            match (flag.name().rsplit('-').next(), crate::base::text::size::parse_with_unit(value))
-            {
-                (Some("bytes"), Some(bytes)) => bytes.to_string(),
-                (Some("megabytes"), Some(bytes)) => bytes.div_ceil(1 << 20).to_string(),
-                _ => value.to_owned(),
-            };
+        let mut value = match crate::base::text::size::parse_with_unit(value) {
+            Some(bytes) if flag.has(Property::Bytes) => bytes.to_string(),
+            Some(bytes) if flag.has(Property::Megabytes) => bytes.div_ceil(1 << 20).to_string(),
+            _ => value.to_owned(),
+        };
         let bytes = value.as_bytes();
         match flag.kind() {
             Kind::Text | Kind::List => {}

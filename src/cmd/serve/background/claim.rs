@@ -10,12 +10,14 @@ use std::sync::Arc;
 use super::env::Variables;
 use super::error::{Error, at};
 use super::find::{SHORT_TIMEOUT, Server, TIMEOUT, attempts, check_database};
-use super::given::is_stream;
 use super::index::IndexEntry;
+use super::launcher::Launcher;
 use super::lock::try_lock;
-use super::record::{Flags, Record, absolute, input_version};
+use super::paths::{absolute, is_stream};
+use super::record::{Record, input_version};
 use super::restart::Handover;
-use super::start_command::StartCommand;
+use super::setting_map::SettingMap;
+use super::spec::InstanceSpec;
 use crate::deployment::server_config::{Flag, Values};
 use crate::format::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
 use crate::maintain::{AtomicFile, Owner, is_at};
@@ -36,7 +38,7 @@ pub(super) struct Claim {
     /// Only the end of the process releases the lock, because `ekd stop` waits for that.
     file: ManuallyDrop<File>,
     pub(super) owned: Arc<OwnedDirectory>,
-    flags: Flags,
+    flags: SettingMap,
     input_version: Option<String>,
     is_temporary: bool,
     is_new_directory: bool,
@@ -49,7 +51,8 @@ impl Claim {
     /// Waits for a server that is starting or stopping. A ready one is an error unless `is_start`.
     pub(super) fn acquire(values: &Values, is_start: bool) -> Result<Claimed, Error> {
         let (directory, is_temporary) = (values.data_dir(), values.is_temporary());
-        let (flags, is_new_directory) = (Flags::new(values), !directory.exists());
+        let flags = SettingMap::effective(values);
+        let is_new_directory = !directory.exists();
         check_backup(values, &directory)?;
         for () in attempts(if is_start { TIMEOUT } else { SHORT_TIMEOUT }) {
             let is_new = !directory.exists();
@@ -82,8 +85,10 @@ impl Claim {
             if !is_start {
                 return Err(Error::InUse { directory, pid: record.pid });
             }
-            let differences = record.flags.differences(values);
-            if !differences.is_empty() {
+            let changed = record.differences(values);
+            if !changed.is_empty() {
+                let describe = |flag: &Flag| record.flags.describe_change(&flags, *flag);
+                let differences = changed.iter().map(describe).collect();
                 let can_restart = record.is_temporary == is_temporary;
                 return Err(Error::OtherSettings { directory, differences, can_restart });
             }
@@ -109,7 +114,8 @@ impl Claim {
         endpoint: &str,
         log: &str,
         variables: Variables,
-        command: &StartCommand,
+        launcher: &Launcher,
+        spec: InstanceSpec,
         handover: &Handover,
     ) -> io::Result<()> {
         let record = Record {
@@ -122,7 +128,8 @@ impl Claim {
             directory: self.directory.canonicalize().ok().map(absolute),
             input_version: self.input_version.clone(),
             store_inode: self.owned.store_inode(),
-            command: command.clone(),
+            launcher: Some(launcher.clone()),
+            spec,
             handover: handover.clone(),
         };
         // A file that was copied here may have another mode.

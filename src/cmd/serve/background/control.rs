@@ -5,8 +5,6 @@ use std::ffi::OsString;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use clap::ArgMatches;
-use clap::error::ErrorKind;
 use serde_json::json;
 
 use super::claim::clear_temporary;
@@ -15,60 +13,74 @@ use super::error::Error;
 use super::find::{Server, check_database, ready_server};
 use super::list::list;
 use super::logs::logs;
-use super::record::{Record, absolute};
+use super::paths::absolute;
+use super::record::Record;
 use super::remove::remove;
 use super::restart::restart;
 use super::script::Syntax;
 use super::undo::{self, stale_shell_note};
 use super::{help, index, select};
 use crate::cmd::Exit;
-use crate::cmd::parser::with_switches;
-use crate::cmd::serve::entry::{print, print_error, print_help, usage_error};
-use crate::cmd::serve::error::stray_argument;
+use crate::cmd::serve::command_line::{self, CommandLine, ServerFlags};
+use crate::cmd::serve::entry::{print, print_error, usage_error};
 use crate::cmd::serve::invocation::Form;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
 use crate::deployment::server_config::ignored::is_same_path;
 use crate::deployment::server_config::image::default_data_dir;
-use crate::deployment::server_config::{self, Parsed};
 
 /// The exit code of `pg_ctl status` and of init scripts for a stopped server.
 const NOT_RUNNING: Exit = Exit::Status(3);
 
-/// Returns `None` if the first argument is none of these commands.
-pub(in crate::cmd::serve) fn intercept(args: &[OsString]) -> Option<Exit> {
-    let name = args.first()?.to_str()?;
-    let mut command = help::control_command(name)?;
-    if name == "inspect" {
+/// Returns `None` if `typed` is none of these commands. `args` are the words after it.
+pub(in crate::cmd::serve) fn intercept(
+    typed: &str,
+    args: &[OsString],
+) -> Option<Result<Exit, Exit>> {
+    let mut command = help::control_command(typed)?;
+    if typed == "inspect" {
         command = command.mut_arg("write-out", |format| format.default_value("json"));
     }
     let name = &*command.get_name().to_owned();
-    if name == "restart" {
-        return Some(parse_and_restart(args, command));
-    }
-    let matches = match command.try_get_matches_from(args) {
-        Ok(matches) => matches,
-        Err(error) if error.kind() == ErrorKind::DisplayHelp => return Some(print_help(error)),
-        Err(error) => {
-            if name == "env" {
-                // The text for sh also works in fish.
-                let syntax = if asks_for_plain(args) { Syntax::Plain } else { Syntax::Sh };
-                print(render_failure(Path::new(""), syntax, "invalid-arguments"));
-            }
-            return Some(usage_error(error.to_string().trim_start_matches("error: ")));
+    let takes = if name == "restart" { ServerFlags::All } else { ServerFlags::Listed };
+    let line = command_line::parse(name, command, takes, args).inspect_err(|exit| {
+        if name == "env" && *exit != Exit::Success {
+            // The text for sh also works in fish.
+            let syntax = if asks_for_plain(args) { Syntax::Plain } else { Syntax::Sh };
+            print(render_failure(Path::new(""), syntax, "invalid-arguments"));
         }
-    };
-    let result = match name {
-        "stop" => stop(&matches),
-        "list" => list(matches.get_one::<String>("write-out").map_or("", String::as_str)),
-        "rm" => directory_to_remove(&matches).and_then(|it| remove(&it, matches.get_flag("yes"))),
-        "status" => status(&matches),
-        "logs" => server_directory(&matches).and_then(|directory| {
+    });
+    Some(line.and_then(|line| run(name, line, args).map_err(|error| report(&error))))
+}
+
+fn run(name: &str, line: CommandLine, args: &[OsString]) -> Result<Exit, Error> {
+    let matches = &line.matches;
+    let format = || matches.get_one::<String>("write-out").map_or("", String::as_str);
+    match name {
+        "stop" => stop(&line),
+        "restart" => {
+            let flags = select::start_flags(line).map_err(Error::Flags)?;
+            if let Err(error) = Form::Start.check_selectors(&flags) {
+                return Ok(usage_error(&error));
+            }
+            restart(&select::by_flags(&flags)?, args, &flags)
+        }
+        "list" => list(format()),
+        "rm" => remove(&directory_to_remove(&line)?, matches.get_flag("yes")),
+        "status" if format() == "env" => env(&line, Syntax::Plain),
+        "status" => status(&line, format() != "simple"),
+        "logs" => {
             let lines = matches.get_one("lines").copied().unwrap_or_default();
-            logs(&directory, lines, matches.get_flag("follow"))
-        }),
-        _ => env(&matches),
-    };
-    Some(result.unwrap_or_else(|error| report(&error)))
+            logs(&server_directory(&line)?, lines, matches.get_flag("follow"))
+        }
+        _ => {
+            let syntax = matches.get_one("write-out").copied().unwrap_or(Syntax::Sh);
+            if matches.get_flag("unset") {
+                undo::render(syntax).map(print)
+            } else {
+                env(&line, syntax)
+            }
+        }
+    }
 }
 
 fn report(error: &Error) -> Exit {
@@ -76,43 +88,24 @@ fn report(error: &Error) -> Exit {
     Exit::Error
 }
 
-/// Unlike the other commands, `ekd restart` takes the flags of the server.
-fn parse_and_restart(args: &[OsString], command: clap::Command) -> Exit {
-    let args = match select::respell_instance(args) {
-        Ok(args) => args,
-        Err(error) => return report(&Error::Flags(error)),
-    };
-    let flags = match server_config::parse(&args[1..]) {
-        Parsed::Values(flags) => flags,
-        Parsed::ShortHelp => return print_help(with_switches(command).render_help()),
-        Parsed::Help => return print_help(with_switches(command).render_long_help()),
-        Parsed::Version => return print(crate::cmd::serve::help::version(false)),
-        Parsed::Usage(error) => return usage_error(&error),
-        Parsed::Stray(arg) => return usage_error(&stray_argument(&arg)),
-    };
-    if let Err(error) = Form::Start.check_selectors(&flags) {
-        return usage_error(&error);
-    }
-    let directory = select::by_flags(|flag| flags.is_set(flag).then(|| flags.text(flag)));
-    directory.and_then(|it| restart(&it, &args, &flags)).unwrap_or_else(|error| report(&error))
-}
-
 /// Finds `-w plain` in a command line that cannot be parsed.
 fn asks_for_plain(args: &[OsString]) -> bool {
-    args.iter().any(|arg| arg == "-wplain" || arg == "-w=plain" || arg == "--write-out=plain")
-        || args.windows(2).any(|it| (it[0] == "-w" || it[0] == "--write-out") && it[1] == "plain")
+    args.iter().any(|arg| {
+        let word = arg.to_string_lossy();
+        word == "plain" || word.starts_with('-') && word.ends_with("plain")
+    })
 }
 
-fn directory(matches: &ArgMatches) -> Result<PathBuf, Error> {
-    match matches.get_one::<String>("instance") {
+fn directory(line: &CommandLine) -> Result<PathBuf, Error> {
+    match line.matches.get_one::<String>("instance") {
         Some(word) => select::by_word(word),
-        None => select::by_flags(|flag| matches.get_one::<String>(flag.name()).map(String::as_str)),
+        None => select::by_flags(&line.flags),
     }
 }
 
 /// `ekd list` also has clusters, which only `ekd stop` and `ekd rm` take.
-fn server_directory(matches: &ArgMatches) -> Result<PathBuf, Error> {
-    let directory = directory(matches)?;
+fn server_directory(line: &CommandLine) -> Result<PathBuf, Error> {
+    let directory = directory(line)?;
     match Server::of_cluster(&directory)? {
         Some(_) => Err(Error::Cluster(directory)),
         None => Ok(directory),
@@ -120,7 +113,8 @@ fn server_directory(matches: &ArgMatches) -> Result<PathBuf, Error> {
 }
 
 /// A name never selects the data of another project for deletion.
-fn directory_to_remove(matches: &ArgMatches) -> Result<PathBuf, Error> {
+fn directory_to_remove(line: &CommandLine) -> Result<PathBuf, Error> {
+    let matches = &line.matches;
     if let Some(word) = matches.get_one::<String>("instance") {
         return match select::nearby(word) {
             Some(directory) => Ok(directory),
@@ -129,7 +123,7 @@ fn directory_to_remove(matches: &ArgMatches) -> Result<PathBuf, Error> {
             None => Err(Error::NoInstance { word: word.clone(), is_listed: true }),
         };
     }
-    let directory = directory(matches)?;
+    let directory = directory(line)?;
     match matches.get_one::<String>("name").filter(|_| !matches.contains_id("data-dir")) {
         Some(name) if !is_same_path(&directory, default_data_dir(name).as_ref()) => {
             Err(Error::Ambiguous { name: name.clone(), directory })
@@ -138,7 +132,8 @@ fn directory_to_remove(matches: &ArgMatches) -> Result<PathBuf, Error> {
     }
 }
 
-fn stop(matches: &ArgMatches) -> Result<Exit, Error> {
+fn stop(line: &CommandLine) -> Result<Exit, Error> {
+    let matches = &line.matches;
     if matches.get_flag("all") {
         return stop_all();
     }
@@ -149,7 +144,7 @@ fn stop(matches: &ArgMatches) -> Result<Exit, Error> {
         });
         return Ok(Exit::Success);
     }
-    let directory = directory(matches)?;
+    let directory = directory(line)?;
     if let Some(server) = Server::of_instance(&directory)? {
         stop_server(&server, &directory, "")?;
     } else {
@@ -188,10 +183,9 @@ pub(super) fn stop_server(server: &Server, directory: &Path, place: &str) -> Res
     Ok(())
 }
 
-fn status(matches: &ArgMatches) -> Result<Exit, Error> {
-    let directory = server_directory(matches)?;
+fn status(line: &CommandLine, is_json: bool) -> Result<Exit, Error> {
+    let directory = server_directory(line)?;
     let record = ready_server(&directory)?;
-    let is_json = matches.get_one::<String>("write-out").is_some_and(|format| format != "simple");
     let render = if is_json { status_json } else { status_text };
     Ok(match print(render(&directory, record.as_ref())) {
         Exit::Success if record.is_none() => NOT_RUNNING,
@@ -223,12 +217,8 @@ fn status_text(directory: &Path, record: Option<&Record>) -> String {
     )
 }
 
-fn env(matches: &ArgMatches) -> Result<Exit, Error> {
-    let syntax = matches.get_one("write-out").copied().unwrap_or(Syntax::Sh);
-    if matches.get_flag("unset") {
-        return undo::render(syntax).map(print);
-    }
-    let directory = server_directory(matches);
+fn env(line: &CommandLine, syntax: Syntax) -> Result<Exit, Error> {
+    let directory = server_directory(line);
     let known = directory.as_ref().cloned().unwrap_or_default();
     let text = directory.and_then(|directory| {
         let record = ready_server(&directory)?.ok_or(Error::NotRunning(directory))?;

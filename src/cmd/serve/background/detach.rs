@@ -18,9 +18,11 @@ use tempfile::TempPath;
 
 use super::claim::{Claim, Claimed};
 use super::env::Variables;
-use super::record::{Record, absolute, input_version};
+use super::launcher::Launcher;
+use super::paths::absolute;
+use super::record::{Record, input_version};
 use super::restart::Handover;
-use super::start_command::StartCommand;
+use super::spec::InstanceSpec;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
 use crate::cmd::serve::child::exit_code;
@@ -28,6 +30,7 @@ use crate::cmd::serve::credentials::Credentials;
 use crate::cmd::serve::entry::{print, print_error};
 use crate::cmd::serve::error::Error;
 use crate::cmd::serve::log::{self, Log};
+use crate::cmd::serve::settings::Settings;
 use crate::cmd::serve::{context_note, data_dir};
 use crate::cmd::{Exit, config};
 use crate::deployment::server_config::rules::log_outputs;
@@ -89,7 +92,8 @@ pub(in crate::cmd::serve) struct Detached {
     own_log: Option<File>,
     /// `None` for a temporary server of `--detach`. Several of those can share a working directory.
     claim: Option<Claim>,
-    started_by: StartCommand,
+    launcher: Launcher,
+    spec: InstanceSpec,
     is_restart: bool,
     pub(in crate::cmd::serve) grace: Duration,
 }
@@ -102,14 +106,15 @@ pub(in crate::cmd::serve) enum Prepared {
 
 impl Detached {
     /// Claims the directory, and leaves only files in `--log-outputs`. Call this before starting
-    /// any thread. `is_start` is set for `ekd start`.
+    /// any thread.
     pub(in crate::cmd::serve) fn prepare(
         values: &mut Values,
-        started_by: StartCommand,
-        is_start: bool,
+        launcher: Launcher,
+        spec: InstanceSpec,
         is_restart: bool,
     ) -> Result<Prepared, String> {
         let inherited = inherited_descriptors();
+        let is_start = launcher.is_start;
         let mut claim = None;
         if is_start || !values.is_temporary() {
             match claim_directory(values, is_start)? {
@@ -148,7 +153,8 @@ impl Detached {
             temporary_log,
             own_log,
             claim,
-            started_by,
+            launcher,
+            spec,
             is_restart,
             grace,
         })))
@@ -182,6 +188,7 @@ impl Detached {
         endpoint: &str,
         credentials: &Credentials,
         handover: &Handover,
+        settings: &Settings,
     ) -> io::Result<()> {
         let mut launcher = File::from(io::stdout().as_fd().try_clone_to_owned()?);
         let (null, log_file) =
@@ -191,7 +198,15 @@ impl Detached {
             claim.update_index();
             claim.keeps_log = false;
             let variables = Variables::new(endpoint, credentials);
-            claim.publish(endpoint, &self.log_files[0], variables, &self.started_by, handover)?;
+            let spec = InstanceSpec { ports: settings.chosen_ports(), ..self.spec.clone() };
+            claim.publish(
+                endpoint,
+                &self.log_files[0],
+                variables,
+                &self.launcher,
+                spec,
+                handover,
+            )?;
         }
         let (files, exports) = match self.is_restart {
             // The user can be in another directory, and has the variables already.

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use nix::unistd::Pid;
 
-use super::given::is_stream;
+use super::paths::is_stream;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::{quote, quote_path};
 use crate::cmd::compat::go_error;
@@ -58,14 +58,8 @@ pub(super) enum Error {
     OutdatedBackup { directory: PathBuf, input: PathBuf, reason: &'static str },
     #[error("cannot restart the server in {}: it or its directory belongs to another user", .0.display())]
     OtherUser(PathBuf),
-    #[error("cannot restart the server in {}: it has not recorded where it was started", directory.display())]
+    #[error("cannot restart the server in {}: an earlier release has started it", directory.display())]
     UnknownStart { directory: PathBuf },
-    #[error(
-        "cannot restart the server in {}: it was started in {}, which no longer exists",
-        directory.display(),
-        working_dir.display()
-    )]
-    NoWorkingDir { directory: PathBuf, working_dir: PathBuf },
     #[error(
         "cannot restart the server in {}: cannot open its temporary directory {path}: {}",
         directory.display(),
@@ -153,7 +147,7 @@ impl Error {
             Self::NothingToRestart(_) => diagnostic.hint(
                 "use `ekd start` with the server's flags, or select another server with --data-dir or --name",
             ),
-            Self::UnknownStart { directory } | Self::NoWorkingDir { directory, .. } | Self::NoTemporaryDir { directory, .. } => {
+            Self::UnknownStart { directory } | Self::NoTemporaryDir { directory, .. } => {
                 diagnostic.hint(start_anew(directory))
             }
             Self::NoLog(_) => diagnostic

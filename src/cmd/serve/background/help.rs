@@ -82,7 +82,7 @@ pub(in crate::cmd::serve) fn start_command() -> Command {
 
 pub(in crate::cmd::serve) fn control_commands() -> [Command; 7] {
     let format = Arg::new("write-out").short('w').long("write-out").value_name("FORMAT");
-    let format = format.help("Output format");
+    let format = format.short_alias('o').help("Output format");
     let json = format.clone().value_parser(["simple", "json", "ndjson"]).default_value("simple");
     let all = Arg::new("all").short('a').long("all").action(ArgAction::SetTrue);
     let yes = Arg::new("yes").short('y').long("yes").action(ArgAction::SetTrue);
@@ -127,7 +127,7 @@ pub(in crate::cmd::serve) fn control_commands() -> [Command; 7] {
         control("status", STATUS_ABOUT)
             .alias("inspect")
             .override_usage("ekd status [INSTANCE] [OPTIONS]")
-            .arg(json)
+            .arg(json.value_parser(["simple", "json", "ndjson", "env"]))
             .after_help("Examples:\n  ekd status -w json | jq -r .endpoint"),
         control("logs", LOGS_ABOUT)
             .override_usage("ekd logs [INSTANCE] [OPTIONS]")
@@ -152,7 +152,8 @@ pub(in crate::cmd::serve) fn control_command(name: &str) -> Option<Command> {
 fn control(name: &'static str, about: &'static str) -> Command {
     described(name, about).args([
         instance().conflicts_with_all(["data-dir", "name", "config-file"]),
-        selector("data-dir", "DIR", "The server's data directory [default: <name>.etcd]"),
+        selector("data-dir", "DIR", "The server's data directory [default: <name>.etcd]")
+            .short('D'),
         selector("name", "TEXT", "The server's name [default: default]"),
         selector("config-file", "FILE", "The server's config file")
             .conflicts_with_all(["data-dir", "name"]),

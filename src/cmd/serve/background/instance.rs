@@ -14,8 +14,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use serde::{Deserialize, Serialize};
 
 use super::error::{Error, at};
-use super::given::Given;
-use super::record::absolute;
+use super::paths::absolute;
+use super::spec::InstanceSpec;
 use crate::format::data_dir::{INSTANCE_FILE, layout};
 use crate::maintain::{AtomicFile, Owner};
 use crate::server::wal_member_id;
@@ -27,11 +27,8 @@ const MAX_BYTES: u64 = 1 << 20;
 pub(super) struct Instance {
     /// The canonical path of the directory. It differs after a copy or a rename.
     pub(super) directory: String,
-    /// Where the relative paths of the settings start.
-    pub(super) working_dir: String,
-    pub(super) settings: Given,
-    /// For each listener, the port that the system has chosen, or else 0.
-    pub(super) ports: Vec<u16>,
+    #[serde(flatten)]
+    pub(super) spec: InstanceSpec,
     pub(super) endpoint: String,
     pub(super) log: Option<String>,
     /// The absolute path of a WAL outside the store.

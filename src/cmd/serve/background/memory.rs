@@ -6,51 +6,31 @@
 use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::LazyLock;
-
-use regex::Regex;
 
 use super::error::FORGET;
-use super::given::{ADDRESS_FLAGS, Given, SELECTORS, is_among, is_path, is_stream};
 use super::instance::{Instance, Stored, Unsynced};
-use super::record::{Relocation, absolute};
+use super::paths::{Relocation, absolute};
+use super::setting_map::SettingMap;
+use super::spec::InstanceSpec;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::{quote, quote_path};
-use crate::cmd::config;
 use crate::cmd::serve::data_dir::has_store;
 use crate::cmd::serve::load::Loader;
 use crate::cmd::serve::settings::Settings;
 use crate::deployment::server_config::ignored::{self, Harm, is_same_path};
-use crate::deployment::server_config::{Flag, Kind, Support, Values};
+use crate::deployment::server_config::{Flag, Kind, Values};
 use crate::format::data_dir::{INSTANCE_FILE, layout};
 use crate::server::PASSWORD_FILE;
 
-/// These flags describe one run. The last two are unsafe to repeat unasked.
-const FOR_ONE_RUN: [Flag; 6] = [
-    Flag::Detach,
-    Flag::Ephemeral,
-    Flag::ExitWithParent,
-    Flag::Forget,
-    Flag::ForceNewCluster,
-    Flag::UnsafeNoFsync,
-];
-
 /// The settings of one `ekd start`.
 pub(in crate::cmd::serve) struct Memory {
-    /// What the next start gets.
-    settings: Given,
-    /// The part that comes from the last start.
-    recalled: Given,
-    ports: Vec<u16>,
+    pub(in crate::cmd::serve) spec: InstanceSpec,
+    /// The settings that come from the last start.
+    recalled: SettingMap,
     /// Whether an earlier start has created the store.
     has_own_store: bool,
     /// Whether the record belongs to another user, and must stay as it is.
     is_read_only: bool,
-}
-
-/// Returns whether a flag outlasts a stop. The discovery flags can hold a password.
-fn is_remembered(name: &str) -> bool {
-    !is_among(name, &SELECTORS) && !is_among(name, &FOR_ONE_RUN) && !name.starts_with("discovery")
 }
 
 impl Memory {
@@ -64,38 +44,36 @@ impl Memory {
         loader: &Loader,
     ) -> Result<Self, String> {
         let directory = PathBuf::from(absolute(values.data_dir()));
-        let mut given = Given::default();
-        for (name, value) in config::whole_environment() {
-            // An invalid variable has got this far only if a config file replaces it.
-            given.0.extend(Given::of_variable(name, value).unwrap_or_default().0);
-        }
-        given.0.extend(Given::of_flags(&flags).0);
+        let given = InstanceSpec::given(&flags);
         let forgets = flags.boolean(Flag::Forget);
-        let last = match forgets {
-            true => Instance::default(),
-            false => read(&directory, &given, values, &mut flags)?,
+        let last = if forgets {
+            Instance::default()
+        } else {
+            read(&directory, &given.settings, values, &mut flags)?
         };
         let has_own_store = last.has_created(&directory.join(layout::SNAP));
-        let Instance { settings: mut recalled, working_dir, ports, .. } = last;
-        recalled.0.retain(|name, _| is_remembered(name) && !given.replaces(name));
-        if given.has(Flag::ConfigFile) && ADDRESS_FLAGS.into_iter().any(|name| values.is_set(name))
-        {
-            recalled.0.retain(|name, _| !is_among(name, &ADDRESS_FLAGS));
+        let mut last = last.spec.lasting();
+        if given.settings.has(Flag::ConfigFile) {
+            last.yield_address_to(values);
         }
-        check_streams(&recalled)?;
-
-        let (here, there) = (std::env::current_dir().unwrap_or_default(), Path::new(&working_dir));
-        if here != there && recalled.has(Flag::ConfigFile) && there.is_dir() {
-            given.resolve_in(&here);
-            let mut own = Given::of_flags(&flags);
-            own.resolve_in(&here);
-            own.apply(&mut flags)?;
-            std::env::set_current_dir(there).map_err(|error| {
-                refusal(format!("the config file's paths start in {}: {error}", there.display()))
+        let spec = last.merge(given.clone());
+        // A start must not go on without a certificate or a config file that came from a pipe.
+        if let Some((flag, value)) = spec.find_stream(|flag| !given.settings.has(flag)) {
+            return Err(refusal(format!(
+                "the remembered --{flag} {} could be read only once; pass --{flag} again",
+                quote(value)
+            )));
+        }
+        if spec.working_dir != given.working_dir {
+            let mut own = spec.settings.clone();
+            own.retain(|flag, _| flags.is_set(flag));
+            own.apply(&mut flags).map_err(refusal)?;
+            std::env::set_current_dir(&spec.working_dir).map_err(|error| {
+                refusal(format!("the config file's paths start in {}: {error}", spec.working_dir))
             })?;
-        } else if here != there {
-            recalled.resolve_in(there);
         }
+        let mut recalled = spec.settings.clone();
+        recalled.retain(|flag, _| !given.settings.has(flag));
         let names = recalled.apply(&mut flags).map_err(refusal)?;
         *values = loader.load(flags).map_err(refusal)?.values;
         values.remembered = names;
@@ -106,20 +84,18 @@ impl Memory {
                 quote_path(&directory)
             )));
         }
-        given.0.extend(recalled.0.clone());
         let is_read_only = !forgets && Instance::is_of_other_user(&directory);
-        Ok(Self { settings: worth_keeping(given), recalled, ports, has_own_store, is_read_only })
+        Ok(Self { spec, recalled, has_own_store, is_read_only })
     }
 
     /// Returns the remembered settings as flags, if there are any.
     pub(in crate::cmd::serve) fn describe(&self) -> Option<String> {
-        let describe =
-            |(name, value): (&String, &String)| match Flag::from_name(name).map(Flag::kind) {
-                Some(Kind::Bool) if value == "true" => format!("--{name}"),
-                Some(Kind::Bool) => format!("--{name}={value}"),
-                _ => format!("--{name} {}", quote(value)),
-            };
-        let flags = Vec::from_iter(self.recalled.0.iter().map(describe));
+        let describe = |(flag, value): (Flag, &str)| match flag.kind() {
+            Kind::Bool if value == "true" => format!("--{flag}"),
+            Kind::Bool => format!("--{flag}={value}"),
+            _ => format!("--{flag} {}", quote(value)),
+        };
+        let flags = Vec::from_iter(self.recalled.iter().map(describe));
         (!flags.is_empty()).then(|| flags.join(" "))
     }
 
@@ -128,9 +104,9 @@ impl Memory {
     pub(in crate::cmd::serve) fn apply(&self, settings: &mut Settings) {
         // The user may have disabled authentication, but another store must not lose its login.
         settings.is_auto_auth_repeated &= self.has_own_store;
-        settings.keep_ports(&self.ports);
-        let mut sources = ADDRESS_FLAGS.into_iter().chain([Flag::ConfigFile]);
-        settings.may_change_ports = !sources.any(|name| self.recalled.has(name));
+        settings.keep_ports(&self.spec.ports);
+        settings.may_change_ports =
+            !self.recalled.has_address() && !self.recalled.has(Flag::ConfigFile);
     }
 
     /// Records a server that is ready. `is_created` says that this start has created the store.
@@ -147,9 +123,7 @@ impl Memory {
         }
         let instance = Instance {
             generated: generated(settings, is_created),
-            working_dir: std::env::current_dir().map(absolute).unwrap_or_default(),
-            settings: self.settings.clone(),
-            ports: settings.chosen_ports(),
+            spec: InstanceSpec { ports: settings.chosen_ports(), ..self.spec.clone() }.lasting(),
             endpoint: endpoint.to_owned(),
             log: Some(absolute(log)),
             wal_dir: settings.options.wal_dir.as_ref().map(absolute),
@@ -182,81 +156,57 @@ fn generated(settings: &Settings, is_created: bool) -> BTreeSet<String> {
     paths.map(|path| path.display().to_string()).collect()
 }
 
-/// Returns the last start in `directory`, with the paths that it would have today.
+/// Returns the last start in `directory`.
 fn read(
     directory: &Path,
-    given: &Given,
+    given: &SettingMap,
     values: &Values,
     flags: &mut Values,
 ) -> Result<Instance, String> {
-    let mut last = match Instance::read(directory).map_err(refusal)? {
-        Stored::Missing => return Ok(Instance::default()),
-        Stored::Trusted(instance) => instance,
+    match Instance::read(directory).map_err(refusal)? {
+        Stored::Missing => Ok(Instance::default()),
+        Stored::Trusted(instance) => Ok(relocated(instance, directory)),
         Stored::Untrusted(claimed) => {
             let path = quote_path(&directory.join(INSTANCE_FILE));
             let text =
                 format!("{path} is not trusted, because it is not your own file with mode 600");
-            if let Some(name) = lost_protection(&claimed.settings, given, values) {
+            if let Some(name) = lost_protection(&claimed.spec.settings, given, values) {
                 return Err(refusal(format!(
                     "{text}, and the server would lose its --{name}; if you have written it, restore that mode"
                 )));
             }
             flags.warn(format!("{text}; its settings are ignored"));
-            return Ok(Instance::default());
+            Ok(Instance::default())
         }
-    };
-    let Some(relocation) = Relocation::new(&last.directory, directory) else { return Ok(last) };
-    last.working_dir = relocation.apply(&last.working_dir);
-    last.settings.map_paths(|path| relocation.apply(path));
+    }
+}
+
+/// Gives the spec of the instance in `directory` the paths that it would have today.
+pub(super) fn relocated(mut last: Instance, directory: &Path) -> Instance {
+    let Some(relocation) = Relocation::new(&last.directory, directory) else { return last };
+    last.spec.relocate(&relocation);
     // A copy must take neither the ports nor the WAL of its original.
     if has_store(last.directory.as_ref()) {
-        last.ports.clear();
-        let working_dir = Path::new(&last.working_dir);
-        let is_shared = |own: &String| {
+        last.spec.ports.clear();
+        let working_dir = Path::new(&last.spec.working_dir);
+        let is_shared = |own: &str| {
             last.wal_dir
                 .as_ref()
                 .is_some_and(|it| is_same_path(&working_dir.join(own), it.as_ref()))
         };
-        last.settings.0.retain(|name, value| name != Flag::WalDir.name() || !is_shared(value));
+        last.spec.settings.retain(|flag, value| flag != Flag::WalDir || !is_shared(value));
     }
-    Ok(last)
+    last
 }
 
-fn lost_protection(claimed: &Given, given: &Given, values: &Values) -> Option<Flag> {
+fn lost_protection(claimed: &SettingMap, given: &SettingMap, values: &Values) -> Option<Flag> {
     let is_lost = |flag, value| {
         flag == Flag::ConfigFile || ignored::harm(values, flag, value) == Some(Harm::Always)
     };
-    let mut settings =
-        claimed.0.iter().filter_map(|(name, value)| Some((Flag::from_name(name)?, value)));
-    settings
-        .find(|&(flag, value)| !given.replaces(flag.name()) && is_lost(flag, value))
+    claimed
+        .iter()
+        .find(|&(flag, value)| !given.replaces(flag) && is_lost(flag, value))
         .map(|it| it.0)
-}
-
-/// A start must not go on without a certificate or a config file that came from a pipe.
-fn check_streams(recalled: &Given) -> Result<(), String> {
-    match recalled.0.iter().find(|(name, value)| is_path(name) && is_stream(value.as_ref())) {
-        Some((name, value)) => Err(refusal(format!(
-            "the remembered --{name} {} could be read only once; pass --{name} again",
-            quote(value)
-        ))),
-        None => Ok(()),
-    }
-}
-
-fn worth_keeping(mut settings: Given) -> Given {
-    static LOGIN: LazyLock<Regex> =
-        LazyLock::new(|| Regex::new("(https?://)[^/,]*@").expect("the pattern is valid"));
-    let has_config_file = settings.has(Flag::ConfigFile);
-    settings.0.retain(|name, value| {
-        let is_own = Flag::from_name(name).is_some_and(|flag| flag.support() == Support::Own);
-        let is_replaced = has_config_file && !is_own && name != Flag::ConfigFile.name();
-        // The store exists by the next start, so it does not need its seed.
-        let is_used_up = name == Flag::Seed.name() && is_stream(value.as_ref());
-        *value = LOGIN.replace_all(value, "$1").into_owned();
-        is_remembered(name) && !is_replaced && !is_used_up
-    });
-    settings
 }
 
 fn refusal(text: impl std::fmt::Display) -> String {

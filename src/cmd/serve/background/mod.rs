@@ -3,6 +3,9 @@
 //! The server locks `ekd.lock` in its data directory, and describes itself in that file while it is
 //! ready. The kernel names the holder of the lock, so a stale or copied file leads to no process.
 //!
+//! Both files hold an `InstanceSpec`: the lock file that of the run, and `ekd.instance` the part that
+//! outlasts a stop.
+//!
 //! | File | Lifetime | Module |
 //! |---|---|---|
 //! | `ekd.lock` | One run | `claim`, `record` |
@@ -15,16 +18,17 @@ pub(super) mod detach;
 mod env;
 mod error;
 mod find;
-pub(super) mod given;
 pub(super) mod help;
 pub(super) mod index;
 pub(super) mod instance;
+pub(super) mod launcher;
 mod list;
 pub(super) mod lock;
 mod log_text;
 pub(super) mod logs;
 pub(super) mod memory;
 mod own_files;
+pub(super) mod paths;
 pub(super) mod port_owner;
 mod record;
 mod remove;
@@ -32,7 +36,8 @@ pub(super) mod restart;
 pub(super) mod restart_check;
 mod script;
 pub(super) mod select;
-pub(super) mod start_command;
+mod setting_map;
+pub(super) mod spec;
 mod undo;
 
 pub(super) use error::FORGET;

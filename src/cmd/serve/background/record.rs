@@ -1,23 +1,22 @@
 //! What a ready server writes to its lock file.
 
-use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{BufReader, Read as _, Seek as _};
 use std::os::unix::fs::MetadataExt as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 use walkdir::WalkDir;
 
 use super::env::Variables;
-use super::given::{is_path, map_paths};
+use super::launcher::Launcher;
+use super::paths::Relocation;
 use super::restart::Handover;
-use super::start_command::StartCommand;
+use super::setting_map::SettingMap;
+use super::spec::InstanceSpec;
 use crate::backup::split_location;
 use crate::base::sha256::Sha256;
-use crate::base::text::shell::quote;
-use crate::deployment::server_config::ignored::is_same_path;
-use crate::deployment::server_config::{Flag, Kind, Values, may_show_value};
+use crate::deployment::server_config::{Flag, Property, Values};
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct Record {
@@ -25,7 +24,8 @@ pub(super) struct Record {
     pub(super) endpoint: String,
     pub(super) log: String,
     pub(super) is_temporary: bool,
-    pub(super) flags: Flags,
+    /// The effective settings, with the defaults and the contents of the config file.
+    pub(super) flags: SettingMap,
     /// They can include root's password.
     pub(super) variables: Variables,
     /// The canonical path of the directory at the start.
@@ -34,9 +34,10 @@ pub(super) struct Record {
     pub(super) input_version: Option<String>,
     /// Identifies the store of a server that keeps its data.
     pub(super) store_inode: Option<u64>,
-    /// A lock file that 0.10.0 or earlier stored lacks this field and the next.
+    /// A lock file that 0.12.0 or earlier stored lacks this field and the next.
+    pub(super) launcher: Option<Launcher>,
     #[serde(default)]
-    pub(super) command: StartCommand,
+    pub(super) spec: InstanceSpec,
     #[serde(default)]
     pub(super) handover: Handover,
 }
@@ -65,122 +66,33 @@ impl Record {
         let moved = |text: &str| relocation.apply(text);
         (self.endpoint, self.log) = (moved(&self.endpoint), moved(&self.log));
         self.variables.map_paths(moved);
-        for path in
-            [&mut self.command.working_dir].into_iter().chain(&mut self.handover.temporary_dir)
-        {
+        self.spec.relocate(&relocation);
+        self.flags.map_paths(moved);
+        if let Some(path) = &mut self.handover.temporary_dir {
             *path = moved(path);
         }
-        for (name, value) in &mut self.flags.0 {
-            *value = map_paths(name, value, moved);
-        }
-    }
-}
-
-/// The part of a directory's path that has changed since it was recorded.
-pub(super) struct Relocation {
-    old: PathBuf,
-    new: PathBuf,
-}
-
-impl Relocation {
-    /// Returns `None` if `directory` still has the `recorded` canonical path.
-    pub(super) fn new(recorded: &str, directory: &Path) -> Option<Self> {
-        let (mut old, mut new) = (PathBuf::from(recorded), directory.canonicalize().ok()?);
-        if old == new || !old.is_absolute() {
-            return None;
-        }
-        while old.file_name().is_some() && old.file_name() == new.file_name() {
-            old.pop();
-            new.pop();
-        }
-        Some(Self { old, new })
-    }
-
-    /// Returns the new path of a file that has moved along, and any other text unchanged.
-    pub(super) fn apply(&self, text: &str) -> String {
-        // The endpoint of a Unix socket has a path after its scheme.
-        let (scheme, path) = text.split_at(text.find(":///").map_or(0, |at| at + "://".len()));
-        match Path::new(path).strip_prefix(&self.old).map(|rest| self.new.join(rest)) {
-            // A socket or a PID file exists only while the server runs.
-            Ok(moved)
-                if moved.exists() || Path::new(path).parent().is_some_and(|it| !it.exists()) =>
-            {
-                format!("{scheme}{}", moved.display())
-            }
-            _ => text.to_owned(),
-        }
-    }
-}
-
-/// The value of every flag, in a form that does not depend on its spelling or its source.
-#[derive(Clone, Serialize, Deserialize)]
-pub(super) struct Flags(BTreeMap<String, String>);
-
-impl Flags {
-    pub(super) fn new(values: &Values) -> Self {
-        let flags = Flag::all()
-            .filter(|flag| ![Flag::DataDir, Flag::ConfigFile, Flag::Forget].contains(flag));
-        Self(flags.map(|flag| (flag.name().to_owned(), normalize(flag, values))).collect())
-    }
-
-    pub(super) fn get(&self, flag: &str) -> Option<&str> {
-        self.0.get(flag).map(String::as_str)
     }
 
     /// Names the source of the initial data.
-    pub(super) fn input(&self) -> Option<&'static str> {
-        let is_set = |flag: Flag| self.get(flag.name()).is_some_and(|value| !value.is_empty());
-        [(Flag::From, "the backup"), (Flag::Seed, "the seed")]
-            .into_iter()
-            .find(|it| is_set(it.0))
-            .map(|it| it.1)
+    pub(super) fn input(&self) -> &'static str {
+        if self.flags.get(Flag::From).is_some() {
+            "from the backup"
+        } else if self.flags.get(Flag::Seed).is_some() {
+            "from the seed"
+        } else {
+            "with an empty store"
+        }
     }
 
-    /// Returns each flag of the running server that `wanted` would change.
-    pub(super) fn changed(&self, wanted: &Self) -> Vec<&str> {
-        let is_changed = |(name, own): &(&String, &String)| match wanted.0.get(*name) {
-            Some(wanted) => {
-                wanted != *own && !(is_path(name) && is_same_path(own.as_ref(), wanted.as_ref()))
-            }
-            None => false,
-        };
-        self.0.iter().filter(is_changed).map(|(name, _)| name.as_str()).collect()
-    }
-
-    /// Describes how a start with `values` would differ from the running server.
-    pub(super) fn differences(&self, values: &Values) -> Vec<String> {
-        let wanted = &Self::new(values);
-        // These do not describe a server that already runs, so a start need not repeat them.
-        let is_left_out = |flag: Flag| {
-            let is_used_up = matches!(flag, Flag::Name | Flag::ForceNewCluster)
-                || flag.name().starts_with("discovery")
-                || flag == Flag::Seed && !values.is_temporary();
-            is_used_up && !values.is_set(flag)
-        };
-        let describe = |name: &str| {
-            let (own, wanted) = (self.0.get(name)?, wanted.0.get(name)?);
-            let has_login = own.contains('@') || wanted.contains('@');
-            Some(if (may_show_value(name) || name == Flag::Seed.name()) && !has_login {
-                format!("--{name} is {}, not {}", quote(own), quote(wanted))
-            } else {
-                format!("--{name} differs")
-            })
-        };
-        self.changed(wanted)
-            .into_iter()
-            .filter(|name| !Flag::from_name(name).is_some_and(is_left_out))
-            .filter_map(describe)
-            .collect()
-    }
-}
-
-fn normalize(flag: Flag, values: &Values) -> String {
-    let text = values.text(flag);
-    match flag.kind() {
-        _ if text.is_empty() => String::new(),
-        Kind::Bool => values.boolean(flag).to_string(),
-        Kind::Duration => format!("{:?}", values.duration(flag)),
-        _ => map_paths(flag.name(), text, |path| absolute(path)),
+    /// Returns the flags in which a start with `values` would differ from the running server.
+    pub(super) fn differences(&self, values: &Values) -> Vec<Flag> {
+        let mut flags = self.flags.diff(&SettingMap::effective(values));
+        flags.retain(|&flag| {
+            let is_used_up =
+                flag.has(Property::Bootstrap) || flag == Flag::Seed && !values.is_temporary();
+            values.is_set(flag) || !is_used_up
+        });
+        flags
     }
 }
 
@@ -217,9 +129,4 @@ fn backup_version(path: &Path) -> Option<String> {
         newest = newest.max((file.ctime(), file.ctime_nsec()));
     }
     Some(format!("{bytes} {}.{}", newest.0, newest.1))
-}
-
-pub(super) fn absolute(path: impl AsRef<Path>) -> String {
-    let path = path.as_ref();
-    std::path::absolute(path).as_deref().unwrap_or(path).display().to_string()
 }

@@ -1,12 +1,10 @@
-//! `ekd restart` runs the command that has started the server two more times.
+//! `ekd restart` merges its flags into the spec of the running server, and launches that twice.
 //!
-//! The first run only checks that a start would work, while the old server still runs. The second
-//! is an ordinary background start, which takes a [`Handover`] from the old server. Both get
-//! the flags and the variables of `ekd restart` in place of the old ones for the same settings.
+//! The first process only checks that a start would work, while the old server still runs. The
+//! second is an ordinary background start, which takes a [`Handover`] from the old server.
 
 use std::ffi::OsString;
-use std::io;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Stdio;
 
 use nix::sys::signal::Signal;
@@ -15,20 +13,24 @@ use serde::{Deserialize, Serialize};
 use super::detach::{launch, run_server};
 use super::error::{Error, at};
 use super::find::{Server, ready_server};
-use super::given::{ADDRESS_FLAGS, Given, SELECTORS, is_among};
 use super::instance::Instance;
-use super::record::{Record, absolute};
+use super::launcher::Launcher;
+use super::memory::relocated;
+use super::paths::{absolute, is_stream};
+use super::record::Record;
 use super::restart_check::{CHECK_VARIABLE, Predecessor};
-use super::start_command::StartCommand;
+use super::setting_map::SettingMap;
+use super::spec::InstanceSpec;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::os::signals::{SignalTrap, is_default};
 use crate::base::text::shell::quote_path;
 use crate::cmd::serve::child::exit_code;
+use crate::cmd::serve::load::Loader;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
 use crate::cmd::serve::signals::die_by;
 use crate::cmd::serve::temporary_dir::TemporaryDir;
 use crate::cmd::{Exit, config};
-use crate::deployment::server_config::{Flag, Values};
+use crate::deployment::server_config::{Flag, Property, Values};
 
 /// Holds the [`Handover`] as JSON.
 const HANDOVER_VARIABLE: &str = "EKD_HANDOVER";
@@ -49,36 +51,147 @@ impl Handover {
     }
 }
 
-/// `args` is the command line, and `flags` has its values.
+/// The next server of an instance.
+pub(super) struct Successor<'a> {
+    pub(super) directory: &'a Path,
+    pub(super) launcher: Launcher,
+    pub(super) spec: InstanceSpec,
+    pub(super) handover: Handover,
+    /// Keeps the certificates of a temporary server while no server runs.
+    _temporary_dir: Option<TemporaryDir>,
+}
+
+impl<'a> Successor<'a> {
+    /// Takes the settings of a running server.
+    pub(super) fn of_running(
+        directory: &'a Path,
+        server: &Server,
+        record: &Record,
+    ) -> Result<Self, Error> {
+        let mut next = match &record.launcher {
+            Some(launcher) => Self::new(directory, launcher.clone(), record.spec.clone()),
+            None => match Instance::read_trusted(directory) {
+                Some(instance) if !record.is_temporary => Self::of_stored(directory, instance),
+                _ => return Err(Error::UnknownStart { directory: directory.to_owned() }),
+            },
+        };
+        // The new server would run as this user, with settings that the file's owner can edit.
+        let user = rustix::process::geteuid().as_raw();
+        if next.launcher.user != user || server.file_owner().map_err(at(directory))? != user {
+            return Err(Error::OtherUser(directory.to_owned()));
+        }
+        // It has done its work, and would remove any learner that has joined since.
+        next.spec.settings.retain(|flag, _| flag != Flag::ForceNewCluster);
+        let handover = Handover { ports: next.spec.ports.clone(), ..record.handover.clone() };
+        let hold = |path: &str| {
+            TemporaryDir::hold(path.as_ref()).map_err(|source| Error::NoTemporaryDir {
+                directory: directory.to_owned(),
+                path: path.to_owned(),
+                source,
+            })
+        };
+        let held = handover.temporary_dir.as_deref().map(hold).transpose()?;
+        Ok(Self { handover, _temporary_dir: held, ..next })
+    }
+
+    /// Takes the remembered settings.
+    pub(super) fn of_stored(directory: &'a Path, instance: Instance) -> Self {
+        let launcher = Launcher::current("ekd".as_ref(), true);
+        Self::new(directory, launcher, relocated(instance, directory).spec)
+    }
+
+    fn new(directory: &'a Path, launcher: Launcher, spec: InstanceSpec) -> Self {
+        let handover = Handover { ports: spec.ports.clone(), ..Handover::default() };
+        Self { directory, launcher, spec, handover, _temporary_dir: None }
+    }
+
+    /// Applies settings whose paths start in the working directory. They select no other instance.
+    pub(super) fn merge(&mut self, mut new: SettingMap) {
+        new.retain(|flag, _| !flag.has(Property::Selector));
+        let implies_directory = |it: &SettingMap| it.has(Flag::ConfigFile) || it.is_temporary();
+        if !implies_directory(&new) && !implies_directory(&self.spec.settings) {
+            new.set(Flag::DataDir, &self.directory.to_string_lossy());
+        }
+        self.spec = std::mem::take(&mut self.spec).merge(InstanceSpec::here(new));
+    }
+
+    /// Starts the server, and says so if its clients need other variables than those of `old`.
+    pub(super) fn start(&self, old: Option<&Record>) -> Result<Exit, Error> {
+        let exit = self.launcher.command(&self.spec).and_then(|mut command| {
+            run_server(command.env(HANDOVER_VARIABLE, serde_json::to_string(&self.handover)?))
+        });
+        let exit = exit.map_err(Error::Spawn)?;
+        if exit == Exit::Success
+            && let Some((old, new)) = old.zip(Record::last(self.directory))
+            && new.variables != old.variables
+        {
+            note("the endpoint or the credentials have changed, so repeat `ekd env`");
+        }
+        Ok(exit)
+    }
+}
+
+/// `args` is the command line after `restart`, and `flags` has its values.
 pub(super) fn restart(directory: &Path, args: &[OsString], flags: &Values) -> Result<Exit, Error> {
-    let Some((server, record)) = find(directory)? else { return start_stopped(directory, args) };
-    let mut command = repeatable_command(directory, &server, &record)?;
-    let mut new = command.new_variables().map_err(Error::Flags)?;
-    new.0.extend(Given::of_flags(flags).0);
-    new.0.retain(|name, _| !is_among(name, &SELECTORS) && name != Flag::Forget.name());
-    let here = std::env::current_dir().unwrap_or_default();
-    if here != Path::new(&command.working_dir) {
-        new.resolve_in(&here);
-    }
-    command.change(&new, flags.boolean(Flag::Forget)).map_err(Error::Flags)?;
-
-    let mut handover = record.handover.clone();
-    let is_new =
-        |flag: &str| new.0.get(flag).is_some_and(|value| record.flags.get(flag) != Some(value));
-    if ADDRESS_FLAGS.map(Flag::name).into_iter().any(is_new) {
-        handover.ports.iter_mut().take(1).for_each(|port| *port = 0);
-    }
-    let hold = |path: &str| {
-        TemporaryDir::hold(path.as_ref()).map_err(|source| Error::NoTemporaryDir {
-            directory: directory.to_owned(),
-            path: path.to_owned(),
-            source,
-        })
+    let Some((server, record)) = find(directory)? else {
+        stopped_instance(directory)?
+            .ok_or_else(|| Error::NothingToRestart(directory.to_owned()))?;
+        // Like `docker restart` and `pg_ctl restart`, this starts an instance that has stopped.
+        return Ok(launch("ekd".as_ref(), &[&["start".into()], args].concat()));
     };
-    let _certificates = handover.temporary_dir.as_deref().map(hold).transpose()?;
-
+    let mut next = Successor::of_running(directory, &server, &record)?;
+    let new = new_settings(&mut next.spec, flags).map_err(Error::Flags)?;
+    next.merge(new);
+    let handover = next.handover.clone();
     let predecessor = Predecessor { directory: absolute(directory), record, handover };
-    // Ctrl-C also ends the check or the new server. This process stays to say what is left.
+    supervise(directory, Some(&server), |is_interrupted| {
+        if check(&next, &predecessor).map_err(Error::Spawn)? != 0 || is_interrupted() {
+            return Ok(Exit::Error);
+        }
+        server.stop()?;
+        if is_interrupted() {
+            return Ok(Exit::Error);
+        }
+        let exit = next.start(Some(&predecessor.record))?;
+        if exit == Exit::Success
+            && let Some(new) = Record::last(directory).filter(|it| it.is_temporary)
+        {
+            note(&format!("the temporary data begins again {}", new.input()));
+        }
+        Ok(exit)
+    })
+}
+
+/// Returns the flags and the variables of `ekd restart`, and removes from `old` what they drop.
+fn new_settings(old: &mut InstanceSpec, flags: &Values) -> Result<SettingMap, String> {
+    for (name, value) in config::whole_environment() {
+        SettingMap::of_variable(name, value)?;
+    }
+    if flags.boolean(Flag::Forget) {
+        old.settings.retain(|flag, _| flag.has(Property::Target) || flag.has(Property::Unpacking));
+    }
+    let mut new = InstanceSpec::given(flags).settings;
+    // One `EKD_SEED` serves every server of a test run, so it yields to a server's own data.
+    if !flags.is_set(Flag::Seed) && (old.settings.has(Flag::Seed) || old.settings.has(Flag::From)) {
+        new.retain(|flag, _| flag != Flag::Seed);
+    }
+    // The check reports a file that cannot be loaded.
+    if new.get(Flag::ConfigFile).is_some_and(|path| !is_stream(path.as_ref()))
+        && let Ok(loaded) = Loader::new(false).load(flags.clone())
+    {
+        old.yield_address_to(&loaded.values);
+    }
+    Ok(new)
+}
+
+/// Runs the steps that replace the server `old`, and says what is left if they do not succeed.
+///
+/// Ctrl-C also ends the check or the new server. The steps get a function that reports it.
+pub(super) fn supervise(
+    directory: &Path,
+    old: Option<&Server>,
+    steps: impl FnOnce(&mut dyn FnMut() -> bool) -> Result<Exit, Error>,
+) -> Result<Exit, Error> {
     let signals = [Signal::SIGINT, Signal::SIGTERM].into_iter().filter(|it| is_default(*it));
     let trap = SignalTrap::install(&Vec::from_iter(signals));
     let mut signal = None;
@@ -86,49 +199,13 @@ pub(super) fn restart(directory: &Path, args: &[OsString], flags: &Values) -> Re
         signal = signal.or(trap.take());
         signal.is_some()
     };
-    let exit = replace(&server, &command, &predecessor, &mut is_interrupted)?;
-    if is_interrupted() || exit != Exit::Success {
-        note(&describe_state(directory, &server)?);
+    let exit = steps(&mut is_interrupted)?;
+    if (is_interrupted() || exit != Exit::Success)
+        && let Some(old) = old
+    {
+        note(&describe_state(directory, old)?);
     }
     signal.map_or(Ok(exit), |signal| die_by(signal))
-}
-
-fn replace(
-    server: &Server,
-    command: &StartCommand,
-    predecessor: &Predecessor,
-    is_interrupted: &mut dyn FnMut() -> bool,
-) -> Result<Exit, Error> {
-    let status = check(command, predecessor).map_err(Error::Spawn)?;
-    if is_interrupted() {
-        return Ok(Exit::Error);
-    }
-    if status != 0 {
-        if std::env::current_dir().is_ok_and(|own| own != Path::new(&command.working_dir)) {
-            note(&format!("the server's relative paths start in {}", command.working_dir));
-        }
-        return Ok(Exit::Error);
-    }
-    server.stop()?;
-    if is_interrupted() {
-        return Ok(Exit::Error);
-    }
-    let exit = start(command, &predecessor.handover).map_err(Error::Spawn)?;
-    let Predecessor { directory, record: old, .. } = predecessor;
-    let server = Server::in_directory(directory.as_ref())?.filter(|_| exit == Exit::Success);
-    let Some(new) = server.and_then(|it| it.read_record(directory.as_ref())) else {
-        return Ok(exit);
-    };
-    if new.is_temporary {
-        note(&match new.flags.input() {
-            Some(input) => format!("the temporary data begins again from {input}"),
-            None => "the temporary data begins again with an empty store".to_owned(),
-        });
-    }
-    if new.variables != old.variables {
-        note("the endpoint or the credentials have changed, so repeat `ekd env`");
-    }
-    Ok(exit)
 }
 
 /// Says what runs after a restart that has failed or was interrupted.
@@ -145,21 +222,19 @@ fn describe_state(directory: &Path, old: &Server) -> Result<String, Error> {
     })
 }
 
-/// Like `docker restart` and `pg_ctl restart`, starts an instance that has stopped.
-fn start_stopped(directory: &Path, args: &[OsString]) -> Result<Exit, Error> {
+/// Returns the stored instance of a directory in which no server runs.
+pub(super) fn stopped_instance(directory: &Path) -> Result<Option<Instance>, Error> {
     if Server::of_cluster(directory)?.is_some() {
         return Err(Error::Cluster(directory.to_owned()));
     }
     // The stored instance is no replacement for a temporary server that was killed.
-    let last = Record::last(directory);
-    let is_stored = Instance::read_trusted(directory).is_some_and(|it| !it.is_cluster);
-    if !is_stored || last.is_some_and(|it| it.is_temporary) {
+    if Record::last(directory).is_some_and(|it| it.is_temporary) {
         return Err(Error::NothingToRestart(directory.to_owned()));
     }
-    Ok(launch("ekd".as_ref(), &[&["start".into()], &args[1..]].concat()))
+    Ok(Instance::read_trusted(directory).filter(|it| !it.is_cluster))
 }
 
-fn find(directory: &Path) -> Result<Option<(Server, Record)>, Error> {
+pub(super) fn find(directory: &Path) -> Result<Option<(Server, Record)>, Error> {
     match ready_server(directory) {
         // A server that hangs is a good reason for a restart.
         Ok(Some(_)) | Err(Error::Unresponsive(_)) => {}
@@ -171,38 +246,13 @@ fn find(directory: &Path) -> Result<Option<(Server, Record)>, Error> {
     Ok(Some((server, record.ok_or_else(|| Error::Unsettled(directory.to_owned()))?)))
 }
 
-fn repeatable_command(
-    directory: &Path,
-    server: &Server,
-    record: &Record,
-) -> Result<StartCommand, Error> {
-    let command = record.command.clone();
-    if command.working_dir.is_empty() {
-        return Err(Error::UnknownStart { directory: directory.to_owned() });
-    }
-    // The new server would run as this user, with a command that the file's owner can edit.
-    let user = rustix::process::geteuid().as_raw();
-    if command.user != user || server.file_owner().map_err(at(directory))? != user {
-        return Err(Error::OtherUser(directory.to_owned()));
-    }
-    let working_dir = PathBuf::from(&command.working_dir);
-    if !working_dir.is_dir() {
-        return Err(Error::NoWorkingDir { directory: directory.to_owned(), working_dir });
-    }
-    Ok(command)
-}
-
 /// Returns the exit code of the check, which prints its own error.
-fn check(command: &StartCommand, predecessor: &Predecessor) -> io::Result<u8> {
-    let mut check = command.repeat()?;
+fn check(next: &Successor<'_>, predecessor: &Predecessor) -> std::io::Result<u8> {
+    let mut check = next.launcher.command(&next.spec)?;
     check.env(CHECK_VARIABLE, serde_json::to_string(predecessor)?).stdout(Stdio::null());
     check.status().map(exit_code)
 }
 
-fn start(command: &StartCommand, handover: &Handover) -> io::Result<Exit> {
-    run_server(command.repeat()?.env(HANDOVER_VARIABLE, serde_json::to_string(handover)?))
-}
-
-fn note(text: &str) {
+pub(super) fn note(text: &str) {
     write_stderr(&format!("{}\n", Diagnostic::lone_note(escape_log_line(text))));
 }

@@ -1,7 +1,7 @@
 //! Checks that a server would start again, before `ekd restart` stops it.
 //!
-//! This runs in a process that has the arguments, the variables and the working directory of the
-//! original start. Its files may have changed since then.
+//! This runs in a process that has the settings of the new server. Their files may have changed
+//! since the last start.
 
 use std::path::Path;
 
@@ -9,9 +9,10 @@ use serde::{Deserialize, Serialize};
 
 use super::detach::changed_seed;
 use super::error::start_anew;
-use super::given::is_stream;
-use super::record::{Flags, Record, absolute};
+use super::paths::{absolute, is_stream};
+use super::record::Record;
 use super::restart::Handover;
+use super::setting_map::SettingMap;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
 use crate::cmd::serve::entry::print_error;
@@ -22,29 +23,19 @@ use crate::cmd::serve::temporary_dir::private_temp_dir;
 use crate::cmd::serve::{signals, sockets, store};
 use crate::cmd::{Mode, config};
 use crate::deployment::server_config::ignored::is_same_path;
-use crate::deployment::server_config::{Flag, Values, environment};
+use crate::deployment::server_config::{Flag, Property, Values};
 use crate::server::Address;
 use crate::server::auth::TokenProvider;
 
 /// Holds the [`Predecessor`] as JSON.
 pub(super) const CHECK_VARIABLE: &str = "EKD_RESTART_CHECK";
 
-/// The files that every start reads, apart from the config file and the seed.
-const INPUT_FLAGS: [Flag; 6] = [
-    Flag::From,
-    Flag::Identity,
-    Flag::CertFile,
-    Flag::KeyFile,
-    Flag::TrustedCaFile,
-    Flag::ClientCrlFile,
-];
-
 /// The running server.
 #[derive(Serialize, Deserialize)]
 pub(in crate::cmd::serve) struct Predecessor {
     pub(super) directory: String,
     pub(super) record: Record,
-    /// What the new server gets. It lacks the port of the record if the user asks for another one.
+    /// What the new server gets.
     pub(super) handover: Handover,
 }
 
@@ -58,9 +49,7 @@ impl Predecessor {
 
     /// Must run before the config file is read. `flags` is the command line.
     pub(in crate::cmd::serve) fn check_config_file(&self, flags: &Values) -> Result<(), String> {
-        let variable =
-            || config::variable(&environment::variable(Flag::ConfigFile.name())).map(Into::into);
-        let path = flags.path(Flag::ConfigFile).or_else(variable);
+        let path = flags.path(Flag::ConfigFile);
         path.map_or(Ok(()), |path| self.check_rereadable(Flag::ConfigFile, &path))
     }
 
@@ -74,7 +63,9 @@ impl Predecessor {
     ) -> Result<(), String> {
         let changed = self.check_changes(values)?;
         // A store that exists does not need its seed.
-        for flag in INPUT_FLAGS.into_iter().chain(settings.is_temporary().then_some(Flag::Seed)) {
+        let is_read =
+            |flag: &Flag| flag.has(Property::Input) || *flag == Flag::Seed && values.is_temporary();
+        for flag in Flag::all().filter(is_read) {
             values.path(flag).map_or(Ok(()), |path| self.check_rereadable(flag, &path))?;
         }
         settings.take_over(self.handover.clone());
@@ -91,8 +82,7 @@ impl Predecessor {
         store::load_tls(&settings, root, mode).map_err(describe)?;
         if settings.backup.is_some() || settings.ephemeral && settings.seed.path.is_some() {
             let password = load_trial_store(settings, root_password, mode).map_err(describe)?;
-            let is_asked_for =
-                changed.contains(&Flag::Seed.name()) || changed.contains(&Flag::AutoAuth.name());
+            let is_asked_for = changed.contains(&Flag::Seed) || changed.contains(&Flag::AutoAuth);
             if password != self.record.handover.root_password && !is_asked_for {
                 return Err(self.refuse("the seed now gives root another login"));
             }
@@ -104,14 +94,17 @@ impl Predecessor {
             print_error(&warning.to_string());
         }
         if !changed.is_empty() {
-            print_error(&format!("the restart changes --{}", changed.join(", --")));
+            print_error(&format!(
+                "the restart changes --{}",
+                Vec::from_iter(changed.into_iter().map(Flag::name)).join(", --")
+            ));
         }
         Ok(())
     }
 
     /// Returns the flags whose values have changed.
-    fn check_changes(&self, values: &Values) -> Result<Vec<&str>, String> {
-        let changed = self.record.flags.changed(&Flags::new(values));
+    fn check_changes(&self, values: &Values) -> Result<Vec<Flag>, String> {
+        let changed = self.record.flags.diff(&SettingMap::effective(values));
         let data_dir = values.data_dir();
         let is_same_dir = absolute(&data_dir) == self.directory
             || is_same_path(&data_dir, self.directory.as_ref());
@@ -120,10 +113,10 @@ impl Predecessor {
         } else if values.is_temporary() != self.record.is_temporary {
             Some("ephemeral or --from")
         } else {
-            changed.contains(&Flag::WalDir.name()).then_some("wal-dir")
+            changed.contains(&Flag::WalDir).then_some("wal-dir")
         };
-        let adds_seed = changed.contains(&Flag::Seed.name()) && values.path(Flag::Seed).is_some();
-        let adds_login = changed.contains(&Flag::AutoAuth.name())
+        let adds_seed = changed.contains(&Flag::Seed) && values.path(Flag::Seed).is_some();
+        let adds_login = changed.contains(&Flag::AutoAuth)
             && values.boolean(Flag::AutoAuth)
             && self.record.handover.root_password.is_none();
         if !values.is_temporary() && (adds_seed || adds_login) {

@@ -1,27 +1,26 @@
 //! Finds the directory that a command means.
 
-use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use super::error::Error;
 use super::index;
 use crate::cmd::config;
+use crate::cmd::serve::command_line::CommandLine;
 use crate::cmd::serve::entry::print_error;
+use crate::cmd::serve::error::stray_argument;
 use crate::cmd::serve::load::Loader;
 use crate::deployment::server_config::image::default_data_dir;
-use crate::deployment::server_config::{self, Flag, Parsed, Values};
+use crate::deployment::server_config::{Flag, Values};
 use crate::format::data_dir::{INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
 
 /// Chooses the directory as the server does.
-pub(super) fn by_flags<'a>(value_of: impl Fn(Flag) -> Option<&'a str>) -> Result<PathBuf, Error> {
-    if let Some(directory) = value_of(Flag::DataDir) {
-        return Ok(directory.into());
+pub(super) fn by_flags(flags: &Values) -> Result<PathBuf, Error> {
+    if let Some(directory) = flags.path(Flag::DataDir) {
+        return Ok(directory);
     }
     let mut values = Values::default();
-    for flag in [Flag::Name, Flag::ConfigFile] {
-        if let Some(value) = value_of(flag) {
-            values.put(flag, value);
-        }
+    for flag in [Flag::Name, Flag::ConfigFile].into_iter().filter(|flag| flags.is_set(*flag)) {
+        values.put(flag, flags.text(flag));
     }
     Ok(Loader::new(false).load(values).map_err(Error::Flags)?.values.data_dir())
 }
@@ -60,28 +59,20 @@ pub(super) fn by_word(word: &str) -> Result<PathBuf, Error> {
     Ok(directory)
 }
 
-/// Replaces the name of an instance among the flags of `ekd start` or `ekd restart` with a flag.
-pub(in crate::cmd::serve) fn respell_instance(args: &[OsString]) -> Result<Vec<OsString>, String> {
-    let mut args = args.to_vec();
-    let is_flags = |flags: &[OsString]| matches!(server_config::parse(flags), Parsed::Values(_));
-    let is_word =
-        |at: &usize| !args[*at].as_encoded_bytes().starts_with(b"-") && is_flags(&args[1..*at]);
-    let Some(at) = (1..args.len()).find(is_word) else { return Ok(args) };
+/// Returns the flags of `ekd start` or `ekd restart`, with one that selects the instance they name.
+pub(in crate::cmd::serve) fn start_flags(line: CommandLine) -> Result<Values, String> {
+    let CommandLine { matches, mut flags } = line;
+    let Some(word) = matches.get_one::<String>("instance") else { return Ok(flags) };
     // The error for a stray file says which flag takes it.
-    let Some(word) = args[at].to_str().filter(|it| !it.is_empty() && !Path::new(it).is_file())
-    else {
-        return Ok(args);
-    };
-    let others = [&args[1..at], &args[at + 1..]].concat();
-    let Parsed::Values(flags) = server_config::parse(&others) else {
-        return Ok([&args[..1], &others].concat());
-    };
+    if Path::new(word).is_file() {
+        return Err(stray_argument(word.as_ref()));
+    }
     if flags.is_set(Flag::Name) || flags.is_set(Flag::DataDir) {
         return Err(format!("{word} selects the instance; remove --name and --data-dir"));
     }
     // Flags change what an instance remembers, so they need more than a name from elsewhere.
     let directory = match nearby(word) {
-        None if !others.is_empty() => {
+        None if flags.iter().next().is_some() => {
             Err(Error::NoInstance { word: word.to_owned(), is_listed: !listed(word).is_empty() })
         }
         _ => by_word(word),
@@ -93,9 +84,10 @@ pub(in crate::cmd::serve) fn respell_instance(args: &[OsString]) -> Result<Vec<O
             .iter()
             .any(|name| config::variable(name).is_some());
     let is_name = directory == Path::new(&default_data_dir(word)) && !word.contains('/');
-    args[at] = match is_name && !has_other_source {
-        true => format!("--name={word}").into(),
-        false => format!("--data-dir={}", directory.display()).into(),
-    };
-    Ok(args)
+    if is_name && !has_other_source {
+        flags.put(Flag::Name, word);
+    } else {
+        flags.put(Flag::DataDir, &directory.to_string_lossy());
+    }
+    Ok(flags)
 }

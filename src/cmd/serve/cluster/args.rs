@@ -42,7 +42,7 @@ pub(in crate::cmd::serve) fn main(args: &[OsString]) -> Exit {
     match parse(args) {
         Ok(Invocation::Run(args)) => run::main(*args),
         Ok(Invocation::Control(at)) => {
-            control::main(&args[at], [&args[..at], &args[at + 1..]].concat())
+            control::main(&args[at], &[&args[..at], &args[at + 1..]].concat())
         }
         Ok(Invocation::Help { long: true }) => print_help(help::command().render_long_help()),
         Ok(Invocation::Help { long: false }) => print_short_help(help::command()),

@@ -5,28 +5,28 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use clap::ArgMatches;
-use clap::error::ErrorKind;
 
 use super::help;
 use super::run::{CLUSTER_VARIABLE, locate_etcd, open_registry, report};
 use crate::cmd::output::table;
 use crate::cmd::serve::background::instance::add_cluster_store;
+use crate::cmd::serve::command_line::{self, ServerFlags};
 use crate::cmd::serve::entry::{print, usage_error};
 use crate::cmd::{Exit, config};
 use crate::deployment::local_cluster::{
     Action, Connection, Error, MemberStatus, Reply, Request, StartOptions, Status, flags,
 };
 
-pub(super) fn main(name: &OsStr, args: Vec<OsString>) -> Exit {
+pub(super) fn main(name: &OsStr, args: &[OsString]) -> Exit {
     let commands = help::control_commands();
     let Some(command) = commands.into_iter().find(|command| command.get_name() == name) else {
         return usage_error("unknown control command");
     };
     let name = command.get_name().to_owned();
-    let matches = match command.no_binary_name(true).try_get_matches_from(args) {
-        Ok(matches) => matches,
-        Err(error) if error.kind() == ErrorKind::DisplayHelp => return print(error),
-        Err(error) => return usage_error(error.to_string().trim_start_matches("error: ")),
+    let path = format!("cluster {name}");
+    let matches = match command_line::parse(&path, command, ServerFlags::Listed, args) {
+        Ok(line) => line.matches,
+        Err(exit) => return exit,
     };
     let is_json = matches.get_one::<String>("write-out").is_some_and(|format| format != "simple");
     let text = send(&name, &matches).and_then(|(request, reply)| {

@@ -5,7 +5,7 @@ use clap::{Arg, ArgAction, Command, ValueHint, value_parser};
 use crate::base::release::READABLE;
 use crate::cmd::parser::as_switch;
 use crate::cmd::serve::help::{argument, described};
-use crate::deployment::server_config::Flag;
+use crate::deployment::server_config::{Flag, Property};
 
 /// The flags that `ekd cluster` shares with `ekd`, with their help if it differs.
 pub(super) const SHARED_FLAGS: [(Flag, Option<&str>); 10] = [
@@ -59,7 +59,7 @@ const START_EXAMPLES: &str = "Examples:
 pub(in crate::cmd::serve) fn command() -> Command {
     let shared = SHARED_FLAGS.map(|(flag, help)| {
         let arg = as_switch(argument(flag).help(help.unwrap_or(flag.help())));
-        let is_rare = flag.name().contains("archive") || flag.name().contains("max");
+        let is_rare = flag.has(Property::Unpacking) && flag != Flag::Identity;
         arg.help_heading(None).hide_short_help(is_rare)
     });
     let size = Arg::new("size").long("size").value_name("N");

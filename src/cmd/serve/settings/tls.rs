@@ -6,11 +6,11 @@ use super::listeners::Listener;
 use crate::base::excerpt::Url;
 use crate::base::tls::{self, ClientAuth, KeyPairFiles, MutualTlsFiles, Protocol};
 use crate::cmd::config::local_server::TLS_VARIABLES;
-use crate::deployment::server_config::ignored::{Harm, Ignored, TLS_FLAGS};
+use crate::deployment::server_config::ignored::{Harm, Ignored};
 use crate::deployment::server_config::rules::{
     host_and_port, is_tcp, is_tls_requested, tls_protocol,
 };
-use crate::deployment::server_config::{Flag, Kind, Values};
+use crate::deployment::server_config::{Flag, Kind, Property, Values};
 use crate::server::{Address, ListenerKind, TlsListener};
 
 /// Where etcd keeps the `--auto-tls` files, below the data directory.
@@ -134,7 +134,7 @@ fn unused(values: &Values, listeners: &[Listener]) -> Option<Ignored> {
         Kind::Bool => values.boolean(flag),
         _ => !values.text(flag).is_empty(),
     };
-    let given = Vec::from_iter(TLS_FLAGS.into_iter().filter(is_given));
+    let given = Vec::from_iter(Flag::with(Property::Tls).filter(is_given));
     let first = listeners.first().filter(|_| !given.is_empty())?;
     let correction = if values.is_set(Flag::ListenClientUrls) {
         let urls = values.list(Flag::ListenClientUrls);

@@ -4,24 +4,9 @@
 //! an error, so either choice would conflict with the settings of some users.
 
 use crate::deployment::server_config::rules::is_tls_requested;
-use crate::deployment::server_config::{Flag, Values};
+use crate::deployment::server_config::{Flag, Property, Values};
 
 pub(super) const VARIABLE: &str = "EKD_DEFAULT_HOST";
-/// Setting one of these flags or its variable, even to an empty value, shows that the user expects
-/// TLS.
-const TLS_FLAGS: [Flag; 11] = [
-    Flag::CertFile,
-    Flag::KeyFile,
-    Flag::TrustedCaFile,
-    Flag::ClientCertFile,
-    Flag::ClientKeyFile,
-    Flag::ClientCrlFile,
-    Flag::ClientCertAllowedCn,
-    Flag::ClientCertAllowedHostname,
-    Flag::CipherSuites,
-    Flag::TlsMinVersion,
-    Flag::TlsMaxVersion,
-];
 
 /// Makes `host` the default address. Call this after every source of settings has been read.
 pub(crate) fn apply(values: &mut Values, host: &str, has_config_file: bool) -> Result<(), String> {
@@ -44,7 +29,7 @@ pub(crate) fn apply(values: &mut Values, host: &str, has_config_file: bool) -> R
 /// Returns why the default host could expose more than the user intends.
 fn reason_for_loopback(values: &Values, has_config_file: bool) -> Option<&'static str> {
     let is_present = |flag| values.is_set(flag) || values.empty_variables.contains(&flag);
-    let expects_tls = TLS_FLAGS.into_iter().any(is_present)
+    let expects_tls = Flag::with(Property::ExpectsTls).any(is_present)
         || values.text(Flag::AdvertiseClientUrls).contains("https://");
     if has_config_file {
         // The file discards TLS flags and variables, and ignores its own misspelled keys.

@@ -193,12 +193,35 @@ fn habits_from_other_tools_work_or_get_a_hint() {
 
 #[test]
 fn words_of_docker_pg_ctl_and_supabase_manage_an_instance() {
-    let script = r#"ekd run -d -D data -p 0:2379 -l server.log -w >&2
+    let script = r#"ekd run -d -D data -p 0 >&2
         export $(ekd status -D data -o env | grep ENDPOINTS); ekctl put a 1
-        ekd restart -D data -m fast >&2; ekd stop -D data -m fast
-        ekd start -D data >&2; ekctl get a; grep -q 'ready to serve' server.log
-        ekd stop -D data --no-backup; test ! -e data"#;
-    assert_eq!(run(script).ok(), "OK\na\n1\n");
+        ekd restart -D data >&2; ekd stop -D data; ekd start -D data >&2
+        for words in 'stop --no-backup' 'stop -m fast' 'start --rm' 'start -l log' 'status --format json'; do
+            ekd $words -D data 2>&1 | grep -c ^hint || true
+        done
+        ekctl get a"#;
+    assert_eq!(run(script).ok(), "OK\n1\n1\n1\n1\n1\na\n1\n");
+}
+
+#[test]
+fn every_command_has_the_same_grammar_and_errors() {
+    for name in ["start", "stop", "restart", "rm", "status", "logs", "env", "run", "cluster status"]
+    {
+        let error = "ekd: unknown flag: --data-dri\nhint: did you mean --data-dir?\n\nUsage: ekd ";
+        for typo in ["--data-dri", "-data-dri"] {
+            let outcome = run(&format!("ekd {name} {typo} a")).exits(2);
+            outcome.warns(error).warns(&format!("See `ekd {name} --help`."));
+        }
+    }
+    let script = r#"ekd start -name a -port=0 >&2; ekd status a -write-out json | jq .running
+        ekd logs -n1 -name=a | wc -l | xargs; code ekd status a -w xml; code ekd start a -prot 0
+        code ekd stop -name; code ekd stop a b; ekd stop -name a"#;
+    let outcome = run(script)
+        .warns("invalid value \"xml\" for flag -write-out: use one of simple, json")
+        .warns("did you mean --port?")
+        .warns("flag needs an argument: -name")
+        .warns("unexpected argument \"b\"");
+    assert_eq!(outcome.ok(), "true\n1\n2\n2\n2\n2\n");
 }
 
 #[test]

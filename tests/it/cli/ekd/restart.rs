@@ -124,14 +124,13 @@ fn renamed_project_and_detached_server_restart() {
 }
 
 #[test]
-fn removed_directory_or_another_user_prevents_a_restart() {
+fn removed_temporary_directory_or_another_user_prevents_a_restart() {
     let script = r#"ekd start --port 0 --ephemeral >&2; rm -r tmp/ekd-*; refused; ekd stop; rm -rf default.etcd
-        mkdir gone; (cd gone; ekd start --port 0 --data-dir "$OLDPWD/default.etcd" >&2); rmdir gone; refused
-        record=$(jq '.command.user += 1' default.etcd/ekd.lock)
+        mkdir gone; (cd gone; ekd start --port 0 --data-dir "$OLDPWD/default.etcd" >&2); rmdir gone; same
+        record=$(jq '.launcher.user += 1' default.etcd/ekd.lock)
         echo "$record" >default.etcd/ekd.lock; refused"#;
     restart(script)
         .warns("cannot open its temporary directory")
-        .warns("gone, which no longer exists\nhint: stop it with")
         .warns("belongs to another user")
         .ok();
 }
@@ -162,4 +161,43 @@ fn interrupted_restart_says_whether_a_server_runs() {
     let expected = "130\nnote: the server was not restarted, and still runs\n0\n130\n\
                     note: the old server has stopped, and no server is running in default.etcd\n3\n";
     assert_eq!(restart(script).ok(), expected);
+}
+
+/// Two projects get the same generated changes. One restarts, and the other stops and starts.
+#[test]
+fn restart_equals_stop_and_start() {
+    const CHANGES: [&str; 12] = [
+        "",
+        "--max-txn-ops 5",
+        "--max-txn-ops 0x10 --log-requests",
+        "--quota-backend-bytes 64MiB",
+        "--auto-mtls",
+        "--auto-mtls=false",
+        "--ready-file url",
+        "--port 0",
+        "--listen-metrics-urls http://127.0.0.1:0",
+        "--unsafe-no-fsync",
+        "--forget --port 0",
+        "--experimental-max-learners 2",
+    ];
+    // The ports differ between the projects, so the state says only whether they have stayed.
+    let mut script = r#"state() {
+            jq -c '.flags | del(."unsafe-no-fsync")' $1/default.etcd/ekd.lock | sed "s|/$1/|/|g"
+            jq -c '[.settings, (.ports | map(. > 0))]' $1/default.etcd/ekd.instance | sed "s|/$1/|/|g"
+        }
+        mkdir -p one/sub two/sub; for p in one two; do (cd $p; ekd start --port 0 --pid-file pid >&2); done
+    "#
+    .to_owned();
+    let mut random = fastrand::Rng::with_seed(1);
+    for _ in 0..crate::support::effort::seeds(12) {
+        let flags = CHANGES[random.usize(..CHANGES.len())];
+        let variable = ["", "ETCD_MAX_WALS=2", "ETCD_MAX_WALS=3"][random.usize(..3)];
+        let (place, target) = [("", ""), ("sub", "-D ../default.etcd")][random.usize(..2)];
+        script += &format!(
+            "(cd one/{place}; {variable} ekd restart {target} {flags}) >&2
+            (cd two/{place}; ekd stop {target}; {variable} ekd start {target} {flags}) >&2
+            diff <(state one) <(state two) >&2\n"
+        );
+    }
+    assert_eq!(run(&format!("{script}state one | wc -l | xargs")).ok(), "2\n");
 }
