@@ -60,13 +60,18 @@ impl Entry<'_> {
 
 /// Lays out the page of `-h` for a command.
 pub(crate) fn short(page: &str) -> String {
-    shorten(page, MAX_LINES, "")
+    short_with_pointer(page, None)
+}
+
+/// Like [`short`]. `pointer` is a line that says where the tool's global flags are described.
+pub(crate) fn short_with_pointer(page: &str, pointer: Option<&str>) -> String {
+    shorten(page, MAX_LINES, "", pointer)
 }
 
 /// Lays out the page of `-h` for a tool. It lists every command, so its height has no limit.
 pub(crate) fn overview(page: &str) -> String {
     // clap has already left most of a tool's flags out of this page.
-    shorten(page, usize::MAX, ", and more options")
+    shorten(page, usize::MAX, ", and more options", None)
 }
 
 /// Returns the last paragraph of a tool's help.
@@ -83,13 +88,13 @@ fn page_width() -> usize {
 }
 
 /// `list_end` follows the names of the flags that the page does not describe.
-fn shorten(page: &str, max_lines: usize, list_end: &str) -> String {
+fn shorten(page: &str, max_lines: usize, list_end: &str, pointer: Option<&str>) -> String {
     let width = page_width();
     let (body, examples) = split_examples(page, width);
     let sections: Vec<_> = body.split("\n\n").map(entries).collect();
     let mut text = String::new();
     for count in 1..=RARE_FLAGS.len() {
-        text = layout(&sections, &RARE_FLAGS[..count], width, list_end) + &examples;
+        text = layout(&sections, &RARE_FLAGS[..count], width, list_end, pointer) + &examples;
         if text.lines().count() <= max_lines {
             break;
         }
@@ -130,7 +135,13 @@ fn entries(section: &str) -> Vec<Entry<'_>> {
     entries
 }
 
-fn layout(sections: &[Vec<Entry<'_>>], rare: &[&[&str]], width: usize, list_end: &str) -> String {
+fn layout(
+    sections: &[Vec<Entry<'_>>],
+    rare: &[&[&str]],
+    width: usize,
+    list_end: &str,
+    pointer: Option<&str>,
+) -> String {
     let mut parts = Vec::new();
     for section in sections {
         let kept: Vec<_> =
@@ -142,8 +153,15 @@ fn layout(sections: &[Vec<Entry<'_>>], rare: &[&[&str]], width: usize, list_end:
     }
     let named = sections.iter().flatten().filter_map(|it| it.undescribed_flag(rare));
     let named: Vec<_> = named.filter(|it| *it != "help").map(|it| format!("--{it}")).collect();
+    let mut see_also = String::new();
     if !named.is_empty() {
-        parts.push(prose(&format!("See --help for: {}{list_end}", named.join(", ")), width));
+        see_also += &prose(&format!("See --help for: {}{list_end}", named.join(", ")), width);
+    }
+    if let Some(pointer) = pointer {
+        see_also += &prose(pointer, width);
+    }
+    if !see_also.is_empty() {
+        parts.push(see_also);
     }
     parts.join("\n")
 }

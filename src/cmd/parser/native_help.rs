@@ -9,7 +9,7 @@
 use clap::builder::Styles;
 use clap::{Arg, ArgAction, Command};
 
-use super::annotation::{Annotation, target};
+use super::annotation::{Annotation, WRITE_OUT, target};
 use super::pflag::NATIVE_ONLY;
 use super::{Grammar, usage};
 use crate::cmd::output::color::paint_help;
@@ -52,12 +52,13 @@ impl<'c> Grammar<'c> {
         if path.len() == 1 {
             page = page.version(env!("CARGO_PKG_VERSION"));
         }
+        let pointer = self.globals_pointer(path);
         page = match detail {
             Detail::Short if path.len() == 1 => {
                 page.after_help(None).mut_args(|arg| self.with_native_values(arg))
             }
             Detail::Short => page.after_help(None),
-            Detail::Long => with_long_texts(page),
+            Detail::Long => with_long_texts(page, pointer.as_deref()),
         };
         // The command list and the examples bypass clap, which would wrap them into the wrong column.
         let mut text =
@@ -68,13 +69,22 @@ impl<'c> Grammar<'c> {
         let is_tool = path.len() == 1;
         let mut text = match detail {
             Detail::Short if is_tool => help::overview(&text),
-            Detail::Short => help::short(&text),
+            Detail::Short => help::short_with_pointer(&text, pointer.as_deref()),
             Detail::Long => help::long(&text),
         };
         if is_tool {
             text.push_str(&help::learn_more(&name));
         }
         paint_help(&text)
+    }
+
+    /// Returns the line that replaces the global flags, if the tool lists them in a command of its own.
+    fn globals_pointer(&self, path: &[&'c Command]) -> Option<String> {
+        if !self.style.hides_globals || path.len() == 1 {
+            return None;
+        }
+        let tool = self.style.our_name;
+        Some(format!("See `{tool} options` for: --endpoints, --cacert, --user, --context and more"))
     }
 
     /// Returns the command with its own flags first and the tool's global flags last.
@@ -98,6 +108,10 @@ impl<'c> Grammar<'c> {
         for (depth, parent) in path[..path.len() - 1].iter().enumerate() {
             for arg in parent.get_arguments().filter(|arg| arg.is_global_set()) {
                 if command.get_arguments().any(|own| own.get_long() == arg.get_long()) {
+                    continue;
+                }
+                // The formats differ between commands, so each page keeps that flag.
+                if depth == 0 && self.style.hides_globals && arg.get_long() != Some(WRITE_OUT) {
                     continue;
                 }
                 let mut arg = arg.clone().global(false);
@@ -185,7 +199,13 @@ pub(in crate::cmd) fn with_switches(command: Command) -> Command {
 }
 
 /// Moves the long texts into the short slots, because clap's long layout needs three times the lines.
-fn with_long_texts(command: Command) -> Command {
+///
+/// `pointer` follows the flags, so that the page ends with the command's own text.
+fn with_long_texts(mut command: Command, pointer: Option<&str>) -> Command {
+    if let Some(pointer) = pointer {
+        let own = command.get_after_help().map(|text| format!("\n\n{text}")).unwrap_or_default();
+        command = command.after_help(format!("{pointer}{own}"));
+    }
     let about = command.get_long_about().or(command.get_about()).cloned().unwrap_or_default();
     command.about(about).mut_args(|arg| {
         let help = arg.get_long_help().or(arg.get_help()).cloned().unwrap_or_default();

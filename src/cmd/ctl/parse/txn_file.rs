@@ -19,9 +19,9 @@ use crate::pb::etcdserverpb::{
 pub(crate) const EXAMPLE: &str = "\
 Format of --file:
 
-  compare:                     # all must be true; op defaults to \"=\", and needs quotes
+  compare:                     # all must be true; op defaults to \"=\"
   - {key: lock, version: 0}    # or create, mod, value, lease
-  - {key: count, op: \">\", mod: 41}
+  - {key: count, op: \">\", mod: 41}    # op needs quotes
   success:
   - put: {key: lock, value: mine, lease: 694d5765fc71500b}
   - get: {key: config/, prefix: true}

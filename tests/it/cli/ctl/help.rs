@@ -67,9 +67,12 @@ fn sections_come_in_order() {
             &["\nKeys:\n  get ", "\nCluster:\n", "\nTools:\n", "--insecure-transport=false"][..],
         ),
         ("-h", &["\nKeys:\n", "\nCluster:\n  status ", "\nTools:\n", "--cacert", "--user"]),
-        ("history --help", &["\nOptions:\n", "--diff", "\nGlobal options:\n", "--cacert"]),
+        ("history --help", &["\nOptions:\n", "--diff", "--write-out", "`ekctl options`"]),
         ("get --help", &["--prefix", "added by etcdkit:", "--no-paging", "k8s-json", "Examples:"]),
-        ("txn --help", &["three sections", "- del: {key: stale/", "ekctl txn --file"]),
+        (
+            "txn --help",
+            &["three sections", "`ekctl options`", "- del: {key: stale/", "ekctl txn --file"],
+        ),
         ("check perf --help", &["Usage: ekctl check perf", "/etcdctl-check-perf/"]),
         ("completion --help", &["ekctl completion bash", "completions/ekctl.fish"]),
         ("lock --help", &["`lock ls [prefix]`"]),
@@ -84,6 +87,10 @@ fn sections_come_in_order() {
         }
     }
     assert!(!help("-h").contains("Other commands"));
-    assert!(!help("get -h").contains("--keepalive-time"));
+    for (line, lists_globals) in
+        [("get -h", false), ("get --help", false), ("--help", true), ("options", true)]
+    {
+        assert_eq!(help(line).contains("--keepalive-time"), lists_globals, "{line}");
+    }
     assert!(!help("user get --help").contains("k8s-json"));
 }

@@ -69,9 +69,12 @@ fn short_help_of_a_tool_describes_every_command_in_one_line() {
 #[test]
 fn short_help_of_a_command_only_names_the_global_flags() {
     let home = Home::new();
-    for (name, flag) in [("ekctl put", "--cacert"), ("ekutl tree", "--no-mmap")] {
+    for (name, label, flag) in [
+        ("ekctl put", "\nSee `ekctl options` for: ", "--cacert"),
+        ("ekutl tree", "\nSee --help for: ", "--no-mmap"),
+    ] {
         let page = home.ok(&format!("{name} -h"));
-        let (described, named) = page.split_once("\nSee --help for: ").unwrap();
+        let (described, named) = page.split_once(label).unwrap();
         assert!(!described.contains(flag) && named.contains(flag), "{page}");
     }
 }
