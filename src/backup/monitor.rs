@@ -1,4 +1,7 @@
 //! The checks of `list` that monitoring runs: the age of a backup, and its incidents.
+//!
+//! With `--max-age`, `list` checks only the snapshot and the first and last change file of a chain
+//! that has more than 990.
 
 use std::time::Duration;
 

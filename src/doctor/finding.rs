@@ -1,4 +1,35 @@
 //! The result of a check, in the form that both doctors use.
+//!
+//! # Findings and severities
+//!
+//! Several modules have a type named `Finding` or `Severity`, because each layer knows more than
+//! the one below it:
+//!
+//! | Type | Scope | How it is used |
+//! |---|---|---|
+//! | `format::bolt::check::Finding` | One page of a database | It has no severity. `verify` reports each one as damage. |
+//! | `format::wal::Finding` | One record or segment of a WAL | `verify` converts it, and `inspect::logs::Verdict` collects it for `ek-dump-logs`. |
+//! | `inspect::verify::Finding` | Any file of an input, or a disagreement between files | `recovery::assess` adds those that need a replay. The highest severity is the verdict. |
+//! | `doctor::Finding` | The data, the node or the cluster | It names a cause from `base/causes/catalog.rs`, and can carry a repair. |
+//!
+//! Three enums describe the condition of files. `Health` is the verdict of `ek-dump-logs` on a
+//! whole WAL:
+//!
+//! | Condition | `format::wal::Severity` | `inspect::logs::Health` | `inspect::verify::Severity` |
+//! |---|---|---|---|
+//! | Nothing is wrong. | No finding | `Sound` | `Note`, or no finding |
+//! | A crash interrupted the last write. | `Torn` | `Torn` | `Torn` |
+//! | The evidence is inconclusive. | No finding | `Unknown` | `Unread`, also for an unreadable file |
+//! | Data is corrupt or missing. | `Damaged` | `Damaged` | `Damaged` |
+//!
+//! A WAL that has lost its end can have only valid records. `inspect/logs/end.rs` therefore
+//! compares it with the other files, for both `Health` and `verify`.
+//!
+//! `doctor::Severity` is another scale. It is the status of a check: `Skipped`, `Ok`, `Warning` or
+//! `Error`. `doctor/data/causes.rs` turns each finding of `verify` above `Note` into an `Error`,
+//! and records its effect on etcd's next start. The verdict on the files remains that of `verify`.
+//! `cmd::ctl::findings::Findings` decides whether a command continues, asks or refuses. The other
+//! structs with that name are private collectors.
 
 use serde::{Serialize, Serializer};
 

@@ -4,6 +4,9 @@
 //! a chain if it was not restored, and has the chain's most recently changed keys. That sample can
 //! miss a damaged key or an early difference. The next snapshot settles the question at no cost to
 //! the member: all its keys are compared with a replay of the chain.
+//!
+//! The sample has 100 keys. The full comparison does not happen if a compaction or a new chain
+//! comes first.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,4 +1,7 @@
 //! The result of a verification: findings, and facts about the database and the WAL.
+//!
+//! A sound value looks damaged if a client wrote zeros that start exactly at a sector, and the WAL
+//! no longer has that write.
 
 use std::fmt;
 use std::path::PathBuf;

@@ -6,6 +6,10 @@
 //!
 //! Several watches that start at different revisions would need fewer passes. But each pass would
 //! take longer, and writes wait for a whole pass. A replay therefore has one watch for each range.
+//!
+//! If the user may not read all keys, a replay can fail through a gRPC proxy, where `revert --rev`
+//! still works. Before etcd 3.4.31 and 3.5.13, it can end too early if more than 512 watches are
+//! behind at once.
 
 use std::cell::Cell;
 

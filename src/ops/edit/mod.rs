@@ -7,6 +7,9 @@
 //!
 //! The plan is finished before the first write. A retry never compares with a newer revision. Only
 //! an import without `--prune` plans a rejected change again, with a new review.
+//!
+//! A value just under `--max-request-bytes` may not fit in a transaction. Of the editing commands,
+//! only `import --overwrite` can write it.
 
 mod change;
 mod error;

@@ -15,6 +15,9 @@
 //! - A fixed bump gives two restores of one backup the same revision, and kube-apiserver keeps its
 //!   cache from between them. One member therefore uses the clock.
 //! - A restore without old data is never refused, because installers delete that data first.
+//!
+//! Kubernetes data has an object's key with a value in protobuf, CBOR, `k8s:enc:` or JSON with
+//! `apiVersion` and `kind`.
 
 use std::time::{Duration, SystemTime};
 

@@ -77,20 +77,12 @@ impl Page<'_> {
         if self.command.has_subcommands() {
             self.section("COMMANDS");
         }
-        let groups = command_groups(&join(self.path, " "));
-        let mut rest: Vec<_> = children(self.command).collect();
-        for &(title, names) in groups {
-            self.roff.control("SS", [title]);
-            for name in names {
-                if let Some(at) = rest.iter().position(|child| child.get_name() == *name) {
-                    self.subcommand(rest.remove(at));
-                }
+        for (title, members) in grouped_children(self.path) {
+            if let Some(title) = title {
+                self.roff.control("SS", [title]);
             }
+            members.into_iter().for_each(|child| self.subcommand(child));
         }
-        if !groups.is_empty() && !rest.is_empty() {
-            self.roff.control("SS", ["Other commands"]);
-        }
-        rest.into_iter().for_each(|child| self.subcommand(child));
     }
 
     fn subcommand(&mut self, child: &Command) {
@@ -285,7 +277,29 @@ fn variables(tool: &str) -> &'static [(&'static str, &'static str)] {
     }
 }
 
-fn children(command: &Command) -> impl Iterator<Item = &Command> {
+/// Returns the subcommands of the last command in `path`, under the titles that its help has.
+pub(super) fn grouped_children<'c>(
+    path: &[&'c Command],
+) -> Vec<(Option<&'static str>, Vec<&'c Command>)> {
+    let mut rest: Vec<_> = children(path[path.len() - 1]).collect();
+    let mut groups = Vec::new();
+    for &(title, names) in command_groups(&join(path, " ")) {
+        let mut members = Vec::new();
+        for name in names {
+            if let Some(at) = rest.iter().position(|child| child.get_name() == *name) {
+                members.push(rest.remove(at));
+            }
+        }
+        groups.push((Some(title), members));
+    }
+    if !rest.is_empty() {
+        let title = if groups.is_empty() { None } else { Some("Other commands") };
+        groups.push((title, rest));
+    }
+    groups
+}
+
+pub(super) fn children(command: &Command) -> impl Iterator<Item = &Command> {
     command.get_subcommands().filter(|child| !child.is_hide_set())
 }
 

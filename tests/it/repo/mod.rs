@@ -13,6 +13,7 @@ mod member_guides;
 mod named_pages;
 #[cfg(target_os = "linux")]
 mod package_flags;
+mod reference;
 mod released;
 mod test_layout;
 mod tour;

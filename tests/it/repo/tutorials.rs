@@ -74,9 +74,14 @@ fn tutorial(name: &str) -> String {
 }
 
 fn follow(page: &str) {
+    follow_after("", page);
+}
+
+/// Runs `setup`, which must print nothing, and then compares each step of `page` with its output.
+pub(super) fn follow_after(setup: &str, page: &str) {
     let (steps, script) = parse(page);
     assert!(!steps.is_empty());
-    let screen = run(&script);
+    let screen = run(&format!("{setup}\n{script}"));
     let mut printed = screen.split('\0');
     let varying = Regex::new(&VARYING.join("|")).unwrap();
     let words = |text| Vec::from_iter(varying.replace_all(text, "_").split_whitespace()).join(" ");

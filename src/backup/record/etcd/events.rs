@@ -4,6 +4,9 @@
 //! split a response into fragments, but that takes time quadratic in the events per fragment:
 //! minutes of CPU for a deletion of 150,000 keys. The watch therefore asks for fragments only after
 //! it has rejected a response as too large, and only if that response is not a mass deletion.
+//!
+//! If the recorder falls behind while 10,000 or more keys are deleted, it must therefore hold up to
+//! 1,000 revisions in memory at once.
 
 use futures_util::stream::{self, StreamExt};
 

@@ -8,6 +8,10 @@
 //! leaves keys out, it belongs in `Scan::is_filtered` as well as in `Scan::read`, because `del`
 //! otherwise deletes whole ranges. If it selects further keys, the undo must cover them. A flag
 //! that etcdctl has too belongs in `DelArgs::request_without_delay`, which `txn` also uses.
+//!
+//! [`selected`] finds the keys with `scan`, and asks. It then deletes whole ranges with `ranges`,
+//! or single keys with `matching` if there is a pattern or `--keep-after`. With `--dry-run`, both
+//! native paths stop before they ask, and `dry_run` prints the keys.
 
 mod dry_run;
 mod matching;

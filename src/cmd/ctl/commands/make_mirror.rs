@@ -1,4 +1,7 @@
 //! `make-mirror`: copies a prefix to another cluster and keeps it in sync.
+//!
+//! Through a gRPC proxy, or before etcd 3.4.25 and 3.5.8, the printed revision of an idle prefix
+//! advances only every 10 minutes, so a compaction can overtake it.
 
 use std::ffi::OsString;
 use std::io::Write;

@@ -1,4 +1,6 @@
 //! `wait`: returns when a key exists, has a value, or is absent.
+//!
+//! The command misses a value that was written, replaced and compacted while it was disconnected.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;

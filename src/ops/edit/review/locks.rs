@@ -2,6 +2,8 @@
 //!
 //! Such a key is `NAME/LEASE`, with the key's own lease ID in hexadecimal. The holder and each
 //! waiting client have one.
+//!
+//! If an export contains a lock that nobody holds, the risk `lock` is only a warning.
 
 use crate::client::{Client, Code, Error, RangeCursor};
 use crate::ops::edit::{Action, Change, Risk};

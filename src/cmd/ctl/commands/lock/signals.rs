@@ -1,4 +1,7 @@
 //! The signals that make `lock` end its command.
+//!
+//! If a supervisor signals every process, the command gets SIGTERM twice: once from the supervisor,
+//! and once from `lock`. With systemd, `KillMode=mixed` avoids that.
 
 use std::fs::File;
 use std::future::poll_fn;

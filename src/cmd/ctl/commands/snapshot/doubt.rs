@@ -1,4 +1,11 @@
 //! Decides where a doubtful snapshot goes, and says why it is doubtful.
+//!
+//! The quorum counts as lost if too many voters refuse connections, or are silent, on both their
+//! client port and their peer port. Silence counts only if a member on another host answers,
+//! because all hosts are silent to one that is cut off.
+//!
+//! With a password, `--member` needs a working voter in `--endpoints`. A member that is cut off
+//! accepts only a JWT or a client certificate, and a learner of etcd 3.4 sends no snapshot.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
