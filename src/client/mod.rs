@@ -90,6 +90,7 @@ pub use kv::pages::Pages;
 pub(crate) use kv::range_cursor::RangeCursor;
 pub(crate) use kv::range_reader::RangeReader;
 pub use kv::syncer::Syncer;
+pub(crate) use monitoring::held::HeldConnection;
 pub(crate) use monitoring::ports::peer_cluster_id;
 pub(crate) use monitoring::prometheus;
 pub(crate) use rpc::pipeline::{MAX_IN_FLIGHT, Pipeline};

@@ -1,4 +1,4 @@
-//! Runs the user's command for `lock` and `watch`, and describes its exit as Go does.
+//! Runs the user's command for `lock`, `watch` and `member restart`, and describes its exit as Go does.
 
 use std::ffi::OsString;
 use std::os::unix::process::ExitStatusExt;

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 
-use super::leadership::is_leader;
 use super::report::{DefragError, Event, Report};
+use crate::ops::leadership::is_leader;
 use crate::ops::survey::Probe;
 
 const MAX_WAIT: Duration = Duration::from_secs(60);

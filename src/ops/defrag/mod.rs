@@ -15,7 +15,7 @@
 mod catch_up;
 mod condition;
 mod disarm;
-mod leadership;
+mod long_pause;
 mod plan;
 mod report;
 mod rolling;

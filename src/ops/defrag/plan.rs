@@ -3,12 +3,12 @@
 use futures_util::future::join_all;
 use tokio::time::Instant;
 
-use super::leadership::is_leader;
 use super::report::{DefragError, Event, Report};
 use super::rolling::{DefragOptions, PROBE_TIMEOUT};
 use crate::client::choice::Candidate;
 use crate::client::members::header;
 use crate::client::{Cause, Client, Error, Failure};
+use crate::ops::leadership::is_leader;
 use crate::ops::survey::Probe;
 use crate::pb::etcdserverpb::StatusResponse;
 

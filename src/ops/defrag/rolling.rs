@@ -7,7 +7,7 @@ use tokio::time::Instant;
 use super::catch_up::{self, Turn};
 use super::condition::Condition;
 use super::disarm::{disarm, quota};
-use super::leadership::{is_leader, predicts_long_pause, step_down};
+use super::long_pause::predicts_long_pause;
 use super::plan::{check_again, plan};
 use super::report::{DefragError, Event, Report};
 use super::transfers::TransferGuard;
@@ -16,6 +16,7 @@ use crate::base::excerpt::Url;
 use crate::client::Client;
 use crate::client::choice::revision_read;
 use crate::client::members::header;
+use crate::ops::leadership::{LeaderMove, is_leader, step_down};
 use crate::ops::survey::{Listeners, Probe, alarmed};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{CompactionRequest, StatusResponse};
@@ -186,7 +187,15 @@ impl Run<'_> {
         } else if !is_requested && !alarmed([&status].into_iter(), "CORRUPT").is_empty() {
             "a CORRUPT alarm is active"
         } else {
-            step_down(self.client, endpoint, &self.done, &self.options, self.report).await?;
+            let DefragOptions { metrics_urls, dry_run, .. } = self.options;
+            let report = |step: LeaderMove<'_>| {
+                (self.report)(match step {
+                    LeaderMove::NotChecked(unchecked) => Event::NotChecked(unchecked),
+                    LeaderMove::Moved { to } => Event::LeaderMoved { endpoint, to },
+                    LeaderMove::Stays { reason } => Event::StaysLeader { endpoint, reason },
+                })
+            };
+            step_down(self.client, endpoint, &self.done, metrics_urls, dry_run, report).await?;
             return Ok(());
         };
         Ok((self.report)(Event::StaysLeader { endpoint, reason })?)

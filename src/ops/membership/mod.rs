@@ -8,6 +8,7 @@ mod downgrade;
 mod forecast;
 mod observation;
 mod observe;
+mod stray_learner;
 mod upgrade;
 
 pub(crate) use corruption::find_suspects;
@@ -15,6 +16,7 @@ pub(crate) use downgrade::Downgrade;
 pub(crate) use forecast::{Forecast, Proposal, Risk};
 pub(crate) use observation::{Observation, Presence};
 pub(crate) use observe::observe;
+pub(crate) use stray_learner::await_learner;
 pub(crate) use upgrade::{Upgrade, storage_version};
 
 #[cfg(test)]

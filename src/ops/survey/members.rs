@@ -10,7 +10,7 @@ use super::probe::{MAX_ATTEMPTS, pause};
 use super::{Evidence, Metrics, Probe, Reply, Source};
 use crate::base::excerpt::Url;
 use crate::client::members::{Location, Topology, display_name};
-use crate::client::{Cause, Client};
+use crate::client::{Cause, Client, Error};
 use crate::pb::etcdserverpb::Member;
 
 /// The members of a cluster, as `status`, the doctor and every guard reach them.
@@ -45,6 +45,15 @@ impl MemberSurvey {
             metrics_urls: metrics_urls.to_vec(),
             listeners: OnceCell::new(),
         }
+    }
+
+    /// Lists the members, which needs no quorum.
+    pub(crate) async fn list(client: &Client, metrics_urls: &[Url]) -> Result<Self, Error> {
+        let topology = Topology::discover_quickly(client).await?;
+        if let Some(error) = topology.list_error {
+            return Err(error);
+        }
+        Ok(Self::new(topology, metrics_urls))
     }
 
     pub(crate) fn members(&self) -> &[Member] {

@@ -155,9 +155,13 @@ impl Metrics {
         Some(Sample { pages: [first, &self.page], seconds: age.as_secs_f64() })
     }
 
-    /// Returns `None` on platforms where etcd does not report its start time.
+    /// Returns when the process started, in Unix seconds. etcd does not report that on every platform.
+    pub(crate) fn start_time(&self) -> Option<f64> {
+        self.value(START_TIME)
+    }
+
     pub(crate) fn uptime(&self, now: i64) -> Option<Uptime> {
-        Some(Uptime((now as f64 - self.value(START_TIME)?).max(1.0) as u64))
+        Some(Uptime((now as f64 - self.start_time()?).max(1.0) as u64))
     }
 }
 

@@ -18,6 +18,7 @@ mod offline_tools;
 mod old_release;
 mod printed_restores;
 mod request_stats;
+mod restart;
 mod restored_kubernetes;
 mod side_effects;
 mod survey;

@@ -1,6 +1,7 @@
 //! `member`: lists and changes cluster members.
 
 mod checks;
+mod restart;
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -9,6 +10,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::time::Instant;
 
 use checks::CheckArgs;
+use restart::RestartArgs;
 
 use super::get::serializable;
 use crate::base::go::flags::{GoDuration, quoted};
@@ -17,11 +19,11 @@ use crate::client::{self, Client, reconfigure};
 use crate::cmd::ctl::catch_up::reject_placeholder;
 use crate::cmd::ctl::session::{Context, MemberRef, Rpc, Session};
 use crate::cmd::output::member::Changed;
-use crate::cmd::output::{Format, warn};
+use crate::cmd::output::{Format, single_line, warn};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::maintain::PeerUrl;
-use crate::ops::membership::Proposal;
+use crate::ops::membership::{Proposal, await_learner};
 use crate::ops::survey::{Census, is_from_only_voter};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
@@ -76,6 +78,22 @@ pub(crate) enum MemberCommand {
     #[command(override_usage = "promote <member>")]
     #[command(after_long_help = "  ekctl member promote 8211f1d0f64f3269 --wait 2m")]
     Promote(PromoteArgs),
+    /// Restart the members one at a time with a command of yours
+    ///
+    /// The command runs once for each named member, or for all, with the leader last. It gets
+    /// EKCTL_MEMBER_NAME, EKCTL_MEMBER_ID and EKCTL_MEMBER_HOST, and may return before the member
+    /// stops. ekctl first waits until the cluster can lose the member, and afterwards until the
+    /// member has restarted and caught up. The first failure ends the run, and so does a member
+    /// that is down and not named.
+    #[command(
+        override_usage = "restart [options] [member...] -- <command>...",
+        next_help_heading = NATIVE_ONLY,
+        after_long_help = "  ekctl member restart --dry-run
+  ekctl member restart -- sh -c 'ssh $EKCTL_MEMBER_HOST sudo systemctl restart etcd'
+  ekctl member restart etcd-2 --container etcd-1 -- docker restart etcd-2",
+        arg = formats::listing()
+    )]
+    Restart(RestartArgs),
 }
 
 #[derive(Debug, clap::Args)]
@@ -144,6 +162,7 @@ pub(crate) fn run(args: &Member, context: &mut Context) -> Result<(), Error> {
         MemberCommand::Update(args) => update(args, context),
         MemberCommand::List(args) => list(args, context),
         MemberCommand::Promote(args) => promote(args, context),
+        MemberCommand::Restart(args) => restart::run(args, context),
     }
 }
 
@@ -317,6 +336,18 @@ fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     reject_placeholder(&session)?;
+    if let Some(deadline) = change.deadline()
+        && !args.checks.force
+    {
+        let client = session.client.within(session.timeout()).wait_for_ready(false);
+        let wanted = args.args[0].to_string_lossy();
+        session.block_on(await_learner(&client, &wanted, deadline.into())).map_err(|stray| {
+            Error::new(single_line(&stray.to_string())).hint(
+                "stop that etcd, because writes to it miss this cluster; `ekctl doctor` prints the \
+                 next steps",
+            )
+        })?;
+    }
     let id = member.resolve(&session, change.deadline())?;
     let checked = args.checks.run(Proposal::Promote(id), change.deadline(), &session, context)?;
     let ControlFlow::Continue(skipped) = checked else { return Ok(()) };

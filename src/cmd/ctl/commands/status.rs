@@ -1,6 +1,6 @@
 //! `status`: shows every member of a cluster.
 
-mod can_stop;
+pub(super) mod can_stop;
 mod report;
 mod settings;
 

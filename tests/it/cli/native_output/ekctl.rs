@@ -261,3 +261,8 @@ fn tree() {
 fn wait() {
     Example::online("ekctl wait /jobs/1 --value done").check();
 }
+
+#[test]
+fn member_restart() {
+    Example::online("ekctl member restart --dry-run --force").mask_fields("id version").check();
+}

@@ -29,6 +29,7 @@ const SCRIPTS: &[(&str, &str)] = &[
         "quiet member add l --learner --peer-urls unix://remove-$F:1; @ $(learner)",
     ),
     ("ekctl member update", "@ m0 --peer-urls http://127.0.0.1:2"),
+    ("ekctl member restart", "@ --dry-run --force"),
     ("ekctl auth apply", r#"echo "roles: {applied-$F: []}" | @ -"#),
     ("ekctl user add", "@ added-$F:pw"),
     ("ekctl user delete", "quiet user add gone:pw; @ gone"),

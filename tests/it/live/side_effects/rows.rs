@@ -140,6 +140,7 @@ fn checks() -> Vec<Row> {
          defrag --cluster --dry-run
          defrag --dry-run --cluster --if 'free>99%'
          member add m3 --learner --peer-urls $PEER3 --dry-run
+         member restart --dry-run
          member update m2 --peer-urls $PEER3 --dry-run",
     );
     rows.extend([
@@ -381,6 +382,7 @@ fn account_changes() -> Vec<Row> {
 
 fn cluster_changes() -> Vec<Row> {
     const LED_BY_M0: &str = "ekctl move-leader m0";
+    const LOCK: &[&str] = &["appends lease_grant", "appends lease_revoke"];
     vec![
         Admin
             .row("ekctl compaction --keep 5")
@@ -391,6 +393,9 @@ fn cluster_changes() -> Vec<Row> {
             .row("ekctl member update m0 --peer-urls $PEER0")
             .after(LED_BY_M0)
             .does(&["appends UpdateNode"]),
+        // These take every step up to the hook. `live::restart` restarts members.
+        Admin.row("ekctl member restart m1 -- ./absent").exits(&[1]).does(LOCK),
+        Admin.row("ekctl member restart m1 -- ./absent").interrupted(AtRpc("Alarm")).does(LOCK),
         Admin
             .row("ekctl member add m3 --learner --peer-urls $PEER3 --wait 2m")
             .does(&["appends AddLearnerNode"]),

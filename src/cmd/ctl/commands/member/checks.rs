@@ -32,7 +32,7 @@ pub(super) struct CheckArgs {
     if_safe: bool,
     /// Skip the checks, even those for a change that can break the cluster
     #[arg(long, help_heading = NATIVE_ONLY)]
-    force: bool,
+    pub(super) force: bool,
     /// Read metrics from these URLs, for members whose client port does not serve them
     #[arg(long, value_name = "strings", help_heading = NATIVE_ONLY)]
     metrics_urls: Vec<String>,

@@ -70,7 +70,10 @@ fn examine(
 }
 
 /// Returns the sentence that allows the stop, or the refusal.
-fn decide(cluster: &Observation, member: &Member) -> Result<String, Error> {
+pub(in crate::cmd::ctl::commands) fn decide(
+    cluster: &Observation,
+    member: &Member,
+) -> Result<String, Error> {
     let (id, name) = (member.id, single_line(&display_name(member)));
     let cannot_tell = |why: &str| {
         Error::new(format!("cannot tell whether {name} can stop: {}", single_line(why)))

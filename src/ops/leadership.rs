@@ -1,20 +1,16 @@
-//! Moves the leadership away from a member before it is defragmented.
+//! Moves the leadership away from a member before it pauses or stops.
 //!
-//! A leader that is being defragmented stalls the lease renewals of all members. A move has a cost
-//! too: raft drops some writes, and the new leader restarts every lease at its full TTL.
+//! A move has a cost: raft drops some writes, and the new leader restarts every lease at its full TTL.
 
 use std::io;
 use std::time::Duration;
 
 use futures_util::future::{join, join_all};
 
-use super::report::{Event, Report};
-use super::rolling::{DefragOptions, PROBE_TIMEOUT};
 use crate::base::excerpt::Url;
 use crate::client::members::{Topology, header, reason};
 use crate::client::{Client, Error};
 use crate::ops::membership::find_suspects;
-use crate::ops::space::size_in_use;
 use crate::ops::survey::{
     Election, Gap, Links, MemberSurvey, Metrics, Probe, Source, Unchecked, alarmed,
     describe_broken_links,
@@ -25,15 +21,21 @@ use crate::pb::etcdserverpb::{Member, MemberListRequest, MoveLeaderRequest, Stat
 /// An election can give the leadership back, so the member is asked again after each transfer.
 const MAX_TRANSFERS: usize = 3;
 
-/// The shortest pause of the leader that is worth a move.
-const LONG_PAUSE: Duration = Duration::from_secs(3);
-/// A defragmentation is assumed to copy this much, unless the run has timed one.
-const BYTES_PER_SECOND: u64 = 100_000_000;
+/// The timeout of each request that looks for a successor.
+const SEARCH_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// `longest` is the longest defragmentation of a follower in this run.
-pub(super) fn predicts_long_pause(leader: &StatusResponse, longest: Option<Duration>) -> bool {
-    let by_size = Duration::from_secs(size_in_use(leader).unsigned_abs() / BYTES_PER_SECOND);
-    longest.unwrap_or(by_size) >= LONG_PAUSE
+/// A step of [`step_down`].
+#[derive(Debug)]
+pub(crate) enum LeaderMove<'h> {
+    /// The move goes on without these checks.
+    NotChecked(&'h Unchecked),
+    /// `to` is the name of the new leader.
+    Moved {
+        to: &'h str,
+    },
+    Stays {
+        reason: &'h str,
+    },
 }
 
 pub(super) fn is_leader(status: &StatusResponse) -> bool {
@@ -42,14 +44,15 @@ pub(super) fn is_leader(status: &StatusResponse) -> bool {
 
 /// Makes another voter the leader if the member at `endpoint` leads, and reports it if that fails.
 ///
-/// `done` has the IDs of the members that are already defragmented. One of them is preferred, so
+/// `done` has the IDs of the members that have had their turn. One of them is preferred, so
 /// that the leadership moves only once.
 pub(super) async fn step_down(
     client: &Client,
     endpoint: &str,
     done: &[u64],
-    options: &DefragOptions<'_>,
-    report: Report<'_>,
+    metrics_urls: &[Url],
+    dry_run: bool,
+    mut report: impl FnMut(LeaderMove<'_>) -> io::Result<()>,
 ) -> io::Result<()> {
     let member = client.at(endpoint);
     let mut transfers = 0;
@@ -63,23 +66,23 @@ pub(super) async fn step_down(
             break format!("it still leads after {MAX_TRANSFERS} transfers");
         }
         transfers += 1;
-        let found = successor(client, endpoint, &status, done, options.metrics_urls).await;
+        let found = successor(client, endpoint, &status, done, metrics_urls).await;
         let Successor { id: target_id, name, unchecked } = match found {
             Ok(Some(found)) => found,
             Ok(None) => return Ok(()),
             Err(reason) => break reason,
         };
-        report(Event::NotChecked(&unchecked))?;
-        if options.dry_run {
-            return report(Event::LeaderMoved { endpoint, to: &name });
+        report(LeaderMove::NotChecked(&unchecked))?;
+        if dry_run {
+            return report(LeaderMove::Moved { to: &name });
         }
         match member.move_leader(MoveLeaderRequest { target_id }).await {
-            Ok(_) => report(Event::LeaderMoved { endpoint, to: &name })?,
+            Ok(_) => report(LeaderMove::Moved { to: &name })?,
             Err(error) if error.status().is_some_and(|it| it.message == errors::NOT_LEADER) => {}
             Err(error) => break reason(&error),
         }
     };
-    report(Event::StaysLeader { endpoint, reason: &reason })
+    report(LeaderMove::Stays { reason: &reason })
 }
 
 /// The voter that takes over the leadership.
@@ -99,7 +102,7 @@ async fn successor(
     done: &[u64],
     metrics_urls: &[Url],
 ) -> Result<Option<Successor>, String> {
-    let client = &client.within(PROBE_TIMEOUT).wait_for_ready(false);
+    let client = &client.within(SEARCH_TIMEOUT).wait_for_ready(false);
     let unlisted = |error: &Error| format!("cannot list the members: {}", reason(error));
     let is_other = |member: &&Member| !member.is_learner && member.id != leader.leader;
     let list = client.at(endpoint).member_list(MemberListRequest { linearizable: false }).await;
@@ -195,25 +198,4 @@ fn choose_linked(
     let name = |id| voters.iter().filter(|(it, _)| it.id == id).map(|(it, _)| &*it.name).collect();
     let links = describe_broken_links(&broken, name);
     unverified.ok_or_else(|| format!("a new leader would be cut off from a voter, because {links}"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_followers_time_counts_before_the_size() {
-        for (megabytes, follower_millis, is_long) in [
-            (299, None, false),
-            (300, None, true),
-            (1, Some(2999), false),
-            (1, Some(3000), true),
-            (900, Some(1000), false),
-        ] {
-            let status =
-                StatusResponse { db_size_in_use: megabytes * 1_000_000, ..Default::default() };
-            let longest = follower_millis.map(Duration::from_millis);
-            assert_eq!(predicts_long_pause(&status, longest), is_long, "{megabytes} MB");
-        }
-    }
 }
