@@ -3,18 +3,16 @@
 #
 # Host N is the directory hosts/N and the address 127.0.0.N.
 set -euo pipefail
-work=$PWD host='' writer='' planned=''
-pids=()
-
-fail() {
-  echo "failed: $*"
-  tail -n 20 "$work"/hosts/*/log "$work/writer.log"
-  exit 1
-}
+export work=$PWD
+host='' writer='' planned=''
+scripts=$(dirname "$0")
+# shellcheck source=bin/service.sh
+. "$scripts/bin/service.sh"
+PATH=$scripts/bin:$PATH
 
 clean_up() {
   touch "$work/stop-writer"
-  kill "${pids[@]}" 2>/dev/null || true
+  for host in 1 2 3; do systemctl stop & done
   ekd stop --data-dir "$work/pki/default.etcd" || true
   wait
 }
@@ -39,61 +37,10 @@ follow_on_each_host() {
   for n in 1 2 3; do follow "$1" $n "${2:-}"; done
 }
 
-# usage: hand_over_leadership HOST
-# The guides say to do this before a leader restarts. In the simple layout, `--can-stop` can read
-# the metrics, so the leader keeps its role there to test that answer.
-hand_over_leadership() {
-  [ "$LAYOUT" = production ] || return 0
-  local leads
-  leads=$(ekctl endpoint status --member "m$1" -w json | jq '.[0].Status | .leader == .header.member_id')
-  [ "$leads" = false ] || ekctl move-leader "m$(($1 % 3 + 1))"
-}
-
-# Follows a section on one host at a time, and restarts that member.
+# Follows a section on every host, and then restarts the members.
 change_each_member() {
-  for n in 1 2 3; do
-    follow "$1" $n
-    hand_over_leadership $n
-    follow certificates#restart-a-member $n
-  done
-}
-
-# usage: add_production_settings ROOT
-# tests/it/support/layout.rs describes the layout.
-add_production_settings() {
-  local file=$1/etc/default/etcd address=127.0.0.$host
-  if grep -q ETCD_WAL_DIR "$file"; then return; fi
-  echo "ETCD_WAL_DIR=$1/var/lib/etcd-wal" >>"$file"
-  echo "ETCD_LISTEN_METRICS_URLS=http://$address:$METRICS_PORT" >>"$file"
-  if [[ $("$1/usr/bin/etcd" --help 2>&1) = *--listen-client-http-urls* ]]; then
-    echo "ETCD_LISTEN_CLIENT_HTTP_URLS=https://$address:$HTTP_PORT" >>"$file"
-  fi
-}
-
-sudo() { "$@"; }
-
-systemctl() {
-  local root=$work/hosts/$host
-  case $1 in
-    start)
-      if [ "$LAYOUT" = production ]; then add_production_settings "$root"; fi
-      # The time limit ends a member even if this shell is killed.
-      # shellcheck disable=SC2046
-      timeout --foreground 600 env -i $(cat "$root/etc/default/etcd") "$root/usr/bin/etcd" >>"$root/log" 2>&1 &
-      pids[host]=$!
-      ;;
-    stop)
-      kill "${pids[host]}"
-      wait "${pids[host]}" || true
-      unset 'pids[host]'
-      ;;
-    restart)
-      systemctl stop
-      # The other two members must accept a write in the meantime.
-      write "without-$host-$RANDOM" || write "without-$host-$RANDOM" || fail "no write without m$host"
-      systemctl start
-      ;;
-  esac
+  follow_on_each_host "$1"
+  follow certificates#restart-the-members
 }
 
 # usage: install_etcd PROGRAM
@@ -120,8 +67,6 @@ enable_auth() {
   ekctl user add root --no-password
   ekctl auth enable
 }
-
-write() { ekctl put "/written/$1" '' >>"$work/writer.log" 2>&1 && echo "/written/$1" >>"$work/acknowledged"; }
 
 start_writer() {
   for ((count = 0; count < 3000; count++)); do

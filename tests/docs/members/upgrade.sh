@@ -5,13 +5,14 @@ minor() { "$1" --version | sed -nE 's/^etcd Version: (3\.[0-9]+).*/\1/p'; }
 old=$(minor "$OLD_ETCD") new=$(minor "$NEW_ETCD")
 versions="s/3\.6/NEW/g; s/3\.5/$old/g; s/NEW/$new/g"
 
-# usage: change_program HOST PROGRAM
-change_program() {
-  hand_over_leadership "$1"
-  follow upgrade#4-upgrade-one-member "$1" "s#etcd-3\.6/etcd#$2#"
+# usage: use_program PROGRAM
+use_program() { follow upgrade#4-upgrade-the-members 1 "s#etcd-3\.6/etcd#$1#"; }
+
+# usage: check_versions MINOR MINOR MINOR
+check_versions() {
   local running
-  running=$(ekctl endpoint status --member "m$1" -w json | jq -r '.[0].Status.version')
-  [[ $running = $(minor "$2").* ]] || fail "m$1 runs $running"
+  running=$(ekctl endpoint status --member m1,m2,m3 -w json | jq -r '.[].Status.version' | cut -d. -f1,2 | xargs)
+  [ "$running" = "$*" ] || fail "the members run $running"
 }
 
 # usage: check_result SED_SCRIPT
@@ -31,10 +32,17 @@ follow_on_each_host upgrade#2-check-each-member "$versions"
 follow upgrade#3-back-up
 
 # The way back before the cluster version rises.
-change_program 1 "$NEW_ETCD"
-change_program 1 "$OLD_ETCD"
+use_program "$NEW_ETCD"
+ekctl member restart m1 -- sh upgrade.sh
+use_program "$OLD_ETCD"
+follow upgrade#before-the-cluster-version-rises 1 's/m1 m3/m1/'
+check_versions "$old" "$old" "$old"
 
-for n in 1 2 3; do change_program $n "$NEW_ETCD"; done
+use_program "$NEW_ETCD"
+follow upgrade#all-but-one-member
+check_versions "$new" "$old" "$new"
+follow upgrade#the-last-member
+check_versions "$new" "$new" "$new"
 check_result "$versions"
 
 if [ "$new" = 3.5 ]; then
@@ -42,7 +50,9 @@ if [ "$new" = 3.5 ]; then
   restore_cluster s/backup.db.gz/before-upgrade.db/
 else
   follow upgrade#after-the-cluster-version-rises 1 "$versions"
-  for n in 1 2 3; do change_program $n "$OLD_ETCD"; done
+  use_program "$OLD_ETCD"
+  ekctl member restart -- sh upgrade.sh
+  check_versions "$old" "$old" "$old"
   check_writes
 fi
 check_result "s/3\.6/$old/"
