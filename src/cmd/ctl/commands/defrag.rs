@@ -9,8 +9,10 @@ use std::time::{Duration, Instant};
 
 use progress::{note_learner, print_event, print_failed, print_finished};
 
+use crate::base::causes::CauseId;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::excerpt::Url;
+use crate::client;
 use crate::client::choice::ClusterPin;
 use crate::cmd::config::flag::Flag;
 use crate::cmd::ctl::session::{CommandRuntime, Context, Rpc, Session, Setup, Target, runtime};
@@ -183,7 +185,7 @@ fn run_rolling(
         print_event(&event, args, &session, &mut context.out)
     };
     let result = session.block_on(defragment(&client, options, &mut report));
-    result.map_err(|error| explain(error, has_begun, &session))?;
+    result.map_err(|error| explain(error, has_begun, args, &session))?;
     if is_complete { Ok(()) } else { Err(Error::reported(Exit::Error)) }
 }
 
@@ -223,13 +225,35 @@ fn leaves_work(event: &Event<'_>, endpoints: usize) -> bool {
     }
 }
 
-fn explain(error: DefragError, has_begun: bool, session: &Session) -> Error {
+/// Explains why a member failed to defragment its database.
+fn explain_failure(error: client::Error, args: &DefragArgs, session: &Session) -> Error {
+    let is_disk_full =
+        error.status().is_some_and(|it| CauseId::of_exit(&it.message) == CauseId::DiskFull);
+    let failure = session.explain_request(error);
+    if !is_disk_full {
+        return failure;
+    }
+    let remedy = if args.compact {
+        "the live keys alone need more room, so enlarge the volume or delete keys"
+    } else {
+        "enlarge the volume, or make the copy smaller with `ekctl defrag --cluster --compact \
+         --disarm`, which discards the old revisions"
+    };
+    failure.without_hints().hints([
+        "the member's disk has no room for a copy of its database; delete any `member/snap/db.tmp*` \
+         in its data directory",
+        "before 3.4.35 and 3.5.17, also restart that member, because its next write crashes it",
+        remedy,
+    ])
+}
+
+fn explain(error: DefragError, has_begun: bool, args: &DefragArgs, session: &Session) -> Error {
     const STOPPED: &str = "the remaining members were not defragmented";
     let hinted = |error: &DefragError, hint: &str| Error::new(error).hint(hint);
     let failure = match error {
         DefragError::Report(error) => return error.into(),
         DefragError::Defragment { endpoint, took, source } => {
-            print_failed(&endpoint, took, &session.explain_request(*source), session.mode);
+            print_failed(&endpoint, took, &explain_failure(*source, args, session), session.mode);
             write_note(STOPPED);
             return Error::reported(Exit::Error);
         }
