@@ -36,6 +36,13 @@ catalog! {
         page: "troubleshooting.md#in-a-container-or-a-pod",
         logged_as: AlreadyBootstrapped,
     }
+    EmptyCluster {
+        meaning: "the member started without its earlier data, and formed a new, empty cluster",
+        repair: "Unless you intended that, stop the clients, and save their new writes with `ekctl \
+            snapshot save`. Then stop all members, and check the volume of each data directory. \
+            Restore a backup only if the earlier data is gone.",
+        page: "guides/backup-restore.md#restore-a-cluster",
+    }
     SecondManifest {
         meaning: "a second file in the kubelet's manifest directory defines the same Pod",
         repair: "Move copies such as etcd.yaml.bak out of that directory.",
@@ -373,6 +380,18 @@ catalog! {
         meaning: "a link between two members is slow or broken",
         repair: "Check the network between their peer URLs in both directions.",
         page: "troubleshooting.md#etcd-is-slow-or-keeps-electing",
+    }
+    UnknownUser {
+        meaning: "a client was denied, because its user does not exist",
+        repair: "etcd takes the user from the common name of the client's certificate. If that \
+            client needs access, run `ekctl user add NAME --no-password` and `ekctl user \
+            grant-role NAME ROLE` as root.",
+        page: "reference/errors.md",
+    }
+    DeniedWrite {
+        meaning: "a user lacked the permission for a change",
+        repair: "If that user needs it, compare the change with `ekctl user get NAME --detail`.",
+        page: "reference/errors.md",
     }
     FragileQuorum {
         meaning: "one more failure would stop the cluster, or a learner is not promoted",

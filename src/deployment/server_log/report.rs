@@ -232,6 +232,9 @@ pub(crate) struct Problem {
     /// etcd says that it rejected these connections on its client port.
     #[serde(skip)]
     pub(crate) on_client_port: bool,
+    /// The user who was denied.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) user: Option<Excerpt>,
     #[serde(flatten)]
     pub(crate) span: Span,
     /// The time of the record that shows the end, if there is one.

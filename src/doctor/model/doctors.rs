@@ -227,7 +227,8 @@ fn answer(situation: &Situation) -> Answer {
             }
         }
     };
-    Answer { reply, checks: Vec::new(), needs_login: situation.has_password, alarm: None }
+    let needs_login = situation.has_password;
+    Answer { reply, checks: Vec::new(), needs_login, alarm: None, failed_urls: Vec::new() }
 }
 
 fn stored_members(situation: &Situation) -> BTreeMap<u64, MemberFacts> {

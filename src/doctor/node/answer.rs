@@ -7,8 +7,10 @@ use serde::Serialize;
 use super::findings::Findings;
 use super::log::on;
 use super::member::Member;
-use super::supervisor;
+use super::{open_files, supervisor};
 use crate::base::causes::CauseId;
+use crate::base::excerpt::Url;
+use crate::client::Cause;
 use crate::deployment::server_config::Flag;
 use crate::doctor::cluster::Check;
 use crate::doctor::repair::{Fix, Plan, Procedure, QuorumView};
@@ -23,6 +25,8 @@ pub(crate) struct Answer {
     pub(crate) needs_login: bool,
     /// The alarm that such a member shows at `/health`.
     pub(crate) alarm: Option<&'static str>,
+    /// The advertised client URLs that fail, although the member answers at its local one.
+    pub(crate) failed_urls: Vec<(Url, Cause)>,
 }
 
 pub(crate) enum Reply {
@@ -84,9 +88,11 @@ pub(super) fn check(
                 || found.is_starting
                 || found.has(CauseId::NoAnswer)
                 || found.has(CauseId::NoLeader)
+                || found.has(CauseId::StalledHandshake)
                 || found.has(CauseId::NotJoined);
             if member.is_running() && !is_explained {
-                let text = format!("{name} runs, but does not answer: {reason}");
+                let mut text = format!("{name} runs, but does not answer: {reason}");
+                text.extend(open_files::near_limit(member).map(|it| format!("; {it}")));
                 found.fault(CauseId::NoAnswer, Start::Starts, text, examine_process(member));
             }
             Request::Unanswered
@@ -127,7 +133,9 @@ pub(super) fn check(
         }
         Reply::Status { serves, .. } => {
             let is_new = |(cause, _): &(CauseId, _)| !found.has(cause.as_logged());
-            if !serves && let Some((cause, check)) = problems.next().filter(is_new) {
+            // The doctor shares the member's bad network, so its checks blame the peers.
+            let is_explained = *serves || found.has(CauseId::StalledHandshake);
+            if !is_explained && let Some((cause, check)) = problems.next().filter(is_new) {
                 let repair = match &check.repair {
                     _ if !data.alarms.is_empty() && !data.steps.is_empty() => None,
                     Some(repair) => Some(repair.clone().into_sentences()),

@@ -8,12 +8,13 @@ use serde::Serialize;
 
 use super::directories::{Directories, find_interrupted_restore, find_wal, locate_data, read_data};
 use super::findings::Findings;
-use super::log::{Log, on};
+use super::log::Log;
 use super::member::Member;
 use super::procfs::Process;
 use super::{
     Answer, ClusterSummary, Request, answer, certificates, failure, flags, host, identity,
-    listeners, membership, peers, pod, process, runtime, slowness, supervisor, unexplained, unit,
+    listeners, lost_data, membership, peers, pod, process, runtime, slowness, supervisor,
+    unexplained, unit,
 };
 use crate::base::causes::{CauseId, Group};
 use crate::base::release::EtcdVersion;
@@ -230,7 +231,6 @@ fn diagnose_data(member: &Member<'_>, version: Option<EtcdVersion>) -> Diagnosis
 }
 
 fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &mut Findings) {
-    let name = member.name;
     if let Some(problem) = log.failure() {
         failure::check(member, log, problem, data, found);
     } else if !found.prevent_start()
@@ -239,19 +239,9 @@ fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &m
     {
         peers::check(member, log, found);
     }
-    // A member with peers gets its data back from them.
-    if let Some(time) = log.member.last_start.as_ref().and_then(|start| start.lost_data)
-        && member.data().is_some_and(|data| data.wal.is_full_history)
-        && !member.has_peers()
-    {
-        found.warnings.push(format!(
-            "{name} started without its earlier data{}, and created a new, empty cluster; unless \
-             you intended that, check --data-dir and its volume",
-            on(time)
-        ));
-    }
+    lost_data::check(member, log, found);
     let voters = member.data().map_or(0, |data| data.voters().len());
-    found.warnings.extend(slowness::warnings(log, name, voters));
+    found.warnings.extend(slowness::warnings(log, member.name, voters));
 }
 
 fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {

@@ -1,62 +1,126 @@
-//! Checks that a member listens for the remote clients to which it advertises itself.
+//! Checks that a member serves the remote clients to which it advertises itself.
+//!
+//! A failure proves a fault only at an address of this machine. NAT, a load balancer or a Kubernetes
+//! Service can work for every client, and still fail from the member's own node.
 
-use std::io::ErrorKind;
-use std::net::{SocketAddr, TcpStream, ToSocketAddrs as _, UdpSocket};
-use std::time::Duration;
+use std::net::{SocketAddr, ToSocketAddrs as _, UdpSocket};
 
 use super::findings::Findings;
 use super::member::Member;
-use super::{Answer, Reply};
+use super::membership::may_serve;
+use super::{Answer, Reply, open_files};
 use crate::base::causes::CauseId;
 use crate::base::excerpt::Url;
 use crate::base::text::host::is_loopback;
-use crate::client::Endpoint;
+use crate::client::{Cause, Endpoint};
 use crate::deployment::server_config::Flag;
 use crate::doctor::Start;
 use crate::doctor::repair::Procedure;
 
-const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
-
 pub(super) fn check(member: &Member<'_>, answer: Option<&Answer>, found: &mut Findings) {
-    let Member { name, settings, .. } = member;
-    let flag = Flag::ListenClientUrls;
-    // The default is localhost.
-    let is_known = settings.is_known(flag) || settings.is_complete && !settings.is_set(flag);
-    if !is_known || !settings.urls(flag).iter().all(|url| is_loopback(&Endpoint::of(url).name)) {
-        return;
-    }
-    let advertised = settings.urls(Flag::AdvertiseClientUrls);
-    let Some(url) = advertised.iter().find(|url| !Endpoint::of(url).is_local()) else { return };
-    let text = format!("{name} advertises {url}, but --{flag} has only loopback addresses");
-
-    if let Some(Answer { reply: Reply::Status { .. }, checks, .. }) = answer {
-        // A proxy can serve the advertised URL.
-        if checks.iter().all(|check| check.cause != Some(CauseId::WrongClientUrl)) {
-            return;
-        }
-        if settings.workload.is_none() && is_refused_by_this_node(url) {
-            let repair = format!(
-                "In {}, add the advertised IP address and port to --{flag}, and restart etcd. \
-                 That opens it to the network. If it has only local clients, advertise a loopback \
-                 address instead.",
-                settings.place()
-            );
-            let text = format!("{text}, so every remote client is refused");
-            let repair = Procedure::new(repair, []);
-            return found.fault(CauseId::WrongClientUrl, Start::Starts, text, repair);
+    let faults_before = found.faults.len();
+    if let Some(answer) = answer
+        && member.is_running()
+    {
+        for (url, cause) in &answer.failed_urls {
+            check_failed_url(member, url, cause, found);
         }
     }
-    found.warnings.push(format!("{text}, so remote clients reach it only through a proxy"));
+    // An answer at the advertised URL shows that a proxy serves it.
+    let is_served = answer.is_some_and(|it| {
+        matches!(it.reply, Reply::Status { .. })
+            && it.checks.iter().all(|check| check.cause != Some(CauseId::WrongClientUrl))
+    });
+    if found.faults.len() == faults_before && !is_served && listens_only_on_loopback(member) {
+        let advertised = member.settings.urls(Flag::AdvertiseClientUrls);
+        if let Some(url) = advertised.iter().find(|url| !Endpoint::of(url).is_local()) {
+            let text = describe_loopback(member, url);
+            found.warnings.push(format!("{text}, so remote clients reach it only through a proxy"));
+        }
+    }
 }
 
-/// Returns whether the URL's addresses belong to this machine, and nothing listens on them.
-fn is_refused_by_this_node(url: &Url) -> bool {
+fn listens_only_on_loopback(member: &Member<'_>) -> bool {
+    let (settings, flag) = (member.settings, Flag::ListenClientUrls);
+    // The default is localhost.
+    let is_known = settings.is_known(flag) || settings.is_complete && !settings.is_set(flag);
+    is_known && settings.urls(flag).iter().all(|url| is_loopback(&Endpoint::of(url).name))
+}
+
+fn describe_loopback(member: &Member<'_>, url: &Url) -> String {
+    format!(
+        "{} advertises {url}, but --listen-client-urls has only loopback addresses",
+        member.name
+    )
+}
+
+fn check_failed_url(member: &Member<'_>, url: &Url, cause: &Cause, found: &mut Findings) {
+    if is_on_this_host(url) {
+        if matches!(
+            cause,
+            Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_) | Cause::ConnectTimedOut(_)
+        ) {
+            return report_silence(member, url, cause, found);
+        }
+        if matches!(cause, Cause::Refused) && lacks_listener(member, url) {
+            return report_refusal(member, url, found);
+        }
+    }
+    found.skipped.push(format!("the advertised URL {url}, which fails from this node: {cause}"));
+}
+
+/// Returns whether the settings explain a refusal. Otherwise, they can be newer than the process.
+fn lacks_listener(member: &Member<'_>, url: &Url) -> bool {
+    // In a container, a loopback URL can mean a port that its host forwards.
+    if Endpoint::of(url).is_local() {
+        return false;
+    }
+    let (settings, flag) = (member.settings, Flag::ListenClientUrls);
+    listens_only_on_loopback(member)
+        || settings.is_known(flag) && !settings.urls(flag).iter().any(|it| may_serve(it, url))
+}
+
+fn report_refusal(member: &Member<'_>, url: &Url, found: &mut Findings) {
+    let text = if listens_only_on_loopback(member) {
+        describe_loopback(member, url)
+    } else {
+        format!("{} advertises {url}, but --listen-client-urls lacks that address", member.name)
+    };
+    let repair = format!(
+        "In {}, add the advertised IP address and port to --listen-client-urls, and restart etcd. \
+         That opens it to the network. If it has only local clients, advertise a loopback \
+         address instead.",
+        member.settings.place()
+    );
+    let text = format!("{text}, so every remote client is refused");
+    found.fault(CauseId::WrongClientUrl, Start::Starts, text, Procedure::new(repair, []));
+}
+
+fn report_silence(member: &Member<'_>, url: &Url, cause: &Cause, found: &mut Findings) {
+    let mut text = format!("{} does not answer at its advertised URL {url}: {cause}", member.name);
+    let repair = match open_files::near_limit(member) {
+        Some(files) => {
+            text += &format!("; {files}");
+            "Restart the client that holds those connections, and make it reuse them. If your \
+             clients need that many, raise etcd's limit, which is LimitNOFILE in a systemd unit."
+        }
+        None => {
+            "Look for a firewall rule on that address and port, and for another program that \
+             listens there."
+        }
+    };
+    let repair = Procedure::new(format!("{repair} Then run the doctor again."), []).complete();
+    found.fault(CauseId::NoAnswer, Start::Starts, text, repair);
+}
+
+/// Returns whether all addresses of the URL belong to this machine.
+fn is_on_this_host(url: &Url) -> bool {
     let endpoint = Endpoint::of(url);
     let resolved = endpoint.port().and_then(|port| (&*endpoint.name, port).to_socket_addrs().ok());
-    let is_refused = |address: SocketAddr| {
-        UdpSocket::bind((address.ip(), 0)).is_ok()
-            && TcpStream::connect_timeout(&address, PROBE_TIMEOUT)
-                .is_err_and(|error| error.kind() == ErrorKind::ConnectionRefused)
+    // With `ip_nonlocal_bind`, any address can be bound, but only an own one has a route. Connecting
+    // a UDP socket sends nothing.
+    let is_own = |address: SocketAddr| {
+        UdpSocket::bind((address.ip(), 0)).and_then(|socket| socket.connect(address)).is_ok()
     };
-    resolved.is_some_and(|mut addresses| addresses.all(is_refused))
+    resolved.is_some_and(|mut addresses| addresses.all(is_own))
 }

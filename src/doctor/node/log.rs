@@ -135,7 +135,7 @@ impl<'a> Log<'a> {
         })
     }
 
-    fn unended(&self) -> impl Iterator<Item = &'a Problem> {
+    pub(super) fn unended(&self) -> impl Iterator<Item = &'a Problem> {
         self.report.problems.iter().filter(|it| it.member == self.member.name && it.ended.is_none())
     }
 

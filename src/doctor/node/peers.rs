@@ -1,6 +1,7 @@
 //! Explains from the log why a member that starts does not reach its peers.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 use super::findings::Findings;
 use super::log::{Log, cite, on};
@@ -44,16 +45,65 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
             on(time)
         ));
     }
-    if log.lacks_quorum() {
-        match log
-            .ongoing()
-            .filter(|it| it.kind.is_in(Group::Tls))
-            .find(|it| is_with_peer(member, log, it))
-        {
-            Some(problem) => failed_tls(member, problem, found),
-            None => no_quorum(member, log, found),
-        }
+    let mut handshakes = log.ongoing().filter(|it| it.kind.is_in(Group::Tls));
+    if log.lacks_quorum()
+        && let Some(problem) = handshakes.find(|it| is_with_peer(member, log, it))
+    {
+        failed_tls(member, problem, found);
+    } else if let Some(problem) = log.ongoing().find(|it| is_stalled_peer(member, it))
+        && is_cut_off(member, log)
+    {
+        bad_network(member, problem, found);
+    } else if log.lacks_quorum() {
+        no_quorum(member, log, found);
     }
+}
+
+/// Returns the hosts in the peer URLs of the other voters.
+fn peer_hosts(member: &Member<'_>) -> Vec<String> {
+    let peers = member.data().map(|data| data.other_voters()).unwrap_or_default();
+    let urls = peers.iter().flat_map(|peer| &peer.peer_urls).flatten();
+    urls.map(|url| Endpoint::parse(url, false).name).collect()
+}
+
+/// etcd logs an IPv6 address in brackets.
+fn is_from(problem: &Problem, host: &str) -> bool {
+    problem.addresses.iter().any(|address| address.trim_matches(['[', ']']) == host)
+}
+
+/// Returns whether a peer connects, but its handshake never finishes. A peer that is down or frozen
+/// makes no connection.
+fn is_stalled_peer(member: &Member<'_>, problem: &Problem) -> bool {
+    // The log has only addresses, so a host name can stand for any that keeps trying.
+    let may_be_sender = |host: &String| {
+        is_from(problem, host) || host.parse::<IpAddr>().is_err() && problem.span.count > 2
+    };
+    problem.kind == CauseId::StalledHandshake
+        && !problem.on_client_port
+        && peer_hosts(member).iter().any(may_be_sender)
+}
+
+/// Small packets can still pass, so the member may keep its leader, and log no lost quorum.
+fn is_cut_off(member: &Member<'_>, log: &Log<'_>) -> bool {
+    if let Some(view) = member.state.cluster.view {
+        return !view.has_quorum;
+    }
+    let peers = member.data().map_or(0, |data| data.other_voters().len());
+    log.lacks_quorum() || broken_links(log).len() >= peers
+}
+
+fn bad_network(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
+    let name = member.name;
+    let text = format!(
+        "the network cuts {name} off: its peers connect from {}, but their TLS handshakes stall {}",
+        problem.addresses.join(", "),
+        found.cite(problem)
+    );
+    let repair = format!(
+        "Keep the data, and restart no member. Check the network path between {name} and its \
+         peers for a wrong MTU, packet loss or a firewall. Then run the doctor again."
+    );
+    found.fault(problem.kind, Start::Unknown, text, Procedure::new(repair, []).complete());
 }
 
 /// Returns the latest error of each peer that the member cannot reach.
@@ -70,14 +120,11 @@ fn broken_links<'a>(log: &Log<'a>) -> BTreeMap<&'a str, &'a Problem> {
 fn is_with_peer(member: &Member<'_>, log: &Log<'_>, problem: &Problem) -> bool {
     /// A peer dials ten times a second.
     const MIN_ATTEMPTS: u64 = 10;
-    let peers = member.data().map(|data| data.other_voters()).unwrap_or_default();
-    let mut urls = peers.iter().flat_map(|peer| &peer.peer_urls).flatten();
     // The client port makes no handshake until the member has joined.
     problem.peer.is_some()
         || problem.span.count >= MIN_ATTEMPTS
             && !problem.on_client_port
-            && (log.never_joined()
-                || urls.any(|url| problem.addresses.contains(&Endpoint::parse(url, false).name)))
+            && (log.never_joined() || peer_hosts(member).iter().any(|host| is_from(problem, host)))
 }
 
 fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: &mut Findings) {

@@ -8,12 +8,13 @@ use super::member::Member;
 use super::supervisor;
 use crate::base::causes::CauseId;
 use crate::base::text::count;
+use crate::base::tls::Chain;
+use crate::deployment::credentials;
 use crate::deployment::server_config::Flag;
 use crate::deployment::server_log::{Phase, Problem};
 
 const MAX_UNKNOWN_WARNINGS: usize = 3;
 const MIN_RESTARTS_IN_LOOP: u64 = 3;
-const UNKNOWN_USER: &str = "cannot find a user for permission check";
 
 pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found: &mut Findings) {
     let name = member.name;
@@ -24,7 +25,7 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found:
     problems.sort_by_key(|problem| problem.span.last);
     for problem in problems {
         let text = problem.detail.as_ref().filter(|_| problem.kind == CauseId::UnknownError);
-        latest.insert((problem.kind, &problem.peer, text), problem);
+        latest.insert((problem.kind, &problem.peer, &problem.user, text), problem);
     }
     for problem in latest.into_values() {
         let mut text = describe(name, problem);
@@ -47,7 +48,12 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found:
 /// etcd uses the common name of a client certificate as the user name. It logs an error if that
 /// user does not exist.
 fn may_be_own_request(member: &Member<'_>, problem: &Problem) -> bool {
-    member.settings.is_on(Flag::ClientCertAuth) && problem.detail.as_deref() == Some(UNKNOWN_USER)
+    if problem.kind != CauseId::UnknownUser || !member.settings.is_on(Flag::ClientCertAuth) {
+        return false;
+    }
+    let Some([certificate, _]) = credentials(member.settings).client else { return false };
+    Chain::read(&certificate)
+        .is_ok_and(|chain| chain.leaf.common_name.as_deref() == problem.user.as_deref())
 }
 
 fn describe(name: &str, problem: &Problem) -> String {
@@ -56,7 +62,10 @@ fn describe(name: &str, problem: &Problem) -> String {
             format!("it could not reach {peer} at its peer URL")
         }
         (Some(peer), _) => format!("{} ({peer})", problem.meaning),
-        (None, []) => problem.meaning.to_owned(),
+        (None, []) => match &problem.user {
+            Some(user) => format!("{} ({user})", problem.meaning),
+            None => problem.meaning.to_owned(),
+        },
         (None, addresses) => format!("{} ({})", problem.meaning, addresses.join(", ")),
     };
     let when = match problem.span.count {

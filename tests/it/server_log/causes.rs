@@ -1,6 +1,6 @@
 //! The causes that no single message shows. `repo::causes` reads the snapshot.
 
-use super::harness::{READY, identify, recorded, report_of, rows, start, zap};
+use super::harness::{READY, WON, bootstrap, identify, recorded, report_of, rows, start, zap};
 
 #[test]
 fn each_history_has_its_cause() {
@@ -22,6 +22,7 @@ fn each_history_has_its_cause() {
         ("a peer forces a new cluster", vec![identify(1, 1) + &zap(5, "warn", removed), forced]),
         ("elections go on for a minute", vec![(0..60).map(campaign).collect()]),
         ("five stops in five minutes", vec![(0..5).map(|round| restart(round * 60)).collect()]),
+        ("the only member loses its data", vec![bootstrap(0, "", WON) + &bootstrap(9, "", WON)]),
         ("systemd reports SIGKILL", vec![kill]),
         ("a member is killed and restarted", vec![recorded("3.7-failover/m2")]),
         ("a member loses one file after another", vec![recorded("3.5-crashes/m3")]),

@@ -8,6 +8,7 @@ use crate::support::fixtures::read_fixture;
 use crate::support::sandbox::{Outcome, run};
 
 pub(super) const READY: &str = "ready to serve client requests";
+pub(super) const WON: &str = "8e9e05c52164694d became leader at term 2";
 pub(super) const SLOW_SYNC: &str = r#"slow fdatasync|"took":"9s""#;
 
 /// Runs `ekutl logs` on new files.
@@ -67,4 +68,11 @@ pub(super) fn start(second: u32, name: &str, fields: &str) -> String {
 /// Formats a record that only shows the ID of its member.
 pub(super) fn identify(second: u32, id: u32) -> String {
     zap(second, "info", &format!(r#"triggering snapshot|"local-member-id":"{id}""#))
+}
+
+/// Formats a whole run of the member `a`, which starts without data and logs `election`.
+pub(super) fn bootstrap(second: u32, fields: &str, election: &str) -> String {
+    let stop = r#"received signal; shutting down|"signal":"terminated""#;
+    let records = ["starting local member", election, READY, stop].into_iter().zip(second + 1..);
+    records.fold(start(second, "a", fields), |log, (text, at)| log + &zap(at, "info", text))
 }

@@ -1,6 +1,8 @@
 //! Conclusions that need several records.
 
-use super::harness::{READY, explain, identify, report, report_of, rows, start, zap};
+use super::harness::{
+    READY, WON, bootstrap, explain, identify, report, report_of, rows, start, zap,
+};
 
 const START: &str = r#"starting an etcd server|"name":"a""#;
 const FULL: &str = r#"failed to commit tx|"error":"no space left on device""#;
@@ -211,4 +213,43 @@ fn a_peer_that_returns_with_a_new_id_is_reachable() {
         start(0, "b", "") + &identify(1, 1) + &zap(2, "info", "received signal; shutting down");
     let report = report_of(&[("a", observer), ("b", peer + &start(7, "b", "") + &identify(8, 2))]);
     assert_eq!(rows(&report["problems"], "kind"), [""; 0]);
+}
+
+#[test]
+fn start_without_data_is_a_problem_only_if_an_empty_cluster_follows() {
+    let follows = |term| format!("8e9e05c52164694d elected leader 1111111111111111 at term {term}");
+    let settings = |state: &str, directory: &str, port: u16| {
+        format!(
+            r#","initial-cluster-state":"{state}","data-dir":"{directory}","initial-advertise-peer-urls":["http://a:{port}"]"#
+        )
+    };
+    let same = settings("new", "/d", 1);
+    for (history, fields, election, is_problem) in [
+        ("it wins the first election", same.clone(), WON.to_owned(), true),
+        ("it follows the new leader", same.clone(), follows(2), true),
+        ("it catches up with the old cluster", same.clone(), follows(6), false),
+        ("it replaces a member", settings("existing", "/d", 1), follows(5), false),
+        ("it joins a restored cluster", settings("existing", "/d", 1), follows(2), false),
+        ("a harness takes another directory", settings("new", "/e", 1), WON.to_owned(), false),
+        ("a harness takes another port", settings("new", "/d", 2), WON.to_owned(), false),
+    ] {
+        let log = bootstrap(0, &same, &follows(5)) + &bootstrap(9, &fields, &election);
+        let expected: &[&str] = if is_problem { &["empty-cluster 6"] } else { &[] };
+        assert_eq!(rows(&report(log)["problems"], "kind line"), expected, "{history}");
+    }
+    assert_eq!(rows(&report(bootstrap(0, &same, WON))["problems"], "kind"), [""; 0]);
+}
+
+#[test]
+fn each_denied_user_has_a_row() {
+    let denied = |at, user| {
+        zap(
+            at,
+            "error",
+            &format!(r#"cannot find a user for permission check|"user-name":"{user}""#),
+        )
+    };
+    let files = [("a", denied(0, "app1") + &denied(1, "app2") + &denied(2, "app1"))];
+    assert_eq!(rows(&report_of(&files)["problems"], "user count"), ["app1 2", "app2 1"]);
+    assert!(explain(&files, &[]).ok().contains("a denied app2"));
 }

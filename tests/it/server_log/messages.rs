@@ -83,6 +83,10 @@ divergence error failed compaction hash check
 divergence error Detected compaction hash mismatch
 divergence error Health check error|"reason":"[+]a ok\n[-]data_corruption failed: alarm activated: CORRUPT\n"
 unknown-error error Health check error|"reason":"[-]linearizable_read failed: timeout\n"
+unknown-user error cannot find a user for permission check|"user-name":"app"
+unknown-user E invalid user name app for permission checking
+denied-write warn failed to apply request|"request":"header:<ID:1 username:\"app\" > put:<key:\"canary\" >","error":"auth: permission denied"
+denied-write W failed to apply request "header:<ID:1 username:\"app\" > put:<key:\"canary\" >" with response "" took (1ms) to execute, err is auth: permission denied
 stalled warn dropped internal Raft message since receiving buffer is full (overloaded network)
 slow-sync W sync duration of 1.5s, expected less than 1s
 stalled W failed to send out heartbeat on time (exceeded the 100ms timeout for 5ms, to 1)

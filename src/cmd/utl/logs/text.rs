@@ -133,7 +133,10 @@ impl Printer<'_> {
                 format!("{member} evicted {peer}")
             }
             (_, Some(peer)) => format!("{member} to {peer}"),
-            _ if problem.addresses.is_empty() => member.to_owned(),
+            _ if problem.addresses.is_empty() => match &problem.user {
+                Some(user) => format!("{member} denied {user}"),
+                None => member.to_owned(),
+            },
             _ => format!("{member} from {}", list(&problem.addresses)),
         };
         let mut times = times(span.count);

@@ -54,6 +54,8 @@ pub(crate) enum Meaning {
     /// This field may name an active alarm. If it does not, the message is unknown.
     Alarm(&'static str),
     Disarmed,
+    /// A request of a user who does not exist.
+    MissingUser,
 
     SlowApply,
     SlowCall,
@@ -268,7 +270,7 @@ pub(crate) static MESSAGES: &[(&str, Meaning)] = {
     ("serving /health false due to an alarm", Alarm("alarm")),
     ("Health check error", Alarm("reason")),
     ("/health error due to {alarm}", Alarm("alarm")),
-    ("failed to apply request {}, err is {error}", Alarm("error")),
+    ("failed to apply request {request}, err is {error}", Alarm("error")),
     ("failed to apply request", Alarm("error")),
     ("alarm disarmed {alarm}", Disarmed),
     ("alarm disarmed", Disarmed),
@@ -279,6 +281,10 @@ pub(crate) static MESSAGES: &[(&str, Meaning)] = {
     ("same compact revision then hashes must match", Symptom(Divergence, Direct)),
     ("failed compaction hash check", Symptom(Divergence, Direct)),
     ("Detected compaction hash mismatch", Symptom(Divergence, Direct)),
+
+    // Authentication
+    ("cannot find a user for permission check", MissingUser),
+    ("invalid user name {user-name} for permission checking", MissingUser),
 
     // Slowness
     ("slow fdatasync", Delay(SlowSync, "took")),

@@ -244,6 +244,12 @@ impl Collector {
         known: &Match<'_>,
         is_cut: bool,
     ) -> bool {
+        if matches!(known.meaning, Meaning::Alarm(_))
+            && let Some(user) = denied_writer(known)
+        {
+            self.denied(place, CauseId::DeniedWrite, user);
+            return true;
+        }
         let mut plain =
             |kind, proof| _ = self.marks.symptom(place, Subject::new(kind, None), proof);
         match known.meaning {
@@ -255,6 +261,9 @@ impl Collector {
             Meaning::DefragEnd => return record.level == Level::Info,
             Meaning::Symptom(kind, proof) => plain(kind, proof),
             Meaning::Campaign => plain(CauseId::NoLeader, Proof::IfLasting),
+            Meaning::MissingUser => {
+                self.denied(place, CauseId::UnknownUser, known.get(["user-name"])[0]);
+            }
             Meaning::Alarm(field) => match CauseId::of_alarm(known.get([field])[0].0) {
                 Some(kind) => plain(kind, Proof::Direct),
                 // etcd 3.4 puts the request before the error, where redaction would hide both.
@@ -306,23 +315,30 @@ impl Collector {
                 let proof = if is_brief { Proof::IfLasting } else { proof };
                 describe(self.marks.symptom(place, subject, proof), error);
             }
-            Meaning::Mismatch => {
-                let subject = Subject::new(CauseId::ClusterIdMismatch, None);
-                let symptom = self.marks.symptom(place, subject, Proof::Direct);
-                if symptom.detail.is_none()
-                    && let [Some(own), Some(other)] = known
-                        .get(["local-member-cluster-id", "remote-peer-cluster-id"])
-                        .map(Value::id)
-                {
-                    let text = format!("its cluster is {own:x}, and the peer's is {other:x}");
-                    symptom.detail = Some(Excerpt::new(&text, Origin::Known));
-                }
-            }
+            Meaning::Mismatch => self.mismatch(place, known),
             Meaning::HarmlessInRestart(_) => return false,
             Meaning::Rejected => self.rejected(place, record, known),
             _ => {}
         }
         true
+    }
+
+    fn mismatch(&mut self, place: Place<'_>, known: &Match<'_>) {
+        let subject = Subject::new(CauseId::ClusterIdMismatch, None);
+        let symptom = self.marks.symptom(place, subject, Proof::Direct);
+        if symptom.detail.is_none()
+            && let [Some(own), Some(other)] =
+                known.get(["local-member-cluster-id", "remote-peer-cluster-id"]).map(Value::id)
+        {
+            let text = format!("its cluster is {own:x}, and the peer's is {other:x}");
+            symptom.detail = Some(Excerpt::new(&text, Origin::Known));
+        }
+    }
+
+    fn denied(&mut self, place: Place<'_>, kind: CauseId, user: Value<'_>) {
+        let subject = Subject::new(kind, None).with_user(user.0);
+        let symptom = self.marks.symptom(place, subject, Proof::Direct);
+        symptom.user.get_or_insert_with(|| Excerpt::new(&user.text(), Origin::Known));
     }
 
     fn rejected(&mut self, place: Place<'_>, record: &Record<'_>, known: &Match<'_>) {
@@ -350,6 +366,16 @@ impl Collector {
             on_client_port && (symptom.on_client_port || symptom.detail.is_none());
         describe(symptom, error);
     }
+}
+
+/// Returns the user in the header of a request that failed for lack of a permission.
+fn denied_writer<'a>(known: &Match<'a>) -> Option<Value<'a>> {
+    let [error, request] = known.get(["error", "request"]);
+    if !error.0.starts_with("auth: permission denied") {
+        return None;
+    }
+    let (_, rest) = request.0.split_once(r#"username:\""#)?;
+    Some(Value(rest.split_once(r#"\""#)?.0))
 }
 
 fn describe(symptom: &mut Symptom, error: Value<'_>) {

@@ -69,6 +69,10 @@ impl Subject {
     pub(crate) fn with_error(self, error: &str) -> Self {
         Self { variant: wording_hash(error), ..self }
     }
+
+    pub(crate) fn with_user(self, name: &str) -> Self {
+        Self { variant: FixedState::default().hash_one(name), ..self }
+    }
 }
 
 /// Ignores words with digits, because times, ports and indexes change with each attempt.
@@ -87,6 +91,7 @@ pub(crate) struct Symptom {
     pub(crate) longest: Option<Duration>,
     pub(crate) addresses: Vec<String>,
     pub(crate) on_client_port: bool,
+    pub(crate) user: Option<Excerpt>,
 }
 
 impl Symptom {
@@ -98,6 +103,7 @@ impl Symptom {
             longest: None,
             addresses: Vec::new(),
             on_client_port: false,
+            user: None,
         }
     }
 }

@@ -106,7 +106,7 @@ impl Episodes {
     pub(crate) fn finish(mut self, roster: &Roster, runs: &[u64]) -> Vec<Problem> {
         self.close(|_| true, |_| {});
         let mut problems = Vec::from_iter(self.closed.into_values().map(|episode| {
-            let Symptom { subject, detail, longest, mut addresses, on_client_port, .. } =
+            let Symptom { subject, detail, longest, mut addresses, on_client_port, user, .. } =
                 episode.symptom;
             let member = &roster.members[episode.member];
             let cause = subject.kind.entry();
@@ -118,6 +118,7 @@ impl Episodes {
                 peer: subject.peer.map(|id| roster.name(id)),
                 addresses,
                 on_client_port,
+                user,
                 ended: episode.ended,
                 periods: episode.periods,
                 quiet_seconds: member.last.since(episode.span.last).as_secs(),

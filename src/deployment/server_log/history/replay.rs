@@ -1,9 +1,12 @@
 //! Replays the facts of all members in time order, to find the timeline and the problems.
 
+mod lineage;
 mod process;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
+
+use lineage::Lineage;
 
 use super::episodes::{Episode, Episodes};
 use super::leaders::Leaders;
@@ -54,6 +57,7 @@ struct Process {
     state: State,
     starts: u64,
     has_served: bool,
+    lineage: Lineage,
     /// The row of the latest start.
     event: usize,
     /// The text of that row, without the failure to join.
@@ -172,6 +176,10 @@ impl History<'_> {
     fn apply(&mut self, member: usize, fact: &Fact, span: &Span) {
         let (time, state) = (span.first, self.processes[member].state);
         self.follow_defragmentation(member, fact, time);
+        // The log begins while the member runs.
+        if state == State::Unknown && matches!(fact, Fact::Signal(_)) {
+            self.processes[member].lineage = Lineage::HasData;
+        }
         match *fact {
             // These could be from different processes, so they prove no state.
             Fact::Start { .. }
@@ -203,6 +211,7 @@ impl History<'_> {
             Fact::Event(kind) => {
                 if kind == EventKind::ReceivedSnapshot {
                     self.end_transfer(member);
+                    self.processes[member].lineage = Lineage::HasData;
                 }
                 self.processes[member].is_forced |= kind == EventKind::ForcedNewCluster;
                 self.event(member, kind, kind.text().into(), span);
@@ -249,6 +258,7 @@ impl History<'_> {
 
     fn leader(&mut self, member: usize, sighting: Sighting, span: &Span) {
         let previous = std::mem::replace(&mut self.processes[member].term, sighting.term);
+        self.processes[member].lineage.see_leader(sighting);
         self.leaders.was_reset |= sighting.term < previous && !sighting.is_coarse;
         self.leaders.add(sighting, span, self.processes[member].is_starting());
         // In a mixed log of 3.4, a start has only an ID, and the record of readiness only a name.

@@ -132,6 +132,11 @@ impl Tracker {
         changes
     }
 
+    /// Returns the latest value of a member's setting, as it was logged.
+    pub(crate) fn value(&self, member: usize, setting: &'static str) -> Option<&str> {
+        self.values.get(&(member, setting)).map(|(value, _)| value.as_str())
+    }
+
     pub(crate) fn keep(&mut self, changes: Vec<SettingChange>) {
         self.changes.extend(changes);
         self.changes.drain(..self.changes.len().saturating_sub(MAX_CHANGES));

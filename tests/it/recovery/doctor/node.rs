@@ -480,15 +480,61 @@ fn only_etcd_3_6_rejects_a_key_beside_its_successor() {
 }
 
 #[test]
-fn record_of_the_doctors_own_read_is_no_warning() {
-    let (work, _) = kubeadm_node();
-    let denied =
-        r#""level":"error","msg":"cannot find a user for permission check","user-name":"client""#;
-    write_log(&work, &[START, READY, denied]);
-    assert_has(&work.json(0, DOCTOR)["warnings"], "cannot find a user");
+fn denied_users_are_named_except_for_the_doctors_own() {
+    let (work, authority) = kubeadm_node();
+    let own = authority.issue_with(&["10.0.0.1"], |it| {
+        it.distinguished_name.push(rcgen::DnType::CommonName, "health");
+    });
+    write_pair(&work, "healthcheck-client", &own);
+    let [health, app] = ["health", "app"].map(|user| {
+        format!(
+            r#""level":"error","msg":"cannot find a user for permission check","user-name":"{user}""#
+        )
+    });
+    write_log(&work, &[START, READY, &health]);
+    assert_has(&work.json(0, DOCTOR)["warnings"], "its user does not exist (health)");
     let flags = "    - --client-cert-auth=true\n    - --trusted-ca-file=/etcd/pki/ca.crt\n";
     write(&work, MANIFEST, &format!("{POD}{flags}"));
     assert_eq!(work.json(0, DOCTOR)["warnings"], json!([]));
+    write_log(&work, &[START, READY, &health, &app]);
+    assert_has(&work.json(0, DOCTOR)["warnings"], "its user does not exist (app)");
+}
+
+#[test]
+fn empty_cluster_is_a_cause_until_the_old_data_is_back() {
+    let work = Workspace::fixture("data-3.6");
+    let won = r#""level":"info","msg":"8e9e05c52164694d became leader at term 2""#;
+    let run = [START, r#""level":"info","msg":"starting local member""#, won, READY];
+    write_log(&work, &run.repeat(2));
+    let doctor = format!("ekutl doctor data --log {POD_LOG}");
+    assert_eq!(work.json(1, &doctor)["causeIds"], json!(["empty-cluster"]));
+    work.expect(0, "touch -t 202001010000 data/member");
+    assert!(!work.json(0, &doctor).to_string().contains("empty cluster"));
+}
+
+#[test]
+fn stalled_handshakes_blame_the_network_only_if_no_peer_is_reached() {
+    let (work, _) = kubeadm_node();
+    let listed =
+        etcdkit::inspect::members(&work.path("node/var/lib/etcd"), None, &Default::default());
+    let mut peers = listed.unwrap().log.unwrap().members;
+    peers.retain(|_, it| !it.is_learner && it.name.as_deref() != Some("m0"));
+    let lost = Vec::from_iter(peers.keys().map(|id| {
+        format!(r#""level":"warn","msg":"peer became inactive","peer-id":"{id:x}","error":"EOF""#)
+    }));
+    let lost = Vec::from_iter(lost.iter().map(String::as_str));
+    for (sender, lost, is_cause) in [
+        ("127.0.0.1", &lost[..], true),
+        ("127.0.0.1", &lost[1..], false),
+        ("10.9.9.9", &lost[..], false),
+    ] {
+        let stalled = format!(
+            r#""level":"warn","msg":"rejected connection","remote-addr":"{sender}:9","error":"read tcp: i/o timeout""#
+        );
+        write_log(&work, &[&[START, READY, &stalled], lost].concat());
+        let report = work.json(is_cause.into(), DOCTOR);
+        assert_eq!(report["steps"].to_string().contains("wrong MTU"), is_cause, "{report:#}");
+    }
 }
 
 #[test]

@@ -2,10 +2,11 @@
 
 use super::report::Report;
 use super::{DEFAULT_SAMPLE, examine};
+use crate::base::excerpt::Url;
 use crate::client::{Cause, Failure};
 use crate::cmd::ctl::session::Context;
 use crate::deployment::server_config::Flag;
-use crate::deployment::{Access, Settings, accepts};
+use crate::deployment::{Access, Settings, Target, accepts};
 use crate::doctor::cluster::{HashPolicy, Member, SurveyOptions, urgency};
 use crate::doctor::node::{Answer, Reply};
 use crate::ops::v2_api::read_health_alarm;
@@ -39,7 +40,7 @@ pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> An
         upgrade: None,
     };
     let mut failures = Vec::new();
-    match examine(options, &mut Context::for_member(access), &mut failures) {
+    let mut answer = match examine(options, &mut Context::for_member(access), &mut failures) {
         Ok(report) => answer(&report, connection),
         Err(error) => {
             let text = error.diagnostic().reason();
@@ -52,9 +53,42 @@ pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> An
             let reply =
                 if needs_login { Reply::NoAccess(text) } else { failed(cause, text, connection) };
             let alarm = if needs_login { read_alarm(settings, access) } else { None };
-            Answer { reply, checks: Vec::new(), needs_login, alarm }
+            Answer { reply, checks: Vec::new(), needs_login, alarm, failed_urls: Vec::new() }
+        }
+    };
+    if answer.needs_login || matches!(answer.reply, Reply::Status { .. }) {
+        answer.failed_urls = try_advertised_urls(settings, access);
+    }
+    answer
+}
+
+/// Returns the advertised URLs that fail while the local one answers. This needs no login.
+fn try_advertised_urls(settings: &Settings, access: &Access<'_>) -> Vec<(Url, Cause)> {
+    // The addresses of a container or a Pod are not those of this machine.
+    let Target::Endpoint(local) = &access.target else { return Vec::new() };
+    let mut urls = settings.urls(Flag::AdvertiseClientUrls);
+    urls.retain(|url| (url.is_http() || url.is_https()) && url.address() != local.address());
+    if urls.is_empty() {
+        return Vec::new();
+    }
+    let Ok(session) = Context::for_member(access).connect() else { return Vec::new() };
+    let failure_at = |url: &Url| {
+        let port = session.client.at(&url.address()).wait_for_ready(false);
+        let error = session.block_on(port.within(session.timeout()).view()).err()?;
+        error.failures().into_iter().next().map(|failure| failure.cause)
+    };
+    let mut failed = Vec::new();
+    for url in urls {
+        // The checks of the certificates judge a failed handshake.
+        if let Some(cause) = failure_at(&url).filter(|cause| !cause.is_tls_failure()) {
+            failed.push((url, cause));
         }
     }
+    // The member may have stopped since it answered.
+    if !failed.is_empty() && failure_at(local).is_some() {
+        failed.clear();
+    }
+    failed
 }
 
 fn read_alarm(settings: &Settings, access: &Access<'_>) -> Option<&'static str> {
@@ -110,5 +144,6 @@ fn answer(report: &Report, connection: Connection) -> Answer {
     let mut findings: Vec<_> = report.findings.iter().collect();
     findings.sort_by_key(|finding| urgency(finding));
     let checks = findings.into_iter().map(|it| report.for_shell(it)).collect();
-    Answer { reply, checks, needs_login: report.survey.needs_login(), alarm: None }
+    let needs_login = report.survey.needs_login();
+    Answer { reply, checks, needs_login, alarm: None, failed_urls: Vec::new() }
 }

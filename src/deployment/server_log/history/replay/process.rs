@@ -83,6 +83,7 @@ impl History<'_> {
         *known = version.cloned().or(known.take());
         let process = &mut self.processes[member];
         process.state = State::Starting(step);
+        process.lineage.start(step, process.term);
         process.start_text = [
             "started",
             &known.as_ref().map_or(String::new(), |version| format!(" etcd {version}")),
@@ -104,6 +105,7 @@ impl History<'_> {
         }
         (process.state, process.is_down_on_purpose) = (State::Serving, false);
         process.has_served = true;
+        self.check_lineage(member);
         self.update_start(member, |start| _ = start.ready.get_or_insert(time));
         self.end_transfer(member);
         self.episodes.end(time, |it| {
@@ -243,6 +245,7 @@ impl History<'_> {
         let process = &mut self.processes[member];
         let own = (member, &self.roster.members[member]);
         let changes = self.settings.update(own, process.starts, logged, span);
+        process.lineage.change_settings(&changes);
         // Someone restarted the member to change it.
         if !changes.is_empty() {
             process.restarts.excuse();
