@@ -5,6 +5,13 @@ use crate::base::release::{EtcdVersion, UPGRADE_TARGETS, Version, skipped_minor}
 use crate::deployment::CommandLine;
 use crate::deployment::server_config::{Flag, legacy};
 
+/// Why the v2 API stops an upgrade to 3.6 or later.
+pub(super) const V2_API_DANGER: &str =
+    "one request for /health writes a WAL entry that crashes etcd 3.6";
+pub(super) const TURN_OFF_V2_API: &str = "Turn the v2 API off on every member that has it on, \
+    which also cuts off any v2 client. Remove --enable-v2, ETCD_ENABLE_V2 or enable-v2 from the \
+    settings, and restart those members on their current release, as `ekctl member restart` does.";
+
 /// Parses the release that a cluster is to be upgraded to: `3.6`, `3.6.14` or `v3.6.14`.
 pub(crate) fn parse_target(text: &str) -> Option<EtcdVersion> {
     EtcdVersion::of(&Version::parse_release(text).filter(|it| UPGRADE_TARGETS.contains(it))?)

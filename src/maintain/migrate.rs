@@ -263,8 +263,8 @@ fn build_plan(
     }
     if let Some(index) = requirements.v2_request.filter(|_| to >= (3, 7)) {
         plan.warnings.push(format!(
-            "WAL entry {index} is a v2 request, which etcd 3.7 cannot apply; run etcd 3.6 with \
-             --snapshot-count 1 first"
+            "WAL entry {index} is a v2 request, which can stop etcd 3.7; run `ekutl doctor` on the \
+             data, with the exact release in --etcd-version"
         ));
     }
     Ok(plan)

@@ -5,6 +5,8 @@ use crate::keys::analysis::LeaseSpace;
 use crate::pb::etcdserverpb::StatusResponse;
 
 pub(crate) const QUOTA_WARNING_PERCENT: i64 = 80;
+/// The doctors advise no defragmentation that shrinks a full database by less.
+pub(crate) const MIN_GAIN_PERCENT: u64 = 5;
 const QUOTA_METRIC: &str = "etcd_server_quota_backend_bytes";
 /// etcd's default request size limit, 1.5 MiB.
 const MAX_REQUEST_BYTES: i64 = 3 << 19;

@@ -6,7 +6,7 @@ use super::Version;
 use super::patches::{AUTHORIZATION_FIXES, PRODUCTION_MINIMUMS, Patches};
 
 /// Each fault, with the first release of each minor version that fixes it. Older fixes come first.
-const FAULTS: [(&str, &[(i64, i64)]); 11] = [
+const FAULTS: [(&str, &[(i64, i64)]); 13] = [
     ("defragmentation can corrupt data", &[(4, 4)]),
     ("an unsaved consistent index can corrupt data", &[(4, 8)]),
     ("a crash under load can drop committed writes", &[(5, 3)]),
@@ -18,6 +18,8 @@ const FAULTS: [(&str, &[(i64, i64)]); 11] = [
     ("a transaction can apply partly", &[(5, 17)]),
     ("defragmenting while a snapshot arrives can corrupt data", &[(4, 38), (5, 23), (6, 5)]),
     ("a power loss can drop a snapshot that a member has received", &[(5, 35), (6, 15), (7, 2)]),
+    ("--force-new-cluster can leave a member unable to start", &[(5, 36), (6, 17), (7, 4)]),
+    ("a power loss after a defragmentation can drop writes", &[(5, 37), (6, 18), (7, 5)]),
 ];
 
 /// Returns the release to upgrade to, if `version` has a known authorization bypass.
@@ -50,10 +52,10 @@ mod tests {
     fn authorization_fix_is_the_nearest_release() {
         let fix = |text| Some(authorization_fix(&Version::parse(text)?)?.to_string());
         assert_eq!(
-            ["3.4.23", "3.5.32", "3.6.13", "3.7.0"].map(|it| fix(it).unwrap()),
-            ["3.5.33", "3.5.33", "3.6.14", "3.7.1"]
+            ["3.4.23", "3.5.36", "3.6.17", "3.7.4"].map(|it| fix(it).unwrap()),
+            ["3.5.37", "3.5.37", "3.6.18", "3.7.5"]
         );
-        assert_eq!(["3.5.33", "3.6.14", "3.7.1", "3.8.0"].map(fix), [None, None, None, None]);
+        assert_eq!(["3.5.37", "3.6.18", "3.7.5", "3.8.0"].map(fix), [None, None, None, None]);
     }
 
     #[test]

@@ -10,6 +10,9 @@ pub(crate) const KEPT_TOMBSTONES: Patches = Patches(&[(4, 34), (5, 16)]);
 /// `--next-cluster-version-compatible` lets etcd 3.4 start on the data of 3.5.
 pub(crate) const STARTS_ON_NEXT_VERSION: Patches = Patches(&[(4, 32)]);
 
+/// etcd 3.7 skips the v2 entries for member attributes and the version. Before, it panics on them.
+pub(crate) const SKIPS_V2_METADATA: Patches = Patches(&[(7, 4)]);
+
 /// A snapshot works after the database file was deleted. These are the oldest releases that were tested.
 pub(crate) const SNAPSHOT_OF_DELETED_FILE: Patches = Patches(&[(5, 33), (6, 14)]);
 
@@ -24,8 +27,8 @@ pub(crate) const NESTED_TXN_PERMISSIONS: Patches = Patches(&[(4, 42), (5, 28), (
 pub(crate) const NONEMPTY_PERMISSIONS: Patches = Patches(&[(4, 25), (5, 8)]);
 /// Root may revoke a lease with an outdated token.
 pub(crate) const OUTDATED_ROOT_REVOKES: Patches = Patches(&[(4, 27), (5, 10)]);
-/// The known authorization bypasses, such as GHSA-xg4h-6gfc-h4m8, are fixed.
-pub(super) const AUTHORIZATION_FIXES: Patches = Patches(&[(5, 33), (6, 14), (7, 1)]);
+/// The authorization bypasses that have a released fix are gone. The latest was an empty range end.
+pub(super) const AUTHORIZATION_FIXES: Patches = Patches(&[(5, 37), (6, 18), (7, 5)]);
 
 /// The oldest releases that etcd recommends for production.
 pub(super) const PRODUCTION_MINIMUMS: Patches = Patches(&[(4, 22), (5, 6)]);

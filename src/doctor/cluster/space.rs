@@ -3,12 +3,12 @@
 use super::checks::{Check, METRICS_HINT, describe};
 use super::finding::Finding;
 use super::revision::lowest_revision;
-use super::survey::{Member, State, Survey, alternatives, names};
+use super::survey::{Member, State, Survey, alternatives, ids, names};
 use crate::base::text::size::humanize;
 use crate::doctor::Severity;
-use crate::doctor::repair::{FreeSpace, Plan, Remedy, Repair};
+use crate::doctor::repair::{Effect, Fix, FreeSpace, Plan, Remedy, Repair, check};
 use crate::keys::analysis::LeaseSpace;
-use crate::ops::space::{QUOTA_WARNING_PERCENT, fits, is_fragmented, safe_size};
+use crate::ops::space::{MIN_GAIN_PERCENT, QUOTA_WARNING_PERCENT, fits, is_fragmented, safe_size};
 use crate::ops::survey::{Metrics, Transfer};
 
 const QUOTA_ERROR_PERCENT: i64 = 95;
@@ -139,10 +139,30 @@ fn free_space(survey: &Survey, remedy: Remedy, has_alarm: bool, voters: &[&Membe
         member: voters[0].for_repair(),
         senders: survey.snapshot_senders(),
     };
-    let ids: Vec<_> = voters.iter().map(|member| member.id).collect();
-    let plan =
-        Repair::FreeSpace(Box::new(space)).plan().expecting(lowest_revision(voters)).via(&ids);
+    let plan = Repair::FreeSpace(Box::new(space))
+        .plan()
+        .expecting(lowest_revision(voters))
+        .via(&ids(voters));
     if remedy == Remedy::Disarm { plan } else { unseen_backups(voters).then(plan) }
+}
+
+/// No status or metric tells live keys from old revisions, and reading them all is the user's choice.
+fn show_live_keys(voters: &[&Member]) -> Plan {
+    let text = "Read all live keys, and show the largest prefixes. If they fill most of the quota, \
+                the next steps free too little. In that case, delete keys or raise \
+                --quota-backend-bytes on every member, and run `ekctl doctor` again.";
+    Plan::ekctl(text, [Fix::ShowUsage]).via(&ids(voters))
+}
+
+/// For a database without old revisions. Its size in use can be from before the last compaction, so
+/// only `defrag` can measure what it would free.
+fn defragment_if_free(disarm: bool, voters: &[&Member]) -> Plan {
+    let text = "There are no old revisions. Release any space that the last compaction has freed. \
+                A member pauses only if it has such space.";
+    let condition = Some(format!("free>{MIN_GAIN_PERCENT}%"));
+    let steps = Plan::ekctl(text, [Fix::Reclaim { compact: false, disarm, condition }]);
+    let plan = voters[0].for_repair().declare(Effect::Defragment).then(steps).then(check());
+    unseen_backups(voters).then(plan.expecting(lowest_revision(voters)).via(&ids(voters)))
 }
 
 pub(super) fn nospace_alarm(survey: &Survey) -> Option<Finding> {
@@ -201,16 +221,16 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
         ),
         // Only a compaction makes the size in use outdated.
         (Need::Compaction, true) if states().all(|state| state.compact_revision < 0) => {
-            finding.then(plan(Remedy::Compact))
+            finding.then(show_live_keys(&voters)).then(plan(Remedy::Compact))
         }
         (Need::Compaction, true) => {
             let smallest = states().filter_map(|state| state.quota).min().unwrap_or(0);
-            finding.then(plan(Remedy::CompactAbove(safe_size(smallest))))
+            let remedy = Remedy::CompactAbove(safe_size(smallest));
+            finding.then(show_live_keys(&voters)).then(plan(remedy))
         }
-        (_, false) => finding.then(plan(Remedy::Defragment)).hint(
-            "there are no old revisions; if that frees too little, raise --quota-backend-bytes \
-             on every member, or delete keys (see `ekctl top`)",
-        ),
+        (_, false) => {
+            finding.then(show_live_keys(&voters)).then(defragment_if_free(disarm, &voters))
+        }
     };
     let left_out = survey.members.iter().filter(|member| match &member.state {
         Ok(state) => member.is_learner && need(state) != Need::Nothing,

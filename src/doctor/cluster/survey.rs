@@ -13,7 +13,7 @@ use super::metrics;
 use super::peers::{self, PeerState};
 use super::ports::{self, PeerPort};
 use super::readiness;
-use super::upgrade::fetch_flags;
+use super::upgrade::{fetch_flags, fetch_v2_api};
 use crate::base::container::Workload;
 use crate::base::excerpt::Url;
 use crate::base::release::EtcdVersion;
@@ -31,6 +31,7 @@ use crate::ops::space::{lease_space, quota_of, quota_percent};
 use crate::ops::survey::{
     self, FSYNC, Liveness, MemberSurvey, Metrics, Probe, Roles, Sample, Testimony,
 };
+use crate::ops::v2_api::V2Api;
 use crate::pb::etcdserverpb::{self as pb, StatusResponse};
 
 const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";
@@ -130,6 +131,8 @@ pub(crate) struct State {
     pub(super) free: FreeBytes,
     /// `None` unless an upgrade is checked.
     pub(super) flags: Option<Result<Flags, String>>,
+    /// `None` unless the checked upgrade removes that API.
+    pub(super) v2_api: Option<V2Api>,
 }
 
 impl Survey {
@@ -276,6 +279,11 @@ impl Member {
                 !self.has_started || self.is_refusing || is_closed && !self.peer_port.has_answered()
             }
         }
+    }
+
+    /// `ekd` reports a version of etcd, but has none of its code.
+    pub(super) fn is_ekd(&self) -> bool {
+        self.metrics.as_ref().is_some_and(|metrics| metrics.value("ekd_version").is_some())
     }
 
     pub(super) fn sample(&self) -> Option<Sample<'_>> {
@@ -447,18 +455,21 @@ async fn find_zombies(
 
 /// Marks the members whose release has authorization bypasses, if authentication is on.
 async fn find_auth_bypasses(client: &Client, members: &mut [Member]) -> Result<(), String> {
-    let is_affected = |state: &State| {
-        Version::parse(&state.status.version).is_some_and(|it| authorization_fix(&it).is_some())
+    let is_affected = |member: &Member| {
+        let version = member.state.as_ref().ok().and_then(|it| Version::parse(&it.status.version));
+        !member.is_ekd() && version.is_some_and(|it| authorization_fix(&it).is_some())
     };
     let states = || members.iter().flat_map(|member| &member.state);
-    let affected = members.iter().find(|member| member.state.as_ref().is_ok_and(is_affected));
+    let affected = members.iter().find(|member| is_affected(member));
     let Some(affected) = affected else { return Ok(()) };
     let endpoint = client.at(&best_voter(members).unwrap_or(affected).endpoint.address());
     let endpoint = endpoint.with_deadline(ports::deadline(client));
     let is_on = states().any(|state| state.needs_login)
         || endpoint.has_authentication().await.map_err(|error| reason(&error))?;
-    for state in members.iter_mut().flat_map(|member| &mut member.state) {
-        state.has_auth_bypass = is_on && is_affected(state);
+    for member in members.iter_mut().filter(|member| is_affected(member)) {
+        if let Ok(state) = &mut member.state {
+            state.has_auth_bypass = is_on;
+        }
     }
     Ok(())
 }
@@ -524,6 +535,7 @@ async fn examine(client: &Client, members: &mut [Member], upgrade: Option<EtcdVe
         state.needs_login = endpoint.denies_anonymous_reads().await;
         if let Some(target) = upgrade {
             state.flags = Some(fetch_flags(&probe, target).await);
+            state.v2_api = fetch_v2_api(&endpoint, &state.status.version, target).await;
         }
     }))
     .await;

@@ -2,12 +2,14 @@
 
 use super::checks::{Check, group};
 use super::finding::Finding;
-use super::survey::{Survey, names};
-use crate::base::release::EtcdVersion;
+use super::survey::{Member, Survey, names};
+use crate::base::release::{EtcdVersion, Version};
+use crate::client::Client;
 use crate::deployment::CommandLine;
 use crate::doctor::Severity;
-use crate::doctor::upgrade::{Flags, find_flags, obstacle};
+use crate::doctor::upgrade::{Flags, TURN_OFF_V2_API, V2_API_DANGER, find_flags, obstacle};
 use crate::ops::survey::{Probe, fetch_arguments};
+use crate::ops::v2_api::V2Api;
 
 /// Reads the command line of a member.
 pub(super) async fn fetch_flags(member: &Probe, target: EtcdVersion) -> Result<Flags, String> {
@@ -15,8 +17,21 @@ pub(super) async fn fetch_flags(member: &Probe, target: EtcdVersion) -> Result<F
     Ok(find_flags(&CommandLine::parse(&arguments), target))
 }
 
+/// Asks whether the v2 API is on, if the upgrade removes it from the member.
+pub(super) async fn fetch_v2_api(
+    member: &Client,
+    version: &str,
+    target: EtcdVersion,
+) -> Option<V2Api> {
+    if Version::parse(version)?.minor >= 6 || target.minor() < 6 {
+        return None;
+    }
+    Some(V2Api::ask(member).await)
+}
+
 pub(super) fn check(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
-    let mut findings = versions(survey, target);
+    let mut findings = v2_api(survey, target);
+    findings.extend(versions(survey, target));
     findings.extend(flags(survey, target));
     let unchecked = survey.unreachable();
     if !unchecked.is_empty() || survey.member_list_error.is_some() {
@@ -30,6 +45,30 @@ pub(super) fn check(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
         "run `ekutl doctor DATA_DIR --etcd-version {target}` for each member before you upgrade it"
     )));
     findings
+}
+
+fn v2_api(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
+    let answers = survey.reachable().filter_map(|(member, state)| Some((state.v2_api?, member)));
+    let finding = |(answer, members): (V2Api, Vec<&Member>)| {
+        let members = names(&members);
+        match answer {
+            V2Api::On => {
+                let message = format!("the v2 API is on at {members}, so {V2_API_DANGER}");
+                Finding::new(Check::Upgrade, Severity::Error, message).hint(TURN_OFF_V2_API)
+            }
+            V2Api::Off => Finding::new(
+                Check::Upgrade,
+                Severity::Ok,
+                format!("the v2 API is off at {members}"),
+            ),
+            V2Api::Unknown => {
+                let message = format!("cannot tell whether the v2 API is on at {members}");
+                Finding::new(Check::Upgrade, Severity::Skipped, message)
+                    .hint(format!("run `sudo ekutl doctor --etcd-version {target}` on each node"))
+            }
+        }
+    };
+    group(answers).into_iter().map(finding).collect()
 }
 
 /// Returns one finding per distinct problem, or one that there is none.

@@ -105,10 +105,7 @@ fn summary(survey: &Survey, list: String, releases: &[Release<'_>]) -> Finding {
     if matches!(survey.downgrade, Downgrade::Unknown(_)) {
         found.message += " (not checked: whether a downgrade is in progress)";
     }
-    // `ekd` reports a version of etcd, but has none of its code.
-    let is_ekd =
-        |it: &&Member| it.metrics.as_ref().is_some_and(|it| it.value("ekd_version").is_some());
-    let of_etcd = releases.iter().filter(|release| !release.members.iter().all(is_ekd));
+    let of_etcd = releases.iter().filter(|release| !release.members.iter().all(|it| it.is_ekd()));
     let fixes: Vec<_> = of_etcd.flat_map(|release| later_fixes(&release.version)).collect();
     if fixes.is_empty() {
         return found;

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use super::causes::Causes;
 use super::evidence::Removal;
+use super::live_keys::{describe_live_keys, is_full_of_live_keys};
 use super::subject::Subject;
 use crate::deployment::server_config::Flag;
 use crate::doctor::Start;
@@ -14,7 +15,7 @@ use crate::doctor::repair::{
 use crate::format::data_dir::layout;
 use crate::format::schema::quorum;
 use crate::inspect::verify::{Cause, Severity};
-use crate::ops::space::{fits, is_fragmented, safe_size};
+use crate::ops::space::{MIN_GAIN_PERCENT, fits, is_fragmented, safe_size};
 use crate::pb::etcdserverpb::AlarmType;
 
 /// Chooses the advice for the most serious problem. Adds a warning if no cause explains that advice.
@@ -35,8 +36,10 @@ pub(super) fn choose(
     let (size, free) = evidence.sizes();
     // The remedy for a blocker needs a running etcd, and a repair of the damage replaces these files.
     let remedies = causes.blockers.iter().filter(|_| !damaged).map(|blocker| &*blocker.remedy);
+    let mut remedies: Vec<_> = remedies.collect();
+    remedies.dedup();
     let unread = "Make all files readable, for example by running as etcd's user, and try again.";
-    let prerequisites = remedies.chain(evidence.has_unread_file.then_some(unread));
+    let prerequisites = remedies.into_iter().chain(evidence.has_unread_file.then_some(unread));
     let first = prerequisites.map(|text| Procedure::new(text, [])).reduce(Procedure::then);
     let mut steps = Vec::new();
     let removal = evidence.removal().filter(|_| !evidence.other_voters().is_empty());
@@ -69,7 +72,7 @@ pub(super) fn choose(
     } else if alarms.contains(&AlarmType::Corrupt) {
         steps.extend(resolve_corruption(subject));
     } else if alarms.contains(&AlarmType::Nospace) {
-        steps.extend(free_space(subject, size, free));
+        steps.extend(free_space(subject, size, free, warnings));
     } else if is_fragmented(size.cast_signed(), (size - free).cast_signed()) {
         warnings.push("the database is fragmented: at least half of it is free space".to_owned());
         let is_in_place = evidence.directory.is_some() && subject.archive.is_none();
@@ -404,7 +407,7 @@ fn make_room(
     let lacks_room = disk.free.data.is_some_and(|free| free < disk.in_use);
     if matches!(remedy, Remedy::CompactAbove(_) | Remedy::Compact) && lacks_room {
         remedy = Remedy::Compact;
-        disk.in_use = subject.size_after_compaction().unwrap_or(disk.in_use);
+        disk.in_use = subject.usage().map_or(disk.in_use, |it| it.size_after_compact_and_defrag);
     }
     let space = FreeSpace { remedy, has_alarm, member, senders };
     let plan = Repair::FreeSpace(Box::new(space)).plan();
@@ -412,7 +415,12 @@ fn make_room(
 }
 
 /// Recommends how to clear a NOSPACE alarm. The files do not record the quota.
-fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Procedure> {
+fn free_space(
+    subject: &Subject<'_>,
+    size: u64,
+    free: u64,
+    warnings: &mut Vec<String>,
+) -> Vec<Procedure> {
     let Some(facts) = &subject.evidence.report.database else { return Vec::new() };
     if let Some(obstacle) = space_obstacle(subject) {
         return vec![obstacle];
@@ -430,10 +438,19 @@ fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Procedure> {
     let bytes = (size / 2).saturating_mul(3).div_ceil(1 << 24).saturating_mul(1 << 24);
     let raise = RaiseQuota { bytes, members: subject.members(), is_running: is_running(subject) };
     steps.push(via_voters(subject, "", Repair::RaiseQuota(raise).plan()));
-    if facts.last_revision > facts.compacted {
+    let quota = configured.filter(|quota| *quota > 0).unwrap_or(size.cast_signed());
+    let mut compaction_helps = facts.last_revision > facts.compacted;
+    if let Some(usage) = subject.usage().filter(|usage| is_full_of_live_keys(usage, quota)) {
+        warnings.extend(describe_live_keys(&usage));
+        let text = "To keep the quota, delete keys that you do not need, and run the doctor \
+                    again. A deletion works during the alarm.";
+        steps.push(Procedure::new(text, []));
+        let gain = size.saturating_sub(usage.size_after_compact_and_defrag);
+        compaction_helps &= gain > size / 100 * MIN_GAIN_PERCENT;
+    }
+    if compaction_helps {
         let text =
             "This keeps the quota. If the alarm returns, delete keys and run `ekctl doctor`.";
-        let quota = configured.filter(|quota| *quota > 0).unwrap_or(size.cast_signed());
         let remedy = match facts.compacted {
             Some(1..) => Remedy::CompactAbove(safe_size(quota)),
             _ => Remedy::Compact,

@@ -10,6 +10,7 @@ use crate::base::causes::CauseId;
 use crate::base::release::EtcdVersion;
 use crate::doctor::{Finding, Start};
 use crate::inspect::verify::{self, Cause, Severity};
+use crate::ops::v2_api::V2Api;
 
 pub(super) struct Causes<'a> {
     pub(super) boot: Boot<'a>,
@@ -19,7 +20,8 @@ pub(super) struct Causes<'a> {
     pub(super) blockers: Vec<Blocker>,
     /// The outcome of a start if only the findings of `verify` counted.
     pub(super) by_files: Start,
-    pub(super) skips_version: bool,
+    /// The upgrade is unsafe, even if etcd starts.
+    pub(super) is_unsafe_upgrade: bool,
 }
 
 impl<'a> Causes<'a> {
@@ -30,6 +32,7 @@ impl<'a> Causes<'a> {
         if subject.settings.accepts_next_version {
             boot.accept_next_version();
         }
+        boot.has_v2_api = subject.settings.v2_api() == V2Api::On;
         let mut findings = Vec::new();
         for finding in evidence.findings() {
             let effect = boot.effect(finding);
@@ -55,7 +58,9 @@ impl<'a> Causes<'a> {
         findings.extend(blockers.iter().map(blocked));
         findings.extend(removal(evidence));
         findings.sort_by_key(|finding| Reverse(finding.effect));
-        Self { boot, findings, blockers, by_files, skips_version }
+        let is_unsafe_upgrade =
+            skips_version || blockers.iter().any(|it| it.effect == Start::Starts);
+        Self { boot, findings, blockers, by_files, is_unsafe_upgrade }
     }
 
     pub(super) fn start(&self) -> Start {

@@ -74,7 +74,7 @@ pub(crate) fn assess(subject: &Subject<'_>, requested: Option<EtcdVersion>) -> D
         steps,
         damaged,
         node: None,
-        has_fault: causes.skips_version,
+        has_fault: causes.is_unsafe_upgrade,
         is_inconclusive: verdict == Severity::Unread,
         is_directory: evidence.directory.is_some(),
     };

@@ -14,6 +14,7 @@ pub(super) mod connection;
 pub(super) mod diagnosis;
 mod divergence;
 pub(super) mod evidence;
+mod live_keys;
 pub(super) mod misplaced;
 pub(super) mod process;
 mod ranking;

@@ -5,10 +5,11 @@
 
 use super::evidence::Evidence;
 use super::v2;
-use crate::base::release::patches::STARTS_ON_NEXT_VERSION;
+use crate::base::release::patches::{SKIPS_V2_METADATA, STARTS_ON_NEXT_VERSION};
 use crate::base::release::{EtcdVersion, skipped_minor};
 use crate::doctor::Start;
 use crate::doctor::repair::ZOMBIE_REPAIR;
+use crate::doctor::upgrade::{TURN_OFF_V2_API, V2_API_DANGER};
 use crate::format::bolt::check::Problem;
 use crate::format::schema::{Bucket, MAX_LEARNERS, quorum};
 use crate::format::wal::Fault;
@@ -45,6 +46,8 @@ pub(super) struct Boot<'e> {
     snapshot: u64,
     /// The newest minor version whose data it accepts.
     newest_data: i64,
+    /// The member's settings turn the v2 API on.
+    pub(super) has_v2_api: bool,
 }
 
 impl<'e> Boot<'e> {
@@ -56,7 +59,7 @@ impl<'e> Boot<'e> {
             (_, Some(files)) => files.snap_index,
             _ => 0,
         };
-        Self { evidence, minor, patch, snapshot, newest_data: minor }
+        Self { evidence, minor, patch, snapshot, newest_data: minor, has_v2_api: false }
     }
 
     /// Applies `--next-cluster-version-compatible`, if this release has it.
@@ -366,11 +369,73 @@ impl<'e> Boot<'e> {
         blockers
     }
 
+    fn take_snapshot(&self) -> String {
+        format!(
+            "Run etcd {} once with --snapshot-count=1 and write a key, so that it takes a snapshot. \
+             If the member has a config file or already sets that count, change it there, because \
+             etcd rejects a flag beside its variable. Then run the doctor again, which checks that \
+             snapshot. Afterwards, put the old count back, because 1 slows a busy cluster.",
+            self.evidence.written_by()
+        )
+    }
+
+    /// Returns the first patch of this minor version that skips the v2 entries which etcd 3.5 writes
+    /// itself, unless this release is known to get past them.
+    fn missing_v2_fix(&self) -> Option<i64> {
+        let fix = SKIPS_V2_METADATA.of_minor(self.minor)?;
+        let is_fixed = match self.patch {
+            Some(patch) => patch >= fix,
+            // Each start replays those entries, so a release that has run on them has the fix.
+            None => self.evidence.cluster_version().is_some_and(|it| it.minor >= self.minor),
+        };
+        (!is_fixed).then_some(fix)
+    }
+
+    /// Returns what the v2 API has left in the way of this release. One remedy covers all of it.
+    fn v2_blockers(&self) -> Vec<Blocker> {
+        let Self { evidence, minor, snapshot, .. } = *self;
+        let Some(files) = &evidence.start_files else { return Vec::new() };
+        if minor < 6 {
+            return Vec::new();
+        }
+        let (wal, fix) = (&evidence.wal, self.missing_v2_fix());
+        let can_serve_v2 = evidence.written_by().minor() < 6 && !evidence.is_unstarted();
+        let has_content = minor == 6 && !files.v2_content.is_empty();
+        let entry = if fix.is_some() { wal.last_v2 } else { wal.last_unconvertible_v2 };
+
+        let mut found = Vec::new();
+        if entry > snapshot {
+            let reason = format!("WAL entry {entry} is a v2 request, and no snapshot follows it");
+            found.push((reason, Start::Fails));
+        }
+        if has_content {
+            found.push((v2::describe(&files.v2_content), Start::Fails));
+        }
+        if self.has_v2_api && can_serve_v2 {
+            found.push((format!("the v2 API is on, so {V2_API_DANGER}"), Start::Starts));
+        }
+        let remedy = match fix {
+            _ if has_content => v2::remedy(&files.v2_content),
+            _ if entry <= snapshot => TURN_OFF_V2_API.to_owned(),
+            Some(fix) if wal.last_unconvertible_v2 <= snapshot => format!(
+                "etcd 3.{minor}.{fix} and later skip that entry, so install such a release, and \
+                 name it in --etcd-version. An older one needs a snapshot first. {}",
+                self.take_snapshot()
+            ),
+            // While any member has that API on, the next entry can follow the snapshot.
+            _ if can_serve_v2 => format!("{TURN_OFF_V2_API} {}", self.take_snapshot()),
+            _ => self.take_snapshot(),
+        };
+        let blocker = |(reason, effect)| Blocker { reason, remedy: remedy.clone(), effect };
+        found.into_iter().map(blocker).collect()
+    }
+
     /// Returns the reasons, other than findings, why this version does not start.
     pub(super) fn blockers(&self) -> Vec<Blocker> {
         let Self { evidence, minor, patch, snapshot, .. } = *self;
         let mut blockers = Vec::from_iter(self.zombie_blocker());
         blockers.extend(self.version_blockers());
+        blockers.extend(self.v2_blockers());
         let mut block =
             |reason, remedy| blockers.push(Blocker { reason, remedy, effect: Start::Fails });
         let is_cut = evidence.findings().any(|finding| {
@@ -383,24 +448,8 @@ impl<'e> Boot<'e> {
                 "Start etcd 3.5.7 or a later 3.5 release, which repairs the WAL.".to_owned(),
             );
         }
-        let Some(files) = &evidence.start_files else { return blockers };
-        let take_snapshot = format!(
-            "Run etcd {} once with --snapshot-count=1 and write a key, so that it takes a snapshot. \
-             If the member has a config file or already sets that count, change it there, because \
-             etcd rejects a flag beside its variable. Then run the doctor again, which checks that \
-             snapshot. Afterwards, put the old count back, because 1 slows a busy cluster.",
-            evidence.written_by()
-        );
-        let v2_entry =
-            if minor == 6 { evidence.wal.last_unconvertible_v2 } else { evidence.wal.last_v2 };
-        if minor >= 6 && v2_entry > snapshot {
-            block(
-                format!("WAL entry {v2_entry} is a v2 request, and no snapshot follows it"),
-                take_snapshot.clone(),
-            );
-        }
-        if minor == 6 && !files.v2_content.is_empty() {
-            block(v2::describe(&files.v2_content), v2::remedy(&files.v2_content));
+        if evidence.start_files.is_none() {
+            return blockers;
         }
         let learners = evidence.buckets.members().filter(|member| member.is_learner).count();
         let actual = evidence.members.values().filter(|member| member.is_learner).count();
@@ -416,12 +465,12 @@ impl<'e> Boot<'e> {
         if self.wal_starts_late() {
             block(
                 format!("the WAL does not reach back to the usable snapshot at index {snapshot}"),
-                take_snapshot,
+                self.take_snapshot(),
             );
         } else if self.database_is_behind() {
             block(
                 format!("the database is older than the snapshot at index {snapshot}"),
-                take_snapshot,
+                self.take_snapshot(),
             );
         }
         blockers

@@ -16,7 +16,7 @@ use crate::format::data_dir::layout;
 use crate::format::wal;
 use crate::inspect::Database;
 use crate::inspect::MemberFacts;
-use crate::inspect::analysis::{Rows, top};
+use crate::inspect::analysis::{Rows, Top, top};
 use crate::keys::analysis::{Grouping, NO_PROGRESS, Query, Selector};
 use crate::pb::etcdserverpb as pb;
 use crate::recovery::preflight::{Content, REVISION_BUMP, new_token};
@@ -74,14 +74,13 @@ impl<'a> Subject<'a> {
         Member { identity, site, state }
     }
 
-    /// Estimates what a defragmentation writes after a compaction.
-    pub(super) fn size_after_compaction(&self) -> Option<u64> {
-        let query = Query { selector: Selector::all(), grouping: Grouping::Resource, limit: 1 };
-        let estimate = |database: Database<'_>| {
-            let found = top(&Rows::open(&database).ok()?, &query, NO_PROGRESS).ok()?;
-            Some(found.size_after_compact_and_defrag)
-        };
-        self.input.open(|image, _| Ok(Database::of(image).ok().and_then(estimate))).ok()?
+    /// Measures the keys by prefix, and what a compaction would leave. It reads the whole database.
+    pub(super) fn usage(&self) -> Option<Top> {
+        let grouping = Grouping::Prefix { depth: 2, delimiter: b'/' };
+        let query = Query { selector: Selector::all(), grouping, limit: 1 };
+        let measure =
+            |database: Database<'_>| top(&Rows::open(&database).ok()?, &query, NO_PROGRESS).ok();
+        self.input.open(|image, _| Ok(Database::of(image).ok().and_then(measure))).ok()?
     }
 
     fn cluster(&self) -> ClusterFacts {

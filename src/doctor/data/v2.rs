@@ -2,6 +2,7 @@
 
 use super::evidence::Evidence;
 use crate::base::text::shell::quote;
+use crate::doctor::upgrade::TURN_OFF_V2_API;
 use crate::inspect::verify::{Cause, Severity};
 use crate::recovery::{Depth, Error, Input};
 
@@ -71,8 +72,8 @@ pub(super) fn remedy(content: &[String]) -> String {
     let first = if has_accounts { "/v2/auth/enable if v2 auth is on, and then " } else { "" };
     format!(
         "Run etcd 3.5 with --enable-v2, and copy what you need to v3. Send a DELETE request for \
-         {first}{}. An empty directory counts too. Then run every member once with \
-         --snapshot-count=1 and write a key, so that it takes a snapshot.",
+         {first}{}. An empty directory counts too. {TURN_OFF_V2_API} Then run every member once \
+         with --snapshot-count=1 and write a key, so that it takes a snapshot.",
         paths.join(", ")
     )
 }

@@ -37,9 +37,9 @@ pub(crate) struct WalContent {
     pub(crate) is_full_history: bool,
     /// Why entries may be missing from the end, given that the input is damaged.
     pub(crate) end_problem: Option<String>,
-    /// The index of the last v2 request, or 0. etcd 3.7 cannot decode these.
+    /// The index of the last v2 request, or 0. etcd 3.7.0 to 3.7.3 cannot decode these.
     pub(crate) last_v2: u64,
-    /// The same without the two kinds that etcd 3.6 converts: member attributes and the version.
+    /// The same without the two kinds that other releases accept: member attributes and the version.
     pub(crate) last_unconvertible_v2: u64,
     /// The most v2 keys that the member can have.
     pub(crate) v2_keys: u64,

@@ -172,7 +172,7 @@ impl Operator<'_> {
                 self.cluster.fault = None;
                 Ok(())
             }
-            ["move-leader", ..] => Ok(()),
+            ["move-leader" | "top", ..] => Ok(()),
             _ => Err(UNKNOWN),
         }
     }

@@ -54,6 +54,8 @@ pub(crate) enum Fix {
     },
     ListMembers,
     ShowStatus,
+    /// Lists the prefixes whose live keys take the most space.
+    ShowUsage,
     /// Lists the keys in which a member's files differ from the cluster.
     Compare {
         data: PathBuf,
@@ -85,6 +87,7 @@ impl Fix {
             self,
             Self::ListMembers
                 | Self::ShowStatus
+                | Self::ShowUsage
                 | Self::AwaitAnswer
                 | Self::AwaitMember { .. }
                 | Self::AwaitHealth { .. }
@@ -142,6 +145,7 @@ impl fmt::Display for Fix {
             Self::CanStop { member } => write!(f, "status --can-stop {} --wait=20s", word(member)),
             Self::ListMembers => f.write_str("member list"),
             Self::ShowStatus => f.write_str("endpoint status -w table"),
+            Self::ShowUsage => f.write_str("top"),
             // The data that a plan compares is often damaged, and its readable keys still count.
             Self::Compare { data } => write!(f, "diff {} --force", quote_path(data)),
             // The search for a current member has its own, short timeout.

@@ -472,14 +472,17 @@ fn nospace_advice_is_the_least_that_suffices() {
         (|m| m.quota = Some(400_000_000), "defrag --disarm @231"),
         (
             |m| m.quota = Some(350_000_000),
-            "backup @2, defrag --if 'used<280000000' @231, defrag --compact --disarm --if \
-             'size>280000000' @231",
+            "top @231, backup @2, defrag --if 'used<280000000' @231, defrag --compact --disarm \
+             --if 'size>280000000' @231",
         ),
         (
             |m| (m.quota, m.compact_revision) = (Some(350_000_000), -1),
-            "backup @2, defrag --compact --disarm @231",
+            "top @231, backup @2, defrag --compact --disarm @231",
         ),
-        (|m| (m.quota, m.compact_revision) = (Some(350_000_000), 9), "defrag --disarm @231"),
+        (
+            |m| (m.quota, m.compact_revision) = (Some(350_000_000), 9),
+            "top @231, defrag --disarm --if 'free>5%' @231",
+        ),
         (|m| m.status.errors.push("alarm:CORRUPT".into()), ""),
     ];
     for (fault, expected) in cases {

@@ -110,7 +110,7 @@ impl Cluster {
     pub(super) fn healthy(size: usize) -> Self {
         let member = Member {
             state: State::Works,
-            version: "3.6.14",
+            version: "3.6.18",
             revision: 50,
             hash: 1,
             backlog: None,

@@ -4,7 +4,8 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::support::assertions::assert_has;
-use crate::support::etcd::{minor, patch, servers};
+use crate::support::etcd::{binary, minor, patch, servers};
+use crate::support::fixtures::path_with_space;
 use crate::support::process::{Server, add_member_flags};
 use crate::support::sandbox::{self, Outcome};
 
@@ -127,7 +128,7 @@ fn authorization_bypasses_are_reported_only_with_authentication() {
         for line in ["user add root:pw", "user grant-role root root", "auth enable"] {
             ekctl(line);
         }
-        let fixes = [("3.5", 33), ("3.6", 14), ("3.7", 1)];
+        let fixes = [("3.5", 37), ("3.6", 18), ("3.7", 5)];
         let is_fixed = fixes.iter().any(|fix| fix.0 == minor(version) && fix.1 <= patch(version));
         let report = ekctl("doctor --sample 0 --dial-timeout 30s --user root:pw");
         assert_eq!(report.contains("bypasses"), !is_fixed, "{report}");
@@ -149,4 +150,69 @@ fn voter_whose_addition_ends_the_quorum_is_counted() {
             report.contains("The cluster has 2 members").then_some(())
         });
     }
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn variable_that_turns_the_v2_api_on_stops_the_upgrade() {
+    for is_on in [true, false] {
+        let work = tempfile::tempdir().unwrap();
+        let mut command = sandbox::command(work.path(), binary("3.5.1", "etcd"));
+        let endpoint = add_member_flags(&mut command, &work.path().join("data"));
+        command.env("ETCD_ENABLE_V2", is_on.to_string());
+        let mut server = Server::spawn(&mut command, endpoint, work.path().join("log"));
+        server.wait_until("it serves", |it| it.ctl(&["get", "key"]).status.success().then_some(()));
+        // This patch release is too old for the upgrade in any case.
+        let doctor =
+            format!("ekctl doctor --sample 0 --etcd-version 3.6 --endpoints {}", server.address());
+        let report = run(work.path(), 1, &doctor).stdout;
+        assert_eq!(report.contains("Turn the v2 API off"), is_on, "{report}");
+    }
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn log_shows_a_denied_user_and_then_an_empty_cluster() {
+    for (version, etcd) in servers() {
+        let work = tempfile::tempdir().unwrap();
+        let data = work.path().join("data");
+        let mut command = sandbox::command(work.path(), &etcd);
+        let endpoint = add_member_flags(command.arg("--bcrypt-cost=4"), &data);
+        let mut serve = |log: &str| {
+            let mut server = Server::spawn(&mut command, endpoint.clone(), work.path().join(log));
+            server
+                .wait_until("it serves", |it| it.ctl(&["get", "k"]).status.success().then_some(()));
+            server
+        };
+        let server = serve("first.log");
+        let ekctl =
+            |code, line| run(work.path(), code, &format!("ekctl --endpoints {endpoint} {line}"));
+        for line in
+            ["user add root:pw", "user grant-role root root", "user add app:pw", "auth enable"]
+        {
+            ekctl(0, line);
+        }
+        ekctl(1, "--user app:pw put k v");
+        server.stop();
+        std::fs::remove_dir_all(&data).unwrap();
+        serve("second.log").stop();
+        let problems =
+            "ekutl logs first.log second.log -w json | jq -c '[.problems[] | [.kind, .user]]'";
+        let problems = run(work.path(), 0, problems).stdout;
+        for expected in [r#"["empty-cluster",null]"#, r#"["denied-write","app"]"#] {
+            assert!(problems.contains(expected), "{version}: {problems}");
+        }
+    }
+}
+
+/// The node doctor asks only a member that it has discovered, so the script has a private `/etc`.
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE, and the right to mount a file system"]
+fn manual_advertised_url_must_answer_if_it_is_on_this_host() {
+    let work = tempfile::tempdir().unwrap();
+    let script = path_with_space("tests/it/live/doctors/advertised_url.sh");
+    let mut command = sandbox::command(work.path(), "unshare");
+    command.args(["-rmnpf", "--mount-proc", "bash"]).arg(script).arg(binary("3.5.1", "etcd"));
+    let outcome: Outcome = command.output().unwrap().into();
+    assert_eq!(outcome.code, 0, "{}{}", outcome.stdout, outcome.stderr);
 }

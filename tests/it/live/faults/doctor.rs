@@ -49,6 +49,8 @@ fn upgrade_check_names_only_the_removed_flags() {
     assert_eq!(
         findings(&report, "upgrade"),
         [
+            "error: the v2 API is on at m0, so one request for /health writes a WAL entry that \
+             crashes etcd 3.6",
             "error: cannot upgrade from 3.5.1 to 3.6 on m0",
             "error: etcd 3.6 rejects --enable-v2 on m0",
             "skipped: v2 data, leftover members and old WAL entries are visible only in the files",

@@ -100,7 +100,7 @@ const EXCEPTIONS: &[Exception] = &[
                  this test have on, it appends an entry that crashes 3.6.",
     },
     Exception {
-        commands: &["ekutl doctor"],
+        commands: &["ekctl doctor", "ekutl doctor"],
         effects: &["requests /v2/stats/self"],
         since: "3.4",
         reason: "It shows whether the v2 API is on, and appends nothing.",

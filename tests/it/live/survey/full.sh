@@ -33,3 +33,19 @@ kept=$(($(revision) - 1))
 etcdctl compaction "$kept"
 repair
 etcdctl get k --rev "$kept" --keys-only
+
+# The same holds if no old revision is left.
+fill
+etcdctl compaction "$(revision)"
+repair
+
+# Live keys fill the quota. The plan names them, and pauses no member for nothing.
+restart 100000000
+for n in {1..6}; do etcdctl put "/app/events/$n" <value >/dev/null; done
+etcdctl compaction "$(revision)" --physical
+etcdctl defrag
+restart 8000000
+ekctl doctor --sample 0 -w json >out || :
+jq -r '.fix_first | [.] + .then | .[].commands[]' out | grep -E '^ekctl (top|defrag)' >plan
+exits 0 bash -e plan
+[[ $(<out) = */app/events/*Skipped* && $(<out) != *Finished* ]]

@@ -143,6 +143,20 @@ fn compaction_follows_a_backup_and_needs_a_confirmed_address() {
 }
 
 #[test]
+fn live_keys_that_fill_the_quota_are_named_and_not_compacted() {
+    let work = Workspace::fixture("data-3.6");
+    let fill = "head -c 200000 /dev/zero | tr -c x x >value; n=0; \
+        while ekctl put /registry/events/$((n += 1)) <value; do :; done";
+    work.expect(
+        0,
+        &format!("ekd run --data-dir full --quota-backend-bytes 8000000 -- sh -c '{fill}'"),
+    );
+    let report = work.json(0, "ekutl doctor full");
+    assert!(report["warnings"].to_string().contains("under /registry/events/"), "{report:#}");
+    assert!(!report["steps"].to_string().contains("defrag"), "{report:#}");
+}
+
+#[test]
 fn recommended_defrag_removes_fragmentation() {
     let work = Workspace::fixture("data-3.6");
     let free = |megabytes: usize| {

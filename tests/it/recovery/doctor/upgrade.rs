@@ -211,3 +211,44 @@ fn snapshot_of_a_newer_release_gets_a_warning() {
     assert_eq!([&report["start"], &report["steps"]], [&json!("starts"), &json!([])]);
     assert!(report["warnings"].to_string().contains("does not support going back"), "{report}");
 }
+
+#[test]
+fn v2_api_stops_the_upgrade_in_every_form() {
+    let first_step = |report: &serde_json::Value| report["steps"][0]["description"].to_string();
+    let work = Workspace::fixture("killed-3.5");
+    for file in write_each_form(&work, "enable-v2", "true") {
+        let doctor = format!("ekutl doctor data --config {file}");
+        work.json(0, &doctor);
+        let report = work.json(1, &format!("{doctor} --etcd-version 3.6"));
+        assert!(first_step(&report).contains("Turn the v2 API off on every"), "{report:#}");
+    }
+    write_each_form(&work, "enable-v2", "false");
+    work.json(0, "ekutl doctor data --config etcd.env --etcd-version 3.6");
+
+    // The setting has no effect after the upgrade.
+    let work = Workspace::fixture("data-3.6");
+    write_each_form(&work, "enable-v2", "true");
+    work.json(0, "ekutl doctor data --config etcd.env --etcd-version 3.6");
+
+    // Another member can have written the entry, so these settings do not matter.
+    let work = Workspace::archived("v2-requests-3.5.33");
+    let report = work.json(1, "ekutl doctor data --etcd-version 3.6");
+    assert!(first_step(&report).contains("Turn the v2 API off on every"), "{report:#}");
+}
+
+#[test]
+fn etcd_3_7_4_skips_only_the_v2_entries_that_3_5_writes_itself() {
+    for (work, codes) in [
+        (Workspace::fixture("killed-3.5"), [1, 1, 0]),
+        (Workspace::archived("v2-requests-3.5.33"), [1, 1, 1]),
+    ] {
+        set(&work.path(DB), "cluster", b"clusterVersion", Some(b"3.6.0"));
+        for (version, code) in ["3.7", "3.7.3", "3.7.4"].into_iter().zip(codes) {
+            let report = work.json(code, &format!("ekutl doctor data --etcd-version {version}"));
+            assert_eq!(report["causes"].to_string().contains("is a v2 request"), code == 1);
+        }
+        // Only a release with the fix can have raised the cluster version.
+        set(&work.path(DB), "cluster", b"clusterVersion", Some(b"3.7.0"));
+        work.json(codes[2], "ekutl doctor data");
+    }
+}

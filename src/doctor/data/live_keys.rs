@@ -1,0 +1,27 @@
+//! Recognizes a quota that no compaction can free, and names the keys that fill it.
+
+use crate::base::excerpt::{Excerpt, Origin};
+use crate::base::text::size::humanize;
+use crate::inspect::analysis::Top;
+use crate::ops::space::fits;
+
+/// Leases and users also take room, so the keys must have a notable share.
+pub(super) fn is_full_of_live_keys(top: &Top, quota: i64) -> bool {
+    !fits(top.size_after_compact_and_defrag.cast_signed(), quota)
+        && top.usage.total.live_bytes.cast_signed() > quota / 10
+}
+
+pub(super) fn describe_live_keys(top: &Top) -> Option<String> {
+    let (prefix, usage) = top.usage.all_groups.iter().max_by_key(|(_, usage)| usage.live_bytes)?;
+    let place = if prefix.is_empty() {
+        "without a prefix".to_owned()
+    } else {
+        format!("under {}", Excerpt::new(&String::from_utf8_lossy(prefix), Origin::Known))
+    };
+    Some(format!(
+        "live keys fill the quota, so a compaction leaves {} of {}; the keys {place} take {}",
+        humanize(top.size_after_compact_and_defrag),
+        humanize(top.db_size),
+        humanize(usage.live_bytes)
+    ))
+}
