@@ -1,4 +1,4 @@
-"""Measures `ekd start` on a new directory, `ekd restart` of that server, and the time until a new etcd answers."""
+"""Measures `ekd start` on a new directory, `ekd restart` and `ekd reset` of that server, and the time until a new etcd answers."""
 
 import argparse
 import tempfile
@@ -15,12 +15,16 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=21, help="default: 21")
     args = parser.parse_args()
     ekd, ours, restarts, theirs = args.etcdkit.resolve() / "ekd", [], [], []
+    resets = []
     for _ in range(args.runs):
         with tempfile.TemporaryDirectory() as scratch:
             ENVIRONMENT["XDG_STATE_HOME"] = scratch
+            seed = Path(scratch, "seed.yaml")
+            seed.write_text("".join(f"/app/key{number}: value{number}\n" for number in range(1000)))
             try:
                 ours.append(seconds(ekd, "start", "--port=0", f"--data-dir={scratch}/ekd"))
                 restarts.append(seconds(ekd, "restart", f"--data-dir={scratch}/ekd"))
+                resets.append(seconds(ekd, "reset", "--yes", f"--seed={seed}", f"--data-dir={scratch}/ekd"))
             finally:
                 output(ekd, "stop", f"--data-dir={scratch}/ekd")
             with serve(args.etcd.resolve() / "etcd", Path(scratch, "etcd")) as server:
@@ -29,6 +33,8 @@ def main() -> None:
     print(f"a new server: etcd {etcd:.0f} ms, ekd start {start:.1f} ms, ratio {start / etcd:.3f}")
     restart = median(restarts) * 1000
     print(f"an empty store: ekd restart {restart:.1f} ms, ratio to ekd start {restart / start:.2f}")
+    reset = median(resets) * 1000
+    print(f"a seed of 1,000 keys: ekd reset {reset:.1f} ms, ratio to ekd start {reset / start:.2f}, goal at most 3")
 
 
 if __name__ == "__main__":

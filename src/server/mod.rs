@@ -46,6 +46,7 @@ pub(crate) mod write;
 
 pub(crate) use bootstrap::data::Data;
 pub(crate) use bootstrap::owned_directory::{OwnedDirectory, guarded};
+pub(crate) use bootstrap::replace::{replace_store, sync_store};
 pub(crate) use bootstrap::root_password::{is_root_password, require_root_password};
 pub(crate) use bootstrap::seed::{
     PASSWORD_FILE, STAGING_DIR, create_seeded, existing_root_password, generated_password,

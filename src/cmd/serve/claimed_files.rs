@@ -55,6 +55,9 @@ impl ClaimedFiles {
         if settings.is_temporary() {
             let root = TemporaryDir::for_server(settings.inherited_dir.as_deref())?;
             store::create_temporary(settings, root.path())?;
+            if let Some(store) = &settings.staged_store {
+                std::fs::rename(store, &settings.options.data_dir).map_err(Error::TempDir)?;
+            }
             files.temporary = Some(root);
         }
         Ok((files, bound))

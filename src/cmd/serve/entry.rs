@@ -1,7 +1,7 @@
 //! The entry point: reads the arguments, runs the server and reports how it ended.
 
 use std::ffi::{OsStr, OsString};
-use std::io::{self, Write as _};
+use std::io::{self, IsTerminal as _, Write as _};
 use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -11,8 +11,10 @@ use rustix::process::Pid;
 use super::background::detach::{self, Detached, Prepared};
 use super::background::launcher::Launcher;
 use super::background::memory::Memory;
+use super::background::reset_store::StoreOrder;
 use super::background::restart::Handover;
 use super::background::restart_check::Predecessor;
+use super::background::seed_change::reset_hint;
 use super::background::spec::InstanceSpec;
 use super::command_line::{self, ServerFlags};
 use super::error::{Error, stray_argument};
@@ -59,9 +61,17 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
         Invocation::Serve(form, values) => {
             let detaches = values.boolean(Flag::Detach);
             if detaches && !detach::is_server() {
-                return Ok(detach::launch(program, args));
+                let exit = detach::launch(program, args);
+                if exit == Exit::Success && form == Form::Start {
+                    print_next_step(&values);
+                }
+                return Ok(exit);
             }
             let startup = Startup { program, form, mode, detaches, parent, on_ready };
+            if detaches && let Some(order) = StoreOrder::received() {
+                let built = order.and_then(|order| startup.build_store(&order, *values));
+                return built.map(print).map_err(|error| reject(error, form));
+            }
             match Predecessor::received().filter(|_| detaches) {
                 Some(predecessor) => predecessor
                     .and_then(|predecessor| startup.check_restart(&predecessor, *values))
@@ -85,8 +95,12 @@ fn run_subcommand(program: &OsStr, args: &[OsString]) -> Option<Result<Exit, Exi
         "cluster" => Ok(cluster::main(args)),
         "version" => parse("version", help::version_command()).map(|_| print(help::version(false))),
         "help" => parse("help", help::help_command()).and_then(|line| {
-            let topic = line.matches.get_many::<String>("topic").into_iter().flatten();
-            let words = topic.map(String::as_str).chain(["--help"]).map(OsString::from);
+            let topic =
+                Vec::from_iter(line.matches.get_many::<String>("topic").into_iter().flatten());
+            if topic == ["flags"] {
+                return Ok(print_help(help::flags_page()));
+            }
+            let words = topic.into_iter().map(String::as_str).chain(["--help"]).map(OsString::from);
             run(program, &Vec::from_iter(words), || {})
         }),
         name => background::control::intercept(name, args)?,
@@ -139,7 +153,7 @@ impl Startup<'_> {
                 memory.apply(&mut settings);
             }
             let spec = memory.as_ref().map_or(given, |memory| memory.spec.clone());
-            match Detached::prepare(&mut values, launcher, spec, settings.is_restart)
+            match Detached::prepare(&mut values, &launcher, spec, settings.is_restart)
                 .map_err(reject)?
             {
                 Prepared::New(new) => detached = Some(*new),
@@ -179,10 +193,21 @@ impl Startup<'_> {
         let ended = process::run(plan, detached, signals);
         if let Some(error) = ended.as_ref().err().filter(|_| log.echoes_warnings()) {
             log.write_failed_start(&error.diagnostic().to_string());
-            let diagnostic = error.diagnostic().hints(remembered.map(|_| background::FORGET));
-            return Err(reject(diagnostic.to_string()));
+            return Err(reject(self.explain(error, &values, remembered.is_some())));
         }
         self.finish(ended, plain)
+    }
+
+    /// Describes why a background server has not started.
+    fn explain(&self, error: &Error, values: &Values, has_remembered: bool) -> String {
+        let mut diagnostic = error.diagnostic();
+        if self.form == Form::Start && matches!(error, Error::AuthDisabled | Error::UnknownLogin) {
+            diagnostic = diagnostic.hint(reset_hint(values));
+        }
+        if has_remembered {
+            diagnostic = diagnostic.hint(background::FORGET);
+        }
+        diagnostic.to_string()
     }
 
     /// Completes the flags. For stored data, `ekd start` adds the settings of its last start.
@@ -203,6 +228,12 @@ impl Startup<'_> {
         let (Loaded { mut values, root_password }, _) = self.load(flags)?;
         let settings = self.validate(&mut values, root_password.as_deref())?;
         predecessor.check(&values, settings, root_password.as_deref(), self.mode)
+    }
+
+    fn build_store(&self, order: &StoreOrder, flags: Values) -> Result<String, String> {
+        let (Loaded { mut values, root_password }, _) = self.load(flags)?;
+        let settings = self.validate(&mut values, root_password.as_deref())?;
+        order.build(&values, settings, root_password.as_deref(), self.mode)
     }
 
     fn as_etcd(&self) -> bool {
@@ -258,6 +289,15 @@ impl Startup<'_> {
                 Err(Exit::Error)
             }
         }
+    }
+}
+
+/// Tells a user at a terminal how to reach the server of `ekd start`.
+fn print_next_step(flags: &Values) {
+    if io::stdout().is_terminal() && io::stderr().is_terminal() {
+        let command = format!("eval \"$(ekd env{})\"", background::select::spell(flags));
+        let hint = format!("to point this shell at the server, run `{command}`");
+        log::write_stderr(&format!("{}\n", Diagnostic::lone_hint(log::escape_log_line(&hint))));
     }
 }
 

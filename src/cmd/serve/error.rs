@@ -190,12 +190,13 @@ pub(super) fn unknown_command(word: &OsStr) -> Option<Diagnostic> {
         |word: &&str| word.starts_with(char::is_alphabetic) && !word.contains(['.', '/', '=']);
     let word = word.to_str().filter(is_word).filter(|word| !Path::new(word).exists())?;
     let hint = match word {
-        "reset" | "clean" | "destroy" | "delete" | "remove" | "prune" => {
+        "clean" | "destroy" | "delete" | "remove" | "prune" => {
             "`ekd rm` stops an instance and deletes its data".to_owned()
         }
         "db" | "dump" | "backup" => {
             "`ekctl snapshot save FILE` saves the data, and `ekd rm` deletes it".to_owned()
         }
+        "seed" | "restore" | "rollback" => "did you mean `ekd reset`?".to_owned(),
         "log" => "did you mean `ekd logs`?".to_owned(),
         "up" => "did you mean `ekd start`?".to_owned(),
         "down" => "did you mean `ekd stop`?".to_owned(),
@@ -214,9 +215,10 @@ pub(super) fn unknown_command(word: &OsStr) -> Option<Diagnostic> {
 pub(super) fn stray_argument(arg: &OsStr) -> String {
     let text = format!("{} is not a valid flag", quoted(arg.as_encoded_bytes()));
     let hint = match arg.to_str() {
-        Some(name @ ("start" | "stop" | "restart" | "status" | "logs" | "env" | "list" | "rm")) => {
-            Some(format!("the command comes first: ekd {name} [OPTIONS]"))
-        }
+        Some(
+            name @ ("start" | "stop" | "restart" | "reset" | "status" | "logs" | "env" | "list"
+            | "rm"),
+        ) => Some(format!("the command comes first: ekd {name} [OPTIONS]")),
         _ => suggest_flag(arg.as_ref()),
     };
     Diagnostic::new(text).hints(hint).to_string()

@@ -1,9 +1,10 @@
 //! The help, usage and version texts.
 
+use crate::cmd::parser::with_switches;
 use crate::deployment::server_config::{Flag, Kind, Property, Support};
 use crate::server::VERSION;
 
-pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd start|stop|restart|rm|status|logs|env [INSTANCE] [OPTIONS]\n       \
+pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd start|stop|restart|reset|rm|status|logs|env [INSTANCE] [OPTIONS]\n       \
                                 ekd list\n       \
                                 ekd run [OPTIONS] -- COMMAND...\n       \
                                 ekd cluster [OPTIONS] [-- COMMAND...]";
@@ -38,7 +39,7 @@ directories, addresses, cluster, keys, log files and config file. The TLS variab
 --listen-client-urls or --cert-file.";
 
 const RUN_EXAMPLES: &str = "The command finds the server in ETCDCTL_ENDPOINTS and ETCD_ENDPOINTS.
-All options of `ekd --help` apply.
+All options of `ekd help flags` apply.
 
 Examples:
   ekd run -- go test ./...
@@ -63,12 +64,38 @@ pub(crate) fn command() -> clap::Command {
         .disable_help_subcommand(true)
 }
 
+/// Returns the page of `ekd --help`, which has the commands and the flags that etcd lacks.
+pub(super) fn main_page() -> String {
+    let shown = |flag: &Flag| match flag {
+        Flag::DataDir | Flag::Name | Flag::ConfigFile => true,
+        Flag::Forget => false,
+        _ => flag.support() == Support::Own && !flag.has(Property::Unpacking),
+    };
+    let flags = Flag::all()
+        .filter(shown)
+        .map(|flag| argument(flag).help_heading(None).hide_short_help(false));
+    let page = described("ekd", ABOUT)
+        .version(env!("CARGO_PKG_VERSION"))
+        .override_usage(USAGE)
+        .args(flags)
+        .subcommands(command().get_subcommands().cloned())
+        .disable_help_subcommand(true)
+        .after_help(format!("`ekd help flags` lists all flags, with etcd's.\n\n{EXAMPLES}"));
+    with_switches(page).render_help().to_string()
+}
+
+/// Returns the page of `ekd help flags`.
+pub(super) fn flags_page() -> String {
+    let page = described("ekd", ABOUT).override_usage(USAGE).args(Flag::all().map(argument));
+    with_switches(page).render_long_help().to_string()
+}
+
 pub(super) fn help_command() -> clap::Command {
     let topic = clap::Arg::new("topic").value_name("COMMAND").num_args(0..);
-    described("help", "Show the help of a command")
+    described("help", "Show the help of a command, or list all flags")
         .override_usage("ekd help [COMMAND]")
-        .arg(topic.help("The command to describe"))
-        .after_help("Examples:\n  ekd help start")
+        .arg(topic.help("The command to describe, or `flags` for all flags of a server"))
+        .after_help("Examples:\n  ekd help start\n  ekd help flags")
 }
 
 pub(super) fn version_command() -> clap::Command {
@@ -126,6 +153,10 @@ pub(super) fn argument(flag: Flag) -> clap::Arg {
     let arg = match flag {
         Flag::TestControls => {
             arg.help("Let tests inject faults and reset the data").long_help(flag.help())
+        }
+        Flag::GuardMembership => arg.help("Reject a second voting member").long_help(flag.help()),
+        Flag::ClientCertAllowedCn => {
+            arg.help("Accept only these client certificates").long_help(flag.help())
         }
         Flag::LogRequests => arg.help("Log one line for each call").long_help(flag.help()),
         _ => arg,

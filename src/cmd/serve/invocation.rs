@@ -10,6 +10,7 @@ use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::help::{learn_more, overview};
 use crate::cmd::parser::with_switches;
 use crate::cmd::{Exit, Mode};
+use crate::deployment::server_config::rules::check_etcd_origins;
 use crate::deployment::server_config::{self, Flag, Parsed, Values};
 
 const MISSING_COMMAND: &str = "missing command: ekd run [OPTIONS] -- COMMAND...";
@@ -93,7 +94,14 @@ impl<'a> Invocation<'a> {
         }
         let (flags, command) = split_command(args)?;
         let form = command.map_or(Form::Plain, Form::Run);
-        match server_config::parse(flags) {
+        let parsed = match server_config::parse(flags) {
+            Parsed::Values(values) if mode == Mode::Compat => match check_etcd_origins(&values) {
+                Ok(()) => Parsed::Values(values),
+                Err(error) => Parsed::Usage(error),
+            },
+            parsed => parsed,
+        };
+        match parsed {
             Parsed::Values(values) => Self::serve(form, values),
             Parsed::ShortHelp => Ok(Self::Help(short_help(form, mode))),
             Parsed::Help => Ok(Self::Help(long_help(form, mode))),
@@ -170,8 +178,10 @@ fn short_help(form: Form<'_>, mode: Mode) -> String {
 }
 
 fn long_help(form: Form<'_>, mode: Mode) -> String {
-    let page = definition(form, mode).render_long_help().to_string();
-    if (form, mode) == (Form::Plain, Mode::Native) { page + &learn_more("ekd") } else { page }
+    if (form, mode) == (Form::Plain, Mode::Native) {
+        return help::main_page() + &learn_more("ekd");
+    }
+    definition(form, mode).render_long_help().to_string()
 }
 
 fn definition(form: Form<'_>, mode: Mode) -> clap::Command {

@@ -9,7 +9,7 @@
 //!   -> process    takes its `claimed_files`, opens the `store`, and serves until a signal or a failure
 //! ```
 //!
-//! `background` has `ekd start`, `stop`, `restart`, `list`, `rm`, `status`, `logs` and `env`.
+//! `background` has `ekd start`, `stop`, `restart`, `reset`, `list`, `rm`, `status`, `logs` and `env`.
 //! `ekd cluster` runs real etcd processes instead. It has its own arguments, in `cluster`.
 
 mod background;

@@ -167,6 +167,7 @@ fn start(
         ports: settings.ports(),
         temporary_dir: temporary.map(|path| path.display().to_string()),
         root_password: password.clone(),
+        staged_store: None,
     };
     let credentials = Credentials::new(settings, root, &endpoint, password);
     Ok(Serving {

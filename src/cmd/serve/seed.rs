@@ -1,6 +1,6 @@
 //! The seed file of `--seed` or `EKD_SEED`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use super::background::paths::is_stream;
 use super::error::Error;
@@ -29,7 +29,7 @@ impl SeedFile {
     /// An existing store needs only root's password from the file, so the file may then be missing.
     pub(super) fn read(&self, auto_auth: bool, has_store: bool) -> Result<Option<Seed>, Error> {
         if has_store && self.is_remembered {
-            // Nobody asks for this seed now, so neither its keys nor its faults deserve a message.
+            // Nobody asks for this seed now. `seed_change` reports it if it was edited.
             return Ok(None);
         }
         if let Some(path) = self.path.as_ref().filter(|path| has_store && !path.exists()) {
@@ -44,14 +44,6 @@ impl SeedFile {
             .map_err(|message| self.error(message))
     }
 
-    /// Returns root's password, if the seed can be read again and has one.
-    pub(super) fn root_password(&self) -> Option<String> {
-        let file = self.path.as_deref().filter(|path| !is_stream(path));
-        let seed = server::read_seed(file, false, Some(config::variable)).ok()??;
-        let root = seed.users.iter().find(|user| user.name == ROOT)?;
-        root.password.text().map(str::to_owned)
-    }
-
     /// Names the variable, because the command line does not show it.
     pub(super) fn error(&self, message: String) -> Error {
         Error::Seed(match self.is_from_variable {
@@ -59,4 +51,14 @@ impl SeedFile {
             false => message,
         })
     }
+}
+
+/// Returns root's password, if the seed can be read again and has one.
+pub(super) fn root_password_in(file: &Path) -> Option<String> {
+    if is_stream(file) {
+        return None;
+    }
+    let seed = server::read_seed(Some(file), false, Some(config::variable)).ok()??;
+    let root = seed.users.iter().find(|user| user.name == ROOT)?;
+    root.password.text().map(str::to_owned)
 }

@@ -1,11 +1,13 @@
 //! Seeds and opens the server's data.
 
 use std::fs::DirBuilder;
+use std::iter::once_with;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 use std::sync::Arc;
 
 use super::error::Error;
+use super::seed::root_password_in;
 use super::settings::{Settings, TlsSettings};
 use super::{data_dir, sockets};
 use crate::cmd::{Mode, Progress};
@@ -105,10 +107,13 @@ pub(super) fn stored_login(
     is_for_command: bool,
     mode: Mode,
 ) -> Result<Option<String>, Error> {
-    let known = (seeded.or_else(|| server::generated_password(&settings.options.data_dir)))
-        .or_else(|| settings.seed.root_password());
-    let was_changed = known.is_some();
-    let login = known.filter(|password| server::is_root_password(node, password));
+    let generated = || server::generated_password(&settings.options.data_dir);
+    let from_seed = || settings.seed.path.as_deref().and_then(root_password_in);
+    // After an interrupted `ekd reset`, the generated password can be that of the earlier store.
+    let mut known =
+        seeded.or_else(generated).into_iter().chain(once_with(from_seed).flatten()).peekable();
+    let was_changed = known.peek().is_some();
+    let login = known.find(|password| server::is_root_password(node, password));
     let has_certificate = settings.tls.as_ref().is_some_and(TlsSettings::logs_in_as_root);
     if login.is_some() || !settings.auto_auth || has_certificate {
         return Ok(login);
@@ -145,7 +150,10 @@ fn open(
             if backup.default_quota {
                 options.fit_quota_to(input.path());
             }
-            Data::from_backup(input, server::on_disk(false, settings.mlock), options)?
+            let mut data =
+                Data::from_backup(input, server::on_disk(false, settings.mlock), options)?;
+            data.options.is_copy = !settings.outlives_process;
+            data
         }
         None => {
             let storage = server::on_disk(settings.fsync, settings.mlock);

@@ -15,9 +15,25 @@ use super::error::Error;
 /// The subdirectory with the generated certificates.
 const CERTIFICATES: &str = "fixtures";
 
+/// The subdirectory in which `ekd reset` builds a store. A data directory has it too.
+pub(super) const RESET_DIR: &str = "member.reset";
+const PREFIX: &str = "ekd-";
+
+/// Removes the directory of a server, unless a process still needs it. A failure leaves only litter.
+pub(super) fn remove_if_abandoned(path: &Path) {
+    let is_ours =
+        path.file_name().is_some_and(|it| it.as_encoded_bytes().starts_with(PREFIX.as_bytes()));
+    if is_ours
+        && let Ok(lock) = File::open(path)
+        && lock.try_lock().is_ok()
+    {
+        let _ = fs::remove_dir_all(path);
+    }
+}
+
 pub(super) fn private_temp_dir() -> Result<TempDir, Error> {
     let mode = Permissions::from_mode(0o700);
-    tempfile::Builder::new().prefix("ekd-").permissions(mode).tempdir().map_err(Error::TempDir)
+    tempfile::Builder::new().prefix(PREFIX).permissions(mode).tempdir().map_err(Error::TempDir)
 }
 
 pub(super) struct TemporaryDir {
@@ -74,7 +90,7 @@ impl TemporaryDir {
     fn remove_data(&self) -> io::Result<()> {
         for entry in fs::read_dir(&self.path)? {
             let entry = entry?;
-            if entry.file_name() == CERTIFICATES {
+            if entry.file_name() == CERTIFICATES || entry.file_name() == RESET_DIR {
                 continue;
             }
             match entry.file_type()?.is_dir() {

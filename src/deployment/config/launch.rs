@@ -16,6 +16,7 @@ use crate::deployment::server_config::config_file::{etcd_key, etcd_settings, exp
 use crate::deployment::server_config::environment::{etcd_flag, flag_name};
 use crate::deployment::server_config::image::{OwnImage, bitnami, cfg_variables};
 use crate::deployment::server_config::legacy;
+use crate::deployment::server_config::rules::check_etcd_origins;
 use crate::deployment::server_config::{Flag, Kind, Support, Values, closest, file_keys};
 use crate::deployment::{Error, NEXT_VERSION_FLAG, Obsolete, Rejection, Settings, Source, UNKNOWN};
 
@@ -330,6 +331,9 @@ fn checked_value(flag: Flag, value: &str) -> Option<String> {
         // Only some versions reject these values, so they are among the obsolete settings.
         _ if legacy::removal(flag.name(), value).is_some() => keep(true),
         Kind::Text | Kind::List => keep(true),
-        _ => keep(Values::default().set(flag, value).is_ok()),
+        _ => {
+            let mut values = Values::default();
+            keep(values.set(flag, value).is_ok() && check_etcd_origins(&values).is_ok())
+        }
     }
 }

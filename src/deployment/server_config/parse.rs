@@ -152,7 +152,6 @@ mod tests {
             ("--cors=foo", "URL scheme must be http, https, unix, or unixs: foo"),
             ("--cors=", "URL scheme must be http, https, unix, or unixs: "),
             ("--cors=http://a:1,*", "URL scheme must be http, https, unix, or unixs: *"),
-            ("--cors=http://a", "URL address does not have the form \"host:port\": http://a"),
             (
                 "--max-concurrent-streams=4294967296",
                 "strconv.ParseUint: parsing \"4294967296\": value out of range",

@@ -17,7 +17,7 @@ pub(crate) enum Kind {
     Duration,
     /// Comma-separated URLs without a path.
     Urls,
-    /// URLs, or `*`.
+    /// The origins of web pages, or `*`.
     Origins,
     /// Feature gates: `Name=true,...`.
     Gates,
@@ -233,7 +233,7 @@ flags! {
         Etcd Text InitialClusterToken "initial-cluster-token" "etcd-cluster" "Seed for the IDs of a new cluster"
         Etcd State InitialClusterState [Member] "initial-cluster-state" "new" "new creates a missing data directory; existing requires one"
         Etcd Bool ForceNewCluster [OneRun Bootstrap] "force-new-cluster" "false" "Remove all other members from the data directory"
-        Own Bool GuardMembership "guard-membership" "false" "Reject a second voting member, which would block all writes"
+        Own Bool GuardMembership "guard-membership" "true" "Reject a second voting member, which would block all writes; off by default under the name etcd"
         Etcd Bool StrictReconfigCheck "strict-reconfig-check" "true" "Check that a membership change keeps a quorum"
         Etcd Int MaxLearners "max-learners" "1" "Maximum non-voting members"
         Etcd Uint ElectionTimeout "election-timeout" "1000" "In milliseconds; the minimum lease TTL is 1.5 times this"

@@ -71,7 +71,8 @@ impl Values {
             // As in etcd, the flag counts as set and keeps its previous value.
             Kind::Urls if value.is_empty() => value = self.text(flag).to_owned(),
             Kind::Origins if value == "*" => {}
-            Kind::Urls | Kind::Origins => value = urls(&value)?,
+            Kind::Urls => value = urls(&value)?,
+            Kind::Origins => value = origins(&value)?,
             Kind::Gates => gates(&value)?,
         }
         self.exact_lists.remove(&flag);
@@ -229,7 +230,7 @@ impl Values {
 }
 
 /// Normalizes a list of URLs and removes duplicates.
-fn urls(list: &str) -> Result<String, String> {
+pub(super) fn urls(list: &str) -> Result<String, String> {
     let mut urls = Vec::new();
     for url in list.split(',') {
         let url = PeerUrl::parse(url).map_err(|error| error.to_string())?.to_string();
@@ -238,6 +239,21 @@ fn urls(list: &str) -> Result<String, String> {
         }
     }
     Ok(urls.join(","))
+}
+
+/// Like [`urls`], but also accepts what a browser sends. That can lack a port, or have any scheme.
+fn origins(list: &str) -> Result<String, String> {
+    let is_origin = |text: &str| {
+        let is_word =
+            |word: &str| !word.is_empty() && !word.contains(['/', '?', '#', '@', '*', ' ']);
+        text == "null"
+            || text.split_once("://").is_some_and(|(scheme, host)| is_word(scheme) && is_word(host))
+    };
+    let origin = |text: &str| match urls(text) {
+        Err(_) if is_origin(text.trim()) => Ok(text.trim().to_owned()),
+        url => url,
+    };
+    Ok(list.split(',').map(origin).collect::<Result<Vec<_>, _>>()?.join(","))
 }
 
 fn one_of(values: &[&str], value: &str) -> Result<(), String> {

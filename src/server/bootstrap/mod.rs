@@ -10,6 +10,7 @@ pub(crate) mod from_backup;
 pub(crate) mod owned_directory;
 pub(crate) mod recover;
 pub(crate) mod refused;
+pub(crate) mod replace;
 pub(crate) mod root_password;
 pub(crate) mod seed;
 pub(crate) mod seed_file;

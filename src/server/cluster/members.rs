@@ -3,8 +3,8 @@
 //! `may` runs etcd's strict reconfiguration check before a change is proposed. `change` validates
 //! IDs, URLs and learners when the entry is applied, with the rules in `schema`.
 //!
-//! As in etcd, a second voter is accepted. It blocks all writes, because this server does not
-//! replicate. `--guard-membership` rejects it instead.
+//! A second voter blocks all writes, because this server does not replicate. `--guard-membership`
+//! rejects it. Without that flag, it is accepted, as in etcd.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -179,7 +179,8 @@ fn reset_does_not_need_the_backup() {
 #[test]
 fn process_restarts_and_resets_and_stops_on_a_signal_while_away() {
     let dir = tempfile::tempdir().unwrap();
-    let server = start_ekd(dir.path(), &["--ephemeral", "--test-controls"]);
+    let server =
+        start_ekd(dir.path(), &["--ephemeral", "--test-controls", "--guard-membership=false"]);
     let value = || server.stdout(&["get", "k", "--print-value-only"]);
     server.stdout(&["put", "k", "v"]);
     // A second voter blocks all writes, and would keep the server from starting.

@@ -3,12 +3,12 @@
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write as _};
 use std::mem::ManuallyDrop;
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::env::Variables;
-use super::error::{Error, at};
+use super::error::{Error, Remedy, at};
 use super::find::{SHORT_TIMEOUT, Server, TIMEOUT, attempts, check_database};
 use super::index::IndexEntry;
 use super::launcher::Launcher;
@@ -16,8 +16,10 @@ use super::lock::try_lock;
 use super::paths::{absolute, is_stream};
 use super::record::{Record, input_version};
 use super::restart::Handover;
+use super::seed_change::{needs_new_store, reset_hint};
 use super::setting_map::SettingMap;
 use super::spec::InstanceSpec;
+use crate::cmd::serve::temporary_dir;
 use crate::deployment::server_config::{Flag, Values};
 use crate::format::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
 use crate::maintain::{AtomicFile, Owner, is_at};
@@ -27,7 +29,7 @@ use crate::server::{self, OwnedDirectory};
 const IGNORE_ALL: &str = "# Created by `ekd start`.\n*\n";
 
 pub(super) enum Claimed {
-    New(Claim),
+    New(Box<Claim>),
     /// A server with the same settings is ready.
     Running(Box<Record>),
 }
@@ -38,6 +40,7 @@ pub(super) struct Claim {
     /// Only the end of the process releases the lock, because `ekd stop` waits for that.
     file: ManuallyDrop<File>,
     pub(super) owned: Arc<OwnedDirectory>,
+    launcher: Launcher,
     flags: SettingMap,
     input_version: Option<String>,
     is_temporary: bool,
@@ -48,13 +51,16 @@ pub(super) struct Claim {
 }
 
 impl Claim {
-    /// Waits for a server that is starting or stopping. A ready one is an error unless `is_start`.
-    pub(super) fn acquire(values: &Values, is_start: bool) -> Result<Claimed, Error> {
+    /// Waits for a server that is starting or stopping. Only `ekd start` accepts a ready one.
+    pub(super) fn acquire(values: &Values, launcher: &Launcher) -> Result<Claimed, Error> {
+        let is_start = launcher.is_start;
         let (directory, is_temporary) = (values.data_dir(), values.is_temporary());
         let flags = SettingMap::effective(values);
         let is_new_directory = !directory.exists();
         check_backup(values, &directory)?;
         for () in attempts(if is_start { TIMEOUT } else { SHORT_TIMEOUT }) {
+            // This reads the lock file, so it must come before this process holds the lock.
+            remove_abandoned_data(&directory);
             let is_new = !directory.exists();
             let lock = lock_directory(&directory, !is_temporary)?;
             // Of two simultaneous starts, the one that creates the directory may not get the lock.
@@ -67,6 +73,7 @@ impl Claim {
                     owned: owned.map_err(at(&directory))?,
                     directory,
                     file: ManuallyDrop::new(file),
+                    launcher: launcher.clone(),
                     flags,
                     input_version: input_version(values),
                     is_temporary,
@@ -78,7 +85,7 @@ impl Claim {
                 if !is_temporary {
                     check_database(&claim.directory, File::try_lock)?;
                 }
-                return Ok(Claimed::New(claim));
+                return Ok(Claimed::New(Box::new(claim)));
             }
             let Some(server) = Server::in_directory(&directory)? else { continue };
             let Some(record) = server.into_record(&directory)? else { continue };
@@ -89,8 +96,14 @@ impl Claim {
             if !changed.is_empty() {
                 let describe = |flag: &Flag| record.flags.describe_change(&flags, *flag);
                 let differences = changed.iter().map(describe).collect();
-                let can_restart = record.is_temporary == is_temporary;
-                return Err(Error::OtherSettings { directory, differences, can_restart });
+                let remedy = if needs_new_store(values, &changed, &record).is_some() {
+                    Remedy::Reset(reset_hint(values))
+                } else if record.is_temporary == is_temporary {
+                    Remedy::Restart
+                } else {
+                    Remedy::Stop
+                };
+                return Err(Error::OtherSettings { directory, differences, remedy });
             }
             check_current(values, &record)?;
             return Ok(Claimed::Running(Box::new(record)));
@@ -114,9 +127,9 @@ impl Claim {
         endpoint: &str,
         log: &str,
         variables: Variables,
-        launcher: &Launcher,
         spec: InstanceSpec,
         handover: &Handover,
+        listen_urls: Vec<String>,
     ) -> io::Result<()> {
         let record = Record {
             pid: std::process::id().cast_signed(),
@@ -128,7 +141,8 @@ impl Claim {
             directory: self.directory.canonicalize().ok().map(absolute),
             input_version: self.input_version.clone(),
             store_inode: self.owned.store_inode(),
-            launcher: Some(launcher.clone()),
+            launcher: Some(self.launcher.clone()),
+            listen_urls: Some(listen_urls),
             spec,
             handover: handover.clone(),
         };
@@ -175,8 +189,22 @@ fn check_current(values: &Values, record: &Record) -> Result<(), Error> {
     Err(Error::OutdatedBackup { directory: values.data_dir(), input, reason })
 }
 
-/// Removes the lock file that a killed temporary server has left beside a stored instance.
+/// Removes the temporary data of a killed server. A lock protects that of a running one.
+pub(super) fn remove_abandoned_data(directory: &Path) {
+    // As with `ekd.instance`, a file from a repository must not choose the path.
+    let is_trusted = fs::symlink_metadata(directory.join(LOCK_FILE)).is_ok_and(|it| {
+        it.uid() == rustix::process::geteuid().as_raw() && it.mode() & 0o7777 == AtomicFile::PRIVATE
+    });
+    if is_trusted
+        && let Some(path) = Record::last(directory).and_then(|it| it.handover.temporary_dir)
+    {
+        temporary_dir::remove_if_abandoned(path.as_ref());
+    }
+}
+
+/// Removes the data of a killed temporary server, and its lock file beside a stored instance.
 pub(super) fn clear_temporary(directory: &Path) -> Result<(), Error> {
+    remove_abandoned_data(directory);
     let is_stale = Record::last(directory).is_some_and(|record| record.is_temporary)
         && directory.join(layout::MEMBER).exists();
     if is_stale && let Some(_lock) = lock_directory(directory, false)? {

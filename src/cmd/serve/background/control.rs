@@ -1,35 +1,33 @@
-//! The commands that find a background server: `stop`, `restart`, `list`, `rm`, `status`, `logs`
+//! Runs the commands that find an instance: `stop`, `restart`, `reset`, `list`, `rm`, `status`, `logs`
 //! and `env`.
 
 use std::ffi::OsString;
 use std::fs::File;
+use std::io::{self, IsTerminal as _};
 use std::path::{Path, PathBuf};
 
-use serde_json::json;
-
-use super::claim::clear_temporary;
+use super::claim::{clear_temporary, remove_abandoned_data};
 use super::env::render_failure;
 use super::error::Error;
 use super::find::{Server, check_database, ready_server};
 use super::list::list;
 use super::logs::logs;
 use super::paths::absolute;
-use super::record::Record;
-use super::remove::remove;
+use super::remove::{Consent, remove};
+use super::reset::reset;
 use super::restart::restart;
 use super::script::Syntax;
+use super::status::status;
 use super::undo::{self, stale_shell_note};
-use super::{help, index, select};
+use super::{help, index, neighbors, select};
+use crate::base::diagnostic::Diagnostic;
+use crate::base::text::shell::quote;
 use crate::cmd::Exit;
 use crate::cmd::serve::command_line::{self, CommandLine, ServerFlags};
 use crate::cmd::serve::entry::{print, print_error, usage_error};
 use crate::cmd::serve::invocation::Form;
-use crate::cmd::serve::log::{escape_log_line, write_stderr};
-use crate::deployment::server_config::ignored::is_same_path;
+use crate::cmd::serve::log::write_stderr;
 use crate::deployment::server_config::image::default_data_dir;
-
-/// The exit code of `pg_ctl status` and of init scripts for a stopped server.
-const NOT_RUNNING: Exit = Exit::Status(3);
 
 /// Returns `None` if `typed` is none of these commands. `args` are the words after it.
 pub(in crate::cmd::serve) fn intercept(
@@ -65,12 +63,26 @@ fn run(name: &str, line: CommandLine, args: &[OsString]) -> Result<Exit, Error> 
             restart(&select::by_flags(&flags)?, args, &flags)
         }
         "list" => list(format()),
-        "rm" => remove(&directory_to_remove(&line)?, matches.get_flag("yes")),
+        "rm" | "reset" => {
+            let (directory, is_from_variable) = select::for_deletion(&line)?;
+            let is_forced = matches.get_flag("force");
+            let consent =
+                Consent { is_confirmed: matches.get_flag("yes"), is_forced, is_from_variable };
+            if name == "rm" {
+                remove(&directory, consent)
+            } else {
+                reset(&directory, &line.flags, consent)
+            }
+        }
         "status" if format() == "env" => env(&line, Syntax::Plain),
-        "status" => status(&line, format() != "simple"),
+        "status" => status(&server_directory(&line)?, format() != "simple"),
         "logs" => {
             let lines = matches.get_one("lines").copied().unwrap_or_default();
-            logs(&server_directory(&line)?, lines, matches.get_flag("follow"))
+            let directory = match matches.get_one::<String>("instance") {
+                Some(word) => select::by_word_anywhere(word),
+                None => select::by_flags(&line.flags)?,
+            };
+            logs(&reject_cluster(directory)?, lines, matches.get_flag("follow"))
         }
         _ => {
             let syntax = matches.get_one("write-out").copied().unwrap_or(Syntax::Sh);
@@ -98,37 +110,20 @@ fn asks_for_plain(args: &[OsString]) -> bool {
 
 fn directory(line: &CommandLine) -> Result<PathBuf, Error> {
     match line.matches.get_one::<String>("instance") {
-        Some(word) => select::by_word(word),
+        Some(word) => Ok(select::by_word(word)),
         None => select::by_flags(&line.flags),
     }
 }
 
-/// `ekd list` also has clusters, which only `ekd stop` and `ekd rm` take.
 fn server_directory(line: &CommandLine) -> Result<PathBuf, Error> {
-    let directory = directory(line)?;
+    reject_cluster(directory(line)?)
+}
+
+/// `ekd list` also has clusters, which only `ekd stop` and `ekd rm` take.
+fn reject_cluster(directory: PathBuf) -> Result<PathBuf, Error> {
     match Server::of_cluster(&directory)? {
         Some(_) => Err(Error::Cluster(directory)),
         None => Ok(directory),
-    }
-}
-
-/// A name never selects the data of another project for deletion.
-fn directory_to_remove(line: &CommandLine) -> Result<PathBuf, Error> {
-    let matches = &line.matches;
-    if let Some(word) = matches.get_one::<String>("instance") {
-        return match select::nearby(word) {
-            Some(directory) => Ok(directory),
-            None if select::listed(word).is_empty() && Path::new(word).is_dir() => Ok(word.into()),
-            None if select::listed(word).is_empty() => Ok(default_data_dir(word).into()),
-            None => Err(Error::NoInstance { word: word.clone(), is_listed: true }),
-        };
-    }
-    let directory = directory(line)?;
-    match matches.get_one::<String>("name").filter(|_| !matches.contains_id("data-dir")) {
-        Some(name) if !is_same_path(&directory, default_data_dir(name).as_ref()) => {
-            Err(Error::Ambiguous { name: name.clone(), directory })
-        }
-        _ => Ok(directory),
     }
 }
 
@@ -146,20 +141,31 @@ fn stop(line: &CommandLine) -> Result<Exit, Error> {
     }
     let directory = directory(line)?;
     if let Some(server) = Server::of_instance(&directory)? {
-        stop_server(&server, &directory, "")?;
-    } else {
-        check_database(&directory, File::try_lock_shared)?;
-        clear_temporary(&directory)?;
-        print_error(&format!("no server is running in {}", absolute(&directory)));
+        return stop_server(&server, &directory, "").map(|()| Exit::Success);
     }
-    Ok(Exit::Success)
+    check_database(&directory, File::try_lock_shared)?;
+    clear_temporary(&directory)?;
+    let neighbors = neighbors::find(&directory);
+    let text = format!("no server is running in {}", absolute(&directory));
+    print_error(
+        &Diagnostic::new(text).hints(neighbors.iter().map(neighbors::Neighbor::hint)).to_string(),
+    );
+    // Without a name, the user means the project's server, and that still runs.
+    let is_named = matches.contains_id("instance")
+        || line.flags.iter().next().is_some()
+        || directory != Path::new(&default_data_dir("default"));
+    let has_missed = !is_named && neighbors.iter().any(|it| it.is_in_project);
+    Ok(if has_missed { Exit::Error } else { Exit::Success })
 }
 
 /// Goes on after a failure. Only the locks of `ekd` count, so an etcd on listed data keeps running.
 fn stop_all() -> Result<Exit, Error> {
     let (mut exit, mut has_found_any) = (Exit::Success, false);
     for directory in index::directories()? {
-        let Some(server) = Server::of_instance(&directory).transpose() else { continue };
+        let Some(server) = Server::of_instance(&directory).transpose() else {
+            remove_abandoned_data(&directory);
+            continue;
+        };
         has_found_any = true;
         let place = format!(" in {}", directory.display());
         if let Err(error) = server.and_then(|server| stop_server(&server, &directory, &place)) {
@@ -183,40 +189,6 @@ pub(super) fn stop_server(server: &Server, directory: &Path, place: &str) -> Res
     Ok(())
 }
 
-fn status(line: &CommandLine, is_json: bool) -> Result<Exit, Error> {
-    let directory = server_directory(line)?;
-    let record = ready_server(&directory)?;
-    let render = if is_json { status_json } else { status_text };
-    Ok(match print(render(&directory, record.as_ref())) {
-        Exit::Success if record.is_none() => NOT_RUNNING,
-        exit => exit,
-    })
-}
-
-fn status_json(directory: &Path, record: Option<&Record>) -> String {
-    let status = json!({
-        "running": record.is_some(),
-        "endpoint": record.map(|it| &it.endpoint),
-        "pid": record.map(|it| it.pid),
-        "data_dir": absolute(directory),
-        "temporary": record.map(|it| it.is_temporary),
-        "log": record.map(|it| &it.log),
-    });
-    format!("{status}\n")
-}
-
-fn status_text(directory: &Path, record: Option<&Record>) -> String {
-    let directory = escape_log_line(&absolute(directory));
-    let Some(record) = record else { return format!("no server is running in {directory}\n") };
-    format!(
-        "running{}\nendpoint   {}\npid        {}\ndirectory  {directory}\nlog        {}\n",
-        if record.is_temporary { ", with temporary data" } else { "" },
-        escape_log_line(&record.endpoint),
-        record.pid,
-        escape_log_line(&record.log),
-    )
-}
-
 fn env(line: &CommandLine, syntax: Syntax) -> Result<Exit, Error> {
     let directory = server_directory(line);
     let known = directory.as_ref().cloned().unwrap_or_default();
@@ -224,7 +196,23 @@ fn env(line: &CommandLine, syntax: Syntax) -> Result<Exit, Error> {
         let record = ready_server(&directory)?.ok_or(Error::NotRunning(directory))?;
         record.variables.render(&known, syntax)
     });
-    text.map(print).inspect_err(|error| {
+    let show = |text: String| {
+        let exit = print(text);
+        if io::stdout().is_terminal() && syntax != Syntax::Plain {
+            let instance = line.matches.get_one::<String>("instance");
+            let target =
+                instance.map_or_else(|| select::spell(&line.flags), |it| format!(" {}", quote(it)));
+            let command = if syntax == Syntax::Fish {
+                format!("ekd env{target} -w fish | source")
+            } else {
+                format!("eval \"$(ekd env{target})\"")
+            };
+            let hint = Diagnostic::lone_hint(format!("to set these variables, run `{command}`"));
+            write_stderr(&format!("{hint}\n"));
+        }
+        exit
+    };
+    text.map(show).inspect_err(|error| {
         let reason = match error {
             Error::NotRunning(_) => "no-server-is-running",
             Error::Flags(_) | Error::LineBreak(_) => "invalid-arguments",

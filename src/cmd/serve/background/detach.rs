@@ -20,11 +20,11 @@ use super::claim::{Claim, Claimed};
 use super::env::Variables;
 use super::launcher::Launcher;
 use super::paths::absolute;
-use super::record::{Record, input_version};
+use super::record::Record;
 use super::restart::Handover;
+use super::seed_change;
 use super::spec::InstanceSpec;
 use crate::base::diagnostic::Diagnostic;
-use crate::base::text::shell::quote_path;
 use crate::cmd::serve::child::exit_code;
 use crate::cmd::serve::credentials::Credentials;
 use crate::cmd::serve::entry::{print, print_error};
@@ -92,7 +92,6 @@ pub(in crate::cmd::serve) struct Detached {
     own_log: Option<File>,
     /// `None` for a temporary server of `--detach`. Several of those can share a working directory.
     claim: Option<Claim>,
-    launcher: Launcher,
     spec: InstanceSpec,
     is_restart: bool,
     pub(in crate::cmd::serve) grace: Duration,
@@ -109,7 +108,7 @@ impl Detached {
     /// any thread.
     pub(in crate::cmd::serve) fn prepare(
         values: &mut Values,
-        launcher: Launcher,
+        launcher: &Launcher,
         spec: InstanceSpec,
         is_restart: bool,
     ) -> Result<Prepared, String> {
@@ -117,10 +116,15 @@ impl Detached {
         let is_start = launcher.is_start;
         let mut claim = None;
         if is_start || !values.is_temporary() {
-            match claim_directory(values, is_start)? {
-                Claimed::New(new) => claim = Some(new),
+            match claim_directory(values, launcher)? {
+                Claimed::New(new) => {
+                    claim = Some(*new);
+                    if let Some(warning) = seed_change::warning(values, None) {
+                        print_error(&warning.to_string());
+                    }
+                }
                 Claimed::Running(record) => {
-                    let warning = changed_seed(values, &record);
+                    let warning = seed_change::warning(values, Some(&record));
                     let Record { endpoint, pid, .. } = *record;
                     return Ok(Prepared::Running { endpoint, pid, warning });
                 }
@@ -153,7 +157,6 @@ impl Detached {
             temporary_log,
             own_log,
             claim,
-            launcher,
             spec,
             is_restart,
             grace,
@@ -199,14 +202,8 @@ impl Detached {
             claim.keeps_log = false;
             let variables = Variables::new(endpoint, credentials);
             let spec = InstanceSpec { ports: settings.chosen_ports(), ..self.spec.clone() };
-            claim.publish(
-                endpoint,
-                &self.log_files[0],
-                variables,
-                &self.launcher,
-                spec,
-                handover,
-            )?;
+            let urls = settings.listen_urls();
+            claim.publish(endpoint, &self.log_files[0], variables, spec, handover, urls)?;
         }
         let (files, exports) = match self.is_restart {
             // The user can be in another directory, and has the variables already.
@@ -242,28 +239,12 @@ impl Detached {
     }
 }
 
-/// Returns a warning if the running server has loaded another version of the seed.
-pub(super) fn changed_seed(values: &Values, record: &Record) -> Option<Diagnostic> {
-    let file =
-        quote_path(&values.path(Flag::Seed).filter(|_| !values.remembered.contains(&Flag::Seed))?);
-    if *record.input_version.as_ref()? == input_version(values)? {
-        return None;
-    }
-    let text = format!("{file} has changed since the server started, and is not loaded");
-    let warning = Diagnostic::warning(text);
-    if !record.is_temporary {
-        return Some(warning.note("a seed applies only to a new store"));
-    }
-    let directory = quote_path(&values.data_dir());
-    Some(warning.hint(format!("to load it, run `ekd restart --data-dir {directory}`")))
-}
-
-fn claim_directory(values: &Values, is_start: bool) -> Result<Claimed, String> {
+fn claim_directory(values: &Values, launcher: &Launcher) -> Result<Claimed, String> {
     let directory = values.data_dir();
     if directory.is_file() {
         return Err(Error::NotDirectory(directory).diagnostic().to_string());
     }
-    Claim::acquire(values, is_start).map_err(|error| {
+    Claim::acquire(values, launcher).map_err(|error| {
         error.diagnostic().hints(data_dir::access_hint(&directory, None, false)).to_string()
     })
 }

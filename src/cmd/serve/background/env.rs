@@ -47,6 +47,10 @@ impl Variables {
         Self::of(changes)
     }
 
+    pub(super) fn get(&self, name: &str) -> Option<&str> {
+        self.0.get(name)?.as_deref()
+    }
+
     /// Rewrites the values that name files.
     pub(super) fn map_paths(&mut self, map: impl Fn(&str) -> String) {
         for (name, value) in &mut self.0 {

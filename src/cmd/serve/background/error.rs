@@ -5,10 +5,13 @@ use std::path::{Path, PathBuf};
 
 use nix::unistd::Pid;
 
+use super::neighbors;
 use super::paths::is_stream;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::{quote, quote_path};
 use crate::cmd::compat::go_error;
+use crate::deployment::server_config::image::default_data_dir;
+use crate::format::data_dir::layout;
 
 pub(in crate::cmd::serve) const FORGET: &str =
     "to drop the remembered settings, add --forget, and pass the flags that you still need";
@@ -50,7 +53,13 @@ pub(super) enum Error {
     Cluster(PathBuf),
     #[error("{} is a link; nothing was deleted", link.display())]
     Link { link: PathBuf, target: PathBuf },
-    #[error("`ekd rm` deletes data, and cannot ask without a terminal")]
+    #[error("{} holds a member of a larger cluster, or a store that cannot be read; nothing was deleted", .0.display())]
+    NotOneMember(PathBuf),
+    #[error("only a variable names {}, so --force does not apply; nothing was deleted", .0.display())]
+    ForcedByVariable(PathBuf),
+    #[error("there is no instance in {}", .0.display())]
+    NothingToReset(PathBuf),
+    #[error("the command deletes data, and cannot ask without a terminal")]
     NeedsYes,
     #[error("nothing was deleted")]
     Declined,
@@ -77,7 +86,7 @@ pub(super) enum Error {
         directory.display(),
         differences.join("\n  ")
     )]
-    OtherSettings { directory: PathBuf, differences: Vec<String>, can_restart: bool },
+    OtherSettings { directory: PathBuf, differences: Vec<String>, remedy: Remedy },
     #[error("{} is in use by a process that `ekd start` did not start here", .0.display())]
     Foreign(PathBuf),
     #[error("the server in {} runs in a container, as process {pid}", directory.display())]
@@ -96,6 +105,15 @@ pub(super) enum Error {
     LineBreak(String),
 }
 
+/// How a running server can get other settings.
+#[derive(Debug)]
+pub(super) enum Remedy {
+    Restart,
+    /// Holds the hint.
+    Reset(String),
+    Stop,
+}
+
 pub(super) fn at(path: &Path) -> impl FnOnce(io::Error) -> Error {
     move |source| Error::Io { path: path.to_owned(), source }
 }
@@ -106,53 +124,78 @@ pub(super) fn start_anew(directory: &Path) -> String {
     format!("stop it with `ekd stop --data-dir {directory}`, and start it again with its flags")
 }
 
+/// Names the instances that the user may mean instead of `directory`, or else adds `hint`.
+fn hint_unless_near(diagnostic: Diagnostic, directory: &Path, hint: &str) -> Diagnostic {
+    let hints = neighbors::hints(directory);
+    if hints.is_empty() { diagnostic.hint(hint) } else { diagnostic.hints(hints) }
+}
+
 impl Error {
     /// Returns the message, with what the user can do next.
     pub(super) fn diagnostic(&self) -> Diagnostic {
         let diagnostic = Diagnostic::new(self);
         match self {
-            Self::NotRunning(_) => {
-                diagnostic.hint("run `ekd start`, or select a server with --data-dir or --name")
-            }
-            Self::OtherSettings { can_restart: true, .. } => diagnostic
+            Self::NotRunning(directory) | Self::NothingToReset(directory) => hint_unless_near(
+                diagnostic,
+                directory,
+                "run `ekd start`, or select an instance with --data-dir or --name",
+            ),
+            Self::OtherSettings { remedy: Remedy::Reset(hint), .. } => diagnostic.hint(hint),
+            Self::OtherSettings { remedy: Remedy::Restart, .. } => diagnostic
                 .hint("to change them, repeat the command with `restart` in place of `start`")
                 .hint("a second server needs its own --port, and its own --name or --data-dir"),
             Self::InUse { directory, .. } | Self::OtherSettings { directory, .. } => diagnostic
                 .hint(format!("to replace it, run `ekd stop --data-dir {}`", quote_path(directory)))
                 .hint("a second server needs its own --port, and its own --name or --data-dir"),
             Self::NoInstance { word, is_listed: false } => diagnostic
-                .hint("`ekd list` shows the instances")
+                .hints(neighbors::hints(default_data_dir(word).as_ref()))
                 .hint(format!("`ekd start --name {}` creates one", quote(word))),
-            Self::NoInstance { .. } => {
-                diagnostic.hint("`ekd list` shows that name elsewhere; select its directory with --data-dir")
-            }
-            Self::Adopted(_) => diagnostic.hint(
-                "it can be a real member's; if you do not need it, stop its server and remove the directory yourself",
+            Self::NoInstance { word, .. } => hint_unless_near(
+                diagnostic,
+                default_data_dir(word).as_ref(),
+                "`ekd list` shows that name elsewhere; select its directory with --data-dir",
             ),
-            Self::Link { target, .. } => {
+            Self::Adopted(_) => {
+                diagnostic.hint("it can be a real member's; if you do not need it, add --force")
+            }
+            Self::NotOneMember(_) => diagnostic
+                .hint("if you do not need it, stop its server and remove the directory yourself"),
+            Self::ForcedByVariable(directory) => {
+                diagnostic.hint(format!("name it with `--data-dir {}`", quote_path(directory)))
+            }
+            Self::Link { target, .. } if target.join(layout::MEMBER).exists() => {
                 diagnostic.hint(format!("for its target, use `--data-dir {}`", quote_path(target)))
             }
             Self::Cluster(directory) => diagnostic.hint(format!(
                 "`ekd cluster status --data-dir {}` shows its members, endpoints and logs",
                 quote_path(directory)
             )),
-            Self::Borrowed(directory) => diagnostic
-                .hint(format!("to discard the temporary server, run `ekd stop --data-dir {}`", quote_path(directory))),
+            Self::Borrowed(directory) => diagnostic.hint(format!(
+                "to discard the temporary server, run `ekd stop --data-dir {}`",
+                quote_path(directory)
+            )),
             Self::NeedsYes => diagnostic.hint("to confirm, add --yes"),
             Self::OutdatedBackup { directory, input, .. } if is_stream(input) => {
                 diagnostic.hint(start_anew(directory))
             }
-            Self::OutdatedBackup { directory, .. } => diagnostic
-                .hint(format!("to load it, run `ekd restart --data-dir {}`", quote_path(directory))),
-            Self::NothingToRestart(_) => diagnostic.hint(
+            Self::OutdatedBackup { directory, .. } => diagnostic.hint(format!(
+                "to load it, run `ekd restart --data-dir {}`",
+                quote_path(directory)
+            )),
+            Self::NothingToRestart(directory) => hint_unless_near(
+                diagnostic,
+                directory,
                 "use `ekd start` with the server's flags, or select another server with --data-dir or --name",
             ),
             Self::UnknownStart { directory } | Self::NoTemporaryDir { directory, .. } => {
                 diagnostic.hint(start_anew(directory))
             }
-            Self::NoLog(_) => diagnostic
-                .hint("select the server with --data-dir or --name")
-                .note("a temporary server removes its log when it stops"),
+            Self::NoLog(log) => hint_unless_near(
+                diagnostic,
+                log.parent().unwrap_or(log),
+                "select the server with --data-dir or --name",
+            )
+            .note("a temporary server removes its log when it stops"),
             Self::Foreign(_) => {
                 diagnostic.hint("look for etcd, an ekd in the foreground, or a container")
             }

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::os::unix::fs::MetadataExt as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use serde::{Deserialize, Serialize};
@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::error::{Error, at};
 use super::paths::absolute;
 use super::spec::InstanceSpec;
+use crate::cmd::serve::data_dir::entries;
 use crate::format::data_dir::{INSTANCE_FILE, layout};
 use crate::maintain::{AtomicFile, Owner};
 use crate::server::wal_member_id;
@@ -33,13 +34,15 @@ pub(super) struct Instance {
     pub(super) log: Option<String>,
     /// The absolute path of a WAL outside the store.
     pub(super) wal_dir: Option<String>,
-    /// The `snap` and WAL directories of the stores that `ekd start` or `ekd cluster` has created.
+    /// The `snap` and WAL directories of the stores that `ekd` has created, oldest first.
     pub(super) created: Vec<DirectoryId>,
     /// The members of those stores. Copying other files into a directory keeps its identity.
     pub(super) members: Vec<u64>,
     /// The credentials that any start has generated, as paths below the directory.
     pub(super) generated: BTreeSet<String>,
     pub(super) is_cluster: bool,
+    /// The hash of the seed that the store has loaded, which is empty if there was none.
+    pub(super) seed: Option<String>,
 }
 
 pub(super) enum Stored {
@@ -91,15 +94,42 @@ impl Instance {
 
     /// Returns whether this is the `snap` or the WAL directory of a recorded store.
     pub(super) fn has_created(&self, path: &Path) -> bool {
-        !path.is_symlink()
-            && DirectoryId::of(path).is_ok_and(|id| self.created.contains(&id))
-            && wal_member_id(path).is_none_or(|id| self.members.contains(&id))
+        self.has_directory(path) && wal_member_id(path).is_none_or(|id| self.members.contains(&id))
+    }
+
+    /// Like [`Self::has_created`], but the directory can have another member's files by now.
+    pub(super) fn has_directory(&self, path: &Path) -> bool {
+        !path.is_symlink() && DirectoryId::of(path).is_ok_and(|id| self.created.contains(&id))
+    }
+
+    /// Returns whether a restore in place has set the newest recorded store aside for a newer one.
+    pub(super) fn is_restored(&self, store: &Path) -> bool {
+        let Some([newest, _wal]) = self.created.last_chunk::<2>() else { return false };
+        let is_newest = |old: &PathBuf| {
+            old.file_name().is_some_and(|name| layout::is_old_member(&name.to_string_lossy()))
+                && DirectoryId::of(&old.join(layout::SNAP_NAME)).is_ok_and(|id| id == *newest)
+        };
+        DirectoryId::of(&store.join(layout::SNAP)).is_ok_and(|id| id.born >= newest.born)
+            && entries(store).iter().any(is_newest)
+    }
+
+    /// Records the store in `staged` too, which is about to replace the one in `directory`.
+    pub(super) fn add_staged(&mut self, directory: &Path, staged: &Path) -> io::Result<()> {
+        let parts =
+            |member: PathBuf| [layout::SNAP_NAME, layout::WAL_NAME].map(|it| member.join(it));
+        let paths = entries(directory).into_iter().flat_map(parts);
+        let present = Vec::from_iter(paths.filter_map(|path| DirectoryId::of(&path).ok()));
+        self.created.retain(|id| present.contains(id));
+        self.wal_dir = None;
+        self.add_store(staged)
     }
 
     fn add_store(&mut self, store: &Path) -> io::Result<()> {
         let wal = self.wal_dir.as_ref().map_or_else(|| store.join(layout::WAL), Into::into);
         self.created.extend([DirectoryId::of(&store.join(layout::SNAP))?, DirectoryId::of(&wal)?]);
-        self.members.extend(wal_member_id(&wal));
+        if let Some(id) = wal_member_id(&wal).filter(|id| !self.members.contains(id)) {
+            self.members.push(id);
+        }
         Ok(())
     }
 
@@ -116,6 +146,11 @@ impl Instance {
         }
         if let Some(previous) = previous.as_ref().filter(|_| new_stores.is_empty()) {
             (self.created, self.members) = (previous.created.clone(), previous.members.clone());
+            self.seed.clone_from(&previous.seed);
+            // The user can delete the old store, which is the only sign of the restore.
+            if previous.is_restored(directory) {
+                self.add_store(directory)?;
+            }
         }
         if previous.as_ref() == Some(&self) {
             return Ok(Unsynced(None));
@@ -123,7 +158,7 @@ impl Instance {
         self.write(directory)
     }
 
-    fn write(&self, directory: &Path) -> io::Result<Unsynced> {
+    pub(super) fn write(&self, directory: &Path) -> io::Result<Unsynced> {
         let (file, _) =
             AtomicFile::create_named(&directory.join(INSTANCE_FILE), AtomicFile::PRIVATE)?;
         // If root serves the store of another user, the record stays with that store.

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use super::error::FORGET;
 use super::instance::{Instance, Stored, Unsynced};
 use super::paths::{Relocation, absolute};
+use super::record::input_version;
 use super::setting_map::SettingMap;
 use super::spec::InstanceSpec;
 use crate::base::diagnostic::Diagnostic;
@@ -27,6 +28,8 @@ pub(in crate::cmd::serve) struct Memory {
     pub(in crate::cmd::serve) spec: InstanceSpec,
     /// The settings that come from the last start.
     recalled: SettingMap,
+    /// The value for [`Instance::seed`] if this start creates the store.
+    seed: Option<String>,
     /// Whether an earlier start has created the store.
     has_own_store: bool,
     /// Whether the record belongs to another user, and must stay as it is.
@@ -85,7 +88,11 @@ impl Memory {
             )));
         }
         let is_read_only = !forgets && Instance::is_of_other_user(&directory);
-        Ok(Self { spec, recalled, has_own_store, is_read_only })
+        let mut seed = None;
+        if !has_store(&directory) {
+            seed = Some(input_version(values).unwrap_or_default());
+        }
+        Ok(Self { spec, recalled, seed, has_own_store, is_read_only })
     }
 
     /// Returns the remembered settings as flags, if there are any.
@@ -123,6 +130,7 @@ impl Memory {
         }
         let instance = Instance {
             generated: generated(settings, is_created),
+            seed: self.seed.clone(),
             spec: InstanceSpec { ports: settings.chosen_ports(), ..self.spec.clone() }.lasting(),
             endpoint: endpoint.to_owned(),
             log: Some(absolute(log)),
@@ -137,6 +145,7 @@ impl Memory {
         let directory = settings.options.data_dir.as_path();
         let instance = Instance {
             generated: generated(settings, true),
+            seed: self.seed.clone(),
             wal_dir: settings.options.wal_dir.as_ref().map(absolute),
             ..Instance::read_trusted(directory).unwrap_or_default()
         };

@@ -2,7 +2,8 @@
 //!
 //! Each file is chosen by its name, and no path leads through a link. A directory goes only once it
 //! is empty. A store must be the very one that `ekd.instance` records as created, so that another
-//! member's data at the same path is safe.
+//! member's data at the same path is safe. A store of one member is also accepted if a restore in
+//! place has put it there, or with `--force`.
 
 use std::fs;
 use std::io::{self, ErrorKind};
@@ -10,12 +11,16 @@ use std::path::{Path, PathBuf};
 
 use super::error::{Error, at};
 use super::instance::{Instance, Stored};
+use super::remove::Consent;
 use crate::base::tls::MutualTlsFiles;
+use crate::cmd::serve::temporary_dir::RESET_DIR;
 use crate::deployment::local_cluster;
 use crate::format::data_dir::{INSTANCE_FILE, LOG_FILE, layout};
+use crate::inspect::Opening;
+use crate::inspect::restored::{current_members, only_member};
 use crate::server::{PASSWORD_FILE, STAGING_DIR, is_snap_file, is_wal_file};
 
-/// Proves that every store in a directory was created by `ekd`.
+/// Proves that `ekd` may delete every store in a directory.
 #[derive(Default)]
 pub(super) struct OwnFiles {
     /// The data directories, which can be empty.
@@ -25,21 +30,22 @@ pub(super) struct OwnFiles {
     /// Unfinished data, which is deleted with all its contents.
     staging: Vec<PathBuf>,
     pub(super) is_cluster: bool,
+    consent: Consent,
 }
 
 impl OwnFiles {
-    pub(super) fn find(directory: &Path) -> Result<Self, Error> {
+    pub(super) fn find(directory: &Path, consent: Consent) -> Result<Self, Error> {
         let instance = match Instance::read(directory)? {
             Stored::Trusted(instance) => instance,
             Stored::Missing | Stored::Untrusted(_) => Instance::default(),
         };
-        let mut own = Self { is_cluster: instance.is_cluster, ..Self::default() };
+        let mut own = Self { is_cluster: instance.is_cluster, consent, ..Self::default() };
         own.add_store(directory, &instance)?;
         if instance.is_cluster {
             own.add_cluster(directory, &instance)?;
         }
         own.add_credentials(directory, &instance);
-        own.staging.push(directory.join(STAGING_DIR));
+        own.staging.extend([STAGING_DIR, RESET_DIR].map(|name| directory.join(name)));
         // This comes last, so that an interrupted command can be repeated.
         own.paths.extend([LOG_FILE, INSTANCE_FILE].map(|name| directory.join(name)));
         Ok(own)
@@ -48,28 +54,67 @@ impl OwnFiles {
     fn add_store(&mut self, store: &Path, instance: &Instance) -> Result<(), Error> {
         let [member, snap, own_wal] =
             [layout::MEMBER, layout::SNAP, layout::WAL].map(|name| store.join(name));
-        let adopted = || Error::Adopted(store.to_owned());
-        if store.is_symlink() || member.is_symlink() || member.is_file() {
-            return Err(adopted());
+        for path in [store, &member, &snap, &own_wal] {
+            if path.is_symlink() {
+                let target = path.canonicalize().map_err(at(path))?;
+                return Err(Error::Link { link: path.to_owned(), target });
+            }
         }
-        let is_created = |path: &Path| instance.has_created(path);
+        let is_restored = instance.is_restored(store);
         let mut parts =
             vec![(own_wal, is_wal_file as fn(&str) -> bool), (snap.clone(), is_snap_file)];
         // A copy of the directory names the WAL of its original.
-        if let Some(wal) = instance.wal_dir.as_ref().filter(|_| is_created(&snap)) {
-            parts.insert(0, (wal.into(), is_wal_file));
+        if let Some(wal) = instance.wal_dir.as_deref().map(Path::new)
+            && (is_restored || instance.has_created(&snap))
+            && instance.has_directory(wal)
+        {
+            parts.insert(0, (wal.to_owned(), is_wal_file));
         }
+        let mut is_adopted = false;
         for (part, is_own) in parts {
-            let names = names_in(&part)?;
-            if (!names.is_empty() || part.is_symlink()) && !is_created(&part) {
-                return Err(adopted());
-            }
-            self.paths.extend(names.iter().filter(|name| is_own(name)).map(|name| part.join(name)));
-            self.paths.push(part);
+            is_adopted |= self.add_part(&part, is_own)? && !instance.has_created(&part);
+        }
+        if is_adopted {
+            self.check_adopted(store, is_restored)?;
         }
         self.paths.push(member);
+        // A restore in place, or its undo, has set these aside.
+        for name in names_in(store)? {
+            let old = store.join(&name);
+            let is_aside = layout::is_old_member(&name) || layout::is_undone_member(&name);
+            let [snap, wal] = [layout::SNAP_NAME, layout::WAL_NAME].map(|name| old.join(name));
+            if is_aside && !old.is_symlink() && instance.has_created(&snap) && !wal.is_symlink() {
+                self.add_part(&wal, is_wal_file)?;
+                self.add_part(&snap, is_snap_file)?;
+                self.paths.push(old);
+            }
+        }
         self.stores.push(store.to_owned());
         Ok(())
+    }
+
+    /// Adds the `snap` or the WAL directory of a store. Returns whether it has any file.
+    fn add_part(&mut self, part: &Path, is_own: fn(&str) -> bool) -> Result<bool, Error> {
+        let names = names_in(part)?;
+        self.paths.extend(names.iter().filter(|name| is_own(name)).map(|name| part.join(name)));
+        self.paths.push(part.to_owned());
+        Ok(!names.is_empty())
+    }
+
+    /// Fails unless a store that is not recorded may be deleted anyway.
+    fn check_adopted(&self, store: &Path, is_restored: bool) -> Result<(), Error> {
+        let members = current_members(store, &Opening::default());
+        if members.as_ref().and_then(only_member).is_none() {
+            Err(Error::NotOneMember(store.to_owned()))
+        } else if is_restored {
+            Ok(())
+        } else if !self.consent.is_forced {
+            Err(Error::Adopted(store.to_owned()))
+        } else if self.consent.is_from_variable {
+            Err(Error::ForcedByVariable(store.to_owned()))
+        } else {
+            Ok(())
+        }
     }
 
     fn add_cluster(&mut self, directory: &Path, instance: &Instance) -> Result<(), Error> {

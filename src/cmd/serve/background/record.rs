@@ -34,8 +34,9 @@ pub(super) struct Record {
     pub(super) input_version: Option<String>,
     /// Identifies the store of a server that keeps its data.
     pub(super) store_inode: Option<u64>,
-    /// A lock file that 0.12.0 or earlier stored lacks this field and the next.
+    /// A lock file that 0.12.0 or earlier stored lacks this field and the next two.
     pub(super) launcher: Option<Launcher>,
+    pub(super) listen_urls: Option<Vec<String>>,
     #[serde(default)]
     pub(super) spec: InstanceSpec,
     #[serde(default)]

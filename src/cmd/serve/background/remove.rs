@@ -4,31 +4,50 @@ use std::fs::{self, File};
 use std::io::{self, IsTerminal as _};
 use std::path::{Path, PathBuf};
 
-use super::claim::{lock_directory, open_private, remove_unused};
+use super::claim::{lock_directory, open_private, remove_abandoned_data, remove_unused};
 use super::control::stop_server;
 use super::error::{Error, at};
 use super::find::{Server, check_database, ready_server};
-use super::index;
 use super::own_files::{OwnFiles, names_in};
 use super::paths::absolute;
 use super::record::Record;
+use super::{index, neighbors};
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::Exit;
-use crate::cmd::serve::data_dir::likely_mistake;
+use crate::cmd::serve::data_dir::{has_store, likely_mistake};
 use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::log::{escape_log_line, write_stderr};
 use crate::deployment::local_cluster;
 use crate::format::data_dir::{GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
 
-pub(super) fn remove(directory: &Path, is_confirmed: bool) -> Result<Exit, Error> {
+/// What the command line of `ekd rm` or `ekd reset` allows.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Consent {
+    /// `--yes`
+    pub(super) is_confirmed: bool,
+    /// `--force`
+    pub(super) is_forced: bool,
+    /// Whether only a variable names the directory.
+    pub(super) is_from_variable: bool,
+}
+
+/// Returns the absolute path of a directory that is no link.
+pub(super) fn reject_link(directory: &Path) -> Result<PathBuf, Error> {
     // With a trailing slash, the system would resolve a link.
-    let directory = &PathBuf::from_iter(Path::new(&absolute(directory)).components());
+    let directory = PathBuf::from_iter(Path::new(&absolute(directory)).components());
     if directory.is_symlink() {
-        let target = directory.canonicalize().map_err(at(directory))?;
-        return Err(Error::Link { link: directory.clone(), target });
+        let target = directory.canonicalize().map_err(at(&directory))?;
+        return Err(Error::Link { link: directory, target });
     }
+    Ok(directory)
+}
+
+pub(super) fn remove(directory: &Path, consent: Consent) -> Result<Exit, Error> {
+    let directory = &reject_link(directory)?;
     let (name, names) = (directory.display(), names_in(directory)?);
     if names.is_empty() {
-        print_error(&format!("there is no instance in {name}"));
+        let text = format!("there is no instance in {name}");
+        print_error(&Diagnostic::new(text).hints(neighbors::hints(directory)).to_string());
         return Ok(Exit::Success);
     }
     let has = |own: &str| names.iter().any(|name| name == own);
@@ -42,20 +61,21 @@ pub(super) fn remove(directory: &Path, is_confirmed: bool) -> Result<Exit, Error
     if record.is_some_and(|record| record.is_temporary) && has(layout::MEMBER) {
         return Err(Error::Borrowed(directory.clone()));
     }
-    let files = OwnFiles::find(directory)?;
+    let files = OwnFiles::find(directory, consent)?;
     if server.is_none() {
-        if ![INSTANCE_FILE, LOCK_FILE, LOG_FILE].into_iter().any(has) {
+        if ![INSTANCE_FILE, LOCK_FILE, LOG_FILE].into_iter().any(has) && !has_store(directory) {
             return Err(Error::NotAnInstance(directory.clone()));
         }
         check_unused(&files)?;
     }
     let action = if server.is_some() { "Stop the instance in" } else { "Remove the instance in" };
-    ask(is_confirmed, &format!("{action} {name}, and delete its data?"))?;
+    ask(consent, &format!("{action} {name}, and delete its data?"))?;
     let canonical = directory.canonicalize().map_err(at(directory))?;
     server.map_or(Ok(()), |server| stop_server(&server, directory, ""))?;
     // A temporary server or cluster removes its own directory.
     if directory.exists() {
-        delete(directory)?;
+        remove_abandoned_data(directory);
+        delete(directory, consent)?;
     }
     index::remove(&canonical);
     let mut kept = names_in(directory)?;
@@ -71,8 +91,8 @@ pub(super) fn remove(directory: &Path, is_confirmed: bool) -> Result<Exit, Error
     Ok(Exit::Success)
 }
 
-fn ask(is_confirmed: bool, question: &str) -> Result<(), Error> {
-    if is_confirmed {
+pub(super) fn ask(consent: Consent, question: &str) -> Result<(), Error> {
+    if consent.is_confirmed {
         return Ok(());
     }
     if !io::stdin().is_terminal() || !io::stderr().is_terminal() {
@@ -90,10 +110,10 @@ fn check_unused(files: &OwnFiles) -> Result<(), Error> {
 }
 
 /// Holds the locks of a start, so that none can use a store that is half deleted.
-fn delete(directory: &Path) -> Result<(), Error> {
+fn delete(directory: &Path, consent: Consent) -> Result<(), Error> {
     let _lock = lock_directory(directory, false)?.ok_or(Error::Unsettled(directory.to_owned()))?;
     // The files may have changed during the question.
-    let deleted = OwnFiles::find(directory).and_then(|files| {
+    let deleted = OwnFiles::find(directory, consent).and_then(|files| {
         let cluster_lock = files.is_cluster.then(|| local_cluster::lock(directory)).transpose();
         let _cluster_lock = cluster_lock.map_err(|error| Error::Flags(error.to_string()))?;
         check_unused(&files)?;

@@ -4,7 +4,7 @@
 //! second is an ordinary background start, which takes a [`Handover`] from the old server.
 
 use std::ffi::OsString;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use nix::sys::signal::Signal;
@@ -42,6 +42,8 @@ pub(in crate::cmd::serve) struct Handover {
     pub(in crate::cmd::serve) ports: Vec<u16>,
     pub(in crate::cmd::serve) temporary_dir: Option<String>,
     pub(in crate::cmd::serve) root_password: Option<String>,
+    /// The data directory that `ekd reset` has built for a temporary server.
+    pub(in crate::cmd::serve) staged_store: Option<PathBuf>,
 }
 
 impl Handover {
@@ -140,6 +142,15 @@ pub(super) fn restart(directory: &Path, args: &[OsString], flags: &Values) -> Re
         return Ok(launch("ekd".as_ref(), &[&["start".into()], args].concat()));
     };
     let mut next = Successor::of_running(directory, &server, &record)?;
+    if let Some(backup) = flags.path(Flag::From)
+        && record.flags.get(Flag::From).is_none()
+    {
+        let (directory, backup) = (quote_path(directory), quote_path(&backup));
+        let hint =
+            format!("to replace its data, run `ekd reset --data-dir {directory} --from {backup}`");
+        let refusal = Diagnostic::new("a restart cannot give an instance a backup").hint(hint);
+        return Err(Error::Flags(refusal.to_string()));
+    }
     let new = new_settings(&mut next.spec, flags).map_err(Error::Flags)?;
     next.merge(new);
     let handover = next.handover.clone();

@@ -7,11 +7,11 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-use super::detach::changed_seed;
 use super::error::start_anew;
 use super::paths::{absolute, is_stream};
 use super::record::Record;
 use super::restart::Handover;
+use super::seed_change::{needs_new_store, reset_hint};
 use super::setting_map::SettingMap;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
@@ -69,30 +69,21 @@ impl Predecessor {
             values.path(flag).map_or(Ok(()), |path| self.check_rereadable(flag, &path))?;
         }
         settings.take_over(self.handover.clone());
-        check_outputs(values, &settings)?;
-        if let TokenProvider::Unusable(reason) = &settings.options.auth.tokens {
-            return Err(format!("--auth-token is unusable: {reason}"));
-        }
+        check_files(values, &settings, mode)?;
         let describe = |error: Error| error.diagnostic().to_string();
         let is_new = |port: u16| !self.record.handover.ports.contains(&port);
         for listener in settings.listeners.iter_mut().filter(|it| it.port().is_some_and(is_new)) {
             sockets::bind(listener, settings.reuse_port, mode).map_err(describe)?;
         }
-        let root = settings.inherited_dir.as_ref().unwrap_or(&settings.options.data_dir);
-        store::load_tls(&settings, root, mode).map_err(describe)?;
         if settings.backup.is_some() || settings.ephemeral && settings.seed.path.is_some() {
             let password = load_trial_store(settings, root_password, mode).map_err(describe)?;
             let is_asked_for = changed.contains(&Flag::Seed) || changed.contains(&Flag::AutoAuth);
             if password != self.record.handover.root_password && !is_asked_for {
-                return Err(self.refuse("the seed now gives root another login"));
+                let text = "the seed now gives root another login";
+                return Err(Diagnostic::new(text).hint(reset_hint(values)).to_string());
             }
         }
 
-        if !self.record.is_temporary
-            && let Some(warning) = changed_seed(values, &self.record)
-        {
-            print_error(&warning.to_string());
-        }
         if !changed.is_empty() {
             print_error(&format!(
                 "the restart changes --{}",
@@ -115,13 +106,9 @@ impl Predecessor {
         } else {
             changed.contains(&Flag::WalDir).then_some("wal-dir")
         };
-        let adds_seed = changed.contains(&Flag::Seed) && values.path(Flag::Seed).is_some();
-        let adds_login = changed.contains(&Flag::AutoAuth)
-            && values.boolean(Flag::AutoAuth)
-            && self.record.handover.root_password.is_none();
-        if !values.is_temporary() && (adds_seed || adds_login) {
-            let flag = if adds_seed { Flag::Seed } else { Flag::AutoAuth };
-            return Err(format!("--{flag} applies only to a new store; remove it"));
+        if let Some(flag) = needs_new_store(values, &changed, &self.record) {
+            let text = format!("--{flag} applies only to a new store");
+            return Err(Diagnostic::new(text).hint(reset_hint(values)).to_string());
         }
         match fixed {
             Some(flag) => Err(self.refuse(&format!("a restart cannot change --{flag}"))),
@@ -142,8 +129,13 @@ impl Predecessor {
     }
 }
 
-/// Checks that the server could create its log, its sockets and its ready files.
-fn check_outputs(values: &Values, settings: &Settings) -> Result<(), String> {
+/// Checks that the server could read its keys, and create its log, its sockets and its ready files.
+pub(super) fn check_files(values: &Values, settings: &Settings, mode: Mode) -> Result<(), String> {
+    if let TokenProvider::Unusable(reason) = &settings.options.auth.tokens {
+        return Err(format!("--auth-token is unusable: {reason}"));
+    }
+    let root = settings.inherited_dir.as_ref().unwrap_or(&settings.options.data_dir);
+    store::load_tls(settings, root, mode).map_err(|error| error.diagnostic().to_string())?;
     Log::new(values, false).map_err(|error| error.to_string())?;
     let sockets = settings.listeners.iter().filter_map(|listener| match &listener.address {
         Address::Unix(path) => Some(path),

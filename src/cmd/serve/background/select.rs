@@ -1,14 +1,16 @@
-//! Finds the directory that a command means.
+//! Finds the directory that a command means. Only `ekd logs` looks beyond the working directory.
 
 use std::path::{Path, PathBuf};
 
 use super::error::Error;
 use super::index;
+use crate::base::text::shell::quote;
 use crate::cmd::config;
 use crate::cmd::serve::command_line::CommandLine;
 use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::error::stray_argument;
 use crate::cmd::serve::load::Loader;
+use crate::deployment::server_config::ignored::is_same_path;
 use crate::deployment::server_config::image::default_data_dir;
 use crate::deployment::server_config::{Flag, Values};
 use crate::format::data_dir::{INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
@@ -32,14 +34,14 @@ pub(super) fn name_of(directory: &Path) -> String {
 }
 
 /// Finds an instance by its directory, or by a name in the working directory.
-pub(super) fn nearby(word: &str) -> Option<PathBuf> {
+fn nearby(word: &str) -> Option<PathBuf> {
     let own_files = [INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout::MEMBER];
     let is_instance = |path: &PathBuf| own_files.iter().any(|name| path.join(name).exists());
     [default_data_dir(word).into(), word.into()].into_iter().find(is_instance)
 }
 
 /// Returns the directories that `ekd list` shows under this name.
-pub(super) fn listed(name: &str) -> Vec<PathBuf> {
+fn listed(name: &str) -> Vec<PathBuf> {
     // Without an index, no name is listed.
     let mut directories = index::directories().unwrap_or_default();
     // Any project can have an instance with the default name, so that name identifies none.
@@ -47,16 +49,40 @@ pub(super) fn listed(name: &str) -> Vec<PathBuf> {
     directories
 }
 
-/// Finds an instance [`nearby`], or else the only one that is [`listed`] under this name.
-pub(super) fn by_word(word: &str) -> Result<PathBuf, Error> {
-    if let Some(directory) = nearby(word) {
-        return Ok(directory);
+/// Returns the directory of a name or a path, which need not hold an instance.
+pub(super) fn by_word(word: &str) -> PathBuf {
+    let is_path = word.contains('/') || word.ends_with(".etcd") || Path::new(word).is_dir();
+    nearby(word)
+        .unwrap_or_else(|| if is_path { word.into() } else { default_data_dir(word).into() })
+}
+
+/// Like [`by_word`], but also finds the only instance that is [`listed`] under this name.
+pub(super) fn by_word_anywhere(word: &str) -> PathBuf {
+    if nearby(word).is_none()
+        && let Ok([directory]) = <[PathBuf; 1]>::try_from(listed(word))
+    {
+        print_error(&format!("using the instance in {}", directory.display()));
+        return directory;
     }
-    let [directory] = <[PathBuf; 1]>::try_from(listed(word)).map_err(|found| {
-        Error::NoInstance { word: word.to_owned(), is_listed: !found.is_empty() }
-    })?;
-    print_error(&format!("using the instance in {}", directory.display()));
-    Ok(directory)
+    by_word(word)
+}
+
+/// Returns the directory whose data a command deletes, and whether only a variable names it.
+pub(super) fn for_deletion(line: &CommandLine) -> Result<(PathBuf, bool), Error> {
+    if let Some(word) = line.matches.get_one::<String>("instance") {
+        if nearby(word).is_none() && !listed(word).is_empty() {
+            return Err(Error::NoInstance { word: word.clone(), is_listed: true });
+        }
+        return Ok((by_word(word), false));
+    }
+    let flags = &line.flags;
+    let directory = by_flags(flags)?;
+    let is_from_variable =
+        !flags.is_set(Flag::ConfigFile) && !is_same_path(&directory, &flags.data_dir());
+    if is_from_variable && flags.is_set(Flag::Name) {
+        return Err(Error::Ambiguous { name: flags.text(Flag::Name).to_owned(), directory });
+    }
+    Ok((directory, is_from_variable))
 }
 
 /// Returns the flags of `ekd start` or `ekd restart`, with one that selects the instance they name.
@@ -70,14 +96,10 @@ pub(in crate::cmd::serve) fn start_flags(line: CommandLine) -> Result<Values, St
     if flags.is_set(Flag::Name) || flags.is_set(Flag::DataDir) {
         return Err(format!("{word} selects the instance; remove --name and --data-dir"));
     }
-    // Flags change what an instance remembers, so they need more than a name from elsewhere.
-    let directory = match nearby(word) {
-        None if flags.iter().next().is_some() => {
-            Err(Error::NoInstance { word: word.to_owned(), is_listed: !listed(word).is_empty() })
-        }
-        _ => by_word(word),
-    };
-    let directory = directory.map_err(|error| error.diagnostic().to_string())?;
+    let directory = nearby(word).ok_or_else(|| {
+        let error = Error::NoInstance { word: word.clone(), is_listed: !listed(word).is_empty() };
+        error.diagnostic().to_string()
+    })?;
     // Either of these would override the directory that a name implies.
     let has_other_source = flags.is_set(Flag::ConfigFile)
         || ["ETCD_DATA_DIR", "ETCD_CONFIG_FILE"]
@@ -90,4 +112,13 @@ pub(in crate::cmd::serve) fn start_flags(line: CommandLine) -> Result<Values, St
         flags.put(Flag::DataDir, &directory.to_string_lossy());
     }
     Ok(flags)
+}
+
+/// Returns the flags with which another command in this shell selects the same instance.
+pub(in crate::cmd::serve) fn spell(flags: &Values) -> String {
+    let selectors = [Flag::ConfigFile, Flag::DataDir, Flag::Name];
+    match selectors.into_iter().find(|flag| flags.is_set(*flag)) {
+        Some(flag) => format!(" --{flag} {}", quote(flags.text(flag))),
+        None => String::new(),
+    }
 }

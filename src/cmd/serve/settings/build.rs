@@ -11,10 +11,14 @@ use crate::cmd::serve::background::DATABASE_TIMEOUT;
 use crate::cmd::serve::background::restart::Handover;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::seed::SeedFile;
-use crate::deployment::server_config::rules::{check_unused, election_timeout, retention};
+use crate::deployment::server_config::rules::{
+    check_etcd_origins, check_unused, election_timeout, retention,
+};
 use crate::deployment::server_config::{Flag, Values};
 use crate::server::grpc::Limits;
-use crate::server::{self, FEATURES, GRPC_OVERHEAD_BYTES, LocalRules, Options, Retention};
+use crate::server::{
+    self, FEATURES, GRPC_OVERHEAD_BYTES, ListenerKind, LocalRules, Options, Retention,
+};
 
 /// Everything that starting the server needs.
 #[derive(Debug)]
@@ -52,6 +56,10 @@ pub(crate) struct Settings {
     pub(crate) inherited_dir: Option<PathBuf>,
     /// The password that the clients of the restarted server have for root.
     pub(crate) inherited_password: Option<Secret>,
+    /// The data directory that `ekd reset` has built for this temporary server.
+    pub(crate) staged_store: Option<PathBuf>,
+    /// Whether another process will open the copy of the backup, as it would any store.
+    pub(crate) outlives_process: bool,
 }
 
 /// A text that `Debug` does not show.
@@ -75,6 +83,10 @@ impl Settings {
         let election_ms = election_timeout(values)?;
         check_unused(values)?;
         let mut options = options(values, election_ms)?;
+        if mode == Mode::Compat {
+            options.rules.guard &= values.is_set(Flag::GuardMembership);
+            check_etcd_origins(values)?;
+        }
         let ephemeral = values.boolean(Flag::Ephemeral);
         if !matches!(values.text(Flag::Metrics), "" | "basic" | "extensive") {
             values.warn("--metrics must be basic or extensive; using basic".to_owned());
@@ -109,6 +121,8 @@ impl Settings {
             is_restart: false,
             inherited_dir: None,
             inherited_password: None,
+            staged_store: None,
+            outlives_process: false,
         })
     }
 
@@ -118,6 +132,15 @@ impl Settings {
         (self.is_restart, self.is_auto_auth_repeated, self.may_change_ports) = (true, true, false);
         self.inherited_dir = handover.temporary_dir.map(PathBuf::from);
         self.inherited_password = handover.root_password.map(Secret);
+        if let Some(store) = &handover.staged_store {
+            // That store takes the place of the backup.
+            if self.backup.take().is_some_and(|backup| backup.default_quota) {
+                self.options.fit_quota_to(store);
+            }
+            self.ephemeral = true;
+            self.fsync = false;
+        }
+        self.staged_store = handover.staged_store;
     }
 
     /// Gives each listener whose port is 0 the port that it had in an earlier run.
@@ -131,6 +154,19 @@ impl Settings {
     /// Returns the port of each listener. A Unix socket has 0.
     pub(crate) fn ports(&self) -> Vec<u16> {
         self.listeners.iter().map(|listener| listener.port().unwrap_or(0)).collect()
+    }
+
+    /// Returns the URLs that clients can use, with the addresses as they are bound.
+    pub(crate) fn listen_urls(&self) -> Vec<String> {
+        let mut urls = Vec::new();
+        for listener in self.listeners.iter().filter(|it| it.kind != ListenerKind::Metrics) {
+            let (scheme, address) = (listener.scheme(), &listener.address);
+            urls.push(format!("{scheme}://{address}"));
+            if listener.tls && listener.plaintext {
+                urls.push(format!("{}://{address}", scheme.trim_end_matches('s')));
+            }
+        }
+        urls
     }
 
     /// Like [`Self::ports`], but also has 0 for each port that the user has chosen.

@@ -147,11 +147,10 @@ fn hint_for_a_changed_input_loads_it_into_the_right_server() {
         url=$(start); start >&2; grep -c changed said || true
         ekctl put color red >&2; ekctl backup run backup --once >&2
         code start; eval "$(sed -n 's/^hint: .*`\(.*\)`/\1/p' said)" >&2
-        echo 'color: green' >seed.yaml; ekd start --port 0 --seed seed.yaml 2>&1 | sed -n 2,3p
-        ekd restart 2>&1 | grep -c 'is not loaded'
+        echo 'color: green' >seed.yaml; ekd start --port 0 --seed seed.yaml 2>&1 | sed -n 2p
+        ekd restart 2>&1 | grep -c 'has changed'
         eval "$(ekd env --name 'a b')"; ekctl get color"#;
-    let warning = "ekd: warning: seed.yaml has changed since the server started, and is not loaded\n\
-                   note: a seed applies only to a new store\n";
+    let warning = "ekd: warning: seed.yaml has changed, and the store has its earlier version\n";
     assert_eq!(run(script).ok(), format!("0\n1\n{warning}1\ncolor\nred\n"));
 }
 
@@ -179,7 +178,7 @@ fn habits_from_other_tools_work_or_get_a_hint() {
     let script = r#"test "$(ekd version)" = "$(ekd --version)"; test "$(ekd help)" = "$(ekd --help)"
         for name in start logs run cluster; do test "$(ekd help $name)" = "$(ekd $name --help)"; done
         ekd -h | grep 'See --help'
-        for words in 'stop ci' 'status -o json' 'inspect' 'ps -a' 'run --seed tmp -- true'; do
+        for words in 'start ci' 'status -o json' 'inspect' 'ps -a' 'run --seed tmp -- true'; do
             ekd $words 2>&1 | tail -1 | sed 's/,"endpoint.*//' || true
         done"#;
     let expected = "See --help for: --version, and more options\n\
@@ -205,8 +204,18 @@ fn words_of_docker_pg_ctl_and_supabase_manage_an_instance() {
 
 #[test]
 fn every_command_has_the_same_grammar_and_errors() {
-    for name in ["start", "stop", "restart", "rm", "status", "logs", "env", "run", "cluster status"]
-    {
+    for name in [
+        "start",
+        "stop",
+        "restart",
+        "reset",
+        "rm",
+        "status",
+        "logs",
+        "env",
+        "run",
+        "cluster status",
+    ] {
         let error = "ekd: unknown flag: --data-dri\nhint: did you mean --data-dir?\n\nUsage: ekd ";
         for typo in ["--data-dri", "-data-dri"] {
             let outcome = run(&format!("ekd {name} {typo} a")).exits(2);
@@ -236,7 +245,7 @@ fn unknown_command_gets_a_hint() {
     for (word, hint) in [
         ("strat", "did you mean `ekd start`?"),
         ("log", "did you mean `ekd logs`?"),
-        ("reset", "`ekd rm` stops an instance and deletes its data"),
+        ("clean", "`ekd rm` stops an instance and deletes its data"),
         ("frobnicate", "`ekd -h` lists the commands"),
     ] {
         let error = format!("ekd: unknown command {word:?}\nhint: {hint}\n");
@@ -252,6 +261,21 @@ fn missing_seed_names_its_variable_and_spares_an_existing_store() {
         ekd start --port 0 >&2; eval "$(ekd env)"; ekctl get color; echo $EKD_SEED"#;
     let outcome = run(script).warns("ekd: EKD_SEED: seed.yaml").warns("ignoring EKD_SEED");
     assert_eq!(outcome.ok(), "1\ncolor\nblue\nseed.yaml\n");
+}
+
+#[test]
+fn long_help_fits_two_screens_and_leads_to_all_flags() {
+    let page = run("ekd --help").ok();
+    assert!(page.lines().count() <= 80, "{page}");
+    assert!(page.contains("--auto-auth") && !page.contains("--max-wals"), "{page}");
+    assert!(run("ekd help flags").ok().contains("--max-wals"));
+}
+
+#[test]
+fn second_voter_is_rejected_unless_the_name_is_etcd() {
+    let script = r#"add='ekctl member add b --peer-urls http://127.0.0.1:1 --force'
+        code ekd run -- $add; code ekd run --guard-membership=false -- $add; (exec -a etcd ekd run -- $add >&2)"#;
+    assert_eq!(run(script).warns("--guard-membership rejects").ok(), "1\n0\n");
 }
 
 #[test]

@@ -149,6 +149,14 @@ fn foreign_origin_gets_403_and_changes_nothing() {
     let server = start_ekd(dir.path(), &["--ephemeral", "--cors=https://app.test:443"]);
     assert_eq!(put(&server, "https://app.test", ""), "200 1\n");
     assert_eq!(put(&server, "https://other.test", ""), "403 0\n");
+    let origins = ["https://app.test", "null", "tauri://localhost", "chrome-extension://abc"];
+    let cors = format!("--cors={}", origins.join(","));
+    let browsers = start_ekd(dir.path(), &["--ephemeral", &cors]);
+    for origin in origins {
+        assert_eq!(put(&browsers, origin, ""), "200 1\n", "{origin}");
+    }
+    assert_eq!(put(&browsers, "http://app.test", ""), "403 0\n");
+    assert_eq!(as_etcd(dir.path()).arg(&cors).output().unwrap().status.code(), Some(2));
     // With DNS rebinding, a page's own name leads to the server.
     for (host, expected) in [("other.test:80", "403 0\n"), ("localhost:80", "200 1\n")] {
         assert_eq!(put(&server, &format!("http://{host}"), &format!("-H Host:{host}")), expected);

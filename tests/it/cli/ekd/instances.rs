@@ -13,18 +13,18 @@ fn list_follows_the_locks_and_the_directories() {
     let script = r#"states; mkdir project; url=$(cd project; ekd start --name a --port 0)
         ekd start --name b --port 0 --ephemeral >&2; ekd start --name c --port 0 >&2
         kill -STOP $(ekd status c -w json | jq .pid); states; kill -9 $(ekd list -w ndjson | jq 'select(.name == "c").pid')
-        test "$(ekd status a -w json | jq -r .endpoint)" = $url
+        test "$(ekd status project/a.etcd -w json | jq -r .endpoint)" = $url
         mv project renamed; until ekd list | grep -q "running.*$url.*/renamed/a.etcd"; do sleep 0.05; done
-        ekd stop --all; states; rm -r c.etcd; states; test $(ekd start a) = $url; ekd stop a; code ekd stop typo"#;
+        ekd stop --all; states; rm -r c.etcd; states; test $(cd renamed; ekd start a) = $url; code ekd stop typo"#;
     let expected = "\nb:temporary:running c:server:running a:server:running\n\
-                    c:server:stopped a:server:stopped\na:server:stopped\n1\n";
+                    c:server:stopped a:server:stopped\na:server:stopped\n0\n";
     assert_eq!(run(&format!("{STATES}{script}")).ok(), expected);
 }
 
 #[test]
 fn rm_deletes_only_the_files_of_ekd() {
     let script = r#"ekd start --port 0 --auto-mtls --auto-auth >&2; code ekd rm; code ekd status
-        ekd rm -f; ls; states; ekd rm --yes
+        ekd rm -y; ls; states; ekd rm --yes
         ekd start --port 0 --auto-tls --wal-dir disk >&2; echo mine >disk/notes
         (eval "$(ekd env)"; ekctl snapshot save default.etcd/backup.db >&2)
         for file in seed.yaml fixtures/mine member/snap/mine.db; do echo mine >default.etcd/$file; done
@@ -56,7 +56,7 @@ fn rm_keeps_a_store_that_ekd_start_has_not_created() {
         ekd start --port 0 --ephemeral >&2; refused; ekd stop; code ekd status; ls default.etcd/member | xargs
         ekd rm --yes; code test -e default.etcd"#;
     let outcome = run(script).warns("can be a real member's").warns("is a link");
-    assert_eq!(outcome.ok(), "1\n1\n0\n1\n1\n1\n1\n1\n1\n1\n1\n3\nsnap wal\n1\n");
+    assert_eq!(outcome.ok(), "1\n1\n0\n1\n1\n1\n1\n1\n0\n1\n1\n3\nsnap wal\n1\n");
 }
 
 #[test]
@@ -70,6 +70,56 @@ fn rm_reaches_only_the_instance_that_it_names() {
     let outcome =
         run(script).warns("a variable selects main").warns("would delete the stored instance");
     assert_eq!(outcome.ok(), "1\n1\n1\n1\n3\n1\nci.etcd/member main/member\n1\n");
+}
+
+#[test]
+fn only_logs_reaches_a_name_in_another_project() {
+    let script = r#"mkdir shop blog; (cd shop; ekd start --name ci --ephemeral --port 0 >&2); cd blog
+        for words in stop status env start restart 'reset --yes' 'rm --yes'; do
+            echo $words $(code ekd $words ci 2>said) $(grep -c 'select it with.*shop/ci.etcd' said)
+        done
+        code ekd logs ci; eval "ekd stop $(ekd stop ci 2>&1 | sed -n 's/.*with `\(.*\)`/\1/p')"; states"#;
+    let expected = "stop 0 1\nstatus 3 1\nenv 1 1\nstart 1 1\nrestart 1 1\nreset --yes 1 1\nrm --yes 1 1\n0\n\n";
+    assert_eq!(run(&format!("{STATES}{script}")).ok(), expected);
+}
+
+#[test]
+fn stop_without_a_name_fails_while_the_projects_server_runs() {
+    let script = r#"stop() { echo $(cd $1; code ekd stop "${@:2}" 2>~/said) $(grep -c 'select it with' said); }
+        mkdir -p shop/src blog; (cd shop; ekd start --name orders --port 0 >&2)
+        stop shop; stop shop/src; stop shop/src default; stop shop -D other; stop blog
+        ekd stop --all; ekd start --port 0 >&2; stop blog"#;
+    assert_eq!(run(script).ok(), "1 1\n1 1\n0 1\n0 1\n0 0\n0 1\n");
+}
+
+#[test]
+fn temporary_data_of_a_killed_server_is_removed() {
+    let script = r#"for words in stop 'stop --all' 'rm --yes' 'start --port 0'; do
+            ekd start --ephemeral --port 0 >&2; cp -Rp default.etcd copy.etcd; ekd rm copy --yes; ls tmp | grep -c ekd-
+            kill -9 $(field pid); ekd status >&2 || true; ekd $words >&2; ls tmp
+        done"#;
+    assert_eq!(run(script).ok(), "1\n1\n1\n1\n");
+}
+
+#[test]
+fn status_shows_the_settings() {
+    let script = r#"show() { ekd status -w json | jq -r '[(.listen[0] | sub(":[0-9]+$"; "")), .tls, .auth, (.seed != null)] | join(" ")'; }
+        echo 'color: blue' >seed.yaml; ekd start --port 0 >&2; show; ekd rm --yes
+        ekd start --port 0 --auto-mtls --auto-auth --bcrypt-cost 4 --seed seed.yaml >&2; show
+        eval "$(ekd env)"; ekctl auth disable >&2; ekd status | grep -E '^(tls|auth)'"#;
+    let expected = "http://127.0.0.1 off false false\nhttps://127.0.0.1 mutual true true\n\
+                    tls        mutual\nauth       off\n";
+    assert_eq!(run(script).ok(), expected);
+}
+
+#[test]
+fn terminal_gets_the_next_step() {
+    let dir = tempfile::tempdir().unwrap();
+    let script = "trap 'ekd stop --all' EXIT; ekd start --name ci --port 0; ekd env ci";
+    let screen = run_on_terminal(bash_command(dir.path(), script), 200, "");
+    for hint in [r#"run `eval "$(ekd env --name ci)"`"#, r#"run `eval "$(ekd env ci)"`"#] {
+        assert!(screen.contains(hint), "{screen}");
+    }
 }
 
 #[test]

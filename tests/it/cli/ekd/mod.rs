@@ -14,6 +14,7 @@ mod logs;
 mod memory;
 mod metrics;
 mod request_log;
+mod reset;
 mod restart;
 mod seed;
 mod sequences;

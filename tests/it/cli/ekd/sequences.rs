@@ -5,7 +5,7 @@
 //! `ekd env` for the same directory counts once.
 //!
 //! An instance keeps its address and its login until `ekd rm`. No command touches a real member's
-//! directory, or a server that `ekd start` has not started for this user.
+//! directory, an instance of another project, or a server that `ekd start` has not started for this user.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -36,6 +36,14 @@ ekctl context add prod --use --endpoints $TAKEN >&2
 /// Gives a real cluster the default port. This runs only in a private network namespace.
 const DECOY: &str = "TAKEN=$(others start --name decoy --ephemeral --seed decoy.yaml)\n";
 
+/// Kills a reset of the instance `$1` after `$2` seconds. At any moment, that leaves all the old keys or none.
+const KILLED_RESET: &str = r#"ekd start --name $1 >&2; eval "$(ekd env --name $1)"
+for key in old1 old2; do ekctl put $key 1 >&2; done
+set -m; ekd reset $1 --yes >&2 & sleep $2; kill -9 -- -$!; wait
+ekd stop $1; ekd start $1 >&2; found=$(ekctl get --prefix old | xargs)
+[ -z "$found" ] || [ "$found" = 'old1 1 old2 1' ] || echo "the reset has left $found"
+"#;
+
 const PROBE: &str = "ekctl get name --print-value-only || echo nothing";
 
 /// Takes the lines of a help's examples from `ekd start` up to `ekd env`.
@@ -50,6 +58,12 @@ enum Step {
     Resume(&'static str),
     Stop(&'static str),
     StopAll,
+    /// `ekd reset`, also for the real member.
+    Reset(&'static str),
+    /// A reset that is killed after some milliseconds, and a start. It needs a stored instance.
+    KilledReset(&'static str, u8),
+    /// Another project uses the same name, and then repeats its cleanup.
+    Twin(&'static str),
     /// `ekd rm`, also for the real member.
     Remove(&'static str),
     List,
@@ -64,7 +78,8 @@ enum Step {
 }
 
 use Step::{
-    Env, Example, FailedStart, InvalidEnv, List, Nested, Remove, Resume, Start, Stop, StopAll, Undo,
+    Env, Example, FailedStart, InvalidEnv, KilledReset, List, Nested, Remove, Reset, Resume, Start,
+    Stop, StopAll, Twin, Undo,
 };
 
 /// How the user's shell reaches a real cluster, and the name of that cluster.
@@ -81,7 +96,7 @@ fn generate(random: &mut fastrand::Rng, nesting: &[&'static str], depth: usize) 
     let mut steps = Vec::new();
     for _ in 0..random.usize(3..=8 - 2 * depth) {
         let name = ["a", "b"][random.usize(..2)];
-        match random.u8(..27) {
+        match random.u8(..32) {
             0..=3 => steps.extend([Start(name), Env(name)]),
             4 => steps.push(Start(name)),
             5 => steps.push(FailedStart(name)),
@@ -98,6 +113,10 @@ fn generate(random: &mut fastrand::Rng, nesting: &[&'static str], depth: usize) 
             18..=19 => steps.push(Remove(name)),
             20 => steps.push(Remove("real")),
             21 => steps.push(List),
+            22 => steps.push(Reset(name)),
+            23 => steps.push(Reset("real")),
+            24 => steps.push(KilledReset(name, random.u8(..))),
+            25..=26 => steps.push(Twin(name)),
             _ => steps.push(Undo),
         }
     }
@@ -181,7 +200,21 @@ impl Model<'_> {
                 self.running.push(name);
                 format!("ekd start --name {name} >&2")
             }
-            Resume(_) => String::new(),
+            KilledReset(name, delay) if self.stored.contains(name) => {
+                self.running.push(name);
+                format!("bash killed_reset.sh {name} 0.{delay:03}")
+            }
+            Resume(_) | KilledReset(..) => String::new(),
+            Reset(name) => {
+                if self.stored.contains(name) {
+                    self.running.push(name);
+                }
+                format!("ekd reset {name} --yes >&2")
+            }
+            Twin(name) => format!(
+                "(mkdir -p twin; cd twin; ekd start --name {name} --ephemeral --port 0; ekd stop {name}\n\
+                 for words in stop restart 'reset --yes' 'rm --yes'; do ekd $words {name}; done) >&2"
+            ),
             StopAll => {
                 self.running.clear();
                 "ekd stop --all".to_owned()
@@ -258,6 +291,7 @@ fn check(sequences: &[Vec<Step>], etcd: &Path) {
     }
     script += "real | cmp - real.sums; ekctl --endpoints $TAKEN get name >&2";
     fs::write(directory.join("all.sh"), script).unwrap();
+    fs::write(directory.join("killed_reset.sh"), KILLED_RESET).unwrap();
     let output = bash(directory, &run);
     let found = Vec::from_iter(output.split_terminator("---\n"));
     assert_eq!(found.len(), sequences.len(), "{output}");
@@ -299,6 +333,14 @@ fn instance_is_remembered_until_it_is_removed() {
     let resumed = vec![Start("a"), Start("b"), Env("b"), StopAll, List, Resume("b"), List, Undo];
     let removed = vec![Env("a"), Resume("a"), Env("a"), Remove("real"), Remove("a"), List, Undo];
     check(&[resumed.clone(), removed, resumed], Path::new(""));
+}
+
+#[test]
+fn reset_survives_a_kill_and_another_project() {
+    let mut steps = vec![Start("b"), Env("b"), Twin("b"), Reset("b"), Reset("real")];
+    steps.extend([10, 40, 70, 100].map(|delay| KilledReset("b", delay)));
+    steps.extend([Remove("b"), List]);
+    check(&[steps], Path::new(""));
 }
 
 #[test]

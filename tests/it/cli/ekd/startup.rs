@@ -279,7 +279,7 @@ fn help_names_every_test_control() {
     let script = "ekd run --test-controls -- sh -c 'curl -s -X POST $EKD_ENDPOINT/ekd/test/'";
     let reply = bash(dir.path(), script);
     let names = reply.split_once("the controls are ").unwrap().1.trim_end_matches(['"', '}', '\n']);
-    let help = bash(dir.path(), "ekd --help");
+    let help = bash(dir.path(), "ekd help flags");
     let help = help.split_once("/ekd/test/").unwrap().1.split(';').next().unwrap();
     for name in names.split([',', ' ']).filter(|name| !["", "and"].contains(name)) {
         assert!(help.contains(name), "{name} is not in {help}");

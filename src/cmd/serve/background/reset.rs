@@ -1,0 +1,237 @@
+//! `ekd reset` replaces the data of an instance, and keeps its address and its credentials.
+//!
+//! ```text
+//!  1. Build the new store in `member.reset`.     The old server still runs, so a bad input loses nothing.
+//!  2. Stop the old server.
+//!  3. Exchange the two `member` directories.     A temporary server moves the store itself, in step 4.
+//!  4. Start the new server.
+//! ```
+
+use std::fs::{self, DirBuilder, File};
+use std::io;
+use std::os::unix::fs::DirBuilderExt as _;
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+
+use super::claim::lock_directory;
+use super::error::{Error, at};
+use super::find::{Server, check_database};
+use super::instance::{Instance, Stored};
+use super::own_files::OwnFiles;
+use super::paths::{absolute, is_stream};
+use super::record::Record;
+use super::remove::{Consent, ask, reject_link};
+use super::reset_store::{BuiltStore, ORDER_VARIABLE, StoreOrder};
+use super::restart::{Handover, Successor, find, note, stopped_instance, supervise};
+use super::setting_map::SettingMap;
+use crate::cmd::Exit;
+use crate::cmd::serve::data_dir::has_store;
+use crate::cmd::serve::seed::root_password_in;
+use crate::cmd::serve::temporary_dir::RESET_DIR;
+use crate::deployment::server_config::{Flag, Property, Values};
+use crate::format::data_dir::INSTANCE_FILE;
+use crate::maintain::{AtomicFile, parent_of};
+use crate::server::{self, PASSWORD_FILE};
+
+pub(super) fn reset(directory: &Path, flags: &Values, consent: Consent) -> Result<Exit, Error> {
+    let name = reject_link(directory)?;
+    if !directory.is_dir() {
+        return Err(Error::NothingToReset(directory.to_owned()));
+    }
+    // Two resets share the staging directory. Not every file system has locks.
+    let turn = File::open(directory).map_err(at(directory))?;
+    let _ = turn.lock();
+    let running = find(directory)?;
+    let (server, record) = running.as_ref().map(|(server, record)| (server, record)).unzip();
+    let mut next = match server.zip(record) {
+        Some((server, record)) => Successor::of_running(directory, server, record)?,
+        None => Successor::of_stored(directory, stored_instance(directory)?),
+    };
+    let temporary_dir = next.handover.temporary_dir.clone().map(PathBuf::from);
+    if temporary_dir.is_none() {
+        OwnFiles::find(directory, consent)?;
+    }
+    let data_dir = temporary_dir.as_ref().map_or_else(|| name.clone(), |root| root.join("data"));
+    let mut order = plan(&mut next, record, &data_dir, flags)?;
+    order.is_forced = consent.is_forced;
+    ask(consent, &format!("Replace the data of the instance in {}?", name.display()))?;
+
+    supervise(directory, server, |is_interrupted| {
+        let staging = Staging::create(temporary_dir.as_deref().unwrap_or(&name))?;
+        order.staging.clone_from(&staging.own);
+        let Some(built) = build(&next, &order).map_err(Error::Spawn)? else {
+            return Ok(Exit::Error);
+        };
+        if is_interrupted() {
+            return Ok(Exit::Error);
+        }
+        server.map_or(Ok(()), Server::stop)?;
+        if temporary_dir.is_some() {
+            next.handover.staged_store = Some(built.data_dir.clone());
+        } else if let Err(error) = install(directory, &built, &next, consent) {
+            if server.is_some() {
+                next.start(record)?;
+            }
+            return Err(error);
+        }
+        next.handover.root_password = built.root_password;
+        let exit = next.start(record)?;
+        if exit == Exit::Success || temporary_dir.is_none() {
+            note(&format!("the data begins again {}", built.source));
+        }
+        Ok(exit)
+    })
+}
+
+/// Returns the record of a stopped instance. A store of a foreground server has none.
+fn stored_instance(directory: &Path) -> Result<Instance, Error> {
+    if let Some(instance) = stopped_instance(directory)? {
+        return Ok(instance);
+    }
+    match Instance::read(directory)? {
+        Stored::Missing if has_store(directory) => Ok(Instance::default()),
+        Stored::Missing => Err(Error::NothingToReset(directory.to_owned())),
+        Stored::Trusted(_) => Err(Error::Cluster(directory.to_owned())),
+        Stored::Untrusted(_) => Err(Error::Flags(format!(
+            "{} is not trusted, because it is not your own file with mode 600",
+            directory.join(INSTANCE_FILE).display()
+        ))),
+    }
+}
+
+/// Gives `next` the flags of the command. Returns the order, which still lacks its directory.
+fn plan(
+    next: &mut Successor<'_>,
+    running: Option<&Record>,
+    data_dir: &Path,
+    flags: &Values,
+) -> Result<StoreOrder, Error> {
+    let is_for_backup = |flag: Flag| flag == Flag::From || flag.has(Property::Unpacking);
+    let mut backup = SettingMap::of_flags(flags);
+    backup.retain(|flag, _| is_for_backup(flag));
+    backup.map_paths(|path| absolute(path));
+    let mut new = SettingMap::of_flags(flags);
+    new.retain(|flag, _| matches!(flag, Flag::Seed | Flag::AutoAuth));
+
+    let generated = server::generated_password(data_dir);
+    let login = match running {
+        Some(record) => record.handover.root_password.clone(),
+        None => stored_login(next, generated.clone(), backup.has(Flag::From)),
+    };
+    let settings = &mut next.spec.settings;
+    settings.retain(|flag, value| flag != Flag::Seed || !is_stream(value.as_ref()));
+    if new.iter().next().is_some() && settings.has(Flag::From) {
+        settings.retain(|flag, _| !is_for_backup(flag));
+        settings.set(Flag::Ephemeral, "true");
+    }
+    if let Some((flag, path)) = next.spec.find_stream(|_| true) {
+        return Err(Error::Flags(format!(
+            "the instance's --{flag} {path} could be read only once"
+        )));
+    }
+    let drops_login = new.has(Flag::AutoAuth) && !new.is_on(Flag::AutoAuth);
+    next.merge(new);
+    // A seed decides on a login that it has defined.
+    let is_generated = login == generated || !next.spec.settings.has(Flag::Seed);
+    let keeps_login = login.is_some() && is_generated && !drops_login;
+    // A user can have changed the generated password, or disabled it.
+    let root_password = if backup.has(Flag::From) { login } else { login.or(generated) };
+    let handover = Handover { root_password, ..next.handover.clone() };
+    Ok(StoreOrder { staging: PathBuf::new(), backup, handover, keeps_login, is_forced: false })
+}
+
+/// Returns the password that the next start would give to clients.
+fn stored_login(
+    next: &Successor<'_>,
+    generated: Option<String>,
+    reads_seed: bool,
+) -> Option<String> {
+    let settings = &next.spec.settings;
+    if generated.is_some() && (settings.is_on(Flag::AutoAuth) || !settings.has(Flag::AutoAuth)) {
+        return generated;
+    }
+    if !reads_seed {
+        return None;
+    }
+    root_password_in(&Path::new(&next.spec.working_dir).join(settings.get(Flag::Seed)?))
+}
+
+/// Returns `None` if the process has failed, and has printed its error.
+fn build(next: &Successor<'_>, order: &StoreOrder) -> io::Result<Option<BuiltStore>> {
+    let mut command = next.launcher.command(&next.spec)?;
+    command.env(ORDER_VARIABLE, serde_json::to_string(order)?);
+    let output = command.stdin(Stdio::inherit()).stderr(Stdio::inherit()).output()?;
+    if !output.status.success() {
+        return Ok(None);
+    }
+    Ok(Some(serde_json::from_slice(&output.stdout)?))
+}
+
+/// Holds the lock of a start, so that none can open the old store meanwhile.
+fn install(
+    directory: &Path,
+    built: &BuiltStore,
+    next: &Successor<'_>,
+    consent: Consent,
+) -> Result<(), Error> {
+    let _lock = lock_directory(directory, false)?.ok_or(Error::Unsettled(directory.to_owned()))?;
+    check_database(directory, File::try_lock)?;
+    // The files may have changed during the question.
+    OwnFiles::find(directory, consent)?;
+    replace(directory, built, next).map_err(at(directory))
+}
+
+/// After each step, a start works with whichever store is in place.
+fn replace(directory: &Path, built: &BuiltStore, next: &Successor<'_>) -> io::Result<()> {
+    let mut instance = Instance::read_trusted(directory).unwrap_or_default();
+    instance.add_staged(directory, &built.data_dir)?;
+    let password_file = directory.join(PASSWORD_FILE);
+    let generated = server::generated_password(&built.data_dir);
+    if generated.is_some() {
+        instance.generated.insert(PASSWORD_FILE.to_owned());
+    }
+    instance.write(directory)?.sync();
+    if let Some(password) = &generated
+        && server::generated_password(directory) != generated
+    {
+        DirBuilder::new().recursive(true).mode(0o700).create(parent_of(&password_file))?;
+        AtomicFile::write(&password_file, password.as_bytes())?;
+    }
+    server::replace_store(directory, &built.data_dir)?;
+    if built.seed.is_none() {
+        return Ok(());
+    }
+    if generated.is_none() && instance.generated.contains(PASSWORD_FILE) && password_file.exists() {
+        fs::remove_file(password_file)?;
+    }
+    instance.seed.clone_from(&built.seed);
+    instance.directory = absolute(directory.canonicalize()?);
+    instance.spec = next.spec.clone().lasting();
+    instance.write(directory)?.sync();
+    Ok(())
+}
+
+/// Dropping this removes the store that is not in use, be it the old or the new one.
+struct Staging {
+    shared: PathBuf,
+    /// The process of a reset that was killed can still be writing beside this directory.
+    own: PathBuf,
+}
+
+impl Staging {
+    fn create(parent: &Path) -> Result<Self, Error> {
+        let shared = parent.join(RESET_DIR);
+        // Whatever stays of an earlier reset is harmless, unless it is in the way.
+        let _ = fs::remove_dir_all(&shared);
+        let own = shared.join(std::process::id().to_string());
+        DirBuilder::new().recursive(true).mode(0o700).create(&own).map_err(at(&own))?;
+        Ok(Self { shared, own })
+    }
+}
+
+impl Drop for Staging {
+    fn drop(&mut self) {
+        // The next reset, or `ekd rm`, tries again.
+        let _ = fs::remove_dir_all(&self.shared);
+    }
+}

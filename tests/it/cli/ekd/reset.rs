@@ -1,0 +1,108 @@
+//! `ekd reset`, and the messages that lead to it.
+
+use super::background::run;
+
+/// `follow` runs the `ekd reset` that a message on its stdin suggests.
+const HELPERS: &str = r#"keys() { ekctl get --prefix '' | xargs; }
+    follow() { eval "$(sed -n 's/^hint: .*`\(ekd reset.*\)`/\1/p') --yes" >&2; }
+    echo 'color: blue' >seed.yaml; echo 'color: green' >other.yaml
+"#;
+
+fn reset(script: &str) -> crate::support::sandbox::Outcome {
+    run(&format!("{HELPERS}{script}"))
+}
+
+#[test]
+fn data_is_replaced_and_the_variables_stay_valid() {
+    let script = r#"for flags in '' --ephemeral; do (
+            ekd start --port 0 --auto-mtls --auto-auth --bcrypt-cost 4 --seed seed.yaml $flags >&2
+            eval "$(ekd env)"; before=$(ekd env -w plain)
+            ekctl put shape round >&2; ekctl snapshot save checkpoint.db >&2
+            ekd reset --yes >&2; keys
+            (cd /; ekd reset --yes -D "$OLDPWD/default.etcd" --seed "$OLDPWD/other.yaml" >&2); keys
+            ekd reset --yes --from checkpoint.db >&2; keys
+            ekd restart >&2; keys; ekd reset --yes >&2; keys
+            test "$(ekd env -w plain)" = "$before"; field temporary; ekd rm --yes; rm checkpoint.db
+        ); done; ls -A tmp; ls"#;
+    let expected = "color blue\ncolor green\ncolor blue shape round\ncolor blue shape round\ncolor green\nfalse\n\
+                    color blue\ncolor green\ncolor blue shape round\ncolor green\ncolor green\ntrue\n\
+                    other.yaml\nseed.yaml\ntmp\n";
+    assert_eq!(reset(script).ok(), expected);
+}
+
+#[test]
+fn stopped_instance_starts_empty_and_keeps_other_files() {
+    let script = r#"code ekd reset --yes; url=$(ekd start --port 0); eval "$(ekd env)"; ekctl put a 1 >&2; ekd stop
+        echo mine >default.etcd/member/snap/mine.db; code ekd reset
+        test $(ekd reset --yes) = $url; keys; cat default.etcd/member/snap/mine.db; ls default.etcd | xargs
+        echo 'a: 2' | ekd reset --yes --seed /dev/stdin >&2; keys; ekd reset --yes >&2; keys"#;
+    let expected = "1\n1\n\nmine\nekd.instance ekd.lock ekd.log member\na 2\n\n";
+    assert_eq!(reset(script).warns("to confirm, add --yes").ok(), expected);
+}
+
+#[test]
+fn bad_input_loses_nothing() {
+    let script = r#"ekd run -- ekctl snapshot save open.db >&2
+        ekd run --auto-auth --bcrypt-cost 4 -- ekctl snapshot save locked.db >&2
+        echo '{' >broken.yaml; head -c 5000 open.db >short.db
+        for flags in '' --ephemeral; do (
+            ekd start --port 0 --auto-auth --bcrypt-cost 4 $flags >&2; eval "$(ekd env)"
+            ekctl put a 1 >&2; pid=$(field pid)
+            for input in --seed={broken.yaml,missing} --from={short.db,missing,open.db,locked.db} '--from=locked.db --force'; do
+                test $(code ekd reset --yes $input) = 1
+            done
+            test $(field pid) = $pid; keys; find . -name member.reset; ekd rm --yes
+        ); done
+        ekd start --port 0 >&2; code ekd reset --yes --from locked.db; code ekd reset --from open.db --seed seed.yaml
+        ekd rm --yes; ekd start --port 0 --wal-dir wal >&2; code ekd reset --yes"#;
+    let outcome = reset(script)
+        .warns("root has another password in the backup")
+        .warns("would lose its login")
+        .warns("the backup needs a login")
+        .warns("a WAL outside the data directory");
+    assert_eq!(outcome.ok(), "a 1\na 1\n1\n2\n1\n");
+}
+
+#[test]
+fn seed_decides_only_on_a_login_that_it_defines() {
+    let script = r#"echo 'users: {app: {password: example-app}}' >users.yaml
+        echo 'users: {root: {password: example-root}}' >root.yaml
+        ekd start --port 0 --bcrypt-cost 4 --seed users.yaml >&2; eval "$(ekd env)"
+        ekd reset --yes --seed seed.yaml >&2; field auth; keys
+        ekd reset --yes --seed root.yaml >&2; ekd restart >&2; eval "$(ekd env)"; echo $ETCDCTL_USER
+        ekd reset --yes --seed seed.yaml >&2; field auth"#;
+    let expected = "true\ncolor blue\nroot:example-root\nfalse\n";
+    assert_eq!(reset(script).warns("so repeat `ekd env`").ok(), expected);
+}
+
+#[test]
+fn every_hint_for_a_new_store_works() {
+    let script = r#"said() { "$@" 2>&1 >/dev/null || true; }
+        ekd start --port 0 --bcrypt-cost 4 >&2; eval "$(ekd env)"
+        said ekd start --seed seed.yaml | follow; keys; ekctl snapshot save blue.db >&2
+        said ekd restart --seed other.yaml | follow; keys
+        ekd stop; echo 'color: red' >other.yaml; said ekd start >message; keys; follow <message; keys
+        said ekd restart | grep -c warning || true
+        said ekd restart --from blue.db | follow; keys
+        ekd stop; said ekd start --auto-auth | follow; field auth"#;
+    let expected = "color blue\ncolor green\ncolor green\ncolor red\n0\ncolor blue\ntrue\n";
+    assert_eq!(reset(script).ok(), expected);
+}
+
+#[test]
+fn store_of_another_origin_needs_force() {
+    let script = r#"ekd start --port 0 >&2; eval "$(ekd env)"; ekctl snapshot save empty.db >&2
+        restore() { ekd stop; ekutl snapshot restore empty.db --data-dir default.etcd --in-place >&2; }
+        restore; ekd reset --yes --seed seed.yaml >&2; keys
+        restore; ekd start >&2; rm -r default.etcd/member*.old; ekd rm --yes
+        ekd start --port 0 >&2; restore; ekd rm --yes; code test -e default.etcd
+        ekd --detach --port 0 --data-dir d >&2; code ekd reset d --yes; code ekd rm d --yes
+        ETCD_DATA_DIR=d code ekd rm --yes --force; ETCD_DATA_DIR=d code ekd reset --yes --force
+        ekd stop d; code ekd run --data-dir d -- ekd rm d --yes --force
+        ekd rm d --yes --force; code test -e d
+        ekd run --data-dir two -- ekctl member add b --learner --peer-urls http://127.0.0.1:1 >&2
+        code ekd rm two --yes --force; code ekd reset two --yes --force"#;
+    let outcome =
+        reset(script).warns("only a variable names").warns("a member of a larger cluster");
+    assert_eq!(outcome.ok(), "color blue\n1\n1\n1\n1\n1\n1\n1\n1\n1\n");
+}
