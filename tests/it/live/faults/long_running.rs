@@ -269,9 +269,9 @@ fn watch_and_mirror_notice_a_restore() {
     let cluster = launch(&newest(), &[]);
     let source = start_ekd(cluster.directory(), &["--data-dir=source"]);
     let setting = direct(&cluster);
-    // The second restore repeats the token, so the cluster ID stays.
+    setting.run("ekctl snapshot save snapshot.db").ok();
+    // The second restore repeats the token and the backup, so the cluster ID stays.
     for evidence in ["its ID changed", "its revision went back"] {
-        setting.run("rm -f snapshot.db; ekctl snapshot save snapshot.db").ok();
         setting.run("for n in 1 2 3 4; do ekctl put k $n; done").ok();
         let mut watch = setting.spawn("watch k --initial").prints("k\n4");
         let mut resync = setting.spawn("watch k --initial --resync").prints("k\n4");
