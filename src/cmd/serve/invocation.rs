@@ -73,13 +73,17 @@ impl<'a> Invocation<'a> {
             }
             Some((name, rest)) if mode == Mode::Native && name == "run" => {
                 let (flags, program) = split_run(rest);
-                let command = help::run_command().mut_arg("command", |arg| arg.required(false));
-                let CommandLine { flags, .. } =
+                let command =
+                    help::run_command().mut_arg("command", |arg| arg.required(false).last(false));
+                let CommandLine { matches, flags } =
                     command_line::parse("run", command, ServerFlags::All, flags)?;
-                match program {
-                    [] if flags.boolean(Flag::Detach) => Self::serve(Form::Start, flags),
-                    [] => Err(MISSING_COMMAND.to_owned()),
-                    _ => Self::serve(Form::Run(program), flags),
+                let form = if program.is_empty() { Form::Start } else { Form::Run(program) };
+                if program.is_empty() && !flags.boolean(Flag::Detach) {
+                    Err(MISSING_COMMAND.to_owned())
+                } else if let Some(word) = matches.get_one::<String>("command") {
+                    Ok(Self::StrayArgument(form, word.into()))
+                } else {
+                    Self::serve(form, flags)
                 }
             }
             _ => Self::parse_as_etcd(args, mode),

@@ -114,7 +114,14 @@ impl<'a> Successor<'a> {
         if !implies_directory(&new) && !implies_directory(&self.spec.settings) {
             new.set(Flag::DataDir, &self.directory.to_string_lossy());
         }
-        self.spec = std::mem::take(&mut self.spec).merge(InstanceSpec::here(new));
+        // The server stays in its working directory if it can. A temporary one has no `--data-dir`,
+        // and an absolute path can be too long for a socket, or have a comma that splits a list.
+        let stays = self.spec.settings.is_temporary() || !new.has(Flag::ConfigFile);
+        let mut new = InstanceSpec::here(new);
+        if stays && Path::new(&self.spec.working_dir).is_dir() {
+            new.move_to(&self.spec.working_dir);
+        }
+        self.spec = std::mem::take(&mut self.spec).merge(new);
     }
 
     /// Starts the server, and says so if its clients need other variables than those of `old`.

@@ -50,14 +50,11 @@ impl InstanceSpec {
 
     /// Gives each of the `new` settings the place of the old one.
     ///
-    /// The result has the working directory of `new`, unless the old one still matters. A config file
-    /// can have relative paths of its own, and a temporary server has no `--data-dir`.
+    /// The result has the working directory of `new`, unless an old config file remains. That file
+    /// can have relative paths of its own.
     pub(super) fn merge(mut self, mut new: Self) -> Self {
-        let is_temporary = self.settings.is_temporary();
         self.settings.retain(|flag, _| !new.settings.replaces(flag));
-        if (is_temporary || self.settings.has(Flag::ConfigFile))
-            && Path::new(&self.working_dir).is_dir()
-        {
+        if self.settings.has(Flag::ConfigFile) && Path::new(&self.working_dir).is_dir() {
             new.move_to(&self.working_dir);
         } else {
             self.move_to(&new.working_dir);
@@ -73,7 +70,8 @@ impl InstanceSpec {
         }
     }
 
-    fn move_to(&mut self, working_dir: &str) {
+    /// Changes the working directory, and keeps the meaning of the paths.
+    pub(super) fn move_to(&mut self, working_dir: &str) {
         if self.working_dir != working_dir {
             let old = std::mem::replace(&mut self.working_dir, working_dir.to_owned());
             self.settings.map_paths(|path| Path::new(&old).join(path).display().to_string());

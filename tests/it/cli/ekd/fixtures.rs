@@ -58,7 +58,7 @@ fn run_ignores_the_variables_of_another_member() {
     let (stdout, stderr) = run(dir.path(), &[], &variables, &script);
     assert_eq!(stdout, "OK\n");
     let ignored = "ekd run ignores ETCD_INITIAL_CLUSTER, ETCD_INITIAL_CLUSTER_STATE, \
-                   ETCD_DISCOVERY_FALLBACK, ETCD_LOG_OUTPUTS, ETCD_ENABLE_LOG_ROTATION, \
+                   ETCD_LOG_OUTPUTS, ETCD_DISCOVERY_FALLBACK, ETCD_ENABLE_LOG_ROTATION, \
                    ETCD_CERT_FILE, ETCD_KEY_FILE;";
     assert!(stderr.contains(ignored) && stderr.contains("request is too large"), "{stderr}");
     assert!(!dir.path().join("member.log").exists());

@@ -180,10 +180,10 @@ fn restart_equals_stop_and_start() {
         "--forget --port 0",
         "--experimental-max-learners 2",
     ];
-    // The ports differ between the projects, so the state says only whether they have stayed.
+    // The ports differ between the projects, so the state says only which are recorded.
     let mut script = r#"state() {
             jq -c '.flags | del(."unsafe-no-fsync")' $1/default.etcd/ekd.lock | sed "s|/$1/|/|g"
-            jq -c '[.settings, (.ports | map(. > 0))]' $1/default.etcd/ekd.instance | sed "s|/$1/|/|g"
+            jq -c '[(.settings | keys), (.ports | map(. > 0))]' $1/default.etcd/ekd.instance
         }
         mkdir -p one/sub two/sub; for p in one two; do (cd $p; ekd start --port 0 --pid-file pid >&2); done
     "#
@@ -199,5 +199,7 @@ fn restart_equals_stop_and_start() {
             diff <(state one) <(state two) >&2\n"
         );
     }
+    script += "ekd stop --all; for p in one two; do ekd start -D $p/default.etcd >&2; done
+               diff <(state one) <(state two) >&2\n";
     assert_eq!(run(&format!("{script}state one | wc -l | xargs")).ok(), "2\n");
 }
