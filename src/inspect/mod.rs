@@ -13,6 +13,9 @@
 //! | Read buckets and pages | [`db`] |
 //! | Read the write-ahead log | [`logs`] |
 //!
+//! A scan whose result does not depend on order sorts its pages by number. It compares keys by a
+//! 96-bit fingerprint, because reading an earlier row again would be a random read.
+//!
 //! # Examples
 //!
 //! Summarize a snapshot:

@@ -1,4 +1,9 @@
 //! Reads who sent the request in a WAL entry, and which member received it.
+//!
+//! The user is unknown for the expiry of a lease, and for a revocation by `root`, because they look
+//! the same in the WAL. It can also be unknown for the oldest changes in a WAL. The client comes
+//! from a new entry in `managedFields`, so it is unknown for a deletion, and without the object's
+//! previous value.
 
 use std::collections::BTreeMap;
 

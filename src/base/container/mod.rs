@@ -13,6 +13,13 @@
 //! addresses. Any other one is a [`Guess`], which the client must check before its first request.
 //!
 //! The description of a workload can hold passwords, so no message and no `Debug` output quotes it.
+//!
+//! # Limits
+//!
+//! - Settings in a ConfigMap, a Secret or most script files are unknown. `ekctl` then uses the
+//!   Pod's port whose name contains `client`, or else 2379. It uses TLS if you pass a TLS flag.
+//! - A log or a copy of the data may have 256 GiB, and take an hour. The kubelet serves the logs of
+//!   only the last two runs of a Pod.
 
 mod engines;
 mod error;

@@ -34,6 +34,14 @@
 //! }
 //! # Ok::<(), bolt::Error>(())
 //! ```
+//!
+//! # bbolt versions
+//!
+//! | | 3.4 and 3.5 with bbolt 1.3.6 | Later patch releases, 3.6, 3.7 |
+//! |---|---|---|
+//! | File length | Ends at the highest page ever written | Grows in steps of 16 MiB |
+//! | Page size | From meta page 0, or else the system's | From the first valid meta page |
+//! | Key order | Not checked | A violation prevents a start if the file has no freelist |
 
 #![warn(clippy::indexing_slicing, clippy::unwrap_used, clippy::cast_possible_truncation)]
 

@@ -2,6 +2,9 @@
 //!
 //! A sound value looks damaged if a client wrote zeros that start exactly at a sector, and the WAL
 //! no longer has that write.
+//!
+//! The output of `etcdutl backup --with-v3`, or of an etcdctl 3.4 restore, can look damaged until
+//! etcd has started on it.
 
 use std::fmt;
 use std::path::PathBuf;

@@ -7,6 +7,16 @@
 //!
 //! A command validates its own arguments before it calls `configure`, which reads the
 //! environment. Errors and warnings therefore appear in the same order as etcdctl's.
+//!
+//! Each of these types holds the result of one step:
+//!
+//! | Type | Content |
+//! |---|---|
+//! | `Mode` | Native or compatibility mode. A command matches on it only if its whole flow differs. |
+//! | `Behavior` | One boolean for each difference between the modes that many commands share, such as `logs_in_early` |
+//! | `Context` | The mode, the global flags as typed, and stdout. It is unrelated to a *saved context*, which is a named set of connection flags. |
+//! | `Setup` | The resolved endpoints, TLS files, login and output format |
+//! | `Session` | The client, and the runtime that drives it |
 
 mod attempt_log;
 mod behavior;
