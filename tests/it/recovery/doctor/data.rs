@@ -151,6 +151,7 @@ fn live_keys_that_fill_the_quota_are_named_and_not_compacted() {
         0,
         &format!("ekd run --data-dir full --quota-backend-bytes 8000000 -- sh -c '{fill}'"),
     );
+    work.expect(0, "ekutl defrag full");
     let report = work.json(0, "ekutl doctor full");
     assert!(report["warnings"].to_string().contains("under /registry/events/"), "{report:#}");
     assert!(!report["steps"].to_string().contains("defrag"), "{report:#}");
