@@ -72,6 +72,7 @@ pub(super) fn prepare(
     let (data, node, running) = open(settings, input.as_ref(), guard, mode).map_err(|error| {
         match settings.backup.as_ref().zip(input.as_ref()) {
             Some((backup, input)) => backup.explain(error, input, data_dir),
+            None if matches!(error, Error::AuthDisabled) => error,
             None => error.in_data(data_dir, error.to_string()),
         }
     })?;
