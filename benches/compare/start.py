@@ -15,7 +15,7 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=21, help="default: 21")
     args = parser.parse_args()
     ekd, ours, restarts, theirs = args.etcdkit.resolve() / "ekd", [], [], []
-    resets = []
+    resets, seeded = [], []
     for _ in range(args.runs):
         with tempfile.TemporaryDirectory() as scratch:
             ENVIRONMENT["XDG_STATE_HOME"] = scratch
@@ -25,8 +25,9 @@ def main() -> None:
                 ours.append(seconds(ekd, "start", "--port=0", f"--data-dir={scratch}/ekd"))
                 restarts.append(seconds(ekd, "restart", f"--data-dir={scratch}/ekd"))
                 resets.append(seconds(ekd, "reset", "--yes", f"--seed={seed}", f"--data-dir={scratch}/ekd"))
+                seeded.append(seconds(ekd, "start", "--port=0", f"--seed={seed}", f"--data-dir={scratch}/seeded"))
             finally:
-                output(ekd, "stop", f"--data-dir={scratch}/ekd")
+                output(ekd, "stop", "--all")
             with serve(args.etcd.resolve() / "etcd", Path(scratch, "etcd")) as server:
                 theirs.append(server.startup_seconds)
     start, etcd = median(ours) * 1000, median(theirs) * 1000
@@ -35,6 +36,7 @@ def main() -> None:
     print(f"an empty store: ekd restart {restart:.1f} ms, ratio to ekd start {restart / start:.2f}")
     reset = median(resets) * 1000
     print(f"a seed of 1,000 keys: ekd reset {reset:.1f} ms, ratio to ekd start {reset / start:.2f}, goal at most 3")
+    print(f"the same seed: ratio of ekd reset to ekd start --seed {median(resets) / median(seeded):.2f}")
 
 
 if __name__ == "__main__":

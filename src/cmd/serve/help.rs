@@ -78,6 +78,7 @@ pub(super) fn main_page() -> String {
         .version(env!("CARGO_PKG_VERSION"))
         .override_usage(USAGE)
         .args(flags)
+        .disable_help_flag(true)
         .subcommands(command().get_subcommands().cloned())
         .disable_help_subcommand(true)
         .after_help(format!("`ekd help flags` lists all flags, with etcd's.\n\n{EXAMPLES}"));
