@@ -233,11 +233,12 @@ fn explain_failure(error: client::Error, args: &DefragArgs, session: &Session) -
     if !is_disk_full {
         return failure;
     }
+    // A whole command here would lack the user's connection flags, and could compact another cluster.
     let remedy = if args.compact {
         "the live keys alone need more room, so enlarge the volume or delete keys"
     } else {
-        "enlarge the volume, or make the copy smaller with `ekctl defrag --cluster --compact \
-         --disarm`, which discards the old revisions"
+        "enlarge the volume, or repeat this command with --compact and without any --if, which \
+         discards the old revisions and so makes the copy smaller"
     };
     failure.without_hints().hints([
         "the member's disk has no room for a copy of its database; delete any `member/snap/db.tmp*` \

@@ -205,14 +205,25 @@ fn log_shows_a_denied_user_and_then_an_empty_cluster() {
     }
 }
 
-/// The node doctor asks only a member that it has discovered, so the script has a private `/etc`.
-#[test]
-#[ignore = "needs etcd in ETCDKIT_LIVE, and the right to mount a file system"]
-fn manual_advertised_url_must_answer_if_it_is_on_this_host() {
+/// Runs a script with its own network, mounts and processes. Its argument is the etcd program.
+fn run_in_private_node(script: &str) {
     let work = tempfile::tempdir().unwrap();
-    let script = path_with_space("tests/it/live/doctors/advertised_url.sh");
+    let script = path_with_space("tests/it/live/doctors").join(script);
     let mut command = sandbox::command(work.path(), "unshare");
     command.args(["-rmnpf", "--mount-proc", "bash"]).arg(script).arg(binary("3.5.1", "etcd"));
     let outcome: Outcome = command.output().unwrap().into();
     assert_eq!(outcome.code, 0, "{}{}", outcome.stdout, outcome.stderr);
+}
+
+/// The node doctor asks only a member that it has discovered, so the script has a private `/etc`.
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE, and the right to mount a file system"]
+fn manual_advertised_url_must_answer_if_it_is_on_this_host() {
+    run_in_private_node("advertised_url.sh");
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE, and the right to mount a file system"]
+fn manual_hints_of_a_defragmentation_that_fills_the_disk_work() {
+    run_in_private_node("full_disk.sh");
 }
