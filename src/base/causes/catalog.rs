@@ -38,9 +38,9 @@ catalog! {
     }
     EmptyCluster {
         meaning: "the member started without its earlier data, and formed a new, empty cluster",
-        repair: "Unless you intended that, stop the clients, and save their new writes with `ekctl \
-            snapshot save`. Then stop all members, and check the volume of each data directory. \
-            Restore a backup only if the earlier data is gone.",
+        repair: "Unless you intended that or have put the data back, stop the clients, and save \
+            their new writes with `ekctl snapshot save`. Then stop all members, and check the \
+            volume of each data directory. Restore a backup only if the earlier data is gone.",
         page: "guides/backup-restore.md#restore-a-cluster",
     }
     SecondManifest {

@@ -235,6 +235,9 @@ pub(crate) struct Problem {
     /// The user who was denied.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) user: Option<Excerpt>,
+    /// That user was denied a write, and not only reads.
+    #[serde(skip)]
+    pub(crate) has_denied_write: bool,
     #[serde(flatten)]
     pub(crate) span: Span,
     /// The time of the record that shows the end, if there is one.

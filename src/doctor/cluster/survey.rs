@@ -383,7 +383,7 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     let from_leader = readiness::ask_leader(client, &members);
     let from_members = async {
         ports::examine(client, &mut members).await;
-        examine(client, &mut members, options.upgrade).await;
+        examine(client, topology, &mut members, options.upgrade).await;
         peers::examine(client, &mut members).await;
     };
     let (missing_entries, (), mut liveness) =
@@ -515,11 +515,16 @@ async fn refresh_statuses(client: &Client, members: &mut [Member]) {
 }
 
 /// Fills in the state of the reachable members.
-async fn examine(client: &Client, members: &mut [Member], upgrade: Option<EtcdVersion>) {
+async fn examine(
+    client: &Client,
+    topology: &Topology,
+    members: &mut [Member],
+    upgrade: Option<EtcdVersion>,
+) {
     let states = members.iter().filter_map(|member| member.state.as_ref().ok());
     let committed = states.map(|state| state.status.raft_index).max().unwrap_or(0);
 
-    join_all(members.iter_mut().map(async |member| {
+    join_all(members.iter_mut().zip(&topology.members).map(async |(member, listed)| {
         let probe = member.probe(client);
         let Ok(state) = &mut member.state else { return };
         state.lag = survey::lag(&state.status, committed);
@@ -535,7 +540,8 @@ async fn examine(client: &Client, members: &mut [Member], upgrade: Option<EtcdVe
         state.needs_login = endpoint.denies_anonymous_reads().await;
         if let Some(target) = upgrade {
             state.flags = Some(fetch_flags(&probe, target).await);
-            state.v2_api = fetch_v2_api(&endpoint, &state.status.version, target).await;
+            state.v2_api =
+                fetch_v2_api(&endpoint, &listed.client_ur_ls, &state.status.version, target).await;
         }
     }))
     .await;

@@ -18,15 +18,24 @@ pub(super) async fn fetch_flags(member: &Probe, target: EtcdVersion) -> Result<F
 }
 
 /// Asks whether the v2 API is on, if the upgrade removes it from the member.
+///
+/// If the member's endpoint serves only gRPC, one of its `advertised` URLs can serve HTTP.
 pub(super) async fn fetch_v2_api(
     member: &Client,
+    advertised: &[String],
     version: &str,
     target: EtcdVersion,
 ) -> Option<V2Api> {
     if Version::parse(version)?.minor >= 6 || target.minor() < 6 {
         return None;
     }
-    Some(V2Api::ask(member).await)
+    let mut answer = V2Api::ask(member).await;
+    for url in advertised {
+        if answer == V2Api::Unknown {
+            answer = V2Api::ask(&member.at(url)).await;
+        }
+    }
+    Some(answer)
 }
 
 pub(super) fn check(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {

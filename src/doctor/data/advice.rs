@@ -446,7 +446,8 @@ fn free_space(
                     again. A deletion works during the alarm.";
         steps.push(Procedure::new(text, []));
         let gain = size.saturating_sub(usage.size_after_compact_and_defrag);
-        compaction_helps &= gain > size / 100 * MIN_GAIN_PERCENT;
+        compaction_helps &= gain > size / 100 * MIN_GAIN_PERCENT
+            && usage.size_after_compact_and_defrag.cast_signed() < quota;
     }
     if compaction_helps {
         let text =

@@ -32,7 +32,7 @@ impl<'a> Causes<'a> {
         if subject.settings.accepts_next_version {
             boot.accept_next_version();
         }
-        boot.has_v2_api = subject.settings.v2_api() == V2Api::On;
+        boot.has_v2_api = has_v2_api(subject);
         let mut findings = Vec::new();
         for finding in evidence.findings() {
             let effect = boot.effect(finding);
@@ -66,6 +66,13 @@ impl<'a> Causes<'a> {
     pub(super) fn start(&self) -> Start {
         worst(&self.findings)
     }
+}
+
+/// A member that already runs 3.6 ignores the setting, although its data is still that of 3.5.
+fn has_v2_api(subject: &Subject<'_>) -> bool {
+    let running = subject.state.version.as_ref().map(|version| version.minor);
+    let installed = subject.settings.version.map(EtcdVersion::minor);
+    subject.settings.v2_api() == V2Api::On && running.or(installed).is_none_or(|minor| minor < 6)
 }
 
 fn worst(findings: &[Finding]) -> Start {

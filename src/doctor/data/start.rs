@@ -46,7 +46,7 @@ pub(super) struct Boot<'e> {
     snapshot: u64,
     /// The newest minor version whose data it accepts.
     newest_data: i64,
-    /// The member's settings turn the v2 API on.
+    /// The member serves the v2 API.
     pub(super) has_v2_api: bool,
 }
 

@@ -49,7 +49,11 @@ fn has_data_of_that_start(member: &Member<'_>, problem: &Problem) -> bool {
         let modified = member.data_dir?.join(layout::MEMBER).metadata().ok()?.modified().ok()?;
         Time::from_seconds(modified.duration_since(UNIX_EPOCH).ok()?.as_secs_f64())
     };
-    data.wal.is_full_history && created().is_none_or(|time| time >= problem.span.last)
+    // The times of a copy say nothing.
+    let is_same_process = problem.since_last_start && (member.is_running() || member.may_be_copy());
+    let was_created_then =
+        || created().is_some_and(|time| (problem.span.first..=problem.span.last).contains(&time));
+    data.wal.is_full_history && (is_same_process || was_created_then())
 }
 
 /// Covers a start with other settings, such as another `--data-dir`. A member with peers could have

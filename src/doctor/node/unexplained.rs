@@ -34,6 +34,9 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found:
             text +=
                 &format!("; unless you restarted it yourself, read {}", supervisor::log_of(member));
         }
+        if problem.user.is_some() {
+            text += &format!(". {}", problem.next_step);
+        }
         found.warnings.push(text);
     }
     let is_unexplained = found.has(CauseId::MemberDown) || found.has(CauseId::NoAnswer);
@@ -48,7 +51,9 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found:
 /// etcd uses the common name of a client certificate as the user name. It logs an error if that
 /// user does not exist.
 fn may_be_own_request(member: &Member<'_>, problem: &Problem) -> bool {
-    if problem.kind != CauseId::UnknownUser || !member.settings.is_on(Flag::ClientCertAuth) {
+    // The doctor never writes.
+    let is_read = problem.kind == CauseId::UnknownUser && !problem.has_denied_write;
+    if !is_read || !member.settings.is_on(Flag::ClientCertAuth) {
         return false;
     }
     let Some([certificate, _]) = credentials(member.settings).client else { return false };

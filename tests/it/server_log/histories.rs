@@ -238,6 +238,12 @@ fn start_without_data_is_a_problem_only_if_an_empty_cluster_follows() {
         assert_eq!(rows(&report(log)["problems"], "kind line"), expected, "{history}");
     }
     assert_eq!(rows(&report(bootstrap(0, &same, WON))["problems"], "kind"), [""; 0]);
+
+    // The log begins while the member runs, and the member then crashes.
+    for election in [WON.to_owned(), follows(2)] {
+        let log = zap(0, "info", "finished scheduled compaction") + &bootstrap(9, &same, &election);
+        assert_eq!(rows(&report(log)["problems"], "kind"), ["empty-cluster"]);
+    }
 }
 
 #[test]

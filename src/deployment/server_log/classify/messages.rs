@@ -23,6 +23,8 @@ pub(crate) enum Meaning {
     Setting,
     ForceNewCluster,
     Ready,
+    /// Routine work that shows that the member has data.
+    Routine,
     Signal,
     Closing,
     Exit(ExitSource),
@@ -88,6 +90,7 @@ impl Meaning {
             Start(_)
                 | Name
                 | Setting
+                | Routine
                 | Signal
                 | Exit(_)
                 | Membership(..)
@@ -227,6 +230,8 @@ pub(crate) static MESSAGES: &[(&str, Meaning)] = {
     ("finished defragment$", DefragEnd),
     ("finished defragmenting", Event(Defragmented)),
     ("finished defragmentation", Event(Defragmented)),
+    ("finished scheduled compaction", Routine),
+    ("saved snapshot", Routine),
     ("receiving database snapshot", ReceivingSnapshot),
     ("applied snapshot$", Event(ReceivedSnapshot)),
     ("finished applying incoming snapshot", Event(ReceivedSnapshot)),

@@ -35,6 +35,8 @@ pub(crate) struct Stream {
     pub(crate) is_bare: bool,
     /// It has logged a start, and the member's name is still to come.
     awaits_name: bool,
+    /// It has yielded [`Fact::Working`], which is needed only once.
+    has_worked: bool,
 }
 
 impl Stream {
@@ -87,6 +89,7 @@ impl Collector {
             is_embedded: false,
             is_bare: false,
             awaits_name: false,
+            has_worked: false,
         }
     }
 
@@ -113,10 +116,17 @@ impl Collector {
         let known = known.filter(|it| it.meaning != Meaning::Name || stream.awaits_name);
         let meaning = known.map(|known| known.meaning);
         let writer = self.identify(stream, record, known, time);
+        if matches!(meaning, Some(Meaning::Routine | Meaning::SlowApply))
+            && stream.cursor.is_restarting.is_none()
+            && !stream.has_worked
+        {
+            stream.has_worked = true;
+            self.marks.push(Place { writer, ..stream.place(time, line) }, Fact::Working);
+        }
         let exit = match meaning {
             Some(Meaning::Exit(source)) => Some(source),
             _ if record.level == Level::Fatal => Some(ExitSource::Record),
-            Some(Meaning::Nothing) => return,
+            Some(Meaning::Nothing | Meaning::Routine) => return,
             None if record.level == Level::Info => return,
             _ => None,
         };

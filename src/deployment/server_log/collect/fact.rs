@@ -129,6 +129,8 @@ pub(crate) enum Fact {
     ThrowawayStart,
     Settings(Logged),
     Ready,
+    /// The member works on its data, in a log that begins after its start.
+    Working,
     Signal(&'static str),
     Closing,
     Exit(Exit),

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::time::Duration;
 
+use crate::base::causes::CauseId;
 use crate::deployment::server_log::Time;
 use crate::deployment::server_log::attribute::roster::Roster;
 use crate::deployment::server_log::collect::fact::{Proof, Subject, Symptom, add_address};
@@ -11,6 +12,8 @@ use crate::deployment::server_log::report::{Period, Phase, Problem, Span};
 
 /// A normal election is over within this time.
 const LASTING: Duration = Duration::from_secs(5);
+/// The two records of one denied write are no further apart.
+const MAX_DENIAL_LAG: Duration = Duration::from_secs(1);
 
 type Key = (usize, Phase, Subject);
 
@@ -119,6 +122,7 @@ impl Episodes {
                 addresses,
                 on_client_port,
                 user,
+                has_denied_write: subject.kind == CauseId::DeniedWrite,
                 ended: episode.ended,
                 periods: episode.periods,
                 quiet_seconds: member.last.since(episode.span.last).as_secs(),
@@ -130,9 +134,29 @@ impl Episodes {
                 next_step: cause.repair,
             }
         }));
+        fold_denials(&mut problems);
         problems.sort_by_cached_key(|it| {
             (it.kind, it.phase, it.member.clone(), it.peer.clone(), it.span.first)
         });
         problems
     }
+}
+
+/// etcd logs the write of an unknown user twice. A later denial shows that the user now exists.
+fn fold_denials(problems: &mut Vec<Problem>) {
+    let (unknown, others): (Vec<_>, Vec<_>) =
+        std::mem::take(problems).into_iter().partition(|it| it.kind == CauseId::UnknownUser);
+    let key = |problem: &Problem| (problem.member.clone(), problem.user.clone());
+    let mut unknown = BTreeMap::from_iter(unknown.into_iter().map(|it| (key(&it), it)));
+    for problem in others {
+        if problem.kind == CauseId::DeniedWrite
+            && let Some(cause) = unknown.get_mut(&key(&problem))
+            && problem.span.last.since(cause.span.last) <= MAX_DENIAL_LAG
+        {
+            cause.has_denied_write = true;
+        } else {
+            problems.push(problem);
+        }
+    }
+    problems.extend(unknown.into_values());
 }

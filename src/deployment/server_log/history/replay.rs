@@ -177,7 +177,9 @@ impl History<'_> {
         let (time, state) = (span.first, self.processes[member].state);
         self.follow_defragmentation(member, fact, time);
         // The log begins while the member runs.
-        if state == State::Unknown && matches!(fact, Fact::Signal(_)) {
+        if state == State::Unknown
+            && matches!(fact, Fact::Working | Fact::Leader(_) | Fact::Signal(_))
+        {
             self.processes[member].lineage = Lineage::HasData;
         }
         match *fact {
@@ -188,7 +190,7 @@ impl History<'_> {
             | Fact::Signal(_)
             | Fact::Closing
                 if member >= self.roster.known => {}
-            Fact::ThrowawayStart | Fact::DefragStart | Fact::DefragEnd => {}
+            Fact::Working | Fact::ThrowawayStart | Fact::DefragStart | Fact::DefragEnd => {}
             Fact::Settings(ref logged) => self.settings(member, logged, span),
             Fact::Start { step, ref version } => self.start(member, step, version.as_ref(), span),
             Fact::Ready => self.ready(member, time),

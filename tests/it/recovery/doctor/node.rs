@@ -498,6 +498,13 @@ fn denied_users_are_named_except_for_the_doctors_own() {
     assert_eq!(work.json(0, DOCTOR)["warnings"], json!([]));
     write_log(&work, &[START, READY, &health, &app]);
     assert_has(&work.json(0, DOCTOR)["warnings"], "its user does not exist (app)");
+
+    // A client shares the doctor's certificate, and writes.
+    let put = r#""level":"warn","msg":"failed to apply request","request":"header:<username:\"health\" >","error":"auth: permission denied""#;
+    write_log(&work, &[START, READY, put, &health]);
+    let warnings = &work.json(0, DOCTOR)["warnings"];
+    assert_eq!(warnings.as_array().unwrap().len(), 1, "{warnings:#}");
+    assert_has(warnings, "ekctl user add NAME --no-password");
 }
 
 #[test]
@@ -507,9 +514,13 @@ fn empty_cluster_is_a_cause_until_the_old_data_is_back() {
     let run = [START, r#""level":"info","msg":"starting local member""#, won, READY];
     write_log(&work, &run.repeat(2));
     let doctor = format!("ekutl doctor data --log {POD_LOG}");
+    work.expect(0, "TZ=UTC touch -t 202401020304.06 data/member");
     assert_eq!(work.json(1, &doctor)["causeIds"], json!(["empty-cluster"]));
-    work.expect(0, "touch -t 202001010000 data/member");
-    assert!(!work.json(0, &doctor).to_string().contains("empty cluster"));
+    // The old volume is mounted again, or its files are copied back.
+    for time in ["202001010000", "202401020305"] {
+        work.expect(0, &format!("TZ=UTC touch -t {time} data/member"));
+        assert!(!work.json(0, &doctor).to_string().contains("empty cluster"), "{time}");
+    }
 }
 
 #[test]

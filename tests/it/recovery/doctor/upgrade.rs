@@ -4,7 +4,7 @@
 
 use serde_json::json;
 
-use super::node::write;
+use super::node::{POD_LOG, READY, START, write, write_log};
 use crate::recovery::workspace::{DB, Workspace};
 use crate::support::database::set;
 
@@ -222,6 +222,9 @@ fn v2_api_stops_the_upgrade_in_every_form() {
         let report = work.json(1, &format!("{doctor} --etcd-version 3.6"));
         assert!(first_step(&report).contains("Turn the v2 API off on every"), "{report:#}");
     }
+    // This member already runs 3.6, although its cluster does not.
+    write_log(&work, &[&START.replace("3.5.21", "3.6.14"), READY]);
+    work.json(0, &format!("ekutl doctor data --config etcd.env --log {POD_LOG}"));
     write_each_form(&work, "enable-v2", "false");
     work.json(0, "ekutl doctor data --config etcd.env --etcd-version 3.6");
 

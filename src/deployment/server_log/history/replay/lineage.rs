@@ -6,11 +6,15 @@
 
 use super::History;
 use crate::base::causes::CauseId;
+use crate::deployment::server_log::Time;
 use crate::deployment::server_log::collect::fact::{Proof, Sighting, StartStep, Subject, Symptom};
-use crate::deployment::server_log::report::{Phase, SettingChange};
+use crate::deployment::server_log::report::{Phase, SettingChange, Span};
 
 /// After a change of one of these settings, the earlier data is not this member's.
 const IDENTITY: [&str; 3] = ["data-dir", "initial-advertise-peer-urls", "initial-cluster"];
+
+/// The lowest term in which a new cluster has a leader.
+const FIRST_TERM: u64 = 2;
 
 /// What has become of a member's data.
 #[derive(Debug, Clone, Copy, Default)]
@@ -53,20 +57,20 @@ impl Lineage {
 }
 
 impl History<'_> {
-    /// Judges the start of a member that has become ready.
-    pub(super) fn check_lineage(&mut self, member: usize) {
+    /// Judges the start of a member that has become ready at `time`.
+    pub(super) fn check_lineage(&mut self, member: usize, time: Time) {
         let process = &mut self.processes[member];
         let lineage = std::mem::replace(&mut process.lineage, Lineage::HasData);
         let Lineage::Lost { old_term, first_leader: Some(leader) } = lineage else { return };
         // Terms never fall within one cluster. A member that joins can meet its old term again.
         let is_new_cluster = match self.settings.value(member, "initial-cluster-state") {
             _ if leader.is_win => true,
-            Some("new") => leader.term <= old_term,
+            Some("new") => leader.term <= old_term.max(FIRST_TERM),
             Some(_) => false,
             None => leader.term < old_term,
         };
         if is_new_cluster && !self.roster.interleaved {
-            let span = self.events[process.event].span.clone();
+            let span = Span { last: time, ..self.events[process.event].span.clone() };
             let symptom = Symptom::new(Subject::new(CauseId::EmptyCluster, None), Proof::Direct);
             self.problem(member, Phase::Running, symptom, &span, false);
         }

@@ -105,7 +105,7 @@ impl History<'_> {
         }
         (process.state, process.is_down_on_purpose) = (State::Serving, false);
         process.has_served = true;
-        self.check_lineage(member);
+        self.check_lineage(member, time);
         self.update_start(member, |start| _ = start.ready.get_or_insert(time));
         self.end_transfer(member);
         self.episodes.end(time, |it| {
