@@ -14,7 +14,7 @@ use super::index::IndexEntry;
 use super::launcher::Launcher;
 use super::lock::try_lock;
 use super::paths::{absolute, is_stream};
-use super::record::{Record, input_version};
+use super::record::{OldCommand, Record, input_version};
 use super::restart::Handover;
 use super::seed_change::{needs_new_store, reset_hint};
 use super::setting_map::SettingMap;
@@ -145,6 +145,7 @@ impl Claim {
             listen_urls: Some(listen_urls),
             spec,
             handover: handover.clone(),
+            command: OldCommand::default(),
         };
         // A file that was copied here may have another mode.
         rustix::fs::fchmod(&*self.file, rustix::fs::Mode::RUSR | rustix::fs::Mode::WUSR)?;

@@ -41,6 +41,21 @@ pub(super) struct Record {
     pub(super) spec: InstanceSpec,
     #[serde(default)]
     pub(super) handover: Handover,
+    #[serde(default, skip_serializing)]
+    pub(super) command: OldCommand,
+}
+
+/// What 0.11.0 and 0.12.0 stored in place of the launcher and the spec.
+#[derive(Default, Deserialize)]
+pub(super) struct OldCommand {
+    args: Vec<String>,
+}
+
+impl OldCommand {
+    /// Only after `ekd start` does `ekd.instance` describe the running server.
+    pub(super) fn is_start(&self) -> bool {
+        self.args.first().is_some_and(|first| first == "start")
+    }
 }
 
 impl Record {
@@ -91,7 +106,9 @@ impl Record {
         flags.retain(|&flag| {
             let is_used_up =
                 flag.has(Property::Bootstrap) || flag == Flag::Seed && !values.is_temporary();
-            values.is_set(flag) || !is_used_up
+            // The release that has started the server had another default.
+            let is_old_default = flag == Flag::GuardMembership && self.launcher.is_none();
+            values.is_set(flag) || !is_used_up && !is_old_default
         });
         flags
     }

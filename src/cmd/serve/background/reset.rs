@@ -24,12 +24,15 @@ use super::remove::{Consent, ask, reject_link};
 use super::reset_store::{BuiltStore, ORDER_VARIABLE, StoreOrder};
 use super::restart::{Handover, Successor, find, note, stopped_instance, supervise};
 use super::setting_map::SettingMap;
+use super::status::is_auth_enabled;
 use crate::cmd::Exit;
 use crate::cmd::serve::data_dir::has_store;
 use crate::cmd::serve::seed::root_password_in;
 use crate::cmd::serve::temporary_dir::RESET_DIR;
 use crate::deployment::server_config::{Flag, Property, Values};
 use crate::format::data_dir::INSTANCE_FILE;
+use crate::inspect::Opening;
+use crate::inspect::restored::{current_members, stored_members};
 use crate::maintain::{AtomicFile, parent_of};
 use crate::server::{self, PASSWORD_FILE};
 
@@ -45,7 +48,9 @@ pub(super) fn reset(directory: &Path, flags: &Values, consent: Consent) -> Resul
     let (server, record) = running.as_ref().map(|(server, record)| (server, record)).unzip();
     let mut next = match server.zip(record) {
         Some((server, record)) => Successor::of_running(directory, server, record)?,
-        None => Successor::of_stored(directory, stored_instance(directory)?),
+        None => {
+            Successor::of_stored(directory, stored_instance(directory)?, member_name(directory))
+        }
     };
     let temporary_dir = next.handover.temporary_dir.clone().map(PathBuf::from);
     if temporary_dir.is_none() {
@@ -99,6 +104,15 @@ fn stored_instance(directory: &Path) -> Result<Instance, Error> {
     }
 }
 
+/// An instance does not remember `--name`, so this takes it from the store or from the directory.
+fn member_name(directory: &Path) -> Option<String> {
+    let stored = current_members(directory, &Opening::default())
+        .and_then(|report| stored_members(&report).into_values().next()?.name);
+    let from_path = || Some(directory.file_name()?.to_str()?.strip_suffix(".etcd")?.to_owned());
+    let is_chosen = |name: &String| !name.is_empty() && name != Flag::Name.default_value();
+    stored.filter(is_chosen).or_else(from_path).filter(is_chosen)
+}
+
 /// Gives `next` the flags of the command. Returns the order, which still lacks its directory.
 fn plan(
     next: &mut Successor<'_>,
@@ -124,6 +138,11 @@ fn plan(
         settings.retain(|flag, _| !is_for_backup(flag));
         settings.set(Flag::Ephemeral, "true");
     }
+    // A server that was started with a backup gets the new one as its setting.
+    if backup.has(Flag::From) && settings.has(Flag::From) {
+        settings.retain(|flag, _| !is_for_backup(flag));
+        new.extend(backup.clone());
+    }
     if let Some((flag, path)) = next.spec.find_stream(|_| true) {
         return Err(Error::Flags(format!(
             "the instance's --{flag} {path} could be read only once"
@@ -134,10 +153,22 @@ fn plan(
     // A seed decides on a login that it has defined.
     let is_generated = login == generated || !next.spec.settings.has(Flag::Seed);
     let keeps_login = login.is_some() && is_generated && !drops_login;
+    let has_users_login = login.is_none()
+        && backup.has(Flag::From)
+        && running.and_then(is_auth_enabled) == Some(true);
     // A user can have changed the generated password, or disabled it.
     let root_password = if backup.has(Flag::From) { login } else { login.or(generated) };
     let handover = Handover { root_password, ..next.handover.clone() };
-    Ok(StoreOrder { staging: PathBuf::new(), backup, handover, keeps_login, is_forced: false })
+    Ok(StoreOrder {
+        directory: absolute(next.directory),
+        held_ports: running.map(|it| it.handover.ports.clone()).unwrap_or_default(),
+        staging: PathBuf::new(),
+        backup,
+        handover,
+        keeps_login,
+        has_users_login,
+        is_forced: false,
+    })
 }
 
 /// Returns the password that the next start would give to clients.
@@ -198,10 +229,8 @@ fn replace(directory: &Path, built: &BuiltStore, next: &Successor<'_>) -> io::Re
         AtomicFile::write(&password_file, password.as_bytes())?;
     }
     server::replace_store(directory, &built.data_dir)?;
-    if built.seed.is_none() {
-        return Ok(());
-    }
-    if generated.is_none() && instance.generated.contains(PASSWORD_FILE) && password_file.exists() {
+    let is_outdated = built.seed.is_some() && generated.is_none();
+    if is_outdated && instance.generated.contains(PASSWORD_FILE) && password_file.exists() {
         fs::remove_file(password_file)?;
     }
     instance.seed.clone_from(&built.seed);

@@ -6,9 +6,10 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+use super::paths::absolute;
 use super::record::input_version;
 use super::restart::Handover;
-use super::restart_check::check_files;
+use super::restart_check::{check_start, selects};
 use super::setting_map::SettingMap;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
@@ -26,6 +27,10 @@ pub(super) const ORDER_VARIABLE: &str = "EKD_RESET";
 /// Says which store to build, and where.
 #[derive(Serialize, Deserialize)]
 pub(in crate::cmd::serve) struct StoreOrder {
+    /// The absolute path of the instance.
+    pub(super) directory: String,
+    /// The ports of the running server.
+    pub(super) held_ports: Vec<u16>,
     /// An empty directory.
     pub(super) staging: PathBuf,
     /// `--from` and the flags for unpacking, with absolute paths.
@@ -34,6 +39,8 @@ pub(in crate::cmd::serve) struct StoreOrder {
     pub(super) handover: Handover,
     /// Whether root gets that password even if the seed has no users.
     pub(super) keeps_login: bool,
+    /// Whether the running server needs a login whose password only the user knows.
+    pub(super) has_users_login: bool,
     pub(super) is_forced: bool,
 }
 
@@ -63,13 +70,20 @@ impl StoreOrder {
         image_password: Option<&str>,
         mode: Mode,
     ) -> Result<String, String> {
+        if !selects(values, &self.directory) {
+            return Err(format!(
+                "the config file now names the data directory {} instead of {}; nothing was deleted",
+                quote_path(absolute(values.data_dir()).as_ref()),
+                quote_path(self.directory.as_ref())
+            ));
+        }
         if settings.options.wal_dir.is_some() {
             let text = "a reset cannot replace a WAL outside the data directory in one step";
             let hint = "delete the instance with `ekd rm`, and start it again with its flags";
             return Err(Diagnostic::new(text).hint(hint).to_string());
         }
         settings.take_over(self.handover.clone());
-        check_files(values, &settings, mode)?;
+        check_start(values, &mut settings, &self.held_ports, mode)?;
         let mut backup_flags = Values::default();
         let is_from_backup = !self.backup.apply(&mut backup_flags)?.is_empty();
         if is_from_backup {
@@ -130,13 +144,14 @@ impl StoreOrder {
                 return Err(Diagnostic::new(text).hint(hint).to_string());
             }
             _ if self.is_forced => return Ok(None),
-            Some(_) => {
-                "the backup has authentication disabled, so the instance would lose its login"
+            None if node.auth_enabled() && (has_certificate || self.has_users_login) => {
+                return Ok(None);
             }
-            None if node.auth_enabled() && !has_certificate => {
-                "the backup needs a login, and the instance has none for its clients"
+            None if node.auth_enabled() => {
+                "the backup needs a login, and ekd knows no password for it"
             }
-            None => return Ok(None),
+            None if !self.has_users_login => return Ok(None),
+            _ => "the backup has authentication disabled, so the instance would lose its login",
         };
         Err(Diagnostic::new(text).hint("to load it anyway, add --force").to_string())
     }

@@ -73,7 +73,13 @@ impl<'a> Successor<'a> {
         let mut next = match &record.launcher {
             Some(launcher) => Self::new(directory, launcher.clone(), record.spec.clone()),
             None => match Instance::read_trusted(directory) {
-                Some(instance) if !record.is_temporary => Self::of_stored(directory, instance),
+                Some(instance) if !record.is_temporary && record.command.is_start() => {
+                    Self::of_stored(
+                        directory,
+                        instance,
+                        record.flags.get(Flag::Name).map(Into::into),
+                    )
+                }
                 _ => return Err(Error::UnknownStart { directory: directory.to_owned() }),
             },
         };
@@ -96,10 +102,15 @@ impl<'a> Successor<'a> {
         Ok(Self { handover, _temporary_dir: held, ..next })
     }
 
-    /// Takes the remembered settings.
-    pub(super) fn of_stored(directory: &'a Path, instance: Instance) -> Self {
-        let launcher = Launcher::current("ekd".as_ref(), true);
-        Self::new(directory, launcher, relocated(instance, directory).spec)
+    /// Takes the remembered settings, which lack the member's `name`.
+    pub(super) fn of_stored(directory: &'a Path, instance: Instance, name: Option<String>) -> Self {
+        let mut spec = relocated(instance, directory).spec;
+        if let Some(name) = name
+            && !spec.settings.has(Flag::ConfigFile)
+        {
+            spec.settings.set(Flag::Name, &name);
+        }
+        Self::new(directory, Launcher::current("ekd".as_ref(), true), spec)
     }
 
     fn new(directory: &'a Path, launcher: Launcher, spec: InstanceSpec) -> Self {

@@ -69,12 +69,8 @@ impl Predecessor {
             values.path(flag).map_or(Ok(()), |path| self.check_rereadable(flag, &path))?;
         }
         settings.take_over(self.handover.clone());
-        check_files(values, &settings, mode)?;
+        check_start(values, &mut settings, &self.record.handover.ports, mode)?;
         let describe = |error: Error| error.diagnostic().to_string();
-        let is_new = |port: u16| !self.record.handover.ports.contains(&port);
-        for listener in settings.listeners.iter_mut().filter(|it| it.port().is_some_and(is_new)) {
-            sockets::bind(listener, settings.reuse_port, mode).map_err(describe)?;
-        }
         if settings.backup.is_some() || settings.ephemeral && settings.seed.path.is_some() {
             let password = load_trial_store(settings, root_password, mode).map_err(describe)?;
             let is_asked_for = changed.contains(&Flag::Seed) || changed.contains(&Flag::AutoAuth);
@@ -96,10 +92,7 @@ impl Predecessor {
     /// Returns the flags whose values have changed.
     fn check_changes(&self, values: &Values) -> Result<Vec<Flag>, String> {
         let changed = self.record.flags.diff(&SettingMap::effective(values));
-        let data_dir = values.data_dir();
-        let is_same_dir = absolute(&data_dir) == self.directory
-            || is_same_path(&data_dir, self.directory.as_ref());
-        let fixed = if !is_same_dir {
+        let fixed = if !selects(values, &self.directory) {
             Some("data-dir")
         } else if values.is_temporary() != self.record.is_temporary {
             Some("ephemeral or --from")
@@ -129,8 +122,25 @@ impl Predecessor {
     }
 }
 
-/// Checks that the server could read its keys, and create its log, its sockets and its ready files.
-pub(super) fn check_files(values: &Values, settings: &Settings, mode: Mode) -> Result<(), String> {
+/// Returns whether `values` lead to `directory`, which is an absolute path.
+pub(super) fn selects(values: &Values, directory: &str) -> bool {
+    let data_dir = values.data_dir();
+    absolute(&data_dir) == directory || is_same_path(&data_dir, directory.as_ref())
+}
+
+/// Checks that the server could read its keys, create its files, and get its ports. The running
+/// server will release `held_ports`.
+pub(super) fn check_start(
+    values: &Values,
+    settings: &mut Settings,
+    held_ports: &[u16],
+    mode: Mode,
+) -> Result<(), String> {
+    let is_new = |port: u16| !held_ports.contains(&port);
+    for listener in settings.listeners.iter_mut().filter(|it| it.port().is_some_and(is_new)) {
+        sockets::bind(listener, settings.reuse_port, mode)
+            .map_err(|error| error.diagnostic().to_string())?;
+    }
     if let TokenProvider::Unusable(reason) = &settings.options.auth.tokens {
         return Err(format!("--auth-token is unusable: {reason}"));
     }

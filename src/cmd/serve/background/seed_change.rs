@@ -1,6 +1,9 @@
 //! Tells the user when settings ask for other initial data than the store has.
 
+use std::path::PathBuf;
+
 use super::instance::Instance;
+use super::paths::absolute;
 use super::record::{Record, input_version};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
@@ -9,9 +12,11 @@ use crate::deployment::server_config::{Flag, Values};
 
 /// Returns the hint with the command that gives the instance the seed and the login of `values`.
 pub(in crate::cmd::serve) fn reset_hint(values: &Values) -> String {
-    let mut command = format!("ekd reset --data-dir {}", quote_path(&values.data_dir()));
+    // This process can have another working directory than the user's shell.
+    let spell = |path: PathBuf| quote_path(absolute(path).as_ref());
+    let mut command = format!("ekd reset --data-dir {}", spell(values.data_dir()));
     if let Some(seed) = values.path(Flag::Seed) {
-        command = format!("{command} --seed {}", quote_path(&seed));
+        command = format!("{command} --seed {}", spell(seed));
     }
     if values.boolean(Flag::AutoAuth) {
         command.push_str(" --auto-auth");

@@ -106,3 +106,41 @@ fn store_of_another_origin_needs_force() {
         reset(script).warns("only a variable names").warns("a member of a larger cluster");
     assert_eq!(outcome.ok(), "color blue\n1\n1\n1\n1\n1\n1\n1\n1\n1\n");
 }
+
+#[test]
+fn reset_refuses_before_any_change_if_the_server_could_not_start_there() {
+    let script = r#"echo 'data-dir: a' >c.yaml; url=$(ekd start --config-file c.yaml --port 0); eval "$(ekd env a)"
+        ekctl put key kept >&2; echo 'data-dir: b' >c.yaml; code ekd reset a --yes; code test -e b
+        echo 'data-dir: a' >c.yaml; ekd stop a; ekd start --name other --port ${url##*:} >&2
+        code ekd reset a --yes; ekd stop other; ekd start a >&2; keys"#;
+    let outcome =
+        reset(script).warns("now names the data directory").warns("address already in use");
+    assert_eq!(outcome.ok(), "1\n1\n1\nkey kept\n");
+}
+
+#[test]
+fn hint_from_another_project_names_the_right_instance() {
+    let script = r#"mkdir one two; for p in one two; do (cd $p; ekd start --port 0 >&2); done; cd two
+        (ekd restart ../one/default.etcd --seed ../seed.yaml 2>&1 || true) | follow
+        for p in one two; do eval "$(ekd env ../$p/default.etcd)"; keys; done"#;
+    assert_eq!(reset(script).ok(), "color blue\n\n");
+}
+
+#[test]
+fn name_stays_and_a_new_backup_replaces_the_old_one() {
+    let script = r#"ekd start --name ci --port 0 >&2; ekd stop ci; ekd reset ci --yes >&2
+        ekctl --endpoints $(ekd start --name ci) member list | cut -d, -f3
+        for name in seed other; do ekd run --seed $name.yaml -- ekctl snapshot save $name.db >&2; done
+        ekd start --port 0 --from seed.db >&2; eval "$(ekd env)"; ekd reset --yes --from other.db >&2
+        code ekd start --port 0 --from seed.db; ekd restart >&2; keys"#;
+    assert_eq!(reset(script).ok(), " ci\n1\ncolor green\n");
+}
+
+#[test]
+fn checkpoint_with_a_login_of_the_user_is_accepted() {
+    let script = r#"ekd start --port 0 --bcrypt-cost 4 >&2; eval "$(ekd env)"; ekctl snapshot save open.db >&2
+        echo example | ekctl user add root --interactive=false >&2; ekctl user grant-role root root >&2
+        ekctl auth enable >&2; ekctl --user root:example snapshot save locked.db >&2
+        code ekd reset --yes --from open.db; code ekd reset --yes --from locked.db; field auth"#;
+    assert_eq!(reset(script).warns("would lose its login").ok(), "1\n0\ntrue\n");
+}
