@@ -146,11 +146,8 @@ fn docker_settings_decide_how_a_container_is_reached() {
     });
 }
 
-#[test]
-#[ignore = "needs root and Docker's packages"]
-fn docker_cluster_is_reached_by_name_or_through_one_port() {
-    host::docker(|host| {
-        host.bash(
+fn start_cluster(host: &Host) {
+    host.bash(
             "docker network create net
             for n in 1 2 3; do docker run -d --name m$n --network net -p 127.0.0.1:400$n:2379 $IMAGE_ETCD \
                 etcd --name m$n --listen-client-urls http://0.0.0.0:2379 \
@@ -159,6 +156,13 @@ fn docker_cluster_is_reached_by_name_or_through_one_port() {
                 --initial-cluster m1=http://m1:2380,m2=http://m2:2380,m3=http://m3:2380
             done",
         );
+}
+
+#[test]
+#[ignore = "needs root and Docker's packages"]
+fn docker_cluster_is_reached_by_name_or_through_one_port() {
+    host::docker(|host| {
+        start_cluster(host);
         let health = host.wait_for("ekctl --container m1 endpoint health --cluster");
         assert!(
             host.bash("ekctl --container m1 status --settings").contains("3 of 3 voters answer")
@@ -183,5 +187,25 @@ fn docker_cluster_is_reached_by_name_or_through_one_port() {
         let report = host.run("ekctl --container m1 doctor").exits(1).stdout;
         assert!(report.contains("container m3 is not running"), "{report}");
         assert!(!report.contains("--endpoints"), "{report}");
+    });
+}
+
+#[test]
+#[ignore = "needs root and Docker's packages"]
+fn manual_docker_members_are_restarted_unless_that_erases_them() {
+    host::docker(|host| {
+        start_cluster(host);
+        host.wait_for("ekctl --container m1 endpoint health --cluster");
+        let steps = host.bash(
+            "ekctl --container m1 member restart -- sh -c 'docker restart $EKCTL_MEMBER_NAME'",
+        );
+        assert_eq!(steps.matches("is back").count(), 3, "{steps}");
+
+        host.bash(&format!(
+            "docker run -d --name brief --tmpfs /data $IMAGE_ETCD etcd --data-dir /data/etcd {LISTEN}"
+        ));
+        host.wait_for("ekctl --container brief put color blue");
+        let restart = "ekctl --container brief member restart -- docker restart brief";
+        host.run(restart).exits(1).warns("is on a tmpfs");
     });
 }

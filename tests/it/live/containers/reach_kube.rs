@@ -80,10 +80,10 @@ fn manual_kube_statefulset_survives_replaced_and_broken_pods() {
             done; touch stopped) >writer.log 2>&1 &",
         );
         host.wait_for("grep /n/ events; ekutl get color backups");
-        for pod in ["etcd-2", "etcd-1", "etcd-0"] {
-            host.bash(&format!("kubectl delete pod {pod}"));
-            host.wait_for(&format!("ekctl --pod {pod} endpoint health --cluster"));
-        }
+        let steps = host.bash(
+            "ekctl --pod etcd-0 member restart -- sh -c 'kubectl delete pod $EKCTL_MEMBER_NAME'",
+        );
+        assert_eq!(steps.matches("is back").count(), 3, "{steps}");
         host.wait_for("touch stop; test -e stopped; ekctl --pod etcd-0 put /n/last v");
         host.wait_for("cat watch.log; grep /n/last events");
         let keys = "kubectl exec etcd-1 -- etcdctl get /n/ --prefix --sort-by MODIFY | grep /n/";
