@@ -38,6 +38,8 @@ pub(crate) enum RestartEvent<'e> {
     AwaitsStop(&'e Member),
     /// This repeats until the member is back.
     AwaitsReturn(&'e Member),
+    /// A member that was down answers, but the hook may not be what has started it.
+    AwaitsLateStop(&'e Member),
     Back {
         member: &'e Member,
         old_version: Option<&'e str>,
@@ -89,7 +91,7 @@ pub(crate) enum RestartError {
     Request(#[from] Error),
     #[error(transparent)]
     Select(#[from] SelectError),
-    #[error("another run of `member restart` holds the lock")]
+    #[error("another run of `member restart` holds the lock, or has just failed")]
     Locked,
     #[error("{name} does not answer: {reason}")]
     Silent { name: String, reason: String },

@@ -2,10 +2,12 @@
 
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, sleep_until};
 
-use super::lock::{LockAttempt, RestartLock};
-use super::report::{HookFailure, Reporter, RestartError, RestartEvent, RestartObstacle};
+use super::lock::{LOCK_TTL, LockAttempt, RestartLock};
+use super::report::{
+    HookFailure, Reporter, RestartError, RestartEvent, RestartObstacle, RestartProof,
+};
 use super::roll_call::{Attendee, RestartRank, RollCall};
 use super::witness::Witness;
 use crate::base::excerpt::Url;
@@ -158,7 +160,15 @@ impl<'a> RollingRestart<'a> {
             self.is_unproven = has_started;
             return Err(RestartError::Hook { name: display_name(member), reason });
         }
-        let (version, proof) = witness.await_return(self.client, &self.options, report).await?;
+        let hook_ended = Instant::now();
+        let mut back = witness.await_return(self.client, &self.options, report).await?;
+        // A supervisor may have started the member, with the hook's own stop still to come.
+        if witness.proof() == RestartProof::Answer && self.pending.len() > 1 {
+            report(RestartEvent::AwaitsLateStop(member))?;
+            sleep_until(hook_ended + LOCK_TTL).await;
+            back = witness.await_return(self.client, &self.options, report).await?;
+        }
+        let (version, proof) = back;
         self.is_unproven = false;
         self.pending.retain(|it| it.id != member.id);
         self.done.push(member.id);

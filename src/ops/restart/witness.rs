@@ -3,6 +3,9 @@
 //! A hook can return before the member stops, or restart nothing, so a healthy member proves nothing.
 //! A connection from before the hook must break. A tunnel can break it too, so the start time in the
 //! member's metrics must also change, if there are metrics.
+//!
+//! etcd drains its listeners one after another, so the old process can still serve at another
+//! address. Without a start time, the member must therefore answer where the connection broke.
 
 use std::time::Duration;
 
@@ -158,6 +161,15 @@ impl Witness {
                 Some(_) => {}
                 None => proof = RestartProof::Connection,
             }
+        }
+        // Only a new process advertises other URLs, and it may have given up the old address.
+        if proof == RestartProof::Connection
+            && self.connection.is_some()
+            && member.client_ur_ls == self.member.client_ur_ls
+            && let Err(gap) =
+                Probe::new(client, member.id, &name, &self.endpoint).status().await.required()
+        {
+            return Ok(RestartStage::Away(gap.reason));
         }
         self.confirm_current(member, &probe, proof).await
     }

@@ -85,6 +85,9 @@ pub(crate) enum MemberCommand {
     /// stops. ekctl first waits until the cluster can lose the member, and afterwards until the
     /// member has restarted and caught up. The first failure ends the run, and so does a member
     /// that is down and not named.
+    ///
+    /// A member that fails some seconds after its start passes, so try a new setting on one member
+    /// first.
     #[command(
         override_usage = "restart [options] [member...] -- <command>...",
         next_help_heading = NATIVE_ONLY,

@@ -3,6 +3,7 @@
 . "$SCRIPTS/../restart/hooks.sh"
 
 exits 128 ekctl member restart m1
+exits 128 ekctl member restart m0 -- 'ssh host restart'
 exits 128 ekctl member restart m9 -- bash -c note_call
 exits 128 ekctl member restart --member m1 -- bash -c note_call
 ekctl context add viewer --endpoints "$ALL" --read-only \

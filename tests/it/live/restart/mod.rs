@@ -58,3 +58,17 @@ fn learner_restarts_and_must_belong_to_the_cluster() {
 fn manual_faults_are_caught_without_metrics() {
     run(Layout::Production, "3.6", &[], "faults.sh");
 }
+
+#[test]
+#[ignore = "needs etcd 3.6 in ETCDKIT_LIVE, and takes a minute"]
+fn manual_member_that_still_drains_a_listener_is_not_back() {
+    let ports = free_ports(3);
+    let script = format!("listeners.sh {} {} {}", ports[0], ports[1], ports[2]);
+    run(Layout::Simple, "3.6", &["--size=1"], &script);
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE, and waits for 15 seconds"]
+fn manual_member_that_was_down_must_stay_up() {
+    run(Layout::Simple, etcd::newest_version(), &[], "late_stop.sh");
+}

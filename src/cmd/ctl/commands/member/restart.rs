@@ -5,6 +5,7 @@ mod hook;
 mod progress;
 
 use std::ffi::OsString;
+use std::path::Path;
 
 use progress::RestartPrinter;
 
@@ -47,6 +48,13 @@ pub(super) fn run(args: &RestartArgs, context: &mut Context) -> Result<(), Error
         return Err(Error::usage("the command that restarts a member is missing").hint(
             "write it after --, as in -- sh -c 'ssh $EKCTL_MEMBER_HOST sudo systemctl restart etcd'",
         ));
+    }
+    if let [line] = command
+        && line.as_encoded_bytes().contains(&b' ')
+        && !Path::new(line).exists()
+    {
+        return Err(Error::usage("the command is one word with spaces, and no shell runs it")
+            .hint("write sh -c before it"));
     }
     if args.wait.0 <= 0 {
         return Err(Error::usage("--wait must be positive"));

@@ -24,7 +24,7 @@ pub(super) fn explain(error: RestartError, args: &RestartArgs, session: &Session
             LOCK_TTL.as_secs()
         )),
         RestartError::Silent { .. } => Error::new(text)
-            .hint("if it is down, start it, or name it before -- so that it is restarted first")
+            .hint("if it is down, start it, or name it and all other members to restart before --")
             .hint("if it runs, add an address that reaches it to --endpoints"),
         RestartError::TooFewVoters => Error::new(text).hint("to accept that, pass --force"),
         RestartError::NotRestarted(_) => Error::new(format!("{text} within {wait}"))

@@ -74,6 +74,9 @@ impl<'s> RestartPrinter<'s> {
             RestartEvent::AwaitsReturn(member) => {
                 self.spin(format!("Waiting for {} to come back", name(member)));
             }
+            RestartEvent::AwaitsLateStop(member) => {
+                self.spin(format!("Checking that {} stays up", name(member)));
+            }
             RestartEvent::Back { member, old_version, new_version, proof, took } => {
                 self.warn_of_weak_proof(proof);
                 let versions = match old_version {
