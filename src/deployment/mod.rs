@@ -15,6 +15,7 @@
 //!  logged_settings      fill the gaps from the log's record of the last start
 //!  access               choose the endpoint and the certificates for a client
 //!  peers                find the containers or Pods of the other members
+//!  storage              say whether a container's or a Pod's data survives a restart
 //! ```
 
 mod access;
@@ -32,6 +33,7 @@ mod root;
 pub(crate) mod server_config;
 pub(crate) mod server_log;
 mod settings;
+pub(crate) mod storage;
 
 pub(crate) use access::{Access, Target, accepts, credentials, local_endpoint, tls_flags};
 pub(crate) use command_line::CommandLine;

@@ -7,11 +7,12 @@ use regex::Regex;
 use serde_json::Value;
 
 use super::Plan;
-use super::container::{Container, is_anonymous};
+use super::container::Container;
 use super::shell::or_fail;
 use crate::base::container::ComposeFile;
 use crate::base::container::inspect::{Inspect, Mount, MountKind};
 use crate::base::text::shell::quote;
+use crate::deployment::storage::is_anonymous;
 
 /// Match the settings that decide the data directory. The first one that matches counts.
 static DIRECTORY_SETTINGS: LazyLock<[Regex; 2]> = LazyLock::new(|| {

@@ -7,11 +7,7 @@ use super::{Deployment, Files, Plan, Site, Storage, as_one, rename, unused};
 use crate::base::container::{self, Volume};
 use crate::base::text::shell::{quote, quote_path};
 use crate::deployment::server_config::image::bitnami;
-
-/// The labels of programs that replace a stopped container with a new one.
-const ORCHESTRATOR_LABELS: [&str; 2] = ["com.docker.swarm.task.id", "io.kubernetes.pod.name"];
-/// The labels of a unit, such as Quadlet's, and of podman-compose.
-const SUPERVISOR_LABELS: [&str; 2] = ["PODMAN_SYSTEMD_UNIT", "io.podman.compose.project"];
+use crate::deployment::storage::is_supervised;
 
 #[derive(Debug, Clone)]
 pub(crate) struct Container {
@@ -33,25 +29,8 @@ fn site_with(found: &container::Container, volumes: Vec<Volume>, data: Option<&P
     let container::Container { engine, name, inspect, .. } = found;
     let program = engine.program;
     let files = inspect.compose_label("project.config_files");
-    let has_label = |names: &[&str]| names.iter().any(|name| inspect.label(name).is_some());
-    let is_orchestrated = has_label(&ORCHESTRATOR_LABELS);
-    let is_supervised = is_orchestrated || has_label(&SUPERVISOR_LABELS);
-    let is_removed_at_stop = is_orchestrated || is_supervised && inspect.host_config.auto_remove;
     let volume = data.and_then(|data| Volume::holding(&volumes, data)).cloned();
-    let is_unnamed = |volume: &Volume| {
-        inspect.mounts.iter().any(|mount| {
-            mount.destination.as_deref() == volume.destination.to_str()
-                && mount.name.as_deref().is_some_and(is_anonymous)
-        })
-    };
-    let storage = match &volume {
-        Some(volume) if volume.is_volatile => Storage::Volatile("a tmpfs"),
-        Some(volume) if !is_supervised || !is_unnamed(volume) => Storage::Lasting,
-        _ if is_removed_at_stop && data.is_some() => {
-            Storage::Volatile("storage that is deleted with its container")
-        }
-        _ => Storage::Unknown,
-    };
+    let storage = Storage::of_container(found, &volumes, data);
     let container = Container {
         program,
         name: name.clone(),
@@ -61,7 +40,7 @@ fn site_with(found: &container::Container, volumes: Vec<Volume>, data: Option<&P
         started: inspect.state.started_at.clone().unwrap_or_default(),
     };
     Site {
-        deployment: if is_supervised {
+        deployment: if is_supervised(found) {
             Deployment::Unknown
         } else {
             Deployment::Container(container)
@@ -72,11 +51,6 @@ fn site_with(found: &container::Container, volumes: Vec<Volume>, data: Option<&P
         storage,
         ..Site::default()
     }
-}
-
-/// Returns whether the engine has generated the name of a volume.
-pub(super) fn is_anonymous(name: &str) -> bool {
-    name.len() == 64 && name.bytes().all(|it| it.is_ascii_hexdigit())
 }
 
 /// Names the script of Bitnami's image, if one of `names` belongs to that image.

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{Deployment, Effect, MemberState, Plan, container, stateful_set};
+use super::{Deployment, Effect, MemberState, Plan, Storage, container, stateful_set};
 use crate::base::container::Workload;
 use crate::base::excerpt::Url;
 use crate::base::text::shell::{quote, quote_path};
@@ -124,17 +124,6 @@ pub(crate) struct Site {
     pub(crate) storage: Storage,
     /// The directory on the host of the container's data volume.
     pub(crate) volume: Option<PathBuf>,
-}
-
-/// What a member's data survives.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Storage {
-    #[default]
-    Lasting,
-    /// A restart erases it. The text names the kind of storage.
-    Volatile(&'static str),
-    /// It may be in the container's own file system, which a new container does not have.
-    Unknown,
 }
 
 impl Site {

@@ -47,7 +47,7 @@ pub(crate) use finish::Route;
 pub(crate) use fix::Fix;
 pub(super) use kubeadm::Kubeadm;
 pub(super) use member::{Files, Member, unique_name};
-pub(crate) use member::{Identity, Site, Storage};
+pub(crate) use member::{Identity, Site};
 pub(super) use plan::{Plan, Repair, await_answer, check};
 pub(crate) use procedure::Procedure;
 pub(crate) use quorum::QuorumView;
@@ -62,3 +62,5 @@ pub(crate) use site::{find_site, linked_wal};
 pub(super) use space::{FreeSpace, RaiseQuota, Remedy};
 pub(super) use state::{MemberState, Presence};
 pub(crate) use step::{Command, Kind, Step};
+
+use crate::deployment::storage::Storage;

@@ -7,10 +7,9 @@ use serde_json::{Value, json};
 use super::container::bitnami_script;
 use super::{Command, Deployment, Kubeadm, Plan, Rancher, Site, Storage, as_one};
 use crate::base::container::Pod;
-use crate::base::container::manifest::{
-    Owner, PodContainer, StatefulSetSpec, UpdateStrategy, VolumeMount,
-};
+use crate::base::container::manifest::{Owner, PodContainer, StatefulSetSpec, UpdateStrategy};
 use crate::base::text::shell::quote;
+use crate::deployment::storage::mounts;
 
 const STATE_FLAG: &str = "initial-cluster-state";
 const STATE_VARIABLE: &str = "ETCD_INITIAL_CLUSTER_STATE";
@@ -31,29 +30,7 @@ impl std::fmt::Debug for StatefulSet {
 }
 
 pub(super) fn site(pod: &Pod, data: Option<&Path>) -> Site {
-    Site { storage: storage(pod, data), ..by_owner(pod) }
-}
-
-/// Without the data directory, any lasting volume that etcd can write to counts.
-fn storage(pod: &Pod, data: Option<&Path>) -> Storage {
-    let writable = mounts(pod).iter().filter(|mount| !mount.read_only);
-    let mut candidates: Vec<_> =
-        writable.filter_map(|mount| Some((mount.mount_path.as_ref()?, mount))).collect();
-    if let Some(data) = data {
-        // The innermost mount holds the directory.
-        candidates.retain(|(path, _)| data.starts_with(path));
-        candidates.sort_by_key(|(path, _)| std::cmp::Reverse(path.len()));
-        candidates.truncate(1);
-    }
-    let mut volumes = candidates.iter().filter_map(|(_, mount)| pod.manifest.spec.volume_of(mount));
-    match volumes.any(|volume| !volume.ends_with_pod()) {
-        true => Storage::Lasting,
-        false => Storage::Volatile("an emptyDir or another volume that ends with its Pod"),
-    }
-}
-
-fn mounts(pod: &Pod) -> &[VolumeMount] {
-    pod.etcd_container().map_or(&[], |container| &container.volume_mounts)
+    Site { storage: Storage::of_pod(pod, data), ..by_owner(pod) }
 }
 
 fn by_owner(pod: &Pod) -> Site {

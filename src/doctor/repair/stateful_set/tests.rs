@@ -66,9 +66,9 @@ fn cluster_state_changes_where_the_template_sets_it() {
 #[test]
 fn recorded_stateful_set_gives_the_claim_the_replicas_and_the_strategy() {
     let pod = recorded::pod("etcd-1");
-    assert_eq!(storage(&pod, Some("/data".as_ref())), Storage::Lasting);
-    assert_ne!(storage(&pod, Some("/tmp".as_ref())), Storage::Lasting);
-    assert_ne!(storage(&recorded::pod("no-secret"), None), Storage::Lasting);
+    assert_eq!(Storage::of_pod(&pod, Some("/data".as_ref())), Storage::Lasting);
+    assert_ne!(Storage::of_pod(&pod, Some("/tmp".as_ref())), Storage::Lasting);
+    assert_ne!(Storage::of_pod(&recorded::pod("no-secret"), None), Storage::Lasting);
     let set = StatefulSet { pod, name: "etcd".into(), spec: recorded::stateful_set().spec };
     assert_eq!(set.claims(), ["data-etcd-1"]);
     assert!(format!("{:?}", set.stop()).contains("--replicas=0"));

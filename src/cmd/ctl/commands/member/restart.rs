@@ -19,8 +19,8 @@ use crate::cmd::ctl::catch_up::reject_placeholder;
 use crate::cmd::ctl::findings::Findings;
 use crate::cmd::ctl::session::{Context, Setup};
 use crate::cmd::output::single_line;
-use crate::deployment;
-use crate::doctor::repair::{Site, Storage};
+use crate::deployment::load_workload;
+use crate::deployment::storage::Storage;
 use crate::ops::restart::{RestartEvent, RestartOptions, RollingRestart};
 use crate::pb::etcdserverpb::Member;
 
@@ -114,9 +114,9 @@ fn refuse_volatile_storage(members: &[Member], setup: &Setup) -> Result<(), Erro
     let mut findings = Findings::default();
     for member in members {
         let Some(service) = setup.routes.service_of(member) else { continue };
-        let settings = deployment::load_workload(&service.workload);
+        let settings = load_workload(&service.workload);
         let data = settings.ok().and_then(|settings| settings.own_data_dir());
-        if let Storage::Volatile(kind) = Site::of(&service.workload, data.as_deref()).storage {
+        if let Storage::Volatile(kind) = Storage::of(&service.workload, data.as_deref()) {
             let name = single_line(&display_name(member));
             let text = format!("the data of {name} is on {kind}, so a restart can erase it");
             findings.refuse(Diagnostic::new(text).hint("if your command keeps it, pass --force"));
