@@ -1,4 +1,4 @@
-# shellcheck shell=bash source=hooks.sh
+# shellcheck shell=bash source=hooks.sh disable=SC2119
 # A supervisor starts a member that was down, and the stop of its hook follows later.
 . "$SCRIPTS/../restart/hooks.sh"
 
