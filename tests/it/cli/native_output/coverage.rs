@@ -8,7 +8,9 @@ use std::sync::LazyLock;
 use etcdkit::testing::cmd::NATIVE_ONLY;
 
 /// The native commands that have no snapshot, each with the reason.
-const EXEMPT: [(&str, &str); 9] = [
+const EXEMPT: [(&str, &str); 11] = [
+    ("ekd help", "`cli::ekd` compares it with `--help`"),
+    ("ekd version", "`cli::ekd` compares it with `--version`"),
     ("ek-dump-db completion", "`repo::generated` compares its script with `completions/`"),
     ("ekd completion", "`repo::generated` compares its script with `completions/`"),
     ("ekctl browse", "it draws a full screen, which `analysis::browse` checks"),

@@ -42,6 +42,11 @@ fn logs() {
 }
 
 #[test]
+fn reset() {
+    with_server("ekd reset --yes").check();
+}
+
+#[test]
 fn restart() {
     with_server("ekd restart").check();
 }

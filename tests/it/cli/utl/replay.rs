@@ -42,7 +42,12 @@ async fn running(program: &Path) -> (OfflineSandbox, Server, Vec<u8>) {
     server.stop();
     let early = fs::read(sandbox.path(DATABASE)).unwrap();
 
-    let mut server = Server::start(program, &sandbox.path("input"), FLAGS);
+    // The rejected change must reach the WAL.
+    let mut flags = FLAGS.to_vec();
+    if program.ends_with("ekd") {
+        flags.push("--guard-membership=false");
+    }
+    let mut server = Server::start(program, &sandbox.path("input"), &flags);
     server.put(&key, &value).await;
     let ctl =
         format!("ekctl --command-timeout 60s --dial-timeout 60s --endpoints {}", server.endpoint);
