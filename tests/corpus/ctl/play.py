@@ -167,6 +167,8 @@ class Server:
         secure = any(flag.startswith("--cert-file") for flag in flags)
         self.url = f"{'https' if secure else 'http'}://127.0.0.1:{port}"
         self.logfile = open(folder / f"{name}.log", "wb")
+        if os.path.basename(program) == "ekd":
+            flags = ["--guard-membership=false", *flags]
         self.process = subprocess.Popen(
             [program, "--name", name, "--data-dir", str(folder / f"{name}.etcd"), "--listen-client-urls", self.url,
              "--advertise-client-urls", self.url, "--listen-peer-urls", f"http://127.0.0.1:{peer_port}",

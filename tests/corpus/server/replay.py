@@ -443,6 +443,8 @@ class Server:
             "bcrypt-cost": "4",
             "cors": "*",
         }
+        if os.path.basename(self.binary) == "ekd":
+            base["guard-membership"] = "false"
         for flag in flags:
             name, _, value = flag.partition("=")
             base[name] = value.replace("${http}", f"http://127.0.0.1:{self.port + 2}")

@@ -46,14 +46,18 @@ fn directory_above_or_below_the_data_directory_is_refused() {
 fn directory_of_a_running_ekd_is_refused_until_the_hint_stops_it() {
     let sandbox = member();
     let script = format!(
-        "trap 'ekd stop --data-dir served || true' EXIT
+        "trap 'kill -CONT $pid || true; ekd stop --data-dir served || true' EXIT
          ekd start --data-dir served --port 0
+         # A server exits once it notices that its `member` is gone.
+         pid=$(ekd status --data-dir served -w json | jq .pid)
+         kill -STOP $pid
          mv served/member member.old
          for flags in '' --in-place; do
            if {RESTORE} --data-dir served {MEMBER} $flags 2>said; then exit 1; fi
            grep 'a running ekd uses served' said
          done
          test ! -e served/member
+         kill -CONT $pid
          eval \"$(cut -s -d'`' -f2 said)\"
          {RESTORE} --data-dir served"
     );
