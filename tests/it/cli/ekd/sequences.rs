@@ -123,6 +123,14 @@ fn generate(random: &mut fastrand::Rng, nesting: &[&'static str], depth: usize) 
     steps
 }
 
+fn starts_server(steps: &[Step]) -> bool {
+    steps.iter().any(|step| match step {
+        Start(_) | Resume(_) | Reset(_) | KilledReset(..) => true,
+        Nested(_, inner) => starts_server(inner),
+        _ => false,
+    })
+}
+
 /// Writes the scripts of a sequence, and predicts their output from the rule.
 struct Model<'a> {
     directory: &'a Path,
@@ -246,7 +254,13 @@ impl Model<'_> {
                     _ => "--auto-mtls".to_owned(),
                 };
                 let shell = self.shell(steps, name.clone(), depth + 1);
-                format!("ekd {command} --seed {name}.yaml {flags} -- {shell}")
+                let mut line = format!("ekd {command} --seed {name}.yaml {flags} -- {shell}");
+                // On Linux, the end of a cluster kills the servers that its command has started.
+                if *command == "cluster" && starts_server(steps) {
+                    self.running.clear();
+                    line += "; ekd stop a; ekd stop b";
+                }
+                line
             }
         }
     }
