@@ -111,7 +111,7 @@ fn member_without_a_wal_compares_the_index_in_its_database() {
 fn rebuild_leaves_out_a_voter_that_never_started() {
     let work = Workspace::serving([]);
     let add = "ekctl member add m1 --peer-urls http://127.0.0.1:1 --force";
-    work.expect(0, &format!("ekd run --data-dir data -- {add}"));
+    work.expect(0, &format!("ekd run --guard-membership=false --data-dir data -- {add}"));
     let plan = work.json(0, "ekutl doctor --quorum-lost data")["steps"][0].to_string();
     assert_has(&plan, "leaves out the member at http://127.0.0.1:1,");
     assert!(!plan.contains("member add"), "{plan}");
