@@ -1,4 +1,4 @@
-"""Measures `ekd start` on a new directory, `ekd restart` and `ekd reset` of that server, and the time until a new etcd answers."""
+"""Measures `ekd start` on a new directory, `ekd restart`, `ekd reset`, and the time until a new etcd answers."""
 
 import argparse
 import tempfile
