@@ -40,6 +40,7 @@ const ARGUMENTS: &[(&str, &str)] = &[
     ("revert", "k --rev 1"),
     ("member add", "m --peer-urls http://127.0.0.1:1"),
     ("member update", "1 --peer-urls http://127.0.0.1:1"),
+    ("member restart", "-- true"),
     ("user add", "u:pw"),
     ("user passwd", "u --interactive=false <<<pw"),
     ("role grant-permission", "r read k"),
