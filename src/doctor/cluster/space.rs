@@ -149,16 +149,16 @@ fn free_space(survey: &Survey, remedy: Remedy, has_alarm: bool, voters: &[&Membe
 /// No status or metric tells live keys from old revisions, and reading them all is the user's choice.
 fn show_live_keys(voters: &[&Member]) -> Plan {
     let text = "Read all live keys, and show the largest prefixes. If they fill most of the quota, \
-                the next steps free too little. In that case, delete keys or raise \
-                --quota-backend-bytes on every member, and run `ekctl doctor` again.";
+                the next steps free too little, so delete keys or raise --quota-backend-bytes \
+                on every member, and run `ekctl doctor` again.";
     Plan::ekctl(text, [Fix::ShowUsage]).via(&ids(voters))
 }
 
 /// For a database without old revisions. Its size in use can be from before the last compaction, so
 /// only `defrag` can measure what it would free.
 fn defragment_if_free(disarm: bool, voters: &[&Member]) -> Plan {
-    let text = "There are no old revisions. Release any space that the last compaction has freed. \
-                A member pauses only if it has such space.";
+    let text = "There are no old revisions, so release any space that the last compaction has \
+                freed. A member pauses only if it has such space.";
     let condition = Some(format!("free>{MIN_GAIN_PERCENT}%"));
     let steps = Plan::ekctl(text, [Fix::Reclaim { compact: false, disarm, condition }]);
     let plan = voters[0].for_repair().declare(Effect::Defragment).then(steps).then(check());
