@@ -25,6 +25,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use crate::base::disk::{self, Handle, Image, Storage, parent_of};
+use crate::format::bolt::check::UsedPages;
 use crate::format::bolt::{self, Db};
 use crate::format::mvcc::{BadRowKey, Revision, RowKey};
 use crate::format::schema::{Bucket, Member, keys};
@@ -83,12 +84,19 @@ pub enum RestoreSource<'a> {
     Unverified(&'a Path),
     /// An open database, which has no SHA-256.
     Image(&'a dyn Image),
+    /// Like `Unverified`, for a file that has been locked since its pages were checked.
+    #[doc(hidden)]
+    Checked(&'a Path, &'a UsedPages),
 }
 
 impl RestoreSource<'_> {
+    fn used_pages(&self) -> Option<&UsedPages> {
+        if let Self::Checked(_, pages) = self { Some(pages) } else { None }
+    }
+
     fn path(&self) -> &Path {
         match self {
-            Self::Snapshot(path) | Self::Unverified(path) => path,
+            Self::Snapshot(path) | Self::Unverified(path) | Self::Checked(path, _) => path,
             Self::Image(image) => image.path(),
         }
     }
@@ -257,7 +265,7 @@ fn update_database(
     plan: &Restore<'_>,
 ) -> Result<i64, RestoreError> {
     let options = bolt::Options { headroom: 0, ..bolt::Options::default() };
-    let mut db = Db::of_handle(copy, &options)?;
+    let mut db = Db::of_copy(copy, plan.source.used_pages(), &options)?;
     let bump = plan.bump_revision;
     let mut newest = newest_revision(&mut db, path)?;
     let mut tx = db.begin()?;

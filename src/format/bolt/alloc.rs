@@ -181,7 +181,7 @@ impl Alloc {
 }
 
 /// A set of pages, stored as one bit per page.
-#[derive(Debug)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Bitmap {
     bits: Vec<u64>,
     length: u64,

@@ -19,7 +19,7 @@ use std::sync::{Arc, OnceLock};
 
 use super::alloc::{Alloc, Bitmap, Readers};
 use super::bucket::{Bucket, Root};
-use super::check::reachable_if_sound;
+use super::check::{UsedPages, reachable_if_sound};
 use super::commit;
 use super::meta::Meta;
 use super::node::{Arena, Span, Tree};
@@ -154,9 +154,18 @@ impl Db {
         handle: Arc<dyn Handle>,
         options: &Options,
     ) -> Result<Self, WriteError> {
+        Self::of_copy(handle, None, options)
+    }
+
+    /// Like [`Db::of_handle`], for a copy of a file. `checked` is what the original's check found.
+    pub(crate) fn of_copy(
+        handle: Arc<dyn Handle>,
+        checked: Option<&UsedPages>,
+        options: &Options,
+    ) -> Result<Self, WriteError> {
         let length = handle.length()?;
         let window = handle.window(map_size(length, options.reserve))?;
-        let (meta, alloc) = scan_free_pages(&*window)?;
+        let (meta, alloc) = scan_free_pages(&*window, checked)?;
         let needed = meta.hwm.0 * u64::from(meta.page_size);
         if length < needed {
             handle.set_length(needed)?;
@@ -283,7 +292,8 @@ pub(super) fn valid_freelist<'i>(tx: &super::Tx<'i>) -> Result<Option<super::Pag
     }
 }
 
-/// Scans every tree to find the free pages. Returns the current meta and an allocator.
+/// Scans every tree to find the free pages, unless `checked` describes the current commit. Returns
+/// the current meta and an allocator.
 ///
 /// The contents of a stored freelist are ignored, because a wrong entry would let a commit
 /// overwrite live data. The pages that store the freelist count as used. The first commit frees
@@ -291,10 +301,16 @@ pub(super) fn valid_freelist<'i>(tx: &super::Tx<'i>) -> Result<Option<super::Pag
 ///
 /// Keys that are out of order are an error, because lookups would miss some of them. bbolt also
 /// rejects them when it rebuilds its freelist.
-fn scan_free_pages(image: &dyn disk::Image) -> Result<(Meta, Alloc), WriteError> {
+fn scan_free_pages(
+    image: &dyn disk::Image,
+    checked: Option<&UsedPages>,
+) -> Result<(Meta, Alloc), WriteError> {
     let reader = Reader::open(image)?;
     let tx = reader.tx();
     let meta = *tx.meta();
+    if let Some(alloc) = checked.and_then(|pages| pages.allocator(&meta)) {
+        return Ok((meta, alloc));
+    }
     let needs = meta.hwm.0.saturating_mul(meta.page_size.into());
     let reached = reachable_if_sound(&tx)?;
     // As in bbolt, the file may lack free pages at its end. Its length still bounds the bitmap.

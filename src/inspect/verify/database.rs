@@ -79,6 +79,7 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
         .map_err(OpenError::from)?;
     facts.pages_in_use = structure.in_use;
     facts.high_water_mark = structure.hwm;
+    facts.used_pages = structure.used_pages;
     for finding in &structure.findings {
         let cause = Cause::Structure(finding.wrong.clone());
         find(Severity::Damaged, cause, finding.into(), check::WithoutByte(finding).to_string());
@@ -101,6 +102,7 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
     let mut rows = Rows::new(image);
     let structure_is_sound = structure.findings.is_empty();
     let summary = key_chunks.and_then(|chunks| key_scan::summarize(chunks).ok());
+    facts.lacks_kubernetes_keys = summary.as_ref().is_some_and(|it| !it.has_kubernetes_keys);
     facts.complete = rows.read(&reader.tx(), structure_is_sound, summary, &mut find);
     facts.exact = facts.complete && structure.findings.iter().all(|found| found.path.is_empty());
     facts.revisions = rows.history.rows;

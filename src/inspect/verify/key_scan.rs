@@ -13,19 +13,22 @@ use super::zeros::Zeros;
 use crate::format::bolt::Page;
 use crate::format::mvcc::{KeySet, KeyValue, Revision, RowKey};
 use crate::inspect::keyspace::row_table::{Chunk, Fingerprint, RowTable};
+use crate::keys::kubernetes::ObjectKey;
 use crate::pb::wire::Wire;
 use crate::pb::write::varint;
 
 /// A row that the walk in key order must examine.
 pub(super) struct Doubt;
 
-pub(super) type KeyChunk = Chunk<(), u8, Doubt>;
+/// The fact about each leaf is whether it has the key of a Kubernetes object.
+pub(super) type KeyChunk = Chunk<bool, u8, Doubt>;
 
 /// The result for a bucket in which every row agrees with the previous row of its key.
 pub(super) struct Summary {
     pub(super) history: History,
     /// The leases of the live keys.
     pub(super) leases: BTreeSet<i64>,
+    pub(super) has_kubernetes_keys: bool,
 }
 
 /// A row without its value, and with a fingerprint as its key.
@@ -75,7 +78,8 @@ impl<'a> Record<'a> {
 
 pub(super) fn add_leaf(chunk: &mut KeyChunk, page: &Page<'_>, seed: &RandomState) {
     chunk.add(page, |out| {
-        (0..page.count()).try_for_each(|element| {
+        let mut has_kubernetes_keys = false;
+        for element in 0..page.count() {
             let (flags, start, middle, end) = page.leaf_range(element).map_err(|_| Doubt)?;
             let row = RowKey::decode(&page.bytes()[start..middle]).map_err(|_| Doubt)?;
             let kv = KeyValue::decode(&page.bytes()[middle..end]).map_err(|_| Doubt)?;
@@ -86,8 +90,9 @@ pub(super) fn add_leaf(chunk: &mut KeyChunk, page: &Page<'_>, seed: &RandomState
                 return Err(Doubt);
             }
             Record::pack(out, Fingerprint::new(seed, kv.key), row, &kv);
-            Ok(())
-        })
+            has_kubernetes_keys = has_kubernetes_keys || ObjectKey::parse(kv.key).is_some();
+        }
+        Ok(has_kubernetes_keys)
     });
 }
 
@@ -126,5 +131,7 @@ pub(super) fn summarize(chunks: Vec<KeyChunk>) -> Result<Summary, Doubt> {
         }
     }
     let leased = latest.locations().filter(|location| location & 1 == 1);
-    Ok(Summary { history, leases: leased.map(|location| record_at(location).kv.lease).collect() })
+    let leases = leased.map(|location| record_at(location).kv.lease).collect();
+    let has_kubernetes_keys = table.leaves.iter().any(|leaf| leaf.facts);
+    Ok(Summary { history, leases, has_kubernetes_keys })
 }

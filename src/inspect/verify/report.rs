@@ -179,6 +179,10 @@ pub struct DatabaseFacts {
     pub complete: bool,
     /// The read was complete and no tree page is damaged, so the counts are exact.
     pub exact: bool,
+    /// No row has the key of a Kubernetes object. This is false if that is unknown.
+    pub(crate) lacks_kubernetes_keys: bool,
+    /// `None` if the page structure has a finding.
+    pub(crate) used_pages: Option<check::UsedPages>,
 }
 
 /// Facts about the readable part of a WAL.

@@ -103,7 +103,7 @@ impl<'i> Rows<'i> {
                 Some(known) => drop(self.seen.insert(known)),
                 None => self.unknown.push((name.clone(), name_at(tx, name))),
             }
-            if let Some(Summary { history, leases }) =
+            if let Some(Summary { history, leases, .. }) =
                 summary.take_if(|_| known == Some(Bucket::Key))
                 && leases.is_subset(&self.leases)
                 && history.losses(&self.meta).is_empty()

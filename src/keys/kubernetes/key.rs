@@ -124,7 +124,7 @@ pub(crate) struct ObjectKey<'k> {
 impl<'k> ObjectKey<'k> {
     /// Parses a key under the default roots.
     pub(crate) fn parse(key: &'k [u8]) -> Option<Self> {
-        Root::default().parse(key)
+        Self::under(ROOTS.iter().find(|root| key.starts_with(root))?, key)
     }
 
     /// Parses a key that starts with `root`.

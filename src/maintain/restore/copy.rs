@@ -27,7 +27,9 @@ impl<'a> Source<'a> {
     ) -> Result<Self, RestoreError> {
         Ok(match source {
             RestoreSource::Snapshot(path) => Self::File(SnapshotFile::open(storage, path, false)?),
-            RestoreSource::Unverified(path) => Self::File(SnapshotFile::open(storage, path, true)?),
+            RestoreSource::Unverified(path) | RestoreSource::Checked(path, _) => {
+                Self::File(SnapshotFile::open(storage, path, true)?)
+            }
             RestoreSource::Image(image) => Self::Image(image),
         })
     }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::{Content, Decision, InPlaceTarget, NewTarget, TargetError};
 use crate::format::bolt::trailer;
+use crate::inspect::restored::newest_revision;
 use crate::inspect::{Database, OpenError, Opening};
 use crate::maintain::{
     self, OnDisk, Owner, Restore, RestoreError, RestoreSource, Restored, Storage,
@@ -28,10 +29,13 @@ impl CheckedSource {
 
     /// Reads what decides the bump. etcdutl's restore does not depend on it.
     pub(crate) fn content(&self, opening: &Opening) -> Result<Content, OpenError> {
-        match self {
-            Self::Opened(source) => source.with_database(opening, Content::of),
-            Self::AsEtcdutl(_) => Ok(Content::default()),
+        let Self::Opened(source) = self else { return Ok(Content::default()) };
+        // `Content::of` reads every row of a database that has no Kubernetes object.
+        if source.facts().is_some_and(|facts| facts.lacks_kubernetes_keys) {
+            let revision = source.with_database(opening, newest_revision)?;
+            return Ok(Content { revision, is_kubernetes: false });
         }
+        source.with_database(opening, Content::of)
     }
 
     /// Returns the SHA-256 of the database. etcdutl's restore does not depend on it.
@@ -102,8 +106,11 @@ impl CheckedSource {
 impl Source {
     /// Returns the database with its WAL applied. Opening the source has verified the hash.
     pub(crate) fn for_restore(&self) -> RestoreSource<'_> {
-        match self.replayed() {
-            Some(replayed) => RestoreSource::Image(&*replayed.image),
+        if let Some(replayed) = self.replayed() {
+            return RestoreSource::Image(&*replayed.image);
+        }
+        match self.facts().and_then(|facts| facts.used_pages.as_ref()) {
+            Some(pages) => RestoreSource::Checked(self.database_file(), pages),
             None => RestoreSource::Unverified(self.database_file()),
         }
     }

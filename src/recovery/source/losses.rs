@@ -8,7 +8,9 @@ use crate::base::text::count;
 use crate::format::bolt::check::Problem;
 use crate::format::schema::Bucket;
 use crate::format::wal::Fault;
-use crate::inspect::verify::{As, Cause, Examination, Finding, Severity, VerifyError};
+use crate::inspect::verify::{
+    As, Cause, DatabaseFacts, Examination, Finding, Severity, VerifyError,
+};
 use crate::recovery::Input;
 use crate::recovery::assess::{Depth, assess, compare_with_wal};
 use crate::store::ReplayError;
@@ -135,6 +137,7 @@ pub(super) struct Findings {
     pub(super) warnings: Vec<String>,
     /// The WAL has entries that the database lacks, or it may have.
     pub(super) is_behind_wal: bool,
+    pub(super) database: Option<DatabaseFacts>,
 }
 
 impl Findings {
@@ -162,6 +165,7 @@ impl Findings {
             warnings: warnings(harmless, usage),
             is_behind_wal: last
                 .map_or(!found.report.has(&Cause::WalMissing), |last| last > applied.unwrap_or(0)),
+            database: found.report.database.clone(),
         })
     }
 }

@@ -8,7 +8,7 @@ use crate::base::disk::{self, Lockable};
 use crate::format::data_dir::{DataDir, Kind};
 use crate::format::wal;
 use crate::inspect::restored::member_around;
-use crate::inspect::verify::VerifyError;
+use crate::inspect::verify::{DatabaseFacts, VerifyError};
 use crate::inspect::{self, Database, OpenError, Opening};
 use crate::recovery::{Input, v2_keys};
 use crate::store::{ReplayEnd, Replayed};
@@ -104,6 +104,7 @@ pub(crate) struct Source {
     member: Option<PathBuf>,
     wal_dir: Option<PathBuf>,
     is_behind_wal: bool,
+    facts: Option<DatabaseFacts>,
     replayed: Option<Replayed>,
     includes_uncommitted: bool,
     /// Keeps a server from changing what was checked. `None` if a server has the database.
@@ -125,6 +126,11 @@ impl Source {
     /// Returns the database with its WAL applied. `None` means that the file is used as it is.
     pub(crate) fn replayed(&self) -> Option<&Replayed> {
         self.replayed.as_ref()
+    }
+
+    /// Returns what the checks found in the database, unless it is unchecked or has been replayed.
+    pub(crate) fn facts(&self) -> Option<&DatabaseFacts> {
+        if self.replayed.is_some() { None } else { self.facts.as_ref() }
     }
 
     /// Frees the replayed database, for a caller that only needs to know where the replay ended.
@@ -281,6 +287,7 @@ pub(crate) fn check(input: Input<'_>, checks: Checks<'_>) -> Result<Source, Sour
         member: None,
         wal_dir: input.wal_dir.map(Path::to_owned),
         is_behind_wal: false,
+        facts: None,
         replayed: None,
         includes_uncommitted: false,
         warnings: Vec::new(),
@@ -313,6 +320,7 @@ pub(crate) fn check(input: Input<'_>, checks: Checks<'_>) -> Result<Source, Sour
     source.accept(&found.path, found.losses, checks)?;
     source.warnings.extend(found.warnings);
     source.is_behind_wal = found.is_behind_wal;
+    source.facts = found.database;
     Ok(source)
 }
 

@@ -20,4 +20,4 @@ mod walk;
 pub use finding::{Finding, Problem, WithoutByte};
 pub(super) use run::reachable_if_sound;
 pub use run::{Reached, Report, check, check_below, reachable};
-pub(crate) use run::{check_and_scan, guess_page_size};
+pub(crate) use run::{UsedPages, check_and_scan, guess_page_size};

@@ -7,6 +7,7 @@ use super::by_level;
 use super::finding::{Finding, Problem};
 use super::walk::{self, FREE, REACHABLE};
 use crate::base::disk::{self, Fields, Image};
+use crate::format::bolt::alloc::{Alloc, Bitmap};
 use crate::format::bolt::meta::Meta;
 use crate::format::bolt::page::{Fault, Kind, Page, PageHeader, Pgid};
 use crate::format::bolt::reader::{Metas, Reader, meta_at};
@@ -24,6 +25,32 @@ pub struct Report {
     pub hwm: u64,
     /// The number of pages below the high-water mark that the file contains.
     pub present: u64,
+    /// `None` if there is a finding.
+    pub(crate) used_pages: Option<UsedPages>,
+}
+
+/// The pages that one commit uses. Only a check without findings constructs this.
+///
+/// With it, a writer can open a copy of the checked file without another walk of the tree.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct UsedPages {
+    meta: Meta,
+    pages: Bitmap,
+}
+
+impl UsedPages {
+    fn new(meta: Meta, marks: &Marks) -> Self {
+        let mut pages = Bitmap::new(meta.hwm.0);
+        for id in (0..meta.hwm.0).filter(|id| marks.get(*id) & REACHABLE != 0) {
+            pages.set(id);
+        }
+        Self { meta, pages }
+    }
+
+    /// Returns an allocator of the other pages, or `None` if `meta` is not the checked commit.
+    pub(in crate::format::bolt) fn allocator(&self, meta: &Meta) -> Option<Alloc> {
+        (self.meta == *meta).then(|| Alloc::rebuild(meta.hwm.0, &self.pages))
+    }
 }
 
 /// Checks a whole file. Damage is reported as findings, so this fails only on a read error.
@@ -69,6 +96,9 @@ pub(crate) fn check_and_scan<'i, S: Default + Send>(
     report.in_use = 2 + marks.count(REACHABLE);
     report.hwm = tx.meta().hwm.0;
     report.present = tx.meta().hwm.0.min(image.len() / u64::from(reader.page_size()));
+    if report.findings.is_empty() {
+        report.used_pages = Some(UsedPages::new(*tx.meta(), &marks));
+    }
     Ok((report, states))
 }
 
