@@ -14,7 +14,9 @@ use super::help;
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::Exit;
 use crate::cmd::parser::with_switches;
-use crate::deployment::server_config::{self, Flag, Kind, Parsed, Support, Values, closest};
+use crate::deployment::server_config::{
+    self, Flag, FlagDialect, Kind, Parsed, Support, Values, closest,
+};
 
 /// Flags of `docker`, `pg_ctl` and `supabase`, a flag that the command must have, and the hint.
 const FOREIGN_FLAGS: [(&[&str], &str, &str); 12] = [
@@ -60,7 +62,7 @@ pub(super) fn parse(
     let mut words = Words { command: &command, takes, own: Vec::new(), server: Vec::new() };
     let sorted = words.sort(args);
     let Words { own, server, .. } = words;
-    let error = match sorted.map(|()| server_config::parse(&server)) {
+    let error = match sorted.map(|()| server_config::parse(&server, FlagDialect::Ekd)) {
         Ok(Parsed::Values(flags)) => match command.clone().try_get_matches_from(own) {
             Ok(matches) => return Ok(CommandLine { matches, flags }),
             Err(error) => describe(&error),

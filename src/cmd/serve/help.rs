@@ -85,6 +85,20 @@ pub(super) fn main_page() -> String {
     with_switches(page).render_help().to_string()
 }
 
+/// Returns the page of `etcd --help`.
+pub(super) fn etcd_page() -> String {
+    let hide_unless_run = |command: clap::Command| {
+        let is_hidden = command.get_name() != "run";
+        command.hide(is_hidden)
+    };
+    command()
+        .mut_subcommands(hide_unless_run)
+        // The default of the table holds only under the name `ekd`.
+        .mut_arg(Flag::GuardMembership.name(), |arg| arg.hide_default_value(true))
+        .render_long_help()
+        .to_string()
+}
+
 /// Returns the page of `ekd help flags`.
 pub(super) fn flags_page() -> String {
     let page = described("ekd", ABOUT).override_usage(USAGE).args(Flag::all().map(argument));

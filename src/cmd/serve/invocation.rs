@@ -10,8 +10,7 @@ use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::help::{learn_more, overview};
 use crate::cmd::parser::with_switches;
 use crate::cmd::{Exit, Mode};
-use crate::deployment::server_config::rules::check_etcd_origins;
-use crate::deployment::server_config::{self, Flag, Parsed, Values};
+use crate::deployment::server_config::{self, Flag, FlagDialect, Parsed, Values};
 
 const MISSING_COMMAND: &str = "missing command: ekd run [OPTIONS] -- COMMAND...";
 
@@ -98,14 +97,8 @@ impl<'a> Invocation<'a> {
         }
         let (flags, command) = split_command(args)?;
         let form = command.map_or(Form::Plain, Form::Run);
-        let parsed = match server_config::parse(flags) {
-            Parsed::Values(values) if mode == Mode::Compat => match check_etcd_origins(&values) {
-                Ok(()) => Parsed::Values(values),
-                Err(error) => Parsed::Usage(error),
-            },
-            parsed => parsed,
-        };
-        match parsed {
+        let dialect = if mode == Mode::Compat { FlagDialect::Etcd } else { FlagDialect::Ekd };
+        match server_config::parse(flags, dialect) {
             Parsed::Values(values) => Self::serve(form, values),
             Parsed::ShortHelp => Ok(Self::Help(short_help(form, mode))),
             Parsed::Help => Ok(Self::Help(long_help(form, mode))),
@@ -172,31 +165,23 @@ fn unsupported_command(name: &str) -> Diagnostic {
 }
 
 fn short_help(form: Form<'_>, mode: Mode) -> String {
-    let page = || definition(form, mode).render_help().to_string();
     match (form, mode) {
-        (Form::Plain, Mode::Native) => overview(&page()) + &learn_more("ekd"),
+        (Form::Run(_), _) => help::run_command().render_help().to_string(),
+        (_, Mode::Native) => {
+            let page = with_switches(help::command()).render_help().to_string();
+            overview(&page) + &learn_more("ekd")
+        }
         // etcd has only one help page.
-        (Form::Plain, Mode::Compat) => long_help(form, mode),
-        (Form::Start | Form::Run(_), _) => page(),
+        (_, Mode::Compat) => help::etcd_page(),
     }
 }
 
 fn long_help(form: Form<'_>, mode: Mode) -> String {
-    if (form, mode) == (Form::Plain, Mode::Native) {
-        return help::main_page() + &learn_more("ekd");
+    match (form, mode) {
+        (Form::Run(_), _) => help::run_command().render_long_help().to_string(),
+        (_, Mode::Native) => help::main_page() + &learn_more("ekd"),
+        (_, Mode::Compat) => help::etcd_page(),
     }
-    definition(form, mode).render_long_help().to_string()
-}
-
-fn definition(form: Form<'_>, mode: Mode) -> clap::Command {
-    let command = match form {
-        Form::Run(_) => help::run_command(),
-        Form::Plain | Form::Start => help::command().mut_subcommands(|command| {
-            let is_hidden = mode == Mode::Compat && command.get_name() != "run";
-            command.hide(is_hidden)
-        }),
-    };
-    if mode == Mode::Native { with_switches(command) } else { command }
 }
 
 #[cfg(test)]

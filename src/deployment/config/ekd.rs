@@ -10,7 +10,7 @@ use crate::base::container::Workload;
 use crate::deployment::command_line::Argument;
 use crate::deployment::server_config::image::OwnImage;
 use crate::deployment::server_config::{
-    Files, Flag, Kind, Parsed, Support, Values, merge, parse, rules,
+    Files, Flag, FlagDialect, Kind, Parsed, Support, Values, merge, parse, rules,
 };
 use crate::deployment::{CommandLine, Settings, UNKNOWN};
 use crate::format::data_dir::layout;
@@ -24,7 +24,7 @@ pub(super) fn read(
 ) -> Option<()> {
     let arguments = launch.arguments.as_ref().filter(|_| launch.has_all_variables)?;
     let arguments: Vec<_> = arguments.iter().map(OsString::from).collect();
-    let Parsed::Values(flags) = parse(&arguments) else { return None };
+    let Parsed::Values(flags) = parse(&arguments, dialect_of(&launch.command)) else { return None };
     let variables = launch.environment.iter().map(|(name, value)| (name.into(), value.into()));
     let files = WorkloadFiles { settings, purpose, config_file: Cell::default() };
     let values = merge(flags, variables.collect(), image, &files).ok()?;
@@ -43,13 +43,23 @@ pub(super) fn read(
     Some(())
 }
 
+/// `ekd` follows etcd's rules if it runs under that name.
+pub(super) fn dialect_of(command: &[String]) -> FlagDialect {
+    let is_etcd = command.first().is_some_and(|program| Path::new(program).ends_with("etcd"));
+    if is_etcd { FlagDialect::Etcd } else { FlagDialect::Ekd }
+}
+
 /// Returns the flags that both `ekd` and etcd reject. `ekd` exits on those before it has a log.
-pub(super) fn rejected_flags(line: &CommandLine) -> impl Iterator<Item = (&str, &str)> {
+pub(super) fn rejected_flags(
+    line: &CommandLine,
+    dialect: FlagDialect,
+) -> impl Iterator<Item = (&str, &str)> {
     // `ekd run` and `ekd cluster` have other flags.
     let has_subcommand = matches!(line.0.first(), Some(Argument::Stray(_)));
     line.flags().filter(move |(name, value)| {
         let is_own = Flag::from_name(name).is_some_and(|flag| flag.support() == Support::Own);
-        let is_rejected = matches!(parse(&[format!("--{name}={value}").into()]), Parsed::Usage(_));
+        let is_rejected =
+            matches!(parse(&[format!("--{name}={value}").into()], dialect), Parsed::Usage(_));
         is_rejected && !is_own && !has_subcommand && !value.contains(UNKNOWN)
     })
 }
@@ -57,7 +67,9 @@ pub(super) fn rejected_flags(line: &CommandLine) -> impl Iterator<Item = (&str, 
 /// Copies each flag that `ekd` accepts by itself, for a line that [`read`] could not use.
 pub(super) fn copy_valid_flags(line: &CommandLine, settings: &mut Settings) {
     for (name, value) in line.flags() {
-        if let Parsed::Values(values) = parse(&[format!("--{name}={value}").into()]) {
+        if let Parsed::Values(values) =
+            parse(&[format!("--{name}={value}").into()], FlagDialect::Ekd)
+        {
             copy_etcd_flags(&values, settings);
         }
     }

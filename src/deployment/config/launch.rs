@@ -16,8 +16,9 @@ use crate::deployment::server_config::config_file::{etcd_key, etcd_settings, exp
 use crate::deployment::server_config::environment::{etcd_flag, flag_name};
 use crate::deployment::server_config::image::{OwnImage, bitnami, cfg_variables};
 use crate::deployment::server_config::legacy;
-use crate::deployment::server_config::rules::check_etcd_origins;
-use crate::deployment::server_config::{Flag, Kind, Support, Values, closest, file_keys};
+use crate::deployment::server_config::{
+    Flag, FlagDialect, Kind, Support, Values, closest, file_keys,
+};
 use crate::deployment::{Error, NEXT_VERSION_FLAG, Obsolete, Rejection, Settings, Source, UNKNOWN};
 
 /// The flags that [`Launch::guess`] also looks for in a start script.
@@ -89,7 +90,7 @@ impl Launch {
         if let Some(arguments) = self.arguments.take() {
             let line = CommandLine::parse(&arguments);
             ekd::copy_valid_flags(&line, settings);
-            for (name, value) in ekd::rejected_flags(&line) {
+            for (name, value) in ekd::rejected_flags(&line, ekd::dialect_of(&self.command)) {
                 apply_flag(name, value, settings);
             }
             // Unlike etcd, `ekd` ignores an empty variable.
@@ -331,9 +332,6 @@ fn checked_value(flag: Flag, value: &str) -> Option<String> {
         // Only some versions reject these values, so they are among the obsolete settings.
         _ if legacy::removal(flag.name(), value).is_some() => keep(true),
         Kind::Text | Kind::List => keep(true),
-        _ => {
-            let mut values = Values::default();
-            keep(values.set(flag, value).is_ok() && check_etcd_origins(&values).is_ok())
-        }
+        _ => keep(Values::new(FlagDialect::Etcd).set(flag, value).is_ok()),
     }
 }

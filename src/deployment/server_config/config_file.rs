@@ -12,7 +12,7 @@ use serde_saphyr::{DuplicateKeyPolicy, Spanned};
 use super::access_lists::{ACCESS_LISTS, holds_lost_list, is_lost};
 use super::ignored::flag_in_key;
 use super::legacy::{self, Legacy};
-use super::{Flag, Kind, Support, Values, closest, file_keys};
+use super::{Flag, FlagDialect, Kind, Support, Values, closest, file_keys};
 use crate::base::go;
 use crate::base::go::flags::quoted;
 
@@ -129,9 +129,9 @@ fn yaml<T: serde::de::DeserializeOwned>(
 ///
 /// # Errors
 /// The text cannot be parsed, or a known key has an invalid value.
-pub(crate) fn parse(name: &str, text: &str) -> Result<Values, String> {
+pub(crate) fn parse(name: &str, text: &str, dialect: FlagDialect) -> Result<Values, String> {
     if text.trim().is_empty() {
-        return Ok(Values::default());
+        return Ok(Values::new(dialect));
     }
     let root = match yaml(text, DuplicateKeyPolicy::LastWins) {
         Ok(Value::Object(root)) => root,
@@ -142,7 +142,7 @@ pub(crate) fn parse(name: &str, text: &str) -> Result<Values, String> {
         Err(error) => return Err(format!("{name}: {error}")),
     };
     let spans = yaml(text, DuplicateKeyPolicy::LastWins).unwrap_or_default();
-    let mut reader = Reader { name, spans, ..Reader::default() };
+    let mut reader = Reader { name, spans, values: Values::new(dialect), ..Reader::default() };
     reader.section("", &root)?;
     for mismatch in file_keys::mismatches(&Value::Object(root)) {
         let source = reader.source(&mismatch.key);

@@ -71,7 +71,7 @@ fn from_file(
     command_line: &Values,
     variables: &[(OsString, OsString)],
 ) -> Result<Values, String> {
-    let mut values = config_file::parse(&path.display().to_string(), text)?;
+    let mut values = config_file::parse(&path.display().to_string(), text, command_line.dialect)?;
     values.warnings.extend_from_slice(&command_line.warnings);
     let (own, mut replaced): (Vec<_>, Vec<_>) =
         command_line.iter().partition(|(flag, _)| flag.support() == Support::Own);

@@ -23,4 +23,4 @@ pub(crate) use merge::{Files, merge};
 pub(crate) use parse::{Parsed, kind_of, parse};
 pub(crate) use property::Property;
 pub(crate) use table::{DEPRECATED, Flag, Kind, Support, closest, may_show_value};
-pub(crate) use values::Values;
+pub(crate) use values::{FlagDialect, Values};

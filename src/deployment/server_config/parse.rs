@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use super::Flag;
 use super::legacy::{self, Legacy};
 use super::table::{Kind, closest};
-use super::values::Values;
+use super::values::{FlagDialect, Values};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::go;
 use crate::base::go::args::{GoArgs, invalid};
@@ -24,12 +24,12 @@ pub(crate) enum Parsed {
 }
 
 /// Parses the arguments after the program name.
-pub(crate) fn parse(args: &[OsString]) -> Parsed {
-    try_parse(args).unwrap_or_else(Parsed::Usage)
+pub(crate) fn parse(args: &[OsString], dialect: FlagDialect) -> Parsed {
+    try_parse(args, dialect).unwrap_or_else(Parsed::Usage)
 }
 
-fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
-    let mut values = Values::default();
+fn try_parse(args: &[OsString], dialect: FlagDialect) -> Result<Parsed, String> {
+    let mut values = Values::new(dialect);
     let mut version = false;
     let mut old_flags = Vec::new();
     let mut args = GoArgs(args);
@@ -91,7 +91,7 @@ mod tests {
     use super::*;
 
     fn parsed(line: &str) -> Parsed {
-        parse(&line.split_whitespace().map(OsString::from).collect::<Vec<_>>())
+        parse(&line.split_whitespace().map(OsString::from).collect::<Vec<_>>(), FlagDialect::Ekd)
     }
 
     #[test]

@@ -260,13 +260,3 @@ pub(crate) fn check_log(values: &Values) -> Result<(), String> {
     }
     Ok(())
 }
-
-/// Fails unless etcd accepts `--cors`. It needs a port in each origin, and knows only its own schemes.
-pub(crate) fn check_etcd_origins(values: &Values) -> Result<(), String> {
-    let list = values.text(Flag::Cors);
-    if list.is_empty() || list == "*" {
-        return Ok(());
-    }
-    let invalid = |error: String| go::args::invalid("cors", false, list.as_bytes(), &error);
-    super::values::urls(list).map(drop).map_err(invalid)
-}

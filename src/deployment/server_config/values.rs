@@ -14,9 +14,19 @@ use crate::base::go::flags::quoted;
 use crate::maintain::PeerUrl;
 use crate::server::FEATURES;
 
+/// Which program's rules a value must follow.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum FlagDialect {
+    #[default]
+    Ekd,
+    /// etcd needs a port in each origin of `--cors`, and knows only its own schemes.
+    Etcd,
+}
+
 /// The flags that were set, and the messages to log once the log is configured.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Values {
+    pub(super) dialect: FlagDialect,
     flags: BTreeMap<Flag, String>,
     /// The entries of lists from a config file, which may contain commas and spaces.
     exact_lists: BTreeMap<Flag, Vec<String>>,
@@ -40,6 +50,10 @@ pub(crate) struct Values {
 }
 
 impl Values {
+    pub(crate) fn new(dialect: FlagDialect) -> Self {
+        Self { dialect, ..Self::default() }
+    }
+
     /// Validates and stores a value.
     ///
     /// # Errors
@@ -71,8 +85,8 @@ impl Values {
             // As in etcd, the flag counts as set and keeps its previous value.
             Kind::Urls if value.is_empty() => value = self.text(flag).to_owned(),
             Kind::Origins if value == "*" => {}
-            Kind::Urls => value = urls(&value)?,
-            Kind::Origins => value = origins(&value)?,
+            Kind::Origins if self.dialect == FlagDialect::Ekd => value = origins(&value)?,
+            Kind::Urls | Kind::Origins => value = urls(&value)?,
             Kind::Gates => gates(&value)?,
         }
         self.exact_lists.remove(&flag);
@@ -142,7 +156,8 @@ impl Values {
 
     #[cfg(test)]
     pub(crate) fn from_line(line: &str) -> Self {
-        match super::parse(&line.split_whitespace().map(Into::into).collect::<Vec<_>>()) {
+        let args = Vec::from_iter(line.split_whitespace().map(Into::into));
+        match super::parse(&args, FlagDialect::Ekd) {
             super::Parsed::Values(values) => values,
             other => panic!("{line}: {other:?}"),
         }
@@ -230,7 +245,7 @@ impl Values {
 }
 
 /// Normalizes a list of URLs and removes duplicates.
-pub(super) fn urls(list: &str) -> Result<String, String> {
+fn urls(list: &str) -> Result<String, String> {
     let mut urls = Vec::new();
     for url in list.split(',') {
         let url = PeerUrl::parse(url).map_err(|error| error.to_string())?.to_string();

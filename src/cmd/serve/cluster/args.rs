@@ -11,7 +11,7 @@ use crate::cmd::Exit;
 use crate::cmd::serve::entry::{print_help, print_short_help, usage_error};
 use crate::cmd::serve::error::stray_argument;
 use crate::deployment::local_cluster;
-use crate::deployment::server_config::{self, Flag, Kind, Parsed, Values};
+use crate::deployment::server_config::{self, Flag, FlagDialect, Kind, Parsed, Values};
 
 const SIZES: RangeInclusive<usize> = 1..=9;
 
@@ -104,7 +104,7 @@ fn parse(args: &[OsString]) -> Result<Invocation<'_>, String> {
             _ => run.etcd_flags.extend(words),
         }
     }
-    match server_config::parse(&shared) {
+    match server_config::parse(&shared, FlagDialect::Ekd) {
         Parsed::Values(values) => Ok(Invocation::Run(Box::new(RunArgs { values, ..run }))),
         Parsed::Usage(error) => Err(error),
         Parsed::Stray(arg) => Err(stray_argument(&arg)),

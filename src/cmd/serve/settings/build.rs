@@ -11,9 +11,7 @@ use crate::cmd::serve::background::DATABASE_TIMEOUT;
 use crate::cmd::serve::background::restart::Handover;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::seed::SeedFile;
-use crate::deployment::server_config::rules::{
-    check_etcd_origins, check_unused, election_timeout, retention,
-};
+use crate::deployment::server_config::rules::{check_unused, election_timeout, retention};
 use crate::deployment::server_config::{Flag, Values};
 use crate::server::grpc::Limits;
 use crate::server::{
@@ -85,7 +83,6 @@ impl Settings {
         let mut options = options(values, election_ms)?;
         if mode == Mode::Compat {
             options.rules.guard &= values.is_set(Flag::GuardMembership);
-            check_etcd_origins(values)?;
         }
         let ephemeral = values.boolean(Flag::Ephemeral);
         if !matches!(values.text(Flag::Metrics), "" | "basic" | "extensive") {

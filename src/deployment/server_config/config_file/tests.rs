@@ -5,7 +5,7 @@ use crate::deployment::server_config::Flag;
 use crate::format::input::decode_text;
 
 fn read(text: &str) -> Result<Values, String> {
-    parse("f", text)
+    parse("f", text, FlagDialect::Ekd)
 }
 
 #[test]

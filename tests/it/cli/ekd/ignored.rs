@@ -156,7 +156,6 @@ fn foreign_origin_gets_403_and_changes_nothing() {
         assert_eq!(put(&browsers, origin, ""), "200 1\n", "{origin}");
     }
     assert_eq!(put(&browsers, "http://app.test", ""), "403 0\n");
-    assert_eq!(as_etcd(dir.path()).arg(&cors).output().unwrap().status.code(), Some(2));
     // With DNS rebinding, a page's own name leads to the server.
     for (host, expected) in [("other.test:80", "403 0\n"), ("localhost:80", "200 1\n")] {
         assert_eq!(put(&server, &format!("http://{host}"), &format!("-H Host:{host}")), expected);
@@ -164,5 +163,38 @@ fn foreign_origin_gets_403_and_changes_nothing() {
     for (command, flags) in [(ekd(dir.path()), &["--cors=*"][..]), (as_etcd(dir.path()), &[])] {
         let server = start_command(command, dir.path(), flags);
         assert_eq!(put(&server, "https://other.test", ""), "200 1\n");
+    }
+}
+
+#[test]
+fn origin_without_a_port_has_the_errors_of_etcd_under_its_name() {
+    let dir = tempfile::tempdir().unwrap();
+    fs::write(dir.path().join("c.yaml"), "name: a\ncors: http://a\n").unwrap();
+    let from_flag = "invalid value \"http://a\" for flag -cors: URL address does not have the form";
+    for (variable, args, code, message) in [
+        ("", &["--cors=http://a", "--version"][..], 2, from_flag),
+        ("", &["--cors=http://a", "--cors=http://a:1"], 2, from_flag),
+        ("http://a", &[], 1, "for ETCD_CORS: URL address does not have the form"),
+        ("", &["--config-file=c.yaml"], 1, "c.yaml:2: cors has the invalid value"),
+    ] {
+        let mut command = as_etcd(dir.path());
+        // The PID file keeps a wrong success from serving forever.
+        command.env("ETCD_CORS", variable).args(args).arg("--pid-file=missing/pid");
+        let output = command.output().unwrap();
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.code() == Some(code) && stderr.contains(message), "{stderr}");
+    }
+}
+
+#[test]
+fn help_of_etcd_shows_no_default_of_ekd_for_the_membership_guard() {
+    let dir = tempfile::tempdir().unwrap();
+    for (mut command, args, is_on) in
+        [(as_etcd(dir.path()), &["--help"][..], false), (ekd(dir.path()), &["help", "flags"], true)]
+    {
+        let page = String::from_utf8(command.args(args).output().unwrap().stdout).unwrap();
+        let (_, rest) = page.split_once("--guard-membership").unwrap();
+        let (entry, _) = rest.split_once("--strict-reconfig-check").unwrap();
+        assert_eq!(entry.contains("[default: true]"), is_on, "{entry}");
     }
 }
