@@ -9,6 +9,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use clap::error::{ContextKind, ErrorKind};
 use clap::{Arg, ArgMatches, Command};
 
+use super::data_dir::suggest_input;
 use super::entry::{print, print_help, usage_error};
 use super::help;
 use crate::base::diagnostic::Diagnostic;
@@ -63,8 +64,12 @@ pub(super) fn parse(
     let sorted = words.sort(args);
     let Words { own, server, .. } = words;
     let error = match sorted.map(|()| server_config::parse(&server, FlagDialect::Ekd)) {
-        Ok(Parsed::Values(flags)) => match command.clone().try_get_matches_from(own) {
+        Ok(Parsed::Values(flags)) => match command.clone().try_get_matches_from(&own) {
             Ok(matches) => return Ok(CommandLine { matches, flags }),
+            Err(error) if command.get_arguments().any(|arg| arg.get_id() == Flag::Seed.name()) => {
+                let hint = own.iter().find_map(|word| suggest_input(word.as_ref()));
+                Diagnostic::new(describe(&error)).hints(hint).to_string()
+            }
             Err(error) => describe(&error),
         },
         Ok(Parsed::ShortHelp) => return Err(print_help(with_switches(command).render_help())),

@@ -162,6 +162,15 @@ pub(super) fn suggest_flag(path: &Path) -> Option<String> {
     })
 }
 
+/// Suggests the flag that loads `path` into a store, if that is a file.
+pub(super) fn suggest_input(path: &Path) -> Option<String> {
+    if !path.is_file() {
+        return None;
+    }
+    let flag = if is_named_like_seed(path) { "--seed" } else { "--from" };
+    Some(format!("did you mean `{flag} {}`?", quote_path(path)))
+}
+
 /// Returns whether the name of `path` suggests a seed file.
 pub(super) fn is_named_like_seed(path: &Path) -> bool {
     let extension = path.extension().and_then(|extension| extension.to_str());

@@ -68,17 +68,17 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
                 return Ok(exit);
             }
             let startup = Startup { program, form, mode, detaches, parent, on_ready };
-            if detaches && let Some(order) = StoreOrder::received() {
-                let built = order.and_then(|order| startup.build_store(&order, *values));
-                return built.map(print).map_err(|error| reject(error, form));
+            if detaches {
+                let reject = |error| reject(error, form);
+                if let Some(order) = StoreOrder::received().map_err(reject)? {
+                    return startup.build_store(&order, *values).map(print).map_err(reject);
+                }
+                if let Some(predecessor) = Predecessor::received().map_err(reject)? {
+                    startup.check_restart(&predecessor, *values).map_err(reject)?;
+                    return Ok(Exit::Success);
+                }
             }
-            match Predecessor::received().filter(|_| detaches) {
-                Some(predecessor) => predecessor
-                    .and_then(|predecessor| startup.check_restart(&predecessor, *values))
-                    .map(|()| Exit::Success)
-                    .map_err(|error| reject(error, form)),
-                None => startup.serve(*values),
-            }
+            startup.serve(*values)
         }
     }
 }
@@ -128,7 +128,7 @@ impl Startup<'_> {
         let launcher = Launcher::current(self.program, form == Form::Start);
         let given = InstanceSpec::given(&flags);
         let (Loaded { mut values, root_password }, memory) = self.load(flags).map_err(reject)?;
-        let handover = Handover::received().filter(|_| detaches);
+        let handover = if detaches { Handover::received().map_err(reject)? } else { None };
         let remembered = memory.as_ref().and_then(Memory::describe).filter(|_| handover.is_none());
         if let Some(flags) = &remembered {
             print_error(&format!("using the remembered settings: {flags}"));
@@ -232,6 +232,7 @@ impl Startup<'_> {
 
     fn build_store(&self, order: &StoreOrder, flags: Values) -> Result<String, String> {
         let (Loaded { mut values, root_password }, _) = self.load(flags)?;
+        order.check_location(&values)?;
         let settings = self.validate(&mut values, root_password.as_deref())?;
         order.build(&values, settings, root_password.as_deref(), self.mode)
     }

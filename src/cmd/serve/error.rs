@@ -4,6 +4,7 @@ use std::ffi::OsStr;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use super::background::help::control_command;
 use super::data_dir::{is_named_like_seed, suggest_flag};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::go::flags::quoted;
@@ -215,10 +216,9 @@ pub(super) fn unknown_command(word: &OsStr) -> Option<Diagnostic> {
 pub(super) fn stray_argument(arg: &OsStr) -> String {
     let text = format!("{} is not a valid flag", quoted(arg.as_encoded_bytes()));
     let hint = match arg.to_str() {
-        Some(
-            name @ ("start" | "stop" | "restart" | "reset" | "status" | "logs" | "env" | "list"
-            | "rm"),
-        ) => Some(format!("the command comes first: ekd {name} [OPTIONS]")),
+        Some(name) if name == "start" || control_command(name).is_some() => {
+            Some(format!("the command comes first: ekd {name} [OPTIONS]"))
+        }
         _ => suggest_flag(arg.as_ref()),
     };
     Diagnostic::new(text).hints(hint).to_string()

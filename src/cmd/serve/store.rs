@@ -9,6 +9,7 @@ use std::sync::Arc;
 use super::error::Error;
 use super::seed::root_password_in;
 use super::settings::{Settings, TlsSettings};
+use super::temporary_dir::DATA_DIR;
 use super::{data_dir, sockets};
 use crate::cmd::{Mode, Progress};
 use crate::deployment::server_config::image::bitnami::ROOT_PASSWORD;
@@ -19,8 +20,27 @@ use crate::server::{
 
 /// Moves the data directory into `root`, and creates it there.
 pub(super) fn create_temporary(settings: &mut Settings, root: &Path) -> Result<(), Error> {
-    settings.options.data_dir = root.join("data");
+    settings.options.data_dir = root.join(DATA_DIR);
     DirBuilder::new().mode(0o700).create(&settings.options.data_dir).map_err(Error::TempDir)
+}
+
+/// Creates the store below `root` from the seed or the backup, without serving it.
+///
+/// `inspect` gets the open store, and root's password if the seed has enabled authentication.
+pub(super) fn create_and_close<T>(
+    settings: &mut Settings,
+    root_password: Option<&str>,
+    root: &Path,
+    mode: Mode,
+    inspect: impl FnOnce(&Node, Option<String>) -> T,
+) -> Result<T, Error> {
+    create_temporary(settings, root)?;
+    let seeded = seed(settings, None, mode)?;
+    let launch = prepare(settings, root_password, Vec::new(), None, root, None, mode)?;
+    let result = inspect(&launch.node, if launch.node.auth_enabled() { seeded } else { None });
+    drop(launch.node);
+    launch.running.stop()?;
+    Ok(result)
 }
 
 /// Reads the certificates. Generated ones are below `root`.

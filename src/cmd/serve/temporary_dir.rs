@@ -15,6 +15,9 @@ use super::error::Error;
 /// The subdirectory with the generated certificates.
 const CERTIFICATES: &str = "fixtures";
 
+/// The subdirectory that is the data directory.
+pub(super) const DATA_DIR: &str = "data";
+
 /// The subdirectory in which `ekd reset` builds a store. A data directory has it too.
 pub(super) const RESET_DIR: &str = "member.reset";
 const PREFIX: &str = "ekd-";

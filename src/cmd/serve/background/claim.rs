@@ -3,7 +3,7 @@
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write as _};
 use std::mem::ManuallyDrop;
-use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
+use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -11,6 +11,7 @@ use super::env::Variables;
 use super::error::{Error, Remedy, at};
 use super::find::{SHORT_TIMEOUT, Server, TIMEOUT, attempts, check_database};
 use super::index::IndexEntry;
+use super::instance::is_trusted;
 use super::launcher::Launcher;
 use super::lock::try_lock;
 use super::paths::{absolute, is_stream};
@@ -193,10 +194,7 @@ fn check_current(values: &Values, record: &Record) -> Result<(), Error> {
 /// Removes the temporary data of a killed server. A lock protects that of a running one.
 pub(super) fn remove_abandoned_data(directory: &Path) {
     // As with `ekd.instance`, a file from a repository must not choose the path.
-    let is_trusted = fs::symlink_metadata(directory.join(LOCK_FILE)).is_ok_and(|it| {
-        it.uid() == rustix::process::geteuid().as_raw() && it.mode() & 0o7777 == AtomicFile::PRIVATE
-    });
-    if is_trusted
+    if fs::symlink_metadata(directory.join(LOCK_FILE)).is_ok_and(|it| is_trusted(&it))
         && let Some(path) = Record::last(directory).and_then(|it| it.handover.temporary_dir)
     {
         temporary_dir::remove_if_abandoned(path.as_ref());

@@ -24,6 +24,7 @@ use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote;
 use crate::cmd::Exit;
 use crate::cmd::serve::command_line::{self, CommandLine, ServerFlags};
+use crate::cmd::serve::data_dir::suggest_input;
 use crate::cmd::serve::entry::{print, print_error, usage_error};
 use crate::cmd::serve::invocation::Form;
 use crate::cmd::serve::log::write_stderr;
@@ -70,6 +71,12 @@ fn run(name: &str, line: CommandLine, args: &[OsString]) -> Result<Exit, Error> 
                 Consent { is_confirmed: matches.get_flag("yes"), is_forced, is_from_variable };
             if name == "rm" {
                 remove(&directory, consent)
+            } else if let Some(word) = matches.get_one::<String>("instance")
+                && !directory.is_dir()
+                && let Some(hint) = suggest_input(word.as_ref())
+            {
+                let text = format!("{} is a file, not an instance", quote(word));
+                Err(Error::Flags(Diagnostic::new(text).hint(hint).to_string()))
             } else {
                 reset(&directory, &line.flags, consent)
             }

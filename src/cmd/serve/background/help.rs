@@ -37,10 +37,11 @@ one runs in this directory, or in a parent below the home directory.";
 const RESET_ABOUT: &str = "Replace an instance's data with its seed, another seed or a backup
 
 The instance keeps its port, its certificates and its generated login, so the variables of `ekd env` \
-stay valid. Without a flag, it gets its remembered seed, or an empty store. The server runs afterwards.
+stay valid. Without a flag, it gets its remembered seed, or else EKD_SEED, or else an empty store. The server runs afterwards.
 
 The command builds the new store first, so a bad input loses nothing. It replaces only a store \
-that `ekd rm` may delete. The instance's login must work in a backup.";
+that `ekd rm` may delete. The instance's login must work in a backup. If ekd does not know root's \
+password, the backup must have the same hash of it as the instance, unless you pass --force.";
 
 const RESET_EXAMPLES: &str = "Examples:
   ekd reset

@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::error::{Error, at};
 use super::paths::absolute;
 use super::spec::InstanceSpec;
+use crate::base::text::shell::quote_path;
 use crate::cmd::serve::data_dir::entries;
 use crate::format::data_dir::{INSTANCE_FILE, layout};
 use crate::maintain::{AtomicFile, Owner};
@@ -68,8 +69,7 @@ impl Instance {
         let file = File::open(&path).map_err(at(&path))?;
         let metadata = file.metadata().map_err(at(&path))?;
         let parsed = serde_json::from_reader(io::BufReader::new(file.take(MAX_BYTES)));
-        let is_own = metadata.uid() == rustix::process::geteuid().as_raw();
-        if !is_own || metadata.mode() & 0o7777 != AtomicFile::PRIVATE {
+        if !is_trusted(&metadata) {
             return Ok(Stored::Untrusted(parsed.unwrap_or_default()));
         }
         parsed.map(Stored::Trusted).map_err(|error| at(&path)(error.into()))
@@ -167,6 +167,17 @@ impl Instance {
         file.rename()?;
         Ok(Unsynced(Some(file)))
     }
+}
+
+/// Returns whether this user owns a file, and its mode is 600.
+pub(super) fn is_trusted(file: &fs::Metadata) -> bool {
+    file.uid() == rustix::process::geteuid().as_raw() && file.mode() & 0o7777 == AtomicFile::PRIVATE
+}
+
+/// Says why the record in `directory` is [`Stored::Untrusted`].
+pub(super) fn describe_untrusted(directory: &Path) -> String {
+    let path = quote_path(&directory.join(INSTANCE_FILE));
+    format!("{path} is not trusted, because it is not your own file with mode 600")
 }
 
 /// A saved file that is not durable yet. The user does not have to wait for that.

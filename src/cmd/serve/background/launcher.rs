@@ -6,6 +6,7 @@ use std::io;
 use std::os::unix::process::CommandExt as _;
 use std::process::Command;
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::detach::SERVER_VARIABLE;
@@ -57,6 +58,13 @@ impl Launcher {
         command.envs(&self.variables).env(SERVER_VARIABLE, "1");
         Ok(command)
     }
+}
+
+/// Returns the JSON that `ekd restart` or `ekd reset` has put into `variable` for this process.
+pub(super) fn received<T: DeserializeOwned>(variable: &str) -> Result<Option<T>, String> {
+    let Some(json) = config::variable(variable) else { return Ok(None) };
+    serde_json::from_slice(json.as_encoded_bytes())
+        .map_err(|_| format!("{variable} is invalid; remove it"))
 }
 
 fn sets_flag(name: &str) -> bool {

@@ -8,7 +8,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::error::FORGET;
-use super::instance::{Instance, Stored, Unsynced};
+use super::instance::{Instance, Stored, Unsynced, describe_untrusted};
 use super::paths::{Relocation, absolute};
 use super::record::input_version;
 use super::setting_map::SettingMap;
@@ -20,7 +20,7 @@ use crate::cmd::serve::load::Loader;
 use crate::cmd::serve::settings::Settings;
 use crate::deployment::server_config::ignored::{self, Harm, is_same_path};
 use crate::deployment::server_config::{Flag, Kind, Values};
-use crate::format::data_dir::{INSTANCE_FILE, layout};
+use crate::format::data_dir::layout;
 use crate::server::PASSWORD_FILE;
 
 /// The settings of one `ekd start`.
@@ -61,7 +61,11 @@ impl Memory {
         }
         let spec = last.merge(given.clone());
         // A start must not go on without a certificate or a config file that came from a pipe.
-        if let Some((flag, value)) = spec.find_stream(|flag| !given.settings.has(flag)) {
+        // A store that exists does not need its seed.
+        let is_needed = |flag| flag != Flag::Seed || !has_store(&directory);
+        if let Some((flag, value)) =
+            spec.find_stream(|flag| !given.settings.has(flag) && is_needed(flag))
+        {
             return Err(refusal(format!(
                 "the remembered --{flag} {} could be read only once; pass --{flag} again",
                 quote(value)
@@ -176,9 +180,7 @@ fn read(
         Stored::Missing => Ok(Instance::default()),
         Stored::Trusted(instance) => Ok(relocated(instance, directory)),
         Stored::Untrusted(claimed) => {
-            let path = quote_path(&directory.join(INSTANCE_FILE));
-            let text =
-                format!("{path} is not trusted, because it is not your own file with mode 600");
+            let text = describe_untrusted(directory);
             if let Some(name) = lost_protection(&claimed.spec.settings, given, values) {
                 return Err(refusal(format!(
                     "{text}, and the server would lose its --{name}; if you have written it, restore that mode"

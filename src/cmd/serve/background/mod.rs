@@ -12,6 +12,7 @@
 //! | `ekd.instance` | Until `ekd rm` | `instance`, `memory` |
 //! | A link in the user's index | Until the directory is gone | `index` |
 
+mod backup_login;
 mod claim;
 pub(super) mod control;
 pub(super) mod detach;

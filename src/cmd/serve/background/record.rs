@@ -10,7 +10,7 @@ use walkdir::WalkDir;
 
 use super::env::Variables;
 use super::launcher::Launcher;
-use super::paths::Relocation;
+use super::paths::{Relocation, is_stream};
 use super::restart::Handover;
 use super::setting_map::SettingMap;
 use super::spec::InstanceSpec;
@@ -122,7 +122,7 @@ pub(super) fn input_version(values: &Values) -> Option<String> {
         return backup_version(split_location(&values.path(Flag::From)?).0);
     };
     // On macOS, opening a path in /dev/fd shares the position with the server's own read.
-    if !seed.is_file() || seed.starts_with("/dev") {
+    if is_stream(&seed) {
         return None;
     }
     let (mut file, mut hash, mut buffer) =
@@ -130,7 +130,7 @@ pub(super) fn input_version(values: &Values) -> Option<String> {
     while let length @ 1.. = file.read(&mut buffer).ok()? {
         hash.update(&buffer[..length]);
     }
-    Some(hash.finalize().map(|byte| format!("{byte:02x}")).concat())
+    Some(hex::encode(hash.finalize()))
 }
 
 /// A backup can be too large to hash at each start, so its sizes and times stand for it. A copy

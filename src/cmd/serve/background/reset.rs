@@ -13,24 +13,24 @@ use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
+use super::backup_login::InstanceLogin;
 use super::claim::lock_directory;
 use super::error::{Error, at};
 use super::find::{Server, check_database};
-use super::instance::{Instance, Stored};
+use super::instance::{Instance, Stored, describe_untrusted};
 use super::own_files::OwnFiles;
-use super::paths::{absolute, is_stream};
+use super::paths::absolute;
 use super::record::Record;
 use super::remove::{Consent, ask, reject_link};
-use super::reset_store::{BuiltStore, ORDER_VARIABLE, StoreOrder};
-use super::restart::{Handover, Successor, find, note, stopped_instance, supervise};
+use super::reset_store::{BuiltStore, NewData, ORDER_VARIABLE, StoreOrder};
+use super::restart::{Successor, find, note, stopped_instance, supervise};
 use super::setting_map::SettingMap;
-use super::status::is_auth_enabled;
+use crate::base::diagnostic::Diagnostic;
 use crate::cmd::Exit;
 use crate::cmd::serve::data_dir::has_store;
 use crate::cmd::serve::seed::root_password_in;
-use crate::cmd::serve::temporary_dir::RESET_DIR;
+use crate::cmd::serve::temporary_dir::{DATA_DIR, RESET_DIR};
 use crate::deployment::server_config::{Flag, Property, Values};
-use crate::format::data_dir::INSTANCE_FILE;
 use crate::inspect::Opening;
 use crate::inspect::restored::{current_members, stored_members};
 use crate::maintain::{AtomicFile, parent_of};
@@ -48,22 +48,27 @@ pub(super) fn reset(directory: &Path, flags: &Values, consent: Consent) -> Resul
     let (server, record) = running.as_ref().map(|(server, record)| (server, record)).unzip();
     let mut next = match server.zip(record) {
         Some((server, record)) => Successor::of_running(directory, server, record)?,
-        None => {
-            Successor::of_stored(directory, stored_instance(directory)?, member_name(directory))
-        }
+        None => Successor::of_stored(directory, stored_instance(directory)?),
     };
     let temporary_dir = next.handover.temporary_dir.clone().map(PathBuf::from);
     if temporary_dir.is_none() {
         OwnFiles::find(directory, consent)?;
+        next.keep_name(|| member_name(directory));
     }
-    let data_dir = temporary_dir.as_ref().map_or_else(|| name.clone(), |root| root.join("data"));
-    let mut order = plan(&mut next, record, &data_dir, flags)?;
-    order.is_forced = consent.is_forced;
+    let data_dir = temporary_dir.as_ref().map_or_else(|| name.clone(), |root| root.join(DATA_DIR));
+    change_settings(&mut next, flags)?;
+    let data = choose_data(&next, record, data_dir, flags, consent);
     ask(consent, &format!("Replace the data of the instance in {}?", name.display()))?;
 
     supervise(directory, server, |is_interrupted| {
         let staging = Staging::create(temporary_dir.as_deref().unwrap_or(&name))?;
-        order.staging.clone_from(&staging.own);
+        let order = StoreOrder {
+            directory: absolute(directory),
+            held_ports: record.map(|it| it.handover.ports.clone()).unwrap_or_default(),
+            staging: staging.own.clone(),
+            handover: next.handover.clone(),
+            data,
+        };
         let Some(built) = build(&next, &order).map_err(Error::Spawn)? else {
             return Ok(Exit::Error);
         };
@@ -97,94 +102,88 @@ fn stored_instance(directory: &Path) -> Result<Instance, Error> {
         Stored::Missing if has_store(directory) => Ok(Instance::default()),
         Stored::Missing => Err(Error::NothingToReset(directory.to_owned())),
         Stored::Trusted(_) => Err(Error::Cluster(directory.to_owned())),
-        Stored::Untrusted(_) => Err(Error::Flags(format!(
-            "{} is not trusted, because it is not your own file with mode 600",
-            directory.join(INSTANCE_FILE).display()
-        ))),
+        Stored::Untrusted(_) => Err(Error::Flags(describe_untrusted(directory))),
     }
 }
 
-/// An instance does not remember `--name`, so this takes it from the store or from the directory.
+/// An instance does not remember `--name`, so this takes it from the store. The name of the
+/// directory stands in if the store is unreadable. Returns `None` for the default name.
 fn member_name(directory: &Path) -> Option<String> {
     let stored = current_members(directory, &Opening::default())
         .and_then(|report| stored_members(&report).into_values().next()?.name);
     let from_path = || Some(directory.file_name()?.to_str()?.strip_suffix(".etcd")?.to_owned());
-    let is_chosen = |name: &String| !name.is_empty() && name != Flag::Name.default_value();
-    stored.filter(is_chosen).or_else(from_path).filter(is_chosen)
+    stored.or_else(from_path).filter(|name| !name.is_empty() && name != Flag::Name.default_value())
 }
 
-/// Gives `next` the flags of the command. Returns the order, which still lacks its directory.
-fn plan(
-    next: &mut Successor<'_>,
-    running: Option<&Record>,
-    data_dir: &Path,
-    flags: &Values,
-) -> Result<StoreOrder, Error> {
-    let is_for_backup = |flag: Flag| flag == Flag::From || flag.has(Property::Unpacking);
+fn is_for_backup(flag: Flag) -> bool {
+    flag == Flag::From || flag.has(Property::Unpacking)
+}
+
+/// Returns `--from` and the flags for unpacking, with absolute paths.
+fn backup_flags(flags: &Values) -> SettingMap {
     let mut backup = SettingMap::of_flags(flags);
     backup.retain(|flag, _| is_for_backup(flag));
     backup.map_paths(|path| absolute(path));
-    let mut new = SettingMap::of_flags(flags);
-    new.retain(|flag, _| matches!(flag, Flag::Seed | Flag::AutoAuth));
-
-    let generated = server::generated_password(data_dir);
-    let login = match running {
-        Some(record) => record.handover.root_password.clone(),
-        None => stored_login(next, generated.clone(), backup.has(Flag::From)),
-    };
-    let settings = &mut next.spec.settings;
-    settings.retain(|flag, value| flag != Flag::Seed || !is_stream(value.as_ref()));
-    if new.iter().next().is_some() && settings.has(Flag::From) {
-        settings.retain(|flag, _| !is_for_backup(flag));
-        settings.set(Flag::Ephemeral, "true");
-    }
-    // A server that was started with a backup gets the new one as its setting.
-    if backup.has(Flag::From) && settings.has(Flag::From) {
-        settings.retain(|flag, _| !is_for_backup(flag));
-        new.extend(backup.clone());
-    }
-    if let Some((flag, path)) = next.spec.find_stream(|_| true) {
-        return Err(Error::Flags(format!(
-            "the instance's --{flag} {path} could be read only once"
-        )));
-    }
-    let drops_login = new.has(Flag::AutoAuth) && !new.is_on(Flag::AutoAuth);
-    next.merge(new);
-    // A seed decides on a login that it has defined.
-    let is_generated = login == generated || !next.spec.settings.has(Flag::Seed);
-    let keeps_login = login.is_some() && is_generated && !drops_login;
-    let has_users_login = login.is_none()
-        && backup.has(Flag::From)
-        && running.and_then(is_auth_enabled) == Some(true);
-    // A user can have changed the generated password, or disabled it.
-    let root_password = if backup.has(Flag::From) { login } else { login.or(generated) };
-    let handover = Handover { root_password, ..next.handover.clone() };
-    Ok(StoreOrder {
-        directory: absolute(next.directory),
-        held_ports: running.map(|it| it.handover.ports.clone()).unwrap_or_default(),
-        staging: PathBuf::new(),
-        backup,
-        handover,
-        keeps_login,
-        has_users_login,
-        is_forced: false,
-    })
+    backup
 }
 
-/// Returns the password that the next start would give to clients.
-fn stored_login(
+/// Gives `next` the settings that the instance keeps from this command.
+fn change_settings(next: &mut Successor<'_>, flags: &Values) -> Result<(), Error> {
+    let mut new = next.given(flags);
+    new.retain(|flag, _| matches!(flag, Flag::Seed | Flag::AutoAuth));
+    let has_new_input = new.has(Flag::Seed) || flags.is_set(Flag::From);
+    // A server that was started with a backup gets the new input as its setting.
+    let settings = &mut next.spec.settings;
+    if settings.has(Flag::From) && (has_new_input || new.has(Flag::AutoAuth)) {
+        settings.retain(|flag, _| !is_for_backup(flag));
+        if flags.is_set(Flag::From) {
+            new.extend(backup_flags(flags));
+        } else {
+            settings.set(Flag::Ephemeral, "true");
+        }
+    }
+    if let Some((flag, path)) = next.spec.find_stream(|flag| flag != Flag::Seed || !has_new_input) {
+        let mut refusal =
+            Diagnostic::new(format!("the instance's --{flag} {path} could be read only once"));
+        if matches!(flag, Flag::Seed | Flag::From) {
+            refusal = refusal.hint(format!("pass --{flag} again"));
+        }
+        return Err(Error::Flags(refusal.to_string()));
+    }
+    next.merge(new);
+    Ok(())
+}
+
+/// Describes the data and the login of the store that replaces the one in `data_dir`.
+fn choose_data(
     next: &Successor<'_>,
-    generated: Option<String>,
-    reads_seed: bool,
-) -> Option<String> {
+    running: Option<&Record>,
+    data_dir: PathBuf,
+    flags: &Values,
+    consent: Consent,
+) -> NewData {
     let settings = &next.spec.settings;
-    if generated.is_some() && (settings.is_on(Flag::AutoAuth) || !settings.has(Flag::AutoAuth)) {
-        return generated;
+    let generated = server::generated_password(&data_dir);
+    let is_declined = settings.has(Flag::AutoAuth) && !settings.is_on(Flag::AutoAuth);
+    // The password that `ekd env` prints, or would print after a start.
+    let password = match running {
+        Some(record) => record.handover.root_password.clone(),
+        None if is_declined => None,
+        None => generated.clone(),
+    };
+    if flags.is_set(Flag::From) {
+        let from_seed =
+            || root_password_in(&Path::new(&next.spec.working_dir).join(settings.get(Flag::Seed)?));
+        let password = if running.is_some() { password } else { password.or_else(from_seed) };
+        let login = InstanceLogin { data_dir, password, is_forced: consent.is_forced };
+        return NewData::Backup { flags: backup_flags(flags), login };
     }
-    if !reads_seed {
-        return None;
-    }
-    root_password_in(&Path::new(&next.spec.working_dir).join(settings.get(Flag::Seed)?))
+    // A seed decides on a login that it has defined.
+    let is_generated = password == generated || !settings.has(Flag::Seed);
+    let is_dropped = flags.is_set(Flag::AutoAuth) && is_declined;
+    let needs_login = password.is_some() && is_generated && !is_dropped;
+    // A user can have changed the generated password, or disabled it.
+    NewData::Initial { password: password.or(generated), needs_login }
 }
 
 /// Returns `None` if the process has failed, and has printed its error.

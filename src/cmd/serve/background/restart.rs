@@ -14,7 +14,7 @@ use super::detach::{launch, run_server};
 use super::error::{Error, at};
 use super::find::{Server, ready_server};
 use super::instance::Instance;
-use super::launcher::Launcher;
+use super::launcher::{Launcher, received};
 use super::memory::relocated;
 use super::paths::{absolute, is_stream};
 use super::record::Record;
@@ -48,8 +48,8 @@ pub(in crate::cmd::serve) struct Handover {
 
 impl Handover {
     /// Returns `None` unless `ekd restart` has started this process.
-    pub(in crate::cmd::serve) fn received() -> Option<Self> {
-        serde_json::from_str(config::variable(HANDOVER_VARIABLE)?.to_str()?).ok()
+    pub(in crate::cmd::serve) fn received() -> Result<Option<Self>, String> {
+        received(HANDOVER_VARIABLE)
     }
 }
 
@@ -74,11 +74,9 @@ impl<'a> Successor<'a> {
             Some(launcher) => Self::new(directory, launcher.clone(), record.spec.clone()),
             None => match Instance::read_trusted(directory) {
                 Some(instance) if !record.is_temporary && record.command.is_start() => {
-                    Self::of_stored(
-                        directory,
-                        instance,
-                        record.flags.get(Flag::Name).map(Into::into),
-                    )
+                    let mut next = Self::of_stored(directory, instance);
+                    next.keep_name(|| record.flags.get(Flag::Name).map(Into::into));
+                    next
                 }
                 _ => return Err(Error::UnknownStart { directory: directory.to_owned() }),
             },
@@ -102,20 +100,37 @@ impl<'a> Successor<'a> {
         Ok(Self { handover, _temporary_dir: held, ..next })
     }
 
-    /// Takes the remembered settings, which lack the member's `name`.
-    pub(super) fn of_stored(directory: &'a Path, instance: Instance, name: Option<String>) -> Self {
-        let mut spec = relocated(instance, directory).spec;
-        if let Some(name) = name
-            && !spec.settings.has(Flag::ConfigFile)
-        {
-            spec.settings.set(Flag::Name, &name);
-        }
+    /// Takes the remembered settings, which lack the member's name.
+    pub(super) fn of_stored(directory: &'a Path, instance: Instance) -> Self {
+        let spec = relocated(instance, directory).spec;
         Self::new(directory, Launcher::current("ekd".as_ref(), true), spec)
     }
 
     fn new(directory: &'a Path, launcher: Launcher, spec: InstanceSpec) -> Self {
         let handover = Handover { ports: spec.ports.clone(), ..Handover::default() };
         Self { directory, launcher, spec, handover, _temporary_dir: None }
+    }
+
+    /// Sets `--name`, unless the settings decide on it.
+    pub(super) fn keep_name(&mut self, find_name: impl FnOnce() -> Option<String>) {
+        let settings = &mut self.spec.settings;
+        if !settings.has(Flag::Name)
+            && !settings.has(Flag::ConfigFile)
+            && let Some(name) = find_name()
+        {
+            settings.set(Flag::Name, &name);
+        }
+    }
+
+    /// Returns the settings that this command's `flags` and variables give to the instance.
+    pub(super) fn given(&self, flags: &Values) -> SettingMap {
+        let mut new = InstanceSpec::given(flags).settings;
+        // One `EKD_SEED` serves every server of a test run, so it yields to a server's own data.
+        let has_own_data = self.spec.settings.has(Flag::Seed) || self.spec.settings.has(Flag::From);
+        if has_own_data && !flags.is_set(Flag::Seed) {
+            new.retain(|flag, _| flag != Flag::Seed);
+        }
+        new
     }
 
     /// Applies settings whose paths start in the working directory. They select no other instance.
@@ -169,7 +184,7 @@ pub(super) fn restart(directory: &Path, args: &[OsString], flags: &Values) -> Re
         let refusal = Diagnostic::new("a restart cannot give an instance a backup").hint(hint);
         return Err(Error::Flags(refusal.to_string()));
     }
-    let new = new_settings(&mut next.spec, flags).map_err(Error::Flags)?;
+    let new = new_settings(&mut next, flags).map_err(Error::Flags)?;
     next.merge(new);
     let handover = next.handover.clone();
     let predecessor = Predecessor { directory: absolute(directory), record, handover };
@@ -191,24 +206,22 @@ pub(super) fn restart(directory: &Path, args: &[OsString], flags: &Values) -> Re
     })
 }
 
-/// Returns the flags and the variables of `ekd restart`, and removes from `old` what they drop.
-fn new_settings(old: &mut InstanceSpec, flags: &Values) -> Result<SettingMap, String> {
+/// Returns the flags and the variables of `ekd restart`, and removes from `next` what they drop.
+fn new_settings(next: &mut Successor<'_>, flags: &Values) -> Result<SettingMap, String> {
     for (name, value) in config::whole_environment() {
         SettingMap::of_variable(name, value)?;
     }
     if flags.boolean(Flag::Forget) {
-        old.settings.retain(|flag, _| flag.has(Property::Target) || flag.has(Property::Unpacking));
+        next.spec
+            .settings
+            .retain(|flag, _| flag.has(Property::Target) || flag.has(Property::Unpacking));
     }
-    let mut new = InstanceSpec::given(flags).settings;
-    // One `EKD_SEED` serves every server of a test run, so it yields to a server's own data.
-    if !flags.is_set(Flag::Seed) && (old.settings.has(Flag::Seed) || old.settings.has(Flag::From)) {
-        new.retain(|flag, _| flag != Flag::Seed);
-    }
+    let new = next.given(flags);
     // The check reports a file that cannot be loaded.
     if new.get(Flag::ConfigFile).is_some_and(|path| !is_stream(path.as_ref()))
         && let Ok(loaded) = Loader::new(false).load(flags.clone())
     {
-        old.yield_address_to(&loaded.values);
+        next.spec.yield_address_to(&loaded.values);
     }
     Ok(new)
 }

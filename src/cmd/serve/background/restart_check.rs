@@ -8,6 +8,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::error::start_anew;
+use super::launcher::received;
 use super::paths::{absolute, is_stream};
 use super::record::Record;
 use super::restart::Handover;
@@ -15,13 +16,13 @@ use super::seed_change::{needs_new_store, reset_hint};
 use super::setting_map::SettingMap;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
+use crate::cmd::Mode;
 use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::error::Error;
 use crate::cmd::serve::log::Log;
 use crate::cmd::serve::settings::Settings;
 use crate::cmd::serve::temporary_dir::private_temp_dir;
 use crate::cmd::serve::{signals, sockets, store};
-use crate::cmd::{Mode, config};
 use crate::deployment::server_config::ignored::is_same_path;
 use crate::deployment::server_config::{Flag, Property, Values};
 use crate::server::Address;
@@ -41,10 +42,8 @@ pub(in crate::cmd::serve) struct Predecessor {
 
 impl Predecessor {
     /// Returns `None` unless this process is the check of a restart.
-    pub(in crate::cmd::serve) fn received() -> Option<Result<Self, String>> {
-        let json = config::variable(CHECK_VARIABLE)?;
-        let parsed = serde_json::from_slice(json.as_encoded_bytes());
-        Some(parsed.map_err(|_| format!("{CHECK_VARIABLE} is invalid; remove it")))
+    pub(in crate::cmd::serve) fn received() -> Result<Option<Self>, String> {
+        received(CHECK_VARIABLE)
     }
 
     /// Must run before the config file is read. `flags` is the command line.
@@ -171,12 +170,5 @@ fn load_trial_store(
     let root = private_temp_dir()?;
     let (events, _) = std::sync::mpsc::channel();
     let _startup = signals::forward(blocked, events, Some(root.path())).map_err(Error::Thread)?;
-    store::create_temporary(&mut settings, root.path())?;
-    let password = store::seed(&settings, None, mode)?;
-    let launch =
-        store::prepare(&settings, root_password, Vec::new(), None, root.path(), None, mode)?;
-    let password = password.filter(|_| launch.node.auth_enabled());
-    drop(launch.node);
-    launch.running.stop()?;
-    Ok(password)
+    store::create_and_close(&mut settings, root_password, root.path(), mode, |_, seeded| seeded)
 }

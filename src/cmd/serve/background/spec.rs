@@ -98,11 +98,8 @@ impl InstanceSpec {
         static LOGIN: LazyLock<Regex> =
             LazyLock::new(|| Regex::new("(https?://)[^/,]*@").expect("the pattern is valid"));
         let has_config_file = self.settings.has(Flag::ConfigFile);
-        // The store exists by the next start, so it does not need its seed.
-        let is_seed_used_up = self.find_stream(|flag| flag == Flag::Seed).is_some();
         self.settings.retain(|flag, _| match flag {
             Flag::ConfigFile => true,
-            Flag::Seed => !is_seed_used_up,
             _ if flag.has(Property::Selector) || flag.has(Property::OneRun) => false,
             _ => !has_config_file || flag.support() == Support::Own,
         });

@@ -100,7 +100,7 @@ fn tls(record: &Record) -> &'static str {
 /// Asks the server, because a client can change this at any time. The call needs no login.
 ///
 /// Returns `None` without an answer, as when the server wants a certificate of the user's own.
-pub(super) fn is_auth_enabled(record: &Record) -> Option<bool> {
+fn is_auth_enabled(record: &Record) -> Option<bool> {
     let mut tls = Tls::default();
     if uses_tls(record) {
         let [_, cert, key] = TLS_VARIABLES.map(|name| record.variables.get(name).map(Into::into));

@@ -35,8 +35,8 @@ fn stopped_instance_starts_empty_and_keeps_other_files() {
     let script = r#"code ekd reset --yes; url=$(ekd start --port 0); eval "$(ekd env)"; ekctl put a 1 >&2; ekd stop
         echo mine >default.etcd/member/snap/mine.db; code ekd reset
         test $(ekd reset --yes) = $url; keys; cat default.etcd/member/snap/mine.db; ls default.etcd | xargs
-        echo 'a: 2' | ekd reset --yes --seed /dev/stdin >&2; keys; ekd reset --yes >&2; keys"#;
-    let expected = "1\n1\n\nmine\nekd.instance ekd.lock ekd.log member\na 2\n\n";
+        echo 'a: 2' | ekd reset --yes --seed /dev/stdin >&2; keys"#;
+    let expected = "1\n1\n\nmine\nekd.instance ekd.lock ekd.log member\na 2\n";
     assert_eq!(reset(script).warns("to confirm, add --yes").ok(), expected);
 }
 
@@ -53,14 +53,12 @@ fn bad_input_loses_nothing() {
             done
             test $(field pid) = $pid; keys; find . -name member.reset; ekd rm --yes
         ); done
-        ekd start --port 0 >&2; code ekd reset --yes --from locked.db; code ekd reset --from open.db --seed seed.yaml
-        ekd rm --yes; ekd start --port 0 --wal-dir wal >&2; code ekd reset --yes"#;
+        ekd start --port 0 >&2; code ekd reset --yes --from locked.db; code ekd reset --from open.db --seed seed.yaml"#;
     let outcome = reset(script)
         .warns("root has another password in the backup")
         .warns("would lose its login")
-        .warns("the backup needs a login")
-        .warns("a WAL outside the data directory");
-    assert_eq!(outcome.ok(), "a 1\na 1\n1\n2\n1\n");
+        .warns("the backup needs a login");
+    assert_eq!(outcome.ok(), "a 1\na 1\n1\n2\n");
 }
 
 #[test]
@@ -137,10 +135,77 @@ fn name_stays_and_a_new_backup_replaces_the_old_one() {
 }
 
 #[test]
-fn checkpoint_with_a_login_of_the_user_is_accepted() {
-    let script = r#"ekd start --port 0 --bcrypt-cost 4 >&2; eval "$(ekd env)"; ekctl snapshot save open.db >&2
+fn login_of_the_user_needs_the_same_hash_in_the_backup() {
+    // The server commits nothing by itself, so the last change is only in the WAL.
+    let script = r#"ekd run --auto-auth --bcrypt-cost 4 -- ekctl snapshot save foreign.db >&2
+        ekd start --port 0 --bcrypt-cost 4 --backend-batch-interval 1h >&2; eval "$(ekd env)"
         echo example | ekctl user add root --interactive=false >&2; ekctl user grant-role root root >&2
-        ekctl auth enable >&2; ekctl --user root:example snapshot save locked.db >&2
-        code ekd reset --yes --from open.db; code ekd reset --yes --from locked.db; field auth"#;
-    assert_eq!(reset(script).warns("would lose its login").ok(), "1\n0\ntrue\n");
+        ekctl snapshot save open.db >&2; ekctl auth enable >&2; code ekd reset --yes --from open.db
+        ekctl --user root:example snapshot save own.db >&2
+        for stop in true 'ekd stop'; do
+            $stop; echo $(for name in open foreign own; do code ekd reset --yes --from $name.db; done)
+        done
+        ekctl --user root:example user list; code ekd reset --yes --force --from foreign.db"#;
+    let outcome = reset(script).warns("would lose its login").warns("the backup needs a login");
+    assert_eq!(outcome.ok(), "1\n1 1 0\n1 1 0\nroot\n0\n");
+}
+
+#[test]
+fn checkpoint_works_after_a_change_of_the_generated_password() {
+    let script = r#"ekd start --port 0 --bcrypt-cost 4 --auto-auth >&2; eval "$(ekd env)"; generated=$ETCDCTL_USER
+        ekctl snapshot save first.db >&2; echo example-new | ekctl user passwd root --interactive=false >&2
+        export ETCDCTL_USER=root:example-new; ekctl put a 1 >&2; ekctl snapshot save second.db >&2
+        ekd reset --yes --from second.db >&2; keys
+        ekd stop; ekd reset --yes --from first.db >&2; ETCDCTL_USER=$generated ekctl user list"#;
+    assert_eq!(reset(script).ok(), "a 1\nroot\n");
+}
+
+#[test]
+fn backup_replaces_a_damaged_store() {
+    let script = r#"ekd start --port 0 --seed seed.yaml >&2; eval "$(ekd env)"; ekctl snapshot save blue.db >&2
+        ekd stop; echo oops >default.etcd/member/snap/db; ekd reset --yes --from blue.db >&2; keys"#;
+    assert_eq!(reset(script).ok(), "color blue\n");
+}
+
+#[test]
+fn seed_variable_applies_unless_the_instance_has_its_own_seed() {
+    let script = r#"ekd start --port 0 >&2; eval "$(ekd env)"; ekctl snapshot save empty.db >&2
+        EKD_SEED=other.yaml ekd reset --yes --from empty.db >&2; keys
+        EKD_SEED=seed.yaml ekd reset --yes >&2; keys; EKD_SEED=other.yaml ekd reset --yes >&2; keys"#;
+    assert_eq!(reset(script).ok(), "\ncolor blue\ncolor blue\n");
+}
+
+#[test]
+fn piped_seed_must_be_passed_again() {
+    let script = r#"ekd start --port 0 --seed /dev/stdin <seed.yaml >&2; eval "$(ekd env)"
+        for command in status stop start restart; do ekd $command >&2; code ekd reset --yes; done | xargs
+        keys; ekctl snapshot save blue.db >&2; ekd reset --yes --seed <(cat other.yaml) >&2; keys
+        ekd reset --yes --from blue.db >&2; code ekd reset --yes; keys"#;
+    let expected = "1 1 1 1\ncolor blue\ncolor green\n1\ncolor blue\n";
+    assert_eq!(reset(script).warns("pass --seed again").ok(), expected);
+}
+
+#[test]
+fn member_keeps_a_name_that_differs_from_its_directory() {
+    let script = r#"name() { ekctl --endpoints $(ekd reset --yes -D $1) member list | cut -d, -f3; }
+        ekd start --port 0 -D foo.etcd >&2; ekd stop foo; name foo.etcd
+        ekd start --port 0 --name ci >&2; ekd stop ci; ekd start -D ci.etcd >&2; name ci.etcd"#;
+    assert_eq!(reset(script).ok(), " default\n ci\n");
+}
+
+#[test]
+fn file_in_place_of_an_instance_gets_its_flag() {
+    let script = r#"hint() { ekd reset --yes "$@" 2>&1 | grep ^hint; }; touch a.db
+        hint seed.yaml; hint a.db; hint ci seed.yaml; hint --name ci a.db"#;
+    let expected = "hint: did you mean `--seed seed.yaml`?\nhint: did you mean `--from a.db`?\n";
+    assert_eq!(reset(&format!("set +o pipefail; {script}")).ok(), expected.repeat(2));
+}
+
+#[test]
+fn hint_for_a_separate_wal_empties_only_that_instance() {
+    let script = r#"start() { ekd start --name ci --port 0 --wal-dir wal >&2; eval "$(ekd env ci)"; }
+        ekd start --port 0 >&2; start; ekctl put a 1 >&2
+        code ekd reset ci --yes --seed seed.yaml 2>message; keys
+        eval "$(sed -n 's/^hint: .*`\(ekd rm.*\)`.*/\1/p' message) --yes"; start; keys; field running"#;
+    assert_eq!(reset(script).ok(), "1\na 1\n\ntrue\n");
 }
