@@ -58,6 +58,8 @@ impl Stats {
 
 /// The limit on tree depth and on bucket nesting. bbolt never reaches it.
 pub(super) const MAX_DEPTH: u64 = 64;
+/// The number of leaves whose keys are loaded into the CPU cache together.
+const BATCH_PAGES: usize = 16;
 
 /// Counts the pages and keys of a bucket and its nested buckets.
 ///
@@ -69,15 +71,16 @@ pub fn stats(bucket: &Bucket<'_>) -> Result<Stats, Error> {
     of_bucket(bucket, &page_budget, MAX_DEPTH)
 }
 
+/// Counts some of the pages of one bucket, and checks the order of their keys.
 struct Walk<'w, 'i> {
     tx: Tx<'i>,
+    leaves: &'w Leaves<'i>,
     page_budget: &'w AtomicU64,
     nesting_budget: u64,
     stats: Stats,
     nested_stats: Stats,
-    /// The leaves to count in parallel later. They are at depth `leaf_level`.
-    leaves: Vec<Pgid>,
-    leaf_level: u64,
+    /// The last key before the next leaf.
+    before: Vec<u8>,
 }
 
 fn of_bucket(
@@ -85,42 +88,39 @@ fn of_bucket(
     page_budget: &AtomicU64,
     nesting_budget: u64,
 ) -> Result<Stats, Error> {
-    Leaves::of(bucket)?.in_order(|_| Ok(()))?;
     let tx = *bucket.tx();
-    let mut walk = Walk {
+    let leaves = &Leaves::of(bucket)?;
+    let start = |before| Walk {
         tx,
+        leaves,
         page_budget,
         nesting_budget,
-        stats: Stats { buckets: 1, ..Stats::default() },
+        stats: Stats::default(),
         nested_stats: Stats::default(),
-        leaves: Vec::new(),
-        leaf_level: 0,
+        before,
     };
+    let mut walk = start(Vec::new());
+    walk.stats.buckets = 1;
+    let mut parts = Vec::new();
     match bucket.root() {
         Root::Inline(page) => {
+            leaves.page_in_order(page, &mut walk.before)?;
             walk.stats.inline_buckets = 1;
             walk.stats.keys = page.count() as u64;
             walk.stats.depth = 1;
             walk.stats.inline_in_use = used(&tx, page)?;
         }
         Root::Page(root) => {
-            let page = tx.tree_page(*root)?;
-            walk.page(&page, 1)?;
+            walk.spend(&tx.tree_page(*root)?, 1)?;
+            walk.down_to_parts(*root, 1, &mut parts)?;
         }
     }
-    let (leaves, level) = (std::mem::take(&mut walk.leaves), walk.leaf_level);
-    let results = in_ranges(leaves.len(), |range| {
-        let mut part = Walk { stats: Stats::default(), leaves: Vec::new(), ..walk.empty() };
-        for id in leaves.get(range).unwrap_or_default() {
-            let page = part.tx.tree_page(*id)?;
-            part.page(&page, level)?;
-            // In an unbalanced tree, `page` may be a branch. Count the leaves that it just queued.
-            while let Some(id) = part.leaves.pop() {
-                let page = part.tx.tree_page(id)?;
-                part.page(&page, part.leaf_level)?;
-            }
+    let results = in_ranges(parts.len(), |range| {
+        let mut walk = start(leaves.key_before(range.start)?);
+        for batch in parts[range].chunks(BATCH_PAGES) {
+            walk.batch(batch)?;
         }
-        Ok::<_, Error>((part.stats, part.nested_stats))
+        Ok::<_, Error>((walk.stats, walk.nested_stats))
     })?;
     for (stats, nested_stats) in results {
         walk.stats.add(&stats);
@@ -148,73 +148,88 @@ pub(super) fn used(tx: &Tx<'_>, page: &Page<'_>) -> Result<u64, Error> {
     Ok((end as usize - start) as u64)
 }
 
-impl<'w, 'i> Walk<'w, 'i> {
-    fn empty(&self) -> Walk<'w, 'i> {
-        Walk {
-            tx: self.tx,
-            page_budget: self.page_budget,
-            nesting_budget: self.nesting_budget,
-            stats: Stats::default(),
-            nested_stats: Stats::default(),
-            leaves: Vec::new(),
-            leaf_level: self.leaf_level,
-        }
-    }
-
+impl<'i> Walk<'_, 'i> {
     fn corrupt(&self, page: &Page<'_>, fault: Fault) -> Error {
         self.tx.reader().corrupt(page.offset(), page.id(), &fault)
     }
 
-    /// Counts a page at depth `level`. The root is at depth 1.
-    fn page(&mut self, page: &Page<'i>, level: u64) -> Result<(), Error> {
+    /// Takes `pages` from the budget, which ends the walk of a tree that repeats its pages.
+    fn spend(&self, at: &Page<'_>, pages: u64) -> Result<(), Error> {
+        let less = |budget: u64| budget.checked_sub(pages);
+        match self.page_budget.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less) {
+            Ok(_) => Ok(()),
+            Err(_) => Err(self.corrupt(at, Fault::Repeated)),
+        }
+    }
+
+    /// Counts the branches above the parts of the bucket, and lists each part with its level.
+    ///
+    /// The root is at level 1.
+    fn down_to_parts(
+        &mut self,
+        id: Pgid,
+        level: u64,
+        parts: &mut Vec<(Pgid, u64)>,
+    ) -> Result<(), Error> {
+        if self.leaves.parts().pages().get(parts.len()) == Some(&id) {
+            parts.push((id, level));
+            return Ok(());
+        }
+        for child in self.page(&self.tx.tree_page(id)?, level)? {
+            self.down_to_parts(child, level + 1, parts)?;
+        }
+        Ok(())
+    }
+
+    /// Counts consecutive parts.
+    fn batch(&mut self, parts: &[(Pgid, u64)]) -> Result<(), Error> {
+        let read = |(id, _): &(Pgid, u64)| self.tx.tree_page(*id);
+        let pages = parts.iter().map(read).collect::<Result<Vec<_>, _>>()?;
+        pages.iter().for_each(Page::warm_keys);
+        pages.iter().zip(parts).try_for_each(|(page, (_, level))| self.subtree(page, *level))
+    }
+
+    /// Counts a part, which is a single leaf unless the tree is unbalanced.
+    fn subtree(&mut self, page: &Page<'i>, level: u64) -> Result<(), Error> {
+        for child in self.page(page, level)? {
+            self.subtree(&self.tx.tree_page(child)?, level + 1)?;
+        }
+        Ok(())
+    }
+
+    /// Counts one page, and returns its children.
+    fn page(&mut self, page: &Page<'i>, level: u64) -> Result<Vec<Pgid>, Error> {
         if level > MAX_DEPTH {
             return Err(self.corrupt(page, Fault::Depth));
         }
-        let less = |page_budget: u64| page_budget.checked_sub(1);
-        if self.page_budget.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less).is_err() {
-            return Err(self.corrupt(page, Fault::Repeated));
-        }
         self.stats.depth = self.stats.depth.max(level);
-        let overflow = u64::from(page.header().overflow);
         if page.is_leaf() {
-            self.stats.keys += page.count() as u64;
-            self.stats.leaf_pages += 1;
-            self.stats.leaf_overflow += overflow;
-            self.stats.leaf_in_use += used(&self.tx, page)?;
-            for index in 0..page.count() {
-                let element = page.leaf(index).map_err(|fault| self.corrupt(page, fault))?;
-                if element.is_bucket() {
-                    if self.nesting_budget == 0 {
-                        return Err(self.corrupt(page, Fault::Depth));
-                    }
-                    let bucket = Bucket::of_element(self.tx, page, index)?;
-                    self.nested_stats.add(&of_bucket(
-                        &bucket,
-                        self.page_budget,
-                        self.nesting_budget - 1,
-                    )?);
-                }
-            }
-            return Ok(());
+            self.leaf(page)?;
+            return Ok(Vec::new());
         }
+        self.spend(page, page.count() as u64)?;
         self.stats.branch_pages += 1;
-        self.stats.branch_overflow += overflow;
+        self.stats.branch_overflow += u64::from(page.header().overflow);
         self.stats.branch_in_use += used(&self.tx, page)?;
-        let child = |index| {
-            page.branch(index)
-                .map(|element| element.child)
-                .map_err(|fault| self.corrupt(page, fault))
-        };
-        let children = (0..page.count()).map(child).collect::<Result<Vec<_>, _>>()?;
-        let Some(first) = children.first() else { return Ok(()) };
-        if self.tx.tree_page(*first)?.is_leaf() {
-            self.leaf_level = level + 1;
-            self.leaves.extend(children);
-            return Ok(());
-        }
-        for child in children {
-            let page = self.tx.tree_page(child)?;
-            self.page(&page, level + 1)?;
+        let children = (0..page.count()).map(|index| page.branch(index).map(|it| it.child));
+        children.collect::<Result<_, _>>().map_err(|fault| self.corrupt(page, fault))
+    }
+
+    fn leaf(&mut self, page: &Page<'i>) -> Result<(), Error> {
+        self.leaves.page_in_order(page, &mut self.before)?;
+        self.stats.keys += page.count() as u64;
+        self.stats.leaf_pages += 1;
+        self.stats.leaf_overflow += u64::from(page.header().overflow);
+        self.stats.leaf_in_use += used(&self.tx, page)?;
+        for index in 0..page.count() {
+            if !page.leaf(index).map_err(|fault| self.corrupt(page, fault))?.is_bucket() {
+                continue;
+            }
+            if self.nesting_budget == 0 {
+                return Err(self.corrupt(page, Fault::Depth));
+            }
+            let bucket = Bucket::of_element(self.tx, page, index)?;
+            self.nested_stats.add(&of_bucket(&bucket, self.page_budget, self.nesting_budget - 1)?);
         }
         Ok(())
     }

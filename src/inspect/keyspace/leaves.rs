@@ -134,8 +134,8 @@ impl<'i> Leaves<'i> {
             }
             last = key;
         }
-        if page.count() > 0 {
-            *before = last.to_vec();
+        if let Some(last) = page.count().checked_sub(1).and_then(|element| page.key(element)) {
+            last.clone_into(before);
         }
         Ok(())
     }
