@@ -4,13 +4,13 @@ use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::Path;
 
-use crate::base::text::{bounded, is_utf16};
+use crate::base::text::{bounded, is_utf16, yaml};
 use crate::format::input::{decode_text, decompress};
 use crate::keys::key_file::seed::{Environment, Error, Password, PasswordReader, Seed};
 
 const MAX_BYTES: u64 = 1 << 30;
-/// A database or a device has a NUL byte within this many bytes.
-const HEAD_BYTES: u64 = 64 << 10;
+/// This many bytes are examined before the rest is read.
+const HEAD_BYTES: u64 = 1 << 20;
 
 /// Returns the seed for a new store, or `None` if there is no `file` and `enable_auth` is false.
 ///
@@ -36,13 +36,18 @@ pub(crate) fn read_seed(
 }
 
 /// Reads the whole file, or only its start if that is not text.
-fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
-    let (mut input, mut head) = (decompress(File::open(path)?)?, Vec::new());
-    input.by_ref().take(HEAD_BYTES).read_to_end(&mut head)?;
+fn read_bytes(path: &Path) -> Result<Vec<u8>, Error> {
+    let unreadable = |error: io::Error| Error::new(None, error);
+    let mut input = File::open(path).and_then(decompress).map_err(unreadable)?;
+    let mut head = Vec::new();
+    input.by_ref().take(HEAD_BYTES).read_to_end(&mut head).map_err(unreadable)?;
     if head.contains(&0) && !is_utf16(&head) {
         return Ok(head);
     }
-    bounded::read(head.chain(input), MAX_BYTES)
+    if head.len() as u64 == HEAD_BYTES {
+        yaml::check_head(&head)?;
+    }
+    bounded::read(head.chain(input), MAX_BYTES).map_err(unreadable)
 }
 
 fn read_file(path: &Path, environment: Option<Environment>) -> Result<Seed, Error> {
@@ -50,7 +55,7 @@ fn read_file(path: &Path, environment: Option<Environment>) -> Result<Seed, Erro
         let reason = "a seed must be a file; use `ekd --from` for a data directory or a backup";
         return Err(Error::new(None, reason));
     }
-    let bytes = read_bytes(path).map_err(|error| Error::new(None, error))?;
+    let bytes = read_bytes(path)?;
     // Also reject NUL bytes, because a small database file can be valid UTF-8.
     let Some(text) = decode_text(&bytes).filter(|text| !text.contains('\0')) else {
         let is_binary = |line: &[u8]| line.contains(&0) || str::from_utf8(line).is_err();

@@ -3,27 +3,33 @@
 //! The tree is built from parser events, because deserializing would turn `1.10` into a number.
 
 use std::borrow::Cow;
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
+use std::fmt::Display;
 use std::rc::Rc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use bytes::Bytes;
+use bytes::{Bytes, BytesMut};
 use serde_saphyr::granit_parser::{
-    Event, Options, Parser, ScalarStyle, ScanError, Span, StructureStyle, Tag,
+    ErrorKind, Event, Options, Parser, ScalarStyle, ScanError, Span, StructureStyle, Tag,
 };
 
 use super::Error;
 use super::spelling::quoting_advice;
 
 /// Bounds recursion. The deepest valid file is a transaction, with three levels per nested request.
-const MAX_DEPTH: usize = 64;
+pub(super) const MAX_DEPTH: usize = 64;
 /// The same limit as for one line of an export.
 const MAX_VALUE_BYTES: usize = 256 << 20;
 /// The maximum length of a map key, which the parser must buffer. YAML's own limit is 1024
 /// characters, but JSON and etcd have no such limit.
-const MAX_NAME_CHARS: usize = 65_536;
+pub(super) const MAX_NAME_CHARS: usize = 65_536;
 /// What each node adds to the size of an alias, so that empty values also count.
 const NODE_BYTES: u64 = 32;
+/// Scalars share blocks of this size, because an allocation for each would exceed their text.
+const BLOCK_BYTES: usize = 64 << 10;
+
+pub(super) const TOO_DEEP: &str = "the value is nested too deeply";
+pub(super) const NOT_A_MAP: &str = "must be a map of `name: value` pairs";
 
 /// What a document is read for, which decides its limits.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -36,7 +42,7 @@ pub(crate) enum Purpose {
 }
 
 impl Purpose {
-    /// Bounds the memory of a document, because a node takes over 100 bytes however short its text
+    /// Bounds the memory of a document, because a node takes about 50 bytes however short its text
     /// is. A seed has no limit, because every stored seed must load.
     fn check_nodes(self, count: usize) -> Result<(), &'static str> {
         match (self, count) {
@@ -72,9 +78,6 @@ impl Purpose {
 #[derive(Clone)]
 pub(crate) struct Node {
     pub(crate) line: usize,
-    depth: usize,
-    /// The size with all aliases expanded.
-    bytes: u64,
     value: Value,
 }
 
@@ -86,9 +89,30 @@ enum Value {
         is_blank: bool,
     },
     Scalar(Bytes),
-    List(Rc<[Node]>),
+    List(Rc<Children>),
     /// Names and values alternate.
-    Map(Rc<[Node]>),
+    Map(Rc<Children>),
+}
+
+/// The nodes of a list or a map.
+struct Children {
+    nodes: Box<[Node]>,
+    /// The levels of lists and maps, including this one.
+    depth: usize,
+    /// The size with all aliases expanded.
+    bytes: u64,
+}
+
+impl Children {
+    fn new(nodes: Vec<Node>) -> Self {
+        let depth = 1 + nodes.iter().map(Node::depth).max().unwrap_or(0);
+        let bytes = nodes.iter().map(Node::expanded_bytes).sum();
+        Self { nodes: nodes.into(), depth, bytes }
+    }
+
+    fn pairs(&self) -> &[[Node; 2]] {
+        self.nodes.as_chunks::<2>().0
+    }
 }
 
 /// One `name: value` pair of a map.
@@ -109,12 +133,29 @@ impl Entry {
     }
 }
 
+/// The entries of a map whose names have been checked.
+#[derive(Clone)]
+pub(crate) struct Entries<'a>(std::slice::Iter<'a, [Node; 2]>);
+
+impl Iterator for Entries<'_> {
+    type Item = Entry;
+
+    fn next(&mut self) -> Option<Entry> {
+        let [key, value] = self.0.next()?;
+        let value = Node { line: key.line, ..value.clone() };
+        Some(Entry { name: key.as_scalar()?.clone(), value })
+    }
+
+    fn size_hint(&self) -> (usize, Option<usize>) {
+        self.0.size_hint()
+    }
+}
+
 /// A list or a map whose end has not been read yet.
 struct Parent {
     line: usize,
     anchor: usize,
-    /// The position of its first child in the stack of nodes.
-    first: usize,
+    nodes: Vec<Node>,
     is_flow: bool,
 }
 
@@ -124,7 +165,9 @@ pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error>
     let mut node_count = 0;
     let mut anchors = HashMap::<usize, Node>::new();
     let mut parents = Vec::<Parent>::new();
-    let mut nodes = Vec::<Node>::new();
+    let mut documents = Vec::<Node>::new();
+    let mut previous_line = None;
+    let mut block = BytesMut::new();
     let escaped = escape_json(text);
     let text = escaped.as_deref().unwrap_or(text);
     for event in Parser::new_from_str_with_options(text, options()) {
@@ -138,33 +181,29 @@ pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error>
             return Err(Error::new(start.line(), format!("unsupported YAML tag; {advice}")));
         }
         let line = span.start.line();
-        // An empty block has the position of whatever follows it.
-        let previous_line = nodes.last().map_or(line, |node| node.line);
         let (anchor, node) = match event {
             Event::Scalar(text, ..) if text.len() > MAX_VALUE_BYTES => {
                 return Err(Error::new(line, "the value exceeds 256 MiB"));
             }
-            Event::Scalar(block, ScalarStyle::Folded, ..)
-                if block.is_empty() && ends_with_bare_header(text, span) =>
+            Event::Scalar(folded, ScalarStyle::Folded, ..)
+                if folded.is_empty() && ends_with_bare_header(text, span) =>
             {
                 let reason = r#"`>` starts a block of text, but none follows; write ">" or "" with the quotes"#;
-                return Err(Error::new(previous_line, reason));
+                // An empty block has the position of whatever follows it.
+                return Err(Error::new(previous_line.unwrap_or(line), reason));
             }
             Event::Scalar(scalar_text, style, anchor, tag) => {
                 // The parser reports a blank as `~`.
                 let is_blank = span.slice(text) != Some(&scalar_text);
-                let value = scalar(&scalar_text, style, tag.as_deref(), is_blank);
+                let value = scalar(&scalar_text, style, tag.as_deref(), is_blank, &mut block);
                 let value = value.map_err(|reason| Error::new(line, reason))?;
-                (
-                    anchor,
-                    Node { line, depth: 0, bytes: NODE_BYTES + scalar_text.len() as u64, value },
-                )
+                (anchor, Node { line, value })
             }
             Event::Alias(anchor) => {
                 let Some(node) = anchors.get(&anchor) else {
                     return Err(Error::new(line, "the alias refers to its own parent"));
                 };
-                alias_bytes += node.bytes;
+                alias_bytes += node.expanded_bytes();
                 let limit = purpose.max_alias_mib();
                 if alias_bytes > limit << 20 {
                     return Err(Error::new(
@@ -176,19 +215,17 @@ pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error>
             }
             Event::SequenceStart(style, anchor, _) | Event::MappingStart(style, anchor, _) => {
                 let is_flow = style == StructureStyle::Flow;
-                parents.push(Parent { line, anchor, first: nodes.len(), is_flow });
+                parents.push(Parent { line, anchor, nodes: Vec::new(), is_flow });
                 continue;
             }
             Event::SequenceEnd | Event::MappingEnd => {
-                let Some(Parent { line, anchor, first, .. }) = parents.pop() else { continue };
-                let children: Rc<[Node]> = nodes.drain(first..).collect();
-                let depth = 1 + children.iter().map(|child| child.depth).max().unwrap_or(0);
-                if depth > MAX_DEPTH {
-                    return Err(Error::new(line, "the value is nested too deeply"));
+                let Some(Parent { line, anchor, nodes, .. }) = parents.pop() else { continue };
+                let children = Children::new(nodes);
+                if children.depth > MAX_DEPTH {
+                    return Err(Error::new(line, TOO_DEEP));
                 }
                 let kind = if event == Event::MappingEnd { Value::Map } else { Value::List };
-                let bytes = NODE_BYTES + children.iter().map(|child| child.bytes).sum::<u64>();
-                (anchor, Node { line, depth, bytes, value: kind(children) })
+                (anchor, Node { line, value: kind(Rc::new(children)) })
             }
             _ => continue,
         };
@@ -197,17 +234,21 @@ pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error>
         if anchor != 0 {
             anchors.insert(anchor, node.clone());
         }
-        nodes.push(node);
+        previous_line = Some(node.line);
+        parents.last_mut().map_or(&mut documents, |parent| &mut parent.nodes).push(node);
     }
-    nodes.retain(|document| !matches!(document.value, Value::Null { .. }));
-    if let Some(second) = nodes.get(1) {
+    documents.retain(|document| !matches!(document.value, Value::Null { .. }));
+    if let Some(second) = documents.get(1) {
         return Err(second.error("found a second YAML document; remove the `---` before it"));
     }
-    Ok(nodes.pop())
+    Ok(documents.pop())
 }
 
 fn syntax_error(text: &str, error: &ScanError, is_in_flow: bool, purpose: Purpose) -> Error {
     let start = *error.marker();
+    if matches!(error.kind(), ErrorKind::RecursionLimitExceeded) {
+        return Error::new(start.line(), TOO_DEEP);
+    }
     let addition = match quoting_advice(text, start, is_in_flow, purpose) {
         Some(advice) => format!("; {advice}"),
         // The parser reports a key that is too long as a syntax error at its end.
@@ -228,7 +269,7 @@ fn standard_name(tag: &Tag) -> Option<Cow<'_, str>> {
     tag.suffix_in_namespace("tag:yaml.org,2002:")
 }
 
-fn options() -> Options {
+pub(super) fn options() -> Options {
     let mut options = Options::default();
     options.simple_key_max_lookahead = MAX_NAME_CHARS;
     // As in libyaml, add no newline to a block scalar if the file ends without one.
@@ -259,6 +300,7 @@ fn scalar(
     style: ScalarStyle,
     tag: Option<&Tag>,
     is_blank: bool,
+    block: &mut BytesMut,
 ) -> Result<Value, &'static str> {
     let is_null = style == ScalarStyle::Plain && ["~", "null", "Null", "NULL"].contains(&text);
     match tag.and_then(standard_name).as_deref() {
@@ -268,7 +310,13 @@ fn scalar(
             .decode(text.split_whitespace().collect::<String>())
             .map(|bytes| Value::Scalar(bytes.into()))
             .map_err(|_| "the !!binary value is not valid base64"),
-        _ => Ok(Value::Scalar(text.to_owned().into())),
+        _ => {
+            if block.capacity() < text.len() {
+                *block = BytesMut::with_capacity(text.len().max(BLOCK_BYTES));
+            }
+            block.extend_from_slice(text.as_bytes());
+            Ok(Value::Scalar(block.split().freeze()))
+        }
     }
 }
 
@@ -282,13 +330,41 @@ impl Node {
         Error::new(self.line, reason)
     }
 
+    fn depth(&self) -> usize {
+        match &self.value {
+            Value::Null { .. } | Value::Scalar(_) => 0,
+            Value::List(children) | Value::Map(children) => children.depth,
+        }
+    }
+
+    /// Returns the size with all aliases expanded.
+    fn expanded_bytes(&self) -> u64 {
+        let content = match &self.value {
+            Value::Null { .. } => 0,
+            Value::Scalar(bytes) => bytes.len() as u64,
+            Value::List(children) | Value::Map(children) => children.bytes,
+        };
+        NODE_BYTES + content
+    }
+
+    fn as_scalar(&self) -> Option<&Bytes> {
+        if let Value::Scalar(bytes) = &self.value { Some(bytes) } else { None }
+    }
+
+    /// Returns the value of the field `name`, if this is a map that has it.
+    pub(crate) fn get(&self, name: &str) -> Option<&Self> {
+        let Value::Map(children) = &self.value else { return None };
+        let is_named = |[key, _]: &&[Self; 2]| key.as_scalar().is_some_and(|key| *key == *name);
+        children.pairs().iter().find(is_named).map(|[_, value]| value)
+    }
+
     /// Returns whether nothing was written in place of this value.
     pub(crate) fn is_blank(&self) -> bool {
         matches!(self.value, Value::Null { is_blank: true })
     }
 
     pub(crate) fn is_scalar(&self) -> bool {
-        matches!(self.value, Value::Scalar(_))
+        self.as_scalar().is_some()
     }
 
     /// Returns the fields without a value, in file order. The first `skipped_levels` of nested maps
@@ -303,13 +379,15 @@ impl Node {
         };
         match &self.value {
             Value::Null { .. } | Value::Scalar(_) => Vec::new(),
-            Value::List(items) => items.iter().flat_map(|item| item.empty_fields(below)).collect(),
-            Value::Map(nodes) => nodes.as_chunks::<2>().0.iter().flat_map(of_pair).collect(),
+            Value::List(items) => {
+                items.nodes.iter().flat_map(|item| item.empty_fields(below)).collect()
+            }
+            Value::Map(children) => children.pairs().iter().flat_map(of_pair).collect(),
         }
     }
 
     /// Returns a scalar's bytes. `subject` names the node in errors.
-    pub(crate) fn bytes(&self, subject: &str) -> Result<Bytes, Error> {
+    pub(crate) fn bytes(&self, subject: impl Display) -> Result<Bytes, Error> {
         let problem = match &self.value {
             Value::Scalar(bytes) => return Ok(bytes.clone()),
             Value::Null { .. } => {
@@ -338,31 +416,31 @@ impl Node {
     pub(crate) fn items(&self) -> &[Self] {
         match &self.value {
             Value::Null { .. } => &[],
-            Value::List(items) => items,
+            Value::List(items) => &items.nodes,
             _ => std::slice::from_ref(self),
         }
     }
 
     /// Returns the entries of a map in file order. Their names are unique and not empty.
-    pub(crate) fn entries(&self, subject: &str) -> Result<Vec<Entry>, Error> {
+    pub(crate) fn entries(&self, subject: &str) -> Result<Entries<'_>, Error> {
         let pairs = match &self.value {
-            Value::Null { .. } => return Ok(Vec::new()),
-            Value::Map(nodes) => nodes.as_chunks::<2>().0,
-            _ => return Err(self.error(format!("{subject} must be a map of `name: value` pairs"))),
+            Value::Null { .. } => &[],
+            Value::Map(children) => children.pairs(),
+            _ => return Err(self.error(format!("{subject} {NOT_A_MAP}"))),
         };
-        let mut lines = HashMap::new();
-        let entry = |[key, value]: &[Self; 2]| {
-            let name = key.bytes("the name")?;
-            if name.is_empty() {
+        let mut names = HashSet::with_capacity(pairs.len());
+        for [key, _] in pairs {
+            if key.bytes("the name")?.is_empty() {
                 return Err(key.error("the name is empty"));
             }
-            if let Some(first) = lines.insert(name.clone(), key.line) {
-                let name = quoted(&name);
-                return Err(key.error(format!("{name} is already defined on line {first}")));
+            if !names.insert(key.as_scalar()) {
+                let first = pairs.iter().find(|[other, _]| other.as_scalar() == key.as_scalar());
+                let line = first.map_or(key.line, |[first, _]| first.line);
+                let name = quoted(&key.bytes("the name")?);
+                return Err(key.error(format!("{name} is already defined on line {line}")));
             }
-            Ok(Entry { name, value: Self { line: key.line, ..value.clone() } })
-        };
-        pairs.iter().map(entry).collect()
+        }
+        Ok(Entries(pairs.iter()))
     }
 
     /// Returns the value of each of `names`, and rejects any other field.

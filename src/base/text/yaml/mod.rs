@@ -6,7 +6,9 @@
 
 mod document;
 mod error;
+mod head;
 mod spelling;
 
-pub(crate) use document::{Entry, Node, Purpose, parse, quoted};
+pub(crate) use document::{Entries, Entry, Node, Purpose, parse, quoted};
 pub(crate) use error::Error;
+pub(crate) use head::check_head;

@@ -94,11 +94,15 @@ impl KeyFile {
     ) -> Result<Self, ReadError> {
         let mut head = Vec::new();
         input.take(HEAD_BYTES).read_to_end(&mut head)?;
+        let is_cut = head.len() as u64 == HEAD_BYTES;
         let head = head.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&head);
         let input = &mut head.chain(input);
         match Form::detect(&String::from_utf8_lossy(head)) {
             Form::Document if head.contains(&0) => Err(ReadError::Binary),
             Form::Document => {
+                if is_cut {
+                    yaml::check_head(head).map_err(to_read_error)?;
+                }
                 // A long first value can hide the fields that identify another format.
                 let text = read_text(input)?;
                 match Form::detect(&text) {
@@ -214,8 +218,12 @@ fn parse_document(text: &str, purpose: Purpose) -> Result<Seed, ReadError> {
             .and_then(|root| Seed::from_document(&root))
             .map(|seed| Seed { warning: checked.err(), ..seed }),
     };
-    seed.map_err(|error| match error.line {
+    seed.map_err(to_read_error)
+}
+
+fn to_read_error(error: yaml::Error) -> ReadError {
+    match error.line {
         Some(line) => ReadError::Invalid { line: line as u64, reason: error.reason },
         None => ReadError::Content(error.reason),
-    })
+    }
 }

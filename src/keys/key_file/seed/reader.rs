@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::form::Form;
 use super::{Error, KeyFile, Role, User, Verify, accounts};
-use crate::base::text::yaml::{Entry, Node, Purpose, quoted};
+use crate::base::text::yaml::{Entries, Entry, Node, Purpose};
 use crate::keys::key_file::export::ReadError;
 use crate::pb::etcdserverpb::PutRequest;
 use crate::pb::mvccpb::KeyValue;
@@ -81,29 +81,31 @@ impl Seed {
 
     pub(super) fn from_document(root: &Node) -> Result<Self, Error> {
         let top = root.entries("the file")?;
-        reject_other_output(&top)?;
-        let is_section = |Entry { name, value }: &Entry| {
-            matches!(&name.to_ascii_lowercase()[..], b"keys" | b"users" | b"roles")
-                && !value.is_scalar()
+        reject_other_output(root, top.clone())?;
+        let is_section = |Entry { name, value }: Entry| {
+            !value.is_scalar()
+                && matches!(&name.to_ascii_lowercase()[..], b"keys" | b"users" | b"roles")
         };
-        let [keys, users, roles, auth] = if top.iter().any(is_section) {
-            root.fields("a file with sections", ["keys", "users", "roles", "auth"])?
-        } else {
-            [Some(root.clone()), None, None, None]
-        };
-        let entries =
-            |section: Option<Node>, name| section.map_or(Ok(Vec::new()), |node| node.entries(name));
         let mut seed = Self::default();
-        for Entry { name: key, value: node } in entries(keys, "keys")? {
-            let value = node.bytes(&format!("the value of {}", quoted(&key)))?;
-            seed.keys.push((Some(node.line), PutRequest { key, value, ..PutRequest::default() }));
+        if !top.clone().any(is_section) {
+            seed.add_keys(top)?;
+            return Ok(seed);
         }
-        for entry in entries(roles, "roles")? {
-            seed.roles.push(accounts::role(&entry)?);
+        let [keys, users, roles, auth] =
+            root.fields("a file with sections", ["keys", "users", "roles", "auth"])?;
+        if let Some(keys) = keys {
+            seed.add_keys(keys.entries("keys")?)?;
         }
-        let defined = seed.roles.iter().map(|role| role.name.as_str()).collect();
-        for entry in entries(users, "users")? {
-            seed.users.push(accounts::user(&entry, &defined)?);
+        if let Some(roles) = roles {
+            for entry in roles.entries("roles")? {
+                seed.roles.push(accounts::role(&entry)?);
+            }
+        }
+        if let Some(users) = users {
+            let defined = seed.roles.iter().map(|role| role.name.as_str()).collect();
+            for entry in users.entries("users")? {
+                seed.users.push(accounts::user(&entry, &defined)?);
+            }
         }
         seed.auth_line = auth.as_ref().map(|node| node.line);
         seed.auth = match auth {
@@ -112,26 +114,35 @@ impl Seed {
         };
         Ok(seed)
     }
+
+    fn add_keys(&mut self, entries: Entries<'_>) -> Result<(), Error> {
+        self.keys.reserve(entries.size_hint().0);
+        for Entry { name: key, value: node } in entries {
+            let name = String::from_utf8_lossy(&key);
+            let value = node.bytes(format_args!("the value of {name:?}"))?;
+            self.keys.push((Some(node.line), PutRequest { key, value, ..PutRequest::default() }));
+        }
+        Ok(())
+    }
 }
 
 /// Each map of scalars that [`reject_other_output`] rejects has one of these keys.
 pub(super) const SUSPECT_KEYS: [&str; 5] = ["type", "ClusterID", "Error", "code", "caller"];
 
 /// Rejects output of etcd and its tools, such as an error message, that happens to parse as a map.
-fn reject_other_output(entries: &[Entry]) -> Result<(), Error> {
-    let find = |name: &str| entries.iter().find(|entry| entry.name == name).map(|it| &it.value);
-    let has = |name: &str| find(name).is_some();
+fn reject_other_output(root: &Node, mut entries: Entries<'_>) -> Result<(), Error> {
+    let has = |name: &str| root.get(name).is_some();
     let is_gateway_error_field =
-        |entry: &Entry| matches!(&entry.name[..], b"error" | b"code" | b"message" | b"details");
-    let kind = find("type").and_then(|node| node.text("type").ok());
+        |entry: Entry| matches!(&entry.name[..], b"error" | b"code" | b"message" | b"details");
+    let kind = root.get("type").and_then(|node| node.text("type").ok());
     let reason = if Form::of_export_line(kind.as_deref(), &has).is_some() {
         "this is one record of an export; to store it as keys, put it in a `keys` section"
     } else if has("ClusterID") && has("RaftTerm")
-        || has("header") && find("kvs").is_some_and(|node| !node.is_scalar())
+        || has("header") && root.get("kvs").is_some_and(|node| !node.is_scalar())
     {
         "this output format of `get` cannot be loaded; use -w json or -w ndjson"
-    } else if entries.first().is_some_and(|entry| entry.name == "Error")
-        || has("code") && has("message") && entries.iter().all(is_gateway_error_field)
+    } else if entries.clone().next().is_some_and(|entry| entry.name == "Error")
+        || has("code") && has("message") && entries.all(is_gateway_error_field)
         || ["level", "ts", "caller", "msg"].into_iter().all(has)
     {
         "this is an error message; to store it as keys, put it in a `keys` section"
