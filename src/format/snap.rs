@@ -193,17 +193,20 @@ pub fn is_named_snap(name: &str) -> bool {
 /// Fails if the file cannot be read.
 pub fn has_envelope(image: &dyn Image) -> Result<bool, disk::Error> {
     let head = usize::try_from(image.len()).unwrap_or(usize::MAX).min(32);
-    let head = image.bytes(0, head)?;
-    let shape = || {
-        let mut wire = Wire::new(&head);
-        let crc = wire.tag().ok()??;
-        wire.number(crc).ok()?;
-        let data = wire.tag().ok()??;
-        let length = wire.varint().ok()?;
-        let is_envelope = (crc.number, data.number, data.wire) == (1, 2, BYTES);
-        Some(is_envelope && (wire.at() as u64).checked_add(length) == Some(image.len()))
-    };
-    Ok(shape().unwrap_or(false))
+    Ok(envelope_length(&image.bytes(0, head)?) == Some(image.len()))
+}
+
+/// Returns the length of the `.snap` file that starts with `head`, or `None` if none can.
+pub(crate) fn envelope_length(head: &[u8]) -> Option<u64> {
+    let mut wire = Wire::new(head);
+    let crc = wire.tag().ok()??;
+    wire.number(crc).ok()?;
+    let data = wire.tag().ok()??;
+    let length = wire.varint().ok()?;
+    if (crc.number, data.number, data.wire) != (1, 2, BYTES) {
+        return None;
+    }
+    (wire.at() as u64).checked_add(length)
 }
 
 /// Lists the files of a `snap` directory, sorted by name. The newest `.snap` is the last one.

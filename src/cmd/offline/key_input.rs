@@ -128,6 +128,7 @@ pub(crate) fn read_backup<T>(
     let opening = Opening { temporary: std::env::temp_dir(), ..Opening::default() };
     let mut reader = Reader::new(Mode::Native, opening, flags.options());
     reader.accepts_wal_dir = false;
+    reader.options.accepts_unknown = force;
     // Scripts pass --force to `revert` for other reasons, and must not write a damaged value.
     reader.requires_hash = true;
     let opened = KeyInput::open(argument, None, verify, &reader).and_then(|input| {

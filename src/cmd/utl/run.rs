@@ -57,6 +57,10 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
     let write_out = globals.write_out.to_string_lossy().into_owned();
     let wait = globals.timeout.wait();
     let mut reader = Reader::new(mode, opening, globals.input.options());
+    let is_forced =
+        line.given.iter().any(|it| it.name == "force" && it.parse::<bool>() == Ok(true));
+    let is_rescue = matches!(&command, Command::Recovery(command) if command.is_rescue());
+    reader.options.accepts_unknown = is_forced || is_rescue;
     reader.input_flags = Some(input_flags(&line.given));
     let mut context = Context {
         mode,

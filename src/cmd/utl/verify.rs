@@ -66,6 +66,7 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Erro
             return Err(Error::usage(text));
         }
     };
+    context.reader.options.accepts_unknown = taken_for.is_some();
     let output = context.output()?;
     if args.args.iter().any(|path| path.is_empty()) {
         return Err(Error::usage("verify takes a path, and the one given is empty"));

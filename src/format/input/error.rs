@@ -6,6 +6,7 @@ use std::{fmt, io};
 use super::encryption::DecryptError;
 use super::format::{Foreign, SERVER_LOG};
 use crate::base::diagnostic::Diagnostic;
+use crate::base::text::yaml;
 
 /// The most candidates that an error lists.
 const MAX_LISTED: usize = 50;
@@ -41,6 +42,10 @@ pub(super) enum ErrorKind {
     /// A missing or wrong identity. The input may be intact.
     #[error("{}", .0.text)]
     Identity(Diagnostic),
+    #[error("does not look like etcd data: its first MiB has no known signature")]
+    NoSignature,
+    #[error("is neither etcd data nor a key file: {}", .0.with_line())]
+    NoKeyFile(yaml::Error),
     #[error("is empty")]
     Empty,
     #[error("is a terminal")]
@@ -136,7 +141,11 @@ impl Error {
                 "use a snapshot from `etcdctl snapshot save`, or the data directory of a member"
             }
             ErrorKind::OtherProgram => "`ek-dump-db` lists its buckets and checks its pages",
-            ErrorKind::Empty => "check the command that produced it",
+            ErrorKind::NoSignature => {
+                "if it is a damaged snapshot, pass it to `ekutl doctor` or `ekutl salvage`, which \
+                 read all of it"
+            }
+            ErrorKind::Empty | ErrorKind::NoKeyFile(_) => "check the command that produced it",
             ErrorKind::Terminal => "pipe a backup into the command, or name a file",
             ErrorKind::Truncated | ErrorKind::Corrupt(_) => {
                 "download it again. If this is the only copy, unpack the readable part with \

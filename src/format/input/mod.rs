@@ -8,6 +8,9 @@
 //! place. Everything else is unpacked into a private temporary directory. Only regular files and
 //! directories are created there, so an archive cannot redirect a write with a link.
 //!
+//! A stream that has no known signature in its first MiB is refused before it is stored. A leaf page
+//! counts as a signature, so a database that has lost both meta pages still reaches its reader.
+//!
 //! A directory that holds one snapshot, and is not part of a data directory, means that snapshot.
 //! The output of `etcdctl backup` does not count as a data directory, because it has no v3 keys.
 //!
@@ -25,6 +28,7 @@ mod gardener;
 mod open;
 mod scratch;
 mod select;
+mod signature;
 mod text;
 mod v2_backup;
 

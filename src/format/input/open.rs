@@ -15,7 +15,7 @@ use super::format::{Format, peek};
 use super::scratch::Scratch;
 use super::select::{choose, siblings, snapshot_in};
 use super::v2_backup::is_v2_backup;
-use super::{decompress, gardener};
+use super::{decompress, gardener, signature};
 use crate::base::diagnostic::Diagnostic;
 use crate::format::data_dir::{has_valid_hash, layout, member_of};
 
@@ -38,6 +38,8 @@ pub(crate) struct Options {
     pub(crate) max_entries: u64,
     /// Whether the caller also reads JSON, which is otherwise rejected as not being a backup.
     pub(crate) accepts_json: bool,
+    /// Whether to store a stream that has no known signature, as a rescue must.
+    pub(crate) accepts_unknown: bool,
     pub(crate) identities: Identities,
     pub(crate) history: History,
     pub(crate) subject: Subject,
@@ -75,6 +77,7 @@ impl Default for Options {
             max_bytes: 128 << 30,
             max_entries: 100_000,
             accepts_json: false,
+            accepts_unknown: false,
             identities: Identities::default(),
             history: History::Keep,
             subject: Subject::Keys,
@@ -404,10 +407,13 @@ impl Source {
                 Err(ErrorKind::Foreign(foreign))
             }
             Format::Tar => extract_tar(&mut stream, extractor).map(|()| None),
-            _ => match extractor.write_file(&name, &mut stream)? {
-                0 => Err(ErrorKind::Empty),
-                _ => Ok(Some(name)),
-            },
+            _ => {
+                let mut stream = signature::check(stream, name.clone(), options)?;
+                match extractor.write_file(&name, &mut stream)? {
+                    0 => Err(ErrorKind::Empty),
+                    _ => Ok(Some(name)),
+                }
+            }
         }
     }
 }

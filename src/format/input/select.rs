@@ -284,7 +284,7 @@ fn owner(directory: &Path) -> Option<&Path> {
     if member.ends_with(layout::MEMBER) { member.parent() } else { Some(member) }
 }
 
-fn is_raft_file(file: &Path) -> bool {
+pub(super) fn is_raft_file(file: &Path) -> bool {
     let name = file.to_string_lossy();
     wal::is_named_segment(&name) || snap::is_named_snap(&name)
 }

@@ -65,6 +65,13 @@ pub(super) enum Command {
     Auth(auth::AuthArgs),
 }
 
+impl Command {
+    /// Returns whether the command can use an input whose start is destroyed.
+    pub(super) fn is_rescue(&self) -> bool {
+        matches!(self, Self::Doctor(_) | Self::Salvage(_))
+    }
+}
+
 pub(super) fn run(command: &Command, context: &mut Context) -> Result<Exit, Error> {
     match command {
         Command::Doctor(args) => doctor::run(args, context),

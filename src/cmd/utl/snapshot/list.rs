@@ -14,7 +14,7 @@ use crate::cmd::output::{Color, single_line, table};
 use crate::cmd::utl::Context;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, Exit, Progress, formats};
-use crate::format::input::{is_blank, is_named_snapshot, may_be_backup};
+use crate::format::input::{Options, is_blank, is_named_snapshot, may_be_backup};
 use crate::inspect::verify::find_wrong_hash;
 use crate::inspect::{self, BoltError, Database, OpenError};
 
@@ -129,12 +129,9 @@ fn find_files(directory: &Path) -> io::Result<Vec<(Timestamp, PathBuf)>> {
 
 /// Returns `None` if the file turns out to be no snapshot.
 fn check_file(file: &Path, context: &Context) -> Option<SnapshotCheck> {
-    let opened = match input::open_for_checks(
-        file,
-        &context.reader.options,
-        WalChoice::Unused,
-        context.mode,
-    ) {
+    // A snapshot whose start is destroyed must be listed as damaged.
+    let options = Options { accepts_unknown: true, ..context.reader.options.clone() };
+    let opened = match input::open_for_checks(file, &options, WalChoice::Unused, context.mode) {
         Ok(opened) if opened.path().is_dir() => return None,
         Ok(opened) => opened,
         Err(error) if error.is_no_backup() => return None,

@@ -41,6 +41,77 @@ fn endless_input_fails_within_512_mib() {
 }
 
 #[test]
+fn stream_without_a_signature_is_refused_before_it_is_stored() {
+    const UNKNOWN: &str = "does not look like etcd data";
+    const NO_MAP: &str = "is neither etcd data nor a key file: line 1: the file must be a map";
+    for (line, code, message) in [
+        ("yes | ekutl verify -", 2, UNKNOWN),
+        ("yes | gzip | ekutl verify -", 2, UNKNOWN),
+        ("seq 400000 | gzip >s.db.gz; ekutl verify s.db.gz", 2, UNKNOWN),
+        ("ekutl snapshot restore - </dev/zero", 1, UNKNOWN),
+        ("ekutl snapshot restore - --force=false </dev/zero", 1, UNKNOWN),
+        ("ekutl get k - </dev/zero", 1, UNKNOWN),
+        ("yes '' | ekutl get k -", 1, UNKNOWN),
+        ("yes | ekutl get k -", 1, NO_MAP),
+        ("yes 'a: b: c' | ekutl get k -", 1, "nor a key file: line 1: "),
+        ("yes | ekctl diff -", 1, NO_MAP),
+        ("yes | ek-dump-db stats -", 1, UNKNOWN),
+        ("yes | ek-dump-logs -", 1, UNKNOWN),
+        ("yes | ekd --from /dev/stdin --data-dir data", 1, UNKNOWN),
+    ] {
+        run(&format!("ulimit -f 4096; {line}")).exits(code).warns(message);
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn key_file_that_nests_too_deeply_is_refused_at_its_start() {
+    for input in ["yes '['", "yes '{\"a\":'", "(echo 'a: 1'; echo b:; yes - | tr '\\n' ' ')"] {
+        for (command, code) in
+            [("ekctl import -", 3), ("ekutl get k -", 1), ("ekd run --seed /dev/stdin -- true", 1)]
+        {
+            let outcome =
+                run(&format!("ulimit -d 524288 -f 4096; {input} | {command}")).exits(code);
+            // A list cannot be a key file, however deep it is.
+            let reasons = ["nested too deeply", "must be a map"];
+            assert!(reasons.iter().any(|it| outcome.stderr.contains(it)), "{input}: {outcome:?}");
+        }
+    }
+}
+
+#[test]
+fn long_key_files_are_read_from_a_stream() {
+    let script = r#"
+        value=$(printf %01000d 7)
+        seq -f "/k/%g: $value" 1100 >map.yaml
+        ekutl get /k/1100 - --print-value-only <map.yaml | grep -cx $value
+        iconv -t UTF-16 map.yaml | ekutl get /k/1100 - --print-value-only | grep -cx $value
+        ekutl export map.yaml | ekutl get /k/1100 - --print-value-only | grep -cx $value
+    "#;
+    assert_eq!(run(script).exits(0).stdout, "1\n1\n1\n");
+}
+
+#[test]
+fn damaged_snapshot_can_be_rescued_from_a_stream() {
+    let script = r#"
+        for key in $(seq 30); do seq -f %099g 1000 | ekctl put /k/$key; done >&2
+        ekctl snapshot save s.db >&2
+        zero() { dd if=/dev/zero of=s.db bs=1024 count=$1 conv=notrunc 2>/dev/null; }
+        verdict() {
+            if ekutl "$@" <s.db 2>&1 | grep -q 'no known signature'; then echo refused; else echo read; fi
+        }
+        zero 32; verdict verify -
+        zero 1024; verdict verify -
+        verdict verify - --as db
+        verdict doctor -
+        verdict get /k/30 - --force
+        ekutl salvage - --out saved.db <s.db >&2 || true
+        ekutl get /k/30 saved.db --print-value-only | grep -c 0
+    "#;
+    assert_eq!(run(script).exits(0).stdout, "read\nrefused\nread\nread\nread\n1000\n");
+}
+
+#[test]
 fn larger_requests_raise_the_limit() {
     let put = "ETCDCTL_MAX_REQUEST_BYTES=$((17 << 20)) ekctl put k </dev/zero";
     run(put).exits(128).warns("the input exceeds 68 MiB");

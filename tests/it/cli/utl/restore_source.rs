@@ -185,3 +185,14 @@ fn uncommitted_range_delete_needs_a_choice() {
         assert_eq!((!keys.is_empty(), keys.contains("pending")), (has_keys, false));
     }
 }
+
+/// `ekutl` takes the free pages from its check. Under etcd's name, it finds them in the copy.
+#[test]
+fn checked_snapshot_is_restored_to_the_same_bytes() {
+    let sandbox = OfflineSandbox::with_input(SNAPSHOT);
+    let [checked, walked] = ["ekutl", "etcdutl"].map(|program| {
+        sandbox.succeeds(&format!("{program} snapshot restore input --data-dir by-{program}"));
+        fs::read(sandbox.path(&format!("by-{program}/member/snap/db"))).unwrap()
+    });
+    assert!(checked == walked);
+}

@@ -1,0 +1,51 @@
+//! Refuses a long stream that is no input of the caller, before it fills the temporary directory.
+
+use std::io::{Cursor, Read};
+use std::path::PathBuf;
+
+use super::Options;
+use super::error::ErrorKind;
+use super::format::Format;
+use super::select::is_raft_file;
+use crate::base::disk::Memory;
+use crate::base::text::{is_utf16, yaml};
+use crate::format::bolt::check::guess_page_size;
+use crate::format::data_dir::layout;
+use crate::format::{snap, wal};
+
+/// A shorter stream is stored, and its reader says what is wrong with it.
+const HEAD_BYTES: usize = 1 << 20;
+
+/// Checks the first MiB of `stream`, and returns a reader that still yields every byte.
+///
+/// `name` is the file name of the content.
+pub(super) fn check(
+    mut stream: impl Read,
+    name: PathBuf,
+    options: &Options,
+) -> Result<impl Read, ErrorKind> {
+    let mut head = Memory { name, content: Vec::new() };
+    stream.by_ref().take(HEAD_BYTES as u64).read_to_end(&mut head.content)?;
+    if head.content.len() == HEAD_BYTES && !options.accepts_unknown && !is_known(&head) {
+        if !options.accepts_json || !is_text(&head.content) {
+            return Err(ErrorKind::NoSignature);
+        }
+        yaml::check_head(&head.content).map_err(ErrorKind::NoKeyFile)?;
+    }
+    Ok(Cursor::new(head.content).chain(stream))
+}
+
+/// Returns whether `head` starts an archive or one of etcd's files, which may be damaged.
+fn is_known(head: &Memory) -> bool {
+    // The readers take a file with one of etcd's names for what its name says.
+    let has_etcd_name = head.name.ends_with(layout::DATABASE_NAME) || is_raft_file(&head.name);
+    has_etcd_name
+        || !matches!(Format::detect(&head.content), Format::Other | Format::Foreign(_))
+        || matches!(wal::has_segment_header(head), Ok(true))
+        || snap::envelope_length(&head.content).is_some()
+        || matches!(guess_page_size(head), Ok((_, 1..)))
+}
+
+fn is_text(head: &[u8]) -> bool {
+    is_utf16(head) || !head.contains(&0) && !head.trim_ascii().is_empty()
+}
