@@ -84,7 +84,8 @@ impl<'a> LoggedRequests<'a> {
 
     fn add_searched(&mut self, is_strict: bool) -> Result<(), Error> {
         let selector = self.selector;
-        let last = if is_strict { self.unknown_keys_through() } else { u64::MAX };
+        let unlisted = self.replay.last_unlisted_delete().unwrap_or(0);
+        let last = if is_strict { self.unknown_keys_through().max(unlisted) } else { u64::MAX };
         let filters = selector.scopes().iter().map(|scope| match scope {
             Scope::Key(key) => KeyFilter::key(key),
             Scope::Prefix(prefix) => KeyFilter::prefix(prefix),

@@ -70,6 +70,7 @@ pub(crate) fn with_wal_history<T>(
         let (is_strict, receivers) = (strict.is_some(), Receivers::of(&sources));
         let timeline = strict.map_or_else(|| solve(&journal), Ok)?;
         let disagrees = !timeline.differences()?.is_empty();
+        let has_unlisted = timeline.replay.last_unlisted_delete().is_some();
         let mut warnings = sources.problems.clone();
         warnings.extend(if lacks_wal {
             Some(UnappliedError::NoLog { folder: directory.wal().to_owned() }.to_string())
@@ -82,6 +83,7 @@ pub(crate) fn with_wal_history<T>(
             (sources.uncommitted.is_some(), "the last WAL entries are not known to be committed"),
             (has_damaged_wal, "the WAL is damaged"),
             (disagrees, "the database disagrees with the WAL"),
+            (has_unlisted, "too many deletes of the same keys have an unknown outcome"),
         ] {
             warnings.extend(applies.then(|| format!("{warning}, so changes may be missing")));
         }

@@ -165,6 +165,10 @@ fn replay(input: Input<'_>, report: &mut Report) -> Result<bool, Error> {
         if more > 0 {
             add(Cause::DiffersFromWal, None, format!("{more} more differences from the WAL"));
         }
+        if let Some(what) = timeline.limit_reached() {
+            let doubt = finding(Severity::Unread, Cause::DiffersFromWal, file, None, what);
+            report.findings.push(doubt);
+        }
         Ok(timeline.may_lack_writes())
     })
 }

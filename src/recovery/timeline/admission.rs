@@ -48,6 +48,17 @@ pub(super) struct Restricted {
     pub(super) version: Option<Version>,
 }
 
+impl Restricted {
+    pub(super) fn may_write(&self, key: &[u8]) -> bool {
+        self.auth.check_range(self.identity.as_ref(), Access::Write, KeyRange::one(key)).is_ok()
+    }
+
+    /// Returns true only if both may write the same keys.
+    pub(super) fn has_rights_of(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.auth, &other.auth) && self.identity == other.identity
+    }
+}
+
 /// Converts the verdict on a step, and adds it to `ambiguous` if it is not proven.
 pub(super) fn belief_in(
     verdict: Verdict,

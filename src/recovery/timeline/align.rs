@@ -4,8 +4,10 @@
 //! its writer is no later than the last possible step, and no earlier than the first. A gap can
 //! have written anything, so it is always a possible writer, and no match reaches across it.
 
-use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::hash::BuildHasher;
 use std::ops::Range;
+
+use foldhash::quality::FixedState;
 
 use super::KeyId;
 use super::admission::any_in;
@@ -32,7 +34,7 @@ enum Pattern {
 impl Pattern {
     /// A collision only adds a possible writer, which is safe.
     fn code(&self) -> u32 {
-        BuildHasherDefault::<DefaultHasher>::default().hash_one(self) as u32
+        FixedState::default().hash_one(self) as u32
     }
 }
 
@@ -47,7 +49,7 @@ pub(super) enum Anchors {
 }
 
 /// Returns sorted pairs of a pattern code and a step that can write such a row.
-pub(super) fn index_patterns(steps: &[Step]) -> Vec<(u32, u32)> {
+fn index_patterns(steps: &[Step]) -> Vec<(u32, u32)> {
     let mut patterns = Vec::new();
     for (step, number) in steps.iter().zip(0..) {
         let Action::Write(op) = &step.action else { continue };
@@ -66,7 +68,27 @@ pub(super) fn index_patterns(steps: &[Step]) -> Vec<(u32, u32)> {
     patterns
 }
 
+/// Returns the first and the last entry among `steps` that has `pattern` and can have written.
+fn matches(
+    index: &[(u32, u32)],
+    pattern: &Pattern,
+    steps: Range<usize>,
+    bounds: &Bounds,
+) -> Option<(usize, usize)> {
+    let code = pattern.code();
+    let find = |step: usize| index.partition_point(|pair| *pair < (code, step as u32));
+    let found = index.get(find(steps.start)..find(steps.end))?;
+    let mut possible =
+        found.iter().map(|pair| pair.1 as usize).filter(|step| bounds.adds[*step].high > 0);
+    let first = possible.next()?;
+    Some((first, possible.next_back().unwrap_or(first)))
+}
+
 impl Journal<'_> {
+    fn patterns(&self) -> &[(u32, u32)] {
+        self.patterns.get_or_init(|| index_patterns(&self.steps))
+    }
+
     /// Returns the first and the last entry among `steps` that can have written a row.
     pub(super) fn writers(
         &self,
@@ -75,7 +97,7 @@ impl Journal<'_> {
         bounds: &Bounds,
     ) -> Option<(usize, usize)> {
         let patterns = self.patterns_of(row);
-        enclose(patterns.map(|pattern| self.matches(&pattern?, steps.clone(), bounds)))
+        enclose(patterns.map(|pattern| matches(self.patterns(), &pattern?, steps.clone(), bounds)))
     }
 
     /// Returns the exact pattern of a row, and the looser one.
@@ -89,34 +111,19 @@ impl Journal<'_> {
         }
     }
 
-    /// Returns the first and the last entry among `steps` that has `pattern` and can have written.
-    fn matches(
-        &self,
-        pattern: &Pattern,
-        steps: Range<usize>,
-        bounds: &Bounds,
-    ) -> Option<(usize, usize)> {
-        let code = pattern.code();
-        let find = |step: usize| self.patterns.partition_point(|pair| *pair < (code, step as u32));
-        let found = self.patterns.get(find(steps.start)..find(steps.end))?;
-        let mut possible =
-            found.iter().map(|pair| pair.1 as usize).filter(|step| bounds.adds[*step].high > 0);
-        let first = possible.next()?;
-        Some((first, possible.next_back().unwrap_or(first)))
-    }
-
     /// Like `writers`, but a gap counts too.
     ///
     /// A row without a matching entry narrows nothing, because it may be corrupt. A put with
     /// `ignore_value` matches every value, so it cannot show that a row is intact.
     fn writers_or_gaps(
         &self,
+        index: &[(u32, u32)],
         row: usize,
         steps: Range<usize>,
         bounds: &Bounds,
     ) -> Option<(usize, usize)> {
         let [exact, loose] =
-            self.patterns_of(row).map(|pattern| self.matches(&pattern?, steps.clone(), bounds));
+            self.patterns_of(row).map(|pattern| matches(index, &pattern?, steps.clone(), bounds));
         if exact.is_none() && !self.sources.table.rows[row].tombstone {
             #[cfg(test)]
             if loose.is_some() {
@@ -147,10 +154,16 @@ impl Journal<'_> {
 
     /// Narrows the bounds by all stored rows.
     pub(super) fn align(&self, bounds: &mut Bounds, anchors: Anchors) {
-        for (position, revision) in self.raise(bounds, anchors) {
+        if bounds.at.iter().all(|revision| revision.exact().is_some()) {
+            return;
+        }
+        // Each row would otherwise search past the same failed requests.
+        let mut index = self.patterns().to_vec();
+        index.retain(|(_, step)| bounds.adds[*step as usize].high > 0);
+        for (position, revision) in self.raise(&index, bounds, anchors) {
             bounds.restrict(position, Span::at_most(revision - 1));
         }
-        self.lower(bounds);
+        self.lower(&index, bounds);
         pin_swapped_revisions(self, bounds);
     }
 
@@ -159,7 +172,12 @@ impl Journal<'_> {
     /// By logic alone, every conditional request could have failed, and every matching row could be
     /// older than the WAL. A streak of matches rules that out in practice. For each run, this
     /// returns its start and the oldest revision that follows such a streak.
-    fn raise(&self, bounds: &mut Bounds, anchors: Anchors) -> Vec<(usize, i64)> {
+    fn raise(
+        &self,
+        index: &[(u32, u32)],
+        bounds: &mut Bounds,
+        anchors: Anchors,
+    ) -> Vec<(usize, i64)> {
         let (mut starts, mut streak) = (Vec::<(usize, i64)>::new(), Vec::new());
         let min_streak = if anchors == Anchors::Strict { MIN_MATCHES } else { MIN_STREAK };
         // The steps from `end` on start at or above the current revision.
@@ -173,9 +191,10 @@ impl Journal<'_> {
                 end -= 1;
             }
             let first = bounds.at[1..].partition_point(|after| after.high < revision);
-            let Some((_, last)) = self.writers_or_gaps(row, first..end, bounds) else {
+            let Some((_, last)) = self.writers_or_gaps(index, row, first..end, bounds) else {
                 // A match with a put that has `ignore_value` neither extends nor ends a streak.
-                if self.writers(row, first..end, bounds).is_none() {
+                let [_, loose] = self.patterns_of(row);
+                if loose.and_then(|loose| matches(index, &loose, first..end, bounds)).is_none() {
                     streak.clear();
                 }
                 continue;
@@ -213,7 +232,7 @@ impl Journal<'_> {
     }
 
     /// Lowers the upper bounds, from the oldest row to the newest.
-    fn lower(&self, bounds: &mut Bounds) {
+    fn lower(&self, index: &[(u32, u32)], bounds: &mut Bounds) {
         // The steps before `start` end below the current revision.
         let (mut start, count) = (0, bounds.adds.len());
         for (row, revision) in self.samples(bounds) {
@@ -225,7 +244,9 @@ impl Journal<'_> {
                 start += 1;
             }
             let end = bounds.at[..count].partition_point(|before| before.low < revision);
-            let Some((first, _)) = self.writers_or_gaps(row, start..end, bounds) else { continue };
+            let Some((first, _)) = self.writers_or_gaps(index, row, start..end, bounds) else {
+                continue;
+            };
             for position in start..=first {
                 bounds.at[position].high = bounds.at[position].high.min(revision - 1);
             }

@@ -46,7 +46,10 @@ impl Replay<'_> {
         let Target::Key(key) = compare.target else {
             let (mut all, mut any) = (Belief::TRUE, false);
             let mut is_proven = !self.may_have_unknown_keys();
-            for (key, state) in self.keys_in(compare.target)? {
+            let Some(keys) = self.keys_to_check(step, compare.target)? else {
+                return Ok(Belief::guess(true, Doubt::Unknown));
+            };
+            for (key, state) in keys {
                 is_proven &= state.is_proven;
                 if state.exists {
                     (all, any) = (all.and(self.holds_for(key, &state, &test)?), true);

@@ -40,6 +40,7 @@ pub(super) fn use_final_states(replay: &Replay<'_>, bounds: &mut Bounds) {
             && !state.exists
             && replay.is_put(state.origin)
             && !replay.has_gap_after(&replay.writes[put])
+            && replay.unlisted_steps(write.key).is_none()
         {
             let step = Some(write.step as usize);
             deletes.entry(write.key).and_modify(|only| *only = None).or_insert(step);

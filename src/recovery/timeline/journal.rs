@@ -6,9 +6,9 @@
 use std::collections::HashMap;
 use std::ops::Range;
 use std::path::Path;
+use std::sync::OnceLock;
 
 use super::admission::{self, Admission};
-use super::align::index_patterns;
 use super::keys::{KeyId, Keys};
 use super::request::{Action, Converter, Op, Target};
 use crate::format::schema::Version;
@@ -49,8 +49,10 @@ pub(in crate::recovery) struct Journal<'s> {
     pub(in crate::recovery) coverage: Coverage<'s>,
     pub(in crate::recovery) keys: Keys,
     pub(super) steps: Vec<Step>,
-    /// An index that finds the steps that can have written a row.
-    pub(super) patterns: Vec<(u32, u32)>,
+    /// The number of puts in all steps.
+    pub(super) puts: usize,
+    /// An index that finds the steps that can have written a row. An exact replay does not need it.
+    pub(super) patterns: OnceLock<Vec<(u32, u32)>>,
     /// The steps that are gaps.
     pub(super) gaps: Vec<usize>,
     /// Sorted by position.
@@ -87,7 +89,8 @@ impl<'s> Journal<'s> {
             sources,
             coverage: Coverage::new(&sources.trees),
             keys: converter.keys,
-            patterns: index_patterns(&steps),
+            puts: converter.total_puts,
+            patterns: OnceLock::new(),
             steps,
             gaps,
             checkpoints: Vec::new(),

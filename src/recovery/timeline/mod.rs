@@ -11,6 +11,7 @@
 //!  deduce     narrows them by what later requests and the final state imply
 //!  replay     evaluates the steps in order, which narrows the bounds again
 //!  solve      repeats the last two until nothing changes, and handles contradictions
+//!  budget     limits the work of a replay, which proves less beyond that limit
 //!  writer     the entry that wrote a revision, if the bounds leave only one
 //! ```
 //! A replay from an intact database is the special case in which everything is proven.
@@ -62,6 +63,8 @@ mod admission;
 mod align;
 mod belief;
 mod bounds;
+mod budget;
+mod candidates;
 mod compare;
 mod deduce;
 mod differences;

@@ -5,7 +5,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::state::ValueCache;
 use super::{Replay, Write};
 use crate::recovery::Error;
 use crate::recovery::span::Span;
@@ -118,13 +117,12 @@ impl Replay<'_> {
     }
 
     /// Returns whether a row looks like the row of `write` with some bytes overwritten.
-    fn is_overwritten(&self, write: &Write, row: usize) -> Result<bool, Error> {
+    fn is_overwritten(&mut self, write: &Write, row: usize) -> Result<bool, Error> {
         let table = &self.journal.sources.table;
         let (stored, key) = (&table.rows[row], self.journal.keys.name(write.key));
-        let value = write
-            .record
-            .map(|record| self.value(&record, &mut ValueCache::default()))
-            .transpose()?;
+        let mut values = std::mem::take(&mut self.values);
+        let value = write.record.map(|record| self.value(&record, &mut values)).transpose()?;
+        self.values = values;
         let is_similar = table.read(stored, |kv| {
             let bytes = value.as_deref().unwrap_or_default();
             (kv.key.len(), kv.value.len(), stored.tombstone)

@@ -1,16 +1,18 @@
 //! One pass over all steps, which records every write that happened or may have happened.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, HashSet};
 
 use super::KeyId;
 use super::belief::Belief;
 use super::bounds::Bounds;
+use super::budget::Budget;
+use super::candidates::Candidates;
 use super::compare::Estimates;
 use super::journal::Journal;
 use super::leases::Leases;
 use super::reconcile::Findings;
 use super::request::Action;
-use super::state::{Record, Slot};
+use super::state::{Record, Slot, UnlistedDeletes, ValueCache};
 use crate::format::schema::Bucket;
 use crate::recovery::Error;
 use crate::recovery::buckets::{AUTH, Buckets};
@@ -84,12 +86,11 @@ pub(in crate::recovery) struct Replay<'j> {
     pub(super) gaps: Vec<(usize, Span)>,
     /// From this revision on, every key that a gap left behind has a stored row.
     pub(super) gap_horizon: i64,
-    /// The ranks of the keys that may exist, for range requests.
-    pub(super) present: BTreeSet<u32>,
-    /// The keys that may be attached to each lease.
-    pub(super) attached: HashMap<i64, BTreeSet<KeyId>>,
-    /// The number of stored rows that `present` and `attached` reflect.
-    rows_seen: usize,
+    pub(super) candidates: Candidates<'j>,
+    pub(super) unlisted: UnlistedDeletes,
+    pub(super) budget: Budget,
+    /// The values of the last request that was compared with a differing row.
+    pub(super) values: ValueCache,
     pub(super) leases: Leases,
     /// The steps whose outcome or revision is not proven.
     pub(super) unproven: Vec<usize>,
@@ -119,9 +120,10 @@ impl<'j> Replay<'j> {
             slots: vec![Slot::default(); journal.keys.all().len()],
             gaps: Vec::new(),
             gap_horizon: 0,
-            present: BTreeSet::new(),
-            attached: HashMap::new(),
-            rows_seen: 0,
+            candidates: Candidates::new(&journal.keys),
+            unlisted: UnlistedDeletes::default(),
+            budget: Budget::new(journal),
+            values: ValueCache::default(),
             leases: Leases::new(journal.sources),
             unproven: Vec::new(),
             ambiguous: journal.admission.ambiguous.clone(),
@@ -187,6 +189,11 @@ impl<'j> Replay<'j> {
     /// Returns whether a gap that can hide changes follows a write.
     pub(in crate::recovery) fn has_gap_after(&self, write: &Write) -> bool {
         self.gaps.last().is_some_and(|gap| gap.0 > write.step as usize)
+    }
+
+    /// Returns the index of the last delete that [`Self::writes`] does not list for each key.
+    pub(in crate::recovery) fn last_unlisted_delete(&self) -> Option<u64> {
+        self.unlisted.steps.map(|(_, last)| self.journal.index_of(last))
     }
 
     /// Returns whether a write may have created a row that the table lacks.
@@ -262,6 +269,7 @@ impl<'j> Replay<'j> {
         (self.checksummed, self.compacted_is_known) = (false, false);
         if step + 1 < self.journal.steps.len() {
             self.leases.forget();
+            self.candidates.reopen();
         }
         self.unproven.push(step);
         for old in self.journal.discarded.iter().filter(|old| old.step == step) {
@@ -330,29 +338,6 @@ impl<'j> Replay<'j> {
                     (self.compacted, self.compacted_is_known) = (stored.compacted(), true);
                 }
             }
-        }
-    }
-
-    /// Adds the stored rows that may exist by now to `present` and `attached`.
-    fn admit_rows(&mut self) -> Result<(), Error> {
-        let table = &self.journal.sources.table;
-        while let Some(row) = table.rows.get(self.rows_seen).filter(|row| row.main <= self.now.high)
-        {
-            if let Some(key) =
-                self.journal.keys.key_of_row(self.rows_seen).filter(|_| !row.tombstone)
-                && !self.findings.confirmed[self.rows_seen]
-            {
-                self.admit(key, table.read(row, |kv| kv.lease)?);
-            }
-            self.rows_seen += 1;
-        }
-        Ok(())
-    }
-
-    pub(super) fn admit(&mut self, key: KeyId, lease: i64) {
-        self.present.extend(self.journal.keys.rank(key));
-        if lease != 0 {
-            self.attached.entry(lease).or_default().insert(key);
         }
     }
 }

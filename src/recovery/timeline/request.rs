@@ -127,6 +127,9 @@ impl Op {
 pub(super) struct Converter {
     pub(super) keys: Keys,
     pub(super) leases: HashSet<i64>,
+    /// The number of puts in all requests.
+    pub(super) total_puts: usize,
+    /// The number of puts in the current request.
     puts: u32,
 }
 
@@ -158,6 +161,7 @@ impl Converter {
         let pb::PutRequest { lease, ignore_value, ignore_lease, .. } = *put;
         self.leases.extend((lease != 0).then_some(lease));
         self.puts += 1;
+        self.total_puts += 1;
         let (key, digest) = (self.keys.intern(&put.key), digest(&put.value));
         Op::Put(Put { key, ordinal: self.puts - 1, digest, lease, ignore_value, ignore_lease })
     }

@@ -296,7 +296,7 @@ impl Journal<'_> {
         settings: Settings,
         anchors: Anchors,
     ) -> Result<Replay<'_>, Error> {
-        let mut before = bounds.clone();
+        let mut before = bounds.at.clone();
         let mut replay = Replay::run(self, bounds, settings.clone())?;
         for _ in 1..MAX_PASSES {
             let is_gap = |step: &usize| matches!(self.steps[*step].action, Action::Gap(_));
@@ -308,10 +308,10 @@ impl Journal<'_> {
             let mut bounds = replay.bounds.clone();
             use_final_states(&replay, &mut bounds);
             self.align(&mut bounds, anchors);
-            if bounds.at == before.at && bounds.adds == replay.bounds.adds {
+            if bounds.at == before && bounds.adds == replay.bounds.adds {
                 break;
             }
-            before = bounds.clone();
+            before.clone_from(&bounds.at);
             drop(replay);
             replay = Replay::run(self, bounds, settings.clone())?;
         }

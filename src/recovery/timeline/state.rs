@@ -4,7 +4,9 @@
 //! hidden: in a gap, or in a step whose outcome is unknown. The trees can rule out such a change.
 
 use bytes::Bytes;
+use rangemap::RangeMap;
 
+use super::request::Target;
 use super::{KeyId, Outcome, Replay, Write};
 use crate::recovery::Error;
 use crate::recovery::span::{Span, UNBOUNDED};
@@ -20,6 +22,17 @@ pub(super) struct Slot {
     pub(super) doubtful: Option<(u32, u32)>,
     /// The last step with a comparison on the key that could not be evaluated, or 0.
     pub(super) questioned: u32,
+}
+
+/// The deletes that exceeded the budget. They are recorded once, instead of for each key.
+#[derive(Default)]
+pub(super) struct UnlistedDeletes {
+    /// The first and the last of their steps.
+    pub(super) steps: Option<(u32, u32)>,
+    /// The last range delete that covers each rank.
+    ranges: RangeMap<u32, u32>,
+    /// The last revocation. It can have deleted any key.
+    revocation: Option<u32>,
 }
 
 /// Where the bytes of a value are.
@@ -84,7 +97,7 @@ impl Replay<'_> {
     /// Returns the state of a key at the current position.
     pub(in crate::recovery) fn state(&self, key: KeyId) -> KeyState {
         let stored = self.last_row(key, self.now.low);
-        let state = self.resolve(stored, self.slots[key.index()]);
+        let state = self.resolve(stored, self.slot(key));
         if self.now.low < self.now.high && self.last_row(key, self.now.high) != stored {
             return KeyState { is_proven: false, is_disputed: false, is_ambiguous: true, ..state };
         }
@@ -93,10 +106,28 @@ impl Replay<'_> {
 
     /// Returns the state that a key has if its last guessed write did not happen.
     pub(in crate::recovery) fn state_without_guess(&self, key: KeyId) -> KeyState {
-        self.resolve(
-            self.last_row(key, self.now.low),
-            Slot { guessed: None, ..self.slots[key.index()] },
-        )
+        self.resolve(self.last_row(key, self.now.low), Slot { guessed: None, ..self.slot(key) })
+    }
+
+    /// Returns the slot of a key, with the doubt of the unlisted deletes.
+    fn slot(&self, key: KeyId) -> Slot {
+        let mut slot = self.slots[key.index()];
+        if let Some((first, last)) = self.unlisted_steps(key) {
+            let (own_first, own_last) = slot.doubtful.unwrap_or((first, last));
+            slot.doubtful = Some((first.min(own_first), last.max(own_last)));
+        }
+        slot
+    }
+
+    /// Returns the steps between which an unlisted delete may have followed a key's last proven write.
+    pub(super) fn unlisted_steps(&self, key: KeyId) -> Option<(u32, u32)> {
+        let UnlistedDeletes { steps, ranges, revocation } = &self.unlisted;
+        let (first, _) = (*steps)?;
+        let in_range = self.journal.keys.rank(key).and_then(|rank| ranges.get(&rank).copied());
+        let last = in_range.max(*revocation)?;
+        let proven = self.slots[key.index()].proven;
+        let start = proven.map_or(0, |write| self.writes[write as usize].step);
+        (last >= start).then_some((first.max(start), last))
     }
 
     /// Returns the state of a key that no request affects, given its last row.
@@ -356,7 +387,7 @@ impl Replay<'_> {
             self.doubt(write.key, write.step);
         }
         if let Some(record) = write.record {
-            self.admit(write.key, record.lease);
+            self.candidates.admit(write.key, record.lease);
         }
         self.writes.push(write);
     }
@@ -365,5 +396,17 @@ impl Replay<'_> {
     pub(super) fn doubt(&mut self, key: KeyId, step: u32) {
         let doubtful = &mut self.slots[key.index()].doubtful;
         *doubtful = Some((doubtful.map_or(step, |(first, _)| first), step));
+    }
+
+    /// Notes that a step may have deleted any key in `target`.
+    pub(super) fn doubt_all(&mut self, target: Target, step: u32) {
+        let unlisted = &mut self.unlisted;
+        unlisted.steps = Some((unlisted.steps.map_or(step, |(first, _)| first), step));
+        match target {
+            Target::Key(key) => self.doubt(key, step),
+            // The range has a candidate, so it is not empty.
+            Target::Range(range) => unlisted.ranges.insert(self.journal.keys.ranks_in(range), step),
+            Target::Lease(_) => unlisted.revocation = Some(step),
+        }
     }
 }

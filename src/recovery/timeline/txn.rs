@@ -12,8 +12,7 @@ use super::state::{Record, Value};
 use super::{KeyId, KeyState, Origin, Outcome, Replay, Write};
 use crate::recovery::Error;
 use crate::recovery::span::{Span, UNBOUNDED};
-use crate::store::auth::Access;
-use crate::store::{self, KeyRange};
+use crate::store;
 
 /// An operation that a step may have run.
 struct Leaf<'o> {
@@ -171,19 +170,14 @@ impl Replay<'_> {
         let doubt = if self.may_have_unknown_keys() { Doubt::LostWrite } else { Doubt::None };
         let mut allowed = Belief::guess(true, doubt);
         for lease in leases {
-            let is_foreign = |key: KeyId| {
-                let range = KeyRange::one(journal.keys.name(key));
-                user.auth.check_range(user.identity.as_ref(), Access::Write, range).is_err()
-            };
-            if !self
-                .attached
-                .get(&lease)
-                .is_some_and(|keys| keys.iter().any(|key| is_foreign(*key)))
-            {
+            if self.candidates.is_permitted(lease, user) {
                 continue;
             }
+            let Some(keys) = self.keys_to_check(step, Target::Lease(lease))? else {
+                return Ok(allowed.doubted(Doubt::Unknown));
+            };
             let foreign =
-                self.keys_in(Target::Lease(lease))?.into_iter().filter(|(key, _)| is_foreign(*key));
+                keys.into_iter().filter(|(key, _)| !user.may_write(journal.keys.name(*key)));
             if let Some((key, state)) =
                 foreign.max_by_key(|(_, state)| (state.exists, state.is_proven))
             {
@@ -194,6 +188,8 @@ impl Replay<'_> {
                 let verdict =
                     belief_in(verdict, journal.release.as_ref(), step, &mut self.ambiguous);
                 allowed = allowed.and(existence(key, &state).not().or(verdict));
+            } else {
+                self.candidates.permit(lease, user);
             }
         }
         Ok(allowed)
@@ -204,56 +200,30 @@ impl Replay<'_> {
         self.gap_horizon > self.now.low
     }
 
-    /// Returns the keys that may exist in a target, in key order.
-    pub(super) fn keys_in(&mut self, target: Target) -> Result<Vec<(KeyId, KeyState)>, Error> {
-        let keys = &self.journal.keys;
-        let candidates: Vec<_> = match target {
-            Target::Key(key) => vec![key],
-            Target::Range(range) => {
-                self.present.range(keys.ranks_in(range)).map(|rank| keys.with_rank(*rank)).collect()
-            }
-            Target::Lease(lease) => {
-                let mut attached: Vec<_> =
-                    self.attached.get(&lease).into_iter().flatten().copied().collect();
-                attached.sort_unstable_by_key(|key| keys.name(*key));
-                attached
-            }
-        };
-        let mut found = Vec::new();
-        for key in candidates {
-            let mut state = self.state(key);
-            if let Target::Lease(lease) = target {
-                state.exists = self.record(&state)?.is_some_and(|record| record.lease == lease);
-            }
-            // Dropping absent keys keeps repeated requests on one range linear.
-            match target {
-                _ if state.exists || state.is_questioned || state.is_ambiguous => {
-                    found.push((key, state))
-                }
-                Target::Key(_) => found.extend((!state.is_proven).then_some((key, state))),
-                Target::Range(_) => drop(keys.rank(key).map(|rank| self.present.remove(&rank))),
-                Target::Lease(lease) => drop(self.attached.entry(lease).or_default().remove(&key)),
-            }
-        }
-        Ok(found)
-    }
-
     fn is_open_ended(&self, target: Target) -> bool {
         !matches!(target, Target::Key(_)) && self.may_have_unknown_keys()
     }
 
     fn any_exists(&mut self, target: Target) -> Result<Belief, Error> {
         let doubt = if self.is_open_ended(target) { Doubt::Unknown } else { Doubt::None };
-        let found = self.keys_in(target)?.into_iter().map(|(key, state)| match target {
-            // A client rarely deletes a key that never existed.
-            Target::Key(_)
-                if state.origin == Origin::None && self.slots[key.index()].questioned > 0 =>
-            {
-                Belief::guess(true, Doubt::Key(key))
+        let mut any = Belief::guess(false, doubt);
+        self.scan(target, |replay, key, state| {
+            if let Target::Key(_) = target {
+                // A client rarely deletes a key that never existed.
+                let is_expected =
+                    state.origin == Origin::None && replay.slots[key.index()].questioned > 0;
+                let own = Belief::guess(true, Doubt::Key(key));
+                any = if is_expected { own } else { existence(key, &state) };
+                return false;
             }
-            _ => existence(key, &state),
-        });
-        Ok(found.fold(Belief::guess(false, doubt), Belief::or))
+            any = any.or(existence(key, &state));
+            if any != Belief::TRUE && !replay.budget.probes.spend([key]) {
+                any = Belief::guess(true, Doubt::Unknown);
+                return false;
+            }
+            any != Belief::TRUE
+        })?;
+        Ok(any)
     }
 
     /// Returns whether the put is proven.
@@ -284,7 +254,7 @@ impl Replay<'_> {
             }
             None if put.ignore_value => {
                 self.doubt(put.key, step as u32);
-                self.admit(put.key, put.lease);
+                self.candidates.admit(put.key, put.lease);
                 self.unproven.push(step);
                 return Ok(false);
             }
@@ -305,10 +275,19 @@ impl Replay<'_> {
         runs: Belief,
         is_only: bool,
     ) -> Result<bool, Error> {
-        let mut is_whole = runs.is_proven() && !self.is_open_ended(target);
-        for (key, state) in self.keys_in(target)? {
+        let is_listed = self.can_list(target, runs);
+        let keys = if is_listed {
+            self.keys_in(target)?
+        } else {
+            self.delete_unlisted(step, target, runs)
+        };
+        let mut is_whole = is_listed && runs.is_proven() && !self.is_open_ended(target);
+        for (key, state) in keys {
             let has_row = state.is_proven || is_only && matches!(target, Target::Key(_));
             is_whole &= has_row;
+            if runs == Belief::TRUE {
+                self.candidates.close(target, key, &state);
+            }
             let runs = match target {
                 // The key may have moved to another lease.
                 Target::Lease(_) => runs.and(existence(key, &state)),
@@ -317,6 +296,37 @@ impl Replay<'_> {
             self.add(step, key, &state, runs, None, has_row);
         }
         Ok(is_whole)
+    }
+
+    /// Returns whether the budget allows one write for each key of a delete.
+    fn can_list(&self, target: Target, runs: Belief) -> bool {
+        // A proven delete removes its keys from the candidates, so the next one does not repeat them.
+        let closes_keys = runs == Belief::TRUE && self.writes.len() < self.budget.max_writes;
+        closes_keys
+            || matches!(target, Target::Key(_))
+            || self.budget.guesses.spend(self.candidates.of(target))
+    }
+
+    /// Records a delete once for its whole target. Returns the keys that still get their own write,
+    /// so that a likely delete removes the keys that were put since the previous one.
+    fn delete_unlisted(
+        &mut self,
+        step: usize,
+        target: Target,
+        runs: Belief,
+    ) -> Vec<(KeyId, KeyState)> {
+        if runs == Belief::TRUE || matches!(target, Target::Lease(_)) {
+            self.budget.exceeded_at.get_or_insert(step);
+        }
+        let fresh = match target {
+            Target::Range(range) if runs.likely => self.candidates.take_fresh(range),
+            _ => Vec::new(),
+        };
+        let states = fresh.into_iter().map(|key| (key, self.state(key)));
+        let existing = states.filter(|(_, state)| state.exists).collect();
+        self.doubt_all(target, step as u32);
+        self.unproven.push(step);
+        existing
     }
 
     fn add(

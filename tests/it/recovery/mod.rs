@@ -4,5 +4,6 @@ mod auth;
 mod bases;
 mod doctor;
 mod history;
+mod large_ranges;
 mod salvage;
 mod workspace;
