@@ -58,8 +58,6 @@ impl Stats {
 
 /// The limit on tree depth and on bucket nesting. bbolt never reaches it.
 pub(super) const MAX_DEPTH: u64 = 64;
-/// The number of leaves whose keys are loaded into the CPU cache together.
-const BATCH_PAGES: usize = 16;
 
 /// Counts the pages and keys of a bucket and its nested buckets.
 ///
@@ -117,8 +115,8 @@ fn of_bucket(
     }
     let results = in_ranges(parts.len(), |range| {
         let mut walk = start(leaves.key_before(range.start)?);
-        for batch in parts[range].chunks(BATCH_PAGES) {
-            walk.batch(batch)?;
+        for (id, level) in &parts[range] {
+            walk.subtree(*id, *level)?;
         }
         Ok::<_, Error>((walk.stats, walk.nested_stats))
     })?;
@@ -181,18 +179,10 @@ impl<'i> Walk<'_, 'i> {
         Ok(())
     }
 
-    /// Counts consecutive parts.
-    fn batch(&mut self, parts: &[(Pgid, u64)]) -> Result<(), Error> {
-        let read = |(id, _): &(Pgid, u64)| self.tx.tree_page(*id);
-        let pages = parts.iter().map(read).collect::<Result<Vec<_>, _>>()?;
-        pages.iter().for_each(Page::warm_keys);
-        pages.iter().zip(parts).try_for_each(|(page, (_, level))| self.subtree(page, *level))
-    }
-
     /// Counts a part, which is a single leaf unless the tree is unbalanced.
-    fn subtree(&mut self, page: &Page<'i>, level: u64) -> Result<(), Error> {
-        for child in self.page(page, level)? {
-            self.subtree(&self.tx.tree_page(child)?, level + 1)?;
+    fn subtree(&mut self, id: Pgid, level: u64) -> Result<(), Error> {
+        for child in self.page(&self.tx.tree_page(id)?, level)? {
+            self.subtree(child, level + 1)?;
         }
         Ok(())
     }
