@@ -19,6 +19,7 @@ use crate::client::transport::conn::Conn;
 const AGENT: &str = concat!("etcdkit/", env!("CARGO_PKG_VERSION"));
 /// The largest `grpc-timeout` that is sent. tonic panics on values that it cannot encode.
 const MAX_TIMEOUT: Duration = Duration::from_secs(99_999_999);
+const MAX_SMALL_REPLY_BYTES: usize = 1 << 20;
 
 /// The connection, token and settings of one attempt.
 #[derive(Debug, Clone)]
@@ -37,6 +38,21 @@ pub(crate) struct Stub {
 }
 
 impl Stub {
+    /// Returns a stub for small unary calls on `conn`, without a login or a deadline.
+    pub(crate) fn anonymous(channel: Arc<Channel>, conn: Arc<Conn>) -> Self {
+        Self {
+            channel,
+            conn,
+            token: Token::default(),
+            require_leader: false,
+            deadline: None,
+            max_reply: MAX_SMALL_REPLY_BYTES,
+            unary: true,
+            sent_at: Arc::default(),
+            received: None,
+        }
+    }
+
     pub(super) fn transport(&self) -> H2Transport {
         H2Transport {
             conn: self.conn.clone(),

@@ -12,7 +12,6 @@ use crate::client::Client;
 use crate::client::error::Cause;
 use crate::client::grpc::method::UnaryRpc;
 use crate::client::grpc::stub::Stub;
-use crate::client::state::login::Token;
 use crate::client::transport::conn::{self, Conn, Times};
 use crate::client::transport::dial::dial;
 use crate::pb::etcdserverpb::StatusRequest;
@@ -22,7 +21,6 @@ const NO_TIMEOUT: Duration = Duration::from_secs(365 * 86_400);
 /// A host that has rebooted resets the connection only when it receives data. etcd would close an
 /// idle connection that sends pings, so the data is a request.
 const REQUEST_INTERVAL: Duration = Duration::from_secs(5);
-const MAX_REPLY_BYTES: usize = 1 << 20;
 
 /// A connection that only the other end closes, until it is dropped.
 #[derive(Debug)]
@@ -40,17 +38,7 @@ impl Client {
         let times = Times { connect: NO_TIMEOUT, keepalive: None, ..dialing.times };
         let (conn, driver) = conn::open(stream, times, dialing.trust.has_certificate()).await?;
         let conn = Arc::new(conn);
-        let stub = Stub {
-            channel,
-            conn: conn.clone(),
-            token: Token::default(),
-            require_leader: false,
-            deadline: None,
-            max_reply: MAX_REPLY_BYTES,
-            received: None,
-            unary: true,
-            sent_at: Arc::default(),
-        };
+        let stub = Stub::anonymous(channel, conn.clone());
         let driver = tokio::spawn(async move {
             tokio::select! {
                 _ = driver.run() => {}

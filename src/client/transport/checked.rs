@@ -17,8 +17,6 @@ use crate::client::grpc::stub::Stub;
 use crate::client::state::login::Token;
 use crate::pb::etcdserverpb::{AuthenticateRequest, MemberListRequest};
 
-const MAX_REPLY_BYTES: usize = 1 << 20;
-
 /// A connection that calls may use. Only [`check`] constructs it.
 #[derive(Debug)]
 pub(super) struct Checked(Arc<Conn>);
@@ -39,17 +37,7 @@ pub(super) async fn check(
     dialing: &Dialing,
 ) -> Result<Checked, Cause> {
     let Some(guess) = guess else { return Ok(Checked(conn)) };
-    let stub = Stub {
-        channel: channel.clone(),
-        conn: conn.clone(),
-        token: Token::default(),
-        require_leader: false,
-        deadline: None,
-        max_reply: MAX_REPLY_BYTES,
-        received: None,
-        unary: true,
-        sent_at: Arc::default(),
-    };
+    let stub = Stub::anonymous(channel.clone(), conn.clone());
     let compare = async |found: Identity| {
         let guess = guess.clone();
         let verdict = run_on_thread(move || guess.check(&found)).await;
