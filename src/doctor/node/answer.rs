@@ -84,17 +84,7 @@ pub(super) fn check(
             Request::NoAccess
         }
         Reply::None(reason) => {
-            let is_explained = found.prevent_start()
-                || found.is_starting
-                || found.has(CauseId::NoAnswer)
-                || found.has(CauseId::NoLeader)
-                || found.has(CauseId::StalledHandshake)
-                || found.has(CauseId::NotJoined);
-            if member.is_running() && !is_explained {
-                let mut text = format!("{name} runs, but does not answer: {reason}");
-                text.extend(open_files::near_limit(member).map(|it| format!("; {it}")));
-                found.fault(CauseId::NoAnswer, Start::Starts, text, examine_process(member));
-            }
+            report_silence(member, reason, found);
             Request::Unanswered
         }
         Reply::Rejected(_) | Reply::FailedHandshake(_) if !member.is_running() => Request::NoAccess,
@@ -158,6 +148,24 @@ pub(super) fn check(
         found.skipped.extend(checks.iter().filter(|it| awaits_hashes(it)).map(Finding::labelled));
     }
     request
+}
+
+/// Reports a running member that does not answer, unless another finding explains that.
+fn report_silence(member: &Member<'_>, reason: &str, found: &mut Findings) {
+    let is_explained = found.prevent_start()
+        || found.is_starting
+        || found.has(CauseId::NoAnswer)
+        || found.has(CauseId::NoLeader)
+        || found.has(CauseId::StalledHandshake)
+        || found.has(CauseId::NotJoined);
+    if !member.is_running() || is_explained {
+        return;
+    }
+    let mut text = format!("{} runs, but does not answer: {reason}", member.name);
+    if let Some(open_files) = open_files::near_limit(member) {
+        text += &format!("; {open_files}");
+    }
+    found.fault(CauseId::NoAnswer, Start::Starts, text, examine_process(member));
 }
 
 fn report_alarm(member: &Member<'_>, alarm: &str, data: &Diagnosis, found: &mut Findings) {
