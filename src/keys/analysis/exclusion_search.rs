@@ -218,15 +218,19 @@ impl ExclusionSearch<'_> {
         let area = self.area(&patterns, !exclusions.is_empty());
         let mut is_open = vec![true; patterns.len()];
         let mut open = patterns.len();
+        let mut positions_of = vec![Vec::new(); self.suspects.len()];
+        for (position, (wanted, _)) in patterns.iter().enumerate() {
+            positions_of[wanted.suspect()].push(position);
+        }
         keys.visit(&area, &mut |key| {
             for position in set.positions(key) {
                 let (wanted, pattern) = patterns[position];
                 if !is_open[position] || !self.record(keys, wanted, pattern, key, found) {
                     continue;
                 }
-                for (is_open, (other, _)) in is_open.iter_mut().zip(&patterns) {
-                    if *is_open && wanted.settles(*other) {
-                        *is_open = false;
+                for &other in &positions_of[wanted.suspect()] {
+                    if is_open[other] && wanted.settles(patterns[other].0) {
+                        is_open[other] = false;
                         open -= 1;
                     }
                 }
@@ -274,14 +278,15 @@ impl ExclusionSearch<'_> {
 }
 
 impl Wanted {
-    /// Returns whether a match of this pattern ends the search for `other`. After a miss, the
-    /// exclusion can still match a later key.
+    fn suspect(self) -> usize {
+        let (Self::Exclusion(suspect) | Self::Meaning(suspect)) = self;
+        suspect
+    }
+
+    /// Returns whether a match of this pattern ends the search for `other` of the same suspect.
+    /// After a miss, the exclusion can still match a later key.
     fn settles(self, other: Self) -> bool {
-        match (self, other) {
-            (Self::Exclusion(a), Self::Exclusion(b) | Self::Meaning(b))
-            | (Self::Meaning(a), Self::Meaning(b)) => a == b,
-            (Self::Meaning(_), Self::Exclusion(_)) => false,
-        }
+        !matches!((self, other), (Self::Meaning(_), Self::Exclusion(_)))
     }
 }
 

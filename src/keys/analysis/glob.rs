@@ -83,20 +83,17 @@ impl Glob {
     /// Returns one pattern for each combination of the alternatives in braces. Beyond
     /// [`MAX_ALTERNATIVES`], the patterns keep their remaining braces.
     pub(crate) fn alternatives(&self) -> Vec<Self> {
-        let (mut pending, mut done) = (vec![self.text.clone()], Vec::new());
-        while let Some(text) = pending.pop() {
-            match expand_braces(&text) {
-                Some(texts) if done.len() + pending.len() + texts.len() <= MAX_ALTERNATIVES => {
-                    pending.extend(texts.into_iter().rev());
-                }
-                _ => done.push(text),
-            }
-        }
+        let done = expand_all_braces(&self.text);
         if done.len() == 1 {
             return vec![self.clone()];
         }
         let globs = done.iter().filter_map(|text| Self::new(text).ok());
         globs.map(|glob| Self { has_implied_star: self.has_implied_star, ..glob }).collect()
+    }
+
+    /// Returns a list of literals for each alternative. A matching key contains all of one list.
+    pub(super) fn required_literals(&self) -> Vec<Vec<Vec<u8>>> {
+        expand_all_braces(&self.text).iter().map(|text| literals(text)).collect()
     }
 
     /// Returns whether every key matches.
@@ -145,6 +142,47 @@ impl fmt::Display for Glob {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "\"{}\"", self.typed().escape_ascii())
     }
+}
+
+/// Returns the texts of [`Glob::alternatives`].
+fn expand_all_braces(text: &[u8]) -> Vec<Vec<u8>> {
+    let mut pending = vec![text.to_vec()];
+    let mut done = Vec::new();
+    while let Some(text) = pending.pop() {
+        match expand_braces(&text) {
+            Some(texts) if done.len() + pending.len() + texts.len() <= MAX_ALTERNATIVES => {
+                pending.extend(texts.into_iter().rev());
+            }
+            _ => done.push(text),
+        }
+    }
+    done
+}
+
+/// Returns the runs of bytes that are outside the wildcards and braces of a pattern.
+fn literals(text: &[u8]) -> Vec<Vec<u8>> {
+    let mut runs = Vec::new();
+    let mut run = Vec::new();
+    let mut depth = 0_usize;
+    // `**` can match without a slash next to it, also if braces stand between the two.
+    let has_double_star = text.windows(2).any(|pair| pair == b"**");
+    for token in tokens(text) {
+        match token {
+            b"{" => depth += 1,
+            b"}" => depth = depth.saturating_sub(1),
+            b"*" | b"?" | [b'[', ..] => {}
+            [.., b'/' | b','] if has_double_star => {}
+            [.., byte] if depth == 0 => {
+                run.push(*byte);
+                continue;
+            }
+            _ => {}
+        }
+        runs.push(std::mem::take(&mut run));
+    }
+    runs.push(run);
+    runs.retain(|run| !run.is_empty());
+    runs
 }
 
 /// Returns one text for each alternative of the first braces, if there are any.
@@ -235,9 +273,9 @@ impl Patterns {
             let starts = self.globs.iter().map(|glob| glob.scope.clone()).collect();
             scopes = Scope::intersect_all(&scopes, &Scope::disjoint(starts));
         }
-        for prefix in self.exclusions.iter().filter(|glob| glob.is_plain()) {
-            scopes = Scope::intersect_all(&scopes, &prefix.scope.complement());
-        }
+        let prefixes = self.exclusions.iter().filter(|glob| glob.is_plain());
+        let excluded = Scope::disjoint(prefixes.map(|glob| glob.scope.clone()).collect());
+        scopes = Scope::intersect_all(&scopes, &Scope::complement(&excluded));
         scopes.retain(|scope| !matches!(scope, Scope::Key(key) if !self.accepts(key)));
         scopes
     }

@@ -56,13 +56,27 @@ impl Scope {
 
     /// Returns the keys in both lists. The lists and the result are sorted and disjoint.
     pub(crate) fn intersect_all(a: &[Self], b: &[Self]) -> Vec<Self> {
-        a.iter().flat_map(|a| b.iter().filter_map(move |b| a.intersect(b))).collect()
+        let mut both = Vec::new();
+        let mut rest = b;
+        for scope in a {
+            let ends_before = |it: &Self| it.end().is_some_and(|end| &end[..] <= scope.start());
+            rest = &rest[rest.partition_point(ends_before)..];
+            both.extend(rest.iter().map_while(|other| scope.intersect(other)));
+        }
+        both
     }
 
-    /// Returns the ranges before and after the scope.
-    pub(super) fn complement(&self) -> Vec<Self> {
-        let before = Self::range(b"", Some(self.start().to_vec()));
-        before.into_iter().chain(self.end().map(|end| Self::Range(end, None))).collect()
+    /// Returns the ranges before, between and after sorted, disjoint scopes.
+    pub(super) fn complement(scopes: &[Self]) -> Vec<Self> {
+        let mut ranges = Vec::new();
+        let mut start = Vec::new();
+        for scope in scopes {
+            ranges.extend(Self::range(&start, Some(scope.start().to_vec())));
+            let Some(end) = scope.end() else { return ranges };
+            start = end;
+        }
+        ranges.push(Self::Range(start, None));
+        ranges
     }
 
     /// Sorts keys and prefixes, and drops those that another one contains.
@@ -71,5 +85,39 @@ impl Scope {
         scopes.sort_by(|a, b| (a.start(), is_key(a)).cmp(&(b.start(), is_key(b))));
         scopes.dedup_by(|later, earlier| earlier.contains(later.start()));
         scopes
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::collection::vec;
+    use proptest::prelude::*;
+
+    use super::*;
+
+    fn scopes() -> impl Strategy<Value = Vec<Scope>> {
+        let scope = prop_oneof![key().prop_map(Scope::Key), key().prop_map(Scope::Prefix)];
+        vec(scope, 0..6).prop_map(Scope::disjoint)
+    }
+
+    fn key() -> impl Strategy<Value = Vec<u8>> {
+        vec(prop::sample::select(vec![0, 1, 255]), 1..4)
+    }
+
+    proptest! {
+        #[test]
+        fn intersection_and_complement_hold_each_key_once(
+            a in scopes(),
+            b in scopes(),
+            keys in vec(key(), 30),
+        ) {
+            let both = Scope::intersect_all(&a, &b);
+            let only_a = Scope::intersect_all(&a, &Scope::complement(&b));
+            for key in keys {
+                let times = |scopes: &[Scope]| scopes.iter().filter(|it| it.contains(&key)).count();
+                assert_eq!(times(&both), times(&a) * times(&b));
+                assert_eq!(times(&only_a), times(&a) - times(&both));
+            }
+        }
     }
 }
