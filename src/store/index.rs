@@ -38,7 +38,7 @@ pub(super) struct Entry {
 impl Entry {
     pub(super) const NO_LINK: u64 = u64::MAX;
 
-    fn alive(&self) -> u64 {
+    pub(super) fn alive(&self) -> u64 {
         u64::from(!self.tombstone)
     }
 }

@@ -74,6 +74,7 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
         frozen: None,
         base: Arc::clone(&base),
         history: Arc::clone(&history),
+        recent_counts: Arc::default(),
     };
     let finished = meta.finished_compact.map_or(-1, |mark| mark.revision.main);
     let shared = Arc::new(Shared {

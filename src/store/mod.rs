@@ -31,10 +31,9 @@
 //!   both buffers and a database snapshot. No read waits for a commit.
 //! - The index is a copy-on-write tree with live counts in its inner nodes, so counting a range
 //!   takes logarithmic time. A start builds it bottom-up from sorted partitions.
-//! - A reply is encoded while its view is held. Data that outlives a request is copied out of the
-//!   network buffer.
-//! - A stream takes a new view per chunk, or pins one under a stall timeout. A slow client cannot
-//!   hold pages indefinitely.
+//! - Data that outlives a request is copied out of the network buffer.
+//! - A stream or a large reply keeps moving to the newest view, or pins one under a stall timeout.
+//!   A slow client cannot hold pages indefinitely.
 //! - A defragmentation copies while reads and writes continue, and apply pauses only for the last
 //!   changes. The new file is synced and locked before the rename. No WAL segment is released until
 //!   the new file has a commit.
@@ -46,6 +45,7 @@ mod background;
 mod changes;
 mod committer;
 mod compactions;
+mod counting;
 mod durations;
 mod error;
 mod history;
@@ -72,6 +72,7 @@ pub use changes::Change;
 pub(crate) use committer::Committer;
 pub use committer::{Defrag, Job};
 pub(crate) use compactions::Compactions;
+pub use counting::Counting;
 pub(crate) use durations::Durations;
 pub use error::Error;
 pub(crate) use leases::{Lease, Leases};
@@ -82,7 +83,7 @@ pub(crate) use overlay::Overlay;
 pub use pace::Pace;
 pub(crate) use published::PublishedRows;
 pub(crate) use shared::Shared;
-pub(crate) use view::{Counting, RangeSummary};
+pub(crate) use view::RangeSummary;
 pub use view::{RangeItem, View, WalkOutcome};
 pub(crate) use wal_replay::Replayed;
 pub(crate) use wal_replay::replay_onto;

@@ -16,6 +16,7 @@ use std::ops::ControlFlow;
 use std::sync::{Arc, PoisonError, RwLock};
 
 use super::Error;
+use super::counting::{Counting, RecentCounts};
 use super::history::{History, Lookup, RowId};
 use super::index::{Entry, Index};
 use super::rows::Rows;
@@ -47,6 +48,7 @@ pub struct View {
     pub(super) frozen: Option<RowsSnapshot>,
     pub(super) base: Arc<Snapshot>,
     pub(super) history: Arc<RwLock<History>>,
+    pub(super) recent_counts: Arc<RecentCounts>,
 }
 
 /// A key from [`View::range`] or [`View::walk`]. Its value is read only on demand.
@@ -88,7 +90,7 @@ pub struct RangeSummary {
 }
 
 /// The maximum number of keys to look up in the history while holding its lock.
-const MAX_BATCH_KEYS: usize = 256;
+pub(super) const MAX_BATCH_KEYS: usize = 256;
 const FIRST_BATCH_KEYS: usize = 16;
 
 /// A walk at an older revision pauses after examining this many keys, which takes 1 to 2 ms.
@@ -103,80 +105,6 @@ pub enum WalkOutcome {
     Broken,
     /// The walk paused so that the caller can yield. The caller should resume at this key.
     Paused(Vec<u8>),
-}
-
-/// Counts the keys of a range at an older revision, in bounded steps.
-///
-/// The count starts as the number of keys at the view's revision. Each step corrects the count for
-/// keys that changed after the older revision.
-#[derive(Debug)]
-pub(crate) struct Counting {
-    at: i64,
-    count: u64,
-    /// The key at which the next step resumes, or `None` if the count is complete.
-    next: Option<Vec<u8>>,
-}
-
-impl Counting {
-    /// Starts counting the keys of `range` at revision `at`, which must come from [`View::at`].
-    pub(crate) fn begin(view: &View, range: KeyRange<'_>, at: i64) -> Self {
-        let (count, next) = match range.end {
-            End::One => {
-                let alive = view.index.get(range.start).is_some_and(|entry| !entry.tombstone);
-                (u64::from(alive), at < view.revision)
-            }
-            End::Before(end) => (view.index.count(range.start, Some(end)), at < view.revision),
-            End::Open => (view.index.count(range.start, None), at < view.revision),
-        };
-        Self { at, count, next: next.then(|| range.start.to_vec()) }
-    }
-
-    /// Corrects the count for one batch of changed keys. Returns true if the count is complete.
-    ///
-    /// # Errors
-    /// Fails if the revision was compacted in the meantime.
-    pub(crate) fn step(&mut self, view: &View, range: KeyRange<'_>) -> Result<bool, Error> {
-        let Some(start) = self.next.take() else { return Ok(true) };
-        let mut changed: Vec<(&[u8], Entry)> = Vec::with_capacity(FIRST_BATCH_KEYS);
-        let end = match range.end {
-            End::One => {
-                let entry = view.index.get(range.start);
-                changed.extend(entry.map(|entry| (range.start, entry)));
-                None
-            }
-            End::Before(end) => Some(end),
-            End::Open => None,
-        };
-        if range.end != End::One {
-            let _full = view.index.visit_since(&start, end, self.at, |key, entry| {
-                changed.push((key, entry));
-                if changed.len() < MAX_BATCH_KEYS {
-                    ControlFlow::Continue(())
-                } else {
-                    ControlFlow::Break(())
-                }
-            });
-        }
-        let history = view.history.read().unwrap_or_else(PoisonError::into_inner);
-        for (_, now) in &changed {
-            let then = match history.at(now, self.at) {
-                Lookup::Row(row) => !row.tombstone,
-                Lookup::Absent => false,
-                Lookup::Compacted => return Err(OutOfRange::Compacted.into()),
-            };
-            self.count = self.count + u64::from(then) - u64::from(!now.tombstone);
-        }
-        drop(history);
-        if changed.len() == MAX_BATCH_KEYS {
-            self.next = changed.last().map(|(key, _)| [key, &b"\0"[..]].concat());
-        }
-        Ok(self.next.is_none())
-    }
-
-    /// Returns the count, which is valid only after [`Counting::step`] has returned true.
-    pub(crate) fn count(&self) -> u64 {
-        self.count
-    }
 }
 
 impl View {
@@ -215,13 +143,6 @@ impl View {
     /// each key that changed after `at`.
     pub fn count(&self, range: KeyRange<'_>, at: i64) -> Result<u64, Error> {
         let at = self.at(at)?;
-        if at >= self.revision {
-            return Ok(match range.end {
-                End::One => u64::from(self.index.get(range.start).is_some_and(|e| !e.tombstone)),
-                End::Before(end) => self.index.count(range.start, Some(end)),
-                End::Open => self.index.count(range.start, None),
-            });
-        }
         let mut counting = Counting::begin(self, range, at);
         while !counting.step(self, range)? {}
         Ok(counting.count())
@@ -306,6 +227,24 @@ impl View {
             }
         }
         Ok(())
+    }
+
+    /// Calls `read` with the encoded `KeyValue` of each row, in order. The rows must be puts.
+    pub(crate) fn each_record(
+        &self,
+        rows: &[Revision],
+        mut read: impl FnMut(Revision, &[u8]) -> Result<(), Error>,
+    ) -> Result<(), Error> {
+        let id = |row: &Revision| RowId { main: row.main, sub: row.sub as u32, tombstone: false };
+        let items = Vec::from_iter(rows.iter().map(|row| self.item(b"", id(row))));
+        self.encoded_each(&items, |item, record| {
+            read(item.modified, record).map(ControlFlow::Continue)
+        })
+    }
+
+    /// Returns the newest row of `key`, which may be a tombstone.
+    pub(crate) fn newest_row(&self, key: &[u8]) -> Option<Revision> {
+        self.index.get(key).map(|entry| Revision::new(entry.modified, entry.sub.into()))
     }
 
     fn read_row(&self, row: Revision, row_key: &[u8]) -> Result<Cow<'_, [u8]>, Error> {

@@ -125,6 +125,7 @@ impl Writer {
             frozen: view.frozen.clone(),
             base: Arc::clone(&view.base),
             history: Arc::clone(&self.history),
+            recent_counts: Arc::clone(&view.recent_counts),
         }
     }
 

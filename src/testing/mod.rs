@@ -114,8 +114,8 @@ pub mod snap {
 pub mod store {
     pub use crate::format::mvcc::key_range::{End, KeyRange};
     pub use crate::store::{
-        Applied, Background, Change, Defrag, Error, Job, Loaded, Pace, RangeItem, ReplayError,
-        ReplayOptions, View, WalkOutcome, Writer, each_row, load, replay,
+        Applied, Background, Change, Counting, Defrag, Error, Job, Loaded, Pace, RangeItem,
+        ReplayError, ReplayOptions, View, WalkOutcome, Writer, each_row, load, replay,
     };
 }
 

@@ -10,7 +10,7 @@ use etcdkit::testing::disk::simulator::{Random, Simulator, each_seed};
 use etcdkit::testing::disk::{InMemory, OnDisk, Storage};
 use etcdkit::testing::mvcc::{HashKv, KeyIndex, KeyValue, RowKey};
 use etcdkit::testing::store::{
-    Background, Defrag, End, Error, Job, KeyRange, Loaded, Pace, View, Writer, load,
+    Background, Counting, Defrag, End, Error, Job, KeyRange, Loaded, Pace, View, Writer, load,
 };
 use proptest::prelude::*;
 use rustix::io::Errno;
@@ -725,4 +725,43 @@ fn idle_writer_removes_compacted_keys_from_the_index() {
     let view = writer.shared().view();
     assert_eq!(view.count(all, view.revision()).unwrap(), 1);
     assert_eq!(view.keys(), (1, 1));
+}
+
+/// Each page counts the keys up to the end of the range, and every key has changed since.
+#[test]
+fn pages_at_an_old_revision_count_each_changed_key_a_few_times() {
+    const KEYS: u64 = 20_000;
+    const PAGE: usize = 200;
+    let Loaded { mut writer, .. } = open(&InMemory::default()).unwrap();
+    let mut txn = writer.txn();
+    (0..KEYS).step_by(2).for_each(|at| txn.put(&at.to_be_bytes(), b"old", 0));
+    let even = txn.finish();
+    let mut txn = writer.txn();
+    (0..KEYS).for_each(|at| txn.put(&at.to_be_bytes(), b"new", 0));
+    let all = txn.finish();
+    let mut txn = writer.txn();
+    txn.delete(KeyRange::new(&5_000u64.to_be_bytes(), b"\0"), |_, _| {});
+    txn.finish();
+    writer.publish();
+    let view = writer.shared().view();
+    let mut steps = 0;
+    let mut count = |start: u64, end: End<'_>, at: i64| {
+        let range = KeyRange { start: &start.to_be_bytes(), end };
+        let mut counting = Counting::begin(&view, range, at);
+        steps += 1;
+        while !counting.step(&view, range).unwrap() {
+            steps += 1;
+        }
+        counting.count()
+    };
+    let half = (KEYS / 2).to_be_bytes();
+    // Four listings take turns. They differ in their revision, their end or their position.
+    for start in (0..KEYS).step_by(PAGE) {
+        assert_eq!(count(start, End::Open, even), (KEYS - start) / 2);
+        assert_eq!(count(start, End::Open, all), KEYS - start);
+        assert_eq!(count(start / 2, End::Open, all), KEYS - start / 2);
+        assert_eq!(count(start, End::Before(&half), all), (KEYS / 2).saturating_sub(start));
+    }
+    // Counting to the end for each page takes over 12,000 steps.
+    assert!(steps < 1000, "{steps}");
 }
