@@ -27,7 +27,7 @@ pub(super) struct KvClient {
 
 impl KvClient {
     pub(super) async fn range(&self, request: RangeRequest) -> Result<RangeResponse, Refused> {
-        let reply = self.send(kv::range, request).await?;
+        let reply = self.send(kv::range, request).await?.into_whole().await?;
         RangeResponse::decode(reply.message()).map_err(Refused::unknown)
     }
 

@@ -25,6 +25,7 @@ pub use transport::frame::Encoded;
 pub(crate) use transport::frame::Reply;
 pub use transport::hooks::Admit;
 pub(crate) use transport::hooks::Ended;
+pub(crate) use transport::reply_queue::{Gap, ReplyFrame, ReplyQueue};
 pub use transport::router::Table;
 pub(crate) use transport::stream::StreamClosed;
 pub use transport::stream::{Incoming, Outgoing};

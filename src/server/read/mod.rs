@@ -2,10 +2,12 @@
 //!
 //! Reads run on a `View` of the store and never enter the WAL, because with one voter the applied
 //! state is linearizable. A stored record is already an encoded `KeyValue`, so it is copied
-//! straight into the reply.
+//! straight into the reply. The records of a large reply are copied only while it is sent.
 
+mod deferred;
 pub(crate) mod prefetch;
 mod range;
+mod reply;
 mod scan;
 mod sink;
 mod stream;

@@ -15,6 +15,7 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 
 use super::Page;
+use super::reply::MAX_BUFFERED_BYTES;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::server::node::Node;
 use crate::store::{Error, View};
@@ -23,7 +24,7 @@ use crate::store::{Error, View};
 const MAX_LISTINGS: usize = 4;
 
 /// The page sizes to prefetch. Smaller pages gain little, and larger ones cost too much memory.
-const PAGE_SIZES: RangeInclusive<usize> = 32 << 10..=4 << 20;
+const PAGE_SIZES: RangeInclusive<usize> = 32 << 10..=MAX_BUFFERED_BYTES;
 
 const PAGE_TTL: Duration = Duration::from_secs(1);
 
@@ -163,7 +164,9 @@ mod tests {
                 let page = prefetcher.page(&node, &node.view(), request.clone()).await?;
                 let next = page.next.clone();
                 let direct = read::encoded(&node.view(), request, &header).await?;
-                assert_eq!(page.with(&header).message(), direct.message());
+                let view = node.view();
+                let page = page.with(&header).into_frame(&node, &view);
+                assert_eq!(page.message(), direct.into_frame(&node, &view).message());
                 Ok::<_, Error>(next)
             };
             let begin = RangeRequest {

@@ -2,6 +2,7 @@
 
 use prost::encoding::{WireType, encode_key, encode_varint, message};
 
+use super::reply::RangeReply;
 use super::scan::{SLICE, Scan, has_filters};
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse, ResponseHeader};
@@ -38,13 +39,14 @@ pub(crate) async fn encoded(
     view: &View,
     request: &RangeRequest,
     header: &ResponseHeader,
-) -> Result<Encoded, Error> {
+) -> Result<RangeReply, Error> {
     let mut scan = Scan::begin(view, request)?;
     let mut out = Encoded::with_capacity(INITIAL_CAPACITY);
     message::encode(1, header, out.fields());
-    scan.finish(view, &mut out).await?;
-    encode_totals(&mut out, scan.answer());
-    Ok(out)
+    let mut reply = RangeReply::new(out, scan.at);
+    scan.finish(view, &mut reply).await?;
+    reply.push_totals(scan.answer());
+    Ok(reply)
 }
 
 /// The initial size of a reply buffer. It fits one key-value pair of typical size.
@@ -65,7 +67,7 @@ pub(crate) fn is_page(request: &RangeRequest) -> bool {
 /// An encoded page without its header, which is added when the page is sent.
 #[derive(Debug)]
 pub(crate) struct Page {
-    reply: Encoded,
+    reply: RangeReply,
     /// The request for the next page at the same revision, if there is one.
     pub next: Option<RangeRequest>,
 }
@@ -80,9 +82,10 @@ impl Page {
     ) -> Result<Self, Error> {
         let mut scan = Scan::begin(view, request)?;
         scan.last = Some(Vec::new());
-        let mut reply = Encoded::with_front(MAX_HEADER_BYTES, size.max(INITIAL_CAPACITY));
+        let out = Encoded::with_front(MAX_HEADER_BYTES, size.max(INITIAL_CAPACITY));
+        let mut reply = RangeReply::new(out, scan.at);
         scan.finish(view, &mut reply).await?;
-        encode_totals(&mut reply, scan.answer());
+        reply.push_totals(scan.answer());
         let last = scan.last.take().filter(|_| scan.more);
         let next = last.map(|mut key| {
             key.push(0);
@@ -97,10 +100,10 @@ impl Page {
     }
 
     /// Adds the header and returns the finished reply.
-    pub(crate) fn with(mut self, header: &ResponseHeader) -> Encoded {
+    pub(crate) fn with(mut self, header: &ResponseHeader) -> RangeReply {
         let mut fields = Vec::with_capacity(MAX_HEADER_BYTES);
         message::encode(1, header, &mut fields);
-        self.reply.put_front(MAX_HEADER_BYTES, &fields);
+        self.reply.encoded.put_front(MAX_HEADER_BYTES, &fields);
         self.reply
     }
 }

@@ -15,7 +15,7 @@ use crate::store::{Counting, End, Error, KeyRange, RangeItem, RangeSummary, View
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Slice {
     pub(super) rows: usize,
-    bytes: usize,
+    pub(super) bytes: usize,
 }
 
 /// The maximum and the initial number of keys whose records are fetched together.
@@ -24,7 +24,7 @@ const FIRST_BATCH: usize = 16;
 
 pub(super) const SLICE: Slice = Slice { rows: 1000, bytes: 256 << 10 };
 
-fn unreadable(row: Revision, error: &NotKeyValue) -> Error {
+pub(super) fn unreadable(row: Revision, error: &NotKeyValue) -> Error {
     Error::Row { row, reason: error.to_string() }
 }
 
@@ -216,7 +216,7 @@ impl<'q> Scan<'q> {
     ) -> Result<bool, Error> {
         let (mut emitted, mut bytes) = (0_usize, 0);
         view.encoded_each(batch, |found, record| {
-            let added = sink.record(record, self.projection);
+            let added = sink.record(found.modified, record, self.projection);
             bytes += added.map_err(|error| unreadable(found.modified, &error))?;
             emitted += 1;
             Ok(if bytes < max { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
@@ -324,7 +324,7 @@ impl<'q> Scan<'q> {
                 return Ok(());
             }
             let projection = self.projection;
-            let emitted = view.get(key, self.at, |record| sink.record(record, projection))?;
+            let emitted = view.get(key, self.at, |record| sink.record(*row, record, projection))?;
             let emitted = emitted.transpose().map_err(|error| unreadable(*row, &error))?;
             bytes += emitted.unwrap_or(0);
             self.emitted += 1;

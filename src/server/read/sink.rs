@@ -1,16 +1,21 @@
 //! Destinations for the records of a range: an encoded reply, or decoded messages.
 
-use bytes::BufMut as _;
+use bytes::{BufMut as _, BytesMut};
 use prost::encoding::{WireType, encode_key, encode_varint};
 
-use crate::format::mvcc::{KeyValue, NotKeyValue};
-use crate::pb::mvccpb;
+use crate::format::mvcc::{KeyValue, NotKeyValue, Revision};
+use crate::pb::{mvccpb, write};
 use crate::server::grpc::Encoded;
 
 /// Receives the records of a range in order.
 pub(super) trait Sink {
-    /// Appends an encoded `KeyValue`. Returns the bytes to count toward the slice's limit.
-    fn record(&mut self, record: &[u8], projection: Projection) -> Result<usize, NotKeyValue>;
+    /// Appends the encoded `KeyValue` of `row`. Returns the bytes to count toward the slice's limit.
+    fn record(
+        &mut self,
+        row: Revision,
+        record: &[u8],
+        projection: Projection,
+    ) -> Result<usize, NotKeyValue>;
 
     /// Announces that about `bytes` more will follow.
     fn reserve(&mut self, _bytes: usize) {}
@@ -37,13 +42,12 @@ impl Projection {
 
 /// Appends each record as a `RangeResponse.kvs` field.
 impl Sink for Encoded {
-    /// Reserves space up front, so that a large reply is not copied each time its buffer doubles.
-    fn reserve(&mut self, bytes: usize) {
-        const MAX_RESERVATION: usize = 8 << 20;
-        self.fields().reserve(bytes.min(MAX_RESERVATION));
-    }
-
-    fn record(&mut self, record: &[u8], projection: Projection) -> Result<usize, NotKeyValue> {
+    fn record(
+        &mut self,
+        _: Revision,
+        record: &[u8],
+        projection: Projection,
+    ) -> Result<usize, NotKeyValue> {
         let changed;
         let record = if projection == Projection::Full {
             record
@@ -53,17 +57,31 @@ impl Sink for Encoded {
             changed = out;
             &changed
         };
-        let out = self.fields();
-        out.reserve(record.len() + 8);
-        encode_key(2, WireType::LengthDelimited, out);
-        encode_varint(record.len() as u64, out);
-        out.put_slice(record);
+        put_record(self.fields(), record);
         Ok(record.len())
     }
 }
 
+/// Appends a `RangeResponse.kvs` field.
+pub(super) fn put_record(out: &mut BytesMut, record: &[u8]) {
+    out.reserve(field_length(record));
+    encode_key(2, WireType::LengthDelimited, out);
+    encode_varint(record.len() as u64, out);
+    out.put_slice(record);
+}
+
+/// Returns the number of bytes that [`put_record`] appends.
+pub(super) fn field_length(record: &[u8]) -> usize {
+    1 + write::varint_length(record.len() as u64) + record.len()
+}
+
 impl Sink for Vec<mvccpb::KeyValue> {
-    fn record(&mut self, record: &[u8], projection: Projection) -> Result<usize, NotKeyValue> {
+    fn record(
+        &mut self,
+        _: Revision,
+        record: &[u8],
+        projection: Projection,
+    ) -> Result<usize, NotKeyValue> {
         self.push(projection.apply(KeyValue::decode(record)?).to_message());
         Ok(record.len())
     }

@@ -4,10 +4,11 @@ use std::collections::VecDeque;
 
 use prost::encoding::{WireType, encode_key, encode_varint, message};
 
-use super::range::{INITIAL_CAPACITY, MAX_HEADER_BYTES, encode_totals};
+use super::range::{INITIAL_CAPACITY, MAX_HEADER_BYTES};
+use super::reply::{MAX_BUFFERED_BYTES, RangeReply};
 use super::scan::Scan;
 use super::sink::{Projection, Sink};
-use crate::format::mvcc::NotKeyValue;
+use crate::format::mvcc::{NotKeyValue, Revision};
 use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader};
 use crate::server::grpc::Encoded;
 use crate::store::{Error, RangeSummary, View};
@@ -26,7 +27,7 @@ pub(crate) struct RangeChunks {
     sent: u64,
     /// The size of the last chunk, which is reserved for the next one.
     last_bytes: usize,
-    sorted: Option<VecDeque<Encoded>>,
+    sorted: Option<VecDeque<RangeReply>>,
     done: bool,
 }
 
@@ -54,22 +55,29 @@ impl ChunkSize {
 
 #[derive(Debug)]
 struct Splitter {
-    chunks: VecDeque<Encoded>,
-    current: Encoded,
+    chunks: VecDeque<RangeReply>,
+    current: RangeReply,
+    at: i64,
     keys: u64,
     size: ChunkSize,
 }
 
 impl Sink for Splitter {
-    fn record(&mut self, record: &[u8], projection: Projection) -> Result<usize, NotKeyValue> {
+    fn record(
+        &mut self,
+        row: Revision,
+        record: &[u8],
+        projection: Projection,
+    ) -> Result<usize, NotKeyValue> {
         if self.keys == self.size.keys {
             self.size.adapt(self.current.len() - FRONT_BYTES);
             self.keys = 0;
-            let full = std::mem::replace(&mut self.current, new_chunk(0));
+            let full = std::mem::replace(&mut self.current, new_chunk(0, self.at));
             self.chunks.push_back(finish_chunk(full, None));
         }
         self.keys += 1;
-        self.current.record(record, projection)
+        // The chunks outlive the view, so they defer no record.
+        self.current.encoded.record(row, record, projection)
     }
 }
 
@@ -105,7 +113,7 @@ impl RangeChunks {
 
     /// Returns the next encoded `RangeStreamResponse`, or `None` after the last. Fails if the
     /// revision has been compacted, or if the store cannot be read.
-    pub(crate) async fn next(&mut self, view: &View) -> Result<Option<Encoded>, Error> {
+    pub(crate) async fn next(&mut self, view: &View) -> Result<Option<RangeReply>, Error> {
         if self.done {
             return Ok(None);
         }
@@ -120,7 +128,7 @@ impl RangeChunks {
         let keys = self.size.keys.min(self.remaining);
         self.request.limit = i64::try_from(keys).unwrap_or(i64::MAX);
         let mut scan = Scan::begin_chunk(view, &self.request)?;
-        let mut chunk = new_chunk(self.last_bytes);
+        let mut chunk = new_chunk(self.last_bytes, scan.at);
         scan.finish(view, &mut chunk).await?;
         let Scan { more, emitted, last, .. } = scan;
         self.sent += emitted;
@@ -133,19 +141,21 @@ impl RangeChunks {
         }
         if self.done {
             let rest = if more { self.count_rest(view).await? } else { 0 };
-            encode_totals(&mut chunk, RangeSummary { count: self.sent + rest, more });
+            chunk.push_totals(RangeSummary { count: self.sent + rest, more });
         }
         self.last_bytes = chunk.len() - FRONT_BYTES;
         self.size.adapt(self.last_bytes);
         Ok(Some(finish_chunk(chunk, self.done.then_some(&self.header))))
     }
 
-    async fn split_sorted(&self, view: &View) -> Result<VecDeque<Encoded>, Error> {
-        let current = new_chunk(0);
-        let mut splitter = Splitter { chunks: VecDeque::new(), current, keys: 0, size: self.size };
+    async fn split_sorted(&self, view: &View) -> Result<VecDeque<RangeReply>, Error> {
+        let at = self.request.revision;
+        let current = new_chunk(0, at);
+        let mut splitter =
+            Splitter { chunks: VecDeque::new(), current, at, keys: 0, size: self.size };
         let mut scan = Scan::begin(view, &self.request)?;
         scan.finish(view, &mut splitter).await?;
-        encode_totals(&mut splitter.current, scan.answer());
+        splitter.current.push_totals(scan.answer());
         splitter.chunks.push_back(finish_chunk(splitter.current, Some(&self.header)));
         Ok(splitter.chunks)
     }
@@ -163,12 +173,13 @@ impl RangeChunks {
 const FRONT_BYTES: usize = 11 + MAX_HEADER_BYTES;
 
 /// Starts a `RangeResponse` of about `bytes`, which [`finish_chunk`] wraps without copying it.
-fn new_chunk(bytes: usize) -> Encoded {
-    Encoded::with_front(FRONT_BYTES, bytes + INITIAL_CAPACITY)
+fn new_chunk(bytes: usize, at: i64) -> RangeReply {
+    let capacity = bytes.min(MAX_BUFFERED_BYTES) + INITIAL_CAPACITY;
+    RangeReply::new(Encoded::with_front(FRONT_BYTES, capacity), at)
 }
 
 /// Adds the header, if there is one, and wraps the chunk in a `RangeStreamResponse`.
-fn finish_chunk(mut chunk: Encoded, header: Option<&ResponseHeader>) -> Encoded {
+fn finish_chunk(mut chunk: RangeReply, header: Option<&ResponseHeader>) -> RangeReply {
     let header_bytes = header.map_or(0, |header| message::encoded_len(1, header));
     let mut front = Vec::with_capacity(FRONT_BYTES);
     encode_key(1, WireType::LengthDelimited, &mut front);
@@ -176,6 +187,6 @@ fn finish_chunk(mut chunk: Encoded, header: Option<&ResponseHeader>) -> Encoded 
     if let Some(header) = header {
         message::encode(1, header, &mut front);
     }
-    chunk.put_front(FRONT_BYTES, &front);
+    chunk.encoded.put_front(FRONT_BYTES, &front);
     chunk
 }

@@ -29,7 +29,7 @@ pub(crate) fn log(call: &Ended, is_slow: bool, request: Option<&Bytes>, reply: O
     if !is_debug && !is_slow {
         return;
     }
-    let stats = request.and_then(|request| measure(call.method, request, reply)).unwrap_or(Stats {
+    let stats = request.and_then(|request| measure(call, request, reply)).unwrap_or(Stats {
         request_count: -1,
         request_size: -1,
         response_count: -1,
@@ -59,8 +59,8 @@ pub(crate) fn log(call: &Ended, is_slow: bool, request: Option<&Bytes>, reply: O
 }
 
 /// Returns `None` for a method whose requests etcd does not describe.
-fn measure(method: &str, request: &Bytes, reply: Option<&[u8]>) -> Option<Stats> {
-    let mut stats = match method.strip_prefix("/etcdserverpb.KV/")? {
+fn measure(call: &Ended, request: &Bytes, reply: Option<&[u8]>) -> Option<Stats> {
+    let mut stats = match call.method.strip_prefix("/etcdserverpb.KV/")? {
         "Range" => Stats {
             response_count: reply.map_or(0, replies::range_count),
             ..describe(request, etcd_text::range)?
@@ -84,7 +84,7 @@ fn measure(method: &str, request: &Bytes, reply: Option<&[u8]>) -> Option<Stats>
         }
         _ => return None,
     };
-    stats.response_size = signed(reply.map_or(0, <[u8]>::len));
+    stats.response_size = call.traffic.sent.1.cast_signed();
     Some(stats)
 }
 

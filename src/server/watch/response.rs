@@ -62,7 +62,7 @@ impl EventList {
     }
 
     /// Returns the encoded events that are selected by `part`.
-    fn bodies(&self) -> impl Iterator<Item = &Bytes> {
+    fn bodies(&self) -> impl DoubleEndedIterator<Item = &Bytes> {
         let events = &self.events.as_slice()[self.part.0 as usize..self.part.1 as usize];
         events.iter().map(|event| event.body(self.previous))
     }
@@ -113,8 +113,18 @@ impl Response {
         self.head_length() + events
     }
 
+    /// Returns the encoded event with which the message ends, if it has events.
+    pub(crate) fn last_event(&self) -> Option<&Bytes> {
+        if let Payload::Events(list) = &self.payload { list.bodies().next_back() } else { None }
+    }
+
     /// Appends the encoded message.
     pub(crate) fn encode(&self, out: &mut BytesMut) {
+        self.encode_start(out, 0);
+    }
+
+    /// Appends the encoded message, except for the last `omitted` bytes of its last event.
+    pub(crate) fn encode_start(&self, out: &mut BytesMut, omitted: usize) {
         // The small fields go through a stack buffer, which avoids growing `out` byte by byte.
         let mut buffer = [0; MAX_HEAD_BYTES];
         let mut head = &mut buffer[..];
@@ -144,7 +154,12 @@ impl Response {
         out.extend_from_slice(&buffer[..length]);
         match &self.payload {
             Payload::Refused(reason) => out.extend_from_slice(reason.as_bytes()),
-            Payload::Events(list) => list.bodies().for_each(|body| out.extend_from_slice(body)),
+            Payload::Events(list) => {
+                let mut bodies = list.bodies();
+                let Some(last) = bodies.next_back() else { return };
+                bodies.for_each(|body| out.extend_from_slice(body));
+                out.extend_from_slice(&last[..last.len() - omitted]);
+            }
             _ => {}
         }
     }

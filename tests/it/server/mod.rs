@@ -10,6 +10,7 @@ mod fairness;
 mod gateway;
 mod keepalive;
 mod kv;
+mod large_replies;
 mod lease;
 mod lease_stalls;
 mod maintenance;

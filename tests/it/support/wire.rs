@@ -111,7 +111,9 @@ pub(crate) fn request(path: &str, method: &str, headers: &[(&str, &str)]) -> Req
     request
 }
 
-pub(crate) async fn finish(response: h2::client::ResponseFuture) -> RawResponse {
+pub(crate) async fn finish(
+    response: impl Future<Output = Result<http::Response<h2::RecvStream>, h2::Error>>,
+) -> RawResponse {
     let (parts, mut body) = response.await.unwrap().into_parts();
     let mut data = BytesMut::new();
     while let Some(chunk) = body.data().await {

@@ -14,7 +14,7 @@ use crate::pb::etcdserverpb::{
 use crate::pb::nested::Deep;
 use crate::server::auth::Caller;
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::{Call, Encoded, Outgoing, Table};
+use crate::server::grpc::{Call, Encoded, Outgoing, ReplyFrame, Table};
 use crate::server::net::context::Local;
 use crate::server::node::{Enqueued, Node};
 use crate::server::read;
@@ -37,7 +37,7 @@ pub(crate) async fn range(
     local: Rc<Local>,
     call: Call,
     request: RangeRequest,
-) -> Result<Encoded, Refused> {
+) -> Result<ReplyFrame, Refused> {
     validate::range(&request)?;
     if !request.serializable {
         local.node.linearizable().await?;
@@ -47,15 +47,25 @@ pub(crate) async fn range(
     let began = Instant::now();
     let answer = answer(&local, view, request).await;
     local.calls.record_range(began.elapsed(), answer.is_ok());
+    if call.needs_whole_replies() {
+        // The box keeps the future of every other read small.
+        return Box::pin(answer?.into_whole()).await;
+    }
     Ok(answer?)
 }
 
-async fn answer(local: &Local, view: Arc<View>, request: RangeRequest) -> Result<Encoded, Error> {
+async fn answer(
+    local: &Local,
+    view: Arc<View>,
+    request: RangeRequest,
+) -> Result<ReplyFrame, Error> {
     let header = local.node.header(view.revision());
-    if read::is_page(&request) {
-        return Ok(local.ahead.page(&local.node, &view, request).await?.with(&header));
-    }
-    read::encoded(&view, &request, &header).await
+    let reply = if read::is_page(&request) {
+        local.ahead.page(&local.node, &view, request).await?.with(&header)
+    } else {
+        read::encoded(&view, &request, &header).await?
+    };
+    Ok(reply.into_frame(&local.node, &view))
 }
 
 async fn range_stream(
@@ -79,15 +89,21 @@ async fn range_stream(
     // Each chunk takes a new view, so that a stalled client pins no database pages.
     loop {
         let began = Instant::now();
-        let chunk = chunks.next(&local.node.view()).await;
-        let Some(chunk) = chunk.transpose() else { return Ok(()) };
+        let view = local.node.view();
+        let Some(chunk) = chunks.next(&view).await.transpose() else { return Ok(()) };
+        let chunk = chunk.map(|chunk| chunk.into_frame(&local.node, &view));
+        drop(view);
         local.calls.record_range(began.elapsed(), chunk.is_ok());
         // Check the caller again only after an auth change. An expired token alone therefore does
         // not end the stream, but a revoked permission does.
         if local.node.auth().generation() != generation {
             may_read(&local.node.caller(&call)?)?;
         }
-        if out.send(chunk?).await.is_err() {
+        let mut chunk = chunk?;
+        if out.needs_whole_replies() {
+            chunk = chunk.into_whole().await?;
+        }
+        if out.send_frame(chunk).await.is_err() {
             return Ok(());
         }
     }

@@ -12,7 +12,8 @@ use crate::pb::etcdserverpb::watch_request::RequestUnion;
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchRequest};
 use crate::pb::framing::HEADER_BYTES;
 use crate::server::error::Refused;
-use crate::server::grpc::{Call, Incoming, Outgoing, Reply, Table};
+use crate::server::grpc::transport::slices::FRAME_BYTES;
+use crate::server::grpc::{Call, Incoming, Outgoing, Reply, ReplyQueue, Table};
 use crate::server::net::context::Local;
 use crate::server::watch::{Response, StreamId};
 
@@ -22,12 +23,28 @@ pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
 
 impl Reply for Response {
     fn append(&self, out: &mut BytesMut) {
-        let length = self.encoded_len();
-        out.reserve(HEADER_BYTES + length);
-        out.put_u8(0);
-        out.put_u32(u32::try_from(length).expect("a watch response is smaller than 4 GiB"));
-        self.encode(out);
+        append_start(self, out, 0);
     }
+
+    /// Shares the end of a large event with its other watchers. A shared buffer starts a new HTTP/2
+    /// frame, which costs more than copying less than a frame. Only whole frames are therefore shared.
+    fn enqueue(&self, queue: &mut ReplyQueue) {
+        let Some(event) = self.last_event().filter(|event| event.len() >= FRAME_BYTES) else {
+            return self.append(queue.tail());
+        };
+        let shared = event.slice(event.len() % FRAME_BYTES..);
+        append_start(self, queue.tail(), shared.len());
+        queue.push_shared(shared);
+    }
+}
+
+/// Appends the gRPC frame of a response, except for the last `omitted` bytes of its last event.
+fn append_start(response: &Response, out: &mut BytesMut, omitted: usize) {
+    let length = response.encoded_len();
+    out.reserve(HEADER_BYTES + length - omitted);
+    out.put_u8(0);
+    out.put_u32(u32::try_from(length).expect("a watch response is smaller than 4 GiB"));
+    response.encode_start(out, omitted);
 }
 
 /// A stream stops encoding responses once this many bytes wait to be sent. A small value limits the

@@ -11,6 +11,8 @@ use hyper::Response;
 use hyper::header::{CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 
 use super::call::percent_encoded;
+use super::frame::zip;
+use super::reply_queue::{ReplyFrame, ReplyQueue};
 use super::stream::Running;
 use crate::server::error::Refused;
 
@@ -36,6 +38,8 @@ enum Kind {
     Chunks(LocalBoxStream<'static, Bytes>),
     /// One gRPC reply, followed by an OK status.
     Reply(Bytes),
+    /// One gRPC reply that has a gap.
+    Queued(Box<ReplyQueue>),
     /// Only the OK status remains.
     Succeeded,
     Stream(Running),
@@ -47,11 +51,14 @@ impl Body {
         Self(Kind::Chunks(chunks))
     }
 
-    /// Reads a gRPC response in-process. Returns one or more whole frames, or `None` at the end.
+    /// Reads a gRPC response in-process. Returns its next bytes, or `None` at the end.
     pub(crate) async fn next_frames(&mut self) -> Result<Option<Bytes>, Refused> {
         if let Kind::Stream(running) = &mut self.0 {
             let data = std::future::poll_fn(|cx| running.poll_data(cx)).await;
             return data.map(Some).or_else(|status| status.map_or(Ok(None), Err));
+        }
+        if let Kind::Queued(queue) = &mut self.0 {
+            return std::future::poll_fn(|cx| queue.poll_next(cx)).await.transpose();
         }
         match std::mem::replace(&mut self.0, Kind::End) {
             Kind::Reply(frame) => Ok(Some(frame)),
@@ -87,6 +94,17 @@ impl http_body::Body for Body {
             },
             Kind::Plain(bytes) => (Frame::data(bytes), Kind::End),
             Kind::Reply(bytes) => (Frame::data(bytes), Kind::Succeeded),
+            Kind::Queued(mut queue) => match queue.poll_next(cx) {
+                Poll::Pending => {
+                    self.0 = Kind::Queued(queue);
+                    return Poll::Pending;
+                }
+                Poll::Ready(Some(Ok(bytes))) => (Frame::data(bytes), Kind::Queued(queue)),
+                Poll::Ready(Some(Err(error))) => {
+                    (Frame::trailers(trailers(Some(&error))), Kind::End)
+                }
+                Poll::Ready(None) => (Frame::trailers(trailers(None)), Kind::End),
+            },
             Kind::Succeeded => (Frame::trailers(trailers(None)), Kind::End),
             Kind::Stream(running) => match running.poll_data(cx) {
                 Poll::Pending => {
@@ -143,8 +161,18 @@ fn answer(content_type: HeaderValue, gzip: bool, kind: Kind) -> Response<Body> {
     response
 }
 
-pub(crate) fn reply(content_type: HeaderValue, gzip: bool, frame: Bytes) -> Response<Body> {
-    answer(content_type, gzip, Kind::Reply(frame))
+/// Builds the response of a unary call. A reply with a gap is never compressed.
+pub(crate) fn reply(content_type: HeaderValue, gzip: bool, frame: ReplyFrame) -> Response<Body> {
+    if frame.gap.is_some() {
+        let mut queue = Box::<ReplyQueue>::default();
+        queue.push_frame(frame);
+        return answer(content_type, gzip, Kind::Queued(queue));
+    }
+    let mut bytes = frame.bytes;
+    if gzip {
+        zip(&std::mem::take(&mut bytes), &mut bytes);
+    }
+    answer(content_type, gzip, Kind::Reply(bytes.freeze()))
 }
 
 /// Builds a response that streams the handler's replies.

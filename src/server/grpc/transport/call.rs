@@ -65,6 +65,11 @@ impl Call {
         self.common_name.as_deref().filter(|_| !self.via_gateway())
     }
 
+    /// Returns whether a reply is compressed or converted to JSON, so that it cannot have a gap.
+    pub(crate) fn needs_whole_replies(&self) -> bool {
+        self.encoding == Encoding::Gzip || self.via_gateway
+    }
+
     /// Returns whether the call came through the JSON gateway or an external grpc-gateway.
     pub(crate) fn via_gateway(&self) -> bool {
         static GATEWAY_ACCEPT: HeaderName = HeaderName::from_static("grpcgateway-accept");

@@ -14,6 +14,7 @@ use hyper::body::Incoming;
 use prost::Message;
 
 use super::observer::Observed;
+use super::reply_queue::ReplyQueue;
 use crate::pb::framing::{Frames, HEADER_BYTES};
 use crate::pb::status::Code;
 use crate::server::error::Refused;
@@ -22,6 +23,11 @@ use crate::server::error::Refused;
 pub trait Reply: 'static {
     /// Appends the reply as a gRPC frame, including the five-byte prefix.
     fn append(&self, out: &mut BytesMut);
+
+    /// Like [`Reply::append`], but may share the reply's buffers instead of copying them.
+    fn enqueue(&self, queue: &mut ReplyQueue) {
+        self.append(queue.tail());
+    }
 
     /// Converts the reply into a gRPC frame.
     fn frame(self) -> BytesMut
@@ -46,7 +52,7 @@ impl<M: Message + 'static> Reply for M {
 
 /// Converts a length for the frame prefix, saturating at `u32::MAX`. A unary call never sends a
 /// saturated length, because it rejects a reply above [`MAX_REPLY_BYTES`].
-fn framed_length(length: usize) -> u32 {
+pub(super) fn framed_length(length: usize) -> u32 {
     u32::try_from(length).unwrap_or(u32::MAX)
 }
 
@@ -107,11 +113,6 @@ impl Encoded {
     /// Returns the buffer to which fields are appended.
     pub fn fields(&mut self) -> &mut BytesMut {
         &mut self.0
-    }
-
-    /// Returns the message without the frame prefix.
-    pub(crate) fn message(&self) -> &[u8] {
-        &self.0[HEADER_BYTES..]
     }
 
     /// Returns the length of the message without the frame prefix.

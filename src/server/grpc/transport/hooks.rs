@@ -25,6 +25,7 @@ pub trait Admit: 'static {
     /// Runs after [`Admit::ended`] for a unary call.
     ///
     /// `request` is present if a handler of the KV service ran, and `reply` if the call succeeded.
+    /// A large reply lacks the fields that are encoded while it is sent.
     fn unary_ended(&self, _call: &Ended, _request: Option<&Bytes>, _reply: Option<&[u8]>) {}
 }
 

@@ -18,7 +18,8 @@ pub(crate) trait Observer: std::fmt::Debug {
     /// Reports a request, which may not be a valid message.
     fn received(&mut self, request: &Bytes);
 
-    /// Reports a reply, without its frame prefix and before compression.
+    /// Reports a reply, without its frame prefix and before compression. A large unary
+    /// reply lacks the fields that are encoded while it is sent.
     fn sent(&mut self, reply: &[u8]);
 
     /// Reports the final status, before the client receives it. `None` means OK.
@@ -32,6 +33,10 @@ pub(crate) struct Observed(Option<Rc<RefCell<dyn Observer>>>);
 impl Observed {
     pub(crate) fn by(observer: impl Observer + 'static) -> Self {
         Self(Some(Rc::new(RefCell::new(observer))))
+    }
+
+    pub(super) fn is_set(&self) -> bool {
+        self.0.is_some()
     }
 
     pub(super) fn report(&self, report: impl FnOnce(&mut dyn Observer)) {

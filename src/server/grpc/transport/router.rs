@@ -18,6 +18,7 @@ use super::frame::{self, Bounds, Chunks, Encoding, Messages, Reply, Source, Unde
 use super::hooks::{Admit, CallTracker};
 use super::injection::{Handler, Injection};
 use super::observer::{CallLog, Rejected};
+use super::reply_queue::ReplyFrame;
 use super::stream::{Incoming, Outgoing, Running, Streams};
 use super::unary::{self, OnDeadline};
 use crate::base::go::flags::quoted;
@@ -111,7 +112,7 @@ impl<S: Admit> Table<S> {
     pub fn unary<Q, R, F, A>(self, path: &'static str, handler: F) -> Self
     where
         Q: Message + Default + 'static,
-        R: Reply,
+        R: Into<ReplyFrame> + 'static,
         F: Fn(Rc<S>, Call, Q) -> A + Clone + 'static,
         A: Future<Output = Result<R, Refused>> + 'static,
     {

@@ -26,7 +26,7 @@ use super::send_rate::MIN_QUEUE_BYTES;
 ///
 /// This is also h2's send buffer per stream, so that hyper queues a slice only when less than one
 /// frame of the previous slices is unsent.
-pub(super) const FRAME_BYTES: usize = 16 << 10;
+pub(crate) const FRAME_BYTES: usize = 16 << 10;
 
 const MIN_SLICE_BYTES: usize = 2 << 10;
 

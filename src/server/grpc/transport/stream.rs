@@ -16,7 +16,7 @@ use std::pin::Pin;
 use std::rc::{Rc, Weak};
 use std::task::{Context, Poll, Waker, ready};
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use futures_util::FutureExt as _;
 use prost::Message;
 use tokio::task::JoinHandle;
@@ -25,6 +25,7 @@ use crate::pb::framing::HEADER_BYTES;
 
 use super::frame::{self, Messages, Reply, Undecodable};
 use super::observer::Observed;
+use super::reply_queue::{ReplyFrame, ReplyQueue};
 use crate::server::error::{Refused, texts};
 
 /// The error for sending on a stream whose call has ended.
@@ -90,7 +91,7 @@ struct Shared {
     observed: Observed,
     closed: Cell<bool>,
     /// The encoded frames that are not yet sent.
-    buffer: RefCell<BytesMut>,
+    buffer: RefCell<ReplyQueue>,
     /// The number of replies so far, and their total size.
     sent: Rc<Cell<(u64, u64)>>,
     /// The result of the handler, once it has ended.
@@ -136,11 +137,26 @@ impl<R: Reply> Outgoing<R> {
     /// Waits for buffer space and sends a reply. Fails if the stream has ended.
     pub async fn send(&self, reply: R) -> Result<(), StreamClosed> {
         self.ready().await?;
-        self.write(|out| match out.is_empty() {
-            // An encoded reply is not copied.
-            true => *out = reply.frame(),
-            false => reply.append(out),
+        self.write(|queue| {
+            if queue.is_empty() {
+                // An encoded reply is not copied.
+                queue.push_frame(reply.into());
+            } else {
+                reply.append(queue.tail());
+            }
         })
+    }
+
+    /// Returns whether replies are compressed or logged, so that they cannot have a gap.
+    pub(crate) fn needs_whole_replies(&self) -> bool {
+        self.shared.gzip || self.shared.observed.is_set()
+    }
+
+    /// Like [`Outgoing::send`], for a frame that may have a gap if the stream allows one.
+    pub(crate) async fn send_frame(&self, frame: ReplyFrame) -> Result<(), StreamClosed> {
+        assert!(frame.gap.is_none() || !self.needs_whole_replies(), "the reply must be whole");
+        self.ready().await?;
+        self.write(|queue| queue.push_frame(frame))
     }
 
     /// Waits for buffer space. Fails if the stream has ended.
@@ -176,27 +192,31 @@ impl<R: Reply> Outgoing<R> {
     ///
     /// The caller must bound the buffer by checking [`Outgoing::has_room`].
     pub fn push(&self, reply: &R) -> Result<(), StreamClosed> {
-        self.write(|out| reply.append(out))
+        if self.needs_whole_replies() {
+            return self.write(|queue| reply.append(queue.tail()));
+        }
+        self.write(|queue| reply.enqueue(queue))
     }
 
-    /// Sends the frame that `append` adds to a buffer.
-    fn write(&self, append: impl FnOnce(&mut BytesMut)) -> Result<(), StreamClosed> {
+    /// Sends the frame that `append` adds to a queue.
+    fn write(&self, append: impl FnOnce(&mut ReplyQueue)) -> Result<(), StreamClosed> {
         if self.shared.closed.get() {
             return Err(StreamClosed);
         }
         let mut buffer = self.shared.buffer.borrow_mut();
         let before = buffer.len();
-        let report = |frame: &[u8]| {
-            self.shared.observed.report(|observer| observer.sent(&frame[HEADER_BYTES..]));
-        };
-        if self.shared.gzip {
-            let mut plain = BytesMut::new();
+        if self.needs_whole_replies() {
+            let mut plain = ReplyQueue::default();
             append(&mut plain);
-            report(&plain);
-            frame::zip(&plain, &mut buffer);
+            let plain = std::mem::take(plain.tail());
+            self.shared.observed.report(|observer| observer.sent(&plain[HEADER_BYTES..]));
+            if self.shared.gzip {
+                frame::zip(&plain, buffer.tail());
+            } else {
+                buffer.tail().unsplit(plain);
+            }
         } else {
             append(&mut buffer);
-            report(&buffer[before..]);
         }
         let (replies, bytes) = self.shared.sent.get();
         let more = (buffer.len() - before).saturating_sub(HEADER_BYTES);
@@ -214,16 +234,16 @@ fn wake(task: &Cell<Option<Waker>>) {
 }
 
 impl Shared {
-    /// Takes the buffered frames, if any, and wakes the writers.
-    fn take(&self) -> Option<Bytes> {
-        let bytes = std::mem::take(&mut *self.buffer.borrow_mut());
-        if bytes.is_empty() {
-            return None;
+    /// Takes the next unsent bytes, if any. Wakes the writers once none are left.
+    fn poll_take(&self, cx: &mut Context<'_>) -> Poll<Option<Result<Bytes, Refused>>> {
+        let mut buffer = self.buffer.borrow_mut();
+        let next = buffer.poll_next(cx);
+        if buffer.is_empty() {
+            for writer in self.writers.borrow_mut().drain(..) {
+                writer.wake();
+            }
         }
-        for writer in self.writers.borrow_mut().drain(..) {
-            writer.wake();
-        }
-        Some(bytes.freeze())
+        next
     }
 }
 
@@ -336,11 +356,13 @@ impl Running {
         self.shared.outcome.borrow().clone().filter(|_| self.shared.buffer.borrow().is_empty())
     }
 
-    /// Returns the next frames, or `Err` with the final status. A status of `None` means OK.
-    pub(crate) fn poll_data(&self, cx: &Context<'_>) -> Poll<Result<Bytes, Option<Refused>>> {
+    /// Returns the next bytes, or `Err` with the final status. A status of `None` means OK.
+    pub(crate) fn poll_data(&self, cx: &mut Context<'_>) -> Poll<Result<Bytes, Option<Refused>>> {
         ready!(self.poll_ready(cx));
-        let status = || self.shared.outcome.borrow().clone().and_then(Result::err);
-        Poll::Ready(self.shared.take().ok_or_else(status))
+        Poll::Ready(match ready!(self.shared.poll_take(cx)) {
+            Some(next) => next.map_err(Some),
+            None => Err(self.shared.outcome.borrow().clone().and_then(Result::err)),
+        })
     }
 }
 

@@ -7,7 +7,7 @@
 use std::future::ready;
 use std::rc::Rc;
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use futures_util::FutureExt as _;
 use hyper::Response;
 use hyper::header::HeaderValue;
@@ -16,11 +16,11 @@ use tokio::time::timeout_at;
 
 use super::body::{self, Body};
 use super::call::Call;
-use super::frame::{self, Reply, Undecodable};
+use super::frame::{self, Undecodable};
 use super::hooks::{Admit, CallTracker};
 use super::observer::Observed;
+use super::reply_queue::ReplyFrame;
 use super::router::{Answer, Started};
-use crate::pb::framing::HEADER_BYTES;
 use crate::server::error::{Refused, texts};
 
 /// What happens to a running handler when the deadline of its call passes.
@@ -40,7 +40,7 @@ pub(super) fn start<S, Q, R, F, A>(
 where
     S: Admit,
     Q: Message + Default,
-    R: Reply,
+    R: Into<ReplyFrame> + 'static,
     F: FnOnce(Rc<S>, Call, Q) -> A + 'static,
     A: Future<Output = Result<R, Refused>> + 'static,
 {
@@ -73,7 +73,7 @@ fn handle<S, Q, R, A>(
 where
     S: Admit,
     Q: Message + Default,
-    R: Reply,
+    R: Into<ReplyFrame> + 'static,
     A: Future<Output = Result<R, Refused>> + 'static,
 {
     let request = match responder.admit(&call, message) {
@@ -82,7 +82,7 @@ where
     };
     let deadline = call.deadline.filter(|_| responder.on_deadline == OnDeadline::DropHandler);
     let work = handler(Rc::clone(&responder.tracker.state), call, request);
-    let finish = move |reply: Result<R, Refused>| responder.finish(reply.map(Reply::frame));
+    let finish = move |reply: Result<R, Refused>| responder.finish(reply.map(R::into));
     // An async block would store `work` twice: as a capture and as the awaited future.
     match deadline {
         None => Box::pin(work.map(finish)),
@@ -118,26 +118,22 @@ impl<S: Admit> Responder<S> {
         Ok(request)
     }
 
-    fn finish(self, reply: Result<BytesMut, Refused>) -> Response<Body> {
+    fn finish(self, reply: Result<ReplyFrame, Refused>) -> Response<Body> {
         let Self { mut tracker, observed, content_type, gzip, .. } = self;
-        let reply = reply
-            .and_then(|frame| frame::check_reply_size(frame.len() - HEADER_BYTES).map(|()| frame));
+        let reply =
+            reply.and_then(|frame| frame::check_reply_size(frame.message_len()).map(|()| frame));
         tracker.done(&reply);
         tracker.state.answered(tracker.method, tracker.code);
         match reply {
-            Ok(mut frame) => {
-                let message = &frame[HEADER_BYTES..];
-                tracker.traffic.sent = (1, message.len() as u64);
+            Ok(frame) => {
+                let message = frame.message();
+                tracker.traffic.sent = (1, frame.message_len() as u64);
                 tracker.report(Some(message));
                 observed.report(|observer| {
                     observer.sent(message);
                     observer.ended(None);
                 });
-                if gzip {
-                    let plain = std::mem::take(&mut frame);
-                    frame::zip(&plain, &mut frame);
-                }
-                body::reply(content_type, gzip, frame.freeze())
+                body::reply(content_type, gzip, frame)
             }
             Err(error) => {
                 observed.report(|observer| observer.ended(Some(&error)));

@@ -1,0 +1,85 @@
+//! An encoded `RangeResponse` that keeps only its first records in memory.
+
+use std::sync::Arc;
+
+use super::deferred::DeferredRecords;
+use super::range::encode_totals;
+use super::sink::{Projection, Sink};
+use crate::format::mvcc::{NotKeyValue, Revision};
+use crate::server::grpc::{Encoded, Gap, ReplyFrame};
+use crate::server::node::Node;
+use crate::store::{RangeSummary, View};
+
+/// Records beyond this size of a reply are deferred. That costs a second lookup of each. A buffer
+/// of this size is usually reused by the allocator, but a larger one costs a fault for each page.
+pub(super) const MAX_BUFFERED_BYTES: usize = 4 << 20;
+
+/// Finding the length of a record reads about one page, however long the record is.
+const LOOKUP_BYTES: usize = 4 << 10;
+
+/// A reply that consists of encoded fields, deferred records and the totals, in that order.
+#[derive(Debug)]
+pub(crate) struct RangeReply {
+    /// Everything but the deferred records.
+    pub(super) encoded: Encoded,
+    /// The revision of the records.
+    at: i64,
+    deferred: DeferredRecords,
+    defers: bool,
+    totals_bytes: usize,
+}
+
+impl RangeReply {
+    /// Starts a reply that has the fields of `encoded`, and then records of revision `at`.
+    pub(super) fn new(encoded: Encoded, at: i64) -> Self {
+        Self { encoded, at, deferred: DeferredRecords::default(), defers: false, totals_bytes: 0 }
+    }
+
+    /// Appends the totals, after the last record.
+    pub(super) fn push_totals(&mut self, totals: RangeSummary) {
+        let before = self.encoded.len();
+        encode_totals(&mut self.encoded, totals);
+        self.totals_bytes = self.encoded.len() - before;
+    }
+
+    /// Returns the length of the message, including the deferred records.
+    pub(super) fn len(&self) -> usize {
+        self.encoded.len() + self.deferred.length
+    }
+
+    /// Starts to encode the deferred records. `view` must be able to read the reply's revision.
+    pub(crate) fn into_frame(self, node: &Node, view: &Arc<View>) -> ReplyFrame {
+        let length = self.deferred.length;
+        if length == 0 {
+            return self.encoded.into();
+        }
+        let chunks = self.deferred.spawn(node, view, self.at);
+        ReplyFrame::with_gap(self.encoded, Gap { length, following: self.totals_bytes, chunks })
+    }
+}
+
+impl Sink for RangeReply {
+    /// Reserves space up front, so that the reply is not copied each time its buffer doubles.
+    fn reserve(&mut self, bytes: usize) {
+        if self.encoded.len().saturating_add(bytes) > MAX_BUFFERED_BYTES {
+            self.defers = true;
+        } else {
+            self.encoded.fields().reserve(bytes);
+        }
+    }
+
+    fn record(
+        &mut self,
+        row: Revision,
+        record: &[u8],
+        projection: Projection,
+    ) -> Result<usize, NotKeyValue> {
+        self.defers |= self.encoded.len() >= MAX_BUFFERED_BYTES;
+        // A record without its value is little larger than the note that would defer it.
+        if !self.defers || projection != Projection::Full {
+            return self.encoded.record(row, record, projection);
+        }
+        self.deferred.push(row, record);
+        Ok(record.len().min(LOOKUP_BYTES))
+    }
+}
