@@ -466,6 +466,9 @@ impl WalMembership {
 
 /// Returns a member's ID, name and client URLs, if this entry publishes them.
 fn published(entry: &Entry<'_>) -> Option<(u64, String, Vec<String>)> {
+    if entry.plain_put().is_some() {
+        return None;
+    }
     match Payload::decode(entry).ok()? {
         Payload::V3(request) => {
             let request = request.cluster_member_attr_set?;

@@ -86,6 +86,7 @@ impl<'a> Wire<'a> {
     }
 
     /// Reads the next tag, or returns `None` at the end of the message.
+    #[inline]
     pub(crate) fn tag(&mut self) -> Result<Option<Tag>, Bad> {
         let start = self.at;
         if start >= self.bytes.len() {
@@ -123,6 +124,7 @@ impl<'a> Wire<'a> {
     }
 
     /// Reads the value of a varint field.
+    #[inline]
     pub(crate) fn number(&mut self, tag: Tag) -> Result<u64, Bad> {
         if tag.wire != VARINT {
             let what = What::WireType { number: tag.number, found: tag.wire };
@@ -142,6 +144,7 @@ impl<'a> Wire<'a> {
         self.take(length)
     }
 
+    #[inline]
     fn take(&mut self, length: u64) -> Result<&'a [u8], Bad> {
         let rest = self.bytes.get(self.at..).unwrap_or_default();
         let taken = usize::try_from(length).ok().and_then(|length| rest.get(..length));

@@ -18,6 +18,9 @@ pub(crate) fn count(log: &Log) -> Result<u64, Error> {
     let stored = stored.into_iter().flatten().filter(|key| !key.is_directory);
     let mut paths: BTreeSet<_> = stored.map(|key| key.path).collect();
     log.each_entry(first..=u64::MAX, |entry| {
+        if entry.plain_put().is_some() {
+            return Ok(());
+        }
         let Ok(Payload::V2(request)) = Payload::decode(entry) else { return Ok(()) };
         let path = request.path();
         match request.method() {

@@ -138,7 +138,25 @@ impl WalContent {
         self.version_changes.extend(self.cluster_version.as_ref().map(change));
     }
 
+    fn read_write(&mut self, index: u64, is_certain: bool) {
+        self.last_write = index;
+        if is_certain && !self.has_restriction && index <= self.logged_commit {
+            self.certain_writes += 1;
+        }
+    }
+
+    fn read_put(&mut self, key: &[u8], value: &[u8]) {
+        if !self.has_kubernetes_keys {
+            self.has_kubernetes_keys = ObjectKey::of_stored(key, value).is_some();
+        }
+    }
+
     fn read_request(&mut self, entry: &Entry<'_>, applied: u64) {
+        if let Some(put) = entry.plain_put() {
+            self.read_write(entry.index, put.lease == 0);
+            self.read_put(put.key, put.value);
+            return;
+        }
         match Payload::decode(entry) {
             Ok(Payload::V2(request)) => {
                 self.last_v2 = entry.index;
@@ -156,17 +174,11 @@ impl WalContent {
                 let raises_alarm =
                     request.alarm.is_some_and(|it| it.action == AlarmAction::Activate as i32);
                 self.has_restriction |= request.auth_enable.is_some() || raises_alarm;
-                if !self.has_restriction && entry.index <= self.logged_commit {
-                    self.certain_writes += i64::from(is_certain_write(&request));
-                }
                 if request.put.is_some() || request.delete_range.is_some() || request.txn.is_some()
                 {
-                    self.last_write = entry.index;
+                    self.read_write(entry.index, is_certain_write(&request));
                 }
-                let found = &mut self.has_kubernetes_keys;
-                let mut visit = |put: &PutRequest| {
-                    *found = *found || ObjectKey::of_stored(&put.key, &put.value).is_some()
-                };
+                let mut visit = |put: &PutRequest| self.read_put(&put.key, &put.value);
                 request.put.iter().for_each(&mut visit);
                 request.txn.iter().for_each(|txn| each_put(txn, &mut visit));
                 if let Some(set) = &request.cluster_version_set {

@@ -76,11 +76,19 @@ pub struct Report {
 
 /// Walks all segments of a log and lists every finding.
 pub fn check(wal: &Wal) -> Report {
+    check_and_visit(wal, |_| {})
+}
+
+/// Like [`check`], but also passes each record to `visit`. That saves the caller a second pass.
+pub(crate) fn check_and_visit(wal: &Wal, mut visit: impl FnMut(&Located<'_>)) -> Report {
     let mut walk = Walk::new(wal);
     let mut cursor = Cursor::looking_ahead(wal);
     while let Some(event) = cursor.next() {
         match event {
-            Ok(located) => walk.record(&located),
+            Ok(located) => {
+                walk.record(&located);
+                visit(&located);
+            }
             Err(stop) => walk.stop(&stop),
         }
     }

@@ -17,6 +17,7 @@
 //! and resumes there.
 
 use std::borrow::Cow;
+use std::ops::Range;
 
 use crate::base::disk;
 use crate::pb::wire::{Bad, What};
@@ -141,6 +142,25 @@ enum Chain {
     Ignored,
 }
 
+/// A decoded record that does not borrow from the window.
+struct Decoded {
+    kind: RecordKind,
+    crc: u32,
+    /// The place of the data within the record.
+    data: Option<Range<usize>>,
+}
+
+impl Decoded {
+    /// `body` must start with the bytes that `record` was decoded from.
+    fn new(record: &Record<'_>, body: &[u8]) -> Self {
+        let place = |data: &[u8]| {
+            let start = data.as_ptr().addr() - body.as_ptr().addr();
+            start..start + data.len()
+        };
+        Self { kind: record.kind, crc: record.crc, data: record.data.map(place) }
+    }
+}
+
 /// A cached range of a segment. The bytes are borrowed if the file is mapped, and copied otherwise.
 struct Window<'a> {
     /// The segment that the bytes come from, or `None` if the window is empty.
@@ -172,6 +192,7 @@ impl<'a> Window<'a> {
     }
 
     /// Returns `length` bytes at `offset`. The range must be inside the file.
+    #[inline]
     fn get(
         &mut self,
         segment: &'a Segment,
@@ -179,17 +200,29 @@ impl<'a> Window<'a> {
         length: u64,
     ) -> Result<&[u8], disk::Error> {
         if !self.covers(offset, length) {
-            let left = segment.image().len().saturating_sub(offset);
-            let size = (2 * self.bytes.len() as u64).clamp(MIN_WINDOW_BYTES, MAX_WINDOW_BYTES);
-            let wanted = usize::try_from(length.max(size.min(left))).unwrap_or(usize::MAX);
-            // Free the old buffer first, so that only one is allocated at a time.
-            self.release();
-            self.bytes = segment.image().bytes(offset, wanted)?;
-            (self.segment, self.start) = (Some(segment), offset);
+            self.load(segment, offset, length)?;
         }
+        Ok(self.loaded(offset, length))
+    }
+
+    /// Returns a range that the window covers.
+    #[inline]
+    fn loaded(&self, offset: u64, length: u64) -> &[u8] {
         let start = usize::try_from(offset - self.start).unwrap_or(usize::MAX);
         let length = usize::try_from(length).unwrap_or(usize::MAX);
-        Ok(self.bytes.get(start..).and_then(|rest| rest.get(..length)).unwrap_or_default())
+        self.bytes.get(start..).and_then(|rest| rest.get(..length)).unwrap_or_default()
+    }
+
+    #[cold]
+    fn load(&mut self, segment: &'a Segment, offset: u64, length: u64) -> Result<(), disk::Error> {
+        let left = segment.image().len().saturating_sub(offset);
+        let size = (2 * self.bytes.len() as u64).clamp(MIN_WINDOW_BYTES, MAX_WINDOW_BYTES);
+        let wanted = usize::try_from(length.max(size.min(left))).unwrap_or(usize::MAX);
+        // Free the old buffer first, so that only one is allocated at a time.
+        self.release();
+        self.bytes = segment.image().bytes(offset, wanted)?;
+        (self.segment, self.start) = (Some(segment), offset);
+        Ok(())
     }
 }
 
@@ -207,7 +240,7 @@ pub struct Cursor<'a> {
     look_ahead: bool,
     hidden: bool,
     /// A frame whose checksum mismatch was just reported. Its record is the next event.
-    pending: Option<Frame>,
+    pending: Option<(Frame, Decoded)>,
 }
 
 impl<'a> Cursor<'a> {
@@ -265,19 +298,19 @@ impl<'a> Cursor<'a> {
     /// Like [`Cursor::next`], but also returns the length field if its frame is inside the file.
     #[inline]
     pub(crate) fn next_with_frame(&mut self) -> Option<(Option<Frame>, Event<'_>)> {
-        if let Some(frame) = self.pending.take() {
-            return Some((Some(frame), self.emit(frame, false)));
+        if let Some((frame, record)) = self.pending.take() {
+            return Some((Some(frame), Ok(self.emit(frame, record, false))));
         }
-        let frame = loop {
+        let (segment, frame) = loop {
             let segment = self.segment()?;
             match self.frame(segment) {
-                Ok(Some(frame)) => break frame,
+                Ok(Some(frame)) => break (segment, frame),
                 Ok(None) => self.next_segment(),
                 Err(stop) => return Some((None, Err(stop))),
             }
         };
-        match self.checksum(frame) {
-            Ok(checked) => Some((Some(frame), self.emit(frame, checked))),
+        match self.checksum(segment, frame) {
+            Ok((record, checked)) => Some((Some(frame), Ok(self.emit(frame, record, checked)))),
             Err(stop) => Some((Some(frame), Err(stop))),
         }
     }
@@ -447,11 +480,10 @@ impl<'a> Cursor<'a> {
         self.at.segment + 1 == self.end
     }
 
-    /// Verifies the record's checksum and advances the running value. Returns whether the checksum
-    /// could be compared. The frame must be inside the file.
-    fn checksum(&mut self, frame: Frame) -> Result<bool, Break> {
+    /// Verifies the record's checksum and advances the running value. Returns the record, and whether
+    /// the checksum could be compared. The frame must be inside the file.
+    fn checksum(&mut self, segment: &'a Segment, frame: Frame) -> Result<(Decoded, bool), Break> {
         let (at, is_last) = (self.at, self.is_last());
-        let Some(segment) = self.segment() else { return Ok(false) };
         let body = match self.window.get(
             segment,
             at.offset + LENGTH_FIELD_BYTES,
@@ -518,31 +550,29 @@ impl<'a> Cursor<'a> {
             }
         };
         self.chain = next;
-        outcome.map_err(|kind| {
-            self.pending = Some(frame);
-            Break { at, kind }
-        })
-    }
-
-    /// Returns the record at the cursor and moves past it.
-    fn emit(&mut self, frame: Frame, checked: bool) -> Event<'_> {
-        let (at, hidden, length) = (self.at, self.hidden, frame.length());
-        self.at.offset += length;
-        let segment = self.wal.segments().get(at.segment);
-        let body = match segment
-            .map(|s| self.window.get(s, at.offset + LENGTH_FIELD_BYTES, frame.record))
-        {
-            Some(Ok(body)) => body,
-            Some(Err(error)) => return Err(Break { at, kind: BreakKind::Disk(error) }),
-            None => &[],
-        };
-        match Record::decode(body) {
-            Ok(record) => Ok(Located { at, length, record, checked, hidden }),
-            Err(bad) => {
-                let kind = BreakKind::NotARecord { bad, torn: None, next_frame: None };
+        let record = Decoded::new(&record, body);
+        match outcome {
+            Ok(checked) => Ok((record, checked)),
+            Err(kind) => {
+                self.pending = Some((frame, record));
                 Err(Break { at, kind })
             }
         }
+    }
+
+    /// Returns the record that [`Self::checksum`] has just read, and moves past it.
+    #[inline]
+    fn emit(
+        &mut self,
+        frame: Frame,
+        Decoded { kind, crc, data }: Decoded,
+        checked: bool,
+    ) -> Located<'_> {
+        let (at, hidden, length) = (self.at, self.hidden, frame.length());
+        self.at.offset += length;
+        let body = self.window.loaded(at.offset + LENGTH_FIELD_BYTES, frame.record);
+        let record = Record { kind, crc, data: data.and_then(|data| body.get(data)) };
+        Located { at, length, record, checked, hidden }
     }
 }
 

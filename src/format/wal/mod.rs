@@ -50,6 +50,7 @@ mod cursor;
 mod frame;
 mod log;
 mod payload;
+mod plain_put;
 mod request;
 mod segment;
 mod tail;
@@ -62,6 +63,7 @@ pub(crate) mod prepare;
 mod repair;
 pub(crate) mod writer;
 
+pub(crate) use check::check_and_visit;
 pub use check::{Change, Fault, Finding, Report, Severity, UnsupportedRequest, check};
 pub use cursor::{Break, BreakKind, Cursor, Event, Located, Position};
 pub(crate) use frame::Frame;

@@ -11,6 +11,7 @@ impl Entry<'_> {
         let (index, kind, data) = (self.index, self.kind, self.data());
         let request = || Fault::Request { entry: index, kind, bytes: data.len() };
         match kind {
+            EntryKind::Normal if self.plain_put().is_some() => None,
             EntryKind::Normal => {
                 // etcd falls back to a v2 request if the data is not a v3 request.
                 if wire::check(&fields::ETCDSERVERPB_INTERNALRAFTREQUEST, data).is_ok() {
