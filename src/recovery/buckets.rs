@@ -162,6 +162,13 @@ impl Buckets {
     }
 }
 
+/// Returns whether a lease that was granted with `requested` seconds can have the `stored` TTL.
+pub(super) fn is_stored_ttl(requested: i64, stored: i64) -> bool {
+    /// A server raises a TTL to 1.5 election timeouts, and that timeout is at most 50 seconds.
+    const MAX_RAISED_TTL: i64 = 75;
+    (requested..=requested.max(MAX_RAISED_TTL)).contains(&stored)
+}
+
 /// Returns whether etcd could have written this row to `bucket`.
 pub(super) fn is_valid(bucket: Bucket, key: &[u8], value: &[u8]) -> bool {
     const MAX_KEY_BYTES: usize = 32_768;

@@ -22,6 +22,7 @@ mod input;
 mod links;
 mod log;
 mod logged_requests;
+mod matching;
 pub(crate) mod overview;
 pub(crate) mod preflight;
 mod rows;
@@ -36,6 +37,8 @@ mod timeline;
 pub(crate) mod v2_keys;
 mod wal_history;
 
+#[cfg(feature = "test-util")]
+pub(crate) use assess::compare_with_wal;
 pub use assess::verify;
 pub(crate) use assess::{Depth, assess};
 pub(crate) use attribution::{Attribution, Receiver, Unattributed};

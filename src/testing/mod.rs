@@ -39,7 +39,9 @@ pub mod inspect {
     /// Runs `verify` without the checks of `recovery`, which a hand-edited file does not pass.
     pub fn verify_files(path: &std::path::Path) -> Report {
         let opening = Default::default();
-        examine(path, None, None, &opening, &mut |_, _, _| {}).expect("a readable input").report
+        examine(path, None, None, &opening, None, &mut |_, _, _| {})
+            .expect("a readable input")
+            .report
     }
 }
 
@@ -71,6 +73,29 @@ pub mod pb {
     }
     pub mod write {
         pub use crate::pb::write::{Release, varint};
+    }
+}
+
+pub mod recovery {
+    use std::path::Path;
+
+    use crate::inspect::verify::Finding;
+    use crate::recovery::{Depth, Input, assess, compare_with_wal};
+
+    /// Returns whether `verify` accepts a data directory without the solver.
+    pub fn matches_wal(path: &Path) -> bool {
+        let input = Input { path, wal_dir: None, opening: &Default::default() };
+        assess(input, None, Depth::MatchOnly).expect("a readable input").matches_wal
+    }
+
+    /// Returns the differences that the solver finds in a data directory.
+    pub fn solver_findings(path: &Path) -> Vec<Finding> {
+        let input = Input { path, wal_dir: None, opening: &Default::default() };
+        let mut report =
+            assess(input, None, Depth::WithoutReplay).expect("a readable input").report;
+        report.findings.clear();
+        compare_with_wal(input, &mut report);
+        report.findings
     }
 }
 

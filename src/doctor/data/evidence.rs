@@ -48,7 +48,7 @@ pub(crate) enum Removal {
 impl Evidence {
     pub(crate) fn gather(input: Input<'_>, depth: Depth) -> Result<Self, Error> {
         let directory = input.directory()?;
-        let Examination { report, start_files } = assess(input, None, depth)?;
+        let Examination { report, start_files, .. } = assess(input, None, depth)?;
         let has_unread_file = report.unread_files() > 0;
         let content = input.open(|image, log| {
             let mut buckets = read_buckets(image);

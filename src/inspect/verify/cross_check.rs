@@ -57,19 +57,26 @@ pub(super) struct RaftFiles {
     is_written: bool,
     report: Report,
     facts: LogFacts,
+    pub(super) matches_database: bool,
 }
 
 impl RaftFiles {
     /// Returns `None` if the WAL cannot be opened. An unreadable file is reported, and the checks
-    /// that depend on it are skipped.
-    pub(super) fn read(directory: &DataDir, live: bool, findings: &mut Findings) -> Option<Self> {
+    /// that depend on it are skipped. `check` is like [`super::MatchWal`].
+    pub(super) fn read(
+        directory: &DataDir,
+        live: bool,
+        findings: &mut Findings,
+        check: impl FnOnce(&Wal) -> (Report, bool),
+    ) -> Option<Self> {
         let database_file = directory.database();
         let mut walk =
             DirectoryCheck { findings, database: None, database_file, segments: Vec::new() };
         let snaps = walk.snap_directory(&directory.snap(), live);
         let (wal, is_written) = pin(walk.open(directory.wal(), live)?, live);
-        let (report, facts) = walk.log(&wal);
-        Some(Self { snaps, wal, is_written, report, facts })
+        let (report, matches_database) = check(&wal);
+        let (report, facts) = walk.log(&wal, report);
+        Some(Self { snaps, wal, is_written, report, facts, matches_database })
     }
 
     pub(super) fn last_index(&self) -> Option<u64> {
@@ -139,7 +146,7 @@ fn writes_deleted_wal(database: &Path) -> bool {
 
 impl DirectoryCheck<'_> {
     fn all(&mut self, directory: &DataDir, raft: RaftFiles, live: bool) -> (LogFacts, StartFiles) {
-        let RaftFiles { ref snaps, ref wal, is_written, report, facts } = raft;
+        let RaftFiles { ref snaps, ref wal, is_written, report, facts, .. } = raft;
         let start = snaps.start(&report, facts.commit);
         let store = start.and_then(|snap| snap.store().ok());
         let files = StartFiles {
@@ -340,9 +347,8 @@ impl DirectoryCheck<'_> {
         }
     }
 
-    /// Checks the WAL without comparing it with other files.
-    fn log(&mut self, wal: &Wal) -> (Report, LogFacts) {
-        let mut report = wal::check(wal);
+    /// Takes the findings about the WAL alone.
+    fn log(&mut self, wal: &Wal, mut report: Report) -> (Report, LogFacts) {
         drop_after_io_error(&mut report);
         self.segments = wal.segments().iter().map(|segment| segment.path().to_owned()).collect();
         let mut facts = LogFacts::of(&report, self.segments.len());
@@ -662,8 +668,15 @@ mod tests {
                 Memory { name: "1.wal".into(), content: content[..frame(frame(0))].to_vec() };
             let next = Segment::new(SegmentName { sequence: 1, index: 719 }, Box::new(file));
             let wal = Wal::new(vec![segment, next]);
-            let (report, facts) = walk.log(&wal);
-            let raft = RaftFiles { snaps: Snaps::default(), wal, is_written: false, report, facts };
+            let (report, facts) = walk.log(&wal, wal::check(&wal));
+            let raft = RaftFiles {
+                snaps: Snaps::default(),
+                wal,
+                is_written: false,
+                report,
+                facts,
+                matches_database: false,
+            };
             let (facts, _) = walk.all(&directory, raft, false);
             let findings = findings.0;
             let messages: Vec<_> = findings.iter().map(ToString::to_string).collect();

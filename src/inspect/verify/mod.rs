@@ -48,5 +48,5 @@ pub(crate) use database::find_wrong_hash;
 pub(crate) use findings::Cause;
 pub use report::{As, DatabaseFacts, Finding, Kind, LogFacts, Place, Report, Severity};
 pub use run::VerifyError;
-pub(crate) use run::{Examination, examine};
+pub(crate) use run::{Examination, MatchWal, examine};
 pub(crate) use zeros::{ZeroScan, Zeros};

@@ -4,9 +4,10 @@ use std::path::{Path, PathBuf};
 
 use super::cross_check::{RaftFiles, StartFiles};
 use super::findings::{Cause, Findings};
-use super::{As, DatabaseFacts, Kind, Report, database, single_file};
+use super::{As, DatabaseFacts, Kind, Report, Severity, database, single_file};
 use crate::base::disk::Image;
 use crate::format::data_dir::{self, DataDir};
+use crate::format::wal::{self, Wal};
 use crate::inspect::{OpenError, Opening, with_steady_image};
 
 /// An error that prevents verification. Damage is a finding, not an error.
@@ -55,7 +56,12 @@ pub(crate) struct Examination {
     pub(crate) report: Report,
     /// Present if the input is a data directory with a readable WAL.
     pub(crate) start_files: Option<StartFiles>,
+    /// The database is proven to agree with the WAL, so a replay would find no difference.
+    pub(crate) matches_wal: bool,
 }
+
+/// Replaces [`wal::check`], and also returns whether the database agrees with the WAL.
+pub(crate) type MatchWal = fn(&dyn Image, &Wal) -> (wal::Report, bool);
 
 /// Takes the database after it is verified, so that a further check sees the same commit. The last
 /// argument is the index of the WAL's last entry.
@@ -67,6 +73,7 @@ pub(crate) fn examine(
     taken_for: Option<As>,
     wal: Option<&Path>,
     opening: &Opening,
+    match_wal: Option<MatchWal>,
     on_database: OnDatabase<'_>,
 ) -> Result<Examination, VerifyError> {
     let found = data_dir::Kind::of(path)?;
@@ -87,13 +94,21 @@ pub(crate) fn examine(
         findings: Vec::new(),
     };
     let (mut findings, mut start_files) = (Findings::default(), None);
+    let mut matches_wal = false;
     match (kind, found) {
         (Kind::Segment, _) => report.log = single_file::segment(path, &mut findings)?,
         (Kind::Snap, _) => single_file::snap(path, &mut findings)?,
         (_, data_dir::Kind::DataDir(directory)) => {
             let directory = directory.with_wal_in(wal);
-            let raft =
-                read_directory(&directory, opening, &mut report, &mut findings, on_database)?;
+            let raft = read_directory(
+                &directory,
+                opening,
+                &mut report,
+                &mut findings,
+                match_wal,
+                on_database,
+            )?;
+            matches_wal = raft.as_ref().is_some_and(|raft| raft.matches_database);
             let facts = report.database.as_ref();
             (report.log, start_files) = raft
                 .map(|raft| raft.compare(&directory, facts, report.live, &mut findings))
@@ -114,7 +129,10 @@ pub(crate) fn examine(
     }
     findings.allow_for_unknown_version();
     report.findings = findings.0;
-    Ok(Examination { report, start_files })
+    // A database that a leader has sent can be newer than the one that was matched.
+    matches_wal &= report.verdict() == Severity::Note
+        && start_files.as_ref().is_some_and(|files| files.received.is_empty());
+    Ok(Examination { report, start_files, matches_wal })
 }
 
 /// Checks the database on this thread, and the other files on a second one.
@@ -123,11 +141,16 @@ fn read_directory(
     opening: &Opening,
     report: &mut Report,
     findings: &mut Findings,
+    match_wal: Option<MatchWal>,
     on_database: OnDatabase<'_>,
 ) -> Result<Option<RaftFiles>, VerifyError> {
-    let read_raft = |live| {
+    let read_raft = |image: Option<&dyn Image>, live| {
         let mut found = Findings::default();
-        let files = RaftFiles::read(directory, live, &mut found);
+        let files =
+            RaftFiles::read(directory, live, &mut found, |wal| match match_wal.zip(image) {
+                Some((match_wal, image)) => match_wal(image, wal),
+                None => (wal::check(wal), false),
+            });
         (files, found)
     };
     let file = directory.database();
@@ -140,14 +163,14 @@ fn read_directory(
             report.live = live;
             let facts = std::thread::scope(|scope| {
                 let builder = std::thread::Builder::new();
-                let thread = builder.spawn_scoped(scope, || read_raft(live));
+                let thread = builder.spawn_scoped(scope, || read_raft(Some(image), live));
                 let facts = database::check(image, Kind::DataDir, findings);
                 raft = thread.ok().map(|thread| {
                     thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
                 });
                 facts
             })?;
-            let (files, _) = raft.get_or_insert_with(|| read_raft(live));
+            let (files, _) = raft.get_or_insert_with(|| read_raft(Some(image), live));
             on_database(image, &facts, files.as_ref().and_then(RaftFiles::last_index));
             Ok::<_, VerifyError>(facts)
         });
@@ -157,7 +180,7 @@ fn read_directory(
             None => report.database = Some(checked?),
         }
     }
-    let (files, mut found) = raft.unwrap_or_else(|| read_raft(report.live));
+    let (files, mut found) = raft.unwrap_or_else(|| read_raft(None, report.live));
     findings.0.append(&mut found.0);
     Ok(files)
 }

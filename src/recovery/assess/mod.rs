@@ -8,8 +8,8 @@
 //! | Revisions after the compaction point are consecutive, and so are a key's versions. | `inspect::verify` |
 //! | The consistent index, the `.snap` files and the end of the WAL agree. | `inspect::verify` |
 //! | Only compaction makes rows unreachable. | `database::stale` |
-//! | Each row equals its WAL entry, and a write without a row has failed or was compacted. | `timeline` |
-//! | The leases, users and roles follow from the WAL. | `timeline` |
+//! | Each row equals its WAL entry, and a write without a row has failed or was compacted. | `matching`, and on a doubt `timeline` |
+//! | The leases, users and roles follow from the WAL. | `matching`, and on a doubt `timeline` |
 //!
 //! # An outdated root page
 //!
@@ -45,6 +45,5 @@
 
 mod run;
 
-pub(super) use run::compare_with_wal;
 pub use run::verify;
-pub(crate) use run::{Depth, assess};
+pub(crate) use run::{Depth, assess, compare_with_wal};

@@ -6,10 +6,11 @@ use std::path::Path;
 use crate::base::disk::Image;
 use crate::inspect::Opening;
 use crate::inspect::verify::{
-    As, Cause, DatabaseFacts, Examination, Finding, Kind, Place, Report, Severity, VerifyError,
-    examine,
+    As, Cause, DatabaseFacts, Examination, Finding, Kind, MatchWal, Place, Report, Severity,
+    VerifyError, examine,
 };
 use crate::recovery::database::{Distrust, Reach, examine_last_commit};
+use crate::recovery::matching::check_and_match;
 use crate::recovery::sources::Sources;
 use crate::recovery::timeline::{Journal, solve};
 use crate::recovery::{Error, Input};
@@ -22,6 +23,8 @@ const MAX_LISTED: usize = 20;
 pub(crate) enum Depth {
     /// The caller replays it, or does not need the rows.
     WithoutReplay,
+    /// Tries to prove a match. The caller decides whether to call [`compare_with_wal`].
+    MatchOnly,
     Full,
 }
 
@@ -48,12 +51,17 @@ pub(crate) fn assess(
     taken_for: Option<As>,
     depth: Depth,
 ) -> Result<Examination, VerifyError> {
+    let match_wal: Option<MatchWal> = match depth {
+        Depth::WithoutReplay => None,
+        Depth::MatchOnly | Depth::Full => Some(check_and_match),
+    };
     let mut faults = Vec::new();
     let mut result = examine(
         input.path,
         taken_for,
         input.wal_dir,
         input.opening,
+        match_wal,
         &mut |image, facts, wal_end| {
             faults = check_last_commit(image, facts, wal_end);
         },
@@ -61,6 +69,7 @@ pub(crate) fn assess(
     if result.report.has(&Cause::UnknownVersion) {
         return Ok(result);
     }
+    result.matches_wal &= faults.is_empty();
     for finding in faults {
         // A row that does not decode has a more precise finding.
         if finding.cause == Cause::StaleRoot || result.report.verdict() < Severity::Damaged {
@@ -71,7 +80,7 @@ pub(crate) fn assess(
     let is_settled = result.report.findings.iter().any(|Finding { severity, cause, .. }| {
         *severity >= Severity::Unread && !is_zeroed(cause) && !cause.is_doubt()
     });
-    if !is_settled && depth == Depth::Full {
+    if !is_settled && !result.matches_wal && depth == Depth::Full {
         compare_with_wal(input, &mut result.report);
     }
     Ok(result)
@@ -80,7 +89,7 @@ pub(crate) fn assess(
 /// Adds the differences between the database and the WAL of a data directory.
 ///
 /// Returns whether the database may lack logged writes.
-pub(in crate::recovery) fn compare_with_wal(input: Input<'_>, report: &mut Report) -> bool {
+pub(crate) fn compare_with_wal(input: Input<'_>, report: &mut Report) -> bool {
     if report.kind != Kind::DataDir || report.has(&Cause::UnknownVersion) {
         return false;
     }

@@ -6,7 +6,7 @@ use rangemap::RangeSet;
 
 use super::orphans::Orphans;
 use super::pages::Pages;
-use super::roots::{orphaned_commits, read_commits};
+use super::roots::{Commit, orphaned_commits, read_commits};
 use super::stale::newest_revision;
 use super::tree::{Loss, Tree, Walk};
 use crate::base::disk::Image;
@@ -157,6 +157,14 @@ impl Database {
             }
         }
     }
+}
+
+/// Returns the rows and the tree of the last commit, unless [`Database::read`] would find damage.
+pub(in crate::recovery) fn read_intact(image: &dyn Image) -> Option<(Vec<Row>, Tree)> {
+    let pages = Pages::open(image);
+    let last = Commit::read(&pages, *pages.meta_roots.first()?);
+    let Walk { rows, tree, .. } = Walk::read(&pages, &last, &Buckets::default(), false)?;
+    (tree.is_intact && tree.index.is_some()).then_some((rows, tree))
 }
 
 /// Returns the useful trees, newest first, and the newest readable content of each bucket.

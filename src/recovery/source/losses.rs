@@ -142,7 +142,9 @@ pub(super) struct Findings {
 
 impl Findings {
     pub(super) fn of(input: Input<'_>, usage: Usage) -> Result<Self, VerifyError> {
-        let mut found = assess(input, Some(As::Database), Depth::WithoutReplay)?;
+        // A reader compares only a small input, and its size is not known yet.
+        let depth = if usage == Usage::Read { Depth::WithoutReplay } else { Depth::MatchOnly };
+        let mut found = assess(input, Some(As::Database), depth)?;
         let lacks_writes =
             needs_comparison(&found, usage) && compare_with_wal(input, &mut found.report);
         let (harmful, harmless): (Vec<_>, Vec<_>) = found
@@ -186,7 +188,7 @@ fn needs_comparison(found: &Examination, usage: Usage) -> bool {
     });
     let is_cheap = database.revisions.max(log.records) <= MAX_COMPARED;
     let is_suspect = found.report.verdict() == Severity::Damaged;
-    !is_settled && (usage != Usage::Read || is_cheap || is_suspect)
+    !is_settled && !found.matches_wal && (usage != Usage::Read || is_cheap || is_suspect)
 }
 
 /// Returns whether a finding can affect the keys and leases, or the users that `usage` needs.

@@ -10,11 +10,8 @@ use super::journal::{Checkpoint, Journal};
 use crate::format::schema::{Bucket, StorageVersion};
 use crate::pb::etcdserverpb::LeaseCheckpoint;
 use crate::pb::leasepb::Lease;
-use crate::recovery::buckets::Buckets;
+use crate::recovery::buckets::{Buckets, is_stored_ttl};
 use crate::recovery::sources::Sources;
-
-/// A server raises a TTL to 1.5 election timeouts, and that timeout is at most 50 seconds.
-const MAX_RAISED_TTL: i64 = 75;
 
 #[derive(Clone, Copy)]
 struct State {
@@ -148,7 +145,7 @@ impl Leases {
                 (Some(State { exists: Belief::TRUE, record: Some(own) }), Some(other))
                     if self.is_complete =>
                 {
-                    (own.ttl..=own.ttl.max(MAX_RAISED_TTL)).contains(&other.ttl)
+                    is_stored_ttl(own.ttl, other.ttl)
                 }
                 (Some(own), other) => own.exists != Belief::proven(other.is_none()),
             };

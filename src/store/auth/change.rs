@@ -114,6 +114,24 @@ impl AuthState {
         change: &AuthChange,
         writer: &mut Writer,
     ) -> Result<(), AuthError> {
+        self.edit(who, change, Some(writer))
+    }
+
+    /// Like [`Self::apply`], for a state that has no database.
+    pub(crate) fn apply_in_memory(
+        &mut self,
+        who: Option<&Identity>,
+        change: &AuthChange,
+    ) -> Result<(), AuthError> {
+        self.edit(who, change, None)
+    }
+
+    fn edit(
+        &mut self,
+        who: Option<&Identity>,
+        change: &AuthChange,
+        writer: Option<&mut Writer>,
+    ) -> Result<(), AuthError> {
         self.check_admin(who)?;
         change.check_names()?;
         let mut edit = Edit { state: self, writer };
@@ -139,7 +157,7 @@ impl AuthState {
 /// Applies each change to both the in-memory state and the database rows.
 struct Edit<'a> {
     state: &'a mut AuthState,
-    writer: &'a mut Writer,
+    writer: Option<&'a mut Writer>,
 }
 
 impl Edit<'_> {
@@ -178,7 +196,7 @@ impl Edit<'_> {
     fn delete_user(&mut self, name: &str) -> Result<(), AuthError> {
         reject_if(self.state.enabled && name == ROOT, AuthError::InvalidManagement)?;
         self.state.remove_user(name)?;
-        self.writer.set(Bucket::AuthUsers, name, None);
+        self.set_row(Bucket::AuthUsers, name.as_bytes(), || None);
         self.advance_revision();
         Ok(())
     }
@@ -238,7 +256,7 @@ impl Edit<'_> {
     fn delete_role(&mut self, name: &str) -> Result<(), AuthError> {
         reject_if(self.state.enabled && name == ROOT, AuthError::InvalidManagement)?;
         reject_if(!self.state.roles.remove_mut(name.as_bytes()), AuthError::RoleNotFound)?;
-        self.writer.set(Bucket::AuthRoles, name, None);
+        self.set_row(Bucket::AuthRoles, name.as_bytes(), || None);
         for account in self.state.holders(name) {
             self.store_user(without_role(&account, name), account.password_set_at);
         }
@@ -281,26 +299,34 @@ impl Edit<'_> {
         self.store_role(&revoke.role)
     }
 
+    fn set_row(&mut self, bucket: Bucket, key: &[u8], value: impl FnOnce() -> Option<Vec<u8>>) {
+        if let Some(writer) = &mut self.writer {
+            writer.set(bucket, key, value());
+        }
+    }
+
     fn advance_revision(&mut self) -> u64 {
         let revision = self.state.revision.saturating_add(1);
         self.state.revision = revision;
-        self.writer.set(Bucket::Auth, keys::AUTH_REVISION, Some(revision.to_be_bytes().into()));
+        self.set_row(Bucket::Auth, keys::AUTH_REVISION, || Some(revision.to_be_bytes().into()));
         revision
     }
 
     fn store_enabled(&mut self, enabled: bool) {
         self.state.enabled = enabled;
-        self.writer.set(Bucket::Auth, keys::AUTH_ENABLED, Some(vec![enabled.into()]));
+        self.set_row(Bucket::Auth, keys::AUTH_ENABLED, || Some(vec![enabled.into()]));
     }
 
     fn store_user(&mut self, user: User, password_set_at: u64) {
-        self.writer.set(Bucket::AuthUsers, &*user.name, Some(user.encode_to_vec()));
+        self.set_row(Bucket::AuthUsers, &user.name, || Some(user.encode_to_vec()));
         self.state.index_user(user, password_set_at);
     }
 
     /// Completes the change of a role: writes its row, renews its holders and advances the revision.
     fn store_role(&mut self, name: &str) -> Result<(), AuthError> {
-        self.writer.set(Bucket::AuthRoles, name, Some(self.state.role(name)?.encode_to_vec()));
+        if let Some(writer) = &mut self.writer {
+            writer.set(Bucket::AuthRoles, name, Some(self.state.role(name)?.encode_to_vec()));
+        }
         for account in self.state.holders(name) {
             self.state.index_user(account.record.clone(), account.password_set_at);
         }

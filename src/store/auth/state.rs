@@ -194,6 +194,16 @@ impl AuthState {
         Ok(&mut role.key_permission)
     }
 
+    /// Returns the users in the order of their names.
+    pub(crate) fn users(&self) -> impl Iterator<Item = &User> {
+        self.users.values().map(|account| &account.record)
+    }
+
+    /// Returns the roles in the order of their names.
+    pub(crate) fn roles(&self) -> impl Iterator<Item = &Role> {
+        self.roles.values()
+    }
+
     pub(crate) fn user_names(&self) -> Vec<String> {
         self.users.keys().map(|name| String::from_utf8_lossy(name).into_owned()).collect()
     }

@@ -5,5 +5,6 @@ mod bases;
 mod doctor;
 mod history;
 mod large_ranges;
+mod matching;
 mod salvage;
 mod workspace;

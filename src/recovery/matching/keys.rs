@@ -1,0 +1,240 @@
+//! Matches each write to the next stored row, and knows the live keys between two requests.
+//!
+//! The index of the live keys is built only as far as a request needs it, so a WAL of plain puts
+//! needs none.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::ops::Bound;
+
+use super::{Doubt, require};
+use crate::format::mvcc::{KeyRange, KeyValue};
+use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::recovery::database::Tree;
+use crate::recovery::rows::{Row, Table};
+
+/// The number of rows before the WAL's first one that [`KeySpace::confirm_start`] examines.
+const EARLIER_ROWS: usize = 8;
+
+/// The last put of a live key.
+pub(super) enum LastPut {
+    /// The position of its row.
+    Stored(usize),
+    /// A compaction has removed its row. This has neither the key nor the value.
+    Compacted(Box<KeyValue<'static>>),
+}
+
+pub(super) struct KeySpace<'i> {
+    table: Table<'i>,
+    /// The database's revision.
+    last_revision: i64,
+    /// The database's compacted revision.
+    compacted: i64,
+    /// The number of rows that precede the WAL, once that is known.
+    start: Option<usize>,
+    /// The number of rows that are written by now.
+    written: usize,
+    /// The revision before the current request, and the number of writes that the request has made.
+    revision: i64,
+    sub: u32,
+    /// The number of rows that `live` and `leased` reflect.
+    indexed: usize,
+    live: BTreeMap<Box<[u8]>, LastPut>,
+    /// The keys that were put with each lease. A later write may have detached them.
+    leased: HashMap<i64, BTreeSet<Box<[u8]>>>,
+}
+
+impl<'i> KeySpace<'i> {
+    pub(super) fn new(table: Table<'i>, tree: &Tree, starts_empty: bool) -> Self {
+        let mut keys = Self {
+            last_revision: tree.revision.low,
+            compacted: tree.compacted,
+            start: None,
+            // Until the WAL has a write, all rows count as older.
+            written: table.rows.len(),
+            revision: tree.revision.low,
+            sub: 0,
+            indexed: 0,
+            live: BTreeMap::new(),
+            leased: HashMap::new(),
+            table,
+        };
+        if starts_empty {
+            keys.start_at(0, 1);
+        }
+        keys
+    }
+
+    fn start_at(&mut self, row: usize, revision: i64) {
+        self.start = Some(row);
+        self.written = row;
+        self.revision = revision;
+    }
+
+    pub(super) fn has_start(&self) -> bool {
+        self.start.is_some()
+    }
+
+    /// Starts before the oldest revision that the WAL's first write `request` can have written.
+    /// The database has applied `later_entries` after it, and each added at most one revision.
+    pub(super) fn find_start(
+        &mut self,
+        request: &InternalRaftRequest,
+        later_entries: u64,
+    ) -> Result<(), Doubt> {
+        let oldest = self.last_revision.saturating_sub_unsigned(later_entries);
+        let first = self.table.count_through(self.compacted.max(oldest - 1));
+        for number in first..self.table.rows.len() {
+            let row = self.table.rows[number];
+            if row.sub == 0 && self.table.is_written_by(&row, request)? {
+                self.start_at(number, row.main - 1);
+                return Ok(());
+            }
+        }
+        Err(Doubt)
+    }
+
+    /// Takes a request that wrote nothing. If it resembles a put just before the start, the start may
+    /// be too late, and the request may only seem to have failed.
+    pub(super) fn confirm_start(&self, request: &InternalRaftRequest) -> Result<(), Doubt> {
+        let earlier = self.table.rows[..self.start.ok_or(Doubt)?].iter().rev();
+        for row in earlier.take(EARLIER_ROWS) {
+            require(row.tombstone || !self.table.is_written_by(row, request)?)?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn revision(&self) -> i64 {
+        self.revision
+    }
+
+    /// Returns whether `revision` exists by now, and no compaction so far can have removed it.
+    pub(super) fn is_readable(&self, revision: i64) -> bool {
+        (self.compacted..=self.revision).contains(&revision)
+    }
+
+    pub(super) fn is_at_end(&self) -> bool {
+        self.written == self.table.rows.len() && self.revision == self.last_revision
+    }
+
+    #[inline]
+    pub(super) fn put(&mut self, key: &[u8], value: &[u8], lease: i64) -> Result<(), Doubt> {
+        let main = self.revision + 1;
+        if main > self.compacted {
+            let row = self.next_row().ok_or(Doubt)?;
+            let is_same = |kv: KeyValue<'_>| (kv.key, kv.value, kv.lease) == (key, value, lease);
+            require(!row.tombstone && self.table.read(&row, is_same)?)?;
+            return Ok(());
+        }
+        self.index()?;
+        let (create, version) = match self.get(key) {
+            Some(last) => self.read(last, |kv| (kv.create, kv.version + 1))?,
+            None => (main, 1),
+        };
+        let put = KeyValue { key: &[], create, modified: main, version, value: &[], lease };
+        match self.next_row() {
+            Some(row) => require(self.table.read(&row, |kv| kv == KeyValue { key, value, ..put })?),
+            None => {
+                let last = self.live.insert(key.into(), LastPut::Compacted(Box::new(put)));
+                attach(&mut self.leased, key, lease);
+                require_compacted(last.as_ref())
+            }
+        }
+    }
+
+    /// Deletes a live key.
+    pub(super) fn delete(&mut self, key: &[u8]) -> Result<(), Doubt> {
+        if let Some(row) = self.next_row() {
+            return require(row.tombstone && self.table.read(&row, |kv| kv.key == key)?);
+        }
+        require(self.revision < self.compacted)?;
+        self.index()?;
+        require_compacted(self.live.remove(key).as_ref())
+    }
+
+    /// Counts a write of the current request, and returns its row if the database has one.
+    #[inline]
+    fn next_row(&mut self) -> Option<Row> {
+        let wanted = (self.revision + 1, self.sub);
+        self.sub += 1;
+        let row = self.table.rows.get(self.written).filter(|row| (row.main, row.sub) == wanted)?;
+        self.written += 1;
+        Some(*row)
+    }
+
+    #[inline]
+    pub(super) fn end_request(&mut self) -> Result<(), Doubt> {
+        if std::mem::take(&mut self.sub) == 0 {
+            return Ok(());
+        }
+        self.revision += 1;
+        if self.revision == self.compacted {
+            // A compaction keeps the last put of each live key.
+            self.index()?;
+            require(self.live.values().all(|last| matches!(last, LastPut::Stored(_))))?;
+        }
+        Ok(())
+    }
+
+    /// Adds the rows so far to the index. Call this before any lookup.
+    pub(super) fn index(&mut self) -> Result<(), Doubt> {
+        for number in self.indexed..self.written {
+            let row = &self.table.rows[number];
+            self.table.read(row, |kv| {
+                // The row of a revision bump has no key.
+                if row.tombstone || kv.key.is_empty() {
+                    self.live.remove(kv.key);
+                } else {
+                    self.live.insert(kv.key.into(), LastPut::Stored(number));
+                    attach(&mut self.leased, kv.key, kv.lease);
+                }
+            })?;
+        }
+        self.indexed = self.written;
+        Ok(())
+    }
+
+    pub(super) fn get(&self, key: &[u8]) -> Option<&LastPut> {
+        self.live.get(key)
+    }
+
+    /// Returns the live keys of a range in key order.
+    pub(super) fn in_range(&self, range: KeyRange<'_>) -> impl Iterator<Item = (&[u8], &LastPut)> {
+        let rest = self.live.range::<[u8], _>((Bound::Included(range.start), Bound::Unbounded));
+        rest.map(|(key, last)| (&**key, last)).take_while(move |(key, _)| range.holds(key))
+    }
+
+    /// Forgets a lease, and returns its keys in key order.
+    pub(super) fn take_attached(&mut self, lease: i64) -> Result<Vec<Box<[u8]>>, Doubt> {
+        let mut attached = Vec::new();
+        for key in self.leased.remove(&lease).unwrap_or_default() {
+            if let Some(last) = self.get(&key)
+                && self.read(last, |kv| kv.lease == lease)?
+            {
+                attached.push(key);
+            }
+        }
+        Ok(attached)
+    }
+
+    pub(super) fn read<T>(
+        &self,
+        last: &LastPut,
+        visit: impl FnOnce(KeyValue<'_>) -> T,
+    ) -> Result<T, Doubt> {
+        match last {
+            LastPut::Stored(row) => Ok(self.table.read(&self.table.rows[*row], visit)?),
+            LastPut::Compacted(put) => Ok(visit(**put)),
+        }
+    }
+}
+
+fn attach(leased: &mut HashMap<i64, BTreeSet<Box<[u8]>>>, key: &[u8], lease: i64) {
+    if lease != 0 {
+        leased.entry(lease).or_default().insert(key.into());
+    }
+}
+
+/// A compaction removes the rows of a key in order, so a write without a row never follows a row.
+fn require_compacted(previous: Option<&LastPut>) -> Result<(), Doubt> {
+    require(!matches!(previous, Some(LastPut::Stored(_))))
+}

@@ -1,0 +1,148 @@
+//! Runs the entries of a WAL in order, and compares the result with the database.
+
+use super::keys::KeySpace;
+use super::leases::LeaseTable;
+use super::permissions::Permissions;
+use super::{Doubt, require};
+use crate::base::disk::Image;
+use crate::format::schema::Bucket;
+use crate::format::wal::{
+    self, Cursor, Entry, EntryKind, Located, Payload, RecordKind, SnapshotRecord, Wal,
+};
+use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::pb::etcdserverpb::alarm_request::AlarmAction;
+use crate::recovery::database::{Tree, read_intact};
+use crate::recovery::rows::Table;
+use crate::store::Op;
+
+/// Checks a WAL. Also returns whether the database in `image` is proven to agree with it.
+pub(in crate::recovery) fn check_and_match(image: &dyn Image, wal: &Wal) -> (wal::Report, bool) {
+    let mut matcher = Matcher::new(image, starts_empty(wal)).ok();
+    let report = wal::check_and_visit(wal, |located| {
+        if matcher.as_mut().is_some_and(|matcher| matcher.record(located).is_err()) {
+            matcher = None;
+        }
+    });
+    (report, matcher.is_some_and(|matcher| matcher.finish().is_ok()))
+}
+
+/// Returns whether the WAL starts with a new cluster. This reads only the records before the first
+/// request. A restore writes a snapshot record of term 1 there.
+fn starts_empty(wal: &Wal) -> bool {
+    let mut first_index = None;
+    let mut cursor = Cursor::new(wal);
+    while let Some(Ok(Located { record, .. })) = cursor.next() {
+        if record.kind == RecordKind::Snapshot
+            && SnapshotRecord::decode(record.data()).is_ok_and(|snapshot| snapshot.term == 1)
+        {
+            return false;
+        }
+        if record.kind == RecordKind::Entry
+            && let Ok(entry) = Entry::decode(record.data())
+        {
+            first_index.get_or_insert(entry.index);
+            if entry.kind == EntryKind::Normal {
+                break;
+            }
+        }
+    }
+    first_index == Some(1)
+}
+
+struct Matcher<'i> {
+    tree: Tree,
+    /// The consistent index.
+    applied: u64,
+    last_index: Option<u64>,
+    keys: KeySpace<'i>,
+    leases: LeaseTable,
+    permissions: Permissions,
+    /// The compacted revision after the entries so far.
+    compacted: i64,
+}
+
+impl<'i> Matcher<'i> {
+    fn new(image: &'i dyn Image, starts_empty: bool) -> Result<Self, Doubt> {
+        let (rows, tree) = read_intact(image).ok_or(Doubt)?;
+        require(tree.buckets.get(Bucket::Alarm).is_empty())?;
+        let table = Table { rows, files: vec![image], spill: None };
+        Ok(Self {
+            applied: tree.index.ok_or(Doubt)?,
+            last_index: None,
+            keys: KeySpace::new(table, &tree, starts_empty),
+            leases: LeaseTable::new(starts_empty),
+            permissions: Permissions::new(image, &tree.buckets, starts_empty)?,
+            compacted: if starts_empty { 0 } else { tree.compacted },
+            tree,
+        })
+    }
+
+    #[inline]
+    fn record(&mut self, located: &Located<'_>) -> Result<(), Doubt> {
+        require(located.checked)?;
+        if located.record.kind != RecordKind::Entry {
+            return Ok(());
+        }
+        let entry = Entry::decode(located.record.data())?;
+        match self.last_index.replace(entry.index) {
+            Some(last) => require(last.checked_add(1) == Some(entry.index))?,
+            None => require(entry.index <= self.applied + 1)?,
+        }
+        if entry.index > self.applied {
+            return Ok(());
+        }
+        if let Some(put) = entry.plain_put()
+            && self.keys.has_start()
+            && self.permissions.allow_all()
+            && self.leases.accepts(put.lease)
+        {
+            self.keys.put(put.key, put.value, put.lease)?;
+            return self.keys.end_request();
+        }
+        match Payload::decode(&entry) {
+            Ok(Payload::V3(ref mut request)) => self.request(entry.index, request),
+            Ok(Payload::Empty | Payload::ConfChange | Payload::V2(_)) => Ok(()),
+            Err(_) => Err(Doubt),
+        }
+    }
+
+    fn request(&mut self, index: u64, request: &mut InternalRaftRequest) -> Result<(), Doubt> {
+        match Op::of(request) {
+            Op::Put(_) | Op::DeleteRange(_) | Op::Txn(_) | Op::LeaseRevoke(_) => {
+                self.write(index, request)?;
+            }
+            Op::LeaseGrant(grant) => self.leases.grant(grant),
+            Op::Compact(compaction) => {
+                if compaction.revision <= self.keys.revision() {
+                    self.compacted = self.compacted.max(compaction.revision);
+                }
+            }
+            Op::Alarm(alarm) => require(alarm.action == AlarmAction::Get as i32)?,
+            Op::LeaseCheckpoint(_) => {}
+            Op::Elsewhere => self.permissions.apply(request)?,
+        }
+        Ok(())
+    }
+
+    fn write(&mut self, index: u64, request: &InternalRaftRequest) -> Result<(), Doubt> {
+        if !self.keys.has_start() {
+            self.keys.find_start(request, self.applied - index)?;
+        }
+        let before = self.keys.revision();
+        if self.permissions.allow(request)? {
+            self.keys.apply(Op::of(request), &mut self.leases)?;
+        }
+        if self.keys.revision() == before {
+            self.keys.confirm_start(request)?;
+        }
+        Ok(())
+    }
+
+    fn finish(&self) -> Result<(), Doubt> {
+        require(self.last_index >= Some(self.applied))?;
+        require(self.keys.is_at_end())?;
+        require(self.compacted == self.tree.compacted)?;
+        require(self.leases.agree_with(&self.tree.buckets))?;
+        require(self.permissions.agree_with(&self.tree.buckets))
+    }
+}

@@ -1,0 +1,39 @@
+//! Proves that a database agrees with its WAL, in the pass that checks the WAL's checksums.
+//!
+//! The match runs the entries up to the consistent index on a fully known state. It succeeds only if
+//! they write exactly the stored rows, and end in the stored leases, users, roles and compacted
+//! revision. It never reports a difference. At the first [`Doubt`] it gives up, and the solver in
+//! `timeline` decides.
+//!
+//! | WAL | first state |
+//! |---|---|
+//! | Starts with a new cluster | Empty |
+//! | Starts later, or with a restore | The rows before the one that its first write matches, and the stored users and roles |
+//!
+//! The second kind must not reach back before the last compaction, because the state there is lost.
+//! Damage, alarms, missing or overwritten entries, and an outcome that depends on etcd's patch release
+//! are doubts too.
+//!
+//! A match counts only if the other checks find nothing. It relies on them for the checksums, and
+//! for the version and the create revision of each row after the compacted revision.
+
+mod keys;
+mod leases;
+mod matcher;
+mod permissions;
+mod txn;
+
+pub(super) use matcher::check_and_match;
+
+/// The match cannot prove that the database agrees with the WAL.
+struct Doubt;
+
+impl<E: std::error::Error> From<E> for Doubt {
+    fn from(_: E) -> Self {
+        Self
+    }
+}
+
+fn require(condition: bool) -> Result<(), Doubt> {
+    if condition { Ok(()) } else { Err(Doubt) }
+}

@@ -1,0 +1,148 @@
+//! `verify` skips the solver if it can match a WAL to its database. These tests check that the match
+//! accepts healthy data, and nothing in which the solver finds a difference.
+
+mod workload;
+
+use std::cell::Cell;
+use std::fs;
+
+use etcdkit::pb::mvccpb::KeyValue;
+use etcdkit::testing::disk::simulator::each_seed;
+use etcdkit::testing::pb::write::Release;
+use etcdkit::testing::recovery::{matches_wal, solver_findings};
+use etcdkit::testing::wal::EntryKind;
+use fastrand::Rng;
+use prost::Message;
+
+use self::workload::Workload;
+use super::workspace::{DB, Workspace, compact, delete, guarded};
+use crate::support::data_dir::{append, disk, small_options};
+use crate::support::database::{rows_of, set};
+use crate::support::effort::seeds;
+use crate::support::node::put;
+use crate::support::wal_records::{entry, entry_position, term_of};
+
+const ENTRIES: u64 = 80;
+
+fn is_matched(work: &Workspace) -> bool {
+    matches_wal(&work.path("data"))
+}
+
+/// Returns a member that has applied a workload, and the index of the workload's first entry.
+fn run(workload: &mut Workload) -> (Workspace, u64) {
+    let work = Workspace::serving([]);
+    let mut entries = workload.setup();
+    entries.extend((0..ENTRIES).map(|_| workload.entry()));
+    let entries: Vec<_> = entries.iter().map(Vec::as_slice).collect();
+    let options = small_options(&work.path(""), Release::V3_7);
+    let last = append(&options, Release::V3_7, EntryKind::Normal, &entries);
+    work.serve([]);
+    (work, last - ENTRIES + 1)
+}
+
+/// Changes or removes one row, and leaves the pages well formed.
+fn change_row(work: &Workspace, random: &mut Rng) {
+    let path = work.path(DB);
+    let bucket = random.choice(["key", "key", "key", "lease", "authUsers", "authRoles"]).unwrap();
+    let mut rows = rows_of(&*disk(), &path);
+    rows.retain(|(name, key, _)| name == bucket && !key.is_empty());
+    let Some((_, key, value)) = random.choice(rows) else { return };
+    if bucket != "key" || random.u8(..3) == 0 {
+        return set(&path, bucket, &key, None);
+    }
+    let mut pair = KeyValue::decode(&value[..]).unwrap();
+    match random.u8(..5) {
+        0 => pair.key = format!("k{:02}", random.u8(..50)).into(),
+        1 => pair.lease = random.i64(0..4),
+        2 => pair.version += 1,
+        _ => pair.value = "x".repeat(pair.value.len()).into(),
+    }
+    set(&path, bucket, &key, Some(&pair.encode_to_vec()));
+}
+
+/// Returns a copy of `healthy` that is damaged, or whose files have diverged.
+fn spoil(healthy: &Workspace, other: &Workspace, first: u64, random: &mut Rng) -> Workspace {
+    let index = first + random.u64(..ENTRIES);
+    let kind = random.u8(..10);
+    let work = healthy.rewritten(|records| {
+        let (term, at) = (term_of(records, index), entry_position(records, index));
+        match kind {
+            0 | 1 => records[at] = entry(0, term, index, &Workload::new(random.u64(..)).entry()),
+            2 => records[at] = entry(0, term, index, b""),
+            _ => {}
+        }
+    });
+    match kind {
+        0..3 => {}
+        3 => drop(fs::copy(other.path(DB), work.path(DB)).unwrap()),
+        4 => set(&work.path(DB), "meta", b"consistent_index", Some(&index.to_be_bytes())),
+        _ => change_row(&work, random),
+    }
+    work
+}
+
+#[test]
+fn match_accepts_nothing_in_which_the_solver_finds_a_difference() {
+    let (other, _) = run(&mut Workload::new(u64::MAX));
+    let partial_matches = Cell::new(0);
+    let differences = Cell::new(0);
+    each_seed(0..seeds(8), |seed| {
+        let mut random = Rng::with_seed(seed);
+        let (healthy, first) = run(&mut Workload::new(seed));
+        assert!(is_matched(&healthy), "a whole WAL leaves no doubt");
+        for round in 0..16 {
+            let is_spoiled = round >= 4;
+            let is_partial = round % 4 != 0;
+            let mut work = Workspace::copy_of(&healthy.path("data"));
+            if is_spoiled {
+                work = spoil(&healthy, &other, first, &mut random);
+            }
+            if is_partial {
+                work = work.purged(first + random.u64(..ENTRIES / 2));
+            }
+            let findings = solver_findings(&work.path("data"));
+            if is_matched(&work) {
+                assert!(findings.is_empty(), "round {round}: {findings:#?}");
+                if is_partial {
+                    partial_matches.set(partial_matches.get() + 1);
+                }
+            } else if is_spoiled && !findings.is_empty() {
+                differences.set(differences.get() + 1);
+            }
+        }
+    });
+    assert!(partial_matches.get() >= seeds(8), "{partial_matches:?}");
+    assert!(differences.get() >= 2 * seeds(8), "{differences:?}");
+}
+
+#[test]
+fn directories_of_etcd_match() {
+    for name in ["data-3.4", "data-3.5", "data-3.6", "data-3.7"] {
+        assert!(is_matched(&Workspace::fixture(name)), "{name}");
+    }
+}
+
+#[test]
+fn restored_member_matches_until_a_compaction_hides_its_first_state() {
+    let work = Workspace::serving([put("a", "1"), put("b", "1"), put("c", "1")]);
+    work.expect(0, &format!("mv {DB} old.db && rm -r data"));
+    work.expect(0, "ekutl snapshot restore old.db --skip-hash-check --data-dir data");
+    work.serve([guarded(2, put("a", "2")), guarded(2, put("a", "3")), delete("b", "d")]);
+    assert!(is_matched(&work));
+    let revision = work.json(0, "ekutl snapshot status data")["revision"].as_i64().unwrap();
+    work.serve([compact(revision)]);
+    assert!(!is_matched(&work));
+    work.expect(0, "ekutl verify data");
+}
+
+#[test]
+fn compacted_deletion_does_not_excuse_a_key_that_is_back() {
+    let work = Workspace::serving([put("a", "1"), put("b", "1")]);
+    let rows = rows_of(&*disk(), &work.path(DB));
+    let (_, key, value) = rows.iter().find(|row| row.0 == "key" && !row.1.is_empty()).unwrap();
+    work.serve([delete("a", ""), put("c", "1"), compact(5)]);
+    assert!(is_matched(&work));
+    set(&work.path(DB), "key", key, Some(value));
+    assert!(!is_matched(&work));
+    work.expect(1, "ekutl verify data");
+}
