@@ -46,7 +46,7 @@ pub(super) enum Error {
     TokenKeys(String),
     #[error("--data-dir {} is not a directory", .0.display())]
     NotDirectory(PathBuf),
-    /// A flag of `ekd cluster` is invalid, or two conflict.
+    /// A flag is invalid, or conflicts with another flag or with the instance.
     #[error("{0}")]
     Flags(String),
     #[error(transparent)]

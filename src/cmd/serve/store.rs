@@ -24,23 +24,27 @@ pub(super) fn create_temporary(settings: &mut Settings, root: &Path) -> Result<(
     DirBuilder::new().mode(0o700).create(&settings.options.data_dir).map_err(Error::TempDir)
 }
 
-/// Creates the store below `root` from the seed or the backup, without serving it.
+/// Creates the store below `root` without serving it. Returns root's password, if it is known.
 ///
-/// `inspect` gets the open store, and root's password if the seed has enabled authentication.
-pub(super) fn create_and_close<T>(
+/// For a store without a seed, `find_password` gives that result, or rejects the store.
+pub(super) fn create_and_close(
     settings: &mut Settings,
     root_password: Option<&str>,
     root: &Path,
     mode: Mode,
-    inspect: impl FnOnce(&Node, Option<String>) -> T,
-) -> Result<T, Error> {
+    find_password: impl FnOnce(&Node) -> Result<Option<String>, String>,
+) -> Result<Option<String>, Error> {
     create_temporary(settings, root)?;
     let seeded = seed(settings, None, mode)?;
+    // A server has written the seed, so opening the store again would find no other fault.
+    if data_dir::has_store(&settings.options.data_dir) {
+        return Ok(seeded);
+    }
     let launch = prepare(settings, root_password, Vec::new(), None, root, None, mode)?;
-    let result = inspect(&launch.node, if launch.node.auth_enabled() { seeded } else { None });
+    let password = find_password(&launch.node);
     drop(launch.node);
     launch.running.stop()?;
-    Ok(result)
+    password.map_err(Error::Flags)
 }
 
 /// Reads the certificates. Generated ones are below `root`.
@@ -73,8 +77,10 @@ pub(super) fn seed(
     };
     let _progress = Progress::start(mode, "loading the seed");
     let storage = server::guarded(server::on_disk(settings.fsync, false), guard);
-    server::create_seeded(&storage, &settings.options, seed, inherited)
-        .map_err(|error| file.error(error.describe(file.path.as_deref())))
+    let may_need_login = has_store || seed.auth;
+    let password = server::create_seeded(&storage, &settings.options, seed, inherited)
+        .map_err(|error| file.error(error.describe(file.path.as_deref())))?;
+    Ok(if may_need_login { password } else { None })
 }
 
 /// Opens the data.

@@ -24,12 +24,18 @@ pub(super) const TIMEOUT: Duration = Duration::from_secs(60);
 pub(super) const SHORT_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a process that is ending may still lock the database.
 pub(in crate::cmd::serve) const DATABASE_TIMEOUT: Duration = Duration::from_secs(2);
-const POLL_INTERVAL: Duration = Duration::from_millis(5);
+const MIN_PAUSE: Duration = Duration::from_micros(250);
+const MAX_PAUSE: Duration = Duration::from_millis(5);
 
 /// Yields at once, and then after each short pause until `timeout` has passed.
+///
+/// The pauses grow, because an idle server stops within a few milliseconds.
 pub(super) fn attempts(timeout: Duration) -> impl Iterator<Item = ()> {
     let begun = Instant::now();
-    let pause = move || (begun.elapsed() < timeout).then(|| std::thread::sleep(POLL_INTERVAL));
+    let pause = move || {
+        let waited = begun.elapsed();
+        (waited < timeout).then(|| std::thread::sleep((waited / 10).clamp(MIN_PAUSE, MAX_PAUSE)))
+    };
     std::iter::once(()).chain(std::iter::from_fn(pause))
 }
 

@@ -120,8 +120,8 @@ impl StoreOrder {
         settings.options.minimize_preallocation();
 
         let has_certificate = settings.tls.as_ref().is_some_and(TlsSettings::logs_in_as_root);
-        let find_password = |node: &Node, seeded| match &self.data {
-            NewData::Initial { .. } => Ok(seeded),
+        let find_password = |node: &Node| match &self.data {
+            NewData::Initial { .. } => Ok(None),
             NewData::Backup { login, .. } => login.check(node, has_certificate, &self.staging),
         };
         let root_password = store::create_and_close(
@@ -131,7 +131,7 @@ impl StoreOrder {
             mode,
             find_password,
         )
-        .map_err(|error| error.diagnostic().to_string())??;
+        .map_err(|error| error.diagnostic().to_string())?;
         let data_dir = settings.options.data_dir;
         if !values.is_temporary() {
             server::sync_store(&data_dir)

@@ -170,5 +170,5 @@ fn load_trial_store(
     let root = private_temp_dir()?;
     let (events, _) = std::sync::mpsc::channel();
     let _startup = signals::forward(blocked, events, Some(root.path())).map_err(Error::Thread)?;
-    store::create_and_close(&mut settings, root_password, root.path(), mode, |_, seeded| seeded)
+    store::create_and_close(&mut settings, root_password, root.path(), mode, |_| Ok(None))
 }
