@@ -7,6 +7,7 @@ A command line names its inputs in braces. dataset.py defines most of them:
     {empty}              a snapshot from before the shape was written
     {data}, {damaged}    a data directory with the whole WAL, at the revision of {deleted}
     {keys}, {puts}       the number of the shape's keys, and of its puts
+    {exclusions}         one --exclude that matches nothing for every 100 keys
     {out}, {copy}        an unused path, and a disposable copy of {data}
     {url}, {spare}       the server, and a second server that is empty
 """
@@ -124,6 +125,7 @@ ROWS = [
     Row("ekctl diff {deleted} --prefix {prefix}", "kubernetes leases transactions", KEYS, on=S, exit_codes=(1,)),
     Row("ekctl export {prefix}", MANY, KEYS, on=S),
     Row("ekctl export {prefix} " + EXCLUSIONS, "deep", KEYS, on=S),
+    Row("ekctl export {prefix} {exclusions}", "deep", KEYS, on=S),
     Row("ekctl export {prefix} --format yaml", "values transactions", KEYS, on=S),
     Row("ekctl del {prefix} --prefix --match . --dry-run", "deep", KEYS, on=S),
     Row("ekctl del {prefix} --prefix --dry-run " + EXCLUSIONS, "transactions", KEYS, on=S),
@@ -193,7 +195,7 @@ ROWS = [
     Row("ekutl diff {deleted} {snapshot} --values", "kubernetes values", Check(r"(?m)^\+", "{keys}"), exit_codes=(1,)),
     Row("ekutl churn --depth 1 -w json {data}", ALL, number("{puts}")),
     Row("ekutl export {prefix} {snapshot}", MANY, KEYS),
-    Row("ekutl export {prefix} {snapshot} " + EXCLUSIONS, "deep", KEYS),
+    Row("ekutl export {prefix} {snapshot} {exclusions}", "deep", KEYS),
     Row("ekutl export {prefix} --deleted --from-wal {data}", ALL, KEYS),
     Row("ekutl report {snapshot} --out -", ALL, Check("</html>")),
     Row("ekutl k8s manifests {snapshot}", "kubernetes", MANIFESTS),
@@ -204,9 +206,9 @@ ROWS = [
     Row("ekutl auth export {snapshot}", "permissions", Check("/teams/", "{size}")),
     # ekutl checks, restores and repairs.
     Row("ekutl status {data} -w json", EVERY, number("{deletion}")),
-    Row("ekutl verify {data}", EVERY + " permissions", Check("sound")),
+    Row("ekutl verify {data}", EVERY + " permissions queue", Check("sound")),
     Row("ekutl verify {zstd}", "kubernetes values", Check("sound")),
-    Row("ekutl doctor --offline {data}", EVERY, Check("would start")),
+    Row("ekutl doctor --offline {data}", EVERY + " queue", Check("would start")),
     Row("ekutl members {data}", "deep", Check("default")),
     Row("ekutl check v2store --data-dir {copy}", "deep", Check("No custom content")),
     Row("ekutl hashkv {copy}/member/snap/db -w json", ALL, number("{deletion}"), compare=True),
@@ -215,10 +217,12 @@ ROWS = [
     Row("ekutl snapshot restore {deleted} --to-rev {revision} --data-dir {out}", "leases deep", SAVED),
     Row("ekutl snapshot restore {snapshot} --in-place --force --data-dir {copy}", "deep",
         holds("{prefix}", "{keys}", "{copy}")),
-    Row("ekutl defrag --data-dir {copy}", EVERY, holds("{prefix}", "{keys}", "{copy} --rev {revision}"), compare=True),
+    Row("ekutl defrag --data-dir {copy}", EVERY + " queue", holds("{prefix}", "{keys}", "{copy} --rev {revision}"),
+        compare=True),
     Row("ekutl migrate --data-dir {copy} --target-version 3.6 --force", "deep",
         Check(r"3\.6", command="ekutl status {copy}"), compare=True),
     Row("ekutl salvage {damaged} --to-rev {revision} --out {out}", EVERY, SAVED),
+    Row("ekutl salvage {data} --to-rev {revision} --out {out}", "queue", SAVED),
     Row("ekutl salvage {damaged} --base {snapshot} --out {out}", "deep values",
         holds("{prefix}", "{keys}", "{out} --rev {revision}")),
     Row("ekutl auth reset-root {snapshot} --out {out} < {password}", "users", SAVED),

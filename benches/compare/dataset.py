@@ -86,9 +86,19 @@ class Dataset:
         """Writes the shape to `ekd`, which is several times faster than etcd, and has the same file formats."""
         shape = SHAPES[self.shape]
         writes = list(shape.writes(self.size, self.etcdkit["ekutl"]))
-        groups = [each if isinstance(each, list) else [each] for each in writes if not isinstance(each, Call)]
-        puts = [put for group in groups for put in group]
+        puts: list[Put] = []
+        revision, first_live = 2, 0
+        for each in writes:
+            if not isinstance(each, Call):
+                puts += each if isinstance(each, list) else [each]
+                revision += 1
+            elif each.path == "kv/deleterange":
+                revision, first_live = revision + 1, len(puts)
         directory.mkdir()
+        if shape.is_restored:
+            with serve(self.etcdkit["ekd"], directory / "first"):
+                pass
+            output(self.etcdkit["ekutl"], "snapshot", "restore", directory / "first", f"--data-dir={directory}/data")
         # Without .snap files, the tools read the whole WAL.
         flags = [*SERVER_FLAGS, "--snapshot-count=1000000000", "--max-wals=0"]
         with serve(self.etcdkit["ekd"], directory / "data", extra=flags) as server:
@@ -107,11 +117,12 @@ class Dataset:
             "size": self.size,
             "prefix": shape.prefix,
             "key": puts[-1].key,
-            "keys": len({put.key for put in puts}),
+            "keys": len({put.key for put in puts[first_live:]}),
             "puts": len(puts),
             "twentieth": max(len(puts) // 20, 1),
-            "revision": 2 + len(groups),
-            "deletion": 3 + len(groups),
+            "revision": revision,
+            "deletion": revision + 1,
+            "exclusions": "\n".join(f"--exclude=*/absent-{n}/*" for n in range(max(self.size // 100, 1))),
             "range": f'"key":"{encode(shape.prefix)}","range_end":"{encode(shape.prefix[:-1] + "0")}"',
         }
         (directory / "facts.json").write_text(json.dumps(facts))

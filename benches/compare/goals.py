@@ -1,17 +1,21 @@
 """The goals for single commands. Each one yields its figures, with the limit that they must not exceed."""
 
+import json
 import os
+from base64 import b64decode
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass
+from http.client import HTTPConnection
 from statistics import median
 
-from commands import ROWS, Row
-from dataset import Dataset
-from growth import ROUND_TRIP
-from processes import Programs
+from commands import ROWS, Check, Row, holds
+from dataset import Dataset, cached
+from growth import MAX_GROWTH, ROUND_TRIP
+from processes import Programs, cpu_seconds
 from runner import Runner
-from workloads import Workloads, alternate
+from shapes import encode
+from workloads import Measure, Workloads, alternate, cpu_microseconds
 
 MAX_IN_FLIGHT = 256
 # Two runs of one build differ by this much.
@@ -26,6 +30,13 @@ LINKED = [
     ("ekctl lock ls", "leases", 10),
     ("ekctl get {prefix} --prefix --deleted", "transactions", 1),
 ]
+# The loads with a limit for their ratio to etcd.
+RATIOS = {
+    "ekd CPU per range of 150 MB": 0.5,
+    "ekd CPU per event of 20 kB to ten watchers": 0.5,
+    "ekutl snapshot restore": 0.9,
+    "ekutl defrag": 0.6,
+}
 
 
 @dataclass
@@ -72,6 +83,71 @@ class Goals:
         for row in (find("ekctl txn < {old_reads}"), find("ekctl watch {key} --rev 1 --prev-kv")):
             ours, theirs = (self.runner.measure(row, dataset, each).cpu for each in (None, self.runner.etcd))
             yield Figure(f"`{row.name}`: CPU relative to etcd", ours / theirs, 0.5)
+
+    def ratio(self, name: str, measure: Measure, limit: float) -> Figure:
+        ours, theirs = map(median, alternate(measure, [self.runner.etcdkit, self.runner.etcd], self.rounds))
+        return Figure(f"{name}, relative to etcd", ours / theirs, limit)
+
+    def ratios(self) -> Iterator[Figure]:
+        for name, _, measure in self.workloads.all():
+            if name in RATIOS:
+                yield self.ratio(name, measure, RATIOS[name])
+
+    def users(self) -> Iterator[Figure]:
+        row, dataset = find("ekutl defrag"), self.runner.dataset("users", 10)
+        yield self.ratio("ekutl defrag of 5,000 users", lambda each: self.runner.measure(row, dataset, each).cpu, 1.5)
+
+    def stats(self) -> Iterator[Figure]:
+        def cpu(programs: Programs) -> float:
+            program = programs.directory / ("bbolt" if programs.is_etcd else "ek-dump-db")
+            return cpu_seconds(program, "stats", self.workloads.million / "data/member/snap/db")
+
+        if (self.runner.etcd.directory / "bbolt").exists():
+            yield self.ratio("ek-dump-db stats", cpu, 1)
+
+    def checks(self) -> Iterator[Figure]:
+        data, unused = self.workloads.million / "data", self.runner.dataset("logs", 1)
+        for command, verdict, seconds in (("verify", "sound", 1.5), ("doctor --offline", "would start", 2.1)):
+            row = Row(f"ekutl {command} {data}", "", Check(verdict))
+            cost, name = self.runner.measure(row, unused), f"`ekutl {command}` on a million keys"
+            if self.baseline:
+                before = self.runner.measure(row, unused, self.baseline)
+                name += f" (baseline {before.cpu:.2f} s, {before.mib:.0f} MiB)"
+            yield Figure(f"{name}: CPU", cost.cpu, seconds, "s")
+            yield Figure(f"{name}: memory", cost.mib, 170, "MiB")
+
+    def yaml_map(self) -> Iterator[Figure]:
+        keys = self.workloads.scaled(1_000_000)
+        text = "".join(f"k{number:06}: v\n" for number in range(keys))
+        file = cached(self.runner.cache / f"map-{keys}.yaml", lambda path: path.write_text(text))
+        rows = {
+            "ekctl import": Row(f"ekctl import {file}", "", holds("k", str(keys)), on="empty", writes=True),
+            "ekd --seed": Row(f"ekd run --seed {file} -- ekctl get k --prefix --count-only", "", Check(str(keys))),
+        }
+        for name, row in rows.items():
+            cost = self.runner.measure(row, self.runner.dataset("logs", 1), delay=None)
+            yield Figure(f"`{name}` of a YAML map with a million keys: memory", cost.mib, 275, "MiB")
+
+    def pages(self) -> Iterator[Figure]:
+        """Lists as kube-apiserver does. `ekctl get` narrows the end of each page, which hides a cost."""
+
+        def list_keys(port: int, revision: str) -> None:
+            body = {"key": encode("/deep/"), "range_end": encode("/deep0"), "limit": 500, "revision": revision}
+            with closing(HTTPConnection("127.0.0.1", port)) as connection:
+                while True:
+                    connection.request("POST", "/v3/kv/range", json.dumps(body))
+                    page = json.load(connection.getresponse())
+                    body["key"] = encode(b64decode(page["kvs"][-1]["key"]) + b"\0")
+                    if not page.get("more"):
+                        return
+
+        def cpu(dataset: Dataset) -> float:
+            with ExitStack() as stack:
+                server, _ = self.runner.start(stack, self.runner.etcdkit["ekd"], dataset["deleted"])
+                return cpu_microseconds(server, lambda: list_keys(server.port, dataset["revision"]))
+
+        small, large = map(median, alternate(cpu, [self.runner.dataset("deep", n) for n in (1, 10)], self.rounds))
+        yield Figure("A paged listing at an old revision: growth of ekd's CPU", large / small, MAX_GROWTH)
 
     def slow_link(self) -> Iterator[Figure]:
         for start, shape, factor in LINKED:
@@ -138,6 +214,12 @@ class Goals:
 
 GOALS: dict[str, Callable[[Goals], Iterator[Figure]]] = {
     "old-revisions": Goals.old_revisions,
+    "ratios": Goals.ratios,
+    "users": Goals.users,
+    "stats": Goals.stats,
+    "checks": Goals.checks,
+    "yaml-map": Goals.yaml_map,
+    "pages": Goals.pages,
     "slow-link": Goals.slow_link,
     "exclusions": Goals.exclusions,
     "seed": Goals.seed,

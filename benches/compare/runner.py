@@ -147,7 +147,7 @@ class Job:
         return re.sub(r"\{([a-z_]+)\}", lambda found: quote(self.value(found[1])), text)
 
     def argv(self, line: str, programs: Programs) -> list[str]:
-        program, *words = [self.fill(word) for word in line.split()]
+        program, *words = [part for word in line.split() for part in self.fill(word).split("\n")]
         if program == "curl":
             return [program, "--noproxy", "*", *words]
         if program == "ekctl":

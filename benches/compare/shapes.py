@@ -122,6 +122,14 @@ def transactions(size: int, _: Path) -> Writes:
     return ([Put(key, b"v" * 32) for key in keys[part::10]] for part in range(10))
 
 
+def queue(size: int, _: Path) -> Writes:
+    """Clears a prefix, and writes four new keys there, again and again."""
+    for batch in range(0, size, 4):
+        if batch:
+            yield Call("kv/deleterange", {"key": encode("/queue/"), "range_end": encode("/queue0")})
+        yield [Put(f"/queue/{number:07}", b"job") for number in range(batch, batch + 4)]
+
+
 def one_key(size: int, _: Path) -> Writes:
     yield Put("/app/host", b"db")
 
@@ -134,6 +142,8 @@ class Shape:
     prefix: str
     writes: Callable[[int, Path], Writes]
     needs_login: bool = False
+    # The member starts from a snapshot, so that its WAL proves no revision.
+    is_restored: bool = False
 
 
 SHAPES = {
@@ -145,6 +155,7 @@ SHAPES = {
     "deep": Shape(10_000, "/deep/", deep),
     "values": Shape(25, "/files/", values),
     "transactions": Shape(5_000, "/bulk/", transactions),
+    "queue": Shape(10_000, "/queue/", queue, is_restored=True),
     # The size is the number of lines in each server log.
     "logs": Shape(20_000, "/app/", one_key),
 }

@@ -25,6 +25,10 @@ SIZES = "--key-size=16 --val-size=256 --key-space-size=100000"
 PUT = f"put --conns=100 --clients=1000 {SIZES}"
 READ = "range key --conns=100 --clients=1000"
 RANGE = "range --prefix --conns=4 --clients=4 --limit=10000 --consistency=s"
+LARGE_PUT = "put --conns=4 --clients=4 --key-size=16 --val-size=100000 --key-space-size=1500 --sequential-keys"
+# Without a pause, the next range would reuse the memory of the previous one.
+LARGE_RANGE = "range --prefix --consistency=s --rate=2"
+EVENTS = "watch-latency --streams=10 --watchers-per-stream=1 --val-size=20000 --put-rate=500"
 LIGHT = "--conns=100 --clients=100"
 
 Subject = TypeVar("Subject")
@@ -55,7 +59,8 @@ class Workloads:
         output(self.etcd["ekctl"], *server.client_flags, *args)
 
     def load(self, server: Server, line: str, total: int) -> None:
-        words = [*line.split(), *([""] if "--prefix" in line else []), f"--total={total}", "--command-timeout=10m"]
+        count = f"--put-total={total}" if line == EVENTS else f"--total={total}"
+        words = [*line.split(), *([""] if "--prefix" in line else []), count, "--command-timeout=10m"]
         report = output(self.etcdkit["ekctl"], *server.client_flags, "bench", *words)
         if "Error distribution" in report:
             raise Failure(f"requests failed:\n{report}")
@@ -111,6 +116,12 @@ class Workloads:
         total = self.scaled(total)
         with self.new_server(programs, secure) as server:
             return cpu_microseconds(server, lambda: self.load(server, line, total)) / total
+
+    def large_range_ms(self, programs: Programs) -> float:
+        with self.new_server(programs, keys=0) as server:
+            self.load(server, LARGE_PUT, self.scaled(1500))
+            time.sleep(0.5)  # The server commits the puts.
+            return cpu_microseconds(server, lambda: self.load(server, LARGE_RANGE, 4)) / 4000
 
     def gateway_cpu(self, programs: Programs, clients: int = 32) -> float:
         context, puts = ssl.create_default_context(cafile=self.certificate), self.scaled(400)
@@ -185,6 +196,8 @@ class Workloads:
             ("ekd CPU per put", "µs", grpc(PUT, 60000)),
             ("ekd CPU per read", "µs", grpc(READ, 80000)),
             ("ekd CPU per range of 10,000 keys", "ms", lambda programs: self.grpc_cpu(programs, RANGE, 150) / 1000),
+            ("ekd CPU per range of 150 MB", "ms", self.large_range_ms),
+            ("ekd CPU per event of 20 kB to ten watchers", "µs", grpc(EVENTS, 1000)),
             ("ekd CPU per put, TLS and auth", "µs", grpc(PUT, 60000, secure=True)),
             ("ekd CPU per read, TLS and auth", "µs", grpc(READ, 80000, secure=True)),
             ("ekd CPU per gateway put, TLS and auth", "µs", self.gateway_cpu),
