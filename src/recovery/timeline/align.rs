@@ -4,39 +4,20 @@
 //! its writer is no later than the last possible step, and no earlier than the first. A gap can
 //! have written anything, so it is always a possible writer, and no match reaches across it.
 
-use std::hash::BuildHasher;
 use std::ops::Range;
 
-use foldhash::quality::FixedState;
-
-use super::KeyId;
 use super::admission::any_in;
 use super::bounds::Bounds;
 use super::deduce::pin_swapped_revisions;
-use super::journal::{Journal, Step};
-use super::request::{Action, Op, Target};
+use super::journal::Journal;
+use super::patterns::{Pattern, PatternIndex};
+use super::request::{Action, Op};
 use crate::recovery::span::Span;
 
 /// The number of consecutive rows that must match before a row counts as written by the WAL.
 const MIN_STREAK: usize = 3;
 /// The number of matching puts that repeated requests do not produce by chance.
 pub(super) const MIN_MATCHES: usize = 8;
-
-/// The rows that an operation can write.
-#[derive(Hash)]
-enum Pattern {
-    Put(KeyId, u64),
-    AnyPut(KeyId),
-    Delete(KeyId),
-    AnyDelete,
-}
-
-impl Pattern {
-    /// A collision only adds a possible writer, which is safe.
-    fn code(&self) -> u32 {
-        FixedState::default().hash_one(self) as u32
-    }
-}
 
 /// Which matches can show that the WAL has begun.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,47 +29,7 @@ pub(super) enum Anchors {
     Strict,
 }
 
-/// Returns sorted pairs of a pattern code and a step that can write such a row.
-fn index_patterns(steps: &[Step]) -> Vec<(u32, u32)> {
-    let mut patterns = Vec::new();
-    for (step, number) in steps.iter().zip(0..) {
-        let Action::Write(op) = &step.action else { continue };
-        op.each_leaf(&mut |leaf| {
-            let pattern = match leaf {
-                Op::Put(put) if put.ignore_value => Pattern::AnyPut(put.key),
-                Op::Put(put) => Pattern::Put(put.key, put.digest),
-                Op::Delete(Target::Key(key)) => Pattern::Delete(*key),
-                Op::Delete(_) => Pattern::AnyDelete,
-                Op::Read(_) | Op::Txn(_) => return,
-            };
-            patterns.push((pattern.code(), number));
-        });
-    }
-    patterns.sort_unstable();
-    patterns
-}
-
-/// Returns the first and the last entry among `steps` that has `pattern` and can have written.
-fn matches(
-    index: &[(u32, u32)],
-    pattern: &Pattern,
-    steps: Range<usize>,
-    bounds: &Bounds,
-) -> Option<(usize, usize)> {
-    let code = pattern.code();
-    let find = |step: usize| index.partition_point(|pair| *pair < (code, step as u32));
-    let found = index.get(find(steps.start)..find(steps.end))?;
-    let mut possible =
-        found.iter().map(|pair| pair.1 as usize).filter(|step| bounds.adds[*step].high > 0);
-    let first = possible.next()?;
-    Some((first, possible.next_back().unwrap_or(first)))
-}
-
 impl Journal<'_> {
-    fn patterns(&self) -> &[(u32, u32)] {
-        self.patterns.get_or_init(|| index_patterns(&self.steps))
-    }
-
     /// Returns the first and the last entry among `steps` that can have written a row.
     pub(super) fn writers(
         &self,
@@ -96,8 +37,9 @@ impl Journal<'_> {
         steps: Range<usize>,
         bounds: &Bounds,
     ) -> Option<(usize, usize)> {
+        let index = self.patterns.get_or_init(|| PatternIndex::new(&self.steps, |_| true));
         let patterns = self.patterns_of(row);
-        enclose(patterns.map(|pattern| matches(self.patterns(), &pattern?, steps.clone(), bounds)))
+        enclose(patterns.map(|pattern| index.find(&pattern?, steps.clone(), bounds)))
     }
 
     /// Returns the exact pattern of a row, and the looser one.
@@ -117,13 +59,13 @@ impl Journal<'_> {
     /// `ignore_value` matches every value, so it cannot show that a row is intact.
     fn writers_or_gaps(
         &self,
-        index: &[(u32, u32)],
+        index: &PatternIndex,
         row: usize,
         steps: Range<usize>,
         bounds: &Bounds,
     ) -> Option<(usize, usize)> {
         let [exact, loose] =
-            self.patterns_of(row).map(|pattern| matches(index, &pattern?, steps.clone(), bounds));
+            self.patterns_of(row).map(|pattern| index.find(&pattern?, steps.clone(), bounds));
         if exact.is_none() && !self.sources.table.rows[row].tombstone {
             #[cfg(test)]
             if loose.is_some() {
@@ -158,8 +100,7 @@ impl Journal<'_> {
             return;
         }
         // Each row would otherwise search past the same failed requests.
-        let mut index = self.patterns().to_vec();
-        index.retain(|(_, step)| bounds.adds[*step as usize].high > 0);
+        let index = PatternIndex::new(&self.steps, |step| bounds.adds[step].high > 0);
         for (position, revision) in self.raise(&index, bounds, anchors) {
             bounds.restrict(position, Span::at_most(revision - 1));
         }
@@ -174,7 +115,7 @@ impl Journal<'_> {
     /// returns its start and the oldest revision that follows such a streak.
     fn raise(
         &self,
-        index: &[(u32, u32)],
+        index: &PatternIndex,
         bounds: &mut Bounds,
         anchors: Anchors,
     ) -> Vec<(usize, i64)> {
@@ -194,7 +135,7 @@ impl Journal<'_> {
             let Some((_, last)) = self.writers_or_gaps(index, row, first..end, bounds) else {
                 // A match with a put that has `ignore_value` neither extends nor ends a streak.
                 let [_, loose] = self.patterns_of(row);
-                if loose.and_then(|loose| matches(index, &loose, first..end, bounds)).is_none() {
+                if loose.and_then(|loose| index.find(&loose, first..end, bounds)).is_none() {
                     streak.clear();
                 }
                 continue;
@@ -232,7 +173,7 @@ impl Journal<'_> {
     }
 
     /// Lowers the upper bounds, from the oldest row to the newest.
-    fn lower(&self, index: &[(u32, u32)], bounds: &mut Bounds) {
+    fn lower(&self, index: &PatternIndex, bounds: &mut Bounds) {
         // The steps before `start` end below the current revision.
         let (mut start, count) = (0, bounds.adds.len());
         for (row, revision) in self.samples(bounds) {

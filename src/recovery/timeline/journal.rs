@@ -10,6 +10,7 @@ use std::sync::OnceLock;
 
 use super::admission::{self, Admission};
 use super::keys::{KeyId, Keys};
+use super::patterns::PatternIndex;
 use super::request::{Action, Converter, Op, Target};
 use crate::format::schema::Version;
 use crate::format::wal::Payload;
@@ -51,8 +52,8 @@ pub(in crate::recovery) struct Journal<'s> {
     pub(super) steps: Vec<Step>,
     /// The number of puts in all steps.
     pub(super) puts: usize,
-    /// An index that finds the steps that can have written a row. An exact replay does not need it.
-    pub(super) patterns: OnceLock<Vec<(u32, u32)>>,
+    /// The index of all steps. Only a row that the replay has not confirmed needs it.
+    pub(super) patterns: OnceLock<PatternIndex>,
     /// The steps that are gaps.
     pub(super) gaps: Vec<usize>,
     /// Sorted by position.

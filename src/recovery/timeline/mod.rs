@@ -71,6 +71,7 @@ mod differences;
 mod journal;
 mod keys;
 mod leases;
+mod patterns;
 mod reconcile;
 mod replay;
 mod request;
