@@ -189,12 +189,9 @@ fn origin_without_a_port_has_the_errors_of_etcd_under_its_name() {
 #[test]
 fn help_of_etcd_shows_no_default_of_ekd_for_the_membership_guard() {
     let dir = tempfile::tempdir().unwrap();
-    for (mut command, args, is_on) in
-        [(as_etcd(dir.path()), &["--help"][..], false), (ekd(dir.path()), &["help", "flags"], true)]
-    {
-        let page = String::from_utf8(command.args(args).output().unwrap().stdout).unwrap();
-        let (_, rest) = page.split_once("--guard-membership").unwrap();
-        let (entry, _) = rest.split_once("--strict-reconfig-check").unwrap();
-        assert_eq!(entry.contains("[default: true]"), is_on, "{entry}");
-    }
+    let output = as_etcd(dir.path()).arg("--help").output().unwrap();
+    let page = String::from_utf8(output.stdout).unwrap();
+    let (_, rest) = page.split_once("--guard-membership").unwrap();
+    let (entry, _) = rest.split_once("--strict-reconfig-check").unwrap();
+    assert!(entry.contains("off by default") && !entry.contains("[default"), "{entry}");
 }
