@@ -14,7 +14,7 @@ use etcdkit::testing::wal::EntryKind;
 use fastrand::Rng;
 use prost::Message;
 
-use self::workload::Workload;
+use self::workload::{UNIQUE_PUT_INTERVAL, Workload};
 use super::workspace::{DB, Workspace, compact, delete, guarded};
 use crate::support::data_dir::{append, disk, small_options};
 use crate::support::database::{rows_of, set};
@@ -93,12 +93,17 @@ fn match_accepts_nothing_in_which_the_solver_finds_a_difference() {
         for round in 0..16 {
             let is_spoiled = round >= 4;
             let is_partial = round % 4 != 0;
-            let mut work = Workspace::copy_of(&healthy.path("data"));
-            if is_spoiled {
-                work = spoil(&healthy, &other, first, &mut random);
-            }
+            let mut work = if is_spoiled {
+                spoil(&healthy, &other, first, &mut random)
+            } else {
+                Workspace::copy_of(&healthy.path("data"))
+            };
             if is_partial {
-                work = work.purged(first + random.u64(..ENTRIES / 2));
+                let mut purged = random.u64(..ENTRIES * 3 / 4);
+                if round % 4 != 1 {
+                    purged -= purged % UNIQUE_PUT_INTERVAL;
+                }
+                work = work.purged(first + purged - 1);
             }
             let findings = solver_findings(&work.path("data"));
             if is_matched(&work) {

@@ -12,6 +12,9 @@ use crate::support::requests;
 /// With this ID, a request is from `ekd`, so its permission does not depend on a patch release.
 const REQUEST_ID: u64 = 0x65_6b64 << 24;
 
+/// Every tenth entry is a put with a unique value, at which a partial WAL has a provable start.
+pub(super) const UNIQUE_PUT_INTERVAL: u64 = 10;
+
 macro_rules! request {
     ($field:ident: $value:expr) => {
         InternalRaftRequest { $field: Some($value), ..InternalRaftRequest::default() }
@@ -37,7 +40,7 @@ impl Workload {
         Self { random, keys, values, has_auth: seed % 4 >= 2, compacts: seed % 2 == 1, count: 0 }
     }
 
-    /// Returns the entries that add the users and enable auth.
+    /// Returns the entries that add the users and the leases, and enable auth.
     pub(super) fn setup(&self) -> Vec<Vec<u8>> {
         let options = Some(UserAddOptions { no_password: true });
         let mut all = Vec::new();
@@ -51,6 +54,9 @@ impl Workload {
         let perm = Some(Permission { perm_type: 2, key: "k00".into(), range_end: "k05".into() });
         let grant = AuthRoleGrantPermissionRequest { name: "app".into(), perm };
         all.push(request!(auth_role_grant_permission: grant));
+        for id in 1..4 {
+            all.push(request!(lease_grant: LeaseGrantRequest { id, ttl: 1000 }));
+        }
         if self.has_auth {
             all.push(request!(auth_enable: AuthEnableRequest {}));
         }
@@ -58,16 +64,18 @@ impl Workload {
     }
 
     pub(super) fn entry(&mut self) -> Vec<u8> {
+        let is_unique = self.count.cast_unsigned().is_multiple_of(UNIQUE_PUT_INTERVAL);
         self.count += 1;
         let id = self.random.i64(1..4);
         let key = self.random.u8(..self.keys);
         let request = match self.random.u8(..100) {
+            _ if is_unique => request!(put: requests::put(&name(key), &self.count.to_string())),
             0..3 if self.compacts => {
                 let revision = self.random.i64(1..=self.count / 2 + 1);
                 request!(compaction: CompactionRequest { revision, physical: true })
             }
-            3..9 => request!(lease_grant: LeaseGrantRequest { id, ttl: 1000 + self.count }),
-            9..12 => request!(lease_revoke: LeaseRevokeRequest { id }),
+            3..10 => request!(lease_grant: LeaseGrantRequest { id, ttl: 1000 + self.count }),
+            10..12 => request!(lease_revoke: LeaseRevokeRequest { id }),
             12..22 => request!(delete_range: self.delete(key)),
             22..30 => {
                 let put = PutRequest { lease: 0, ..self.put(key) };
