@@ -397,20 +397,6 @@ impl<'i> Page<'i> {
         Some(if self.is_leaf() { self.leaf(index).ok()?.key } else { self.branch(index).ok()?.key })
     }
 
-    /// Loads the start of each key of a leaf into the CPU cache.
-    ///
-    /// Each key lies in another cache line. These loads overlap, unlike those between comparisons.
-    pub(crate) fn warm_keys(&self) {
-        let (table, _) = self.bytes.as_chunks::<{ PageHeader::SIZE }>();
-        let mut sum = 0;
-        for (slot, element) in table.iter().enumerate().skip(1).take(self.count()) {
-            let position = u32_at(element, 4).unwrap_or_default() as usize;
-            let start = (slot * PageHeader::SIZE).saturating_add(position);
-            sum ^= self.bytes.get(start).copied().unwrap_or_default();
-        }
-        std::hint::black_box(sum);
-    }
-
     /// Returns whether the elements are contiguous and in key order, as bbolt writes them.
     pub(crate) fn is_well_formed(&self) -> bool {
         let (mut next, mut previous) = (PageHeader::SIZE * (self.count() + 1), None);

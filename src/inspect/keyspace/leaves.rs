@@ -123,7 +123,6 @@ impl<'i> Leaves<'i> {
         page: &Page<'_>,
         before: &mut Vec<u8>,
     ) -> Result<(), bolt::Error> {
-        page.warm_keys();
         let mut last = &before[..];
         for element in 0..page.count() {
             let (_, start, end, _) = page

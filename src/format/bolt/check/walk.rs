@@ -192,7 +192,6 @@ impl<'w, 'i> Walk<'w, 'i> {
         inline: bool,
         on_found: &mut OnFound<'_, 'i>,
     ) {
-        page.warm_keys();
         let mut keys = KeyChecker::new(page);
         for index in 0..page.count() {
             let element = page.leaf_range(index);
