@@ -54,10 +54,10 @@ fn stream_without_a_signature_is_refused_before_it_is_stored() {
         ("yes '' | ekutl get k -", 1, UNKNOWN),
         ("yes | ekutl get k -", 1, NO_MAP),
         ("yes 'a: b: c' | ekutl get k -", 1, "nor a key file: line 1: "),
-        ("yes | ekctl diff -", 1, NO_MAP),
+        ("yes | ekctl diff -", 2, NO_MAP),
         ("yes | ek-dump-db stats -", 1, UNKNOWN),
         ("yes | ek-dump-logs -", 1, UNKNOWN),
-        ("yes | ekd --from /dev/stdin --data-dir data", 1, UNKNOWN),
+        ("yes | ekd --from /dev/stdin", 1, UNKNOWN),
     ] {
         run(&format!("ulimit -f 4096; {line}")).exits(code).warns(message);
     }
@@ -72,9 +72,7 @@ fn key_file_that_nests_too_deeply_is_refused_at_its_start() {
         {
             let outcome =
                 run(&format!("ulimit -d 524288 -f 4096; {input} | {command}")).exits(code);
-            // A list cannot be a key file, however deep it is.
-            let reasons = ["nested too deeply", "must be a map"];
-            assert!(reasons.iter().any(|it| outcome.stderr.contains(it)), "{input}: {outcome:?}");
+            outcome.warns("the value is nested too deeply");
         }
     }
 }
