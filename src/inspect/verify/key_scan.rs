@@ -20,8 +20,14 @@ use crate::pb::write::varint;
 /// A row that the walk in key order must examine.
 pub(super) struct Doubt;
 
-/// The fact about each leaf is whether it has the key of a Kubernetes object.
-pub(super) type KeyChunk = Chunk<bool, u8, Doubt>;
+pub(super) type KeyChunk = Chunk<LeafFacts, u8, Doubt>;
+
+#[derive(Default)]
+pub(super) struct LeafFacts {
+    /// The number of rows that create a key.
+    creations: u16,
+    has_kubernetes_keys: bool,
+}
 
 /// The result for a bucket in which every row agrees with the previous row of its key.
 pub(super) struct Summary {
@@ -78,7 +84,7 @@ impl<'a> Record<'a> {
 
 pub(super) fn add_leaf(chunk: &mut KeyChunk, page: &Page<'_>, seed: &RandomState) {
     chunk.add(page, |out| {
-        let mut has_kubernetes_keys = false;
+        let mut facts = LeafFacts::default();
         for element in 0..page.count() {
             let (flags, start, middle, end) = page.leaf_range(element).map_err(|_| Doubt)?;
             let row = RowKey::decode(&page.bytes()[start..middle]).map_err(|_| Doubt)?;
@@ -90,16 +96,23 @@ pub(super) fn add_leaf(chunk: &mut KeyChunk, page: &Page<'_>, seed: &RandomState
                 return Err(Doubt);
             }
             Record::pack(out, Fingerprint::new(seed, kv.key), row, &kv);
-            has_kubernetes_keys = has_kubernetes_keys || ObjectKey::parse(kv.key).is_some();
+            if kv.version == 1 {
+                facts.creations += 1;
+            }
+            if !facts.has_kubernetes_keys {
+                facts.has_kubernetes_keys = ObjectKey::parse(kv.key).is_some();
+            }
         }
-        Ok(has_kubernetes_keys)
+        Ok(facts)
     });
 }
 
 pub(super) fn summarize(chunks: Vec<KeyChunk>) -> Result<Summary, Doubt> {
     let table = RowTable::new(chunks)?;
+    // The set grows further only for the keys whose first row has been compacted.
+    let creations = table.leaves.iter().map(|leaf| usize::from(leaf.facts.creations)).sum();
     // The location of each key's latest row, as `location << 1 | has_lease`.
-    let mut latest = KeySet::new(table.location_limit() << 1);
+    let mut latest = KeySet::with_capacity(table.location_limit() << 1, creations);
     let record_at = |location: u64| Record::unpack(table.at(location >> 1)).0;
     let mut history = History::default();
     let mut records = Vec::new();
@@ -132,6 +145,6 @@ pub(super) fn summarize(chunks: Vec<KeyChunk>) -> Result<Summary, Doubt> {
     }
     let leased = latest.locations().filter(|location| location & 1 == 1);
     let leases = leased.map(|location| record_at(location).kv.lease).collect();
-    let has_kubernetes_keys = table.leaves.iter().any(|leaf| leaf.facts);
+    let has_kubernetes_keys = table.leaves.iter().any(|leaf| leaf.facts.has_kubernetes_keys);
     Ok(Summary { history, leases, has_kubernetes_keys })
 }
