@@ -57,7 +57,7 @@ fn stream_without_a_signature_is_refused_before_it_is_stored() {
         ("yes | ekctl diff -", 2, NO_MAP),
         ("yes | ek-dump-db stats -", 1, UNKNOWN),
         ("yes | ek-dump-logs -", 1, UNKNOWN),
-        ("yes | ekd --from /dev/stdin", 1, UNKNOWN),
+        ("yes | ekd run --from /dev/stdin -- true", 1, UNKNOWN),
     ] {
         run(&format!("ulimit -f 4096; {line}")).exits(code).warns(message);
     }
