@@ -44,7 +44,7 @@ pub(super) enum ErrorKind {
     Identity(Diagnostic),
     #[error("does not look like etcd data: its first MiB has no known signature")]
     NoSignature,
-    #[error("is neither etcd data nor a key file: {}", .0.with_line())]
+    #[error("is not a backup, and cannot be read as a key file: {}", .0.with_line())]
     NoKeyFile(yaml::Error),
     #[error("is empty")]
     Empty,
@@ -142,10 +142,10 @@ impl Error {
             }
             ErrorKind::OtherProgram => "`ek-dump-db` lists its buckets and checks its pages",
             ErrorKind::NoSignature => {
-                "if it is a damaged snapshot, pass it to `ekutl doctor` or `ekutl salvage`, which \
-                 read all of it"
+                "if it is a damaged snapshot, pass it to `ekutl verify --as db`, `ekutl doctor` or \
+                 `ekutl salvage`, which read all of it"
             }
-            ErrorKind::Empty | ErrorKind::NoKeyFile(_) => "check the command that produced it",
+            ErrorKind::Empty => "check the command that produced it",
             ErrorKind::Terminal => "pipe a backup into the command, or name a file",
             ErrorKind::Truncated | ErrorKind::Corrupt(_) => {
                 "download it again. If this is the only copy, unpack the readable part with \
@@ -172,6 +172,7 @@ impl Error {
             ErrorKind::Read(_)
             | ErrorKind::Fetch(_)
             | ErrorKind::Identity(_)
+            | ErrorKind::NoKeyFile(_)
             | ErrorKind::Cancelled => return None,
         };
         Some(hint)

@@ -8,13 +8,11 @@ use super::error::ErrorKind;
 use super::format::Format;
 use super::select::is_raft_file;
 use crate::base::disk::Memory;
-use crate::base::text::{is_utf16, yaml};
+use crate::base::text::is_utf16;
+use crate::base::text::yaml::{self, HEAD_BYTES};
 use crate::format::bolt::check::guess_page_size;
 use crate::format::data_dir::layout;
 use crate::format::{snap, wal};
-
-/// A shorter stream is stored, and its reader says what is wrong with it.
-const HEAD_BYTES: usize = 1 << 20;
 
 /// Checks the first MiB of `stream`, and returns a reader that still yields every byte.
 ///
@@ -25,8 +23,9 @@ pub(super) fn check(
     options: &Options,
 ) -> Result<impl Read, ErrorKind> {
     let mut head = Memory { name, content: Vec::new() };
-    stream.by_ref().take(HEAD_BYTES as u64).read_to_end(&mut head.content)?;
-    if head.content.len() == HEAD_BYTES && !options.accepts_unknown && !is_known(&head) {
+    stream.by_ref().take(HEAD_BYTES).read_to_end(&mut head.content)?;
+    // A shorter stream is stored, and its reader says what is wrong with it.
+    if head.content.len() as u64 == HEAD_BYTES && !options.accepts_unknown && !is_known(&head) {
         if !options.accepts_json || !is_text(&head.content) {
             return Err(ErrorKind::NoSignature);
         }

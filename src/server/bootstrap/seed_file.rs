@@ -4,13 +4,12 @@ use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::Path;
 
-use crate::base::text::{bounded, is_utf16, yaml};
+use crate::base::text::yaml::{self, HEAD_BYTES};
+use crate::base::text::{bounded, is_utf16};
 use crate::format::input::{decode_text, decompress};
 use crate::keys::key_file::seed::{Environment, Error, Password, PasswordReader, Seed};
 
 const MAX_BYTES: u64 = 1 << 30;
-/// This many bytes are examined before the rest is read.
-const HEAD_BYTES: u64 = 1 << 20;
 
 /// Returns the seed for a new store, or `None` if there is no `file` and `enable_auth` is false.
 ///

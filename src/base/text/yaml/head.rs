@@ -8,6 +8,9 @@ use serde_saphyr::granit_parser::{ErrorKind, Event, Parser};
 use super::document::{MAX_DEPTH, MAX_NAME_CHARS, NOT_A_MAP, TOO_DEEP, options};
 use super::{Error, Purpose, parse};
 
+/// The number of bytes that a reader examines before it reads the rest.
+pub(crate) const HEAD_BYTES: u64 = 1 << 20;
+
 /// Fails if no input that starts with `head` can be a map of keys, or a series of JSON objects.
 ///
 /// `head` is UTF-8, or UTF-16 with a byte order mark. It may be cut off at any byte.

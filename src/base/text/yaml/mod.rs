@@ -11,4 +11,4 @@ mod spelling;
 
 pub(crate) use document::{Entries, Entry, Node, Purpose, parse, quoted};
 pub(crate) use error::Error;
-pub(crate) use head::check_head;
+pub(crate) use head::{HEAD_BYTES, check_head};

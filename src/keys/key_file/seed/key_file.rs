@@ -9,14 +9,12 @@ use super::form::Form;
 use super::json::skip_comments;
 use super::reader::EMPTY_FILE;
 use super::{Seed, check_json};
-use crate::base::text::yaml::{self, Purpose};
+use crate::base::text::yaml::{self, HEAD_BYTES, Purpose};
 use crate::base::text::{bounded, to_utf8};
 use crate::keys::key_file::export::{GetOutput, Pairs, ReadError, ValidatedExport};
 use crate::pb::etcdserverpb::PutRequest;
 use crate::pb::mvccpb::KeyValue;
 
-/// The format is detected from this many bytes, unless they look like a map.
-const HEAD_BYTES: u64 = 1 << 20;
 /// A database, a WAL segment or an archive has a NUL byte within this many bytes.
 const TEXT_PROBE_BYTES: u64 = 8 << 10;
 /// The size limit of a YAML or JSON document, which is parsed in memory. Other formats have none.

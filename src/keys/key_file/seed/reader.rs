@@ -118,6 +118,7 @@ impl Seed {
     fn add_keys(&mut self, entries: Entries<'_>) -> Result<(), Error> {
         self.keys.reserve(entries.size_hint().0);
         for Entry { name: key, value: node } in entries {
+            // `quoted` would allocate for every key.
             let name = String::from_utf8_lossy(&key);
             let value = node.bytes(format_args!("the value of {name:?}"))?;
             self.keys.push((Some(node.line), PutRequest { key, value, ..PutRequest::default() }));

@@ -43,7 +43,7 @@ fn endless_input_fails_within_512_mib() {
 #[test]
 fn stream_without_a_signature_is_refused_before_it_is_stored() {
     const UNKNOWN: &str = "does not look like etcd data";
-    const NO_MAP: &str = "is neither etcd data nor a key file: line 1: the file must be a map";
+    const NO_MAP: &str = "cannot be read as a key file: line 1: the file must be a map";
     for (line, code, message) in [
         ("yes | ekutl verify -", 2, UNKNOWN),
         ("yes | gzip | ekutl verify -", 2, UNKNOWN),
@@ -53,7 +53,7 @@ fn stream_without_a_signature_is_refused_before_it_is_stored() {
         ("ekutl get k - </dev/zero", 1, UNKNOWN),
         ("yes '' | ekutl get k -", 1, UNKNOWN),
         ("yes | ekutl get k -", 1, NO_MAP),
-        ("yes 'a: b: c' | ekutl get k -", 1, "nor a key file: line 1: "),
+        ("yes 'a: b: c' | ekutl get k -", 1, "as a key file: line 1: mapping values"),
         ("yes | ekctl diff -", 2, NO_MAP),
         ("yes | ek-dump-db stats -", 1, UNKNOWN),
         ("yes | ek-dump-logs -", 1, UNKNOWN),
@@ -104,9 +104,10 @@ fn damaged_snapshot_can_be_rescued_from_a_stream() {
         verdict doctor -
         verdict get /k/30 - --force
         ekutl salvage - --out saved.db <s.db >&2 || true
-        ekutl get /k/30 saved.db --print-value-only | grep -c 0
+        # The zeros have destroyed about 11 values. Which ones depends on the commits of the server.
+        test $(ekutl get /k/ saved.db --prefix --print-value-only | grep -cx '0*1000') -ge 15
     "#;
-    assert_eq!(run(script).exits(0).stdout, "read\nrefused\nread\nread\nread\n1000\n");
+    assert_eq!(run(script).exits(0).stdout, "read\nrefused\nread\nread\nread\n");
 }
 
 #[test]
