@@ -13,6 +13,8 @@ const ROUNDS: usize = 500;
 const BATCH: usize = 12;
 /// Recording every key for each delete takes about twice this many kB.
 const MEMORY_LIMIT: &str = "ulimit -d 100000";
+/// Reads the database without another comparison with its WAL.
+const STORED: &str = "data --replay=false";
 
 /// Returns a restored directory at revision 2, whose server has then taken these requests.
 fn restored(requests: impl IntoIterator<Item = WriteRequest>) -> Workspace {
@@ -63,7 +65,7 @@ fn assert_is_sound_within_the_limit(work: &Workspace) {
     let verdict = work.expect(0, &format!("{MEMORY_LIMIT}; ekutl verify data")).stdout;
     assert_has(&verdict, "sound");
     work.expect(0, &format!("{MEMORY_LIMIT}; ekutl salvage data --out out.db"));
-    assert_eq!(work.keys("out.db"), work.keys(DB));
+    assert_eq!(work.keys("out.db"), work.keys(STORED));
 }
 
 #[test]
@@ -94,7 +96,7 @@ fn changed_value_is_found_after_compacted_deletes_with_an_unknown_outcome() {
 #[test]
 fn likely_deletes_remove_their_keys_without_a_database() {
     let work = restored(rounds(0, |_| vec![clear()]).into_iter().chain([put("q/a/last", "job")]));
-    let expected = work.keys("data");
+    let expected = work.keys(STORED);
     work.expect(0, &format!("rm {DB}"));
     work.salvage(1, "data");
     // The first key is older than the WAL.
@@ -116,10 +118,10 @@ fn limit_of_the_comparison_stops_no_other_command() {
     let history = work.expect(0, "ekutl history q/a/7-0 --from-wal data");
     assert_has(&history.stderr, "too many deletes of the same keys have an unknown outcome");
 
-    let keys = work.keys("data");
+    let keys = work.keys(STORED);
     work.salvage(0, "data");
     work.expect(0, "ekutl snapshot restore data --data-dir new && ekutl defrag --data-dir data");
-    for copy in ["out.db", "new", "data"] {
+    for copy in ["out.db", "new", STORED] {
         assert_eq!(work.keys(copy), keys, "{copy}");
     }
 }
