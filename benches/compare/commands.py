@@ -74,6 +74,7 @@ def number(value: str) -> Check:
 MANY = "kubernetes leases deep values transactions"
 ALL = f"{MANY} revisions"
 EVERY = f"{ALL} users"
+PARTIAL = "queue swaps"
 # A write costs etcd the most, so these rows leave out the largest shape.
 EDITS = "leases values transactions"
 
@@ -206,9 +207,9 @@ ROWS = [
     Row("ekutl auth export {snapshot}", "permissions", Check("/teams/", "{size}")),
     # ekutl checks, restores and repairs.
     Row("ekutl status {data} -w json", EVERY, number("{deletion}")),
-    Row("ekutl verify {data}", EVERY + " permissions queue", Check("sound")),
+    Row("ekutl verify {data}", f"{EVERY} {PARTIAL} permissions", Check("sound")),
     Row("ekutl verify {zstd}", "kubernetes values", Check("sound")),
-    Row("ekutl doctor --offline {data}", EVERY + " queue", Check("would start")),
+    Row("ekutl doctor --offline {data}", f"{EVERY} {PARTIAL}", Check("would start")),
     Row("ekutl members {data}", "deep", Check("default")),
     Row("ekutl check v2store --data-dir {copy}", "deep", Check("No custom content")),
     Row("ekutl hashkv {copy}/member/snap/db -w json", ALL, number("{deletion}"), compare=True),
@@ -217,12 +218,12 @@ ROWS = [
     Row("ekutl snapshot restore {deleted} --to-rev {revision} --data-dir {out}", "leases deep", SAVED),
     Row("ekutl snapshot restore {snapshot} --in-place --force --data-dir {copy}", "deep",
         holds("{prefix}", "{keys}", "{copy}")),
-    Row("ekutl defrag --data-dir {copy}", EVERY + " queue", holds("{prefix}", "{keys}", "{copy} --rev {revision}"),
+    Row("ekutl defrag --data-dir {copy}", f"{EVERY} {PARTIAL}", holds("{prefix}", "{keys}", "{copy} --rev {revision}"),
         compare=True),
     Row("ekutl migrate --data-dir {copy} --target-version 3.6 --force", "deep",
         Check(r"3\.6", command="ekutl status {copy}"), compare=True),
     Row("ekutl salvage {damaged} --to-rev {revision} --out {out}", EVERY, SAVED),
-    Row("ekutl salvage {data} --to-rev {revision} --out {out}", "queue", SAVED),
+    Row("ekutl salvage {data} --to-rev {revision} --out {out}", PARTIAL, SAVED),
     Row("ekutl salvage {damaged} --base {snapshot} --out {out}", "deep values",
         holds("{prefix}", "{keys}", "{out} --rev {revision}")),
     Row("ekutl auth reset-root {snapshot} --out {out} < {password}", "users", SAVED),

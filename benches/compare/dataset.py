@@ -92,6 +92,8 @@ class Dataset:
             if not isinstance(each, Call):
                 puts += each if isinstance(each, list) else [each]
                 revision += 1
+            elif each.path == "kv/txn":
+                revision += 1
             elif each.path == "kv/deleterange":
                 revision, first_live = revision + 1, len(puts)
         directory.mkdir()

@@ -130,6 +130,18 @@ def queue(size: int, _: Path) -> Writes:
         yield [Put(f"/queue/{number:07}", b"job") for number in range(batch, batch + 4)]
 
 
+def swaps(size: int, _: Path) -> Writes:
+    """Updates each key nine times with a compare-and-swap, as Kubernetes does, and compacts half of the history."""
+    keys = [f"/swaps/{number:07}" for number in range(max(size // 10, 1))]
+    yield from (Put(key, b"new") for key in keys)
+    # The shape's first write has revision 3.
+    for revision, key in enumerate(keys * 9, start=3):
+        compare = {"key": encode(key), "target": "MOD", "mod_revision": revision}
+        put = {"key": encode(key), "value": encode(b"%0100d" % revision)}
+        yield Call("kv/txn", {"compare": [compare], "success": [{"request_put": put}]})
+    yield Call("kv/compaction", {"revision": 5 * len(keys), "physical": True})
+
+
 def one_key(size: int, _: Path) -> Writes:
     yield Put("/app/host", b"db")
 
@@ -156,6 +168,7 @@ SHAPES = {
     "values": Shape(25, "/files/", values),
     "transactions": Shape(5_000, "/bulk/", transactions),
     "queue": Shape(10_000, "/queue/", queue, is_restored=True),
+    "swaps": Shape(10_000, "/swaps/", swaps, is_restored=True),
     # The size is the number of lines in each server log.
     "logs": Shape(20_000, "/app/", one_key),
 }
