@@ -86,7 +86,7 @@ impl<'a> Wire<'a> {
     }
 
     /// Reads the next tag, or returns `None` at the end of the message.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn tag(&mut self) -> Result<Option<Tag>, Bad> {
         let start = self.at;
         if start >= self.bytes.len() {
@@ -124,7 +124,7 @@ impl<'a> Wire<'a> {
     }
 
     /// Reads the value of a varint field.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn number(&mut self, tag: Tag) -> Result<u64, Bad> {
         if tag.wire != VARINT {
             let what = What::WireType { number: tag.number, found: tag.wire };
@@ -134,7 +134,7 @@ impl<'a> Wire<'a> {
     }
 
     /// Reads the value of a bytes, string or message field.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn bytes(&mut self, tag: Tag) -> Result<&'a [u8], Bad> {
         if tag.wire != BYTES {
             let what = What::WireType { number: tag.number, found: tag.wire };

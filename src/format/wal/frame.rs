@@ -108,6 +108,7 @@ pub struct Record<'a> {
 }
 
 impl<'a> Record<'a> {
+    #[inline]
     pub fn decode(bytes: &'a [u8]) -> Result<Self, Bad> {
         let (mut kind, mut crc, mut data) = (0, 0, None);
         let mut wire = Wire::new(bytes);

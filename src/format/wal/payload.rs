@@ -91,6 +91,7 @@ pub struct Entry<'a> {
 }
 
 impl<'a> Entry<'a> {
+    #[inline]
     pub fn decode(bytes: &'a [u8]) -> Result<Self, Bad> {
         let mut found = Self { kind: EntryKind::Normal, term: 0, index: 0, data: None };
         let mut wire = Wire::new(bytes);
