@@ -6,14 +6,19 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::Bound;
 
+use crc32c::crc32c;
+
 use super::{Doubt, require};
 use crate::format::mvcc::{KeyRange, KeyValue};
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::recovery::database::Tree;
 use crate::recovery::rows::{Row, Table};
+use crate::store::Op;
 
-/// The number of rows before the WAL's first one that [`KeySpace::confirm_start`] examines.
-const EARLIER_ROWS: usize = 8;
+/// The keys that may be indexed or compared: a fixed number, and more for each row that the WAL wrote.
+/// The solver is cheaper beyond that, because it indexes only the WAL's keys and bounds its work.
+const FIXED_BUDGET: usize = 100_000;
+const BUDGET_PER_ROW: usize = 8;
 
 /// The last put of a live key.
 pub(super) enum LastPut {
@@ -29,8 +34,11 @@ pub(super) struct KeySpace<'i> {
     last_revision: i64,
     /// The database's compacted revision.
     compacted: i64,
-    /// The number of rows that precede the WAL, once that is known.
-    start: Option<usize>,
+    /// Whether the first row that the WAL wrote is known.
+    has_start: bool,
+    /// The checksums of the key and the value of each earlier put that is recent enough to be from the WAL.
+    before_start: BTreeSet<(u32, u32)>,
+    budget: usize,
     /// The number of rows that are written by now.
     written: usize,
     /// The revision before the current request, and the number of writes that the request has made.
@@ -48,7 +56,9 @@ impl<'i> KeySpace<'i> {
         let mut keys = Self {
             last_revision: tree.revision.low,
             compacted: tree.compacted,
-            start: None,
+            has_start: false,
+            before_start: BTreeSet::new(),
+            budget: FIXED_BUDGET,
             // Until the WAL has a write, all rows count as older.
             written: table.rows.len(),
             revision: tree.revision.low,
@@ -65,13 +75,14 @@ impl<'i> KeySpace<'i> {
     }
 
     fn start_at(&mut self, row: usize, revision: i64) {
-        self.start = Some(row);
+        self.has_start = true;
+        self.budget += BUDGET_PER_ROW * (self.table.rows.len() - row);
         self.written = row;
         self.revision = revision;
     }
 
     pub(super) fn has_start(&self) -> bool {
-        self.start.is_some()
+        self.has_start
     }
 
     /// Starts before the oldest revision that the WAL's first write `request` can have written.
@@ -82,25 +93,38 @@ impl<'i> KeySpace<'i> {
         later_entries: u64,
     ) -> Result<(), Doubt> {
         let oldest = self.last_revision.saturating_sub_unsigned(later_entries);
-        let first = self.table.count_through(self.compacted.max(oldest - 1));
-        for number in first..self.table.rows.len() {
+        let first = self.table.count_through(oldest - 1);
+        for number in first.max(self.table.count_through(self.compacted))..self.table.rows.len() {
             let row = self.table.rows[number];
-            if row.sub == 0 && self.table.is_written_by(&row, request)? {
-                self.start_at(number, row.main - 1);
-                return Ok(());
+            if row.sub != 0 || !self.table.is_written_by(&row, request)? {
+                continue;
             }
+            self.start_at(number, row.main - 1);
+            for row in self.table.rows[first..number].iter().filter(|row| !row.tombstone) {
+                let put = self.table.read(row, |kv| (crc32c(kv.key), crc32c(kv.value)))?;
+                self.before_start.insert(put);
+            }
+            return Ok(());
         }
         Err(Doubt)
     }
 
-    /// Takes a request that wrote nothing. If it resembles a put just before the start, the start may
-    /// be too late, and the request may only seem to have failed.
+    /// Takes a request that wrote nothing, and checks that it cannot have written an earlier put.
+    ///
+    /// If the WAL's first write failed, [`Self::find_start`] can choose the row of a retry. The
+    /// requests in between then only seem to fail, and their rows would go unchecked.
     pub(super) fn confirm_start(&self, request: &InternalRaftRequest) -> Result<(), Doubt> {
-        let earlier = self.table.rows[..self.start.ok_or(Doubt)?].iter().rev();
-        for row in earlier.take(EARLIER_ROWS) {
-            require(row.tombstone || !self.table.is_written_by(row, request)?)?;
-        }
-        Ok(())
+        let mut is_earlier = false;
+        Op::of(request).each_write(&mut |op| {
+            let Op::Put(put) = op else { return };
+            let key = crc32c(&put.key);
+            is_earlier |= if put.ignore_value {
+                self.before_start.range((key, 0)..=(key, u32::MAX)).next().is_some()
+            } else {
+                self.before_start.contains(&(key, crc32c(&put.value)))
+            };
+        });
+        require(!is_earlier)
     }
 
     pub(super) fn revision(&self) -> i64 {
@@ -177,6 +201,7 @@ impl<'i> KeySpace<'i> {
 
     /// Adds the rows so far to the index. Call this before any lookup.
     pub(super) fn index(&mut self) -> Result<(), Doubt> {
+        self.spend(self.written - self.indexed)?;
         for number in self.indexed..self.written {
             let row = &self.table.rows[number];
             self.table.read(row, |kv| {
@@ -190,6 +215,11 @@ impl<'i> KeySpace<'i> {
             })?;
         }
         self.indexed = self.written;
+        Ok(())
+    }
+
+    pub(super) fn spend(&mut self, keys: usize) -> Result<(), Doubt> {
+        self.budget = self.budget.checked_sub(keys).ok_or(Doubt)?;
         Ok(())
     }
 

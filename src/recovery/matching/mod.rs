@@ -11,8 +11,8 @@
 //! | Starts later, or with a restore | The rows before the one that its first write matches, and the stored users and roles |
 //!
 //! The second kind must not reach back before the last compaction, because the state there is lost.
-//! Damage, alarms, missing or overwritten entries, and an outcome that depends on etcd's patch release
-//! are doubts too.
+//! Damage, alarms, missing or overwritten entries, an outcome that depends on etcd's patch release, and
+//! work that is out of proportion to the WAL are doubts too.
 //!
 //! A match counts only if the other checks find nothing. It relies on them for the checksums, and
 //! for the version and the create revision of each row after the compacted revision.

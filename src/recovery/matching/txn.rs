@@ -67,17 +67,24 @@ impl KeySpace<'_> {
 
     fn holds(&mut self, compare: &Compare) -> Result<bool, Doubt> {
         self.index()?;
-        let mut has_key = false;
+        let mut visited: usize = 0;
+        let mut holds = true;
         for (_, last) in self.in_range(KeyRange::new(&compare.key, &compare.range_end)) {
             if compare.target == CompareTarget::Value as i32 {
                 require_value(last)?;
             }
-            if !self.read(last, |kv| compare_record(compare, &kv))? {
-                return Ok(false);
+            visited += 1;
+            holds = self.read(last, |kv| compare_record(compare, &kv))?;
+            if !holds {
+                break;
             }
-            has_key = true;
         }
-        Ok(has_key || compare_missing_key(compare))
+        if visited == 0 {
+            return Ok(compare_missing_key(compare));
+        }
+        // The first key costs no more than decoding the comparison did.
+        self.spend(visited - 1)?;
+        Ok(holds)
     }
 
     fn is_valid(&mut self, put: &PutRequest, leases: &mut LeaseTable) -> Result<bool, Doubt> {

@@ -6,10 +6,12 @@ mod workload;
 use std::cell::Cell;
 use std::fs;
 
+use etcdkit::pb::etcdserverpb::compare::CompareResult;
 use etcdkit::pb::mvccpb::KeyValue;
 use etcdkit::testing::disk::simulator::each_seed;
 use etcdkit::testing::pb::write::Release;
 use etcdkit::testing::recovery::{matches_wal, solver_findings};
+use etcdkit::testing::server::WriteRequest;
 use etcdkit::testing::wal::EntryKind;
 use fastrand::Rng;
 use prost::Message;
@@ -138,6 +140,40 @@ fn restored_member_matches_until_a_compaction_hides_its_first_state() {
     work.serve([compact(revision)]);
     assert!(!is_matched(&work));
     work.expect(0, "ekutl verify data");
+}
+
+#[test]
+fn retry_of_a_failed_first_write_is_not_taken_for_the_start() {
+    let lock = |owner| guarded(0, put("lock", owner));
+    let creates = |prefix: &'static str| {
+        (0..20)
+            .map(move |n| guarded(0, put(&format!("{prefix}/{n}"), &format!("{prefix}-{n:0100}"))))
+    };
+    let work = Workspace::serving(creates("a"));
+    let purged = work.serve([lock("first")]);
+    // The deletion puts many tombstones between the hidden puts and the retry.
+    let unlock = guarded(22, delete("lock", "lock0"));
+    let later = [guarded(2, delete("a/0", "a0")), unlock, lock("second")];
+    work.serve([lock("second")].into_iter().chain(creates("b")).chain(later));
+    let work = work.purged(purged);
+    work.expect(0, "ekutl verify data");
+    work.edit_at(DB, format!("b-{:0100}", 15).as_bytes(), |db, at| db[at + 50] = b'x');
+    assert!(!is_matched(&work));
+    work.expect(1, "ekutl verify data");
+}
+
+#[test]
+fn match_gives_up_on_many_comparisons_of_a_large_range() {
+    let puts = (0..400).map(|n| put(&format!("a/{n}"), ""));
+    let work = Workspace::serving(puts);
+    let WriteRequest::Txn(mut txn) = guarded(0, put("a/", "")) else { unreachable!() };
+    txn.compare[0].range_end = "a0".into();
+    txn.compare[0].set_result(CompareResult::Greater);
+    txn.compare = vec![txn.compare[0].clone(); 100];
+    work.serve([WriteRequest::Txn(txn.clone())]);
+    assert!(is_matched(&work));
+    work.serve([WriteRequest::Txn(txn.clone()), WriteRequest::Txn(txn)]);
+    assert!(!is_matched(&work));
 }
 
 #[test]
