@@ -10,9 +10,13 @@ use crate::server::grpc::{Encoded, Gap, ReplyFrame};
 use crate::server::node::Node;
 use crate::store::{RangeSummary, View};
 
-/// Records beyond this size of a reply are deferred. That costs a second lookup of each. A buffer
-/// of this size is usually reused by the allocator, but a larger one costs a fault for each page.
+/// Large records beyond this size of a reply are deferred. The allocator usually reuses a buffer of
+/// this size, but a larger one costs a fault for each page.
 pub(super) const MAX_BUFFERED_BYTES: usize = 4 << 20;
+
+/// The same limit for records below [`LOOKUP_BYTES`]. A deferred record is looked up twice, which
+/// costs more than copying a small one. This limit therefore only bounds memory.
+const MAX_BUFFERED_SMALL_BYTES: usize = 32 << 20;
 
 /// Finding the length of a record reads about one page, however long the record is.
 const LOOKUP_BYTES: usize = 4 << 10;
@@ -26,13 +30,22 @@ pub(crate) struct RangeReply {
     at: i64,
     deferred: DeferredRecords,
     defers: bool,
+    /// The limit that suits the latest record.
+    max_buffered: usize,
     totals_bytes: usize,
 }
 
 impl RangeReply {
     /// Starts a reply that has the fields of `encoded`, and then records of revision `at`.
     pub(super) fn new(encoded: Encoded, at: i64) -> Self {
-        Self { encoded, at, deferred: DeferredRecords::default(), defers: false, totals_bytes: 0 }
+        Self {
+            encoded,
+            at,
+            deferred: DeferredRecords::default(),
+            defers: false,
+            max_buffered: MAX_BUFFERED_BYTES,
+            totals_bytes: 0,
+        }
     }
 
     /// Appends the totals, after the last record.
@@ -61,7 +74,7 @@ impl RangeReply {
 impl Sink for RangeReply {
     /// Reserves space up front, so that the reply is not copied each time its buffer doubles.
     fn reserve(&mut self, bytes: usize) {
-        if self.encoded.len().saturating_add(bytes) > MAX_BUFFERED_BYTES {
+        if self.encoded.len().saturating_add(bytes) > self.max_buffered {
             self.defers = true;
         } else {
             self.encoded.fields().reserve(bytes);
@@ -74,7 +87,11 @@ impl Sink for RangeReply {
         record: &[u8],
         projection: Projection,
     ) -> Result<usize, NotKeyValue> {
-        self.defers |= self.encoded.len() >= MAX_BUFFERED_BYTES;
+        self.max_buffered =
+            if record.len() < LOOKUP_BYTES { MAX_BUFFERED_SMALL_BYTES } else { MAX_BUFFERED_BYTES };
+        if self.encoded.len() >= self.max_buffered {
+            self.defers = true;
+        }
         // A record without its value is little larger than the note that would defer it.
         if !self.defers || projection != Projection::Full {
             return self.encoded.record(row, record, projection);
