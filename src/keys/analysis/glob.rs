@@ -9,6 +9,9 @@ use super::{GlobSet, Scope};
 
 const MAX_ALTERNATIVES: usize = 256;
 
+/// A [`GlobSet`] compiles the whole pattern again for each alternative that has its own literal.
+const MAX_INDEXED_ALTERNATIVES: usize = 8;
+
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum GlobError {
     #[error("the pattern is empty")]
@@ -83,7 +86,7 @@ impl Glob {
     /// Returns one pattern for each combination of the alternatives in braces. Beyond
     /// [`MAX_ALTERNATIVES`], the patterns keep their remaining braces.
     pub(crate) fn alternatives(&self) -> Vec<Self> {
-        let done = expand_all_braces(&self.text);
+        let done = expand_all_braces(&self.text, MAX_ALTERNATIVES);
         if done.len() == 1 {
             return vec![self.clone()];
         }
@@ -93,7 +96,8 @@ impl Glob {
 
     /// Returns a list of literals for each alternative. A matching key contains all of one list.
     pub(super) fn required_literals(&self) -> Vec<Vec<Vec<u8>>> {
-        expand_all_braces(&self.text).iter().map(|text| literals(text)).collect()
+        let texts = expand_all_braces(&self.text, MAX_INDEXED_ALTERNATIVES);
+        texts.iter().map(|text| literals(text)).collect()
     }
 
     /// Returns whether every key matches.
@@ -144,13 +148,13 @@ impl fmt::Display for Glob {
     }
 }
 
-/// Returns the texts of [`Glob::alternatives`].
-fn expand_all_braces(text: &[u8]) -> Vec<Vec<u8>> {
+/// Returns one text for each combination of alternatives. Beyond `limit`, the texts keep braces.
+fn expand_all_braces(text: &[u8], limit: usize) -> Vec<Vec<u8>> {
     let mut pending = vec![text.to_vec()];
     let mut done = Vec::new();
     while let Some(text) = pending.pop() {
         match expand_braces(&text) {
-            Some(texts) if done.len() + pending.len() + texts.len() <= MAX_ALTERNATIVES => {
+            Some(texts) if done.len() + pending.len() + texts.len() <= limit => {
                 pending.extend(texts.into_iter().rev());
             }
             _ => done.push(text),
@@ -164,14 +168,14 @@ fn literals(text: &[u8]) -> Vec<Vec<u8>> {
     let mut runs = Vec::new();
     let mut run = Vec::new();
     let mut depth = 0_usize;
-    // `**` can match without a slash next to it, also if braces stand between the two.
+    // globset's `**` can absorb a slash on either side, or an escaped `,` or `{` before it.
     let has_double_star = text.windows(2).any(|pair| pair == b"**");
     for token in tokens(text) {
         match token {
             b"{" => depth += 1,
             b"}" => depth = depth.saturating_sub(1),
             b"*" | b"?" | [b'[', ..] => {}
-            [.., b'/' | b','] if has_double_star => {}
+            [.., b'/' | b',' | b'{'] if has_double_star => {}
             [.., byte] if depth == 0 => {
                 run.push(*byte);
                 continue;

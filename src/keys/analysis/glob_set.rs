@@ -171,6 +171,22 @@ mod tests {
         }
     }
 
+    #[test]
+    fn long_list_in_braces_is_compiled_once() {
+        let teams = Vec::from_iter((0..250).map(|n| format!("team-{n}"))).join(",");
+        let set = GlobSet::from_iter(Glob::new(format!("*/{{{teams}}}/*").as_bytes()));
+        assert!(set.matches(b"/app/team-249/port") && !set.matches(b"/app/team-250/port"));
+        assert_eq!(set.0.unwrap().groups.len(), 1);
+    }
+
+    #[test]
+    fn byte_that_a_double_star_absorbs_is_not_required() {
+        for (pattern, key) in [("**/b", "b"), (r"{a\{**,b}", "a/x"), (r"{a\,**,b}", "a/x")] {
+            let set = GlobSet::from_iter(Glob::new(pattern.as_bytes()));
+            assert!(set.matches(key.as_bytes()), "{pattern}");
+        }
+    }
+
     proptest::proptest! {
         #[test]
         fn set_agrees_with_its_patterns(
