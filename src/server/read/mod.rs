@@ -2,7 +2,8 @@
 //!
 //! Reads run on a `View` of the store and never enter the WAL, because with one voter the applied
 //! state is linearizable. A stored record is already an encoded `KeyValue`, so it is copied
-//! straight into the reply. The records of a large reply are copied only while it is sent.
+//! straight into the reply. A large reply to Range, or to RangeStream in key order, is copied only
+//! while it is sent. A transaction, gzip and the gateway still need the whole reply in memory.
 
 mod deferred;
 pub(crate) mod prefetch;
