@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use super::error::FORGET;
 use super::instance::{Instance, Stored, Unsynced, describe_untrusted};
-use super::paths::{Relocation, absolute};
+use super::paths::{Relocation, absolute, is_stream};
 use super::record::input_version;
 use super::setting_map::SettingMap;
 use super::spec::InstanceSpec;
@@ -106,7 +106,10 @@ impl Memory {
             Kind::Bool => format!("--{flag}={value}"),
             _ => format!("--{flag} {}", quote(value)),
         };
-        let flags = Vec::from_iter(self.recalled.iter().map(describe));
+        // A piped seed is remembered only so that `ekd reset` can ask for it.
+        let is_used =
+            |&(flag, value): &(Flag, &str)| flag != Flag::Seed || !is_stream(value.as_ref());
+        let flags = Vec::from_iter(self.recalled.iter().filter(is_used).map(describe));
         (!flags.is_empty()).then(|| flags.join(" "))
     }
 
