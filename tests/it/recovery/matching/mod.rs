@@ -92,8 +92,8 @@ fn match_accepts_nothing_in_which_the_solver_finds_a_difference() {
         let mut random = Rng::with_seed(seed);
         let (healthy, first) = run(&mut Workload::new(seed));
         assert!(is_matched(&healthy), "a whole WAL leaves no doubt");
-        for round in 0..16 {
-            let is_spoiled = round >= 4;
+        for round in 0..20 {
+            let is_spoiled = round >= 8;
             let is_partial = round % 4 != 0;
             let mut work = if is_spoiled {
                 spoil(&healthy, &other, first, &mut random)

@@ -74,7 +74,7 @@ impl Workload {
                 let revision = self.random.i64(1..=self.count / 2 + 1);
                 request!(compaction: CompactionRequest { revision, physical: true })
             }
-            3..10 => request!(lease_grant: LeaseGrantRequest { id, ttl: 1000 + self.count }),
+            3..10 => request!(lease_grant: LeaseGrantRequest { id, ttl: 1000 }),
             10..12 => request!(lease_revoke: LeaseRevokeRequest { id }),
             12..22 => request!(delete_range: self.delete(key)),
             22..30 => {
