@@ -37,8 +37,10 @@ impl InstanceLogin {
     ) -> Result<Option<String>, String> {
         let needs_login = backup.auth_enabled();
         let works = |password: &String| needs_login && server::is_root_password(backup, password);
-        if self.password.as_ref().is_some_and(works) {
-            return Ok(self.password.clone());
+        // The backup can be from before the user changed the generated password.
+        let generated = server::generated_password(&self.data_dir);
+        if let Some(password) = self.password.clone().into_iter().chain(generated).find(works) {
+            return Ok(Some(password));
         }
         let own = RootLogin::read(&self.data_dir, temporary);
         if own == Some(RootLogin::of(&backup.auth().state())) {

@@ -31,7 +31,7 @@ use crate::cmd::serve::data_dir::has_store;
 use crate::cmd::serve::seed::root_password_in;
 use crate::cmd::serve::temporary_dir::{DATA_DIR, RESET_DIR};
 use crate::deployment::server_config::{Flag, Property, Values};
-use crate::inspect::restored::stored_members;
+use crate::inspect::restored::{current_members, stored_members};
 use crate::inspect::{MembersReport, Opening, database_path};
 use crate::maintain::{AtomicFile, parent_of};
 use crate::server::{self, PASSWORD_FILE};
@@ -109,10 +109,15 @@ fn stored_instance(directory: &Path) -> Result<Instance, Error> {
 /// An instance does not remember `--name`, so this takes it from the store. The name of the
 /// directory stands in if the store is unreadable. Returns `None` for the default name.
 fn member_name(directory: &Path) -> Option<String> {
-    let name = match MembersReport::of_file(&database_path(directory), &Opening::default()) {
-        Ok(report) => stored_members(&report).into_values().next()?.name?,
-        Err(_) => directory.file_name()?.to_str()?.strip_suffix(".etcd")?.to_owned(),
+    let opening = Opening::default();
+    let name_in = |report: MembersReport| {
+        stored_members(&report).into_values().next()?.name.filter(|name| !name.is_empty())
     };
+    let from_database = MembersReport::of_file(&database_path(directory), &opening).ok();
+    // Until the first commit, only the WAL has the name.
+    let from_wal = || name_in(current_members(directory, &opening)?);
+    let from_path = || Some(directory.file_name()?.to_str()?.strip_suffix(".etcd")?.to_owned());
+    let name = from_database.and_then(name_in).or_else(from_wal).or_else(from_path)?;
     (!name.is_empty() && name != Flag::Name.default_value()).then_some(name)
 }
 

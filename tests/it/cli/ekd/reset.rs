@@ -156,7 +156,7 @@ fn checkpoint_works_after_a_change_of_the_generated_password() {
         ekctl snapshot save first.db >&2; echo example-new | ekctl user passwd root --interactive=false >&2
         export ETCDCTL_USER=root:example-new; ekctl put a 1 >&2; ekctl snapshot save second.db >&2
         ekd reset --yes --from second.db >&2; keys
-        ekd stop; ekd reset --yes --from first.db >&2; ETCDCTL_USER=$generated ekctl user list"#;
+        ekd reset --yes --from first.db >&2; ETCDCTL_USER=$generated ekctl user list"#;
     assert_eq!(reset(script).ok(), "a 1\nroot\n");
 }
 
@@ -189,8 +189,10 @@ fn piped_seed_must_be_passed_again() {
 fn member_keeps_a_name_that_differs_from_its_directory() {
     let script = r#"name() { ekctl --endpoints $(ekd reset --yes -D $1) member list | cut -d, -f3; }
         ekd start --port 0 -D foo.etcd >&2; ekd stop foo; name foo.etcd
-        ekd start --port 0 --name ci >&2; ekd stop ci; ekd start -D ci.etcd >&2; name ci.etcd"#;
-    assert_eq!(reset(script).ok(), " default\n ci\n");
+        ekd start --port 0 --name ci >&2; ekd stop ci; ekd start -D ci.etcd >&2; name ci.etcd
+        ekd start --port 0 --name early --backend-batch-interval 1h >&2
+        kill -9 $(ekd status early -w json | jq .pid); ekd stop early; name early.etcd"#;
+    assert_eq!(reset(script).ok(), " default\n ci\n early\n");
 }
 
 #[test]
