@@ -68,8 +68,7 @@ impl Timeline<'_> {
         let index = self.replay.journal.steps[self.replay.budget.exceeded_at?].index;
         Some(format!(
             "the comparison with the WAL is incomplete from entry {index} on, because too many \
-             requests cover the same large range or lease; a snapshot of this member has a hash, \
-             and can be verified instead"
+             requests cover the same large range or lease"
         ))
     }
 }
