@@ -18,6 +18,8 @@ pub(crate) fn check_head(head: &[u8]) -> Result<(), Error> {
     let (text, ..) = UTF_8.decode(head);
     // JSON allows characters that YAML forbids, and a file may have several JSON objects.
     let may_be_json = text.trim_start().starts_with('{');
+    // A cut after the first dash of `---`, or of a key, looks like the start of a list.
+    let is_cut_after_dash = text.ends_with('-');
     let has_reached_cut = Cell::new(false);
     let cut = std::iter::from_fn(|| {
         has_reached_cut.set(true);
@@ -37,7 +39,9 @@ pub(crate) fn check_head(head: &[u8]) -> Result<(), Error> {
         };
         let line = span.start.line();
         match event {
-            Event::SequenceStart(..) if depth == 0 => return Err(not_a_map(line)),
+            Event::SequenceStart(..) if depth == 0 && !is_cut_after_dash => {
+                return Err(not_a_map(line));
+            }
             // A shorter text may be a key whose colon follows the cut.
             Event::Scalar(value, ..) if depth == 0 && value.chars().count() > MAX_NAME_CHARS => {
                 return Err(not_a_map(line));
