@@ -153,7 +153,7 @@ impl WalContent {
 
     fn read_request(&mut self, entry: &Entry<'_>, applied: u64) {
         if let Some(put) = entry.plain_put() {
-            self.read_write(entry.index, put.lease == 0);
+            self.read_write(entry.index, put.lease == 0 && put.expected.is_none());
             self.read_put(put.key, put.value);
             return;
         }
