@@ -130,7 +130,7 @@ pub(crate) fn examine(
     findings.allow_for_unknown_version();
     report.findings = findings.0;
     // A database that a leader has sent can be newer than the one that was matched.
-    matches_wal &= report.verdict() == Severity::Note
+    matches_wal &= report.verdict() <= Severity::Torn
         && start_files.as_ref().is_some_and(|files| files.received.is_empty());
     Ok(Examination { report, start_files, matches_wal })
 }

@@ -8,8 +8,11 @@ use std::ops::Bound;
 
 use crc32c::crc32c;
 
+use super::estimate::RevisionEstimate;
+use super::lost::LostKeys;
 use super::{Doubt, require};
 use crate::format::mvcc::{KeyRange, KeyValue};
+use crate::format::wal::Wal;
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::recovery::database::Tree;
 use crate::recovery::rows::{Row, Table};
@@ -24,8 +27,23 @@ const BUDGET_PER_ROW: usize = 8;
 pub(super) enum LastPut {
     /// The position of its row.
     Stored(usize),
-    /// A compaction has removed its row. This has neither the key nor the value.
-    Compacted(Box<KeyValue<'static>>),
+    /// A compaction has removed its row.
+    Compacted(Box<CompactedPut>),
+}
+
+pub(super) struct CompactedPut {
+    /// This has neither the key nor the value.
+    pub(super) kv: KeyValue<'static>,
+    /// The key descends from a lost key, so it can have a higher version and a lower create revision.
+    pub(super) may_be_older: bool,
+}
+
+impl CompactedPut {
+    fn has_counters_of(&self, stored: &KeyValue<'_>) -> bool {
+        let is_older = stored.create < self.kv.create && stored.version > self.kv.version;
+        (stored.create, stored.version) == (self.kv.create, self.kv.version)
+            || self.may_be_older && is_older
+    }
 }
 
 pub(super) struct KeySpace<'i> {
@@ -38,6 +56,8 @@ pub(super) struct KeySpace<'i> {
     has_start: bool,
     /// The checksums of the key and the value of each earlier put that is recent enough to be from the WAL.
     before_start: BTreeSet<(u32, u32)>,
+    /// Present while a WAL that began before the compacted revision has not reached it.
+    lost: Option<LostKeys>,
     budget: usize,
     /// The number of rows that are written by now.
     written: usize,
@@ -58,6 +78,7 @@ impl<'i> KeySpace<'i> {
             compacted: tree.compacted,
             has_start: false,
             before_start: BTreeSet::new(),
+            lost: None,
             budget: FIXED_BUDGET,
             // Until the WAL has a write, all rows count as older.
             written: table.rows.len(),
@@ -93,20 +114,53 @@ impl<'i> KeySpace<'i> {
         later_entries: u64,
     ) -> Result<(), Doubt> {
         let oldest = self.last_revision.saturating_sub_unsigned(later_entries);
-        let first = self.table.count_through(oldest - 1);
-        for number in first.max(self.table.count_through(self.compacted))..self.table.rows.len() {
+        let first = self.table.count_through(self.compacted.max(oldest - 1));
+        for number in first..self.table.rows.len() {
             let row = self.table.rows[number];
-            if row.sub != 0 || !self.table.is_written_by(&row, request)? {
-                continue;
+            if row.sub == 0 && self.table.is_written_by(&row, request)? {
+                return self.start_after(row.main - 1, oldest);
             }
-            self.start_at(number, row.main - 1);
-            for row in self.table.rows[first..number].iter().filter(|row| !row.tombstone) {
+        }
+        Err(Doubt)
+    }
+
+    /// Starts at the estimated revision, if that is below the compacted one. The WAL begins after
+    /// index `base`.
+    pub(super) fn find_compacted_start(
+        &mut self,
+        wal: &Wal,
+        base: u64,
+        tree: &Tree,
+    ) -> Result<(), Doubt> {
+        let entries = tree.index.ok_or(Doubt)?.saturating_sub(base);
+        let lowest = self.last_revision.saturating_sub_unsigned(entries).max(1);
+        if lowest >= self.compacted {
+            return Ok(());
+        }
+        let estimate = RevisionEstimate::read(wal, base, &self.table, tree)?;
+        let start = estimate.start();
+        if start >= self.compacted {
+            return Ok(());
+        }
+        // Revision 1 has no keys.
+        if start > 1 {
+            self.lost = Some(LostKeys::new(estimate));
+        }
+        self.budget += BUDGET_PER_ROW * usize::try_from(self.compacted - start)?;
+        self.start_after(start, lowest + 1)
+    }
+
+    /// Starts at `revision`, although the WAL can have written the revisions from `oldest` on.
+    fn start_after(&mut self, revision: i64, oldest: i64) -> Result<(), Doubt> {
+        self.start_at(self.table.count_through(revision), revision);
+        let earlier = &self.table.rows[..self.written];
+        for row in earlier.iter().rev().take_while(|row| row.main >= oldest) {
+            if !row.tombstone {
                 let put = self.table.read(row, |kv| (crc32c(kv.key), crc32c(kv.value)))?;
                 self.before_start.insert(put);
             }
-            return Ok(());
         }
-        Err(Doubt)
+        Ok(())
     }
 
     /// Takes a request that wrote nothing, and checks that it cannot have written an earlier put.
@@ -136,6 +190,35 @@ impl<'i> KeySpace<'i> {
         (self.compacted..=self.revision).contains(&revision)
     }
 
+    /// Returns whether entry `index` should write, if that depends on a lost key.
+    pub(super) fn expects_write(&self, index: u64) -> bool {
+        self.lost.as_ref().is_some_and(|lost| lost.estimate.after(index) > Some(self.revision))
+    }
+
+    /// Returns the highest mod revision that a key can have, if the key is lost.
+    pub(super) fn lost_at(&self, key: &[u8]) -> Option<i64> {
+        let lost = self.lost.as_ref()?;
+        if self.live.contains_key(key) || !lost.may_hold(key) {
+            return None;
+        }
+        Some(lost.estimate.start())
+    }
+
+    /// Notes that a request deletes a range, and returns whether that can have had a lost key.
+    pub(super) fn delete_lost(&mut self, range: KeyRange<'_>) -> Result<bool, Doubt> {
+        self.lost.as_mut().map_or(Ok(false), |lost| lost.delete(range))
+    }
+
+    /// Returns whether a key is known to have this mod revision.
+    pub(super) fn is_modified_at(&mut self, key: &[u8], revision: i64) -> Result<bool, Doubt> {
+        self.index()?;
+        Ok(match self.get(key) {
+            Some(LastPut::Stored(row)) => self.table.rows[*row].main == revision,
+            Some(LastPut::Compacted(put)) => put.kv.modified == revision,
+            None => revision == 0 && self.lost_at(key).is_none(),
+        })
+    }
+
     pub(super) fn is_at_end(&self) -> bool {
         self.written == self.table.rows.len() && self.revision == self.last_revision
     }
@@ -149,23 +232,31 @@ impl<'i> KeySpace<'i> {
             require(!row.tombstone && self.table.read(&row, is_same)?)?;
             return Ok(());
         }
-        self.index()?;
-        let (create, version) = match self.get(key) {
-            Some(last) => self.read(last, |kv| (kv.create, kv.version + 1))?,
-            None => (main, 1),
-        };
-        let put = KeyValue { key: &[], create, modified: main, version, value: &[], lease };
-        match self.next_row() {
-            Some(row) => require(self.table.read(&row, |kv| kv == KeyValue { key, value, ..put })?),
-            None => {
-                let last = self.live.insert(key.into(), LastPut::Compacted(Box::new(put)));
-                attach(&mut self.leased, key, lease);
-                require_compacted(last.as_ref())
-            }
-        }
+        self.put_before_compaction(key, value, lease)
     }
 
-    /// Deletes a live key.
+    fn put_before_compaction(&mut self, key: &[u8], value: &[u8], lease: i64) -> Result<(), Doubt> {
+        self.index()?;
+        let main = self.revision + 1;
+        let (create, version, may_be_older) = match self.get(key) {
+            Some(LastPut::Compacted(put)) => (put.kv.create, put.kv.version + 1, put.may_be_older),
+            Some(last) => self.read(last, |kv| (kv.create, kv.version + 1, false))?,
+            None => (main, 1, self.lost_at(key).is_some()),
+        };
+        let kv = KeyValue { key: &[], create, modified: main, version, value: &[], lease };
+        let put = CompactedPut { kv, may_be_older };
+        if let Some(row) = self.next_row() {
+            let is_same = |kv: KeyValue<'_>| {
+                (kv.key, kv.value, kv.lease) == (key, value, lease) && put.has_counters_of(&kv)
+            };
+            return require(!row.tombstone && self.table.read(&row, is_same)?);
+        }
+        let last = self.live.insert(key.into(), LastPut::Compacted(Box::new(put)));
+        attach(&mut self.leased, key, lease);
+        require_compacted(last.as_ref())
+    }
+
+    /// Deletes a live key or a lost one.
     pub(super) fn delete(&mut self, key: &[u8]) -> Result<(), Doubt> {
         if let Some(row) = self.next_row() {
             return require(row.tombstone && self.table.read(&row, |kv| kv.key == key)?);
@@ -193,6 +284,7 @@ impl<'i> KeySpace<'i> {
         self.revision += 1;
         if self.revision == self.compacted {
             // A compaction keeps the last put of each live key.
+            self.lost = None;
             self.index()?;
             require(self.live.values().all(|last| matches!(last, LastPut::Stored(_))))?;
         }
@@ -253,7 +345,7 @@ impl<'i> KeySpace<'i> {
     ) -> Result<T, Doubt> {
         match last {
             LastPut::Stored(row) => Ok(self.table.read(&self.table.rows[*row], visit)?),
-            LastPut::Compacted(put) => Ok(visit(**put)),
+            LastPut::Compacted(put) => Ok(visit(put.kv)),
         }
     }
 }

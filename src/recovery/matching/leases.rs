@@ -42,6 +42,10 @@ impl LeaseTable {
         }
     }
 
+    pub(super) fn predates_wal(&self, id: i64) -> bool {
+        id != 0 && *self.states.get(&id).unwrap_or(&self.unnamed) == State::Earlier
+    }
+
     /// Returns whether the lease existed.
     pub(super) fn revoke(&mut self, id: i64) -> bool {
         self.states.insert(id, State::Absent).unwrap_or(self.unnamed) != State::Absent

@@ -17,7 +17,7 @@ use crate::store::Op;
 
 /// Checks a WAL. Also returns whether the database in `image` is proven to agree with it.
 pub(in crate::recovery) fn check_and_match(image: &dyn Image, wal: &Wal) -> (wal::Report, bool) {
-    let mut matcher = Matcher::new(image, starts_empty(wal)).ok();
+    let mut matcher = Matcher::new(image, wal).ok();
     let report = wal::check_and_visit(wal, |located| {
         if matcher.as_mut().is_some_and(|matcher| matcher.record(located).is_err()) {
             matcher = None;
@@ -26,17 +26,15 @@ pub(in crate::recovery) fn check_and_match(image: &dyn Image, wal: &Wal) -> (wal
     (report, matcher.is_some_and(|matcher| matcher.finish().is_ok()))
 }
 
-/// Returns whether the WAL starts with a new cluster. This reads only the records before the first
-/// request. A restore writes a snapshot record of term 1 there.
-fn starts_empty(wal: &Wal) -> bool {
+/// Returns the index of the first entry, and whether the WAL starts with a new cluster. This reads only
+/// the records before the first request. A restore writes a snapshot record of term 1 there.
+fn read_head(wal: &Wal) -> (Option<u64>, bool) {
     let mut first_index = None;
+    let mut is_restored = false;
     let mut cursor = Cursor::new(wal);
     while let Some(Ok(Located { record, .. })) = cursor.next() {
-        if record.kind == RecordKind::Snapshot
-            && SnapshotRecord::decode(record.data()).is_ok_and(|snapshot| snapshot.term == 1)
-        {
-            return false;
-        }
+        is_restored |= record.kind == RecordKind::Snapshot
+            && SnapshotRecord::decode(record.data()).is_ok_and(|snapshot| snapshot.term == 1);
         if record.kind == RecordKind::Entry
             && let Ok(entry) = Entry::decode(record.data())
         {
@@ -46,7 +44,7 @@ fn starts_empty(wal: &Wal) -> bool {
             }
         }
     }
-    first_index == Some(1)
+    (first_index, first_index == Some(1) && !is_restored)
 }
 
 struct Matcher<'i> {
@@ -62,14 +60,20 @@ struct Matcher<'i> {
 }
 
 impl<'i> Matcher<'i> {
-    fn new(image: &'i dyn Image, starts_empty: bool) -> Result<Self, Doubt> {
+    fn new(image: &'i dyn Image, wal: &Wal) -> Result<Self, Doubt> {
+        let (first_index, starts_empty) = read_head(wal);
+        let base = first_index.ok_or(Doubt)?.saturating_sub(1);
         let (rows, tree) = read_intact(image).ok_or(Doubt)?;
         require(tree.buckets.get(Bucket::Alarm).is_empty())?;
         let table = Table { rows, files: vec![image], spill: None };
+        let mut keys = KeySpace::new(table, &tree, starts_empty);
+        if !starts_empty {
+            keys.find_compacted_start(wal, base, &tree)?;
+        }
         Ok(Self {
             applied: tree.index.ok_or(Doubt)?,
             last_index: None,
-            keys: KeySpace::new(table, &tree, starts_empty),
+            keys,
             leases: LeaseTable::new(starts_empty),
             permissions: Permissions::new(image, &tree.buckets, starts_empty)?,
             compacted: if starts_empty { 0 } else { tree.compacted },
@@ -79,8 +83,8 @@ impl<'i> Matcher<'i> {
 
     #[inline]
     fn record(&mut self, located: &Located<'_>) -> Result<(), Doubt> {
-        require(located.checked)?;
-        if located.record.kind != RecordKind::Entry {
+        // The other checks report a wrong checksum, and a torn write is not part of the WAL.
+        if !located.checked || located.record.kind != RecordKind::Entry {
             return Ok(());
         }
         let entry = Entry::decode(located.record.data())?;
@@ -94,6 +98,7 @@ impl<'i> Matcher<'i> {
         if let Some(put) = entry.plain_put()
             && self.keys.has_start()
             && self.permissions.allow_all()
+            && put.expected.map_or(Ok(true), |it| self.keys.is_modified_at(put.key, it))?
             && self.leases.accepts(put.lease)
         {
             self.keys.put(put.key, put.value, put.lease)?;
@@ -130,7 +135,7 @@ impl<'i> Matcher<'i> {
         }
         let before = self.keys.revision();
         if self.permissions.allow(request)? {
-            self.keys.apply(Op::of(request), &mut self.leases)?;
+            self.keys.apply(index, Op::of(request), &mut self.leases)?;
         }
         if self.keys.revision() == before {
             self.keys.confirm_start(request)?;

@@ -1,6 +1,6 @@
 //! Proves that a database agrees with its WAL, in the pass that checks the WAL's checksums.
 //!
-//! The match runs the entries up to the consistent index on a fully known state. It succeeds only if
+//! The match runs the entries up to the consistent index from one first state. It succeeds only if
 //! they write exactly the stored rows, and end in the stored leases, users, roles and compacted
 //! revision. It never reports a difference. At the first [`Doubt`] it gives up, and the solver in
 //! `timeline` decides.
@@ -9,16 +9,20 @@
 //! |---|---|
 //! | Starts with a new cluster | Empty |
 //! | Starts later, or with a restore | The rows before the one that its first write matches, and the stored users and roles |
+//! | The same, but before the compacted revision | The rows up to an `estimate` of the revision, and the `lost` keys |
 //!
-//! The second kind must not reach back before the last compaction, because the state there is lost.
+//! The estimate takes one more pass over the WAL. From the compacted revision on, the state is exact.
+//!
 //! Damage, alarms, missing or overwritten entries, an outcome that depends on etcd's patch release, and
 //! work that is out of proportion to the WAL are doubts too.
 //!
-//! A match counts only if the other checks find nothing. It relies on them for the checksums, and
+//! A match counts only if the other checks find nothing but a torn tail. It relies on them for the checksums, and
 //! for the version and the create revision of each row after the compacted revision.
 
+mod estimate;
 mod keys;
 mod leases;
+mod lost;
 mod matcher;
 mod permissions;
 mod txn;

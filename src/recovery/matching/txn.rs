@@ -4,16 +4,23 @@ use super::keys::{KeySpace, LastPut};
 use super::leases::LeaseTable;
 use super::{Doubt, require};
 use crate::format::mvcc::KeyRange;
-use crate::pb::etcdserverpb::compare::CompareTarget;
+use crate::pb::etcdserverpb::compare::{CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{Compare, PutRequest, TxnRequest};
 use crate::store::{Op, compare_missing_key, compare_record};
 
 impl KeySpace<'_> {
-    pub(super) fn apply(&mut self, op: Op<'_>, leases: &mut LeaseTable) -> Result<(), Doubt> {
+    /// Runs the request of entry `index`.
+    pub(super) fn apply(
+        &mut self,
+        index: u64,
+        op: Op<'_>,
+        leases: &mut LeaseTable,
+    ) -> Result<(), Doubt> {
+        let expects_write = self.expects_write(index);
         let mut chosen = Vec::new();
         match op {
-            Op::Txn(txn) => self.choose(txn, &mut chosen)?,
+            Op::Txn(txn) => self.choose(txn, expects_write, &mut chosen)?,
             _ => chosen.push(op),
         }
         // etcd rejects the whole request if any chosen operation is invalid.
@@ -27,15 +34,12 @@ impl KeySpace<'_> {
         for op in chosen {
             match op {
                 Op::Put(put) => self.apply_put(put)?,
-                Op::DeleteRange(delete) => {
-                    self.index()?;
-                    let keys = self.in_range(delete.range()).map(|(key, _)| key.into()).collect();
-                    self.delete_all(keys)?;
-                }
-                Op::LeaseRevoke(revoke) if leases.revoke(revoke.id) => {
-                    self.index()?;
-                    let keys = self.take_attached(revoke.id)?;
-                    self.delete_all(keys)?;
+                Op::DeleteRange(delete) => self.delete_range(delete.range(), expects_write)?,
+                Op::LeaseRevoke(revoke) => {
+                    let has_lost_key = expects_write && leases.predates_wal(revoke.id);
+                    if leases.revoke(revoke.id) {
+                        self.delete_attached(revoke.id, has_lost_key)?;
+                    }
                 }
                 _ => {}
             }
@@ -44,10 +48,15 @@ impl KeySpace<'_> {
     }
 
     /// Collects the writes that the comparisons lead to. The request decoder bounds the recursion.
-    fn choose<'r>(&mut self, txn: &'r TxnRequest, chosen: &mut Vec<Op<'r>>) -> Result<(), Doubt> {
+    fn choose<'r>(
+        &mut self,
+        txn: &'r TxnRequest,
+        expects_write: bool,
+        chosen: &mut Vec<Op<'r>>,
+    ) -> Result<(), Doubt> {
         let mut branch = &txn.success;
         for compare in &txn.compare {
-            if !self.holds(compare)? {
+            if !self.holds(compare)?.unwrap_or(expects_write) {
                 branch = &txn.failure;
                 break;
             }
@@ -56,7 +65,7 @@ impl KeySpace<'_> {
             match request {
                 Request::RequestPut(put) => chosen.push(Op::Put(put)),
                 Request::RequestDeleteRange(delete) => chosen.push(Op::DeleteRange(delete)),
-                Request::RequestTxn(nested) => self.choose(nested, chosen)?,
+                Request::RequestTxn(nested) => self.choose(nested, expects_write, chosen)?,
                 Request::RequestRange(range) => {
                     require(range.revision == 0 || self.is_readable(range.revision))?;
                 }
@@ -65,8 +74,16 @@ impl KeySpace<'_> {
         Ok(())
     }
 
-    fn holds(&mut self, compare: &Compare) -> Result<bool, Doubt> {
+    /// Returns `None` if the result depends on a lost key. A range is assumed to have none.
+    fn holds(&mut self, compare: &Compare) -> Result<Option<bool>, Doubt> {
         self.index()?;
+        if compare.range_end.is_empty()
+            && let Some(highest) = self.lost_at(&compare.key)
+        {
+            let is_too_new = compare.expected_revision().is_some_and(|it| it > highest);
+            return Ok(if is_too_new { Some(false) } else { None });
+        }
+        let mut is_open = false;
         let mut visited: usize = 0;
         let mut holds = true;
         for (_, last) in self.in_range(KeyRange::new(&compare.key, &compare.range_end)) {
@@ -74,17 +91,21 @@ impl KeySpace<'_> {
                 require_value(last)?;
             }
             visited += 1;
+            if needs_lost_counter(compare, last) {
+                is_open = true;
+                continue;
+            }
             holds = self.read(last, |kv| compare_record(compare, &kv))?;
             if !holds {
                 break;
             }
         }
         if visited == 0 {
-            return Ok(compare_missing_key(compare));
+            return Ok(Some(compare_missing_key(compare)));
         }
         // The first key costs no more than decoding the comparison did.
         self.spend(visited - 1)?;
-        Ok(holds)
+        Ok(if holds && is_open { None } else { Some(holds) })
     }
 
     fn is_valid(&mut self, put: &PutRequest, leases: &mut LeaseTable) -> Result<bool, Doubt> {
@@ -115,9 +136,45 @@ impl KeySpace<'_> {
         self.put(&put.key, &kv.value, kv.lease)
     }
 
-    fn delete_all(&mut self, keys: Vec<Box<[u8]>>) -> Result<(), Doubt> {
-        keys.into_iter().try_for_each(|key| self.delete(&key))
+    fn delete_range(&mut self, range: KeyRange<'_>, expects_write: bool) -> Result<(), Doubt> {
+        self.index()?;
+        let keys: Vec<Box<[u8]>> = self.in_range(range).map(|(key, _)| key.into()).collect();
+        let may_have_lost_key = self.delete_lost(range)?;
+        if keys.is_empty() && may_have_lost_key && expects_write {
+            return self.delete(range.start);
+        }
+        keys.iter().try_for_each(|key| self.delete(key))
     }
+
+    fn delete_attached(&mut self, lease: i64, has_lost_key: bool) -> Result<(), Doubt> {
+        self.index()?;
+        let keys = self.take_attached(lease)?;
+        if keys.is_empty() && has_lost_key {
+            // The name of that key is unknown. No stored tombstone has an empty name.
+            return self.delete(b"");
+        }
+        for key in keys {
+            self.delete_lost(KeyRange::one(&key))?;
+            self.delete(&key)?;
+        }
+        Ok(())
+    }
+}
+
+/// Returns whether the operand is among the versions or create revisions that a key can have.
+fn needs_lost_counter(compare: &Compare, last: &LastPut) -> bool {
+    let LastPut::Compacted(put) = last else { return false };
+    put.may_be_older
+        && match compare.target_union {
+            Some(TargetUnion::Version(version)) => {
+                compare.target == CompareTarget::Version as i32 && version >= put.kv.version
+            }
+            Some(TargetUnion::CreateRevision(create)) => {
+                compare.target == CompareTarget::Create as i32
+                    && (2..=put.kv.create).contains(&create)
+            }
+            _ => false,
+        }
 }
 
 fn require_value(last: &LastPut) -> Result<(), Doubt> {

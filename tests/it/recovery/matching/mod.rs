@@ -1,12 +1,14 @@
 //! `verify` skips the solver if it can match a WAL to its database. These tests check that the match
 //! accepts healthy data, and nothing in which the solver finds a difference.
 
+mod control_plane;
 mod workload;
 
 use std::cell::Cell;
 use std::fs;
 
 use etcdkit::pb::etcdserverpb::compare::CompareResult;
+use etcdkit::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest};
 use etcdkit::pb::mvccpb::KeyValue;
 use etcdkit::testing::disk::simulator::each_seed;
 use etcdkit::testing::pb::write::Release;
@@ -16,12 +18,14 @@ use etcdkit::testing::wal::EntryKind;
 use fastrand::Rng;
 use prost::Message;
 
+use self::control_plane::ControlPlane;
 use self::workload::{UNIQUE_PUT_INTERVAL, Workload};
-use super::workspace::{DB, Workspace, compact, delete, guarded};
+use super::workspace::{DB, WAL, Workspace, compact, delete, guarded};
 use crate::support::data_dir::{append, disk, small_options};
 use crate::support::database::{rows_of, set};
 use crate::support::effort::seeds;
 use crate::support::node::put;
+use crate::support::requests;
 use crate::support::wal_records::{entry, entry_position, term_of};
 
 const ENTRIES: u64 = 80;
@@ -32,9 +36,14 @@ fn is_matched(work: &Workspace) -> bool {
 
 /// Returns a member that has applied a workload, and the index of the workload's first entry.
 fn run(workload: &mut Workload) -> (Workspace, u64) {
-    let work = Workspace::serving([]);
     let mut entries = workload.setup();
     entries.extend((0..ENTRIES).map(|_| workload.entry()));
+    apply(&entries)
+}
+
+/// Returns a member that has applied these entries, and the index of the first of the last [`ENTRIES`].
+fn apply(entries: &[Vec<u8>]) -> (Workspace, u64) {
+    let work = Workspace::serving([]);
     let entries: Vec<_> = entries.iter().map(Vec::as_slice).collect();
     let options = small_options(&work.path(""), Release::V3_7);
     let last = append(&options, Release::V3_7, EntryKind::Normal, &entries);
@@ -62,10 +71,24 @@ fn change_row(work: &Workspace, random: &mut Rng) {
     set(&path, bucket, &key, Some(&pair.encode_to_vec()));
 }
 
+/// Adds the row of a new key, like one that a compaction should have removed. It may replace a row.
+fn add_row(work: &Workspace, random: &mut Rng) {
+    let revision = random.i64(2..40);
+    let pair = KeyValue {
+        key: format!("k{:02}", random.u8(..24)).into(),
+        create_revision: revision,
+        mod_revision: revision,
+        version: 1,
+        ..KeyValue::default()
+    };
+    let key = [&revision.to_be_bytes()[..], b"_", &[0; 8]].concat();
+    set(&work.path(DB), "key", &key, Some(&pair.encode_to_vec()));
+}
+
 /// Returns a copy of `healthy` that is damaged, or whose files have diverged.
 fn spoil(healthy: &Workspace, other: &Workspace, first: u64, random: &mut Rng) -> Workspace {
     let index = first + random.u64(..ENTRIES);
-    let kind = random.u8(..10);
+    let kind = random.u8(..11);
     let work = healthy.rewritten(|records| {
         let (term, at) = (term_of(records, index), entry_position(records, index));
         match kind {
@@ -78,6 +101,7 @@ fn spoil(healthy: &Workspace, other: &Workspace, first: u64, random: &mut Rng) -
         0..3 => {}
         3 => drop(fs::copy(other.path(DB), work.path(DB)).unwrap()),
         4 => set(&work.path(DB), "meta", b"consistent_index", Some(&index.to_be_bytes())),
+        5 => add_row(&work, random),
         _ => change_row(&work, random),
     }
     work
@@ -123,6 +147,80 @@ fn match_accepts_nothing_in_which_the_solver_finds_a_difference() {
 }
 
 #[test]
+fn wal_from_before_the_compaction_matches_only_if_the_solver_finds_no_difference() {
+    let (other, _) = apply(&ControlPlane::entries(u64::MAX, ENTRIES));
+    let healthy_matches = Cell::new(0);
+    let differences = Cell::new(0);
+    each_seed(0..seeds(8), |seed| {
+        let mut random = Rng::with_seed(seed);
+        let (healthy, first) = apply(&ControlPlane::entries(seed, ENTRIES));
+        for round in 0..16 {
+            let is_spoiled = round >= 4;
+            let purged = first + random.u64(..ENTRIES / 2);
+            let work = if is_spoiled {
+                spoil(&healthy, &other, first, &mut random).purged(purged)
+            } else {
+                healthy.purged(purged)
+            };
+            let findings = solver_findings(&work.path("data"));
+            if is_matched(&work) {
+                assert!(findings.is_empty(), "round {round}: {findings:#?}");
+                if !is_spoiled {
+                    healthy_matches.set(healthy_matches.get() + 1);
+                }
+            } else if is_spoiled && !findings.is_empty() {
+                differences.set(differences.get() + 1);
+            }
+        }
+    });
+    assert!(healthy_matches.get() >= 2 * seeds(8), "{healthy_matches:?}");
+    assert!(differences.get() >= 2 * seeds(8), "{differences:?}");
+}
+
+#[test]
+fn requests_on_lost_keys_get_the_outcome_that_the_revisions_show() {
+    let leased = WriteRequest::Put(PutRequest { lease: 1, ..requests::put("event", "") });
+    let grant = |id| WriteRequest::LeaseGrant(LeaseGrantRequest { id, ttl: 9000 });
+    let revoke = |id| WriteRequest::LeaseRevoke(LeaseRevokeRequest { id });
+    let work = Workspace::serving([grant(1), grant(2)]);
+    let purged = work.serve([put("a", "1"), put("b", "1"), put("c", "1"), leased]);
+    work.serve([
+        guarded(2, put("a", "revision-6")),
+        revoke(2),
+        put("d", "revision-7"),
+        revoke(1),
+        put("e", "revision-9"),
+        guarded(2, put("b", "conflict")),
+        put("f", "revision-10"),
+        delete("c", ""),
+        guarded(3, put("b", "revision-12")),
+        delete("absent", ""),
+        put("g", "revision-13"),
+        compact(13),
+    ]);
+    let work = work.purged(purged);
+    assert!(is_matched(&work));
+    for value in ["revision-6", "revision-12"] {
+        let copy = Workspace::copy_of(&work.path("data"));
+        copy.edit_at(DB, value.as_bytes(), |db, at| db[at] = b'x');
+        assert!(!is_matched(&copy), "{value}");
+    }
+}
+
+#[test]
+fn torn_tail_leaves_no_doubt() {
+    let work = Workspace::serving([put("a", "1"), put("b", "1")]).rewritten(|_| {});
+    work.edit(WAL, |wal| {
+        let end = wal.len() - 512;
+        wal[end..end + 8].copy_from_slice(&2048_u64.to_le_bytes());
+        wal[end + 8..end + 24].fill(0xff);
+        wal.extend([0; 4096]);
+    });
+    assert!(work.run("ekutl verify data").stdout.contains("torn"));
+    assert!(is_matched(&work));
+}
+
+#[test]
 fn directories_of_etcd_match() {
     for name in ["data-3.4", "data-3.5", "data-3.6", "data-3.7"] {
         assert!(is_matched(&Workspace::fixture(name)), "{name}");
@@ -130,15 +228,14 @@ fn directories_of_etcd_match() {
 }
 
 #[test]
-fn restored_member_matches_until_a_compaction_hides_its_first_state() {
+fn restored_member_matches_before_and_after_a_compaction() {
     let work = Workspace::serving([put("a", "1"), put("b", "1"), put("c", "1")]);
     work.expect(0, &format!("mv {DB} old.db && rm -r data"));
     work.expect(0, "ekutl snapshot restore old.db --skip-hash-check --data-dir data");
     work.serve([guarded(2, put("a", "2")), guarded(2, put("a", "3")), delete("b", "d")]);
     assert!(is_matched(&work));
-    let revision = work.json(0, "ekutl snapshot status data")["revision"].as_i64().unwrap();
-    work.serve([compact(revision)]);
-    assert!(!is_matched(&work));
+    work.serve([put("d", "1"), compact(7)]);
+    assert!(is_matched(&work));
     work.expect(0, "ekutl verify data");
 }
 

@@ -20,6 +20,7 @@ macro_rules! request {
         InternalRaftRequest { $field: Some($value), ..InternalRaftRequest::default() }
     };
 }
+pub(super) use request;
 
 pub(super) struct Workload {
     random: Rng,
@@ -158,11 +159,11 @@ impl Workload {
     }
 }
 
-fn name(key: u8) -> String {
+pub(super) fn name(key: u8) -> String {
     format!("k{key:02}")
 }
 
-fn encode(user: &str, request: InternalRaftRequest) -> Vec<u8> {
+pub(super) fn encode(user: &str, request: InternalRaftRequest) -> Vec<u8> {
     let header = RequestHeader { id: REQUEST_ID, username: user.into(), auth_revision: 100 };
     InternalRaftRequest { header: Some(header), ..request }.encode_to_vec()
 }

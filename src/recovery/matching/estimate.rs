@@ -1,0 +1,165 @@
+//! Estimates the revision at each entry of a WAL that begins before the compacted revision.
+//!
+//! The estimate counts back from the database's revision, and takes every request for a write unless
+//! it has certainly failed. That count is too low before each request that did fail. Two facts raise it:
+//!
+//! - The last request on a key is no older than any row of that key.
+//! - A client expects a mod revision only after some request on that key has written it.
+//!
+//! Nothing here has to be right. The match checks the result, and a wrong estimate ends in a doubt.
+
+use std::collections::HashMap;
+
+use foldhash::fast::FixedState;
+
+use super::Doubt;
+use crate::format::wal::{Cursor, Entry, Located, RecordKind, Wal};
+use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::recovery::database::Tree;
+use crate::recovery::rows::Table;
+use crate::store::Op;
+
+/// The lowest likely revision after each entry, from the one before the WAL to the consistent index.
+pub(super) struct RevisionEstimate {
+    /// The index of the entry before the WAL.
+    base: u64,
+    revisions: Vec<i64>,
+}
+
+impl RevisionEstimate {
+    /// Reads the entries after index `base`.
+    pub(super) fn read(
+        wal: &Wal,
+        base: u64,
+        table: &Table<'_>,
+        tree: &Tree,
+    ) -> Result<Self, Doubt> {
+        let mut tally = WriteTally::default();
+        tally.next_entry();
+        let mut cursor = Cursor::new(wal);
+        while let Some(Ok(Located { record, .. })) = cursor.next() {
+            if record.kind == RecordKind::Entry {
+                let entry = Entry::decode(record.data())?;
+                if Some(entry.index) > tree.index {
+                    break;
+                }
+                tally.add(&entry);
+            }
+        }
+        let oldest = tree.revision.low.saturating_sub_unsigned(tally.entries.len() as u64);
+        for row in table.rows[table.count_through(oldest)..].iter().filter(|row| !row.tombstone) {
+            table.read(row, |kv| tally.raise(kv.key, row.main))?;
+        }
+        let mut revisions = vec![0; tally.entries.len()];
+        let mut revision = tree.revision.low;
+        for (estimate, entry) in revisions.iter_mut().zip(&tally.entries).rev() {
+            revision = revision.max(entry.lowest_revision);
+            *estimate = revision;
+            if entry.may_write && revision > 1 {
+                revision -= 1;
+            }
+        }
+        Ok(Self { base, revisions })
+    }
+
+    /// Returns the revision before the first entry.
+    pub(super) fn start(&self) -> i64 {
+        self.revisions[0]
+    }
+
+    pub(super) fn after(&self, index: u64) -> Option<i64> {
+        self.revisions.get(usize::try_from(index.checked_sub(self.base)?).ok()?).copied()
+    }
+}
+
+#[derive(Default)]
+struct TalliedEntry {
+    may_write: bool,
+    lowest_revision: i64,
+}
+
+/// The last request that may have written a key.
+struct LastAttempt {
+    /// Its position in [`WriteTally::entries`].
+    entry: usize,
+    /// The highest mod revision that a compare-and-swap has expected, and so has replaced.
+    replaced: i64,
+    /// The request was an unconditional delete.
+    is_deleted: bool,
+}
+
+#[derive(Default)]
+struct WriteTally {
+    entries: Vec<TalliedEntry>,
+    keys: HashMap<Box<[u8]>, LastAttempt, FixedState>,
+}
+
+impl WriteTally {
+    fn next_entry(&mut self) {
+        self.entries.push(TalliedEntry::default());
+    }
+
+    fn add(&mut self, entry: &Entry<'_>) {
+        self.next_entry();
+        if let Some(put) = entry.plain_put() {
+            if put.expected.is_none_or(|expected| self.may_swap(put.key, expected)) {
+                self.attempt(put.key, put.expected.unwrap_or(0), false);
+            }
+        } else if let Some(request) = entry.request() {
+            self.add_request(&request);
+        }
+    }
+
+    fn add_request(&mut self, request: &InternalRaftRequest) {
+        let compare = request.txn.as_ref().and_then(|txn| txn.compare.first());
+        let swap = compare.and_then(|it| Some((&it.key[..], it.expected_revision()?)));
+        if swap.is_some_and(|(key, expected)| !self.may_swap(key, expected)) {
+            return;
+        }
+        let replaced = |key: &[u8]| swap.filter(|swap| swap.0 == key).map_or(0, |swap| swap.1);
+        Op::of(request).each_write(&mut |op| match op {
+            Op::Put(put) => self.attempt(&put.key, replaced(&put.key), false),
+            Op::DeleteRange(delete) if delete.range_end.is_empty() => {
+                if !self.keys.get(&delete.key[..]).is_some_and(|last| last.is_deleted) {
+                    self.attempt(&delete.key, replaced(&delete.key), request.txn.is_none());
+                }
+            }
+            Op::DeleteRange(_) | Op::LeaseRevoke(_) => self.count_write(),
+            _ => {}
+        });
+    }
+
+    /// Takes the mod revision that a client expects. Returns false if another client was quicker.
+    fn may_swap(&mut self, key: &[u8], expected: i64) -> bool {
+        let replaced = self.raise(key, expected).unwrap_or(0);
+        expected == 0 || expected > replaced
+    }
+
+    /// Notes that a key had this mod revision by the last request on it. Returns the highest revision
+    /// of the key that is replaced.
+    fn raise(&mut self, key: &[u8], revision: i64) -> Option<i64> {
+        let last = self.keys.get(key)?;
+        let lowest = &mut self.entries[last.entry].lowest_revision;
+        *lowest = revision.max(*lowest);
+        Some(last.replaced)
+    }
+
+    fn attempt(&mut self, key: &[u8], replaced: i64, is_deleted: bool) {
+        self.count_write();
+        let entry = self.entries.len() - 1;
+        match self.keys.get_mut(key) {
+            Some(last) => {
+                *last = LastAttempt { entry, replaced: replaced.max(last.replaced), is_deleted };
+            }
+            None => {
+                self.keys.insert(key.into(), LastAttempt { entry, replaced, is_deleted });
+            }
+        }
+    }
+
+    fn count_write(&mut self) {
+        if let Some(current) = self.entries.last_mut() {
+            current.may_write = true;
+        }
+    }
+}
