@@ -15,33 +15,42 @@ use std::task::{Context, Poll, ready};
 use bytes::{Buf as _, BytesMut};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
+use super::slices::Turns;
 use super::wait::Wait;
 
 /// The limit for held control frames, such as acknowledgements and window updates.
 const MAX_HELD_BYTES: usize = 64;
 
-/// The limit for collected DATA frames.
-const MAX_COLLECTED_BYTES: usize = 64 << 10;
+/// The bounds of the limit for collected DATA frames. Each write can wake the client, so a fast
+/// link gets larger writes. On a slow link, they would delay the replies behind them.
+const MIN_COLLECTED_BYTES: usize = 64 << 10;
+const MAX_COLLECTED_BYTES: usize = 256 << 10;
 
 /// A stream that merges small writes. It must be used on a [`tokio::task::LocalSet`].
 #[derive(Debug)]
-pub(crate) struct Coalescing<T> {
+pub(super) struct Coalescing<T> {
     stream: T,
     held: BytesMut,
     /// The current delay. It starts at the first flush after bytes are held.
     wait: Option<Rc<Wait>>,
+    turns: Rc<Turns>,
 }
 
 impl<T: AsyncWrite + Unpin> Coalescing<T> {
-    pub(crate) fn new(stream: T) -> Self {
-        Self { stream, held: BytesMut::new(), wait: None }
+    pub(super) fn new(stream: T, turns: Rc<Turns>) -> Self {
+        Self { stream, held: BytesMut::new(), wait: None, turns }
     }
 
-    fn hold(&mut self, bufs: &[io::IoSlice<'_>]) {
+    fn collection_limit(&self) -> usize {
+        self.turns.queue_bytes.get().clamp(MIN_COLLECTED_BYTES, MAX_COLLECTED_BYTES)
+    }
+
+    /// Appends `bufs`, which must fit within `limit` together with the held bytes.
+    fn hold(&mut self, bufs: &[io::IoSlice<'_>], limit: usize) {
         let start = self.held.len();
         if start > MAX_HELD_BYTES {
             // Several frames are being collected, so grow only once.
-            self.held.reserve(MAX_COLLECTED_BYTES - start);
+            self.held.reserve(limit - start);
         }
         bufs.iter().for_each(|buf| self.held.extend_from_slice(buf));
     }
@@ -102,9 +111,9 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Coalescing<T> {
         let this = &mut *self;
         let size: usize = bufs.iter().map(|buf| buf.len()).sum();
         // h2 passes the payload of a large DATA frame as a separate slice.
-        let limit = if bufs.len() > 1 { MAX_COLLECTED_BYTES } else { MAX_HELD_BYTES };
+        let limit = if bufs.len() > 1 { this.collection_limit() } else { MAX_HELD_BYTES };
         if this.held.len() + size <= limit {
-            this.hold(bufs);
+            this.hold(bufs, limit);
             return Poll::Ready(Ok(size));
         }
         while !this.held.is_empty() {
@@ -204,7 +213,7 @@ mod tests {
     #[test]
     fn small_write_is_merged_with_the_next_one() {
         let writes = Rc::default();
-        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX));
+        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX), Rc::default());
         run(async {
             held.write_all(&[1; 17]).await.unwrap();
             for _ in 0..3 {
@@ -225,7 +234,7 @@ mod tests {
     #[test]
     fn data_frames_share_writes_and_leave_after_one_turn() {
         let writes = Rc::default();
-        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX));
+        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX), Rc::default());
         let mut wanted = Vec::new();
         run(async {
             for number in 0..100 {
@@ -244,10 +253,27 @@ mod tests {
     }
 
     #[test]
+    fn fast_link_gets_larger_writes() {
+        let writes = Rc::default();
+        let turns = Rc::<Turns>::default();
+        turns.queue_bytes.set(4 << 20);
+        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX), turns);
+        run(async {
+            let frame = [0; 10_000];
+            let slices = [&frame[..9], &frame[9..]].map(io::IoSlice::new);
+            for _ in 0..30 {
+                assert_eq!(held.write_vectored(&slices).await.unwrap(), frame.len());
+            }
+            held.shutdown().await.unwrap();
+        });
+        assert_eq!(Vec::from_iter(writes.borrow().iter().map(Vec::len)), [270_000, 30_000]);
+    }
+
+    #[test]
     fn partial_writes_lose_nothing() {
         for max in 1..40 {
             let writes = Rc::default();
-            let mut held = Coalescing::new(Writes(Rc::clone(&writes), max));
+            let mut held = Coalescing::new(Writes(Rc::clone(&writes), max), Rc::default());
             let mut wanted = Vec::new();
             run(async {
                 for (at, size) in [17, 30, 100, 3, 64, 65, 1, 200].into_iter().enumerate() {

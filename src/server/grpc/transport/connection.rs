@@ -197,7 +197,7 @@ async fn serve_http2<S: Admit>(
         .initial_connection_window_size(CONNECTION_WINDOW);
 
     let stream = Guarded::new(PREFACE, stream, Rc::clone(&activity), answers.clone());
-    let io = TokioIo::new(Coalescing::new(stream));
+    let io = TokioIo::new(Coalescing::new(stream, Rc::clone(&activity.turns)));
     let mut connection = pin!(builder.serve_connection(io, service));
     let mut stopping = pin!(stop.begun().fuse());
     let mut silent = pin!(keepalive::until_silent(&activity, limits));

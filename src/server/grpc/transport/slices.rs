@@ -33,7 +33,7 @@ const MIN_SLICE_BYTES: usize = 2 << 10;
 /// The most frames that the replies of a connection share in one round. Each gets at least one.
 const FRAMES_PER_ROUND: usize = 16;
 
-/// What decides the size of one connection's slices.
+/// What decides the size of one connection's slices and writes.
 #[derive(Debug, Default)]
 pub(super) struct Turns {
     /// The number of bodies that are sending a large reply.
