@@ -71,7 +71,9 @@ impl Audit {
             };
             let encryption = decoder.encryption_key(&pair.value);
             audit.checked += 1;
-            audit.unencrypted_secrets += u64::from(is_secret && encryption.is_none());
+            if is_secret && encryption.is_none() {
+                audit.unencrypted_secrets += 1;
+            }
             if is_secret || encryption.is_some() || problem.is_some() {
                 audit.objects.push(Entry { key: pair.key.to_vec(), state, encryption, problem });
             }

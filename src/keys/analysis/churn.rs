@@ -93,7 +93,8 @@ impl<'q> ChurnCounter<'q> {
     pub(crate) fn finish(self) -> Churn {
         let &Query { grouping, limit, .. } = self.query;
         let keys = self.keys.into_list();
-        let (mut total, mut groups) = (Writes::default(), KeyMap::<Writes>::default());
+        let mut total = Writes::default();
+        let mut groups = KeyMap::<Writes>::default();
         for (key, writes) in keys.iter() {
             total += *writes;
             *groups.entry(&grouping.group_of(key, &self.query.selector)) += *writes;

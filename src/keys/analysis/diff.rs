@@ -28,8 +28,9 @@ fn join_suffixes<'a>(
             (Some(Err(_)), _) | (_, None) => Ordering::Less,
             (_, Some(Err(_))) | (None, _) => Ordering::Greater,
         };
-        let (a, b) = (a.next_if(|_| order.is_le()), b.next_if(|_| order.is_ge()));
-        Some(a.transpose().and_then(|a| Ok([a, b.transpose()?])))
+        let next_a = if order.is_le() { a.next() } else { None };
+        let next_b = if order.is_ge() { b.next() } else { None };
+        Some(next_a.transpose().and_then(|pair| Ok([pair, next_b.transpose()?])))
     }))
 }
 

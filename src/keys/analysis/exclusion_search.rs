@@ -98,11 +98,9 @@ impl Keys<'_> {
         selector: &Selector,
         pattern: &Glob,
     ) -> Result<bool, SourceError> {
-        self.visit(&selector.within(vec![pattern.scope.clone()]), &mut |key| match pattern
-            .matches(key)
-        {
-            true => ControlFlow::Break(()),
-            false => ControlFlow::Continue(()),
+        let area = selector.within(vec![pattern.scope.clone()]);
+        self.visit(&area, &mut |key| {
+            if pattern.matches(key) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         })
     }
 

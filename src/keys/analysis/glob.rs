@@ -65,7 +65,7 @@ impl Glob {
 
     /// Returns the pattern as the user wrote it.
     pub(crate) fn typed(&self) -> &[u8] {
-        &self.text[..self.text.len() - usize::from(self.has_implied_star)]
+        if self.has_implied_star { &self.text[..self.text.len() - 1] } else { &self.text }
     }
 
     /// Returns whether the pattern looks like a subtree, but matches only the subtree's own key.
@@ -107,15 +107,7 @@ impl Glob {
 
     /// Returns the pattern with braces in place of each set that has a non-ASCII character.
     pub(crate) fn with_sets_as_braces(&self) -> Vec<u8> {
-        let convert = |token: &[u8]| match token {
-            [b'[', members @ .., b']'] if !members.is_ascii() => {
-                let members = String::from_utf8_lossy(members);
-                let members = Vec::from_iter(members.chars().map(String::from));
-                format!("{{{}}}", members.join(",")).into_bytes()
-            }
-            _ => token.to_vec(),
-        };
-        tokens(self.typed()).flat_map(convert).collect()
+        tokens(self.typed()).flat_map(set_as_braces).collect()
     }
 
     /// Returns the bytes that every matching key starts with.
@@ -189,11 +181,24 @@ fn literals(text: &[u8]) -> Vec<Vec<u8>> {
     runs
 }
 
+/// Rewrites a set that has a non-ASCII character as braces. Any other token stays as it is.
+fn set_as_braces(token: &[u8]) -> Vec<u8> {
+    match token {
+        [b'[', members @ .., b']'] if !members.is_ascii() => {
+            let members = String::from_utf8_lossy(members);
+            let members = Vec::from_iter(members.chars().map(String::from));
+            format!("{{{}}}", members.join(",")).into_bytes()
+        }
+        _ => token.to_vec(),
+    }
+}
+
 /// Returns one text for each alternative of the first braces, if there are any.
 fn expand_braces(text: &[u8]) -> Option<Vec<Vec<u8>>> {
     // The offsets of the opening brace, and of the commas after it.
     let mut marks = Vec::new();
-    let (mut depth, mut at) = (0, 0);
+    let mut depth = 0;
+    let mut at = 0;
     for token in tokens(text) {
         match (token, depth) {
             (b"{", 0) | (b",", 1) => marks.push(at),
@@ -205,7 +210,11 @@ fn expand_braces(text: &[u8]) -> Option<Vec<Vec<u8>>> {
             }
             _ => {}
         }
-        depth = (depth + i32::from(token == b"{") - i32::from(token == b"}")).max(0);
+        if token == b"{" {
+            depth += 1;
+        } else if token == b"}" && depth > 0 {
+            depth -= 1;
+        }
         at += token.len();
     }
     None

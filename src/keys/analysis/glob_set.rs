@@ -193,9 +193,9 @@ mod tests {
             texts in vec((r"([a/.é\n*?]|\*\*|\[a/\]|\{a,/\}|\{\*\*/,\*\}|\\[*/,]){1,5}", proptest::bool::ANY), 0..4),
             keys in vec(r"[a/.é\n*,]{0,4}", 50),
         ) {
-            let parse = |(text, is_exclusion): &(String, bool)| match is_exclusion {
-                true => Glob::exclusion(text.as_bytes()).ok(),
-                false => Glob::new(text.as_bytes()).ok(),
+            let parse = |(text, is_exclusion): &(String, bool)| {
+                let text = text.as_bytes();
+                if *is_exclusion { Glob::exclusion(text).ok() } else { Glob::new(text).ok() }
             };
             let set = GlobSet::from_iter(texts.iter().filter_map(parse));
             for key in keys.iter().map(String::as_bytes) {

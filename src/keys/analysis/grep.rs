@@ -113,7 +113,8 @@ pub(crate) struct Matcher {
 impl Matcher {
     /// Creates a matcher for text that matches any of the patterns.
     pub(crate) fn new(patterns: &[String], options: MatchOptions) -> Result<Self, regex::Error> {
-        let (mut alternatives, mut words) = (Vec::new(), Vec::new());
+        let mut alternatives = Vec::new();
+        let mut words = Vec::new();
         // As in grep, a line break separates patterns.
         for pattern in patterns.iter().flat_map(|pattern| pattern.split('\n')) {
             let pattern = if options.fixed { regex::escape(pattern) } else { pattern.to_owned() };
@@ -130,28 +131,37 @@ impl Matcher {
                 .case_insensitive(options.ignore_case)
                 .build()
         };
-        let (regex, ascii_words) = match (options.line, options.word) {
-            (true, _) => (between("^", "$")?, None),
-            (_, true) => (
-                between(r"\b{start-half}", r"\b{end-half}")?,
-                Some(between(r"(?-u:\b{start-half})", r"(?-u:\b{end-half})")?),
-            ),
-            _ => (between("", "")?, None),
+        let (regex, ascii_words) = if options.line {
+            (between("^", "$")?, None)
+        } else if options.word {
+            let unicode = between(r"\b{start-half}", r"\b{end-half}")?;
+            let ascii = between(r"(?-u:\b{start-half})", r"(?-u:\b{end-half})")?;
+            (unicode, Some(ascii))
+        } else {
+            (between("", "")?, None)
         };
-        let prefilter = Prefilter::new(&words, options.ignore_case).filter(|_| !options.decode_all);
+        let prefilter =
+            if options.decode_all { None } else { Prefilter::new(&words, options.ignore_case) };
         let lines = patterns.iter().flat_map(|pattern| pattern.split('\n'));
-        let quoted: Vec<_> = lines.filter(|it| it.contains('"')).map(str::to_owned).collect();
-        let stored_json = match quoted.len() {
-            count if options.fixed || count == alternatives.len() => StoredJson::All,
-            0 => StoredJson::None,
-            _ => StoredJson::Some(Box::new(Self::new(&quoted, options.clone())?)),
+        let quoted: Vec<_> = lines.filter(|line| line.contains('"')).map(str::to_owned).collect();
+        let stored_json = if options.fixed || quoted.len() == alternatives.len() {
+            StoredJson::All
+        } else if quoted.is_empty() {
+            StoredJson::None
+        } else {
+            StoredJson::Some(Box::new(Self::new(&quoted, options.clone())?))
         };
         let first_prefix = first_prefix(&any);
         Ok(Self { regex, ascii_words, prefilter, first_prefix, stored_json, options })
     }
 
     fn regex_for(&self, text: &[u8]) -> &Regex {
-        self.ascii_words.as_ref().filter(|_| str::from_utf8(text).is_err()).unwrap_or(&self.regex)
+        if let Some(ascii_words) = &self.ascii_words
+            && str::from_utf8(text).is_err()
+        {
+            return ascii_words;
+        }
+        &self.regex
     }
 
     /// Returns the first matches in a key, if the options ask for their positions.
@@ -235,7 +245,8 @@ impl Matcher {
 ///
 /// Returns one empty list for a pattern with groups, classes or counted repetitions.
 fn required_words(pattern: &str) -> Vec<Vec<String>> {
-    let (mut text, mut chars) = (String::new(), pattern.chars());
+    let mut text = String::new();
+    let mut chars = pattern.chars();
     while let Some(c) = chars.next() {
         match c {
             '(' | '[' | '{' => return vec![Vec::new()],

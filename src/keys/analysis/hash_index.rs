@@ -61,7 +61,8 @@ impl HashIndex {
 
     /// Adds a key that is not in the index, and returns its number.
     pub(crate) fn push(&mut self, hash: u32) -> usize {
-        let (number, capacity) = (self.len as usize, self.slots.capacity());
+        let number = self.len as usize;
+        let capacity = self.slots.capacity();
         if number >= capacity / 4 * 3 {
             let old = std::mem::replace(&mut self.slots, Slots::new(2 * capacity));
             let used = (0..capacity).map(|at| old.get(at)).filter(|slot| *slot != 0);

@@ -53,7 +53,8 @@ pub(crate) struct KeyMap<V> {
 impl<V: Default> KeyMap<V> {
     /// Returns the value of a key, after inserting the default if the key is new.
     pub(crate) fn entry(&mut self, key: &[u8]) -> &mut V {
-        let (hash, list) = (self.index.hash(key), &mut self.list);
+        let hash = self.index.hash(key);
+        let list = &mut self.list;
         let Ok(found) = self.index.find::<Infallible>(hash, |number| {
             Ok(list.bytes[list.entries[number].0.clone()] == *key)
         });

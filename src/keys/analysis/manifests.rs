@@ -136,8 +136,8 @@ impl Collector<'_> {
         owners: &Owners,
         result: &mut Manifests,
     ) -> Result<(), SourceError> {
-        let (pairs, reader) =
-            (self.source.scan(keys, Fetch::Values, self.progress)?, self.reader());
+        let pairs = self.source.scan(keys, Fetch::Values, self.progress)?;
+        let reader = self.reader();
         for outcome in map_pairs(pairs, |pair, _| reader.convert(&pair, owners)) {
             match outcome?.0 {
                 Outcome::Manifest(manifest) => result.manifests.push(manifest),

@@ -219,20 +219,20 @@ impl Selector {
     /// Returns a scope that holds the selected key `key`, and only selected keys. The selector
     /// must have no patterns.
     pub(crate) fn exact_scope_of(&self, key: &[u8]) -> Scope {
-        let widest = || {
-            let outer = self.scope_of(key)?;
-            if !self.objects.is_set() {
-                return Some(outer.clone());
-            }
-            let object = self.root().parse(key).filter(|object| self.root().is_certain(object))?;
-            let mut scopes = self.objects.scopes_of_resource(&object).into_iter();
-            outer.within(
-                scopes
-                    .find(|scope| matches!(scope, Scope::Prefix(_)) && scope.contains(key))?
-                    .start(),
-            )
-        };
-        widest().unwrap_or_else(|| Scope::Key(key.to_vec()))
+        self.widest_exact_scope(key).unwrap_or_else(|| Scope::Key(key.to_vec()))
+    }
+
+    /// Like [`Self::exact_scope_of`], but returns `None` instead of falling back to the key itself.
+    fn widest_exact_scope(&self, key: &[u8]) -> Option<Scope> {
+        let outer = self.scope_of(key)?;
+        if !self.objects.is_set() {
+            return Some(outer.clone());
+        }
+        let object = self.root().parse(key).filter(|object| self.root().is_certain(object))?;
+        let mut scopes = self.objects.scopes_of_resource(&object).into_iter();
+        let inner =
+            scopes.find(|scope| matches!(scope, Scope::Prefix(_)) && scope.contains(key))?;
+        outer.within(inner.start())
     }
 
     /// Limits the selector to one Kubernetes resource.
@@ -266,7 +266,10 @@ impl fmt::Display for Selector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(base) = &self.base {
             let Patterns { globs, exclusions } = &self.patterns;
-            let mut parts = Vec::from_iter((!base.is_all()).then(|| base.to_string()));
+            let mut parts = Vec::new();
+            if !base.is_all() {
+                parts.push(base.to_string());
+            }
             parts.extend(globs.iter().map(|glob| format!("glob {glob}")));
             f.write_str(&if parts.is_empty() { "keys".to_owned() } else { parts.join(", ") })?;
             let excluded = Vec::from_iter(exclusions.iter().map(Glob::to_string)).join(" and ");

@@ -149,7 +149,8 @@ mod tests {
             let mut key =
                 |_| (0..random.u8(..7)).map(|_| ['.', '/', '0'][random.usize(..3)]).collect();
             let keys: BTreeSet<String> = (0..40).map(&mut key).collect();
-            let (mut tree, mut model) = (KeyTree::new(b"root"), Nodes::new());
+            let mut tree = KeyTree::new(b"root");
+            let mut model = Nodes::new();
             for key in &keys {
                 tree.add(key.as_bytes(), delimiter.as_bytes(), depth);
                 let names: Vec<_> = key.split_inclusive(delimiter).map(str::to_owned).collect();

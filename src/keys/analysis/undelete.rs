@@ -24,19 +24,14 @@ pub(crate) fn undelete(
     deletion: Deletion<'_>,
     decoder: &Decoder,
 ) -> Result<(PastValue, Choice), SourceError> {
-    let is_terminating = |PastValue { pair, .. }: &PastValue| {
-        let decoded = decoder.decode(&pair.key, &pair.value, 0)?;
-        Ok(decoded
-            .is_some_and(|decoded| !decoded.object["metadata"]["deletionTimestamp"].is_null()))
-    };
-    match is_terminating(&deletion.last) {
+    match is_terminating(&deletion.last, decoder) {
         Ok(true) => {}
         Ok(false) => return Ok((deletion.last, Choice::Last)),
         Err(error) => return Ok((deletion.last, Choice::Unchecked(error))),
     }
     for value in deletion.earlier {
         let value = value?;
-        match is_terminating(&value) {
+        match is_terminating(&value, decoder) {
             Ok(true) => {}
             Ok(false) => return Ok((value, Choice::Earlier)),
             // Stop at an undecodable value, because skipping it could restore an outdated one.
@@ -44,4 +39,9 @@ pub(crate) fn undelete(
         }
     }
     Ok((deletion.last, Choice::Terminating))
+}
+
+fn is_terminating(value: &PastValue, decoder: &Decoder) -> Result<bool, DecodeError> {
+    let decoded = decoder.decode(&value.pair.key, &value.pair.value, 0)?;
+    Ok(decoded.is_some_and(|decoded| !decoded.object["metadata"]["deletionTimestamp"].is_null()))
 }

@@ -109,10 +109,12 @@ pub(crate) fn live_usage(
     query: &Query,
     progress: OnProgress<'_>,
 ) -> Result<(UsageSummary, Vec<LargeKey>), SourceError> {
-    let (mut counter, mut rewritten) = (UsageCounter::new(query), Ranking::new(query.limit));
+    let mut counter = UsageCounter::new(query);
+    let mut rewritten = Ranking::new(query.limit);
     for pair in source.scan(&query.selector, Fetch::Values, progress)? {
         let pair = pair?;
-        let (live_bytes, version) = ((pair.key.len() + pair.value.len()) as u64, pair.version);
+        let live_bytes = (pair.key.len() + pair.value.len()) as u64;
+        let version = pair.version;
         counter.add_live(&pair.key, live_bytes, version);
         if version > 1 {
             let key = || LargeKey { key: pair.key.to_vec(), live_bytes, version };

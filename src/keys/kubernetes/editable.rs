@@ -97,7 +97,8 @@ impl<'a> Leaves<'a> {
         bytes: &'a [u8],
         path: &Path<'_>,
     ) -> Result<(), DecodeError> {
-        let (message, fields) = (SCHEMA.message(index), RawFields::parse(bytes)?);
+        let message = SCHEMA.message(index);
+        let fields = RawFields::parse(bytes)?;
         for field in &message.fields {
             let member = if field.rule == Rule::Inline { *path } else { path.member(field.name) };
             for (position, raw) in fields.all(field.number).enumerate() {

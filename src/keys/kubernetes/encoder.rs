@@ -56,7 +56,8 @@ pub(crate) fn encode(object: &Value) -> Result<(Vec<u8>, StoredAs), EncodeError>
     // The group of a custom resource always has a dot.
     if group.contains('.') && !SCHEMA.has_group(group) {
         let encoder = Encoder { documents: &[] };
-        let (metadata, path) = (Element::Message(SCHEMA.object_meta), Path::Root);
+        let metadata = Element::Message(SCHEMA.object_meta);
+        let path = Path::Root;
         encoder.element(1, metadata, &object["metadata"], &path.member("metadata"), &mut vec![])?;
         return Ok((json(), StoredAs::CustomResource));
     }
@@ -255,13 +256,11 @@ impl Encoder<'_> {
             }
             (Element::Union(index), _) => {
                 for field in &SCHEMA.message(index).fields {
-                    match (field.shape, value) {
+                    if matches!((field.shape, value), (Shape::Value, Value::Object(_))) {
                         // Go sets `Allows` if `additionalProperties` is a schema.
-                        (Shape::Value, Value::Object(_)) => put_int(field.number, 1, &mut body),
-                        _ if field.is_alternative_for(value) => {
-                            self.field(field, value, path, &mut body)?;
-                        }
-                        _ => {}
+                        put_int(field.number, 1, &mut body);
+                    } else if field.is_alternative_for(value) {
+                        self.field(field, value, path, &mut body)?;
                     }
                 }
                 if body.is_empty() && !value.as_array().is_some_and(Vec::is_empty) {

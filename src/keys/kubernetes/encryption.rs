@@ -244,14 +244,18 @@ impl Keyring {
         if let Some(parsed) = self.keys().find_map(|key| parse(&key.open(etcd_key, value)?)) {
             return Ok(parsed);
         }
-        let tried = self.keys().any(|key| value.starts_with(key.prefix.as_bytes()));
+        if !HEADERS.iter().any(|header| value.starts_with(header)) {
+            return Err(DecodeError::Header);
+        }
         let KeyName { provider, name, .. } = self.key_name(value);
-        Err(match provider.as_str() {
-            _ if !HEADERS.iter().any(|header| value.starts_with(header)) => DecodeError::Header,
-            "kms" => DecodeError::Kms { name },
-            _ if tried => DecodeError::WrongKey { provider, name },
-            _ => DecodeError::MissingKey { provider, name },
-        })
+        if provider == "kms" {
+            return Err(DecodeError::Kms { name });
+        }
+        let was_tried = self.keys().any(|key| value.starts_with(key.prefix.as_bytes()));
+        if was_tried {
+            return Err(DecodeError::WrongKey { provider, name });
+        }
+        Err(DecodeError::MissingKey { provider, name })
     }
 
     /// Reads the header that follows [`MAGIC`].
@@ -264,7 +268,8 @@ impl Keyring {
             None => name_length(provider, rest),
         };
         let text = |bytes: &[u8]| bytes.get(..256).unwrap_or(bytes).escape_ascii().to_string();
-        let payload = rest.get(length + 1..).filter(|_| provider == b"kms" && version == b"v2");
+        let is_kms_v2 = provider == b"kms" && version == b"v2";
+        let payload = if is_kms_v2 { rest.get(length + 1..) } else { None };
         let key_id = payload.and_then(|payload| RawFields::parse(payload).ok()?.bytes(2).ok());
         KeyName {
             provider: text(provider),

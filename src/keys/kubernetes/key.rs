@@ -179,7 +179,8 @@ mod tests {
             ("/kubernetes.io/services/endpoints/shop/web", "endpoints", None, Some("shop")),
             ("/registry/example.test/widgets/a", "widgets", Some("example.test"), None),
         ] {
-            let (group, namespace) = (group.map(str::as_bytes), namespace.map(str::as_bytes));
+            let group = group.map(str::as_bytes);
+            let namespace = namespace.map(str::as_bytes);
             let found = ObjectKey::parse(key.as_bytes()).unwrap();
             assert_eq!(
                 (found.resource, found.group, found.namespace),

@@ -64,12 +64,13 @@ impl Lifecycle {
         let metadata = &object["metadata"];
         let spec = &object["spec"];
         let is_kind = |kind: &str| object["apiVersion"] == "v1" && object["kind"] == kind;
-        let text = |value: &Value| value.as_str().filter(|it| !it.is_empty()).map(str::to_owned);
+        let text =
+            |value: &Value| value.as_str().filter(|text| !text.is_empty()).map(str::to_owned);
         let has_items = |list: &Value| list.as_array().is_some_and(|items| !items.is_empty());
         let owners = metadata["ownerReferences"].as_array().into_iter().flatten();
         let is_claim = is_kind("PersistentVolumeClaim");
         let is_volume = is_kind("PersistentVolume");
-        let claim = text(&spec["claimRef"]["uid"]).filter(|_| is_volume);
+        let claim = if is_volume { text(&spec["claimRef"]["uid"]) } else { None };
         Self {
             api_version: text(&object["apiVersion"]).unwrap_or_default(),
             uid: text(&metadata["uid"]).unwrap_or_default(),

@@ -74,12 +74,9 @@ fn base64_trace(word: &str, offset: usize, ignore_case: bool) -> Option<String> 
         format!("{}{word}{}", "A".repeat(offset), "A".repeat(end.next_multiple_of(4) - end));
     // A byte comes from two adjacent characters, so four spellings cover every mix of cases.
     let spell = |upper: [bool; 2]| {
-        let text = padded.bytes().zip(upper.into_iter().cycle()).map(|(c, upper)| match upper {
-            _ if !ignore_case => c,
-            true => c.to_ascii_uppercase(),
-            false => c.to_ascii_lowercase(),
-        });
-        BASE64_STANDARD.decode(text.collect::<Vec<_>>()).ok()
+        let text =
+            if ignore_case { alternate_case(&padded, upper) } else { padded.as_bytes().to_vec() };
+        BASE64_STANDARD.decode(text).ok()
     };
     let spellings = [
         spell([false, false])?,
@@ -93,6 +90,14 @@ fn base64_trace(word: &str, offset: usize, ignore_case: bool) -> Option<String> 
         let _ = write!(pattern, r"[\x{a:02x}\x{b:02x}\x{c:02x}\x{d:02x}]");
     }
     Some(pattern)
+}
+
+/// Sets the case of each letter. `upper` applies to the even and to the odd positions.
+fn alternate_case(text: &str, upper: [bool; 2]) -> Vec<u8> {
+    let cases = text.bytes().zip(upper.into_iter().cycle());
+    cases
+        .map(|(c, upper)| if upper { c.to_ascii_uppercase() } else { c.to_ascii_lowercase() })
+        .collect()
 }
 
 #[cfg(test)]

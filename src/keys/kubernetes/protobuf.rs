@@ -53,12 +53,19 @@ fn unknown_kind(fields: &RawFields<'_>) -> Value {
     let mut warnings = BTreeSet::new();
     let mut walker = Walker { warnings: &mut warnings, depth: 0 };
     let metadata = fields.bytes(1).and_then(|bytes| walker.message(SCHEMA.object_meta, bytes));
-    let mut metadata = metadata.ok().filter(|_| !warnings.iter().any(Warning::is_damage));
-    let member = |number| match metadata.take_if(|_| number == 1) {
-        Some(metadata) => ("metadata".to_owned(), metadata.json),
-        None => fields.numbered(number),
-    };
-    fields.numbers().map(member).collect()
+    let is_damaged = warnings.iter().any(Warning::is_damage);
+    let mut metadata = if is_damaged { None } else { metadata.ok() };
+    let mut object = Map::new();
+    for number in fields.numbers() {
+        if number == 1
+            && let Some(metadata) = metadata.take()
+        {
+            object.insert("metadata".to_owned(), metadata.json);
+        } else {
+            object.extend([fields.numbered(number)]);
+        }
+    }
+    object.into()
 }
 
 /// A converted value, and whether Go considers it the zero value of its type.
@@ -88,7 +95,8 @@ impl Walker<'_> {
         let message = SCHEMA.message(index);
         let raw = RawFields::parse(bytes)?;
         let unknown = |number| Warning::UnknownField { message: message.name, number };
-        let (mut object, mut zero) = (Map::new(), true);
+        let mut object = Map::new();
+        let mut zero = true;
         for number in raw.numbers() {
             if message.fields.binary_search_by_key(&number, |field| field.number).is_err() {
                 self.warnings.insert(unknown(number));
@@ -229,11 +237,13 @@ fn leaf(element: Element, raw: Raw<'_>) -> Result<Value, DecodeError> {
 
 /// Decodes the JSON or CBOR that a field embeds.
 pub(super) fn decode_document(document: &[u8]) -> Result<Value, DecodeError> {
-    match document {
-        [] => Ok(Value::Null),
-        _ if document.starts_with(cbor::MAGIC) => cbor::decode(document),
-        _ => Ok(serde_json::from_slice(document)?),
+    if document.is_empty() {
+        return Ok(Value::Null);
     }
+    if document.starts_with(cbor::MAGIC) {
+        return cbor::decode(document);
+    }
+    Ok(serde_json::from_slice(document)?)
 }
 
 fn time(fields: &RawFields<'_>, with_microseconds: bool) -> Result<Value, DecodeError> {

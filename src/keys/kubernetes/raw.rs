@@ -53,7 +53,8 @@ pub(super) struct RawFields<'a>(Vec<(u32, Raw<'a>)>);
 
 impl<'a> RawFields<'a> {
     pub(super) fn parse(bytes: &'a [u8]) -> Result<Self, wire::Bad> {
-        let (mut wire, mut fields) = (Wire::new(bytes), Vec::new());
+        let mut wire = Wire::new(bytes);
+        let mut fields = Vec::new();
         while let Some(tag) = wire.tag()? {
             let raw = match tag.wire {
                 wire::VARINT => Raw::Varint(wire.varint()?),

@@ -45,7 +45,9 @@ pub(crate) fn in_restore_order<T, E, I: Iterator<Item = Result<T, E>>>(
     pair: fn(&T) -> [&[u8]; 2],
 ) -> Result<impl Iterator<Item = Result<Option<T>, E>>, E> {
     let mut items = read()?.enumerate();
-    let (mut deferred, mut remaining, mut current) = (Vec::new(), None, None::<Vec<usize>>);
+    let mut deferred = Vec::new();
+    let mut remaining = None;
+    let mut current: Option<Vec<usize>> = None;
     let mut wrote_owned = false;
     Ok(iter::from_fn(move || {
         loop {
@@ -98,8 +100,10 @@ fn defer(root: &Root, position: usize, [key, value]: [&[u8]; 2]) -> Option<Defer
 
 /// Ranks resources by which usually owns which. This is all that is known of an encrypted object.
 fn usual_level(key: &ObjectKey<'_>) -> u32 {
+    if key.group.is_some() {
+        return 0;
+    }
     match key.resource {
-        _ if key.group.is_some() => 0,
         b"jobs" | b"replicasets" | b"replicationcontrollers" | b"endpoints" => 2,
         b"pods" => 3,
         b"configmaps"

@@ -50,11 +50,14 @@ pub(crate) fn masked_copy(object: &Value) -> Option<Value> {
 
 /// Returns the path of a map in a Secret and the name of its first entry that is a placeholder.
 pub(super) fn find_masked(object: &Value) -> Option<(&'static str, &str)> {
+    if !may_be_secret(object) {
+        return None;
+    }
     let maps = ["data", "stringData", "metadata.annotations"];
-    maps.into_iter().filter(|_| may_be_secret(object)).find_map(|path| {
+    maps.into_iter().find_map(|path| {
         let entries = path.split('.').fold(object, |parent, name| &parent[name]).as_object()?;
         let (name, _) =
-            entries.iter().find(|(_, it)| *it == MASKED || *it == MASKED_AND_CHANGED)?;
+            entries.iter().find(|(_, value)| *value == MASKED || *value == MASKED_AND_CHANGED)?;
         Some((path, name.as_str()))
     })
 }

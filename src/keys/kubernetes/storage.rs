@@ -36,7 +36,8 @@ pub(crate) struct Replicas {
 
 impl Storage {
     pub(super) fn of(object: &Value) -> Self {
-        let (spec, phase) = (&object["spec"], object["status"]["phase"].as_str());
+        let spec = &object["spec"];
+        let phase = object["status"]["phase"].as_str();
         let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
         let names = |list: &Value, pointer| {
             let items = list.as_array().into_iter().flatten();

@@ -93,11 +93,14 @@ pub(crate) fn validate(key: Option<&ObjectKey<'_>>, object: &Value) -> Vec<Defec
         defects.extend(key.into_iter().flat_map(|key| check_type(key, api_version, kind)));
         defects.extend(check_name(key, text(object, "/metadata/name")));
         defects.extend(check_namespace(key, object));
-        defects.extend(text(object, "/metadata/uid").is_empty().then_some(Defect::NoUid));
+        if text(object, "/metadata/uid").is_empty() {
+            defects.push(Defect::NoUid);
+        }
     }
     let message = SCHEMA.kind(api_version, kind);
     let report = &mut |path: &Path<'_>, expected| {
-        let (path, is_custom) = (path.to_string(), message.is_none());
+        let path = path.to_string();
+        let is_custom = message.is_none();
         defects.push(Defect::Value { path, expected, is_custom });
     };
     match message {
@@ -156,25 +159,33 @@ fn segments_from_end<'k>(key: &ObjectKey<'k>) -> impl Iterator<Item = &'k [u8]> 
 /// Returns the defects of a value for this key. A value of another application has none, and an
 /// encrypted one is not checked.
 pub(crate) fn validate_value(key: &[u8], value: &[u8]) -> Vec<Defect> {
-    let (parsed, is_binary) = (ObjectKey::parse(key), opaque_format(value).is_some());
+    let parsed = ObjectKey::parse(key);
+    let is_binary = opaque_format(value).is_some();
     // A shell's `$(...)` drops the zero byte of the protobuf magic number.
     let resembles_object = is_binary
         || value.starts_with(b"k8s\n")
         || memmem::find(value, b"apiVersion").is_some()
         || ["\"kind\"", "\"metadata\""]
             .iter()
-            .all(|it| memmem::find(value, it.as_bytes()).is_some());
+            .all(|name| memmem::find(value, name.as_bytes()).is_some());
     if !resembles_object {
         return Vec::new();
     }
-    let is_yaml = || value.split(|byte| *byte == b'\n').any(|it| it.starts_with(b"apiVersion:"));
     let decoded = match Decoder::default().decode(key, value, 0) {
         Ok(Some(decoded)) => decoded,
         Err(error) if error.is_encrypted() => return Vec::new(),
-        _ if !is_binary && !parsed.is_some_and(|key| is_served(&key)) => return Vec::new(),
-        _ if !is_binary && !value.starts_with(b"k8s") && is_yaml() => return vec![Defect::Yaml],
-        Err(error) => return vec![Defect::Undecodable(error.to_string())],
-        Ok(None) => return vec![Defect::NotAnObject],
+        failed => {
+            if !is_binary && !parsed.is_some_and(|key| is_served(&key)) {
+                return Vec::new();
+            }
+            if !is_binary && is_yaml(value) {
+                return vec![Defect::Yaml];
+            }
+            return match failed {
+                Err(error) => vec![Defect::Undecodable(error.to_string())],
+                Ok(_) => vec![Defect::NotAnObject],
+            };
+        }
     };
     let object = &decoded.object;
     if !is_binary && !is_stored_object(key, object) {
@@ -185,6 +196,11 @@ pub(crate) fn validate_value(key: &[u8], value: &[u8]) -> Vec<Defect> {
     }
     let key = parsed.filter(is_served).or_else(|| under_custom_root(key, object)).or(parsed);
     validate(key.as_ref(), object)
+}
+
+fn is_yaml(value: &[u8]) -> bool {
+    let mut lines = value.split(|byte| *byte == b'\n');
+    !value.starts_with(b"k8s") && lines.any(|line| line.starts_with(b"apiVersion:"))
 }
 
 /// Under a custom root, the UID distinguishes an object that is stored as JSON from a manifest.

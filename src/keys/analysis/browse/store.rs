@@ -119,7 +119,8 @@ impl Page {
     pub(crate) fn select<'k>(listing: &Listing, keys: impl Iterator<Item = &'k [u8]>) -> Self {
         let Listing { prefix, from, delimiter, limit } = listing;
         let mut lowest = BTreeMap::new();
-        let (mut next, mut directory): (Option<&[u8]>, Option<&[u8]>) = (None, None);
+        let mut next: Option<&[u8]> = None;
+        let mut directory: Option<&[u8]> = None;
         for key in keys {
             if directory.is_some_and(|directory| key.starts_with(directory))
                 || next.is_some_and(|next| key >= next)

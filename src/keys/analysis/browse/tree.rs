@@ -112,7 +112,8 @@ impl Tree {
     /// Returns the request for the next page of a level, if it has one.
     pub(crate) fn next_listing(&self, prefix: &[u8]) -> Option<Listing> {
         let from = match self.levels.get(prefix) {
-            Some(level) => level.next.clone().filter(|_| level.error.is_none())?,
+            Some(level) if level.error.is_some() => return None,
+            Some(level) => level.next.clone()?,
             None => prefix.to_vec(),
         };
         Some(Listing {
@@ -230,22 +231,25 @@ impl Tree {
             depth,
         };
         let Some(level) = self.levels.get(prefix) else { return vec![row(RowKind::More, prefix)] };
-        let earlier = (level.from != prefix).then(|| row(RowKind::Earlier, prefix));
-        let entries = level.entries.iter().map(|(path, entry)| match entry {
+        let mut rows = Vec::new();
+        if level.from != prefix {
+            rows.push(row(RowKind::Earlier, prefix));
+        }
+        rows.extend(level.entries.iter().map(|(path, entry)| match entry {
             Entry::Key => row(RowKind::Key, path),
             Entry::Directory(_) => row(RowKind::Directory, path),
-        });
-        let kind = level.error.clone().map_or(RowKind::More, RowKind::Failed);
-        earlier
-            .into_iter()
-            .chain(entries)
-            .chain(level.next.as_ref().map(|next| row(kind, next)))
-            .collect()
+        }));
+        if let Some(next) = &level.next {
+            let kind = level.error.clone().map_or(RowKind::More, RowKind::Failed);
+            rows.push(row(kind, next));
+        }
+        rows
     }
 
     /// Returns the rows of all expanded levels, in key order.
     pub(crate) fn rows(&self) -> Vec<Row> {
-        let (mut rows, mut pending) = (Vec::new(), self.children(b"", 0));
+        let mut rows = Vec::new();
+        let mut pending = self.children(b"", 0);
         pending.reverse();
         while let Some(row) = pending.pop() {
             if row.kind == RowKind::Directory && self.is_expanded(&row.path) {
@@ -287,11 +291,16 @@ mod tests {
     fn tree_converges_when_changes_arrive_after_newer_pages() {
         for seed in 0..200 {
             let mut random = fastrand::Rng::with_seed(seed);
-            let (mut tree, mut keys, mut late) = (Tree::new(b'/'), BTreeSet::new(), Vec::new());
+            let mut tree = Tree::new(b'/');
+            let mut keys = BTreeSet::new();
+            let mut late = Vec::new();
             for _ in 0..80 {
                 let key: Vec<u8> =
                     (0..random.usize(1..5)).map(|_| b"./0"[random.usize(..3)]).collect();
-                let key = random.choice(&keys).filter(|_| random.bool()).cloned().unwrap_or(key);
+                let key = match random.choice(&keys) {
+                    Some(existing) if random.bool() => Vec::clone(existing),
+                    _ => key,
+                };
                 let deleted = !keys.insert(key.clone()) && keys.remove(&key);
                 late.push(Change { key, deleted });
                 match random.u8(..4) {

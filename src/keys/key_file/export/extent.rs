@@ -53,7 +53,9 @@ impl Extent {
     }
 
     pub(crate) fn narrowed_to(mut self, selector: &Selector) -> Self {
-        self.0.extend((!selector.is_all()).then(|| Selection::of(selector)));
+        if !selector.is_all() {
+            self.0.push(Selection::of(selector));
+        }
         self
     }
 
@@ -81,17 +83,20 @@ impl Selection {
             exclude: encode(exclusions.iter().map(Glob::typed)),
             namespace: encode(namespaces),
             resource: encode(resources.iter().map(ResourceName::to_string)),
-            k8s_root: encode(root.prefixes().filter(|_| has_own_root)),
+            k8s_root: if has_own_root { encode(root.prefixes()) } else { Vec::new() },
             partial: false,
         }
     }
 
     /// Returns `None` if no key is known to be selected.
     fn selector(&self) -> Option<Selector> {
+        if self.partial {
+            return None;
+        }
         let names = |values| -> Option<Vec<_>> {
             decode(values)?.into_iter().map(|name| String::from_utf8(name).ok()).collect()
         };
-        let prefixes = decode(&self.prefix).filter(|_| !self.partial)?;
+        let prefixes = decode(&self.prefix)?;
         let objects = ObjectFilter {
             root: match decode(&self.k8s_root)? {
                 roots if roots.is_empty() => Root::for_prefixes(&prefixes),
@@ -100,8 +105,8 @@ impl Selection {
             namespaces: names(&self.namespace)?,
             resources: names(&self.resource)?.iter().map(|name| ResourceName::new(name)).collect(),
         };
-        let globs = decode(&self.glob)?.into_iter().map(|it| Glob::new(&it).ok());
-        let exclusions = decode(&self.exclude)?.into_iter().map(|it| Glob::exclusion(&it).ok());
+        let globs = decode(&self.glob)?.into_iter().map(|text| Glob::new(&text).ok());
+        let exclusions = decode(&self.exclude)?.into_iter().map(|text| Glob::exclusion(&text).ok());
         let patterns = Patterns {
             globs: globs.collect::<Option<_>>()?,
             exclusions: exclusions.collect::<Option<_>>()?,

@@ -50,7 +50,8 @@ impl GetOutput {
         Self::convert(&mut |sink| {
             let json = serde_json::Deserializer::from_reader(sink.limit(input));
             // `jq '.kvs[]'` prints the same JSON fields as `-w ndjson`, but in base64.
-            let (mut all_decode, mut any_is_text) = (true, false);
+            let mut all_decode = true;
+            let mut any_is_text = false;
             for (line, number) in json.into_iter::<KeyLine>().zip(1_u64..) {
                 let line = line.map_err(invalid)?;
                 let pair = if line.has_value() {
@@ -195,7 +196,9 @@ impl<'de> Visitor<'de> for Response<'_> {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<bool, A::Error> {
-        let (mut has_header, mut count, earlier_keys) = (false, 0, self.0.keys);
+        let mut has_header = false;
+        let mut count = 0;
+        let earlier_keys = self.0.keys;
         while let Some(name) = map.next_key::<String>()? {
             match name.as_str() {
                 "header" => has_header = map.next_value::<Header>()?.revision.is_some(),
@@ -255,9 +258,11 @@ impl<'de> Visitor<'de> for Pairs<'_> {
             let bytes = BASE64_STANDARD.decode(text).map(Bytes::from);
             bytes.map_err(|_| de::Error::custom(format!("the {name} is not valid base64")))
         };
-        let (mut has_key, mut has_value) = (false, false);
+        let mut has_key = false;
+        let mut has_value = false;
         while let Some(Pair { key, value, lease, .. }) = pairs.next_element()? {
-            (has_key, has_value) = (true, has_value || value.is_some());
+            has_key = true;
+            has_value |= value.is_some();
             self.0.push(&KeyValue {
                 key: decode("key", key)?,
                 value: decode("value", value.unwrap_or_default())?,

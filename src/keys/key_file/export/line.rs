@@ -58,7 +58,8 @@ pub(super) struct KeyLine {
 
 impl KeyLine {
     pub(super) fn new(pair: &KeyValue, deleted_revision: Option<i64>) -> Self {
-        let ((key, key_b64), (value, value_b64)) = (encode(&pair.key), encode(&pair.value));
+        let (key, key_b64) = encode(&pair.key);
+        let (value, value_b64) = encode(&pair.value);
         Self {
             key,
             key_b64,

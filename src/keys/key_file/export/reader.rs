@@ -156,13 +156,15 @@ impl<R: BufRead> Reader<R> {
     }
 
     fn parse(&self, text: &[u8]) -> Result<Line, ReadError> {
+        let expects_header = self.verify && !self.started;
         match serde_json::from_slice(text) {
             Ok(header @ Line::Header { .. }) => Ok(header),
+            Ok(_) if expects_header => Err(ReadError::NoHeader),
+            Ok(line) => Ok(line),
             Err(error) if error.is_eof() && !self.buffer.ends_with(b"\n") => {
                 Err(ReadError::Truncated { line: self.line })
             }
-            _ if self.verify && !self.started => Err(ReadError::NoHeader),
-            Ok(line) => Ok(line),
+            Err(_) if expects_header => Err(ReadError::NoHeader),
             Err(_) if str::from_utf8(text).is_err() => Err(ReadError::NotUtf8 { line: self.line }),
             // serde_json saw only this line, so its line number is always 1.
             Err(error) => Err(self.invalid(error.to_string().replace(" at line 1 ", " at "))),

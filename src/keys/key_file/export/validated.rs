@@ -54,8 +54,10 @@ impl ValidatedExport {
         file: File,
         verify: bool,
     ) -> Result<Self, ReadError> {
-        let (mut key_count, mut ttls) = (0, HashMap::new());
-        let (mut previous, mut ascending) = (Bytes::new(), true);
+        let mut key_count = 0;
+        let mut ttls = HashMap::new();
+        let mut previous = Bytes::new();
+        let mut ascending = true;
         while let Some(record) = reader.next_record()? {
             match record {
                 Record::Lease { id, ttl } => {

@@ -45,7 +45,8 @@ fn name(entry: &Entry) -> Result<String, Error> {
 }
 
 pub(super) fn role(entry: &Entry) -> Result<Role, Error> {
-    let (mut permissions, mut lines) = (Vec::new(), HashMap::new());
+    let mut permissions = Vec::new();
+    let mut lines = HashMap::new();
     let mut invalid_ranges = Vec::new();
     for node in entry.value.items() {
         let permission = permission(node)?;

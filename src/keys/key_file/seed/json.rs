@@ -29,10 +29,12 @@ pub(crate) fn check_json(text: &str) -> Result<(), Error> {
 pub(super) fn skip_comments(mut text: &str) -> &str {
     loop {
         text = text.trim_start();
-        let end = match text {
-            _ if text.starts_with('#') || text.starts_with("//") => "\n",
-            _ if text.starts_with("/*") => "*/",
-            _ => return text,
+        let end = if text.starts_with('#') || text.starts_with("//") {
+            "\n"
+        } else if text.starts_with("/*") {
+            "*/"
+        } else {
+            return text;
         };
         text = text.split_once(end).map_or("", |(_, rest)| rest);
     }

@@ -69,7 +69,7 @@ fn is_binary(character: char) -> bool {
 fn escape(character: char) -> String {
     match character {
         '"' | '\\' | '\n' | '\r' | '\t' => character.escape_default().to_string(),
-        _ if printable(character) => character.to_string(),
+        visible if printable(visible) => visible.to_string(),
         '\0'..='\u{ffff}' => format!("\\u{:04x}", u32::from(character)),
         _ => format!("\\U{:08x}", u32::from(character)),
     }

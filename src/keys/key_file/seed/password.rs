@@ -59,8 +59,11 @@ impl<'a> PasswordReader<'a> {
     /// `environment` is `None` for an embedded server.
     pub(crate) fn new(seed: &'a Path, environment: Option<Environment>) -> Self {
         let is_stream =
-            !seed.is_file() || ["/dev/stdin", "/dev/fd"].iter().any(|it| seed.starts_with(it));
-        let directory = seed.parent().filter(|_| !is_stream).unwrap_or(Path::new(""));
+            !seed.is_file() || ["/dev/stdin", "/dev/fd"].iter().any(|path| seed.starts_with(path));
+        let directory = match seed.parent() {
+            Some(parent) if !is_stream => parent,
+            _ => Path::new(""),
+        };
         Self { directory, environment }
     }
 

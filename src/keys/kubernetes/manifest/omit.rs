@@ -140,7 +140,8 @@ fn is_default_rbac(object: &Object) -> bool {
 }
 
 fn is_generated(object: &Object) -> bool {
-    let (name, annotated) = (object.name(), |name| object.annotation(name).is_some());
+    let name = object.name();
+    let annotated = |annotation| object.annotation(annotation).is_some();
     match object.built_in_kind() {
         "APIService" => object.label("kube-aggregator.kubernetes.io/automanaged").is_some(),
         "ClusterRole" | "ClusterRoleBinding" | "Role" | "RoleBinding" => is_default_rbac(object),

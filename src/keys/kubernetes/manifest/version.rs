@@ -78,9 +78,9 @@ pub(crate) fn convert_custom(object: &mut Object, definition: &Object) -> Option
     let served =
         || definition.items("/spec/versions").iter().filter(|version| version["served"] == true);
     // Without a webhook, a conversion changes only apiVersion.
-    let substitute = served()
-        .max_by_key(|version| version["storage"] == true)
-        .filter(|_| definition.text("/spec/conversion/strategy") != "Webhook");
+    let has_webhook = definition.text("/spec/conversion/strategy") == "Webhook";
+    let substitute =
+        if has_webhook { None } else { served().max_by_key(|version| version["storage"] == true) };
     let Some(version) = served().find(|version| version["name"] == name).or(substitute) else {
         return Some(format!(
             "stored as {stored}, which its CRD does not serve; convert it by hand"
