@@ -154,30 +154,7 @@ impl InitialCluster {
         let own =
             self.urls(name).ok_or_else(|| ClusterError::NoLocalName { name: name.to_owned() })?;
         if let Err(reason) = check_same_endpoints(advertised, own, resolver) {
-            let not_in = |list: &[PeerUrl], other: &[PeerUrl]| -> Vec<String> {
-                let missing = list.iter().filter(|url| !other.contains(url));
-                missing.map(ToString::to_string).collect()
-            };
-            let cluster = || {
-                let members = BTreeMap::from([(name.to_owned(), advertised.to_vec())]);
-                Self { members }.to_string()
-            };
-            let missing = not_in(own, advertised);
-            let advertised_list = joined(advertised);
-            if !missing.is_empty() {
-                let named: Vec<String> =
-                    missing.iter().map(|url| format!("{name}={url}")).collect();
-                let missing = named.join(",");
-                let advertised = advertised_list;
-                return Err(ClusterError::NotAdvertised { missing, advertised, reason });
-            }
-            let missing = not_in(advertised, own);
-            if !missing.is_empty() {
-                let (missing, cluster) = (missing.join(","), cluster());
-                return Err(ClusterError::NotInCluster { missing, cluster });
-            }
-            let advertised = advertised_list;
-            return Err(ClusterError::Unresolved { advertised, cluster: cluster(), reason });
+            return Err(Self::explain_mismatch(name, own, advertised, reason));
         }
         let mut all: Vec<&PeerUrl> = self.members.values().flatten().collect();
         let count = all.len();
@@ -187,6 +164,29 @@ impl InitialCluster {
             return Err(ClusterError::Duplicate { cluster: self.to_string() });
         }
         Ok(())
+    }
+
+    /// Returns the error for a member whose `own` URLs differ from the `advertised` ones.
+    fn explain_mismatch(
+        name: &str,
+        own: &[PeerUrl],
+        advertised: &[PeerUrl],
+        reason: String,
+    ) -> ClusterError {
+        let not_advertised = own.iter().filter(|url| !advertised.contains(url));
+        let missing: Vec<String> = not_advertised.map(|url| format!("{name}={url}")).collect();
+        if !missing.is_empty() {
+            let missing = missing.join(",");
+            return ClusterError::NotAdvertised { missing, advertised: joined(advertised), reason };
+        }
+        let members = BTreeMap::from([(name.to_owned(), advertised.to_vec())]);
+        let cluster = Self { members }.to_string();
+        let not_in_cluster = advertised.iter().filter(|url| !own.contains(url));
+        let missing: Vec<String> = not_in_cluster.map(ToString::to_string).collect();
+        if !missing.is_empty() {
+            return ClusterError::NotInCluster { missing: missing.join(","), cluster };
+        }
+        ClusterError::Unresolved { advertised: joined(advertised), cluster, reason }
     }
 
     /// Returns each member's ID and name, sorted by ID.
@@ -250,23 +250,28 @@ fn check_same_endpoints(
     if one.len() != other.len() {
         return Err(format!("len({}) != len({})", go_list(one), go_list(other)));
     }
-    let first_mismatch = |a: &[PeerUrl], b: &[PeerUrl]| {
-        a.iter().zip(b).find(|(a, b)| !a.same_endpoint(b)).map(|(a, b)| (a.clone(), b.clone()))
-    };
     if first_mismatch(one, other).is_none() {
         return Ok(());
     }
-    let resolve = |list: &[PeerUrl]| -> Result<Vec<PeerUrl>, String> {
-        let mut found =
-            list.iter().map(|url| resolver.resolve(url)).collect::<Result<Vec<_>, _>>()?;
-        found.sort();
-        Ok(found)
-    };
-    let (one, other) = (resolve(one)?, resolve(other)?);
+    let one = resolve_sorted(one, resolver)?;
+    let other = resolve_sorted(other, resolver)?;
     match first_mismatch(&one, &other) {
         None => Ok(()),
         Some((a, b)) => Err(format!("resolved urls: {:?} != {:?}", a.text, b.text)),
     }
+}
+
+fn first_mismatch<'a>(
+    one: &'a [PeerUrl],
+    other: &'a [PeerUrl],
+) -> Option<(&'a PeerUrl, &'a PeerUrl)> {
+    one.iter().zip(other).find(|(a, b)| !a.same_endpoint(b))
+}
+
+fn resolve_sorted(urls: &[PeerUrl], resolver: &Resolver<'_>) -> Result<Vec<PeerUrl>, String> {
+    let mut found = urls.iter().map(|url| resolver.resolve(url)).collect::<Result<Vec<_>, _>>()?;
+    found.sort();
+    Ok(found)
 }
 
 #[cfg(test)]

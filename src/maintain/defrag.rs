@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::lock::{Access, LockError, lock_database};
-use crate::base::disk::{self, Lock, Open, Storage, parent_of, with_suffix};
+use crate::base::disk::{self, Handle, Lock, Open, Storage, parent_of, with_suffix};
 use crate::format::bolt::{self, Bulk, Reader};
 use crate::format::data_dir::DataDir;
 
@@ -101,24 +101,7 @@ pub fn defrag(
         removed => removed?,
     }
     let file = storage.open(&copy, Open::New(0o600))?;
-    let written = (|| {
-        // Set the mode and owner first, so that the syncs below make them durable too.
-        copy_mode_and_owner(&path, &copy)?;
-        let mut bulk = Bulk::new(Arc::clone(&file), reader.page_size());
-        bulk.copy(reader.tx())?;
-        // The copy's transaction IDs continue from those of the old file.
-        let meta = bulk.finish_as_database(reader.tx().meta().txid)?;
-        // Lock the copy before the rename, so that the database is never unlocked.
-        if !file.try_lock(Lock::Database)? {
-            return Err(disk::Error::Locked { file: copy.clone() }.into());
-        }
-        // The copy has no free page.
-        let allocated = meta.hwm.0 * page_size;
-        let after = DatabaseSize { file: file.length()?, allocated, in_use: allocated };
-        storage.rename(&copy, &path)?;
-        Ok(after)
-    })();
-    let after = match written {
+    let after = match replace_with_copy(&**storage, &reader, &file, &copy, &path) {
         Ok(after) => after,
         Err(error) => {
             // Report the original error, even if the cleanup also fails.
@@ -130,6 +113,31 @@ pub fn defrag(
         .sync_dir(parent_of(&path))
         .map_err(|source| DefragError::Unsynced { file: path.clone(), source })?;
     Ok(Defragmented { before, after })
+}
+
+/// Copies the database into `file`, which is open at `copy`, and renames that to `path`.
+fn replace_with_copy(
+    storage: &dyn Storage,
+    reader: &Reader<'_>,
+    file: &Arc<dyn Handle>,
+    copy: &Path,
+    path: &Path,
+) -> Result<DatabaseSize, DefragError> {
+    // Set the mode and owner first, so that the syncs below make them durable too.
+    copy_mode_and_owner(path, copy)?;
+    let mut bulk = Bulk::new(Arc::clone(file), reader.page_size());
+    bulk.copy(reader.tx())?;
+    // The copy's transaction IDs continue from those of the old file.
+    let meta = bulk.finish_as_database(reader.tx().meta().txid)?;
+    // Lock the copy before the rename, so that the database is never unlocked.
+    if !file.try_lock(Lock::Database)? {
+        return Err(disk::Error::Locked { file: copy.to_owned() }.into());
+    }
+    // The copy has no free page.
+    let allocated = meta.hwm.0 * u64::from(reader.page_size());
+    let size = DatabaseSize { file: file.length()?, allocated, in_use: allocated };
+    storage.rename(copy, path)?;
+    Ok(size)
 }
 
 /// Gives `file` the mode and owner of `original`. Does nothing if `file` is not on a real

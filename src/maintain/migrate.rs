@@ -158,7 +158,7 @@ pub fn migrate(
     if plan.steps.is_empty() && plan.obstacles.is_empty() {
         return Ok(Migrated { plan, changed: false });
     }
-    if let Some(obstacle) = plan.obstacles.first().filter(|_| !force) {
+    if !force && let Some(obstacle) = plan.obstacles.first() {
         return Err(MigrateError::Obstacle(Box::new(obstacle.clone())));
     }
     let mut db = Db::of_handle(file, &Options { headroom: 0, ..Options::default() })?;
@@ -211,7 +211,9 @@ fn build_plan(
     let (from, to) = ((current.major, current.minor), (target.major, target.minor));
     let mut plan =
         Plan { current, target, steps: Vec::new(), obstacles: Vec::new(), warnings: Vec::new() };
-    if let Some(cluster) = cluster_version(tx).filter(|it| (it.major, it.minor) > to) {
+    if let Some(cluster) = cluster_version(tx)
+        && (cluster.major, cluster.minor) > to
+    {
         let Version { major, minor, .. } = cluster;
         plan.warnings.push(format!(
             "etcd {}.{} will not start, because the cluster version is still {major}.{minor}; \
@@ -261,7 +263,9 @@ fn build_plan(
         Some(index) => plan.warnings.push(Obstacle::NoRequest { index }.to_string()),
         None => {}
     }
-    if let Some(index) = requirements.v2_request.filter(|_| to >= (3, 7)) {
+    if to >= (3, 7)
+        && let Some(index) = requirements.v2_request
+    {
         plan.warnings.push(format!(
             "WAL entry {index} is a v2 request, which can stop etcd 3.7; run `ekutl doctor` on the \
              data, with the exact release in --etcd-version"
@@ -303,7 +307,8 @@ impl WalRequirements {
             )?;
         let summary = wal::read_all(&wal, start).map_err(|error| failed(&error, &wal, start))?;
         if !summary.found_start {
-            let (folder, index) = (folder.to_owned(), start.index);
+            let folder = folder.to_owned();
+            let index = start.index;
             return Err(MigrateError::NoStart { folder, index });
         }
         let mut requirements = Self::default();

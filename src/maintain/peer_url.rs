@@ -28,10 +28,10 @@ impl fmt::Display for PeerUrl {
 /// Accepts an empty string, or a colon followed by any number of digits.
 fn check_port(port: &str) -> Result<(), String> {
     let digits = |port: &str| port.bytes().all(|digit| digit.is_ascii_digit());
-    match port.is_empty() || port.strip_prefix(':').is_some_and(digits) {
-        true => Ok(()),
-        false => Err(format!("invalid port {} after host", quoted(port.as_bytes()))),
+    if port.is_empty() || port.strip_prefix(':').is_some_and(digits) {
+        return Ok(());
     }
+    Err(format!("invalid port {} after host", quoted(port.as_bytes())))
 }
 
 /// Checks the percent escapes of a host or path, and the characters of a host.
@@ -67,9 +67,11 @@ fn check_host(scheme: &str, host: &str) -> Result<(), String> {
         check_port(colon.map_or("", |at| &host[at..]))?;
         return check_bytes(host, true);
     };
-    let Some(close) = host.rfind(']').filter(|_| open == 0) else {
-        let problem = if open > 0 { "invalid IP-literal" } else { "missing ']' in host" };
-        return Err(problem.to_owned());
+    if open > 0 {
+        return Err("invalid IP-literal".to_owned());
+    }
+    let Some(close) = host.rfind(']') else {
+        return Err("missing ']' in host".to_owned());
     };
     check_port(&host[close + 1..])?;
     // `%25` starts the IPv6 zone.

@@ -280,7 +280,8 @@ fn update_database(
         let missing = || RestoreError::NoBucket { file: path.to_owned(), bucket: bucket.name() };
         tx.bucket(bucket.name().as_bytes())?.ok_or_else(missing)
     };
-    let (rows, meta) = (required(&mut tx, Bucket::Key)?, required(&mut tx, Bucket::Meta)?);
+    let rows = required(&mut tx, Bucket::Key)?;
+    let meta = required(&mut tx, Bucket::Meta)?;
     if bump > 0 {
         newest = Revision::new(bumped_revision(newest.main, bump)?, 0);
         tx.put(rows, &newest.encode(), &[])?;
@@ -316,7 +317,8 @@ fn newest_revision(db: &mut Db, path: &Path) -> Result<Revision, RestoreError> {
     match RowKey::decode(entry.key) {
         Ok(row) => Ok(row.revision),
         Err(source) => {
-            let (file, key) = (path.to_owned(), entry.key.to_vec());
+            let file = path.to_owned();
+            let key = entry.key.to_vec();
             Err(RestoreError::RowKey { file, key, source })
         }
     }
@@ -331,13 +333,15 @@ fn write_wal_and_snap(
     members: &[Member],
     plan: &Restore<'_>,
 ) -> Result<(), RestoreError> {
-    let (release, segment_bytes) = (plan.release, plan.segment_bytes);
+    let release = plan.release;
+    let segment_bytes = plan.segment_bytes;
     let options = wal::Options { release, ahead: Preallocation::Never, segment_bytes };
     let mut writer = wal::create(storage, wal_dir, metadata, &options)?;
     let changes: Vec<Vec<u8>> = members
         .iter()
         .map(|member| {
-            let (kind, context) = (ConfChangeType::AddNode, member.encode());
+            let kind = ConfChangeType::AddNode;
+            let context = member.encode();
             let context = context.as_bytes();
             ConfChange { id: 0, kind, node_id: member.id, context }.encode(release)
         })

@@ -99,9 +99,12 @@ impl SnapshotFile {
             // Hashing is slower than copying, so it runs concurrently on its own thread. Like
             // etcdutl, hash the copy and not the source.
             let (copied, progress) = mpsc::channel::<u64>();
-            let hashing = self.verify_hash.then(|| {
-                thread::Builder::new().spawn_scoped(scope, move || hash(target, progress))
-            });
+            let hashing = if self.verify_hash {
+                Some(thread::Builder::new().spawn_scoped(scope, move || hash(target, progress)))
+            } else {
+                drop(progress);
+                None
+            };
             let mut at = 0;
             while at < self.end {
                 let wanted = (self.end - at).min(COPY_CHUNK);
@@ -147,10 +150,11 @@ fn hash(
 ) -> Result<Vec<u8>, disk::Error> {
     let read = |offset, wanted| {
         let mut buffer = vec![0; wanted];
-        match file.read_at(&mut buffer, offset)? {
-            count if count < wanted => Err(past_end(file, offset, count as u64, wanted as u64)),
-            _ => Ok(buffer),
+        let count = file.read_at(&mut buffer, offset)?;
+        if count < wanted {
+            return Err(past_end(file, offset, count as u64, wanted as u64));
         }
+        Ok(buffer)
     };
     trailer::digest_growing(progress, read).map(Vec::from)
 }

@@ -46,6 +46,16 @@ pub(super) fn unfinished(path: &Path) -> PathBuf {
     with_suffix(path, ".unfinished")
 }
 
+/// Returns whether an entry of an adopted data directory does not count as its content.
+fn may_stay_in_adopted_directory(entry: &disk::Name) -> bool {
+    let names: &[&str] = if entry.is_dir {
+        &["lost+found"]
+    } else {
+        &[GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE]
+    };
+    names.iter().any(|name| entry.name == *name)
+}
+
 fn is_already_exists(error: &disk::Error) -> bool {
     matches!(error, disk::Error::Failed { source, .. } if source.kind() == ErrorKind::AlreadyExists)
 }
@@ -148,14 +158,7 @@ impl<'s> Target<'s> {
             owner: if adopt { Owner::of_target(plan.data_dir) } else { None },
             ..Self::new(storage, &data_dir)
         };
-        let is_ignored = |entry: &disk::Name| {
-            let names: &[&str] = if entry.is_dir {
-                &["lost+found"]
-            } else {
-                &[GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE]
-            };
-            adopt && names.iter().any(|name| entry.name == *name)
-        };
+        let is_ignored = |entry: &disk::Name| adopt && may_stay_in_adopted_directory(entry);
         let empty = match storage.kind(&target.data_dir)? {
             Some(true) => storage.list(&target.data_dir)?.iter().all(is_ignored),
             Some(false) => false,

@@ -158,9 +158,10 @@ fn crash_or_error_at_each_operation_leaves_a_whole_member_and_the_old_data() {
                 let outcome = replace(&disk);
                 for after in [disk.after_kill(), disk.after_power_loss()] {
                     let member = files(&after, "/data/member");
-                    let is_whole = match member == new {
-                        true => files(&after, "/data/member.old") == old,
-                        false => member == old && outcome.is_err(),
+                    let is_whole = if member == new {
+                        files(&after, "/data/member.old") == old
+                    } else {
+                        member == old && outcome.is_err()
                     };
                     assert!(is_whole, "{fault:?} at {at}: {}", disk.story());
                 }
