@@ -86,7 +86,8 @@ impl Alloc {
 
     /// Adds a free run, and merges it with adjacent ones.
     fn insert(&mut self, run: Run) {
-        let (mut start, mut pages) = (run.start, run.pages);
+        let mut start = run.start;
+        let mut pages = run.pages;
         self.free += pages;
         if let Some((&before, &size)) = self.by_start.range(..start).next_back()
             && before + size == start

@@ -183,7 +183,8 @@ impl Bulk {
             while let Some(entry) = cursor.entry()? {
                 if entry.is_bucket() {
                     let file = tx.reader().image().path().to_owned();
-                    let (key, expected) = (entry.key.to_vec(), "a plain key");
+                    let key = entry.key.to_vec();
+                    let expected = "a plain key";
                     let found = "a nested bucket";
                     return Err(WriteError::Incompatible { file, key, expected, found });
                 }
@@ -250,7 +251,8 @@ impl Bulk {
             *full = above.elements.len();
         }
         above.push(page.0, &key, &[]);
-        let (count, full) = (above.elements.len(), *full);
+        let count = above.elements.len();
+        let full = *full;
         if full > 0 && count >= full + 2 {
             if let Some(full) = levels.full.get_mut(level + 1) {
                 *full = 0;
@@ -316,7 +318,8 @@ impl Bulk {
         }
         let spilled = match levels.open.as_mut_slice() {
             [leaf] if leaf.size() <= self.page_size / 4 => {
-                let (count, mut image) = (leaf.elements.len(), Vec::new());
+                let count = leaf.elements.len();
+                let mut image = Vec::new();
                 leaf.encode(true, Pgid(0), 0, count, &mut image);
                 Spilled::Inline(image)
             }
@@ -398,7 +401,8 @@ fn locate_in_source(tx: Tx<'_>, cursor: &Cursor<'_>, error: WriteError) -> Write
         }
         _ => return error,
     };
-    let (file, place) = (tx.reader().image().path().to_owned(), cursor.place());
+    let file = tx.reader().image().path().to_owned();
+    let place = cursor.place();
     let page = cursor.entry().ok().flatten().map_or(Pgid(0), |entry| entry.page);
     let found = format!("{found} (page {page})");
     let offset = place.map_or(0, |(key, _)| key);

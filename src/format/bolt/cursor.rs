@@ -118,7 +118,8 @@ impl<'i> Cursor<'i> {
     #[inline]
     pub fn entry(&self) -> Result<Option<Entry<'_>>, Error> {
         let Some(frame) = self.path.last() else { return Ok(None) };
-        let (page, element) = (frame.page.id(), frame.index);
+        let page = frame.page.id();
+        let element = frame.index;
         match frame.page.leaf(element) {
             Ok(leaf) => Ok(Some(Entry {
                 key: leaf.key,
@@ -272,7 +273,8 @@ impl<'i> Cursor<'i> {
                 Target::Last => page.count().saturating_sub(1),
                 Target::Key(key) => self.search(&page, key)?,
             };
-            let (leaf, empty) = (page.is_leaf(), page.count() == 0);
+            let leaf = page.is_leaf();
+            let empty = page.count() == 0;
             self.path.push(Frame { page, index });
             if leaf || empty {
                 return Ok(());

@@ -217,7 +217,8 @@ impl Db {
     /// Fails if the file has outgrown its memory map and a larger map cannot be created.
     pub fn snapshot(&mut self) -> Result<Snapshot, disk::Error> {
         self.extend_map()?;
-        let (readers, meta) = (Arc::clone(&self.state.readers), self.state.meta);
+        let readers = Arc::clone(&self.state.readers);
+        let meta = self.state.meta;
         readers.enter(meta.txid);
         let window = Arc::clone(&self.window);
         Ok(Snapshot { window, meta, readers, cached_bucket: OnceLock::new() })

@@ -46,7 +46,8 @@ impl<'i> Bucket<'i> {
     fn lend_all<K: AsRef<[u8]>>(&self, keys: &[K]) -> Result<Vec<Option<&'i [u8]>>, Error> {
         let Root::Page(root) = *self.root() else { return Ok(Vec::new()) };
         let tx = self.tx();
-        let (reader, image) = (tx.reader(), tx.reader().image());
+        let reader = tx.reader();
+        let image = tx.reader().image();
         let mut sorted: Vec<(&[u8], usize)> = keys.iter().map(K::as_ref).zip(0..).collect();
         sorted.sort_by(|a, b| compare(a.0, b.0));
         let mut values = vec![None; keys.len()];
@@ -141,7 +142,10 @@ fn value_near<'i>(page: &Page<'i>, guess: &mut usize, key: &[u8]) -> Option<&'i 
 
 /// Searches a page like `binary_search`, but starts at `guess` and doubles the step each time.
 fn gallop(page: &Page<'_>, guess: usize, key: &[u8]) -> Result<Result<usize, usize>, Fault> {
-    let (mut low, mut high, mut at, mut step) = (0, page.count(), guess, 1);
+    let mut low = 0;
+    let mut high = page.count();
+    let mut at = guess;
+    let mut step = 1;
     while low < high {
         at = at.clamp(low, high - 1);
         match compare(key_at(page, at)?, key) {
@@ -165,17 +169,10 @@ impl Fraction {
     fn between(from: &[u8], key: &[u8], to: &[u8]) -> Self {
         let common = from.iter().zip(to).take_while(|(one, other)| one == other).count();
         // Interpolate on the eight bytes after the common prefix of the bounds.
-        let number = |key: &[u8]| {
-            let bytes = key.get(common..).unwrap_or_default();
-            if let Some(eight) = bytes.first_chunk() {
-                return u64::from_be_bytes(*eight);
-            }
-            let mut eight = [0; 8];
-            eight.iter_mut().zip(bytes).for_each(|(into, byte)| *into = *byte);
-            u64::from_be_bytes(eight)
-        };
-        let (from, key, to) = (number(from), number(key), number(to));
-        let (distance, range) = (key.saturating_sub(from), to.saturating_sub(from).max(1));
+        let [from, key, to] =
+            [from, key, to].map(|key| leading_number(key.get(common..).unwrap_or_default()));
+        let distance = key.saturating_sub(from);
+        let range = to.saturating_sub(from).max(1);
         // Drop low bits from both values, so that the shift by 16 cannot overflow.
         let excess_bits = 16_u32.saturating_sub(range.leading_zeros());
         let parts = ((distance.min(range) >> excess_bits) << 16) / (range >> excess_bits);
@@ -186,4 +183,14 @@ impl Fraction {
     fn of(self, count: usize) -> usize {
         (usize::from(self.0) * count + (1 << 15)) >> 16
     }
+}
+
+/// Reads the first eight bytes as a big-endian number. Shorter input is padded with zeros.
+fn leading_number(bytes: &[u8]) -> u64 {
+    if let Some(eight) = bytes.first_chunk() {
+        return u64::from_be_bytes(*eight);
+    }
+    let mut eight = [0; 8];
+    eight.iter_mut().zip(bytes).for_each(|(into, byte)| *into = *byte);
+    u64::from_be_bytes(eight)
 }

@@ -270,8 +270,11 @@ impl Tree {
     }
 
     fn load<'a>(&mut self, bytes: &mut Arena<'a>, page: Page<'a>) -> Result<u32, Error> {
-        let from = (page.id() != Pgid(0))
-            .then(|| Run { start: page.id().0, pages: u64::from(page.header().overflow) + 1 });
+        let from = if page.id() == Pgid(0) {
+            None
+        } else {
+            Some(Run { start: page.id().0, pages: u64::from(page.header().overflow) + 1 })
+        };
         let leaf = page.is_leaf();
         let items = bytes.load(page)?;
         self.nodes.push(Node { leaf, from, items, changed: false, unbalanced: false });
@@ -314,7 +317,9 @@ impl Tree {
         bytes: &mut Arena<'_>,
         key: &[u8],
     ) -> Result<(Vec<u32>, u32, usize, bool), Error> {
-        let (mut path, mut node, mut rightmost) = (Vec::new(), ROOT, true);
+        let mut path = Vec::new();
+        let mut node = ROOT;
+        let mut rightmost = true;
         loop {
             let (index, found) = self.search(bytes, node, key);
             let here = &self.nodes[node as usize];
@@ -429,8 +434,8 @@ impl Tree {
         }
         let max_pages = bytes.tx.pages_at_most();
         if depth >= DEPTH || self.nodes.len() as u64 > max_pages.saturating_add(1) {
-            let (id, reader) =
-                (here.from.map_or(Pgid(0), |run| Pgid(run.start)), bytes.tx.reader());
+            let id = here.from.map_or(Pgid(0), |run| Pgid(run.start));
+            let reader = bytes.tx.reader();
             let fault = if depth >= DEPTH { Fault::Depth } else { Fault::Repeated };
             return Err(reader.corrupt(reader.offset(id), id, &fault));
         }
@@ -475,9 +480,11 @@ impl Tree {
             let child = self.child(bytes, ROOT, 0)?;
             self.free(bytes, spill, child)?;
             let child = self.node(child);
-            let (leaf, items) = (child.leaf, std::mem::take(&mut child.items));
+            let leaf = child.leaf;
+            let items = std::mem::take(&mut child.items);
             let root = self.node(ROOT);
-            (root.leaf, root.items) = (leaf, items);
+            root.leaf = leaf;
+            root.items = items;
         }
     }
 
@@ -621,7 +628,8 @@ impl Tree {
 pub(super) fn free(tx: &Tx<'_>, spill: &mut Spill<'_>, run: Run) -> Result<(), Error> {
     let txid = spill.txid;
     spill.alloc.free(txid, run).map_err(|_| {
-        let (reader, id) = (tx.reader(), Pgid(run.start));
+        let reader = tx.reader();
+        let id = Pgid(run.start);
         reader.corrupt(reader.offset(id), id, &Fault::Repeated)
     })
 }

@@ -399,7 +399,8 @@ impl<'i> Page<'i> {
 
     /// Returns whether the elements are contiguous and in key order, as bbolt writes them.
     pub(crate) fn is_well_formed(&self) -> bool {
-        let (mut next, mut previous) = (PageHeader::SIZE * (self.count() + 1), None);
+        let mut next = PageHeader::SIZE * (self.count() + 1);
+        let mut previous = None;
         for index in 0..self.count() {
             let range = if self.is_leaf() {
                 self.leaf_range(index)
@@ -411,7 +412,8 @@ impl<'i> Page<'i> {
             if start != next || key <= previous {
                 return false;
             }
-            (next, previous) = (end, key);
+            next = end;
+            previous = key;
         }
         // An empty leaf has zeros after its header. Data there means that the count of 0 is wrong.
         let blank = || self.bytes.iter().skip(next).take(PageHeader::SIZE).all(|byte| *byte == 0);

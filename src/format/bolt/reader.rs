@@ -67,8 +67,8 @@ impl Metas {
     /// Returns the index of the current meta, which is the valid one with the higher txid.
     pub fn current(&self) -> Option<usize> {
         match self.pages {
-            [Ok(zero), Ok(one)] => Some(usize::from(one.txid > zero.txid)),
-            [Ok(_), Err(_)] => Some(0),
+            [Ok(zero), Ok(one)] if one.txid > zero.txid => Some(1),
+            [Ok(_), _] => Some(0),
             [Err(_), Ok(_)] => Some(1),
             [Err(_), Err(_)] => None,
         }
@@ -283,7 +283,8 @@ impl<'i> Reader<'i> {
     pub fn corrupt(&self, offset: u64, id: Pgid, fault: &Fault) -> Error {
         let (byte, expected, found) = fault.describe();
         let found = format!("{found} (page {id})");
-        let (file, offset) = (self.image.path().to_owned(), offset.saturating_add(byte));
+        let file = self.image.path().to_owned();
+        let offset = offset.saturating_add(byte);
         if offset >= self.image.len() {
             return Error::Outside { file, expected, found };
         }

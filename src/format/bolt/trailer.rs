@@ -38,7 +38,8 @@ pub(crate) fn digest_growing<B: AsRef<[u8]>>(
     lengths: impl IntoIterator<Item = u64>,
     mut read: impl FnMut(u64, usize) -> Result<B, Error>,
 ) -> Result<[u8; 32], Error> {
-    let (mut hash, mut offset) = (Sha256::new(), 0);
+    let mut hash = Sha256::new();
+    let mut offset = 0;
     for length in lengths {
         while offset < length {
             let count = usize::try_from(length - offset).unwrap_or(CHUNK).min(CHUNK);

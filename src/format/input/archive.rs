@@ -101,7 +101,8 @@ fn extract_tar_entry(
 fn pax_sparse_header(
     entry: &mut tar::Entry<'_, TarStream<'_>>,
 ) -> Result<Option<(PathBuf, u64)>, ErrorKind> {
-    let (mut name, mut size) = (None, None);
+    let mut name = None;
+    let mut size = None;
     // The parser rejects binary values that contain a newline. Those are extended attributes.
     for extension in entry.pax_extensions()?.into_iter().flatten().flatten() {
         let value = extension.value_bytes();

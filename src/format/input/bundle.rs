@@ -78,9 +78,9 @@ impl Bundle {
         options.max_entries = options.max_entries.saturating_sub(entries);
         self.root = (!files.is_empty()).then_some(root);
         result?;
-        match files.is_empty() && wanted != Path::new("") {
-            true => Err(ErrorKind::NoSuchEntry(wanted)),
-            false => Ok(()),
+        if files.is_empty() && wanted != Path::new("") {
+            return Err(ErrorKind::NoSuchEntry(wanted));
         }
+        Ok(())
     }
 }

@@ -41,8 +41,11 @@ impl<R: BufRead> Read for GzipMembers<R> {
             if count > 0 || buffer.is_empty() {
                 return Ok(count);
             }
-            let more = skip_padding(member.get_mut())?;
-            self.0 = self.0.take().filter(|_| more).map(|done| GzDecoder::new(done.into_inner()));
+            if skip_padding(member.get_mut())? {
+                self.0 = self.0.take().map(|done| GzDecoder::new(done.into_inner()));
+            } else {
+                self.0 = None;
+            }
         }
         Ok(0)
     }

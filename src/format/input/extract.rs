@@ -44,10 +44,8 @@ impl<'a> Extractor<'a> {
         progress: OnProgress<'a>,
     ) -> Self {
         // Commands look at the WAL next to a member's database, so keep the whole member.
-        let member = selection
-            .ancestors()
-            .nth(2)
-            .filter(|_| selection.ends_with(layout::DATABASE_IN_MEMBER));
+        let is_database = selection.ends_with(layout::DATABASE_IN_MEMBER);
+        let member = if is_database { selection.ancestors().nth(2) } else { None };
         Self {
             root: scratch.path().join(depth.to_string()),
             files: BTreeSet::new(),

@@ -129,8 +129,10 @@ impl Format {
         if is_meta(0) || is_meta(SECOND_META) {
             return Self::Database;
         }
+        if AGE_PREFIXES.iter().any(|prefix| head.starts_with(prefix)) {
+            return Self::Age;
+        }
         match head {
-            _ if AGE_PREFIXES.iter().any(|prefix| head.starts_with(prefix)) => Self::Age,
             [0x1f, 0x8b, 0x08, ..] => Self::Gzip,
             // The second pattern is a skippable frame, which pzstd writes first.
             [0x28, 0xb5, 0x2f, 0xfd, ..] | [0x50..=0x5f, 0x2a, 0x4d, 0x18, ..] => Self::Zstd,

@@ -23,7 +23,8 @@ pub(super) fn omitted_deltas(snapshot: &Path, files: &[PathBuf]) -> Option<Strin
         .filter_map(|file| last_revision(file, "Incr-"))
         .filter(|revision| *revision > included)
         .collect();
-    let (count, last) = (revisions.len(), revisions.iter().max()?);
+    let count = revisions.len();
+    let last = revisions.iter().max()?;
     Some(format!(
         "only the full snapshot is read; newer Gardener deltas are left out ({count}, up to \
          revision {last}). To apply them, use Gardener's `etcdbrctl restore`"

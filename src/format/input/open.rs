@@ -117,9 +117,10 @@ struct Notes {
 impl Notes {
     /// A user who names the full snapshot has chosen to leave out the deltas.
     fn add_deltas(&mut self, deltas: Option<String>, is_chosen: bool) {
-        match is_chosen {
-            true => self.warnings.extend(deltas),
-            false => self.omission = deltas.or(self.omission.take()),
+        if is_chosen {
+            self.warnings.extend(deltas);
+        } else if deltas.is_some() {
+            self.omission = deltas;
         }
     }
 }
@@ -188,7 +189,10 @@ impl Input {
 
     /// Returns the name to show for `path`, if it is in the temporary copy.
     pub(crate) fn name_of(&self, path: &Path) -> Option<PathBuf> {
-        let inner = path.strip_prefix(&self.path).ok().filter(|_| self.is_unpacked())?;
+        if !self.is_unpacked() {
+            return None;
+        }
+        let inner = path.strip_prefix(&self.path).ok()?;
         let mut name = PathBuf::from(&self.name);
         name.extend(inner);
         Some(name)
@@ -376,9 +380,11 @@ impl Source {
             return Ok(None);
         }
         let Ok((format, _)) = File::open(path).and_then(peek) else { return Ok(None) };
+        if options.accepts_json && format.is_json() {
+            return Ok(None);
+        }
         match format {
             Format::Database | Format::Other => Ok(None),
-            _ if options.accepts_json && format.is_json() => Ok(None),
             Format::Foreign(foreign) => Err(ErrorKind::Foreign(foreign)),
             Format::Zip => Ok(Some(Self::Zip(File::open(path)?))),
             Format::Age | Format::Gzip | Format::Zstd | Format::Xz | Format::Tar => {
@@ -430,8 +436,11 @@ fn is_inherited_pipe(path: &Path) -> bool {
 
 /// Drops the packaging suffixes. The rest matters, because `db` and segment names carry meaning.
 fn unpacked_name(path: &Path) -> PathBuf {
-    let stem = path.file_stem().filter(|_| path.extension().is_some_and(|suffix| suffix == "age"));
-    let path = stem.map_or(path, Path::new);
+    let is_encrypted = path.extension().is_some_and(|suffix| suffix == "age");
+    let path = match path.file_stem() {
+        Some(stem) if is_encrypted => Path::new(stem),
+        _ => path,
+    };
     let name = match path.extension().and_then(|suffix| suffix.to_str()) {
         Some("gz" | "gzip" | "zst" | "zstd" | "xz") => path.file_stem(),
         _ => path.file_name(),

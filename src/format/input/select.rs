@@ -55,7 +55,8 @@ pub(super) fn choose(
     nested: &Path,
     subject: Subject,
 ) -> Result<PathBuf, ErrorKind> {
-    let (is_explicit, selection) = (selection.is_some(), selection.unwrap_or(Path::new("")));
+    let is_explicit = selection.is_some();
+    let selection = selection.unwrap_or(Path::new(""));
     // The selection names a file, or continues inside a nested archive.
     if let Some(file) = selection.ancestors().find(|path| archive.files.contains(*path)) {
         return Ok(file.to_owned());
@@ -77,9 +78,10 @@ pub(super) fn choose(
     let best = ranked.pop_first().filter(|(rank, paths)| *rank != Rank::Other || paths.len() == 1);
     let mut candidates: Vec<&Path> = best.into_iter().flat_map(|(_, paths)| paths).collect();
     merge_v2_backups(&mut candidates, &archive.root, subject);
-    let is_selected = is_explicit && candidates.contains(&selection);
+    if is_explicit && candidates.contains(&selection) {
+        candidates = vec![selection];
+    }
     let chosen = match (&candidates[..], archive.links.first()) {
-        _ if is_selected => selection,
         ([only], _) => *only,
         ([], Some(link)) => return Err(ErrorKind::Link(link.clone())),
         ([], None) if is_explicit && !archive.root.join(selection).exists() => {
@@ -117,13 +119,7 @@ pub(super) fn snapshot_in(directory: &Path) -> Result<Option<PathBuf>, ErrorKind
     let mut files: Vec<_> = names_in(directory).map(|name| directory.join(name)).collect();
     let v2_backup = Some(directory.join(layout::MEMBER)).filter(|member| is_v2_backup(member));
     files.retain(|file| Some(file) != v2_backup.as_ref());
-    let is_server_file = |file: &PathBuf| {
-        is_raft_file(file)
-            || [layout::MEMBER, layout::SNAP_NAME, layout::WAL_NAME, layout::DATABASE_NAME]
-                .iter()
-                .any(|name| file.ends_with(name))
-    };
-    if files.iter().any(is_server_file) {
+    if files.iter().any(|file| is_server_file(file)) {
         return Ok(None);
     }
     files.retain(|file| file.is_file() && may_be_backup(file));
@@ -136,14 +132,17 @@ pub(super) fn snapshot_in(directory: &Path) -> Result<Option<PathBuf>, ErrorKind
     if files.len() > 1 { Err(ErrorKind::SeveralSnapshots(files)) } else { Ok(files.pop()) }
 }
 
+fn is_server_file(file: &Path) -> bool {
+    let names = [layout::MEMBER, layout::SNAP_NAME, layout::WAL_NAME, layout::DATABASE_NAME];
+    is_raft_file(file) || names.iter().any(|name| file.ends_with(name))
+}
+
 /// Returns whether `path` is a data directory, or a database that may be compressed.
 pub(crate) fn is_backup(path: &Path) -> bool {
-    match path.is_file() {
-        true => rank(path) == Rank::Backup,
-        false => {
-            [layout::MEMBER, layout::DATABASE_IN_MEMBER].iter().any(|name| path.join(name).exists())
-        }
+    if path.is_file() {
+        return rank(path) == Rank::Backup;
     }
+    [layout::MEMBER, layout::DATABASE_IN_MEMBER].iter().any(|name| path.join(name).exists())
 }
 
 /// Adds the data directories and the possible backups in the subdirectories of `directory`.
@@ -221,9 +220,10 @@ fn may_hold_backup(name: &str, file: &mut dyn Read, opens_tar: bool) -> io::Resu
     content.take(HEAD_BYTES).read_to_end(&mut head)?;
     if is_compressed && !name.contains(".db.") {
         // An empty stream is a failed backup, or a rotated log.
-        let is_text = match head.is_empty() {
-            true => name.split('.').any(|part| part.ends_with("log")),
-            false => head.iter().all(|byte| *byte >= b'\t'),
+        let is_text = if head.is_empty() {
+            name.split('.').any(|part| part.ends_with("log"))
+        } else {
+            head.iter().all(|byte| *byte >= b'\t')
         };
         return Ok(!is_text);
     }
@@ -272,7 +272,7 @@ fn data_directory(file: &Path) -> Option<&Path> {
     let is_known = file.ends_with(layout::DATABASE_NAME)
         || file.to_string_lossy().ends_with(".snap.db")
         || is_raft_file(file);
-    owner(directory).filter(|_| in_member || is_known)
+    if in_member || is_known { owner(directory) } else { None }
 }
 
 /// Returns the data directory that has `directory` as its `snap` or `wal` directory.

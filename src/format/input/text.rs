@@ -61,15 +61,22 @@ pub(crate) fn open_text<'a>(input: impl Read + 'a) -> Result<Content<'a>, NotTex
     let (description, hint) = match format {
         Format::Database => ("a database, not a text file", Some("check it with `ekutl doctor`")),
         Format::Age => ("encrypted", Some("pipe it through `age -d`")),
-        Format::Foreign(it) if it.may_be_backup => (it.description, Some(it.hint)),
-        _ if !is_binary => {
-            return Ok(Content::Text(Box::new(Cursor::new(head.content).chain(text))));
+        Format::Foreign(foreign) if foreign.may_be_backup => {
+            (foreign.description, Some(foreign.hint))
         }
-        _ if wal::has_segment_header(&head).unwrap_or(false) => return Err(NotText::Wal),
-        _ if head.content.starts_with(b"LPKSHHRH") => {
-            ("a binary journal", Some("print it with `journalctl --file`"))
+        _ => {
+            if !is_binary {
+                return Ok(Content::Text(Box::new(Cursor::new(head.content).chain(text))));
+            }
+            if wal::has_segment_header(&head).unwrap_or(false) {
+                return Err(NotText::Wal);
+            }
+            if head.content.starts_with(b"LPKSHHRH") {
+                ("a binary journal", Some("print it with `journalctl --file`"))
+            } else {
+                ("not a text file", None)
+            }
         }
-        _ => ("not a text file", None),
     };
     Err(NotText::Other { description, hint })
 }

@@ -164,8 +164,9 @@ impl<'a> KeyValue<'a> {
         let rest = &mut rest;
         let length = usize::try_from(field(rest, 0x0a)?).ok()?;
         let key = rest.split_off(..length)?;
-        let (create, modified, version) =
-            (field(rest, 0x10)?, field(rest, 0x18)?, field(rest, 0x20)?);
+        let create = field(rest, 0x10)?;
+        let modified = field(rest, 0x18)?;
+        let version = field(rest, 0x20)?;
         let length = usize::try_from(field(rest, 0x2a)?).ok()?;
         let value = rest.split_off(..length)?;
         let lease = field(rest, 0x30)?;
@@ -194,19 +195,19 @@ impl<'a> KeyValue<'a> {
 
     /// Appends the encoding that etcd 3.4 to 3.7 store: fields in order, without default values.
     pub fn encode(&self, out: &mut Vec<u8>) {
-        let bytes = |out: &mut Vec<u8>, tag: u8, bytes: &[u8]| {
+        fn bytes(out: &mut Vec<u8>, tag: u8, bytes: &[u8]) {
             if !bytes.is_empty() {
                 out.push(tag);
                 write::varint(out, bytes.len() as u64);
                 out.extend_from_slice(bytes);
             }
-        };
-        let number = |out: &mut Vec<u8>, tag: u8, number: i64| {
+        }
+        fn number(out: &mut Vec<u8>, tag: u8, number: i64) {
             if number != 0 {
                 out.push(tag);
                 write::varint(out, number.cast_unsigned());
             }
-        };
+        }
         bytes(out, 0x0a, self.key);
         number(out, 0x10, self.create);
         number(out, 0x18, self.modified);

@@ -55,7 +55,8 @@ impl Words {
     }
 
     pub(crate) fn range(&mut self, start: &[u8], range_end: &[u8]) -> &mut Self {
-        let (key, end) = (escaped(start), escaped(range_end));
+        let key = escaped(start);
+        let end = escaped(range_end);
         match KeyRange::new(start, range_end).end {
             End::One => self.word(format_args!("\"{key}\"")),
             End::Open if start == [0] => self.word("all keys"),

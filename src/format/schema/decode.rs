@@ -104,10 +104,12 @@ fn mismatch(expected: impl Into<String>, found: &[u8]) -> Mismatch {
 /// Formats bytes for an error message, and truncates long input.
 fn preview(found: &[u8]) -> String {
     const MAX_SHOWN: usize = 32;
-    match found {
-        [] => "nothing".to_owned(),
-        _ if found.len() <= MAX_SHOWN => format!("\"{}\"", found.escape_ascii()),
-        _ => format!("{} bytes that begin \"{}\"", found.len(), found[..MAX_SHOWN].escape_ascii()),
+    if found.is_empty() {
+        "nothing".to_owned()
+    } else if found.len() <= MAX_SHOWN {
+        format!("\"{}\"", found.escape_ascii())
+    } else {
+        format!("{} bytes that begin \"{}\"", found.len(), found[..MAX_SHOWN].escape_ascii())
     }
 }
 

@@ -38,21 +38,11 @@ pub struct MemberChange {
 impl Member {
     /// Returns the JSON that etcd writes to the `members` bucket and to a `ConfChange` context.
     pub fn encode(&self) -> String {
-        let list = |out: &mut String, urls: &[String]| {
-            out.push('[');
-            for (position, url) in urls.iter().enumerate() {
-                if position > 0 {
-                    out.push(',');
-                }
-                json_string(out, url);
-            }
-            out.push(']');
-        };
         let mut out = format!("{{\"id\":{},\"peerURLs\":", self.id);
         if self.peer_urls.is_empty() {
             out.push_str("null");
         } else {
-            list(&mut out, &self.peer_urls);
+            json_list(&mut out, &self.peer_urls);
         }
         if self.is_learner {
             out.push_str(",\"isLearner\":true");
@@ -63,11 +53,22 @@ impl Member {
         }
         if !self.client_urls.is_empty() {
             out.push_str(",\"clientURLs\":");
-            list(&mut out, &self.client_urls);
+            json_list(&mut out, &self.client_urls);
         }
         out.push('}');
         out
     }
+}
+
+fn json_list(out: &mut String, items: &[String]) {
+    out.push('[');
+    for (position, item) in items.iter().enumerate() {
+        if position > 0 {
+            out.push(',');
+        }
+        json_string(out, item);
+    }
+    out.push(']');
 }
 
 /// The downgrade state, which etcd 3.5 and later store under `downgrade` in the `cluster` bucket.

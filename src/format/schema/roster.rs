@@ -137,13 +137,17 @@ impl Roster {
             self.urls.entry(url.clone()).or_default().insert(id);
         }
         self.members.insert(id, (learner, peer_urls.to_vec()));
-        self.learners += usize::from(learner);
+        if learner {
+            self.learners += 1;
+        }
         self.peak_learners = self.peak_learners.max(self.learners);
     }
 
     fn drop_member(&mut self, id: u64) {
         let Some((learner, urls)) = self.members.remove(&id) else { return };
-        self.learners -= usize::from(learner);
+        if learner {
+            self.learners -= 1;
+        }
         for url in urls {
             if let Some(owners) = self.urls.get_mut(&url) {
                 owners.remove(&id);
@@ -177,8 +181,11 @@ impl Roster {
         }
         match request.kind {
             ConfChangeType::AddNode | ConfChangeType::AddLearnerNode if request.promote => {
-                if let Some((learner, _)) = self.members.get_mut(&request.node) {
-                    self.learners -= usize::from(std::mem::replace(learner, false));
+                if let Some((learner, _)) = self.members.get_mut(&request.node)
+                    && *learner
+                {
+                    *learner = false;
+                    self.learners -= 1;
                 }
             }
             ConfChangeType::AddNode | ConfChangeType::AddLearnerNode => {

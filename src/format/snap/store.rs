@@ -124,16 +124,7 @@ impl Store {
     /// These are the keys and directories of users, such as `/1/app`, and the v2 accounts, such as
     /// `/2/users/root`. etcd does not see a hidden node, whose name starts with `_`.
     pub(crate) fn custom_content(&self) -> Vec<String> {
-        let is_custom = |path: &&String| {
-            let names: Vec<_> = path.split('/').skip(1).collect();
-            let is_listed = match names[..] {
-                ["0", ..] | ["2", _] => false,
-                ["2", _, _] | [_, _] => true,
-                _ => false,
-            };
-            is_listed && !names.iter().any(|name| name.starts_with('_'))
-        };
-        self.user_keys.iter().map(|key| &key.path).filter(is_custom).cloned().collect()
+        self.user_keys.iter().map(|key| &key.path).filter(|path| is_custom(path)).cloned().collect()
     }
 
     /// Decodes the JSON that begins at byte `at` of `file`.
@@ -237,6 +228,17 @@ fn byte_offset(json: &[u8], line: usize, column: usize) -> u64 {
     let before: usize =
         json.split(|&byte| byte == b'\n').take(line.saturating_sub(1)).map(|l| l.len() + 1).sum();
     (before + column.saturating_sub(1)) as u64
+}
+
+/// Returns whether `path` belongs in [`Store::custom_content`].
+fn is_custom(path: &str) -> bool {
+    let names: Vec<_> = path.split('/').skip(1).collect();
+    let is_listed = match names[..] {
+        ["0", ..] | ["2", _] => false,
+        ["2", _, _] | [_, _] => true,
+        _ => false,
+    };
+    is_listed && !names.iter().any(|name| name.starts_with('_'))
 }
 
 #[cfg(test)]

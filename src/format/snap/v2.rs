@@ -114,7 +114,8 @@ impl Membership<'_> {
             changes.push(Change { action: "create", path, value: String::new() });
         }
         if let Some(version) = self.version {
-            let (path, value) = ("/0/version".to_owned(), version.to_owned());
+            let path = "/0/version".to_owned();
+            let value = version.to_owned();
             changes.push(Change { action: "set", path, value });
         }
         changes
@@ -214,7 +215,9 @@ pub fn generate(membership: &Membership<'_>, release: Release) -> Vec<u8> {
         let value = change.value.clone();
         let node = Node { created: index, modified: index, value, children: None, raw: None };
         root.put(change.path.trim_start_matches('/'), node);
-        created += u64::from(change.action == "create");
+        if change.action == "create" {
+            created += 1;
+        }
         if let Some(slot) = events.get_mut(position % EVENT_CAPACITY) {
             *slot = change.event(index);
         }
@@ -224,7 +227,8 @@ pub fn generate(membership: &Membership<'_>, release: Release) -> Vec<u8> {
     let mut out = String::from("{\"Root\":");
     root.write(&mut out, "");
     let size = count.min(EVENT_CAPACITY);
-    let (back, oldest) = (count % EVENT_CAPACITY, if count == 0 { 0 } else { count - size + 1 });
+    let back = count % EVENT_CAPACITY;
+    let oldest = if count == 0 { 0 } else { count - size + 1 };
     let front = if size < EVENT_CAPACITY { 0 } else { back };
     let events = events.join(",");
     let _ = write!(
@@ -234,7 +238,7 @@ pub fn generate(membership: &Membership<'_>, release: Release) -> Vec<u8> {
          \"LastIndex\":{count}}}}},\"CurrentIndex\":{count}"
     );
     // Since 3.6, etcd first reads the members from the empty store, which counts as a failed get.
-    let failed_gets = u64::from(release >= Release::V3_6);
+    let failed_gets = if release >= Release::V3_6 { 1 } else { 0 };
     let _ = write!(
         out,
         ",\"Stats\":{{\"getsSuccess\":0,\"getsFail\":{failed_gets},\"setsSuccess\":{},\"setsFail\":0,\
@@ -309,8 +313,9 @@ fn parse_node(json: &str) -> Result<Node, serde_json::Error> {
             Some(children)
         }
     };
-    let raw = Some(json.to_owned()).filter(|_| children.is_none());
-    let (created, modified) = (number("CreatedIndex")?, number("ModifiedIndex")?);
+    let raw = children.is_none().then(|| json.to_owned());
+    let created = number("CreatedIndex")?;
+    let modified = number("ModifiedIndex")?;
     Ok(Node { created, modified, value, children, raw })
 }
 
@@ -370,9 +375,12 @@ impl Node {
             };
             let children = members.children.get_or_insert_default();
             children.retain(|(name, _)| {
+                if stays(name) {
+                    return true;
+                }
                 // A removal increments `index` here, and again below for its `removed_members` key.
-                *index += u64::from(!stays(name));
-                stays(name)
+                *index += 1;
+                false
             });
         }
         for change in membership.changes() {
@@ -383,8 +391,10 @@ impl Node {
             }
             *index += 1;
             // As in etcd, `set` resets a key's created index, but updating raftAttributes does not.
-            let created =
-                old.filter(|_| change.action == "create").map_or(*index, |old| old.created);
+            let created = match old {
+                Some(old) if change.action == "create" => old.created,
+                _ => *index,
+            };
             let value = change.value;
             self.put(path, Self { created, modified: *index, value, children: None, raw: None });
         }

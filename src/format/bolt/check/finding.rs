@@ -100,7 +100,8 @@ pub enum Problem {
 
 impl Finding {
     pub(super) fn of_file(wrong: Problem) -> Self {
-        let (path, bucket) = (Vec::new(), Vec::new());
+        let path = Vec::new();
+        let bucket = Vec::new();
         Self { page: None, element: None, byte: None, path, bucket, inline: false, wrong }
     }
 

@@ -225,7 +225,8 @@ fn check_pages(
     mut found: Vec<Finding>,
 ) -> Result<Vec<Finding>, disk::Error> {
     let mut findings = Vec::new();
-    let (image, meta) = (tx.reader().image(), tx.meta());
+    let image = tx.reader().image();
+    let meta = tx.meta();
     let page_size = u64::from(tx.reader().page_size());
     let needed = meta.hwm.0.saturating_mul(page_size);
     let reached = found.iter().filter_map(Finding::reached_past_end);
@@ -354,8 +355,10 @@ pub(crate) fn guess_page_size(image: &dyn Image) -> Result<(u32, u64), disk::Err
         if best.1 >= CONCLUSIVE_LEAVES {
             break;
         }
-        let (size, mut leaves) = (1u32 << shift, 0);
-        let (mut id, mut next_hole_check) = (2, 0);
+        let size = 1u32 << shift;
+        let mut leaves = 0;
+        let mut id = 2;
+        let mut next_hole_check = 0;
         while id < image.len() / u64::from(size) {
             let at = id * u64::from(size);
             if at >= next_hole_check {
@@ -370,7 +373,9 @@ pub(crate) fn guess_page_size(image: &dyn Image) -> Result<(u32, u64), disk::Err
             let bytes = image.bytes(at, PageHeader::SIZE)?;
             let header = PageHeader::decode(&mut Fields::new(&bytes));
             let leaf = |header: PageHeader| header.id.0 == id && header.kind() == Some(Kind::Leaf);
-            leaves += u64::from(header.is_ok_and(leaf));
+            if header.is_ok_and(leaf) {
+                leaves += 1;
+            }
             id += 1;
         }
         if leaves > best.1 {

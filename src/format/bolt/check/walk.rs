@@ -107,7 +107,8 @@ impl<'w, 'i> Walk<'w, 'i> {
         task: &Task,
         on_found: &mut OnFound<'_, 'i>,
     ) -> Result<(), disk::Error> {
-        let (tx, id) = (self.tx, task.id);
+        let tx = self.tx;
+        let id = task.id;
         let hwm = tx.meta().hwm;
         if id.0 < 2 {
             self.report_reference(task, Problem::ToMeta { child: id });
@@ -157,7 +158,8 @@ impl<'w, 'i> Walk<'w, 'i> {
                 self.add(task, true, None, offset + 12, Problem::Overlap { shared: Pgid(shared) });
             }
         }
-        let (header, at) = (*page.header(), page.offset());
+        let header = *page.header();
+        let at = page.offset();
         let page = match Page::tree(header, at, id, page.into_bytes()) {
             Ok(page) => page,
             Err(fault) => {

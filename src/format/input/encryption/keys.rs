@@ -66,8 +66,9 @@ impl Recipients {
     /// Returns a writer that encrypts to `out`. It writes nothing before it gets data.
     pub(crate) fn encrypt<W: Write>(&self, out: W) -> io::Result<Encrypting<W>> {
         let pending = Pending::default();
-        let writer = (!self.is_empty()).then(|| Writer::new(&self.0, pending.clone()));
-        Ok(Encrypting { writer: writer.transpose()?, pending, out })
+        let writer =
+            if self.is_empty() { None } else { Some(Writer::new(&self.0, pending.clone())?) };
+        Ok(Encrypting { writer, pending, out })
     }
 }
 
