@@ -89,7 +89,10 @@ impl Image for AgedImage {
     fn bytes(&self, offset: u64, length: usize) -> Result<Cow<'_, [u8]>, disk::Error> {
         let mut reads = self.reads.lock().unwrap();
         let (last, backward) = reads.entry(thread::current().id()).or_default();
-        *backward += usize::from(std::mem::replace(last, offset) > offset);
+        if *last > offset {
+            *backward += 1;
+        }
+        *last = offset;
         Ok(self.bytes[offset as usize..][..length].into())
     }
 }

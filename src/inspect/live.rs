@@ -151,7 +151,9 @@ impl VolatilePages {
                     if page.leaf(index).ok()?.is_bucket() {
                         let (root, _) = page.bucket_header(index).ok()?;
                         // An inline bucket has no page of its own.
-                        pending.extend((root != Pgid(0)).then_some(root));
+                        if root != Pgid(0) {
+                            pending.push(root);
+                        }
                     }
                     continue;
                 }

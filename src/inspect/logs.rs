@@ -335,14 +335,14 @@ pub fn open_raw(folder: &Path, no_mmap: bool) -> Result<RawLog, OpenError> {
     listing.segments.extend(named.into_iter().map(|path| (unnamed, path)));
     listing.segments.sort_by(|one, other| one.1.cmp(&other.1));
     let mut unopened = None;
-    let opened = |(_, path): &&(SegmentName, PathBuf)| match disk::open_read_only(path) {
-        Ok(_) => true,
-        Err(error) => {
+    let mut count = 0;
+    for (_, path) in &listing.segments {
+        if let Err(error) = disk::open_read_only(path) {
             unopened = Some(error);
-            false
+            break;
         }
-    };
-    let count = listing.segments.iter().take_while(opened).count();
+        count += 1;
+    }
     let wal = Wal::open(&listing, 0..count, access(no_mmap))?;
     Ok(RawLog { log: Log::of(wal), unopened, others: listing.ignored })
 }

@@ -160,13 +160,7 @@ pub fn members(
     // A server accepts a torn tail, but the WAL must still reach the index of the database and of
     // the `.snap` file.
     let applied = [&database, &snap].into_iter().flatten().map(|source| source.index).max();
-    let read = read.and_then(|()| match (applied, log.torn.take()) {
-        (Some(applied), torn) if log.last < applied => Err(torn.unwrap_or_else(|| {
-            let (directory, last) = (data_dir.wal().display(), log.last);
-            format!("{directory}: the WAL ends at entry {last}, but entry {applied} was applied")
-        })),
-        _ => Ok(()),
-    });
+    let read = read.and_then(|()| log.check_reaches(applied.unwrap_or(0), data_dir.wal()));
     let damaged = database.is_err() || snap_is_damaged || read.is_err() || !left_out.is_empty();
     let mut report = MembersReport {
         database,
@@ -206,8 +200,9 @@ fn of_database(path: &Path, opening: &Opening) -> Result<(Membership, Vec<String
                 let what = match row {
                     Ok(Row::Member(id, member)) if member.id == id => {
                         let mut facts = MemberFacts::from(member);
-                        facts.client_urls =
-                            facts.client_urls.filter(|urls| !(without_clients && urls.is_empty()));
+                        if without_clients {
+                            facts.client_urls = facts.client_urls.filter(|urls| !urls.is_empty());
+                        }
                         found.members.insert(id, facts);
                         None
                     }
@@ -225,7 +220,9 @@ fn of_database(path: &Path, opening: &Opening) -> Result<(Membership, Vec<String
                 if let Some(what) = what {
                     let id = str::from_utf8(entry.key).ok();
                     let id = id.and_then(|id| u64::from_str_radix(id, 16).ok());
-                    found.unread.extend(id.filter(|_| bucket == Bucket::Members));
+                    if bucket == Bucket::Members {
+                        found.unread.extend(id);
+                    }
                     let byte = cursor
                         .place()
                         .map_or(String::new(), |(_, value)| format!("byte {value}: "));
@@ -287,7 +284,8 @@ fn of_snap(
             };
             (member.id, facts)
         });
-        let (file, removed) = (path.clone(), store.removed);
+        let file = path.clone();
+        let removed = store.removed;
         let members: BTreeMap<u64, MemberFacts> = members.collect();
         let configured = configuration(conf_state);
         let ids: BTreeSet<u64> = members.keys().chain(configured.keys()).copied().collect();
@@ -377,15 +375,18 @@ impl WalMembership {
             let has_successors = |mark: &&SnapshotRecord| mark.index.saturating_add(1) >= first;
             let with_members =
                 marks.iter().filter(has_successors).find(|mark| mark.conf_state.is_some());
-            // A 3.4 snapshot record has no conf state, so use the members in its `.snap` file.
-            let saved = || {
-                let snap = others[0]?;
-                let mark = marks.iter().find(|mark| mark.index == snap.index)?;
+            if let Some(mark) = with_members {
+                mark.clone()
+            } else if let Some(snap) = others[0]
+                && let Some(mark) = marks.iter().find(|mark| mark.index == snap.index)
+            {
+                // A 3.4 snapshot record has no conf state, so use the members in its `.snap` file.
                 self.membership.members.clone_from(&snap.members);
                 self.membership.removed.clone_from(&snap.removed);
-                Some(mark)
-            };
-            with_members.or_else(saved).cloned().unwrap_or_default()
+                mark.clone()
+            } else {
+                SnapshotRecord::default()
+            }
         };
         let start = Start { index: base.index, term: base.term };
         let summary = read_all(&wal, start).map_err(|error| failed(error, start))?;
@@ -406,6 +407,19 @@ impl WalMembership {
         }
         self.membership.removed.sort_unstable();
         Ok(())
+    }
+
+    /// Fails if the WAL in `directory` ends before entry `applied`.
+    fn check_reaches(&self, applied: u64, directory: &Path) -> Result<(), String> {
+        let last = self.last;
+        if last >= applied {
+            return Ok(());
+        }
+        if let Some(torn) = &self.torn {
+            return Err(torn.clone());
+        }
+        let directory = directory.display();
+        Err(format!("{directory}: the WAL ends at entry {last}, but entry {applied} was applied"))
     }
 
     /// Fills the roster with the initial members, so that it can validate the WAL's changes.
@@ -438,7 +452,8 @@ impl WalMembership {
                 if let Some((id, name, client_urls)) = published(entry) {
                     self.changes.entry(id).or_default().push(entry.index);
                     if committed && let Some(facts) = self.membership.members.get_mut(&id) {
-                        (facts.name, facts.client_urls) = (Some(name), Some(client_urls));
+                        facts.name = Some(name);
+                        facts.client_urls = Some(client_urls);
                     }
                 }
             }

@@ -93,7 +93,8 @@ impl<'i> Database<'i> {
 
     /// Returns one page without decoding it, or `None` if the file ends before the page does.
     pub fn physical_page(&self, id: Pgid) -> Result<Option<Physical<'i>>, OpenError> {
-        let (offset, size) = (self.reader.offset(id), self.reader.page_size() as usize);
+        let offset = self.reader.offset(id);
+        let size = self.reader.page_size() as usize;
         match self.reader.image().bytes(offset, size) {
             Ok(bytes) => Ok(Some((offset, bytes))),
             Err(disk::Error::PastEnd { .. }) => Ok(None),

@@ -53,7 +53,10 @@ impl fmt::Display for LostMeta {
 ///
 /// Damage can change the name of one of etcd's buckets, but hardly of half of them.
 pub(crate) fn is_of_another_program(file: &Path) -> bool {
-    let Some(names) = bucket_names(file).filter(|_| file.is_file()) else { return false };
+    let Some(names) = bucket_names(file) else { return false };
+    if !file.is_file() {
+        return false;
+    }
     let known: Vec<_> = names.iter().filter_map(|name| Bucket::named(name)).collect();
     !names.is_empty() && !known.contains(&Bucket::Key) && known.len() * 2 <= names.len()
 }

@@ -16,7 +16,8 @@ use crate::pb::etcdserverpb::AlarmType;
 
 /// Returns the kinds of the active alarms.
 pub(crate) fn active_alarms(database: &Database<'_>) -> Result<BTreeSet<AlarmType>, OpenError> {
-    let (name, mut alarms) = (Bucket::Alarm.name().as_bytes(), BTreeSet::new());
+    let name = Bucket::Alarm.name().as_bytes();
+    let mut alarms = BTreeSet::new();
     let Some(bucket) = database.tx().bucket(name)? else { return Ok(alarms) };
     let mut cursor = bucket.cursor();
     cursor.first()?;
@@ -77,7 +78,8 @@ pub(crate) fn plausible_revision(database: &Database<'_>) -> Result<Option<u64>,
 pub(crate) fn has_only_founding_entries(database: &Database<'_>) -> Result<bool, OpenError> {
     let tx = database.tx();
     let Some(bucket) = tx.bucket(Bucket::Members.name().as_bytes())? else { return Ok(false) };
-    let (mut cursor, mut members) = (bucket.cursor(), 0);
+    let mut cursor = bucket.cursor();
+    let mut members = 0;
     cursor.first()?;
     while cursor.entry()?.is_some() {
         members += 1;
@@ -98,20 +100,26 @@ pub(crate) fn member_around(file: &Path) -> Option<PathBuf> {
 /// Reads the members of a data directory. For the only member of a cluster, this skips the old WAL
 /// segments if the database has applied every entry.
 pub(crate) fn current_members(data_dir: &Path, opening: &Opening) -> Option<MembersReport> {
-    let from_database = || {
-        let path = database_path(data_dir);
-        // Early releases of 3.5 never update a member's record. A storage version proves 3.6 or later.
-        let (meta, _) =
-            with_database(&path, opening, |it| Ok::<_, OpenError>(read_meta(&it.tx())?)).ok()?;
-        meta.storage_version?.ok()?;
-        let mut report = MembersReport::of_file(&path, opening).ok()?;
-        let stored = report.database.as_ref().ok()?;
-        let rest = unapplied(data_dir, None, stored.index)?;
-        report.writer = Some(rest.metadata?);
-        let urls = stored.members.get(&only_member(&report)?)?.client_urls.as_ref()?;
-        (!urls.is_empty() && rest.ahead.ok()?.entries == 0).then_some(report)
-    };
-    from_database().or_else(|| members(data_dir, None, opening).ok())
+    sole_member_from_database(data_dir, opening).or_else(|| members(data_dir, None, opening).ok())
+}
+
+/// Returns the database's membership if it has one member and has applied every entry.
+fn sole_member_from_database(data_dir: &Path, opening: &Opening) -> Option<MembersReport> {
+    let path = database_path(data_dir);
+    // Early releases of 3.5 never update a member's record. A storage version proves 3.6 or later.
+    let (meta, _) =
+        with_database(&path, opening, |database| Ok::<_, OpenError>(read_meta(&database.tx())?))
+            .ok()?;
+    meta.storage_version?.ok()?;
+    let mut report = MembersReport::of_file(&path, opening).ok()?;
+    let stored = report.database.as_ref().ok()?;
+    let rest = unapplied(data_dir, None, stored.index)?;
+    report.writer = Some(rest.metadata?);
+    let urls = stored.members.get(&only_member(&report)?)?.client_urls.as_ref()?;
+    if urls.is_empty() || rest.ahead.ok()?.entries != 0 {
+        return None;
+    }
+    Some(report)
 }
 
 /// Takes the members from the most reliable source, and missing details from the others.

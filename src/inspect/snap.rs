@@ -130,11 +130,14 @@ impl SnapListing {
                 let start = Start { index: snap.index, term: snap.term };
                 // An invalid v2 store does not affect the status, because etcd selects a file
                 // before it decodes the store.
-                file.status = match &self.records {
-                    _ if !has_metadata || computed_crc != snap.crc => FileStatus::Damaged,
-                    _ if self.selected().is_some() => FileStatus::Unused,
-                    Ok(records) if !records.contains(&start) => FileStatus::NotInWal,
-                    _ => FileStatus::Selected,
+                file.status = if !has_metadata || computed_crc != snap.crc {
+                    FileStatus::Damaged
+                } else if self.selected().is_some() {
+                    FileStatus::Unused
+                } else if self.records.as_ref().is_ok_and(|records| !records.contains(&start)) {
+                    FileStatus::NotInWal
+                } else {
+                    FileStatus::Selected
                 };
             }
         }

@@ -72,13 +72,14 @@ pub fn unapplied(path: &Path, wal: Option<&Path>, index: u64) -> Option<Unapplie
 
 /// Returns the member and cluster IDs in a data directory's WAL, or zeros if it cannot be read.
 pub(crate) fn logged_ids(path: &Path, wal: Option<&Path>) -> Metadata {
-    let read = || {
-        let listing = Listing::read(DataDir::open(path).ok()?.with_wal_in(wal).wal()).ok()?;
-        let count = listing.segments.len();
-        let last = Wal::open(&listing, count.checked_sub(1)?..count, Access::Positioned).ok()?;
-        wal::first_metadata(&last)
-    };
-    read().unwrap_or_default()
+    last_segment_metadata(path, wal).unwrap_or_default()
+}
+
+fn last_segment_metadata(path: &Path, wal: Option<&Path>) -> Option<Metadata> {
+    let listing = Listing::read(DataDir::open(path).ok()?.with_wal_in(wal).wal()).ok()?;
+    let count = listing.segments.len();
+    let last = Wal::open(&listing, count.checked_sub(1)?..count, Access::Positioned).ok()?;
+    wal::first_metadata(&last)
 }
 
 /// Returns the index of the last entry that a database has applied, or 0 if it is unknown.
@@ -99,7 +100,8 @@ fn read(
     // Skip the segments that end before the database's index.
     let wal = Wal::open(&listing, listing.select(index)?, Access::Mapped)?;
     *metadata = wal::first_metadata(&wal);
-    let (mut last, mut commit) = (None, 0);
+    let mut last = None;
+    let mut commit = 0;
     let mut cursor = Cursor::new(&wal);
     while let Some(event) = cursor.next() {
         let located = match event {
@@ -108,7 +110,8 @@ fn read(
             Err(stop) if stop.ends_quietly() && last >= Some(index) => break,
             Err(stop) => return Err(unreadable(&wal, stop.at, stop.message())),
         };
-        let (at, record) = (located.at, located.record);
+        let at = located.at;
+        let record = located.record;
         let bad = |bad: Bad| unreadable(&wal, at, format!("{}: {bad}", record.kind));
         match record.kind {
             // A new entry overwrites any entries with the same or a higher index. The log therefore

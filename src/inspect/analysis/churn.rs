@@ -51,7 +51,10 @@ pub(crate) fn churn(
     progress: OnProgress<'_>,
 ) -> WalChurn {
     let Verdict { report: survey, end, last_file } = log.verdict();
-    let (mut first_index, mut last_index, mut entries, mut records) = (None, 0, 0, 0);
+    let mut first_index = None;
+    let mut last_index = 0;
+    let mut entries = 0;
+    let mut records = 0;
     let Ok(()) = log.each_seen::<Infallible>(|event| {
         records += 1;
         progress(records, survey.records);
@@ -61,7 +64,8 @@ pub(crate) fn churn(
             && survey.live.contains(located.at, entry.index)
         {
             first_index.get_or_insert(entry.index);
-            (last_index, entries) = (entry.index, entries + 1);
+            last_index = entry.index;
+            entries += 1;
             if let Some(request) = entry.request() {
                 count_request(&request, &mut counter);
             }

@@ -49,7 +49,8 @@ impl Packer {
             return 0;
         }
         self.close_leaf();
-        let (mut pages, mut level) = (self.leaf_pages, self.leaves);
+        let mut pages = self.leaf_pages;
+        let mut level = self.leaves;
         while level > 1 {
             level = level.div_ceil((self.capacity() / BRANCH_ELEMENT).max(2));
             pages += level;
@@ -70,7 +71,8 @@ impl Packer {
 
 /// Returns the stored size of a row: its revision and its encoded `KeyValue`.
 pub(super) fn stored_size(row: &Row<'_>) -> u64 {
-    (Revision::LENGTH + usize::from(row.bucket_key.tombstone) + row.kv.encoded_len()) as u64
+    let tombstone_mark = if row.bucket_key.tombstone { 1 } else { 0 };
+    (Revision::LENGTH + tombstone_mark + row.kv.encoded_len()) as u64
 }
 
 /// Returns the defragmented size of everything except the `key` bucket, and the number of leases.
@@ -79,10 +81,13 @@ pub(super) fn measure_other_buckets(tx: &Tx<'_>) -> Result<(u64, u64), bolt::Err
     let mut size = FIXED_PAGES * u64::from(tx.reader().page_size());
     for (name, bucket) in tx.buckets()? {
         if Bucket::named(&name) != Some(Bucket::Key) {
-            let (parts, mut packer) = (bucket.parts()?, Packer::new(tx));
+            let parts = bucket.parts()?;
+            let mut packer = Packer::new(tx);
             let is_lease = Bucket::named(&name) == Some(Bucket::Lease);
             parts.each::<bolt::Error>(0..parts.len(), |entry| {
-                leases += u64::from(is_lease);
+                if is_lease {
+                    leases += 1;
+                }
                 packer.add((entry.key.len() + entry.value.len()) as u64);
                 Ok(())
             })?;

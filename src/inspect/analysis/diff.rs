@@ -43,7 +43,8 @@ pub(crate) fn diff(
     list: bool,
     progress: OnProgress<'_>,
 ) -> Result<Diff, HistoryError> {
-    let histories = || (!std::ptr::eq(a.rows, b.rows)).then(|| divergence([a, b], selector));
+    let is_same_database = std::ptr::eq(a.rows, b.rows);
+    let histories = || if is_same_database { None } else { Some(divergence([a, b], selector)) };
     thread::scope(|threads| {
         let worker = thread::Builder::new().spawn_scoped(threads, histories);
         let mut diff = Diff::default();
@@ -101,14 +102,16 @@ pub(super) fn scan_changes(
                 ),
                 None => (None, only_in_b.entry(row)?.1),
             };
+            if !newest {
+                return Ok(());
+            }
             let new = is_put(row).then(|| RowId::of(row));
-            let differs = newest
-                && match (old, new) {
-                    (Some(old), Some(_)) => {
-                        !a.rows.read(old, |old| is_unchanged(&old.kv, &row.kv, strict))?
-                    }
-                    _ => old.or(new).is_some(),
-                };
+            let differs = match (old, new) {
+                (Some(old), Some(_)) => {
+                    !a.rows.read(old, |old| is_unchanged(&old.kv, &row.kv, strict))?
+                }
+                _ => old.or(new).is_some(),
+            };
             if differs { visit(row.kv.key, Change { a: old, b: new }) } else { Ok(()) }
         },
     )?;

@@ -74,10 +74,12 @@ pub(super) fn read_sizes(rows: &Rows<'_>, selector: &Selector) -> Result<SizeTab
                 key: Fingerprint::new(&seed, row.kv.key),
                 bytes: size(&row) as u32,
                 overhead: (stored_size(&row) - size(&row)) as u8,
-                kind: match row.bucket_key.tombstone {
-                    true => RowKind::Tombstone,
-                    false if is_put(&row) => RowKind::Put,
-                    false => RowKind::EmptyKey,
+                kind: if row.bucket_key.tombstone {
+                    RowKind::Tombstone
+                } else if is_put(&row) {
+                    RowKind::Put
+                } else {
+                    RowKind::EmptyKey
                 },
                 is_selected: selector.contains(row.kv.key),
                 is_newest: Cell::new(false),

@@ -122,7 +122,10 @@ impl<'i> Rows<'i> {
             visit(&rows)
         };
         let Some(leaves) = &self.history.leaves else { return Ok(()) };
-        for (part, done) in (0..leaves.len()).rev().zip(1..).take_while(|_| !is_done()) {
+        for (part, done) in (0..leaves.len()).rev().zip(1..) {
+            if is_done() {
+                break;
+            }
             leaves.pages_back(part, &mut visit_page)?;
             progress(done, leaves.len() as u64);
         }
@@ -144,7 +147,8 @@ impl<'i> Rows<'i> {
         name: Bucket,
         mut visit: impl FnMut(schema::Row<'_>),
     ) -> Result<(), HistoryError> {
-        let (tx, name) = (&self.history.tx, name.name().as_bytes());
+        let tx = &self.history.tx;
+        let name = name.name().as_bytes();
         let Some(bucket) = tx.bucket(name)? else { return Ok(()) };
         let parts = bucket.parts()?;
         parts.each(0..parts.len(), |entry| {

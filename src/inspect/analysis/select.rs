@@ -65,7 +65,8 @@ pub(super) fn find_deleted(
     progress: OnProgress<'_>,
     mut earlier: impl FnMut(RowId, RowId),
 ) -> Result<DeletedKeys, HistoryError> {
-    let (mut found, mut tombstones) = (KeyList::default(), 0);
+    let mut found = KeyList::default();
+    let mut tombstones = 0;
     let selected = |row: &Row<'_>| {
         row.bucket_key.revision.main <= revision && !row.kv.key.is_empty() && wanted(row.kv.key)
     };
@@ -77,7 +78,8 @@ pub(super) fn find_deleted(
                 tombstones += 1;
             }
             (Trail::DeletedAt(revision), false) => {
-                let (last_value, deleted_revision) = (RowId::of(row), Some(revision));
+                let last_value = RowId::of(row);
+                let deleted_revision = Some(revision);
                 found.push(
                     row.kv.key,
                     DeletedKey { last_value, deleted_revision, outcome_unknown: false },

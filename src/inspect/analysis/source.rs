@@ -69,7 +69,8 @@ impl Source for FileSource<'_> {
         fetch: Fetch<'a>,
         progress: OnProgress<'a>,
     ) -> Result<Stream<'a, KeyValue>, SourceError> {
-        let (mut keys, mut batch) = (KeyList::default(), Vec::new());
+        let mut keys = KeyList::default();
+        let mut batch = Vec::new();
         let first_half = |done, total| progress(done, 2 * total);
         scan_live(
             self.rows,

@@ -12,7 +12,7 @@ use super::row_sizes::{RowKind, RowSize, SizeTable, read_sizes, size};
 use super::rows::is_put;
 use super::{RowId, Rows};
 use crate::inspect::HistoryError;
-use crate::inspect::keyspace::history::Place;
+use crate::inspect::keyspace::history::{Place, Row};
 use crate::keys::analysis::{
     LeaseSpace, OnProgress, Query, Ranking, Usage, UsageCounter, UsageSummary, json,
 };
@@ -60,7 +60,9 @@ impl Tally {
     fn add(&mut self, row: &RowSize) {
         self.bytes += u64::from(row.bytes);
         self.revisions = self.revisions.saturating_add(1);
-        self.tombstones = self.tombstones.saturating_add((row.kind == RowKind::Tombstone).into());
+        if row.kind == RowKind::Tombstone {
+            self.tombstones = self.tombstones.saturating_add(1);
+        }
     }
 }
 
@@ -89,7 +91,9 @@ pub(crate) fn top(
             if row.is_live() {
                 live_rows.add(row.stored_bytes());
             }
-            if let Some(newest) = newest.filter(|_| row.is_selected) {
+            if row.is_selected
+                && let Some(newest) = newest
+            {
                 older.entry(newest).or_default().add(row);
             }
         },
@@ -168,20 +172,20 @@ fn rank(table: &SizeTable, older: &OlderRows, limit: usize) -> [KeyRanking; 2] {
 }
 
 fn describe(rows: &Rows<'_>, ranking: KeyRanking) -> Result<Vec<KeyUsage>, HistoryError> {
-    let describe = |(_, newest, tally): (u64, RowId, Tally)| {
-        rows.read(newest, |row| {
-            let (keys, live_bytes) = if is_put(row) { (1, size(row)) } else { (0, 0) };
-            let usage = Usage {
-                keys,
-                live_bytes,
-                history_bytes: tally.bytes - live_bytes,
-                revisions: tally.revisions.into(),
-                tombstones: tally.tombstones.into(),
-            };
-            KeyUsage { key: row.kv.key.to_vec(), usage, version: row.kv.version }
-        })
+    let keys = ranking.finish();
+    keys.map(|(_, newest, tally)| rows.read(newest, |row| key_usage(row, &tally))).collect()
+}
+
+fn key_usage(newest: &Row<'_>, tally: &Tally) -> KeyUsage {
+    let (keys, live_bytes) = if is_put(newest) { (1, size(newest)) } else { (0, 0) };
+    let usage = Usage {
+        keys,
+        live_bytes,
+        history_bytes: tally.bytes - live_bytes,
+        revisions: tally.revisions.into(),
+        tombstones: tally.tombstones.into(),
     };
-    ranking.finish().map(describe).collect()
+    KeyUsage { key: newest.kv.key.to_vec(), usage, version: newest.kv.version }
 }
 
 #[cfg(test)]

@@ -57,8 +57,8 @@ impl Layout {
         let problems = walk_pages(rows, &mut |path, page, _| {
             let Some((&id, above)) = path.split_last() else { return };
             let usage = page.map_or_else(PageUsage::default, |page| PageUsage {
-                branch_pages: u64::from(!page.is_leaf()),
-                leaf_pages: u64::from(page.is_leaf() && !rows.is_inline()),
+                branch_pages: if page.is_leaf() { 0 } else { 1 },
+                leaf_pages: if page.is_leaf() && !rows.is_inline() { 1 } else { 0 },
                 overflow_pages: page.header().overflow.into(),
                 items: page.count() as u64,
                 // The walk reports an element that is out of bounds.

@@ -36,7 +36,9 @@ impl KeyRows {
         let file = tx.reader().image().path().display();
         let mut rows: Vec<KeyRow> = Vec::new();
         let mut problems = walk_pages(bucket, &mut |path, page, problems| {
-            let Some((page, id)) = page.filter(|it| it.is_leaf()).zip(path.last()) else { return };
+            let Some((page, id)) = page.filter(|page| page.is_leaf()).zip(path.last()) else {
+                return;
+            };
             for element in 0..page.count() {
                 // The walk reports an element that is out of bounds.
                 let Ok((_, start, middle, end)) = page.leaf_range(element) else { continue };
@@ -45,10 +47,16 @@ impl KeyRows {
                 let kv = KeyValue::decode(&page.bytes()[middle..end]).map_err(RowFault::Value);
                 match (key, kv) {
                     (Ok(key), Ok(kv)) if kv.key == wanted => {
-                        let starts = |last: &KeyRow| last.key.tombstone || kv.version == 1;
-                        let generation =
-                            rows.last().map_or(1, |last| last.generation + u64::from(starts(last)));
-                        let (version, path, length) = (kv.version, path.to_vec(), end - start);
+                        let generation = match rows.last() {
+                            None => 1,
+                            Some(last) if last.key.tombstone || kv.version == 1 => {
+                                last.generation + 1
+                            }
+                            Some(last) => last.generation,
+                        };
+                        let version = kv.version;
+                        let path = path.to_vec();
+                        let length = end - start;
                         rows.push(KeyRow {
                             generation,
                             key,
@@ -79,8 +87,10 @@ impl KeyRows {
     ///
     /// A generation that was removed completely leaves no trace.
     pub(crate) fn is_compacted(&self) -> Option<bool> {
+        if !self.problems.is_empty() {
+            return None;
+        }
         match self.compact_revision {
-            _ if !self.problems.is_empty() => None,
             None => Some(false),
             Some(_) => self.rows.first().is_some_and(|first| first.version != 1).then_some(true),
         }

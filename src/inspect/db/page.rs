@@ -23,7 +23,8 @@ pub enum PageError {
 impl PageError {
     /// Returns an error that also gives the file, the offset, and the expected and actual values.
     pub fn placed(self, reader: &Reader<'_>, id: Pgid) -> bolt::Error {
-        let (offset, size) = (reader.offset(id), u64::from(reader.page_size()));
+        let offset = reader.offset(id);
+        let size = u64::from(reader.page_size());
         let fault = match self {
             Self::Disk(error) => return error.into(),
             Self::PastEnd => {
@@ -54,7 +55,8 @@ pub fn read_page<'i>(reader: &Reader<'i>, id: Pgid) -> Result<Page<'i>, PageErro
     if header.id != id {
         return Err(PageError::Id { expected: id, found: header.id });
     }
-    let (overflow, hwm) = (header.overflow, reader.tx().meta().hwm);
+    let overflow = header.overflow;
+    let hwm = reader.tx().meta().hwm;
     // As in bbolt, a nonzero overflow count must be below the high-water mark minus 3. The 3 stands
     // for the two meta pages and this page.
     if u64::from(overflow) >= hwm.0.saturating_sub(3) && overflow > 0 {

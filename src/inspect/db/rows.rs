@@ -93,12 +93,11 @@ impl<'b, 'i> OrderCheck<'b, 'i> {
 
     #[inline]
     fn check(&mut self, entry: &Entry<'_>) {
-        let misordered = match self.direction {
-            _ if self.before.is_empty() => false,
-            Direction::Ascending => entry.key <= &self.before[..],
-            Direction::Descending => entry.key >= &self.before[..],
+        let is_in_order = match self.direction {
+            Direction::Ascending => entry.key > &self.before[..],
+            Direction::Descending => entry.key < &self.before[..],
         };
-        if misordered && self.misordered.is_none() {
+        if !is_in_order && !self.before.is_empty() && self.misordered.is_none() {
             self.misordered = Some(self.error_at(entry));
         }
         self.before.clear();
@@ -161,7 +160,8 @@ pub fn render<E: From<bolt::Error> + Send>(
         return render_serially(bucket, direction, limit, row, sink);
     }
     let parts = bucket.parts()?;
-    let (count, threads) = (parts.len(), parallel::cores(MAX_THREADS));
+    let count = parts.len();
+    let threads = parallel::cores(MAX_THREADS);
     if count < MIN_PARALLEL_LEAVES || threads == 1 {
         return render_serially(bucket, direction, u64::MAX, row, sink);
     }

@@ -44,7 +44,8 @@ pub fn scan_keys<E: From<Error>>(
     inline: bool,
     mut visit: impl FnMut(Scanned<'_>) -> Result<(), E>,
 ) -> Result<(), E> {
-    let (reader, hwm) = (tx.reader(), tx.meta().hwm);
+    let reader = tx.reader();
+    let hwm = tx.meta().hwm;
     // Read one page past the end of a truncated file, so that the truncation is reported.
     let end = hwm.0.min(reader.file_pages().saturating_add(1));
     let mut id = 2;

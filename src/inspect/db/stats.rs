@@ -201,7 +201,8 @@ impl<'i> Walk<'_, 'i> {
         self.stats.branch_pages += 1;
         self.stats.branch_overflow += u64::from(page.header().overflow);
         self.stats.branch_in_use += used(&self.tx, page)?;
-        let children = (0..page.count()).map(|index| page.branch(index).map(|it| it.child));
+        let children =
+            (0..page.count()).map(|index| page.branch(index).map(|element| element.child));
         children.collect::<Result<_, _>>().map_err(|fault| self.corrupt(page, fault))
     }
 

@@ -64,7 +64,8 @@ pub fn structure(bucket: &Bucket<'_>, name: &[u8]) -> Result<Node, Error> {
 
 fn walk(bucket: &Bucket<'_>, name: &[u8], depth: usize, budget: &mut u64) -> Result<Node, Error> {
     Leaves::of(bucket)?.in_order(|_| Ok(()))?;
-    let (mut keys, mut buckets) = (0, Vec::new());
+    let mut keys = 0;
+    let mut buckets = Vec::new();
     let parts = bucket.parts()?;
     for part in 0..parts.len() {
         let mut cursor = parts.cursor(part);

@@ -238,13 +238,16 @@ fn collect(
         let shown = !request.count_only
             && request.created.contains(kv.create)
             && request.modified.contains(kv.modified);
+        if !shown {
+            return None;
+        }
         let number = match request.sort_by {
             SortBy::Key | SortBy::Value => 0,
             SortBy::Version => kv.version,
             SortBy::Create => kv.create,
             SortBy::Modified => kv.modified,
         };
-        shown.then(|| Hit { key: kv.key.into(), place: row.place.packed(), number })
+        Some(Hit { key: kv.key.into(), place: row.place.packed(), number })
     };
     if let Keys::One(_) = request.keys {
         let last = history.last_of(wanted, |row| (!row.bucket_key.tombstone).then(|| hit(row)))?;

@@ -56,7 +56,7 @@ pub(crate) fn hashkv_after_compaction(
     let history = History::open(tx)?;
     let bounds = history.bounds()?;
     let hash = HashKv { compact, revision: bounds.hashed_at(revision)? };
-    let kept = (compact > 0).then(|| history.kept(hash.revision)).transpose()?;
+    let kept = if compact > 0 { Some(history.kept(hash.revision)?) } else { None };
     if compact.max(0) < bounds.compact || kept.as_ref().is_some_and(|kept| !kept.any) {
         return Ok(None);
     }
@@ -69,20 +69,20 @@ fn hash_history(history: &History<'_>, revision: i64) -> Result<HashKvReport, Hi
     let compact = bounds.compact;
     let hash = HashKv { compact, revision: bounds.hashed_at(revision)? };
     let pieces = ranges(history.leaf_count());
-    let first = usize::from(compact >= 0);
+    let keep_set_jobs = if compact >= 0 { 1 } else { 0 };
     // The first pass hashes ranges of leaves, newest first, while one thread builds the `KeepSet`.
     // Rows at or below the compact revision need that set. A range with such rows returns `None`,
     // and the second pass hashes it with the set.
     let work = |number: usize| {
-        if number < first {
+        if number < keep_set_jobs {
             return JobResult::KeepSet(history.kept(hash.revision));
         }
-        let piece = pieces[pieces.len() - 1 - (number - first)].clone();
+        let piece = pieces[pieces.len() - 1 - (number - keep_set_jobs)].clone();
         JobResult::Sum(history.sum(piece, hash, None))
     };
     let mut sums = Vec::new();
     let mut kept = None;
-    for done in parallel::map(0..pieces.len() + first, work) {
+    for done in parallel::map(0..pieces.len() + keep_set_jobs, work) {
         match done {
             JobResult::KeepSet(answer) => kept = Some(answer?),
             JobResult::Sum(answer) => sums.push(answer?),

@@ -102,7 +102,8 @@ pub(crate) struct History<'i> {
 
 /// Reads the `meta` bucket. Also returns the rows that cannot be decoded.
 pub(crate) fn read_meta(tx: &Tx<'_>) -> Result<(Meta, Vec<Undecodable>), bolt::Error> {
-    let (mut meta, mut undecodable) = (Meta::default(), Vec::new());
+    let mut meta = Meta::default();
+    let mut undecodable = Vec::new();
     if let Some(bucket) = bucket_in(&tx.root(), Bucket::Meta.name().as_bytes())? {
         let mut cursor = bucket.cursor();
         cursor.first()?;
@@ -356,7 +357,9 @@ impl History<'_> {
         make: impl Fn(&Row<'_>) -> T,
     ) -> Result<Option<T>, HistoryError> {
         let Some(leaves) = &self.leaves else { return Ok(None) };
-        let (mut found, mut behind, mut done) = (None, None, false);
+        let mut found = None;
+        let mut behind = None;
+        let mut done = false;
         for part in (0..leaves.len()).rev() {
             leaves.pages_back(part, |page| {
                 let still_searching = found.is_none();

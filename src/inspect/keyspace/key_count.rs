@@ -60,7 +60,9 @@ pub(super) fn count_keys(chunks: Vec<KeyChunk>) -> Result<KeyCount, HistoryError
             parts,
             |row| row.key,
             |row, newest| {
-                count.live += u64::from(newest.is_none() && !row.is_tombstone);
+                if newest.is_none() && !row.is_tombstone {
+                    count.live += 1;
+                }
                 count.has_empty_key |= row.has_empty_key;
             },
         );

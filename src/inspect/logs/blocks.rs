@@ -78,7 +78,9 @@ fn format_block(
     let mut count = 0;
     let Ok(unreadable) =
         summary.visit_between::<Infallible>(&log.wal, start.at..end, |entry, at| {
-            count += u64::from(format(entry, at, out));
+            if format(entry, at, out) {
+                count += 1;
+            }
             Ok(())
         });
     (count, unreadable)

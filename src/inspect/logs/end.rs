@@ -50,7 +50,8 @@ impl EndProblem {
     pub(crate) fn find(wal: &Wal, report: &Report, member_files: &MemberFiles) -> Option<Self> {
         let last = last_index(wal, report);
         if let Some(applied) = member_files.applied.filter(|applied| *applied > last) {
-            let (beyond, follower) = (report.beyond, report.follower);
+            let beyond = report.beyond;
+            let follower = report.follower;
             return Some(Self::BehindDatabase { applied, last, beyond, follower });
         }
         // A running server closes a segment before it creates the next, and damage explains itself.

@@ -95,9 +95,11 @@ impl Entries {
         steps: &mut Vec<Step>,
     ) -> Result<Self, LogError> {
         let mut search = Search { source, rules, steps };
+        if source.is_segment {
+            let index = if let After::Index(index) = after { index } else { 0 };
+            return search.in_segment(index);
+        }
         match after {
-            After::Index(index) if source.is_segment => search.in_segment(index),
-            _ if source.is_segment => search.in_segment(0),
             After::Nothing => search.everywhere(),
             After::NewestSnapshot => search.after_newest_snapshot(),
             After::SnapFile(path) => search.after_snap_file(path),
@@ -116,7 +118,8 @@ impl Entries {
 
     /// Returns a test of whether the log records the commit of the entry with an index and a position.
     pub(crate) fn commit_test(&self) -> impl Fn(u64, Position) -> bool + Sync {
-        let (summary, superseded) = (&self.summary, Superseded::find(&self.log));
+        let summary = &self.summary;
+        let superseded = Superseded::find(&self.log);
         move |index, at| {
             index <= summary.hard_state.commit()
                 && !summary.live.is_passed(at, index)
@@ -145,7 +148,9 @@ impl Search<'_> {
         let start = first.saturating_sub(1).max(index);
         let summary = log.summarize_across(start).map_err(|error| read_error(&log, error))?;
         self.steps.push(Step::StartsAfterIndex(start));
-        self.steps.extend((lowest < first).then_some(Step::Rewrites(lowest)));
+        if lowest < first {
+            self.steps.push(Step::Rewrites(lowest));
+        }
         Ok(Entries::of(log, summary))
     }
 
@@ -246,14 +251,15 @@ impl Search<'_> {
     }
 
     fn scan_after(&self, snapshot: Option<&SnapshotRecord>) -> Result<Entries, LogError> {
-        let start =
-            snapshot.map_or(Start::default(), |it| Start { index: it.index, term: it.term });
+        let start = snapshot
+            .map_or(Start::default(), |record| Start { index: record.index, term: record.term });
         let log = self.open(|_| start.index)?;
         let summary = log.summarize(start).map_err(|error| read_error(&log, error))?;
         // A running server writes a `.snap` file before it logs the snapshot record.
         let is_pending = log.member_files.is_live && snapshot.is_some();
         if !summary.found_start && !is_pending {
-            let (folder, index) = (self.source.wal.to_owned(), start.index);
+            let folder = self.source.wal.to_owned();
+            let index = start.index;
             let why = log.survey().findings.first().map(ToString::to_string);
             return Err(LogError::StartNotFound { folder, index, why });
         }

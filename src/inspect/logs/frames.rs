@@ -53,7 +53,9 @@ impl Log {
         let segments = self.wal.segments().len();
         let mut cursor = Cursor::looking_ahead(&self.wal);
         let mut end = Position::default();
-        let (mut is_broken, mut has_chain, mut expected) = (false, false, None);
+        let mut is_broken = false;
+        let mut has_chain = false;
+        let mut expected = None;
         each(FrameEvent::SegmentStart(end))?;
         loop {
             let next = cursor.next_with_frame();
@@ -65,7 +67,8 @@ impl Log {
             while end.segment < at.segment {
                 let rest = if is_broken { Remainder::Broken } else { self.remainder(end) };
                 each(FrameEvent::SegmentEnd(end, rest))?;
-                (end, is_broken) = (Position { segment: end.segment + 1, offset: 0 }, false);
+                end = Position { segment: end.segment + 1, offset: 0 };
+                is_broken = false;
                 if end.segment < segments {
                     each(FrameEvent::SegmentStart(end))?;
                 }
@@ -94,12 +97,14 @@ impl Log {
                     StoredFrame { at, size, record: None, check: CrcCheck::Unknown }
                 }
                 _ => {
-                    (is_broken, has_chain) = (true, false);
+                    is_broken = true;
+                    has_chain = false;
                     each(FrameEvent::Gap(at))?;
                     continue;
                 }
             };
-            (is_broken, has_chain) = (false, frame.record.is_some());
+            is_broken = false;
+            has_chain = frame.record.is_some();
             each(FrameEvent::Frame(frame))?;
         }
     }

@@ -28,7 +28,8 @@ pub(crate) fn pin(wal: Wal, is_in_use: bool) -> (Wal, bool) {
     let is_locked = is_in_use || has_writer(&wal);
     let mut segments = wal.into_segments();
     let Some(last) = segments.pop() else { return (Wal::new(segments), is_locked) };
-    let (name, file) = (last.name, Arc::<dyn Image>::from(last.into_image()));
+    let name = last.name;
+    let file = Arc::<dyn Image>::from(last.into_image());
     let length = file.len();
     // The pass that reaches an unreadable byte reports it.
     let end = end_of_data(&*file).unwrap_or(length);
@@ -36,7 +37,8 @@ pub(crate) fn pin(wal: Wal, is_in_use: bool) -> (Wal, bool) {
     let mut prefix = Prefix { file, end, length };
     if is_live && let Some(end) = end_of_records(name, prefix.clone()) {
         // A file that is growing can end inside a length field.
-        (prefix.end, prefix.length) = (end, end.max(length - length % 8));
+        prefix.length = end.max(length - length % 8);
+        prefix.end = end;
     }
     segments.push(Segment::new(name, Box::new(prefix)));
     (Wal::new(segments), is_live)
@@ -98,7 +100,8 @@ fn start_of_hole(file: &dyn Image, end: u64) -> u64 {
 /// Returns the offset after the last record that has a valid checksum.
 fn end_of_records(name: SegmentName, segment: Prefix) -> Option<u64> {
     let wal = Wal::new(vec![Segment::new(name, Box::new(segment))]);
-    let (mut cursor, mut end) = (Cursor::looking_ahead(&wal), None);
+    let mut cursor = Cursor::looking_ahead(&wal);
+    let mut end = None;
     while let Some(event) = cursor.next() {
         if let Ok(located) = event
             && located.checked

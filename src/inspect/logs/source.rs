@@ -51,7 +51,8 @@ impl Source<'_> {
 
     /// Returns why entries may be missing at the end. This reads only the last two segments.
     pub(crate) fn end_problem(self) -> Option<EndProblem> {
-        let (member_files, listing) = (self.member_files(), self.list().ok()?);
+        let member_files = self.member_files();
+        let listing = self.list().ok()?;
         let (first, _) = listing.segments.iter().rev().take(2).next_back()?;
         let log = Log::open(&listing, first.index, self.no_mmap).ok()?;
         log.with_member_files(member_files).verdict().end

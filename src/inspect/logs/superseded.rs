@@ -13,7 +13,8 @@ pub(crate) struct Superseded(Vec<(Position, u64)>);
 
 impl Superseded {
     pub(crate) fn find(log: &Log) -> Self {
-        let (mut conflicts, mut commit) = (Vec::new(), 0);
+        let mut conflicts = Vec::new();
+        let mut commit = 0;
         // A `(first index, term)` pair for each term in the log.
         let mut terms: Vec<(u64, u64)> = Vec::new();
         let mut cursor = Cursor::unchecked(&log.wal, Position::default());

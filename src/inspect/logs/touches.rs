@@ -74,7 +74,8 @@ impl KeyFilter {
 
     fn in_message(&self, message: &'static Message, bytes: &[u8], depth: usize) -> bool {
         let Some(depth) = depth.checked_sub(1) else { return false };
-        let (mut key, mut range_end) = (None, &[][..]);
+        let mut key = None;
+        let mut range_end = &[][..];
         let mut wire = Wire::new(bytes);
         while let Ok(Some(tag)) = wire.tag() {
             let field = message.field(tag.number).map(|(_, field)| field);
@@ -89,8 +90,9 @@ impl KeyFilter {
                 Some((Kind::Bytes, "range_end")) => {
                     range_end = wire.bytes(tag).unwrap_or_default();
                 }
-                _ if wire.skip(tag).is_err() => return false,
-                _ => {}
+                _ => {
+                    let Ok(_) = wire.skip(tag) else { return false };
+                }
             }
         }
         key.is_some_and(|key| self.overlaps(key, range_end))

@@ -57,8 +57,10 @@ pub(super) fn allow_for_earlier_segments(report: &mut Report) {
 
 impl Verdict {
     pub(crate) fn health(&self) -> Health {
+        if self.damaged_places() > 0 {
+            return Health::Damaged;
+        }
         match self.end {
-            _ if self.damaged_places() > 0 => Health::Damaged,
             Some(_) => Health::Unknown,
             None if self.report.findings.is_empty() => Health::Sound,
             None => Health::Torn,
@@ -67,7 +69,8 @@ impl Verdict {
 
     /// Counts the findings that are certainly damage.
     pub(crate) fn damaged_places(&self) -> usize {
-        self.damage().count() + usize::from(self.has_lost_end())
+        let count = self.damage().count();
+        if self.has_lost_end() { count + 1 } else { count }
     }
 
     /// Returns whether a reader is known to get every entry. etcd may still reject one of them.

@@ -22,7 +22,7 @@ use crate::format::bolt::check;
 use crate::format::data_dir::DataDir;
 use crate::format::schema::{Bucket, Version};
 use crate::format::snap::{self, FileKind, Snap};
-use crate::format::wal::{self, Access, Fault, Listing, Report, SnapshotRecord, Wal};
+use crate::format::wal::{self, Access, Fault, Listing, Report, Wal};
 use crate::inspect::logs::{EndProblem, MemberFiles, has_writer, pin};
 
 /// Facts about the files that a server reads at startup.
@@ -117,13 +117,12 @@ impl Snaps {
     /// Returns the `.snap` file that etcd 3.6 and older start from, which is the newest one that
     /// has a committed snapshot record in the WAL.
     fn start(&self, report: &Report, commit: u64) -> Option<&Snap> {
-        let usable = |snap: &&Snap| {
-            let names = |record: &SnapshotRecord| {
-                (record.index, record.term) == (snap.index, snap.term) && record.index <= commit
-            };
-            report.snapshots.iter().any(names)
+        let is_committed = |snap: &&Snap| {
+            let mut records = report.snapshots.iter();
+            snap.index <= commit
+                && records.any(|record| record.index == snap.index && record.term == snap.term)
         };
-        self.sound.iter().filter(usable).max_by_key(|snap| snap.index)
+        self.sound.iter().filter(is_committed).max_by_key(|snap| snap.index)
     }
 }
 
@@ -322,13 +321,14 @@ impl DirectoryCheck<'_> {
 
     /// A running server has a WAL, so it is elsewhere unless someone has deleted it.
     fn running_without_wal(&mut self, folder: &Path) {
-        let (severity, what) = match writes_deleted_wal(&self.database_file) {
-            true => (Severity::Damaged, "the WAL was deleted while a server has it open"),
-            false => (
+        let (severity, what) = if writes_deleted_wal(&self.database_file) {
+            (Severity::Damaged, "the WAL was deleted while a server has it open")
+        } else {
+            (
                 Severity::Unread,
                 "no WAL segments found, but a running server has the database open; pass its WAL \
                  directory with --wal-dir",
-            ),
+            )
         };
         self.findings.add(severity, Cause::WalMissing, folder, None, what.into());
     }
@@ -392,30 +392,26 @@ impl DirectoryCheck<'_> {
         for snap in &snaps.sound {
             let (index, term) = (snap.index, snap.term);
             let record = report.snapshots.iter().rfind(|record| record.index == index);
-            match record {
-                Some(record) if record.term != term => {
-                    let what = format!(
-                        "the snapshot at index {index} has term {term}, but its WAL record has \
-                         term {}",
-                        record.term
-                    );
-                    self.findings.damaged(Cause::SnapFile, &snap.file, what);
-                }
+            if let Some(record) = record
+                && record.term != term
+            {
+                let what = format!(
+                    "the snapshot at index {index} has term {term}, but its WAL record has term {}",
+                    record.term
+                );
+                self.findings.damaged(Cause::SnapFile, &snap.file, what);
+            } else if record.is_none() && report.first_index.is_some_and(|first| index >= first) {
                 // Report a missing record only within the WAL's range, because the record of an
                 // older snapshot may have been purged with its segment.
-                None if report.first_index.is_some_and(|first| index >= first) => {
-                    let what = format!(
-                        "the WAL has no snapshot record at index {index}, so etcd ignores this file"
-                    );
-                    self.findings.note(&snap.file, what);
-                }
-                _ if index > commit && report.hard_state.is_some() => {
-                    let what = format!(
-                        "index {index} is above commit index {commit}, so etcd ignores this file"
-                    );
-                    self.findings.note(&snap.file, what);
-                }
-                _ => {}
+                let what = format!(
+                    "the WAL has no snapshot record at index {index}, so etcd ignores this file"
+                );
+                self.findings.note(&snap.file, what);
+            } else if index > commit && report.hard_state.is_some() {
+                let what = format!(
+                    "index {index} is above commit index {commit}, so etcd ignores this file"
+                );
+                self.findings.note(&snap.file, what);
             }
         }
     }
@@ -478,7 +474,8 @@ impl DirectoryCheck<'_> {
     /// the WAL must hold every later entry.
     fn recovery(&mut self, directory: &DataDir, report: &Report, facts: &LogFacts, snaps: &Snaps) {
         let Some(database) = self.database else { return };
-        let (applied, snapshot) = (database.consistent_index, facts.snapshot_index);
+        let applied = database.consistent_index;
+        let snapshot = facts.snapshot_index;
         // etcd 3.7 needs only the WAL record. Older versions also need its `.snap` file.
         let by_record = database
             .storage_version
@@ -628,7 +625,8 @@ mod tests {
 
         fn bytes(&self, offset: u64, length: usize) -> Result<Cow<'_, [u8]>, disk::Error> {
             if offset + length as u64 > self.end {
-                let (file, source) = (self.path().to_owned(), std::io::Error::from_raw_os_error(5));
+                let file = self.path().to_owned();
+                let source = std::io::Error::from_raw_os_error(5);
                 return Err(disk::Error::Io { file, source });
             }
             self.file.bytes(offset, length)
@@ -661,7 +659,8 @@ mod tests {
             // A second segment that has only its CRC and metadata records.
             let frame = |at: usize| {
                 let head: [u8; 8] = content[at..at + 8].try_into().unwrap();
-                let (length, padding) = (u64::from_le_bytes(head) << 8 >> 8, head[7] & 7);
+                let length = u64::from_le_bytes(head) << 8 >> 8;
+                let padding = head[7] & 7;
                 at + 8 + usize::try_from(length).unwrap() + usize::from(padding)
             };
             let file =

@@ -79,7 +79,8 @@ impl Findings {
         place: impl Into<Place>,
         what: String,
     ) {
-        let (file, place) = (file.to_owned(), place.into());
+        let file = file.to_owned();
+        let place = place.into();
         self.0.push(Finding { severity, file, place, what, cause });
     }
 

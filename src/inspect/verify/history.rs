@@ -91,10 +91,15 @@ impl History {
         }
         if self.removable.is_none() && (before.is_some() || row.tombstone) {
             // Newer releases keep the tombstones of the compacted revision itself.
-            self.removable = Some((at.main.saturating_add(before.is_none().into()), at, byte));
+            let removed_at = if before.is_none() { at.main.saturating_add(1) } else { at.main };
+            self.removable = Some((removed_at, at, byte));
         }
-        self.live_keys += u64::from(!row.tombstone);
-        self.live_keys -= u64::from(matches!(before, Some(Previous::Put { .. })));
+        if !row.tombstone {
+            self.live_keys += 1;
+        }
+        if matches!(before, Some(Previous::Put { .. })) {
+            self.live_keys -= 1;
+        }
         if row.tombstone { wrong } else { wrong.or_else(|| check_put(at, kv, before)) }
     }
 
@@ -155,9 +160,14 @@ fn out_of_range(at: Revision, kv: &KeyValue<'_>) -> Option<String> {
     if at.sub >= 1 << 31 {
         return Some(format!("expected a sub revision below 2^31, found {}", at.sub));
     }
-    let (highest, limit) = (at.main.max(kv.version), Revision::LAST);
-    (highest > limit)
-        .then(|| format!("expected a revision and version of at most {limit}, found {highest}"))
+    let highest = at.main.max(kv.version);
+    let limit = Revision::LAST;
+    if highest > limit {
+        return Some(format!(
+            "expected a revision and version of at most {limit}, found {highest}"
+        ));
+    }
+    None
 }
 
 /// Checks a put against the previous row of its key.
@@ -177,32 +187,35 @@ fn check_put(at: Revision, kv: &KeyValue<'_>, before: Option<Previous>) -> Optio
     }
     match before {
         Some(Previous::Put { create, version, modified }) => {
-            let expected = version.checked_add(1);
-            (kv.create != create || Some(kv.version) != expected).then(|| {
-                format!(
-                    "expected create_revision {create} and a version after {version} (the key's \
-                     row at {modified}), found create_revision {} and version {}",
-                    kv.create, kv.version
-                )
-            })
+            if kv.create == create && Some(kv.version) == version.checked_add(1) {
+                return None;
+            }
+            Some(format!(
+                "expected create_revision {create} and a version after {version} (the key's row \
+                 at {modified}), found create_revision {} and version {}",
+                kv.create, kv.version
+            ))
         }
         Some(Previous::Tombstone { modified }) => {
-            (kv.version != 1 || kv.create != at.main).then(|| {
-                format!(
-                    "expected version 1 after the key's tombstone at {modified}, found \
-                     create_revision {} and version {}",
-                    kv.create, kv.version
-                )
-            })
+            if kv.version == 1 && kv.create == at.main {
+                return None;
+            }
+            Some(format!(
+                "expected version 1 after the key's tombstone at {modified}, found \
+                 create_revision {} and version {}",
+                kv.create, kv.version
+            ))
         }
         None => {
-            let first = kv.version == 1;
-            (first != (kv.create == kv.modified)).then(|| {
-                format!(
-                    "create_revision {} and mod_revision {} are inconsistent with version {}",
-                    kv.create, kv.modified, kv.version
-                )
-            })
+            let is_first_version = kv.version == 1;
+            let is_creation = kv.create == kv.modified;
+            if is_first_version == is_creation {
+                return None;
+            }
+            Some(format!(
+                "create_revision {} and mod_revision {} are inconsistent with version {}",
+                kv.create, kv.modified, kv.version
+            ))
         }
     }
 }

@@ -55,7 +55,14 @@ impl<'a> Record<'a> {
     fn pack(out: &mut Vec<u8>, key: Fingerprint, row: RowKey, kv: &KeyValue<'_>) {
         let Revision { main, sub } = row.revision;
         out.extend_from_slice(&key.0);
-        out.push(u8::from(row.tombstone) * TOMBSTONE + u8::from(kv.key.is_empty()) * EMPTY_KEY);
+        let mut flags = 0;
+        if row.tombstone {
+            flags |= TOMBSTONE;
+        }
+        if kv.key.is_empty() {
+            flags |= EMPTY_KEY;
+        }
+        out.push(flags);
         for number in [main, sub, kv.create ^ main, kv.modified ^ main, kv.version, kv.lease] {
             varint(out, number.cast_unsigned());
         }
@@ -132,7 +139,8 @@ pub(super) fn summarize(chunks: Vec<KeyChunk>) -> Result<Summary, Doubt> {
         for (Record { key, row, kv }, location) in records.drain(..) {
             let mut previous = None;
             if !is_revision_bump(row, &kv) {
-                let location = location << 1 | u64::from(!row.tombstone && kv.lease != 0);
+                let has_lease = !row.tombstone && kv.lease != 0;
+                let location = location << 1 | u64::from(has_lease);
                 let read = |location| {
                     let old = record_at(location);
                     Ok::<_, Infallible>((old.key == key).then(|| Previous::of(old.row, &old.kv)))
@@ -140,7 +148,9 @@ pub(super) fn summarize(chunks: Vec<KeyChunk>) -> Result<Summary, Doubt> {
                 let Ok(replaced) = latest.upsert(key.hash(), location, read, |_| true);
                 previous = replaced;
             }
-            history.take(row, &kv, previous, None).map_or(Ok(()), |_| Err(Doubt))?;
+            if history.take(row, &kv, previous, None).is_some() {
+                return Err(Doubt);
+            }
         }
     }
     let leased = latest.locations().filter(|location| location & 1 == 1);

@@ -103,8 +103,8 @@ impl<'i> Rows<'i> {
                 Some(known) => drop(self.seen.insert(known)),
                 None => self.unknown.push((name.clone(), name_at(tx, name))),
             }
-            if let Some(Summary { history, leases, .. }) =
-                summary.take_if(|_| known == Some(Bucket::Key))
+            if known == Some(Bucket::Key)
+                && let Some(Summary { history, leases, .. }) = summary.take()
                 && leases.is_subset(&self.leases)
                 && history.losses(&self.meta).is_empty()
             {
@@ -138,14 +138,16 @@ impl<'i> Rows<'i> {
     ) -> Result<usize, bolt::Error> {
         let mut cursor = bucket.cursor();
         cursor.first()?;
-        let (known, mut wrong) = (Bucket::named(name), 0);
+        let known = Bucket::named(name);
+        let mut wrong = 0;
         while let Some(entry) = cursor.entry()? {
             if let Some(known) = known
                 && let Some((cause, what)) = self.row(known, &entry, &cursor)?
             {
                 wrong += 1;
                 if wrong <= MAX_LISTED {
-                    let (page, element) = (entry.page, entry.element);
+                    let page = entry.page;
+                    let element = entry.element;
                     // An inline bucket has no page of its own.
                     let page = Some(page.0).filter(|page| *page != 0);
                     let named = page.map_or("inline".to_owned(), |page| format!("page {page}"));
@@ -159,7 +161,8 @@ impl<'i> Rows<'i> {
             cursor.forward()?;
         }
         if wrong > MAX_LISTED {
-            let (name, more) = (name.escape_ascii(), wrong - MAX_LISTED);
+            let name = name.escape_ascii();
+            let more = wrong - MAX_LISTED;
             let what = format!("bucket {name}: {more} more rows are invalid");
             find(Severity::Damaged, Cause::Other, Place::UNKNOWN, what);
         }
@@ -221,7 +224,9 @@ impl<'i> Rows<'i> {
         }
         let problem = self.history.take(row, kv, previous, cursor.place().map(|(key, _)| key));
         Ok(problem.map(|problem| {
-            let (main, sub, key) = (row.revision.main, row.revision.sub, kv.key.escape_ascii());
+            let main = row.revision.main;
+            let sub = row.revision.sub;
+            let key = kv.key.escape_ascii();
             format!("bucket key, revision {main}/{sub}, key \"{key}\": {problem}")
         }))
     }

@@ -93,7 +93,8 @@ pub(crate) fn examine(
         log: None,
         findings: Vec::new(),
     };
-    let (mut findings, mut start_files) = (Findings::default(), None);
+    let mut findings = Findings::default();
+    let mut start_files = None;
     let mut matches_wal = false;
     match (kind, found) {
         (Kind::Segment, _) => report.log = single_file::segment(path, &mut findings)?,

@@ -181,9 +181,10 @@ impl Sources<'_> {
         // Compare with the `members` bucket only for etcd 3.6 and later. Older versions never read
         // the bucket, and 3.5 leaves it outdated.
         let applied = self.database.consistent_index.unwrap_or(0);
-        let Some(database) = self.by_database().filter(|_| self.up_to(5) == Severity::Note) else {
+        if self.up_to(5) != Severity::Note {
             return;
-        };
+        }
+        let Some(database) = self.by_database() else { return };
         let has_later_entries = self.whole_from.is_none_or(|first| first <= from.saturating_add(1));
         if applied >= from && has_later_entries {
             let then = self.changed(first, roster, from, applied);

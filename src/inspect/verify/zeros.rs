@@ -127,17 +127,24 @@ fn classify(value: &[u8], offset: usize) -> Zeros {
 
 /// Examines a value that has only zeros after `before`, which ends at a sector.
 fn classify_tail(before: &[u8], zeros: usize) -> Zeros {
-    let json = matches!(before, [b'{' | b'[', ..])
-        .then(|| serde_json::from_slice::<serde::de::IgnoredAny>(before));
-    match json {
-        Some(Ok(_)) => Zeros::Padding,
-        Some(Err(ref error)) if error.is_eof() && before.len() >= MIN_TEXT => Zeros::Damage,
-        _ if zeros < MIN_ZEROS => Zeros::Harmless,
-        // The little-endian numbers 91 and 123 start like JSON.
-        Some(Err(error)) if error.is_eof() && zeros >= MIN_TEXT => Zeros::CutText,
-        _ if before.len() >= MIN_TEXT && is_text(before) => Zeros::CutText,
-        _ => Zeros::Harmless,
+    let mut is_cut_json = false;
+    if matches!(before, [b'{' | b'[', ..]) {
+        match serde_json::from_slice::<serde::de::IgnoredAny>(before) {
+            Ok(_) => return Zeros::Padding,
+            Err(error) => is_cut_json = error.is_eof(),
+        }
     }
+    if is_cut_json && before.len() >= MIN_TEXT {
+        return Zeros::Damage;
+    }
+    if zeros < MIN_ZEROS {
+        return Zeros::Harmless;
+    }
+    // The little-endian numbers 91 and 123 start like JSON.
+    if is_cut_json && zeros >= MIN_TEXT {
+        return Zeros::CutText;
+    }
+    if before.len() >= MIN_TEXT && is_text(before) { Zeros::CutText } else { Zeros::Harmless }
 }
 
 #[cfg(test)]

@@ -30,8 +30,10 @@ fn open(path: &Path) -> Wal {
 
 #[test]
 fn every_pass_sees_the_same_records_of_a_growing_file() {
-    let (segment, dir) = (real_segment(), tempfile::tempdir().unwrap());
-    let (ends, path) = (frame_ends(&segment), dir.path().join(NAME));
+    let segment = real_segment();
+    let dir = tempfile::tempdir().unwrap();
+    let ends = frame_ends(&segment);
+    let path = dir.path().join(NAME);
     for seed in 0..200 {
         let mut random = fastrand::Rng::with_seed(seed);
         let file = File::create(&path).unwrap();
@@ -69,7 +71,8 @@ fn every_pass_sees_the_same_records_of_a_growing_file() {
 
 #[test]
 fn stopped_log_reads_as_it_is_stored() {
-    let (segment, dir) = (real_segment(), tempfile::tempdir().unwrap());
+    let segment = real_segment();
+    let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join(NAME);
     for seed in 0..20 {
         let mut random = fastrand::Rng::with_seed(seed);
@@ -77,7 +80,8 @@ fn stopped_log_reads_as_it_is_stored() {
         file.set_len(random.u64(0..2 << 20)).unwrap();
         file.write_all_at(&segment[..random.usize(..segment.len())], 0).unwrap();
         file.write_all_at(&[random.u8(..2)], random.u64(0..2 << 20)).unwrap();
-        let (stored, (pinned, is_live)) = (fs::read(&path).unwrap(), pin(open(&path), false));
+        let stored = fs::read(&path).unwrap();
+        let (pinned, is_live) = pin(open(&path), false);
         let image = pinned.segments()[0].image();
         assert_eq!((image.len(), is_live), (stored.len() as u64, false), "{seed}");
         assert!(image.bytes(0, stored.len()).unwrap() == stored, "{seed}");
@@ -87,7 +91,8 @@ fn stopped_log_reads_as_it_is_stored() {
 
 #[test]
 fn damage_before_the_end_of_a_live_log_is_still_found() {
-    let (mut segment, dir) = (real_segment(), tempfile::tempdir().unwrap());
+    let mut segment = real_segment();
+    let dir = tempfile::tempdir().unwrap();
     segment[2048..2560].fill(0);
     fs::write(dir.path().join(NAME), segment).unwrap();
     let log = Log::of(open(&dir.path().join(NAME))).pinned(true);
