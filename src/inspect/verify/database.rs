@@ -1,9 +1,10 @@
 //! Checks one database file: its SHA-256, its page structure and its rows.
 
+use std::cmp::Ordering;
 use std::hash::RandomState;
 
 use super::findings::{Cause, Findings};
-use super::rows::Rows;
+use super::rows::{Find, Rows};
 use super::{DatabaseFacts, Kind, Place, Severity, VerifyError, key_scan};
 use crate::base::disk::Image;
 use crate::base::os::parallel;
@@ -11,7 +12,7 @@ use crate::base::release::{READABLE, Support};
 use crate::format::bolt::check::{self, Problem};
 use crate::format::bolt::{self, MetaFault, Reader};
 use crate::format::mvcc::RowKey;
-use crate::format::schema::{Bucket, StorageVersion, Version};
+use crate::format::schema::{Bucket, Meta, StorageVersion, Version};
 use crate::inspect::{Database, OpenError, trailer};
 
 pub(super) fn check(
@@ -66,9 +67,9 @@ fn check_hash(
     Ok(Some((length, what)))
 }
 
+/// Checks everything except the SHA-256.
 fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseFacts, VerifyError> {
-    let mut facts = DatabaseFacts::default();
-    let mut find = |severity, cause, place: Place, what: String| {
+    let find: &mut Find<'_> = &mut |severity, cause, place: Place, what| {
         findings.add(severity, cause, image.path(), place, what);
     };
     let seed = RandomState::new();
@@ -77,24 +78,22 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
             key_scan::add_leaf(chunk, page, &seed)
         })
         .map_err(OpenError::from)?;
-    facts.pages_in_use = structure.in_use;
-    facts.high_water_mark = structure.hwm;
-    facts.used_pages = structure.used_pages;
     for finding in &structure.findings {
         let cause = Cause::Structure(finding.wrong.clone());
         find(Severity::Damaged, cause, finding.into(), check::WithoutByte(finding).to_string());
     }
+    let mut facts = DatabaseFacts {
+        pages_in_use: structure.in_use,
+        high_water_mark: structure.hwm,
+        used_pages: structure.used_pages,
+        ..DatabaseFacts::default()
+    };
     let reader = match Reader::open(image) {
         Ok(reader) => reader,
         Err(bolt::Error::Disk(error)) => return Err(OpenError::from(error).into()),
         // The structural check has already reported the invalid meta pages.
         Err(_) => {
-            let meta = |wrong: &Problem| matches!(wrong, Problem::Meta { fault, .. } if !matches!(fault, MetaFault::Missing | MetaFault::Magic { .. }));
-            let page = |wrong: &Problem| {
-                matches!(wrong, Problem::NoMeta { leaves: 1.., .. } | Problem::Empty)
-            };
-            facts.foreign =
-                !structure.findings.iter().any(|found| meta(&found.wrong) || page(&found.wrong));
+            facts.foreign = !structure.findings.iter().any(|found| suggests_database(&found.wrong));
             return Ok(facts);
         }
     };
@@ -102,81 +101,118 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
     let mut rows = Rows::new(image);
     let structure_is_sound = structure.findings.is_empty();
     let summary = key_chunks.and_then(|chunks| key_scan::summarize(chunks).ok());
-    facts.lacks_kubernetes_keys = summary.as_ref().is_some_and(|it| !it.has_kubernetes_keys);
-    facts.complete = rows.read(&reader.tx(), structure_is_sound, summary, &mut find);
+    facts.lacks_kubernetes_keys =
+        summary.as_ref().is_some_and(|summary| !summary.has_kubernetes_keys);
+    facts.complete = rows.read(&reader.tx(), structure_is_sound, summary, find);
     facts.exact = facts.complete && structure.findings.iter().all(|found| found.path.is_empty());
+    copy_facts(&rows, &mut facts);
+
+    if let Some(version) = &facts.storage_version {
+        check_storage_version(version, find);
+    }
+    check_compaction(&rows.meta, facts.last_revision, find);
+    if facts.complete {
+        check_lost_rows(&rows, find);
+        check_missing_buckets(&rows, find);
+    }
+    note_unknown_buckets(&rows, find);
+    Ok(facts)
+}
+
+/// Returns whether a problem suggests that a file without a valid meta page was a database.
+fn suggests_database(problem: &Problem) -> bool {
+    match problem {
+        Problem::Meta { fault, .. } => {
+            !matches!(fault, MetaFault::Missing | MetaFault::Magic { .. })
+        }
+        Problem::NoMeta { leaves: 1.., .. } | Problem::Empty => true,
+        _ => false,
+    }
+}
+
+/// Copies what the rows have shown into `facts`.
+fn copy_facts(rows: &Rows<'_>, facts: &mut DatabaseFacts) {
+    let meta = &rows.meta;
     facts.revisions = rows.history.rows;
     facts.keys = rows.history.live_keys;
     facts.last_revision = rows.history.last.map(|revision| revision.main);
-    facts.consistent_index = rows.meta.consistent_index;
-    facts.term = rows.meta.term;
-    let main = |mark: Option<RowKey>| mark.map(|row| row.revision.main);
-    facts.compacted = main(rows.meta.finished_compact).max(main(rows.meta.scheduled_compact));
-    facts.members = std::mem::take(&mut rows.members);
+    facts.consistent_index = meta.consistent_index;
+    facts.term = meta.term;
+    facts.compacted =
+        main_revision(meta.finished_compact).max(main_revision(meta.scheduled_compact));
+    facts.members.clone_from(&rows.members);
     facts.members_in_part = rows.members_in_part;
     facts.removed.clone_from(&rows.removed);
-
-    if let StorageVersion::Stored(version) = rows.meta.version() {
-        if let Some((cause, what)) = version_problem(&version, version.storage_support()) {
-            let what = format!("bucket meta: storageVersion {what}");
-            find(Severity::Damaged, cause, Place::UNKNOWN, what);
-        }
+    if let StorageVersion::Stored(version) = meta.version() {
         facts.storage_version = Some(version);
     }
-    let (scheduled, finished) =
-        (main(rows.meta.scheduled_compact), main(rows.meta.finished_compact));
-    match (scheduled, finished) {
-        (scheduled, Some(finished)) if scheduled.is_none_or(|scheduled| finished > scheduled) => {
-            let scheduled = scheduled.map_or("none".to_owned(), |revision| revision.to_string());
-            let last = facts.last_revision.map_or("none".to_owned(), |main| main.to_string());
-            find(
-                Severity::Damaged,
-                Cause::Inconsistent(Bucket::Meta),
-                Place::UNKNOWN,
-                format!(
-                    "bucket meta: finishedCompactRev {finished} is greater than \
-                     scheduledCompactRev {scheduled} (last revision in bucket key: {last})"
-                ),
-            );
-        }
-        (Some(scheduled), finished) if finished.is_none_or(|finished| finished < scheduled) => {
-            find(
-                Severity::Note,
-                Cause::Other,
-                Place::UNKNOWN,
-                format!(
-                    "bucket meta: the compaction at revision {scheduled} is not finished; a server \
-                     resumes it"
-                ),
-            );
-        }
-        _ => {}
+}
+
+fn main_revision(mark: Option<RowKey>) -> Option<i64> {
+    mark.map(|row| row.revision.main)
+}
+
+fn check_storage_version(version: &Version, find: &mut Find<'_>) {
+    if let Some((cause, what)) = version_problem(version, version.storage_support()) {
+        let what = format!("bucket meta: storageVersion {what}");
+        find(Severity::Damaged, cause, Place::UNKNOWN, what);
     }
-    if facts.complete {
-        for loss in rows.history.losses(&rows.meta) {
-            find(Severity::Damaged, Cause::Inconsistent(Bucket::Key), loss.byte.into(), loss.what);
+}
+
+/// Compares the revisions of the scheduled and the finished compaction.
+fn check_compaction(meta: &Meta, last_revision: Option<i64>, find: &mut Find<'_>) {
+    let scheduled = main_revision(meta.scheduled_compact);
+    let finished = main_revision(meta.finished_compact);
+    let show = |revision: Option<i64>| revision.map_or("none".to_owned(), |main| main.to_string());
+    // `None` is less than any revision.
+    match finished.cmp(&scheduled) {
+        Ordering::Equal => {}
+        Ordering::Greater => {
+            let what = format!(
+                "bucket meta: finishedCompactRev {} is greater than scheduledCompactRev {} \
+                 (last revision in bucket key: {})",
+                show(finished),
+                show(scheduled),
+                show(last_revision)
+            );
+            find(Severity::Damaged, Cause::Inconsistent(Bucket::Meta), Place::UNKNOWN, what);
         }
-        for bucket in Bucket::ALL {
-            if rows.seen.contains(&bucket) {
-                continue;
-            }
-            // etcd creates any missing bucket, which is usually harmless. Without `key` or `meta`,
-            // however, etcd treats the database as new.
-            let vital = matches!(bucket, Bucket::Key | Bucket::Meta);
-            let severity = if vital { Severity::Damaged } else { Severity::Note };
-            let what = format!("bucket {} is missing", bucket.name());
-            find(severity, Cause::MissingBucket(bucket), Place::UNKNOWN, what);
+        Ordering::Less => {
+            let what = format!(
+                "bucket meta: the compaction at revision {} is not finished; a server resumes it",
+                show(scheduled)
+            );
+            find(Severity::Note, Cause::Other, Place::UNKNOWN, what);
         }
     }
+}
+
+fn check_lost_rows(rows: &Rows<'_>, find: &mut Find<'_>) {
+    for loss in rows.history.losses(&rows.meta) {
+        find(Severity::Damaged, Cause::Inconsistent(Bucket::Key), loss.byte.into(), loss.what);
+    }
+}
+
+fn check_missing_buckets(rows: &Rows<'_>, find: &mut Find<'_>) {
+    for bucket in Bucket::ALL {
+        if rows.seen.contains(&bucket) {
+            continue;
+        }
+        // etcd creates any missing bucket, which is usually harmless. Without `key` or `meta`,
+        // however, etcd treats the database as new.
+        let vital = matches!(bucket, Bucket::Key | Bucket::Meta);
+        let severity = if vital { Severity::Damaged } else { Severity::Note };
+        let what = format!("bucket {} is missing", bucket.name());
+        find(severity, Cause::MissingBucket(bucket), Place::UNKNOWN, what);
+    }
+}
+
+fn note_unknown_buckets(rows: &Rows<'_>, find: &mut Find<'_>) {
     for (name, at) in &rows.unknown {
-        find(
-            Severity::Note,
-            Cause::Other,
-            Place::from(*at),
-            format!("unknown bucket \"{}\": no version of etcd writes it", name.escape_ascii()),
-        );
+        let name = name.escape_ascii();
+        let what = format!("unknown bucket \"{name}\": no version of etcd writes it");
+        find(Severity::Note, Cause::Other, Place::from(*at), what);
     }
-    Ok(facts)
 }
 
 /// Describes a version that is not a known one.

@@ -13,7 +13,7 @@ use crate::format::mvcc::{KeySet, KeyValue, Revision, RowKey};
 use crate::format::schema::{Bucket, Member, Meta, Row, decode};
 use crate::pb::wire::Wire;
 
-type Find<'f> = dyn FnMut(Severity, Cause, Place, String) + 'f;
+pub(super) type Find<'f> = dyn FnMut(Severity, Cause, Place, String) + 'f;
 
 /// The maximum number of findings of one kind to list. The rest are only counted.
 const MAX_LISTED: usize = 20;
