@@ -62,6 +62,9 @@ impl MemberFacts {
     }
 }
 
+/// Voters and learners, by member ID.
+pub(super) type MembersById = BTreeMap<u64, MemberFacts>;
+
 /// The membership according to one source.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Membership {
@@ -75,6 +78,29 @@ pub struct Membership {
     pub removed: Vec<u64>,
     /// Members whose record cannot be read.
     pub unread: Vec<u64>,
+}
+
+impl Membership {
+    /// Applies a change from the WAL, unless `roster` rejects it.
+    pub(super) fn apply(&mut self, roster: &mut Roster, change: LoggedChange) {
+        if !roster.apply(&change) {
+            return;
+        }
+        let id = change.node;
+        let member = change.context.member;
+        if change.kind == ConfChangeType::UpdateNode {
+            if let Some(facts) = self.members.get_mut(&id) {
+                facts.peer_urls = Some(member.peer_urls);
+            }
+        } else if let Some(is_learner) = roster.learner(id) {
+            self.members.entry(id).or_insert_with(|| member.into()).is_learner = is_learner;
+        } else {
+            self.members.remove(&id);
+        }
+        if change.kind == ConfChangeType::RemoveNode {
+            self.removed.push(id);
+        }
+    }
 }
 
 /// The result of [`members`]: each source's membership, or why it could not be read.
@@ -286,17 +312,11 @@ fn of_snap(
         });
         let file = path.clone();
         let removed = store.removed;
-        let members: BTreeMap<u64, MemberFacts> = members.collect();
-        let configured = configuration(conf_state);
-        let ids: BTreeSet<u64> = members.keys().chain(configured.keys()).copied().collect();
-        for id in ids {
-            let (a, b) = (role(members.get(&id)), role(configured.get(&id)));
-            if a != b {
-                conflicts.push(format!(
-                    "member {id:x}: role: the .snap file has {a} in its store but {b} in its \
-                     conf state"
-                ));
-            }
+        let members: MembersById = members.collect();
+        for (id, a, b) in role_differences(&members, &configuration(&conf_state)) {
+            conflicts.push(format!(
+                "member {id:x}: role: the .snap file has {a} in its store but {b} in its conf state"
+            ));
         }
         let found = Membership { file, index, members, removed, unread: Vec::new() };
         left_out.extend(skipped.into_iter().map(|error| format!("skipped: {error}")));
@@ -309,16 +329,30 @@ fn of_snap(
 }
 
 /// Returns the voters and learners of a conf state.
-fn configuration(state: ConfState) -> BTreeMap<u64, MemberFacts> {
-    let mut members = BTreeMap::new();
-    for (ids, is_learner) in [(state.voters, false), (state.learners, true)] {
-        let facts = MemberFacts { is_learner, ..MemberFacts::default() };
-        members.extend(ids.into_iter().map(|id| (id, facts.clone())));
-    }
-    members
+pub(super) fn configuration(state: &ConfState) -> MembersById {
+    let voters = state.voters.iter().map(|id| (*id, false));
+    let learners = state.learners.iter().map(|id| (*id, true));
+    with_roles(voters.chain(learners))
 }
 
-fn role(facts: Option<&MemberFacts>) -> &'static str {
+/// Returns members of which only the role is known. Each item is an ID and whether it is a learner.
+pub(super) fn with_roles(roles: impl Iterator<Item = (u64, bool)>) -> MembersById {
+    roles
+        .map(|(id, is_learner)| (id, MemberFacts { is_learner, ..MemberFacts::default() }))
+        .collect()
+}
+
+/// Returns each member whose role differs between two sources, with its role in each of them.
+pub(super) fn role_differences(
+    a: &MembersById,
+    b: &MembersById,
+) -> Vec<(u64, &'static str, &'static str)> {
+    let ids: BTreeSet<u64> = a.keys().chain(b.keys()).copied().collect();
+    let roles = ids.into_iter().map(|id| (id, role(a.get(&id)), role(b.get(&id))));
+    roles.filter(|(_, in_a, in_b)| in_a != in_b).collect()
+}
+
+pub(super) fn role(facts: Option<&MemberFacts>) -> &'static str {
     match facts {
         None => "no member",
         Some(facts) if facts.is_learner => "learner",
@@ -394,7 +428,9 @@ impl WalMembership {
         self.last = summary.last_index.unwrap_or(base.index);
         let why = |torn: &Break| unreadable(&wal, torn.at, torn.message()).to_string();
         self.torn = summary.torn.as_ref().map(why);
-        self.membership.members.extend(base.conf_state.map(configuration).unwrap_or_default());
+        if let Some(state) = &base.conf_state {
+            self.membership.members.extend(configuration(state));
+        }
         self.begin(others.into_iter().flatten());
         let commit = summary.hard_state.commit();
         self.membership.index = commit;
@@ -444,7 +480,7 @@ impl WalMembership {
                 if let Some(change) = LoggedChange::decode(entry) {
                     self.changes.entry(change.node).or_default().push(entry.index);
                     if committed {
-                        self.change(change);
+                        self.membership.apply(&mut self.roster, change);
                     }
                 }
             }
@@ -458,23 +494,6 @@ impl WalMembership {
                 }
             }
             _ => {}
-        }
-    }
-
-    /// Applies a change to the roster. If the roster accepts it, also updates `self.membership`.
-    fn change(&mut self, change: LoggedChange) {
-        if !self.roster.apply(&change) || matches!(change.kind, ConfChangeType::Unknown(_)) {
-            return;
-        }
-        let (id, member) = (change.node, change.context.member);
-        let Some(is_learner) = self.roster.learner(id) else {
-            self.membership.members.remove(&id);
-            return self.membership.removed.push(id);
-        };
-        let facts = self.membership.members.entry(id).or_insert_with(|| member.clone().into());
-        facts.is_learner = is_learner;
-        if change.kind == ConfChangeType::UpdateNode {
-            facts.peer_urls = Some(member.peer_urls);
         }
     }
 }

@@ -12,18 +12,17 @@
 //! directory. Such a problem is reported as damage if it affects the version that wrote the
 //! database, and otherwise as a note.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use super::findings::{Cause, Findings};
 use super::{DatabaseFacts, Severity};
 use crate::base::release::READABLE;
-use crate::format::schema::{LoggedChange, Membership, Roster};
+use crate::format::schema::{LoggedChange, Roster};
 use crate::format::snap::{Snap, Store};
 use crate::format::wal::{Change, ConfChangeType};
-
-/// Maps a member ID to whether that member is a learner.
-type Roles = BTreeMap<u64, bool>;
+use crate::inspect::members::{
+    MembersById, Membership, configuration, role, role_differences, with_roles,
+};
 
 pub(super) struct Sources<'s> {
     pub(super) database: &'s DatabaseFacts,
@@ -47,32 +46,14 @@ pub(super) fn check(sources: &Sources<'_>, found: &mut Findings) {
     sources.store(found);
 }
 
-fn names(roles: &Roles) -> String {
-    let all: Vec<String> = roles
-        .iter()
-        .map(|(id, learner)| format!("{} {id:x}", if *learner { "learner" } else { "voter" }))
-        .collect();
+fn names(members: &MembersById) -> String {
+    let all: Vec<String> =
+        members.iter().map(|(id, facts)| format!("{} {id:x}", role(Some(facts)))).collect();
     if all.is_empty() { "no member".to_owned() } else { all.join(", ") }
 }
 
-fn role(roles: &Roles, id: u64) -> &'static str {
-    match roles.get(&id) {
-        Some(true) => "learner",
-        Some(false) => "voter",
-        None => "no member",
-    }
-}
-
-/// Returns the voters and learners in a snapshot's conf state.
-fn configured(snap: &Snap) -> Roles {
-    let ids = |ids: &[u64], learner| ids.iter().map(move |id| (*id, learner)).collect();
-    let mut roles: Roles = ids(&snap.conf_state.voters, false);
-    roles.extend::<Roles>(ids(&snap.conf_state.learners, true));
-    roles
-}
-
-fn has_voter(roles: &Roles) -> bool {
-    roles.values().any(|learner| !learner)
+fn has_voter(members: &MembersById) -> bool {
+    members.values().any(|facts| !facts.is_learner)
 }
 
 impl Sources<'_> {
@@ -85,17 +66,15 @@ impl Sources<'_> {
     }
 
     /// Applies the WAL's membership changes after index `from`, up to and including `to`, to
-    /// `roles`. Skips a change that `roster` rejects, because etcd does not pass it to raft.
-    fn changed(&self, mut roles: Roles, mut roster: Roster, from: u64, to: u64) -> Roles {
+    /// `members`. Skips a change that `roster` rejects, because etcd does not pass it to raft.
+    fn changed(&self, members: MembersById, mut roster: Roster, from: u64, to: u64) -> MembersById {
+        let mut membership = Membership { members, ..Membership::default() };
         for change in self.changes.iter().filter(|change| (from + 1..=to).contains(&change.index)) {
-            let id = change.node_id;
-            let logged = LoggedChange::new(change.index, change.kind, id, &change.context);
-            if roster.apply(&logged) && change.kind != ConfChangeType::UpdateNode {
-                roles.remove(&id);
-                roles.extend(roster.learner(id).map(|learner| (id, learner)));
-            }
+            let logged =
+                LoggedChange::new(change.index, change.kind, change.node_id, &change.context);
+            membership.apply(&mut roster, logged);
         }
-        roles
+        membership.members
     }
 
     /// Returns the membership as of the `.snap` file, for validating later changes. The members
@@ -120,10 +99,13 @@ impl Sources<'_> {
         self.database.removed.contains(&self.own) || self.changes.iter().any(gone)
     }
 
-    fn by_database(&self) -> Option<Roles> {
+    /// Returns `None` if the `members` bucket was not read completely.
+    fn by_database(&self) -> Option<MembersById> {
         let facts = self.database;
-        let known = facts.complete && !facts.members_in_part;
-        known.then(|| facts.members.iter().map(|one| (one.id, one.is_learner)).collect())
+        if !facts.complete || facts.members_in_part {
+            return None;
+        }
+        Some(with_roles(facts.members.iter().map(|member| (member.id, member.is_learner))))
     }
 
     /// Checks the `members` bucket. Without a voter, etcd 3.7 panics or never elects itself.
@@ -158,7 +140,7 @@ impl Sources<'_> {
     /// Checks the conf state. etcd 3.6 and older hang if it lacks a voter or lacks this member.
     fn configuration(&self, found: &mut Findings) {
         let from = self.snap.map_or(0, |snap| snap.index);
-        let first = self.snap.map_or_else(Roles::new, configured);
+        let first = self.snap.map(|snap| configuration(&snap.conf_state)).unwrap_or_default();
         let roster = self.roster(self.snap.and_then(|snap| snap.store().ok()).as_ref());
         let file = self.snap.map_or(self.wal, |snap| &snap.file);
         let roles = self.changed(first.clone(), roster.clone(), from, u64::MAX);
@@ -188,10 +170,12 @@ impl Sources<'_> {
         let has_later_entries = self.whole_from.is_none_or(|first| first <= from.saturating_add(1));
         if applied >= from && has_later_entries {
             let then = self.changed(first, roster, from, applied);
-            let names = ("bucket members", "the ConfState and the WAL");
-            differences(names, [&database, &then], |what| {
+            for (id, a, b) in role_differences(&database, &then) {
+                let what = format!(
+                    "member {id:x}: {a} in bucket members, but {b} in the ConfState and the WAL"
+                );
                 found.note(self.database_file, what);
-            });
+            }
         }
     }
 
@@ -200,16 +184,14 @@ impl Sources<'_> {
     fn store(&self, found: &mut Findings) {
         let Some(snap) = self.snap else { return };
         let Ok(store) = snap.store() else { return };
-        let roles: Roles = store.members.iter().map(|one| (one.id, one.is_learner)).collect();
+        let roles = with_roles(store.members.iter().map(|member| (member.id, member.is_learner)));
         let roster = self.roster(Some(&store));
         let after = self.changed(roles.clone(), roster.clone(), snap.index, u64::MAX);
-        let voters = self.changed(
-            snap.conf_state.voters.iter().map(|id| (*id, false)).collect(),
-            roster,
-            snap.index,
-            u64::MAX,
-        );
+        let voters = with_roles(snap.conf_state.voters.iter().map(|id| (*id, false)));
+        let voters = self.changed(voters, roster, snap.index, u64::MAX);
         let own = self.own;
+        let is_learner_in_store = after.get(&own).is_some_and(|facts| facts.is_learner);
+        let is_voter_in_raft = voters.get(&own).is_some_and(|facts| !facts.is_learner);
         if !after.contains_key(&own) && !self.own_is_removed() && !store.removed.contains(&own) {
             let what = format!(
                 "expected this member ({own:x}) in the v2 store, found {}: etcd 3.5 and older \
@@ -217,24 +199,12 @@ impl Sources<'_> {
                 names(&roles)
             );
             found.add(self.up_to(5), Cause::Membership(4..=5), &snap.file, None, what);
-        } else if after.get(&own) == Some(&true) && voters.get(&own) == Some(&false) {
+        } else if is_learner_in_store && is_voter_in_raft {
             let what = format!(
                 "the v2 store lists member {own:x} as a learner, but the ConfState lists it as a \
                  voter: etcd 3.5 and older reject most requests"
             );
             found.add(self.up_to(5), Cause::Membership(4..=5), &snap.file, None, what);
-        }
-    }
-}
-
-/// Reports each member whose role differs between two sources.
-fn differences(names: (&str, &str), roles: [&Roles; 2], mut find: impl FnMut(String)) {
-    let [one, other] = roles;
-    let ids: BTreeSet<u64> = one.keys().chain(other.keys()).copied().collect();
-    for id in ids {
-        let (a, b) = (role(one, id), role(other, id));
-        if a != b {
-            find(format!("member {id:x}: {a} in {}, but {b} in {}", names.0, names.1));
         }
     }
 }
