@@ -111,7 +111,8 @@ mod tests {
         ) {
             let bytes = framed(&messages);
             let mut frames = Frames::default();
-            let (mut out, mut at) = (Vec::new(), 0);
+            let mut out = Vec::new();
+            let mut at = 0;
             for chunk_size in chunk_sizes.iter().cycle() {
                 if at == bytes.len() { break }
                 let end = (at + chunk_size).min(bytes.len());

@@ -84,13 +84,15 @@ fn unknown(
         if message.field(tag.number).is_some() {
             continue;
         }
-        let head: &[u8] = match (out.len() == start, first) {
-            (true, true) => b"\"unknown\":[",
-            (true, false) => b",\"unknown\":[",
-            (false, _) => b",",
-        };
-        out.extend_from_slice(head);
-        let (number, wire) = (tag.number, tag.wire);
+        if out.len() > start {
+            out.push(b',');
+        } else if first {
+            out.extend_from_slice(b"\"unknown\":[");
+        } else {
+            out.extend_from_slice(b",\"unknown\":[");
+        }
+        let number = tag.number;
+        let wire = tag.wire;
         out.extend_from_slice(format!(r#"{{"field":{number},"wire":{wire},"#).as_bytes());
         match content(field) {
             Some(Value::Number(number)) => {
@@ -167,7 +169,7 @@ fn member(
     depth: usize,
     encoding: Encoding,
 ) {
-    let last = (!field.repeated).then(|| occurrences(message, bytes, index).last()).flatten();
+    let last = if field.repeated { None } else { occurrences(message, bytes, index).last() };
     if let (Kind::Bytes, Some(Value::Bytes(bytes))) = (field.kind, &last) {
         return bytes_member(out, field.name, bytes, encoding);
     }

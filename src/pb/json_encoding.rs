@@ -75,7 +75,7 @@ fn snake(name: &str) -> String {
             b'-' => out.push('_'),
             // A word starts after a lowercase letter or a digit, or at the last of several
             // capitals. `URLs` is one word.
-            _ if byte.is_ascii_uppercase() => {
+            b'A'..=b'Z' => {
                 let word = at > 0
                     && (lower(at - 1)
                         || bytes.get(at - 1).is_some_and(u8::is_ascii_digit)

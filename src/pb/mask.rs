@@ -47,7 +47,9 @@ fn rewrite(
     message: &[u8],
     mut replace: impl FnMut(u32, &[u8]) -> Option<Vec<u8>>,
 ) -> Option<Vec<u8>> {
-    let (mut wire, mut out, mut copied) = (Wire::new(message), Vec::new(), 0);
+    let mut wire = Wire::new(message);
+    let mut out = Vec::new();
+    let mut copied = 0;
     while let Ok(Some(tag)) = wire.tag() {
         if tag.wire != BYTES {
             match wire.skip(tag) {
@@ -77,7 +79,8 @@ mod tests {
     };
 
     fn with_secrets(secret: &str) -> Vec<u8> {
-        let (name, secret) = (|| "bob".into(), || secret.to_owned());
+        let name = || "bob".into();
+        let secret = || secret.to_owned();
         let request = InternalRaftRequest {
             id: 7,
             authenticate: Some(InternalAuthenticateRequest {
@@ -113,7 +116,8 @@ mod tests {
     #[test]
     fn v2_user_loses_its_hash() {
         let request = |path: &str, value: &str| {
-            let (path, val) = (Some(path.into()), Some(value.into()));
+            let path = Some(path.into());
+            let val = Some(value.into());
             Request { method: Some("PUT".into()), path, val, ..Default::default() }.encode_to_vec()
         };
         let masked = request("/2/users/bob", "<value removed>");

@@ -75,7 +75,8 @@ pub(crate) fn quote_open(out: &mut Vec<u8>, mut bytes: &[u8]) {
         }
         // Large enough for a fully escaped block and a character that crosses its end.
         let mut text = [0; 4 * BLOCK + 4];
-        let (mut length, mut read) = (0, 0);
+        let mut length = 0;
+        let mut read = 0;
         while read < block.len() {
             let byte = block[read];
             let next = bytes.get(read + 1).copied().unwrap_or(0);
@@ -117,7 +118,8 @@ fn all_plain(block: &[u8]) -> bool {
 fn decode_multibyte(bytes: &[u8]) -> (Option<char>, usize) {
     let rest = |at: usize| bytes.get(at).filter(|byte| **byte & 0xc0 == 0x80);
     let six = |byte: &u8| u32::from(byte & 0x3f);
-    let (lead, one) = (u32::from(bytes[0]), rest(1));
+    let lead = u32::from(bytes[0]);
+    let one = rest(1);
     // Overlong encodings, surrogates and values above U+10FFFF are invalid.
     let (code, width, minimum) = match (lead, one, rest(2), rest(3)) {
         (0xc2..=0xdf, Some(a), ..) => ((lead & 0x1f) << 6 | six(a), 2, 0x80),
@@ -129,9 +131,9 @@ fn decode_multibyte(bytes: &[u8]) -> (Option<char>, usize) {
         }
         _ => return (None, 1),
     };
-    match char::from_u32(code).filter(|_| code >= minimum) {
-        Some(character) => (Some(character), width),
-        None => (None, 1),
+    match char::from_u32(code) {
+        Some(character) if code >= minimum => (Some(character), width),
+        _ => (None, 1),
     }
 }
 
@@ -237,8 +239,8 @@ mod tests {
                                 match character {
                                     '\0' => want.push_str("\\x00"),
                                     '\x7f' => want.push_str("\\x7f"),
-                                    _ if printable(character) => want.push(character),
-                                    _ if u32::from(character) > 0xffff => {
+                                    visible if printable(visible) => want.push(visible),
+                                    '\u{10000}'..=char::MAX => {
                                         want += &format!("\\U{:08x}", u32::from(character));
                                     }
                                     _ => want += &format!("\\u{:04x}", u32::from(character)),

@@ -136,7 +136,8 @@ impl Compare {
             TargetUnion::Value(_) => CompareTarget::Value,
             TargetUnion::Lease(_) => CompareTarget::Lease,
         };
-        let (result, target) = (result.into(), target.into());
+        let result = result.into();
+        let target = target.into();
         Self { key, result, target, target_union: Some(operand), range_end: Bytes::new() }
     }
 }

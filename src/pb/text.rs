@@ -53,7 +53,9 @@ struct Slot<'a> {
 /// Returns the known fields in declaration order, and whether there are unknown ones. Only the last
 /// field of each oneof is kept.
 fn slots<'a>(message: &'static Message, bytes: &'a [u8]) -> (Vec<Slot<'a>>, bool) {
-    let (mut found, mut unknown, mut oneof) = (Vec::with_capacity(8), false, false);
+    let mut found = Vec::with_capacity(8);
+    let mut unknown = false;
+    let mut oneof = false;
     let mut wire = Wire::new(bytes);
     while let Ok(Some(tag)) = wire.tag() {
         let Some((index, field)) = message.field(tag.number) else {
@@ -68,12 +70,10 @@ fn slots<'a>(message: &'static Message, bytes: &'a [u8]) -> (Vec<Slot<'a>>, bool
             Kind::Text | Kind::Bytes | Kind::Message(_) => wire.bytes(tag).map(|bytes| {
                 found.push(Slot { index, field, value: Value::Bytes(bytes) });
             }),
-            _ if field.repeated => wire.numbers(tag, |number| {
-                found.push(Slot { index, field, value: Value::Number(number) });
-            }),
-            _ => wire.number(tag).map(|number| {
-                found.push(Slot { index, field, value: Value::Number(number) });
-            }),
+            _ => {
+                let add = |number| found.push(Slot { index, field, value: Value::Number(number) });
+                if field.repeated { wire.numbers(tag, add) } else { wire.number(tag).map(add) }
+            }
         };
         if read.is_err() {
             break;
@@ -257,7 +257,8 @@ fn strict_varint(wire: &mut Wire<'_>, bytes: &[u8]) -> Option<u64> {
 /// For each byte: its escaped form padded to four bytes, and the length of that form.
 #[expect(clippy::indexing_slicing, clippy::cast_possible_truncation, reason = "byte < 256")]
 const ESCAPES: ([[u8; 4]; 256], [u8; 256]) = {
-    let (mut text, mut length) = ([[0; 4]; 256], [0; 256]);
+    let mut text = [[0; 4]; 256];
+    let mut length = [0; 256];
     let mut byte = 0;
     while byte < 256 {
         let short = match byte as u8 {
@@ -410,7 +411,8 @@ mod tests {
         let state = [0x18, 6, 0x50, 0];
         let mark = [8, 1, 0x1a, 4, 8, 7, 0x50, 9, 0x50, 0];
         let both = |message, bytes: &[u8]| {
-            let (mut ours, mut original) = (Vec::new(), Vec::new());
+            let mut ours = Vec::new();
+            let mut original = Vec::new();
             write(&mut ours, message, bytes);
             write_as_original(&mut original, message, bytes);
             [ours, original].map(|text| String::from_utf8(text).expect("ASCII"))

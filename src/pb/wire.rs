@@ -226,8 +226,13 @@ fn check_within(message: &'static Message, bytes: &[u8], depth: usize) -> Result
                 };
                 check_within(nested, bytes, depth)?;
             }
-            _ if field.repeated => wire.numbers(tag, drop)?,
-            _ => drop(wire.number(tag)?),
+            _ => {
+                if field.repeated {
+                    wire.numbers(tag, drop)?;
+                } else {
+                    wire.number(tag)?;
+                }
+            }
         }
     }
     Ok(())

@@ -201,7 +201,8 @@ impl<'a> Walk<'a> {
                     self.add_finding(current, None, Severity::Damaged, fault);
                 }
             }
-            let empty = self.wal.segments().get(current).is_some_and(|s| s.image().is_empty());
+            let empty =
+                self.wal.segments().get(current).is_some_and(|file| file.image().is_empty());
             if empty {
                 self.add_finding(current, None, Severity::Damaged, Fault::EmptySegment);
             }
@@ -248,7 +249,8 @@ impl<'a> Walk<'a> {
                 if self.report.findings.len() < MAX_LISTED {
                     self.crc_findings.push((self.report.findings.len(), self.valid_records));
                 }
-                let (whole_after, empty) = (0, *torn);
+                let whole_after = 0;
+                let empty = *torn;
                 Fault::Crc { stored, computed, kind, entry, whole_after, empty }
             }
             BreakKind::Chain { stored, computed } => {
@@ -301,7 +303,8 @@ impl<'a> Walk<'a> {
                     self.header_commit = Some(state.commit());
                 }
                 if located.checked {
-                    let (last, commit) = (self.last_index(), state.commit());
+                    let last = self.last_index();
+                    let commit = state.commit();
                     if let Some(start) = self.leader_snapshot.state(last, commit) {
                         self.continue_from(located.at, start);
                     }
@@ -317,8 +320,9 @@ impl<'a> Walk<'a> {
                 }
             }),
             RecordKind::Snapshot => SnapshotRecord::decode(record.data()).map(|snapshot| {
-                let mismatch = self.order.snapshot(&snapshot).filter(|_| located.checked);
-                if let Some(fault) = mismatch {
+                if located.checked
+                    && let Some(fault) = self.order.snapshot(&snapshot)
+                {
                     self.damaged(segment, offset, fault);
                 }
                 if located.checked && self.report.last.is_some() {
@@ -368,13 +372,16 @@ impl<'a> Walk<'a> {
         // that record is a hard state, trust it only if the record after it has a valid checksum.
         let is_state = located.record.kind == RecordKind::State;
         let after_state = std::mem::replace(&mut self.after_state, is_state);
-        if let Some((at, state)) = self.torn.filter(|_| located.checked) {
+        if located.checked
+            && let Some((at, state)) = self.torn
+        {
             match (located.record.kind, entry) {
                 (RecordKind::State, _) => self.torn = Some((at, true)),
                 (_, Some(_)) if !follows_entry => self.torn = Some((at, false)),
                 (_, Some(entry)) if state || after_state => {
                     self.torn = None;
-                    let (entry, byte) = (entry.index, located.at.offset);
+                    let entry = entry.index;
+                    let byte = located.at.offset;
                     self.damaged(at.0, at.1, Fault::Synced { entry, byte });
                 }
                 _ => {}
@@ -433,7 +440,9 @@ impl<'a> Walk<'a> {
         if entry.kind == EntryKind::ConfChange
             && let Ok(ConfChange { node_id, kind, context, .. }) = ConfChange::decode(entry.data())
         {
-            let (at, index, context) = (located.at, entry.index, context.into());
+            let at = located.at;
+            let index = entry.index;
+            let context = context.into();
             self.report.changes.push(Change { at, index, node_id, kind, context });
         }
         let faults = self.order.entry(entry, !lost).into_iter().chain(entry.content_fault());
@@ -494,7 +503,8 @@ impl<'a> Walk<'a> {
         if let (Some(last), Some((index, _))) = (self.wal.segments().last(), self.report.last)
             && self.end == Some((self.wal.segments().len() - 1, last.image().len()))
         {
-            let (sequence, index) = (last.name.sequence.saturating_add(1), index.saturating_add(1));
+            let sequence = last.name.sequence.saturating_add(1);
+            let index = index.saturating_add(1);
             self.report.follower = Some(SegmentName { sequence, index });
         }
         for ((segment, offset), gap, _) in std::mem::take(&mut self.unconfirmed) {

@@ -483,7 +483,8 @@ impl<'a> Cursor<'a> {
     /// Verifies the record's checksum and advances the running value. Returns the record, and whether
     /// the checksum could be compared. The frame must be inside the file.
     fn checksum(&mut self, segment: &'a Segment, frame: Frame) -> Result<(Decoded, bool), Break> {
-        let (at, is_last) = (self.at, self.is_last());
+        let at = self.at;
+        let is_last = self.is_last();
         let body = match self.window.get(
             segment,
             at.offset + LENGTH_FIELD_BYTES,
@@ -492,12 +493,13 @@ impl<'a> Cursor<'a> {
             Ok(body) => body,
             Err(error) => return Err(self.disk(error)),
         };
-        let torn = || is_last.then(|| empty_sector(body, at.offset + LENGTH_FIELD_BYTES)).flatten();
+        let torn =
+            || if is_last { empty_sector(body, at.offset + LENGTH_FIELD_BYTES) } else { None };
         let record = body.get(..usize::try_from(frame.record).unwrap_or(usize::MAX));
         let record = match Record::decode(record.unwrap_or_default()) {
             Ok(record) => record,
             Err(bad) => {
-                let whole = self.look_ahead.then(|| decode_unframed(body)).flatten();
+                let whole = if self.look_ahead { decode_unframed(body) } else { None };
                 let whole = whole.filter(|(record, _)| match self.chain {
                     Chain::Value(value) => {
                         crc32c::crc32c_append(value, record.data()) == record.crc
@@ -505,17 +507,16 @@ impl<'a> Cursor<'a> {
                     _ => false,
                 });
                 let torn = torn();
-                let next = whole.map(|(record, length)| {
-                    (
-                        at.offset
-                            + LENGTH_FIELD_BYTES
-                            + length.next_multiple_of(LENGTH_FIELD_BYTES),
-                        Chain::Value(record.crc),
-                    )
-                });
-                let (offset, chain) = next.unwrap_or((at.offset + frame.length(), Chain::Unknown));
-                (self.at.offset, self.chain) = (offset, chain);
-                let next_frame = next.map(|(offset, _)| offset);
+                let mut next_frame = None;
+                if let Some((record, length)) = whole {
+                    let padded = length.next_multiple_of(LENGTH_FIELD_BYTES);
+                    self.at.offset = at.offset + LENGTH_FIELD_BYTES + padded;
+                    self.chain = Chain::Value(record.crc);
+                    next_frame = Some(self.at.offset);
+                } else {
+                    self.at.offset = at.offset + frame.length();
+                    self.chain = Chain::Unknown;
+                }
                 return Err(Break { at, kind: BreakKind::NotARecord { bad, torn, next_frame } });
             }
         };
@@ -568,7 +569,9 @@ impl<'a> Cursor<'a> {
         Decoded { kind, crc, data }: Decoded,
         checked: bool,
     ) -> Located<'_> {
-        let (at, hidden, length) = (self.at, self.hidden, frame.length());
+        let at = self.at;
+        let hidden = self.hidden;
+        let length = frame.length();
         self.at.offset += length;
         let body = self.window.loaded(at.offset + LENGTH_FIELD_BYTES, frame.record);
         let record = Record { kind, crc, data: data.and_then(|data| body.get(data)) };

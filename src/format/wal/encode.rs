@@ -205,7 +205,8 @@ impl Encoder {
             return Err(EncodeError::NoConfState { index: snapshot.index });
         }
         if snapshot.index == self.last_index && self.overridden_to > self.last_index {
-            let (index, overridden_to) = (snapshot.index, self.overridden_to);
+            let index = snapshot.index;
+            let overridden_to = self.overridden_to;
             return Err(EncodeError::Revives { index, overridden_to });
         }
         batch.clear();

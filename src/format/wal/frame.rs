@@ -110,7 +110,9 @@ pub struct Record<'a> {
 impl<'a> Record<'a> {
     #[inline]
     pub fn decode(bytes: &'a [u8]) -> Result<Self, Bad> {
-        let (mut kind, mut crc, mut data) = (0, 0, None);
+        let mut kind = 0;
+        let mut crc = 0;
+        let mut data = None;
         let mut wire = Wire::new(bytes);
         while let Some(tag) = wire.tag()? {
             match tag.number {
@@ -185,7 +187,8 @@ pub(super) fn plausible(head: &[u8], left: u64) -> Option<(Frame, RecordKind)> {
     // length>`.
     let [0x08, kind @ 1..=5, 0x10, ..] = *record else { return None };
     let mut wire = Wire::new(record);
-    let (mut crc_seen, mut data) = (false, None);
+    let mut crc_seen = false;
+    let mut data = None;
     while wire.at() as u64 != frame.record {
         let tag = wire.tag().ok()??;
         match tag.number {

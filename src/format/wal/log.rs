@@ -212,7 +212,8 @@ fn read(
             Some(Err(stop)) => return Err(ReadAllError::Break(stop)),
             Some(Ok(located)) => located,
         };
-        let (at, record) = (located.at, located.record);
+        let at = located.at;
+        let record = located.record;
         summary.crc = record.crc;
         summary.note_jump(position, at);
         summary.mark(at);
@@ -231,8 +232,11 @@ fn read(
             },
             RecordKind::State => {
                 let state = payload::hard_state(record.data()).map_err(payload)?;
-                let (last, commit) = (summary.last(), state.commit());
-                if let Some(from) = leader_snapshot.as_mut().and_then(|it| it.state(last, commit)) {
+                let last = summary.last();
+                let commit = state.commit();
+                if let Some(leader_snapshot) = &mut leader_snapshot
+                    && let Some(from) = leader_snapshot.state(last, commit)
+                {
                     summary.continue_from(at, from.index);
                 }
                 unconfirmed = unconfirmed.filter(|(_, index)| *index > commit);
@@ -254,9 +258,8 @@ fn read(
                 let entry = Entry::decode(record.data()).map_err(payload)?;
                 if let Err(gap) = summary.entry(at, &entry, start) {
                     let last = summary.last();
-                    let Some(from) =
-                        leader_snapshot.as_mut().and_then(|it| it.entry(last, entry.index))
-                    else {
+                    let Some(leader_snapshot) = &mut leader_snapshot else { return Err(gap) };
+                    let Some(from) = leader_snapshot.entry(last, entry.index) else {
                         return Err(gap);
                     };
                     summary.continue_from(at, from.index);
@@ -400,7 +403,8 @@ impl Summary {
 
     fn entry(&mut self, at: Position, entry: &Entry<'_>, start: Start) -> Result<(), ReadAllError> {
         let (index, term) = (entry.index, entry.term);
-        let (base, entries) = (self.base(), self.entries - self.entries_before_base);
+        let base = self.base();
+        let entries = self.entries - self.entries_before_base;
         let Some(slot) = index.checked_sub(base).and_then(|above| above.checked_sub(1)) else {
             return Ok(());
         };
@@ -450,7 +454,8 @@ pub fn first_metadata(wal: &Wal) -> Option<Metadata> {
 /// These are the records at or below the last commit index. `wal` must contain all of the log's
 /// segments.
 pub fn valid_snapshots(wal: &Wal) -> Result<Vec<SnapshotRecord>, ReadAllError> {
-    let (mut records, mut commit) = (Vec::new(), 0);
+    let mut records = Vec::new();
+    let mut commit = 0;
     let mut cursor = Cursor::new(wal);
     while let Some(event) = cursor.next() {
         let located = match event {
@@ -458,7 +463,8 @@ pub fn valid_snapshots(wal: &Wal) -> Result<Vec<SnapshotRecord>, ReadAllError> {
             Err(stop) if stop.ends_quietly() => break,
             Err(stop) => return Err(ReadAllError::Break(stop)),
         };
-        let (at, record) = (located.at, located.record);
+        let at = located.at;
+        let record = located.record;
         let payload = |bad| ReadAllError::Payload { at, kind: record.kind, bad };
         match record.kind {
             RecordKind::Snapshot => {
@@ -640,7 +646,9 @@ mod tests {
         /// Compares `Live` with the list of entries that etcd builds.
         #[test]
         fn live_set_matches_a_list_of_entries(steps in proptest::collection::vec(0..6_u64, 0..60)) {
-            let (mut list, mut summary, mut written) = (Vec::new(), Summary::default(), Vec::new());
+            let mut list = Vec::new();
+            let mut summary = Summary::default();
+            let mut written = Vec::new();
             let at = |slot: usize| at(slot as u64 * MARK_INTERVAL);
             for (slot, back) in steps.into_iter().enumerate() {
                 let index = (list.len() as u64 + 1).saturating_sub(back).max(1);

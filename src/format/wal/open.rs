@@ -60,7 +60,8 @@ pub struct Opened {
 type OpenSegments = Vec<(SegmentName, Arc<dyn Handle>)>;
 
 fn listing(storage: &dyn Storage, folder: &Path) -> Result<Listing, disk::Error> {
-    let (mut segments, mut ignored) = (Vec::new(), Vec::new());
+    let mut segments = Vec::new();
+    let mut ignored = Vec::new();
     for entry in storage.list(folder)? {
         let path = folder.join(&entry.name);
         match entry.name.to_str().and_then(SegmentName::parse) {
@@ -167,7 +168,8 @@ pub fn open(
     }
     let last_index = |summary: &Summary| summary.last_index.unwrap_or(0).max(start.index);
     if last_index(&summary) < least {
-        let (at, last) = (summary.end, last_index(&summary));
+        let at = summary.end;
+        let last = last_index(&summary);
         let file = wal.path(at.segment).to_owned();
         return Err(OpenError::Short { file, offset: at.offset, last, least });
     }
@@ -186,7 +188,8 @@ pub fn open(
                  changed. Run `ekutl doctor` on the data directory",
                 finding.fault
             );
-            let (file, offset) = (finding.file, finding.offset.unwrap_or(end));
+            let file = finding.file;
+            let offset = finding.offset.unwrap_or(end);
             return Err(OpenError::Unreadable { file, offset, problem });
         }
         repaired = Some(repair(&**storage, &last, end)?);

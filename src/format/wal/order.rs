@@ -72,9 +72,11 @@ impl Order {
     /// Returns the term of a live entry.
     fn term_of(&self, index: u64) -> Option<u64> {
         let (first, last) = self.bounds?;
+        if !(first..=last).contains(&index) {
+            return None;
+        }
         let run = self.runs.partition_point(|(from, _)| *from <= index).checked_sub(1)?;
-        let term = self.runs.get(run).map(|(_, term)| *term);
-        term.filter(|_| (first..=last).contains(&index))
+        self.runs.get(run).map(|(_, term)| *term)
     }
 
     pub(super) fn state(&mut self, state: HardState) -> Vec<Fault> {

@@ -184,7 +184,9 @@ impl SnapshotRecord {
         let mut out = Vec::new();
         write::number(&mut out, 1, self.index);
         write::number(&mut out, 2, self.term);
-        if let Some(state) = self.conf_state.as_ref().filter(|_| release >= Release::V3_5) {
+        if release >= Release::V3_5
+            && let Some(state) = &self.conf_state
+        {
             write::bytes(&mut out, 3, &write::conf_state(state, release));
         }
         out

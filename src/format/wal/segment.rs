@@ -121,7 +121,8 @@ impl Listing {
             names.push(entry.map_err(failed)?.file_name());
         }
         names.sort();
-        let (mut segments, mut ignored) = (Vec::new(), Vec::new());
+        let mut segments = Vec::new();
+        let mut ignored = Vec::new();
         for name in names {
             match name.to_str().and_then(SegmentName::parse) {
                 Some(parsed) => segments.push((parsed, folder.join(&name))),
@@ -147,7 +148,8 @@ impl Listing {
         for ((after, _), (next, _)) in chosen.iter().zip(chosen.iter().skip(1)) {
             // Like etcd, allow a gap after sequence number 0.
             if after.sequence != 0 && after.sequence.checked_add(1) != Some(next.sequence) {
-                let (after, next) = (*after, *next);
+                let after = *after;
+                let next = *next;
                 return Err(Error::Missing { folder: folder(), from: first, after, next });
             }
         }
@@ -262,16 +264,17 @@ impl Wal {
     /// FIFO, is included and fails when it is read.
     pub fn open_each(listing: &Listing, access: Access) -> Self {
         let count = listing.segments.len();
-        let open = |(position, (name, path)): (usize, &(SegmentName, PathBuf))| {
+        let mut segments = Vec::new();
+        for (position, (name, path)) in listing.segments.iter().enumerate() {
             let image = match open_segment(path, access, position + 1 == count) {
                 Ok(image) => image,
                 // A running server purged the segment after it was listed.
-                Err(_) if path.symlink_metadata().is_err() => return None,
+                Err(_) if path.symlink_metadata().is_err() => continue,
                 Err(error) => Box::new(Unreadable::new(path, &error)),
             };
-            Some(Segment::new(*name, image))
-        };
-        Self { segments: listing.segments.iter().enumerate().filter_map(open).collect() }
+            segments.push(Segment::new(*name, image));
+        }
+        Self { segments }
     }
 
     pub fn segments(&self) -> &[Segment] {

@@ -29,9 +29,8 @@ pub(crate) fn corrupt_tail(wal: &Wal) -> Option<Finding> {
     }
     // The first damage looks like a torn write. It is corruption only if a later entry proves that
     // the damaged data had been synced.
-    breaks
-        .find(|finding| matches!(finding.fault, Fault::Synced { .. }))
-        .filter(|_| has_later_batch(wal))
+    let synced = breaks.find(|finding| matches!(finding.fault, Fault::Synced { .. }))?;
+    has_later_batch(wal).then_some(synced)
 }
 
 /// Returns whether the first damaged frame is followed by the end of a batch and another entry.
@@ -41,14 +40,18 @@ pub(crate) fn corrupt_tail(wal: &Wal) -> Option<Finding> {
 /// entries does not end a batch: it may be a commit index update, which is buffered and written at
 /// the front of the next batch.
 fn has_later_batch(wal: &Wal) -> bool {
-    let (mut last_index, mut broken, mut state_seen, mut entry_seen) = (None, false, false, false);
+    let mut last_index = None;
+    let mut broken = false;
+    let mut state_seen = false;
+    let mut entry_seen = false;
     let mut cursor = Cursor::looking_ahead(wal);
     while let Some(event) = cursor.next() {
         let Ok(located) = event else {
             // A hard state just before this damage may be a buffered commit index update at the
             // front of the damaged batch. Count it as the end of a batch only if an entry was read
             // between the first damage and that hard state.
-            (broken, state_seen) = (true, state_seen && entry_seen);
+            state_seen &= entry_seen;
+            broken = true;
             continue;
         };
         match located.record.kind {
@@ -60,7 +63,9 @@ fn has_later_batch(wal: &Wal) -> bool {
                 if state_seen && (entry_seen || follows_gap) {
                     return true;
                 }
-                (last_index, state_seen, entry_seen) = (Some(entry.index), false, broken);
+                last_index = Some(entry.index);
+                state_seen = false;
+                entry_seen = broken;
             }
             _ => {}
         }

@@ -101,7 +101,9 @@ impl Appender {
         options: &Options,
     ) -> Result<Self, disk::Error> {
         let preparer = Preparer::new(&storage, folder, options.segment_bytes, options.ahead)?;
-        let (folder, buffered, failure) = (folder.to_owned(), Vec::new(), None);
+        let folder = folder.to_owned();
+        let buffered = Vec::new();
+        let failure = None;
         let last_timing = (Duration::ZERO, Duration::ZERO);
         Ok(Self { storage, folder, locked, offset, buffered, preparer, failure, last_timing })
     }
@@ -321,7 +323,8 @@ pub fn create(
     }
 
     let mut encoder = Encoder::new(options.release, options.segment_bytes, metadata.encode());
-    let (mut bytes, mut snapshot_batch) = (Vec::new(), Batch::new());
+    let mut bytes = Vec::new();
+    let mut snapshot_batch = Batch::new();
     encoder.encode_header(&mut bytes);
     encoder.encode_snapshot(&mut snapshot_batch, &SnapshotRecord::default())?;
     bytes.extend_from_slice(snapshot_batch.bytes());

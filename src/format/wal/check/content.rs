@@ -8,7 +8,9 @@ use crate::pb::wire::{self, Wire};
 impl Entry<'_> {
     /// Returns the reason why etcd cannot apply this entry, if there is one.
     pub(crate) fn content_fault(&self) -> Option<Fault> {
-        let (index, kind, data) = (self.index, self.kind, self.data());
+        let index = self.index;
+        let kind = self.kind;
+        let data = self.data();
         let request = || Fault::Request { entry: index, kind, bytes: data.len() };
         match kind {
             EntryKind::Normal if self.plain_put().is_some() => None,
@@ -35,7 +37,10 @@ impl Entry<'_> {
 /// The empty entry that a new leader writes is valid, and so is a v2 request without a header.
 fn why_unsupported(data: &[u8]) -> Option<UnsupportedRequest> {
     let message = &fields::ETCDSERVERPB_INTERNALRAFTREQUEST;
-    let (mut has_operation, mut v2, mut has_id, mut unknown) = (false, false, false, None);
+    let mut has_operation = false;
+    let mut v2 = false;
+    let mut has_id = false;
+    let mut unknown = None;
     let mut wire = Wire::new(data);
     while let Ok(Some(tag)) = wire.tag() {
         match message.field(tag.number).map(|(_, field)| field.name) {
@@ -52,11 +57,16 @@ fn why_unsupported(data: &[u8]) -> Option<UnsupportedRequest> {
         }
         wire.skip(tag).ok()?;
     }
-    match (data.is_empty() || v2, has_operation, has_id) {
-        (true, ..) | (false, true, true) => None,
-        (false, false, _) => Some(UnsupportedRequest::Nothing { unknown }),
-        (false, true, false) => Some(UnsupportedRequest::NoHeader),
+    if data.is_empty() || v2 {
+        return None;
     }
+    if !has_operation {
+        return Some(UnsupportedRequest::Nothing { unknown });
+    }
+    if !has_id {
+        return Some(UnsupportedRequest::NoHeader);
+    }
+    None
 }
 
 /// Checks the member JSON in a membership change, except in a removal, where etcd ignores it.
