@@ -107,14 +107,14 @@ fn many_objects_and_their_warnings_keep_the_key_order() {
     let sandbox = KubernetesSandbox::with_ekd("");
     let key = |number| format!("/registry/configmaps/a/{number:04}");
     let is_damaged = |number: &usize| number % 50 == 49;
-    let value = |number| match is_damaged(&number) {
-        true => "{".to_owned(),
-        false => {
-            let metadata = json!({"name": format!("{number:04}"), "namespace": "a"});
-            let data = json!({"text": "x".repeat(number % 7 * 100)});
-            json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})
-                .to_string()
+    let value = |number| {
+        if is_damaged(&number) {
+            return "{".to_owned();
         }
+        let metadata = json!({"name": format!("{number:04}"), "namespace": "a"});
+        let data = json!({"text": "x".repeat(number % 7 * 100)});
+        json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})
+            .to_string()
     };
     sandbox.fill((0..1000).map(|number| (key(number), value(number))));
     sandbox.ctl("snapshot save many.db").ok();

@@ -532,9 +532,10 @@ fn unordered_keys_are_reported() {
             }
             let (code, stdout, stderr) = outcome;
             // Only the error counts, and not the warning of --force.
-            let stderr = match words.contains(&"--force") {
-                true => stderr.split_once("Error: ").map_or("", |(_, error)| error),
-                false => &stderr,
+            let stderr = if words.contains(&"--force") {
+                stderr.split_once("Error: ").map_or("", |(_, error)| error)
+            } else {
+                &stderr
             };
             let message = stderr.split_once(&format!("{file}: "));
             let message = message.map_or("", |(_, message)| message.trim_end());

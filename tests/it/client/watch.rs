@@ -125,9 +125,10 @@ async fn fragments_are_requested_only_after_a_response_was_too_large() {
             match (stream, request.fragment, request.start_revision) {
                 (0, false, 4) => {
                     exchange.send(&events(1, &[4]));
-                    match is_server_limit {
-                        true => exchange.end(RESOURCE_EXHAUSTED, "trying to send a large message"),
-                        false => exchange.send(&events(1, &[5; 20])),
+                    if is_server_limit {
+                        exchange.end(RESOURCE_EXHAUSTED, "trying to send a large message");
+                    } else {
+                        exchange.send(&events(1, &[5; 20]));
                     }
                 }
                 (1, true, 5) => {

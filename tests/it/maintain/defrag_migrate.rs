@@ -373,9 +373,10 @@ fn migrate_rejects_a_wal_without_its_starting_snapshot_record() {
         for minor in [5, 7] {
             let (dir, storage) = on_disk(META);
             let path = dir.path();
-            match is_empty {
-                true => std::fs::write(path.join(segment), b"").unwrap(),
-                false => std::fs::rename(path.join(segment), path.join(renamed)).unwrap(),
+            if is_empty {
+                std::fs::write(path.join(segment), b"").unwrap();
+            } else {
+                std::fs::rename(path.join(segment), path.join(renamed)).unwrap();
             }
             let before = std::fs::read(path.join("member/snap/db")).unwrap();
             let (directory, target) = (DataDir::at(path), Version::new(3, minor, 0));

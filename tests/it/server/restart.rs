@@ -135,9 +135,10 @@ async fn reset_returns_to_the_seed() {
         let error = client.put(put("large", &"x".repeat(600_000))).await.unwrap_err();
         assert!(error.to_string().contains("database space exceeded"), "{error}");
         server.fail_next(Fault::new("no-space").count(100)).unwrap();
-        match over_http {
-            true => control(&server, "reset").await,
-            false => server.reset().unwrap(),
+        if over_http {
+            control(&server, "reset").await;
+        } else {
+            server.reset().unwrap();
         }
         // The next round would fail if an alarm, the lease, the role or the user were left.
         assert_eq!(read(&server.client(), "k").await, (2, Some("seeded".into())));

@@ -32,9 +32,10 @@ fn steps(text: &str) -> Vec<Step> {
         }
         let stream = if line.starts_with('|') { &mut step.stdout } else { &mut step.stderr };
         let (marks, text) = line[1..].split_once(' ').unwrap_or((&line[1..], ""));
-        match marks.starts_with('x') {
-            true => stream.extend(unescape(text)),
-            false => stream.extend(text.bytes()),
+        if marks.starts_with('x') {
+            stream.extend(unescape(text));
+        } else {
+            stream.extend(text.bytes());
         }
         if !marks.ends_with('-') {
             stream.push(b'\n');

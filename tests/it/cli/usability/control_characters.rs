@@ -116,9 +116,10 @@ fn no_command_sends_stored_control_characters_to_a_terminal() {
             let command = command.replace('@', &format!("-w {format}"));
             let script = format!("{TEXT}\n{FUNCTIONS}\n{command}");
             // The answer declines each prompt. These two commands run until they are stopped.
-            let screen = match command.contains("elect") || command.contains("lock \"") {
-                true => home.on_terminal_until(&format!("{TEXT}\nexec {command}"), "-end"),
-                false => home.on_terminal(1000, &script, "n\nn\n"),
+            let screen = if command.contains("elect") || command.contains("lock \"") {
+                home.on_terminal_until(&format!("{TEXT}\nexec {command}"), "-end")
+            } else {
+                home.on_terminal(1000, &script, "n\nn\n")
             };
             let is_base64 = format == "json" && command.contains(" get /k/");
             let has_controls = without_progress(&screen)

@@ -241,9 +241,11 @@ fn replaced_value_is_rejected_or_reported() {
     let mut flags = selecting_flags();
     let mut seen = HashSet::new();
     flags.retain(|flag| !flag.is_repeatable && seen.insert(flag.definition.clone()));
-    check_each(&flags, |flag, home| match flag.is_caught_by_parser(home, &["1", "2"]) {
-        true => Ok(()),
-        false => Err("the first of two values is dropped in silence".to_owned()),
+    check_each(&flags, |flag, home| {
+        if flag.is_caught_by_parser(home, &["1", "2"]) {
+            return Ok(());
+        }
+        Err("the first of two values is dropped in silence".to_owned())
     });
 }
 

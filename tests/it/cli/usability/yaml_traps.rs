@@ -65,9 +65,10 @@ fn run_traps(Format { files, script, text }: &Format) {
         fs::write(home.path("f"), &file).unwrap();
         let got = home.run(script);
         let stderr = got.stderr.replace("\\\"", "\"");
-        let advice = match script.starts_with("ekctl txn") {
-            true => format!("write \"{typed}\" with the quotes"),
-            false => format!("in quotes, as in \"{}...\"", typed.get(..1).unwrap_or_default()),
+        let advice = if script.starts_with("ekctl txn") {
+            format!("write \"{typed}\" with the quotes")
+        } else {
+            format!("in quotes, as in \"{}...\"", typed.get(..1).unwrap_or_default())
         };
         match expected {
             // A context has no value for a setting that is `null`.

@@ -29,9 +29,10 @@ fn check(rows: &[Row], is_selected: impl Fn(usize, &Column) -> bool) {
         for (_, column) in (at..).zip(COLUMNS).filter(|(line, it)| is_selected(*line, it)) {
             let Some(outcome) = column.run(&row.input) else { continue };
             let run_source = || column.run(&row.source).unwrap();
-            let sound = match row.input == row.source {
-                true => &outcome,
-                false => of_source.entry((&row.source, column.line)).or_insert_with(run_source),
+            let sound = if row.input == row.source {
+                &outcome
+            } else {
+                of_source.entry((&row.source, column.line)).or_insert_with(run_source)
             };
             cells += 1;
             if let Err(rule) = rules::check(row, column, &outcome, sound) {

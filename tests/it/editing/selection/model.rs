@@ -258,9 +258,10 @@ fn compare_slips_with_model(run: Run<'_>, seed: u64) {
         for command in ["ekctl export", "ekutl export"] {
             let input = if command.starts_with("ekutl") { "all.yaml" } else { "" };
             let script = format!("{command} {flags} {input}");
-            match is_refused {
-                true => assert_eq!(run(&script).exits(128).stdout, "", "{script}"),
-                false => assert_eq!(listed(run, &script), selected, "{script}"),
+            if is_refused {
+                assert_eq!(run(&script).exits(128).stdout, "", "{script}");
+            } else {
+                assert_eq!(listed(run, &script), selected, "{script}");
             }
         }
         let mut left = keys.clone();

@@ -52,9 +52,10 @@ fn assert_has(value: &Value, text: &str) {
 
 /// Runs the doctor as an ordinary owner of the files, while `path` has mode 0.
 fn doctor_without(work: &Workspace, path: &str, flags: &str) -> Outcome {
-    let owner = match rustix::process::geteuid().is_root() {
-        true => "setpriv --bounding-set -dac_override,-dac_read_search",
-        false => "",
+    let owner = if rustix::process::geteuid().is_root() {
+        "setpriv --bounding-set -dac_override,-dac_read_search"
+    } else {
+        ""
     };
     work.expect(0, &format!("chmod 0 {path}"));
     let outcome = work.run(&format!("{owner} ekutl doctor {flags}"));

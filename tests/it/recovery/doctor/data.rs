@@ -217,9 +217,10 @@ fn commands_work_for_an_owner_who_cannot_write_to_the_parent() {
     let work = Workspace::fixture("data-3.6");
     work.edit(DB, |db| db[..2 * PAGE].fill(0));
     // Without this capability, root has the rights of an ordinary owner.
-    let owner = match rustix::process::geteuid().is_root() {
-        true => "setpriv --bounding-set -dac_override",
-        false => "",
+    let owner = if rustix::process::geteuid().is_root() {
+        "setpriv --bounding-set -dac_override"
+    } else {
+        ""
     };
     work.expect(0, "mkdir lib; mv data lib/etcd; chmod 555 lib");
     let diagnosis = work.json(1, &format!("{owner} ekutl doctor lib/etcd"));

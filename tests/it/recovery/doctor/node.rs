@@ -298,9 +298,10 @@ fn advice_for_a_silent_journal_fits_the_user_also_as_root() {
     write(&work, "node/var/log/journal/system.journal", "");
     write(&work, "script", "#!/bin/sh");
     let report = work.run(&format!("install script journalctl; PATH=$PWD:$PATH {DOCTOR} -w json"));
-    let expected = match rustix::process::geteuid().is_root() {
-        true => "in the journal of etcd.service; pass --log FILE",
-        false => "etcd.service that this user can read; run the command with sudo",
+    let expected = if rustix::process::geteuid().is_root() {
+        "in the journal of etcd.service; pass --log FILE"
+    } else {
+        "etcd.service that this user can read; run the command with sudo"
     };
     assert!(report.stdout.contains(expected), "{report:?}");
 }

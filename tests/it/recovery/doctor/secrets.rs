@@ -165,9 +165,10 @@ fn member_without_its_wal_rejoins_with_a_list_that_etcd_accepts() {
     {
         let (work, _) = kubeadm_node();
         let own = format!("--initial-advertise-peer-urls=https://{login}10.0.0.1:2380");
-        let rest = match is_copy {
-            true => "--name m1 --initial-advertise-peer-urls https://10.0.0.2:2380".to_owned(),
-            false => format!("--name m0 {own}; rm restored/member/wal/*"),
+        let rest = if is_copy {
+            "--name m1 --initial-advertise-peer-urls https://10.0.0.2:2380".to_owned()
+        } else {
+            format!("--name m0 {own}; rm restored/member/wal/*")
         };
         let cluster = plain.replace("//", &format!("//{login}"));
         work.expect(

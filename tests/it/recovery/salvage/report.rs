@@ -38,9 +38,10 @@ fn first_line_tells_a_small_loss_from_a_disaster() {
         let estimate = report["estimatedLostKeys"].as_u64().unwrap();
         assert!(estimate.abs_diff(100 - keys) <= (100 - keys).div_ceil(4), "{report}");
         let text = work.expect(1, "ekutl salvage data --out text.db").stdout;
-        let headline = match lost.is_empty() {
-            true => "text.db: unverified: 100 keys recovered, none known to be lost".to_owned(),
-            false => format!("text.db: partial: {keys} keys recovered, about {estimate} lost"),
+        let headline = if lost.is_empty() {
+            "text.db: unverified: 100 keys recovered, none known to be lost".to_owned()
+        } else {
+            format!("text.db: partial: {keys} keys recovered, about {estimate} lost")
         };
         assert!(text.starts_with(&headline), "{text}");
         let first = if lost.is_empty() { "no checksum covers" } else { "may be lost" };

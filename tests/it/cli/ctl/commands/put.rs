@@ -14,9 +14,10 @@ async fn false_condition_exits_7() {
         let request: TxnRequest = exchange.message().await.unwrap();
         let held = request.compare[0].target_union == Some(TargetUnion::ModRevision(7));
         let found = RangeResponse { kvs: vec![pair("k", "", 7)], count: 1, ..Default::default() };
-        let response = match held {
-            true => Response::ResponsePut(PutResponse::default()),
-            false => Response::ResponseRange(found),
+        let response = if held {
+            Response::ResponsePut(PutResponse::default())
+        } else {
+            Response::ResponseRange(found)
         };
         let responses = vec![ResponseOp { response: Some(response) }];
         exchange.answer(&TxnResponse { header: header(8), succeeded: held, responses }).await;
