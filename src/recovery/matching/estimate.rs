@@ -6,6 +6,9 @@
 //! - The last request on a key is no older than any row of that key.
 //! - A client expects a mod revision only after some request on that key has written it.
 //!
+//! They also reveal a conflict: after a compare-and-swap, its key has a revision that is newer than the
+//! expected one, but too old to be the swap's own.
+//!
 //! Nothing here has to be right. The match checks the result, and a wrong estimate ends in a doubt.
 
 use std::collections::HashMap;
@@ -46,8 +49,7 @@ impl RevisionEstimate {
                 tally.add(&entry);
             }
         }
-        let oldest = tree.revision.low.saturating_sub_unsigned(tally.entries.len() as u64);
-        for row in table.rows[table.count_through(oldest)..].iter().filter(|row| !row.tombstone) {
+        for row in table.rows.iter().filter(|row| !row.tombstone) {
             table.read(row, |kv| tally.raise(kv.key, row.main))?;
         }
         let mut revisions = vec![0; tally.entries.len()];
@@ -55,7 +57,7 @@ impl RevisionEstimate {
         for (estimate, entry) in revisions.iter_mut().zip(&tally.entries).rev() {
             revision = revision.max(entry.lowest_revision);
             *estimate = revision;
-            if entry.may_write && revision > 1 {
+            if entry.may_write && !entry.is_conflict(revision) && revision > 1 {
                 revision -= 1;
             }
         }
@@ -75,10 +77,21 @@ impl RevisionEstimate {
 #[derive(Default)]
 struct TalliedEntry {
     may_write: bool,
+    /// The highest mod revision that the request's keys are known to have had by then.
     lowest_revision: i64,
+    /// For a compare-and-swap, the highest mod revision that it or an earlier one expected of its key.
+    replaced: Option<i64>,
+}
+
+impl TalliedEntry {
+    /// `revision` is the lowest revision after the entry.
+    fn is_conflict(&self, revision: i64) -> bool {
+        self.replaced.is_some_and(|it| it < self.lowest_revision && self.lowest_revision < revision)
+    }
 }
 
 /// The last request that may have written a key.
+#[derive(Default)]
 struct LastAttempt {
     /// Its position in [`WriteTally::entries`].
     entry: usize,
@@ -86,12 +99,15 @@ struct LastAttempt {
     replaced: i64,
     /// The request was an unconditional delete.
     is_deleted: bool,
+    lease: i64,
 }
 
 #[derive(Default)]
 struct WriteTally {
     entries: Vec<TalliedEntry>,
     keys: HashMap<Box<[u8]>, LastAttempt, FixedState>,
+    /// The number of keys of each lease that the WAL has granted.
+    lease_sizes: HashMap<i64, usize, FixedState>,
 }
 
 impl WriteTally {
@@ -103,7 +119,7 @@ impl WriteTally {
         self.next_entry();
         if let Some(put) = entry.plain_put() {
             if put.expected.is_none_or(|expected| self.may_swap(put.key, expected)) {
-                self.attempt(put.key, put.expected.unwrap_or(0), false);
+                self.attempt(put.key, put.expected, put.lease, false);
             }
         } else if let Some(request) = entry.request() {
             self.add_request(&request);
@@ -116,15 +132,24 @@ impl WriteTally {
         if swap.is_some_and(|(key, expected)| !self.may_swap(key, expected)) {
             return;
         }
-        let replaced = |key: &[u8]| swap.filter(|swap| swap.0 == key).map_or(0, |swap| swap.1);
+        let expected = |key: &[u8]| swap.filter(|swap| swap.0 == key).map(|swap| swap.1);
         Op::of(request).each_write(&mut |op| match op {
-            Op::Put(put) => self.attempt(&put.key, replaced(&put.key), false),
+            Op::Put(put) => self.attempt(&put.key, expected(&put.key), put.lease, false),
             Op::DeleteRange(delete) if delete.range_end.is_empty() => {
                 if !self.keys.get(&delete.key[..]).is_some_and(|last| last.is_deleted) {
-                    self.attempt(&delete.key, replaced(&delete.key), request.txn.is_none());
+                    self.attempt(&delete.key, expected(&delete.key), 0, request.txn.is_none());
                 }
             }
-            Op::DeleteRange(_) | Op::LeaseRevoke(_) => self.count_write(),
+            Op::DeleteRange(_) => self.count_write(),
+            Op::LeaseGrant(grant) => {
+                self.lease_sizes.entry(grant.id).or_insert(0);
+            }
+            Op::LeaseRevoke(revoke) => {
+                let size = self.lease_sizes.insert(revoke.id, 0);
+                if size != Some(0) {
+                    self.count_write();
+                }
+            }
             _ => {}
         });
     }
@@ -144,16 +169,23 @@ impl WriteTally {
         Some(last.replaced)
     }
 
-    fn attempt(&mut self, key: &[u8], replaced: i64, is_deleted: bool) {
+    fn attempt(&mut self, key: &[u8], expected: Option<i64>, lease: i64, is_deleted: bool) {
         self.count_write();
         let entry = self.entries.len() - 1;
-        match self.keys.get_mut(key) {
-            Some(last) => {
-                *last = LastAttempt { entry, replaced: replaced.max(last.replaced), is_deleted };
-            }
-            None => {
-                self.keys.insert(key.into(), LastAttempt { entry, replaced, is_deleted });
-            }
+        let last = match self.keys.get_mut(key) {
+            Some(last) => last,
+            None => self.keys.entry(key.into()).or_default(),
+        };
+        if let Some(size) = self.lease_sizes.get_mut(&last.lease) {
+            *size = size.saturating_sub(1);
+        }
+        if let Some(size) = self.lease_sizes.get_mut(&lease) {
+            *size += 1;
+        }
+        let replaced = last.replaced.max(expected.unwrap_or(0));
+        *last = LastAttempt { entry, replaced, is_deleted, lease };
+        if expected.is_some() {
+            self.entries[entry].replaced = Some(replaced);
         }
     }
 

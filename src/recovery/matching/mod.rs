@@ -11,7 +11,9 @@
 //! | Starts later, or with a restore | The rows before the one that its first write matches, and the stored users and roles |
 //! | The same, but before the compacted revision | The rows up to an `estimate` of the revision, and the `lost` keys |
 //!
-//! The estimate takes one more pass over the WAL. From the compacted revision on, the state is exact.
+//! The estimate takes one more pass over the WAL. Failed requests that leave no trace can mislead it,
+//! which is a doubt. Before the compacted revision, the match proves no more than the solver: a missing
+//! write can pass for a request that failed on a lost key. From that revision on, the state is exact.
 //!
 //! Damage, alarms, missing or overwritten entries, an outcome that depends on etcd's patch release, and
 //! work that is out of proportion to the WAL are doubts too.

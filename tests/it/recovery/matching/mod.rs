@@ -208,6 +208,25 @@ fn requests_on_lost_keys_get_the_outcome_that_the_revisions_show() {
 }
 
 #[test]
+fn delete_of_a_lost_key_is_not_blamed_for_the_next_request_that_wrote_nothing() {
+    let work = Workspace::serving([]);
+    let purged = work.serve([put("a", "1"), put("b", "1"), put("c", "1"), put("b", "2")]);
+    work.serve([
+        put("x", "revision-6"),
+        guarded(2, delete("a", "")),
+        guarded(3, put("b", "conflict")),
+        put("y", "revision-8"),
+        guarded(5, put("b", "revision-9")),
+        WriteRequest::LeaseGrant(LeaseGrantRequest { id: 1, ttl: 9000 }),
+        guarded(4, delete("c", "")),
+        WriteRequest::LeaseRevoke(LeaseRevokeRequest { id: 1 }),
+        put("z", "revision-11"),
+        compact(11),
+    ]);
+    assert!(is_matched(&work.purged(purged)));
+}
+
+#[test]
 fn torn_tail_leaves_no_doubt() {
     let work = Workspace::serving([put("a", "1"), put("b", "1")]).rewritten(|_| {});
     work.edit(WAL, |wal| {
