@@ -74,10 +74,14 @@ impl RangeReply {
 impl Sink for RangeReply {
     /// Reserves space up front, so that the reply is not copied each time its buffer doubles.
     fn reserve(&mut self, bytes: usize) {
-        if self.encoded.len().saturating_add(bytes) > self.max_buffered {
-            self.defers = true;
-        } else {
+        let room = self.max_buffered.saturating_sub(self.encoded.len());
+        if bytes <= room {
             self.encoded.fields().reserve(bytes);
+        } else if self.max_buffered == MAX_BUFFERED_SMALL_BYTES {
+            // Small records fill the buffer first. The last one and the totals can exceed the limit.
+            self.encoded.fields().reserve(room + 2 * LOOKUP_BYTES);
+        } else {
+            self.defers = true;
         }
     }
 
@@ -98,5 +102,27 @@ impl Sink for RangeReply {
         }
         self.deferred.push(row, record);
         Ok(record.len().min(LOOKUP_BYTES))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn small_records_fill_one_buffer_before_any_is_deferred() {
+        let record = [0; 4093];
+        // A field also has a tag and two bytes of length, so 8,192 fields take 32 MiB.
+        let field_bytes = 4096;
+        let mut reply = RangeReply::new(Encoded::with_capacity(0), 9000);
+        reply.record(Revision::new(1, 0), &record, Projection::Full).unwrap();
+        reply.reserve(8999 * field_bytes);
+        let capacity = reply.encoded.fields().capacity();
+        for main in 2..=9000 {
+            reply.record(Revision::new(main, 0), &record, Projection::Full).unwrap();
+        }
+        reply.push_totals(RangeSummary { count: 9000, more: false });
+        assert_eq!(reply.deferred.length, (9000 - 8192) * field_bytes);
+        assert_eq!(reply.encoded.fields().capacity(), capacity);
     }
 }
