@@ -35,12 +35,14 @@ impl AlarmDoubts {
         alarms: &Alarms,
         verdict: &Verdict,
     ) -> bool {
-        let [full, corrupt] = [AlarmType::Nospace, AlarmType::Corrupt].map(|it| alarms.raised(it));
+        let full = alarms.raised(AlarmType::Nospace);
+        let corrupt = alarms.raised(AlarmType::Corrupt);
         self.overlapped = full && (self.overlapped || corrupt);
         if !(full || corrupt) || is_from_ekd(request) {
             return false;
         }
-        let (minor, op) = (version.map_or(5, |it| it.minor), Op::of(request));
+        let minor = version.map_or(5, |version| version.minor);
+        let op = Op::of(request);
         let top_level = alarms.allow(op, false);
         let may_be_unchecked = match top_level {
             Ok(()) => *verdict == Verdict::Denied,

@@ -140,7 +140,8 @@ pub(crate) struct Alarms(BTreeSet<(u64, i32)>);
 impl Alarms {
     /// Reads the alarms from the database.
     pub(crate) fn load(view: &View) -> Result<Self, Error> {
-        let (tx, mut alarms) = (view.base().tx(), BTreeSet::new());
+        let tx = view.base().tx();
+        let mut alarms = BTreeSet::new();
         load::each(tx, Bucket::Alarm, |key, value| {
             if let Row::Alarm(alarm) = load::decode(tx, Bucket::Alarm, key, value)? {
                 alarms.insert((alarm.member_id, alarm.alarm));
@@ -293,7 +294,8 @@ fn put_in_txn(txn: &mut Txn<'_>, request: &PutRequest) -> Result<PutResponse, Fa
         return Ok(PutResponse::default());
     }
     let before = txn.record(&request.key, |record| record.to_message())?;
-    let (mut value, mut lease) = (&request.value, request.lease);
+    let mut value = &request.value;
+    let mut lease = request.lease;
     match &before {
         None if reuses_previous => return Err(Refusal::KeyNotFound.into()),
         Some(before) => {
@@ -307,7 +309,8 @@ fn put_in_txn(txn: &mut Txn<'_>, request: &PutRequest) -> Result<PutResponse, Fa
         None => {}
     }
     txn.put(&request.key, value, lease);
-    Ok(PutResponse { prev_kv: before.filter(|_| request.prev_kv), ..PutResponse::default() })
+    let prev_kv = if request.prev_kv { before } else { None };
+    Ok(PutResponse { prev_kv, ..PutResponse::default() })
 }
 
 fn delete_range(
@@ -409,9 +412,11 @@ impl<'c> Comparing<'c> {
 
     /// Compares up to `max_keys` more keys. Returns the result, or `None` if keys remain.
     pub(crate) fn step(&mut self, view: &View, max_keys: usize) -> Result<Option<bool>, Error> {
-        let (compare, start) = (self.compare, std::mem::take(&mut self.next));
+        let compare = self.compare;
+        let start = std::mem::take(&mut self.next);
         let end = KeyRange::new(&compare.key, &compare.range_end).end;
-        let (mut examined, mut holds) = (0, true);
+        let mut examined = 0;
+        let mut holds = true;
         let ended = view.walk(KeyRange { start: &start, end }, 0, |found| {
             examined += 1;
             holds = found.record(|record| compare_record(compare, &record))?;
@@ -423,14 +428,16 @@ impl<'c> Comparing<'c> {
             Ok(ControlFlow::Break(()))
         })?;
         self.found_any |= examined > 0;
-        Ok(match (holds, ended) {
-            (false, _) => Some(false),
-            (true, WalkOutcome::Broken) => None,
-            (true, WalkOutcome::Paused(key)) => {
+        if !holds {
+            return Ok(Some(false));
+        }
+        Ok(match ended {
+            WalkOutcome::Broken => None,
+            WalkOutcome::Paused(key) => {
                 self.next = key;
                 None
             }
-            (true, WalkOutcome::Ended) => Some(self.found_any || compare_missing_key(compare)),
+            WalkOutcome::Ended => Some(self.found_any || compare_missing_key(compare)),
         })
     }
 }

@@ -165,8 +165,10 @@ impl Committer {
         let Some(compaction) = &mut self.compaction else { return Ok(None) };
         let count = compaction.dead.len().min(self.pace.compact_rows.max(1));
         let batch: Vec<_> = compaction.dead.drain(..count).collect();
-        let (at, done) = (compaction.at, compaction.dead.is_empty());
-        let (rows, since) = (compaction.rows, compaction.started);
+        let at = compaction.at;
+        let done = compaction.dead.is_empty();
+        let rows = compaction.rows;
+        let since = compaction.started;
         let mut deleted_tombstones = Vec::new();
         let mut tx = self.db.begin()?;
         let key = tx.bucket_or_create(Bucket::Key.name().as_bytes())?;
@@ -224,7 +226,8 @@ impl Committer {
     /// As in etcd since 3.4.34 and 3.5.16, a tombstone exactly at `at` remains.
     fn dead_rows(&self, at: i64) -> VecDeque<RowId> {
         let view = self.shared.view();
-        let (mut dead, mut from) = (Vec::new(), Some(0));
+        let mut dead = Vec::new();
+        let mut from = Some(0);
         while let Some(position) = from {
             let history = view.history.read().unwrap_or_else(PoisonError::into_inner);
             let (links, next) = history.up_to(position, at);

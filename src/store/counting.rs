@@ -104,12 +104,15 @@ impl Counting {
         let changed = self.changed_keys(view, &start, range);
         let history = view.history.read().unwrap_or_else(PoisonError::into_inner);
         for (_, now) in &changed {
-            let then = match history.at(now, self.at) {
+            let was_alive = match history.at(now, self.at) {
                 Lookup::Row(row) => !row.tombstone,
                 Lookup::Absent => false,
                 Lookup::Compacted => return Err(OutOfRange::Compacted.into()),
             };
-            self.count = self.count + u64::from(then) - now.alive();
+            if was_alive {
+                self.count += 1;
+            }
+            self.count -= now.alive();
         }
         drop(history);
         if changed.len() == MAX_BATCH_KEYS {

@@ -246,7 +246,8 @@ mod tests {
     #[test]
     fn lookup_follows_links_until_they_are_compacted() {
         let mut history = History::default();
-        let (mut previous, mut link) = (row(1, false), Entry::NO_LINK);
+        let mut previous = row(1, false);
+        let mut link = Entry::NO_LINK;
         for main in 2..20_000 {
             let next = row(main, main % 10 == 0);
             link = history.push(next, Some((previous, link)));
@@ -265,7 +266,8 @@ mod tests {
             assert_eq!(history.at(&newest, at), Lookup::Row(expected));
         }
         assert_eq!(history.at(&newest, 0), Lookup::Absent);
-        let (mut seen, mut from) = (0, Some(0));
+        let mut seen = 0;
+        let mut from = Some(0);
         while let Some(position) = from {
             let (links, next) = history.up_to(position, 9000);
             seen += links.len();
@@ -298,7 +300,8 @@ mod tests {
     fn lookup_agrees_with_a_list_of_rows() {
         for (seed, keys) in [(1, 1), (2, 3), (3, 40), (4, 3000)] {
             let mut random = fastrand::Rng::with_seed(seed);
-            let (mut history, mut model) = (History::default(), vec![Rows::new(); keys]);
+            let mut history = History::default();
+            let mut model = vec![Rows::new(); keys];
             for main in 1..15_000 {
                 for sub in 0..random.u32(1..4) {
                     let row = RowId { main, sub, tombstone: random.u8(..5) == 0 };
@@ -308,16 +311,17 @@ mod tests {
                 if main % 4000 == 0 {
                     history.drop_before(random.i64(main / 2..main));
                 }
-                let (rows, at) = (&model[random.usize(..keys)], random.i64(0..=main));
+                let rows = &model[random.usize(..keys)];
+                let at = random.i64(0..=main);
                 if rows.is_empty() {
                     continue;
                 }
                 let (earlier, later) = rows.split_at(rows.partition_point(|it| it.0.main <= at));
                 let oldest_link = later.iter().map(|it| it.1).find(|it| *it != Entry::NO_LINK);
-                let expected = match earlier.last() {
-                    _ if oldest_link.is_some_and(|link| link < history.first) => Lookup::Compacted,
-                    Some((row, _)) => Lookup::Row(*row),
-                    None => Lookup::Absent,
+                let expected = if oldest_link.is_some_and(|link| link < history.first) {
+                    Lookup::Compacted
+                } else {
+                    earlier.last().map_or(Lookup::Absent, |(row, _)| Lookup::Row(*row))
                 };
                 assert_eq!(history.at(&newest(rows), at), expected, "seed {seed}, {at} of {main}");
             }
@@ -327,7 +331,8 @@ mod tests {
     #[test]
     fn lookup_takes_logarithmic_steps_in_links_of_32_bytes() {
         assert_eq!(size_of::<Link>(), 32);
-        let (mut history, mut rows) = (History::default(), Rows::new());
+        let mut history = History::default();
+        let mut rows = Rows::new();
         for main in 1..=130_000 {
             append(&mut history, &mut rows, row(main, main % 3 == 0));
             if main == 40_000 {
@@ -342,7 +347,8 @@ mod tests {
 
     #[test]
     fn distant_links_do_not_wrap() {
-        let (mut history, mut rows) = (History::default(), Rows::new());
+        let mut history = History::default();
+        let mut rows = Rows::new();
         (1..10).for_each(|main| append(&mut history, &mut rows, row(main, false)));
         history = History { first: 1 << 32, ..History::default() };
         (10..30).for_each(|main| append(&mut history, &mut rows, row(main, false)));

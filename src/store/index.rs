@@ -39,7 +39,7 @@ impl Entry {
     pub(super) const NO_LINK: u64 = u64::MAX;
 
     pub(super) fn alive(&self) -> u64 {
-        u64::from(!self.tombstone)
+        if self.tombstone { 0 } else { 1 }
     }
 }
 
@@ -132,7 +132,8 @@ impl Leaf {
     }
 
     fn insert(&mut self, at: usize, key: &[u8], entry: &Entry) {
-        let (start, length) = (self.start(at), to_u32(key.len()));
+        let start = self.start(at);
+        let length = to_u32(key.len());
         if self.slots.len() == self.slots.capacity() {
             self.slots.reserve_exact(SLOT_GROWTH);
         }
@@ -360,20 +361,24 @@ impl Index {
         next: impl FnOnce(Option<Entry>) -> Option<Entry>,
     ) -> Option<Entry> {
         let mut before = None;
-        let mut delta = (0, 0);
+        let mut alive_delta = 0;
+        let mut is_new_key = false;
         let mut next = Some(next);
         let mut decide = |entry: Option<Entry>| {
             before = entry;
             let new = next.take().and_then(|next| next(entry));
             if let Some(new) = &new {
                 let was = entry.as_ref().map_or(0, Entry::alive);
-                delta = (new.alive().cast_signed() - was.cast_signed(), u64::from(entry.is_none()));
+                alive_delta = new.alive().cast_signed() - was.cast_signed();
+                is_new_key = entry.is_none();
             }
             new
         };
         let split = update(&mut self.root, key, true, &mut decide);
-        self.alive = self.alive.wrapping_add_signed(delta.0);
-        self.keys += delta.1;
+        self.alive = self.alive.wrapping_add_signed(alive_delta);
+        if is_new_key {
+            self.keys += 1;
+        }
         if let Some((separator, right)) = split {
             let left = std::mem::replace(&mut self.root, Arc::clone(&right.node));
             let left = Child { alive: left.alive(), newest: left.newest(), node: left };
@@ -433,23 +438,27 @@ impl Index {
 
     /// Counts the live keys in `start..end` with one descent per bound.
     pub(super) fn count(&self, start: &[u8], end: Option<&[u8]>) -> u64 {
-        let below = |key: &[u8]| {
-            let (mut node, mut count) = (&*self.root, 0);
-            loop {
-                match node {
-                    Node::Leaf(leaf) => {
-                        let at = leaf.search(key).unwrap_or_else(|at| at);
-                        return count + leaf.alive(0, at);
-                    }
-                    Node::Inner(inner) => {
-                        let at = inner.search(key);
-                        count += inner.children[..at].iter().map(|child| child.alive).sum::<u64>();
-                        node = &inner.children[at].node;
-                    }
+        let below_end = end.map_or(self.alive, |end| self.count_below(end));
+        below_end.saturating_sub(self.count_below(start))
+    }
+
+    /// Counts the live keys that are less than `key`.
+    fn count_below(&self, key: &[u8]) -> u64 {
+        let mut node = &*self.root;
+        let mut count = 0;
+        loop {
+            match node {
+                Node::Leaf(leaf) => {
+                    let at = leaf.search(key).unwrap_or_else(|at| at);
+                    return count + leaf.alive(0, at);
+                }
+                Node::Inner(inner) => {
+                    let at = inner.search(key);
+                    count += inner.children[..at].iter().map(|child| child.alive).sum::<u64>();
+                    node = &inner.children[at].node;
                 }
             }
-        };
-        end.map_or(self.alive, below).saturating_sub(below(start))
+        }
     }
 }
 
@@ -479,10 +488,12 @@ fn update(
                 }
                 // Appending to the rightmost leaf starts a new leaf, so ascending inserts fill
                 // their leaves completely. Other inserts split the leaf in the middle.
-                let middle = match (at, count) {
-                    (at, count) if rightmost && at == count => count,
-                    (0, 1) => 0,
-                    _ => count.div_ceil(2),
+                let middle = if rightmost && at == count {
+                    count
+                } else if at == 0 && count == 1 {
+                    0
+                } else {
+                    count.div_ceil(2)
                 };
                 let mut right = leaf.split_off(middle);
                 if at < middle || (at == middle && middle < count) {
@@ -497,7 +508,8 @@ fn update(
         Node::Inner(inner) => {
             let at = inner.search(key);
             let rightmost = rightmost && at + 1 == inner.children.len();
-            let (mut delta, mut newest) = (0i64, i64::MIN);
+            let mut delta = 0i64;
+            let mut newest = i64::MIN;
             let mut track_delta = |entry: Option<Entry>| {
                 let new = decide(entry);
                 if let Some(new) = &new {
@@ -701,7 +713,8 @@ mod tests {
             steps in prop::collection::vec((key(), 0u8..8), 1..900),
             ends in prop::collection::vec((key(), prop::option::of(key())), 1..8),
         ) {
-            let (mut index, mut model) = (Index::default(), Model::new());
+            let mut index = Index::default();
+            let mut model = Model::new();
             let mut snapshots: Vec<(Index, Model)> = Vec::new();
             for (at, (key, what)) in steps.iter().enumerate() {
                 let before = match what {

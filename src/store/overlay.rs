@@ -35,7 +35,8 @@ impl fmt::Debug for Overlay {
 
 impl Overlay {
     pub(crate) fn new(file: Arc<dyn Image>) -> Self {
-        let (path, length) = (file.path().to_owned(), file.len());
+        let path = file.path().to_owned();
+        let length = file.len();
         let layers = Layers { file, blocks: RwLock::default(), length: length.into() };
         Self { path, layers: Arc::new(layers) }
     }
@@ -79,10 +80,12 @@ impl Image for Overlay {
     }
 
     fn bytes(&self, offset: u64, length: usize) -> Result<Cow<'_, [u8]>, Error> {
-        let (wanted, own) = (length as u64, self.layers.file.len());
+        let wanted = length as u64;
+        let own = self.layers.file.len();
         let end = offset.checked_add(wanted);
         if end.is_none_or(|end| end > self.len()) {
-            let (file, length) = (self.path.clone(), self.len());
+            let file = self.path.clone();
+            let length = self.len();
             return Err(Error::PastEnd { file, length, offset, wanted });
         }
         let end = offset + wanted;
@@ -127,9 +130,11 @@ impl Handle for Overlay {
 
     fn write_at(&self, bytes: &[u8], offset: u64) -> Result<(), Error> {
         let mut blocks = self.layers.blocks.write().unwrap_or_else(PoisonError::into_inner);
-        let (mut rest, mut at) = (bytes, offset);
+        let mut rest = bytes;
+        let mut at = offset;
         while !rest.is_empty() {
-            let (number, within) = (at / BLOCK, usize::try_from(at % BLOCK).expect("below 4096"));
+            let number = at / BLOCK;
+            let within = usize::try_from(at % BLOCK).expect("below 4096");
             let count = rest.len().min(BLOCK as usize - within);
             let (chunk, remainder) = rest.split_at(count);
             let block = match blocks.entry(number) {
@@ -141,7 +146,8 @@ impl Handle for Overlay {
                 }
             };
             block[within..within + count].copy_from_slice(chunk);
-            (rest, at) = (remainder, at + count as u64);
+            rest = remainder;
+            at += count as u64;
         }
         self.layers.length.fetch_max(at, Ordering::AcqRel);
         Ok(())

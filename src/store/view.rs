@@ -342,8 +342,10 @@ impl View {
         }
         // Resolve the keys in batches, so that the history's lock is held only briefly. Start with
         // small batches, because many readers want only a few keys.
-        let (mut start, mut size) = (range.start, FIRST_BATCH_KEYS);
-        let (mut after, mut examined) = (Vec::new(), 0);
+        let mut start = range.start;
+        let mut size = FIRST_BATCH_KEYS;
+        let mut after = Vec::new();
+        let mut examined = 0;
         let mut batch: Vec<(&'v [u8], Entry)> = Vec::with_capacity(size);
         loop {
             batch.clear();
@@ -555,7 +557,8 @@ impl View {
                 }
                 let revision = Revision::new(row.id.main, row.id.sub.into());
                 let tombstone = row.id.tombstone;
-                let (plain, marked) = (revision.encode(), tombstone_key(revision));
+                let plain = revision.encode();
+                let marked = tombstone_key(revision);
                 let key: &[u8] = if tombstone { &marked } else { &plain };
                 visit(RowKey { revision, tombstone }, key, &row.value)?;
             }

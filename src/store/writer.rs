@@ -138,7 +138,8 @@ impl Writer {
         let Some(entry) = self.index.get(key).filter(|entry| !entry.tombstone) else {
             return Ok(None);
         };
-        let (length, row) = (self.rows.len(), RowId::of(&entry));
+        let length = self.rows.len();
+        let row = RowId::of(&entry);
         if let Some(row) = self.rows.find(length, row.main, row.sub) {
             return Ok(Some(read(&row.value)));
         }
@@ -353,14 +354,16 @@ impl Txn<'_> {
     pub fn put(&mut self, key: &[u8], value: &[u8], lease: i64) {
         let (main, sub) = (self.main, self.sub);
         let writer = &mut *self.writer;
-        let (mut created, mut version) = (main, 1);
+        let mut created = main;
+        let mut version = 1;
         let row = RowId { main, sub, tombstone: false };
         let history = &writer.history;
         writer.index.update(key, |before| {
             let mut link = Entry::NO_LINK;
             if let Some(before) = before {
                 if !before.tombstone {
-                    (created, version) = (before.created, before.version + 1);
+                    created = before.created;
+                    version = before.version + 1;
                 }
                 let mut history = history.write().unwrap_or_else(PoisonError::into_inner);
                 link = history.push(row, Some((RowId::of(&before), before.link)));
@@ -382,11 +385,10 @@ impl Txn<'_> {
         let end = match range.end {
             End::One => {
                 let alive = self.writer.index.get(range.start).filter(|entry| !entry.tombstone);
-                if let Some(entry) = alive {
-                    visit(range.start, Revision::new(entry.modified, entry.sub.into()));
-                    self.write_tombstone(range.start);
-                }
-                return u64::from(alive.is_some());
+                let Some(entry) = alive else { return 0 };
+                visit(range.start, Revision::new(entry.modified, entry.sub.into()));
+                self.write_tombstone(range.start);
+                return 1;
             }
             End::Before(end) => Some(end),
             End::Open => None,

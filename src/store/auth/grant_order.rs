@@ -36,7 +36,8 @@ impl GrantOrder {
         request: &InternalRaftRequest,
     ) -> Option<Ambiguity> {
         let grant = request.auth_role_grant_permission.as_ref()?;
-        let (new, stored) = (grant.perm.as_ref()?, &auth.role(&grant.name).ok()?.key_permission);
+        let new = grant.perm.as_ref()?;
+        let stored = &auth.role(&grant.name).ok()?.key_permission;
         let same_start = || stored.iter().filter(|old| old.key == new.key);
         let start = (grant.name.clone(), Bytes::copy_from_slice(&new.key));
         if self.reordered.contains(&grant.name) && same_start().count() > 1 {

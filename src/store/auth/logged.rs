@@ -179,7 +179,8 @@ impl AuthState {
         leases: Option<&Leases>,
     ) -> Verdict {
         let identity = Identity::from_header(request.header.as_ref());
-        let (who, op) = (identity.as_ref(), Op::of(request));
+        let who = identity.as_ref();
+        let op = Op::of(request);
         let mut allowed = if AuthChange::is_in(request) {
             self.check_admin(who).is_ok()
         } else {
@@ -193,14 +194,23 @@ impl AuthState {
                     .map(|(_, rule)| (rule, written_keys(txn).join(", ")))
                     .filter(|(_, keys)| !keys.is_empty())
             }
-            (Op::LeaseRevoke(revoke), _) if allowed => leases
-                .and_then(|leases| leases.get(revoke.id))
-                .filter(|lease| !lease.keys.is_empty())
-                .filter(|_| self.check_keys(who, Access::Write, |_| true).is_err())
-                .map(|lease| (Rule::OutdatedRoot, format!("the keys of lease {:x}", lease.id))),
+            (Op::LeaseRevoke(revoke), _) if allowed => {
+                if let Some(lease) = leases.and_then(|leases| leases.get(revoke.id))
+                    && !lease.keys.is_empty()
+                    && self.check_keys(who, Access::Write, |_| true).is_err()
+                {
+                    Some((Rule::OutdatedRoot, format!("the keys of lease {:x}", lease.id)))
+                } else {
+                    None
+                }
+            }
             (_, Some(grant)) if allowed && self.role(&grant.name).is_ok() => {
                 allowed = grant.perm.as_ref().is_none_or(is_valid_range);
-                (!allowed).then(|| (Rule::EmptyRange, format!("role {:?}", grant.name)))
+                if allowed {
+                    None
+                } else {
+                    Some((Rule::EmptyRange, format!("role {:?}", grant.name)))
+                }
             }
             _ => None,
         };

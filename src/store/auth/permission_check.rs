@@ -21,8 +21,10 @@ impl Identity {
     /// Returns `None` for an anonymous request.
     pub(crate) fn from_header(header: Option<&RequestHeader>) -> Option<Self> {
         let RequestHeader { username, auth_revision, .. } = header?;
-        (!username.is_empty())
-            .then(|| Self { user: username.as_str().into(), revision: *auth_revision })
+        if username.is_empty() {
+            return None;
+        }
+        Some(Self { user: username.as_str().into(), revision: *auth_revision })
     }
 }
 

@@ -254,7 +254,8 @@ mod tests {
     fn holders_agree_with_a_scan_of_all_users_in_every_clone() {
         const ROLES: [&str; 4] = ["a", "a/", "ab", ROOT];
         let mut random = fastrand::Rng::with_seed(1);
-        let (mut state, mut model) = (AuthState::default(), BTreeMap::new());
+        let mut state = AuthState::default();
+        let mut model = BTreeMap::new();
         let mut published = Vec::new();
         for _ in 0..500 {
             let name = format!("u{}", random.u8(..12));

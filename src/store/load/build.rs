@@ -39,7 +39,8 @@ pub(super) fn build(stripes: Vec<Stripe>) -> KeySpace {
     let positions = Positions::new(rows, linked.map(|(ordinal, _)| *ordinal));
     let relink = |ordinal| positions.get(ordinal);
     let mut history = History::with_len(positions.len);
-    let (mut leaves, mut leased) = (Vec::new(), Vec::new());
+    let mut leaves = Vec::new();
+    let mut leased = Vec::new();
     for partition in partitions {
         for (ordinal, link) in partition.links {
             let previous =
@@ -191,7 +192,8 @@ mod tests {
                 key
             };
             let boundaries = Boundaries::from_sample((0..64).map(|_| key(&mut random)).collect());
-            let (mut entries, mut history) = (BTreeMap::new(), History::default());
+            let mut entries = BTreeMap::new();
+            let mut history = History::default();
             let mut stripes: Vec<_> = (0..25).map(|_| Stripe::new(&boundaries)).collect();
             let mut stripe = 0;
             for main in 0..rows {
@@ -200,7 +202,8 @@ mod tests {
                 if main % 9 == 0 {
                     stripe = random.usize(..stripes.len());
                 }
-                let (key, lease) = (key(&mut random), random.i64(-1..2));
+                let key = key(&mut random);
+                let lease = random.i64(-1..2);
                 let row = RowId { main, sub: random.u32(..1 << 31), tombstone: main % 5 == 0 };
                 let record =
                     Record { key: &key, part, ordinal: 0, row, created: main, version: 7, lease };
@@ -213,12 +216,17 @@ mod tests {
 
             let built = build(stripes);
             assert_eq!(built.index.len(), entries.len() as u64);
-            let (mut alive, mut leased) = (0, Vec::new());
+            let mut alive = 0;
+            let mut leased = Vec::new();
             for (key, (entry, lease)) in entries {
                 assert_eq!(built.index.get(&key), Some(entry));
                 assert_eq!(built.index.count(b"", Some(&key)), alive);
-                alive += u64::from(!entry.tombstone);
-                leased.extend((lease != 0).then(|| (key.into(), lease)));
+                if !entry.tombstone {
+                    alive += 1;
+                }
+                if lease != 0 {
+                    leased.push((key.into(), lease));
+                }
             }
             assert_eq!((built.index.alive(), built.leased), (alive, leased));
             for position in 0..=rows.cast_unsigned() {
