@@ -41,8 +41,10 @@ impl Census {
             _ => return Self::default(),
         };
         let liveness = survey.liveness(client, client).await;
-        let listed: Vec<_> = survey.members().iter().filter(|it| !it.is_learner).collect();
-        let (mut voters, mut absent, mut may_serve) = (Vec::new(), Vec::new(), false);
+        let listed: Vec<_> = survey.members().iter().filter(|member| !member.is_learner).collect();
+        let mut voters = Vec::new();
+        let mut absent = Vec::new();
+        let mut may_serve = false;
         for member in &listed {
             let location = survey.locate(client, member).await;
             match (&location.status, &liveness[&member.id]) {
@@ -111,9 +113,10 @@ impl MemberSurvey {
         if !has_network && is_own_address(&location.endpoint).await != Some(true) {
             return false;
         }
-        match client.endpoints().iter().any(|given| advertises(member, given)) {
-            true => !answers_peers(client, member).await,
-            false => self.has_closed_peer_port(client, member).await,
+        if client.endpoints().iter().any(|given| advertises(member, given)) {
+            !answers_peers(client, member).await
+        } else {
+            self.has_closed_peer_port(client, member).await
         }
     }
 

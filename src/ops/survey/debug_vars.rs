@@ -46,10 +46,10 @@ impl Reply for Vars {
 impl RaftStatus {
     async fn fetch(leader: &Probe) -> Result<Self, Gap> {
         let raft = leader.debug_vars::<Vars>("raft status").await.required()?.raft;
-        match raft.id == raft.lead {
-            true => Ok(raft),
-            false => Err(leader.gap(Source::DebugVars, "it is no longer the leader")),
+        if raft.id != raft.lead {
+            return Err(leader.gap(Source::DebugVars, "it is no longer the leader"));
         }
+        Ok(raft)
     }
 
     fn stored_by(&self, id: u64) -> Option<u64> {
@@ -107,7 +107,8 @@ pub(crate) async fn find_missing_entries(
         return Ok(BTreeMap::new());
     }
     let mut raft = RaftStatus::fetch(leader).await?;
-    let (committed, deadline) = (raft.commit, Instant::now() + wait);
+    let committed = raft.commit;
+    let deadline = Instant::now() + wait;
     let mut is_last = false;
     loop {
         let count = |id: &u64| Some((*id, committed.saturating_sub(raft.stored_by(*id)?)));

@@ -81,8 +81,11 @@ pub(crate) fn describe_broken_links(pairs: &[[u64; 2]], name: impl Fn(u64) -> St
 
 /// Returns whether `size` of the `voters` are all linked with each other.
 fn has_group(voters: &[u64], size: usize, is_linked: &impl Fn([u64; 2]) -> bool) -> bool {
-    if size == 0 || voters.len() < size {
-        return size == 0;
+    if size == 0 {
+        return true;
+    }
+    if voters.len() < size {
+        return false;
     }
     (0..voters.len()).any(|at| {
         let later = voters[at + 1..].iter().copied();
@@ -108,7 +111,8 @@ mod tests {
 
     #[test]
     fn link_is_down_if_it_never_came_up_or_no_end_reports_it() {
-        let (down, unknown) = (Election::Impossible(vec![[2, 3]]), Election::Unknown(vec![[2, 3]]));
+        let down = Election::Impossible(vec![[2, 3]]);
+        let unknown = Election::Unknown(vec![[2, 3]]);
         for (words, expected) in [
             ("? +.+ ++.", &Election::Possible),
             ("? +.. +..", &down),

@@ -109,11 +109,13 @@ impl Probe {
                 Ok(status) => status,
                 Err(gap) => return Liveness::Fails(gap.reason),
             };
-            match lag(&status, committed) {
-                Some(0) => return Liveness::Works,
-                _ if Instant::now() < until => sleep(POLL_INTERVAL).await,
-                _ => return Liveness::Fails("it has not applied the latest entries".to_owned()),
+            if lag(&status, committed) == Some(0) {
+                return Liveness::Works;
             }
+            if Instant::now() >= until {
+                return Liveness::Fails("it has not applied the latest entries".to_owned());
+            }
+            sleep(POLL_INTERVAL).await;
         }
     }
 }
@@ -209,13 +211,17 @@ impl MemberSurvey {
         let mut results = join_all(checks).await;
         let mut refusing: Vec<_> = results
             .iter_mut()
-            .filter(|(_, at, it)| at.cause == Some(Cause::Refused) && *it != Some(Liveness::Down))
+            .filter(|(_, location, liveness)| {
+                location.cause == Some(Cause::Refused) && *liveness != Some(Liveness::Down)
+            })
             .collect();
         // The user can have another name for a member's address.
         if refusing.len() <= self.count_unlisted_refusals() {
-            refusing.iter_mut().for_each(|(.., liveness)| *liveness = Some(Liveness::Down));
+            for (.., liveness) in &mut refusing {
+                *liveness = Some(Liveness::Down);
+            }
         }
-        let voter = results.iter().find(|(.., it)| *it == Some(Liveness::Works));
+        let voter = results.iter().find(|(.., liveness)| *liveness == Some(Liveness::Works));
         let all = results.iter().map(async |(probe, _, liveness)| {
             let liveness = match liveness {
                 Some(liveness) => liveness.clone(),
@@ -229,13 +235,10 @@ impl MemberSurvey {
     /// Judges a member that has reported no status.
     fn judge_absence(&self, member: &Member, at: &Location, probe: &Probe, why: &str) -> Liveness {
         let topology = &self.topology;
+        if topology.refusals().any(|url| advertises(member, url) && !topology.is_shared(url)) {
+            return Liveness::Down;
+        }
         match at.cause {
-            _ if topology
-                .refusals()
-                .any(|it| advertises(member, it) && !topology.is_shared(it)) =>
-            {
-                Liveness::Down
-            }
             Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_)) => {
                 Liveness::Fails(why.to_owned())
             }

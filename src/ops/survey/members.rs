@@ -130,7 +130,8 @@ impl Listeners {
             let id = page.sender().filter(|id| is_member(*id));
             Ok::<_, String>((id.ok_or("its metrics belong to no member of this cluster")?, page))
         }));
-        let (mut listeners, mut first_pages) = (Self::default(), BTreeMap::new());
+        let mut listeners = Self::default();
+        let mut first_pages = BTreeMap::new();
         for (url, page) in urls.iter().zip(pages.await) {
             match page {
                 Ok((id, page)) => {

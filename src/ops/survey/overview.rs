@@ -168,10 +168,11 @@ impl Overview {
 
     /// Returns how many voters answer, and how many there are.
     pub(crate) fn voters(&self) -> Option<(usize, usize)> {
+        if self.list_error.is_some() {
+            return None;
+        }
         let voters = || self.members.iter().filter(|member| self.roles.voters.contains(&member.id));
-        self.list_error
-            .is_none()
-            .then(|| (voters().filter_map(MemberView::status).count(), voters().count()))
+        Some((voters().filter_map(MemberView::status).count(), voters().count()))
     }
 
     /// Only a leader knows how much is committed, so the lag is unknown unless it answers.
@@ -263,8 +264,10 @@ impl MemberView {
 
     /// Says why the metrics that a column needs are missing.
     pub(crate) fn metrics_error(&self) -> Option<&String> {
-        let is_shown = self.answer.as_ref().is_ok_and(|answer| answer.shows_metrics);
-        self.metrics_gap().filter(|_| is_shown).map(|gap| &gap.reason)
+        if !self.answer.as_ref().is_ok_and(|answer| answer.shows_metrics) {
+            return None;
+        }
+        self.metrics_gap().map(|gap| &gap.reason)
     }
 
     pub(crate) fn quota(&self) -> Option<i64> {
@@ -294,11 +297,11 @@ impl Activity {
             reads_per_second: rate("etcd_mvcc_range_total"),
             watchers: latest
                 .value("etcd_debugging_mvcc_watcher_total")
-                .filter(|it| *it >= 0.0)
-                .map(|it| it as u64),
+                .filter(|count| *count >= 0.0)
+                .map(|count| count as u64),
             fsync_mean_seconds: sample
-                .and_then(|it| it.histogram(FSYNC, &[]).mean())
-                .filter(|it| *it >= 0.0),
+                .and_then(|sample| sample.histogram(FSYNC, &[]).mean())
+                .filter(|seconds| *seconds >= 0.0),
         }
     }
 }

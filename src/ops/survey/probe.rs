@@ -122,7 +122,9 @@ impl Probe {
             (None, Err(why)) => Evidence::Missing(self.gap(Source::Status, why)),
         };
         if let Evidence::Missing(gap) = &mut evidence {
-            self.listener_errors.iter().for_each(|error| gap.reason += &format!("; {error}"));
+            for error in &self.listener_errors {
+                gap.reason += &format!("; {error}");
+            }
         }
         evidence
     }

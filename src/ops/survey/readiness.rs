@@ -36,11 +36,17 @@ pub(crate) enum Lag {
 
 impl Replication {
     fn readiness(self) -> Readiness {
+        if !self.is_connected {
+            return Readiness::Disconnected;
+        }
+        // A transfer can end during the check.
+        if self.missing_entries == Some(0) {
+            return Readiness::Ready;
+        }
+        if self.receives_snapshot {
+            return Readiness::Lagging(Lag::Snapshot);
+        }
         match self.missing_entries {
-            _ if !self.is_connected => Readiness::Disconnected,
-            // A transfer can end during the check.
-            Some(0) => Readiness::Ready,
-            _ if self.receives_snapshot => Readiness::Lagging(Lag::Snapshot),
             Some(entries) => Readiness::Lagging(Lag::Entries(entries)),
             None => Readiness::Unknown,
         }

@@ -52,8 +52,11 @@ impl Roles {
                 roles.unverified.push(member.id);
             }
             roles.has_answering_voter |= member.status.is_some();
-            let status = member.status.filter(|it| it.leader != 0);
-            roles.leader = roles.leader.max(status.map(|it| (it.raft_term, it.leader)));
+            if let Some(status) = member.status
+                && status.leader != 0
+            {
+                roles.leader = roles.leader.max(Some((status.raft_term, status.leader)));
+            }
         }
         let leader = roles.leader.map(|(_, id)| id);
         roles.unverified.retain(|id| Some(*id) != leader);
@@ -70,8 +73,9 @@ impl Testimony<'_> {
     /// On older releases, `member update` makes a learner a voter in every list, but not in raft.
     /// Only its metrics then show its role. A member that leads is a voter, whatever they say.
     fn claims_to_learn(&self) -> bool {
-        let metric = self.metrics.and_then(|it| it.value("etcd_server_is_learner"));
-        (metric > Some(0.0) || self.status.is_some_and(|it| it.is_learner))
-            && self.status.is_none_or(|it| it.leader != self.id)
+        let metric = self.metrics.and_then(|page| page.value("etcd_server_is_learner"));
+        let says_so = metric > Some(0.0) || self.status.is_some_and(|status| status.is_learner);
+        let leads = self.status.is_some_and(|status| status.leader == self.id);
+        says_so && !leads
     }
 }

@@ -17,7 +17,9 @@ impl Unchecked {
     /// `question` continues "not checked:", as in "whether m2 votes".
     pub(crate) fn add(&mut self, question: impl Into<String>, gaps: impl IntoIterator<Item = Gap>) {
         self.questions.push(question.into());
-        gaps.into_iter().for_each(|gap| push_new(&mut self.gaps, gap));
+        for gap in gaps {
+            push_new(&mut self.gaps, gap);
+        }
     }
 
     /// Adds a way to settle a question without the missing evidence.
@@ -27,7 +29,9 @@ impl Unchecked {
 
     /// Returns the questions, the reasons and the remedies. `None` if everything was checked.
     pub(crate) fn describe(&self) -> Option<String> {
-        self.questions.first()?;
+        if self.questions.is_empty() {
+            return None;
+        }
         let mut merged: Vec<Gap> = Vec::new();
         let mut remedies = Vec::new();
         for gap in &self.gaps {
