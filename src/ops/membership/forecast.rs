@@ -97,24 +97,26 @@ impl Forecast {
             forecast.risks.push(Risk::NoLeader);
             return Ok(forecast);
         }
-        let owner = listed().find(|member| proposal.takes_url_of(member));
-        forecast.risks.extend(owner.map(|it| Risk::DuplicateUrl {
-            owner: display_name(it),
-            has_started: !it.name.is_empty(),
-        }));
+        if let Some(owner) = listed().find(|member| proposal.takes_url_of(member)) {
+            forecast.risks.push(Risk::DuplicateUrl {
+                owner: display_name(owner),
+                has_started: !owner.name.is_empty(),
+            });
+        }
         let adds = matches!(proposal, Proposal::AddVoter(_) | Proposal::AddLearner(_));
         if adds && cluster.downgrade.is_in_progress() {
             forecast.risks.push(Risk::Downgrading);
         }
         // A read proves that enough of the present voters run, but not that they have caught up.
-        if forecast.changes_voters || !cluster.has_committed && !forecast.lagging().is_empty() {
+        let may_wait_for_voter = !cluster.has_committed && !forecast.lagging().is_empty();
+        if forecast.changes_voters || may_wait_for_voter {
             forecast.check_quorum(cluster, proposal);
         }
         if let Proposal::Remove(id) = proposal {
             forecast.check_links(cluster, id);
-            forecast
-                .risks
-                .extend(cluster.needed_suspects(id, forecast.quorum()).map(Risk::Corrupt));
+            if let Some(names) = cluster.needed_suspects(id, forecast.quorum()) {
+                forecast.risks.push(Risk::Corrupt(names));
+            }
         }
         if let Some(learner) =
             listed().find(|it| it.is_learner && proposal == Proposal::Promote(it.id))
@@ -245,7 +247,7 @@ impl Forecast {
                 // Only etcd 3.6 and later list zombies.
                 let may_be_zombie =
                     cluster.may_have_zombies && cluster.versions.values().any(|it| it.minor >= 6);
-                if let Some(doubt) = self.doubt.as_mut().filter(|_| may_be_zombie) {
+                if may_be_zombie && let Some(doubt) = &mut self.doubt {
                     *doubt += &format!(
                         "; if {} is a zombie member, the change can crash every member of etcd 3.6",
                         display_name(target)
@@ -270,23 +272,25 @@ impl Proposal<'_> {
 }
 
 fn voters_after(cluster: &Observation, proposal: Proposal<'_>) -> Vec<Voter> {
-    let staying = cluster.voters().filter(|it| proposal != Proposal::Remove(it.0.id));
+    let staying = cluster.voters().filter(|(member, _)| proposal != Proposal::Remove(member.id));
     let promoted = cluster
         .members
         .iter()
-        .filter(|(it, _)| it.is_learner && proposal == Proposal::Promote(it.id));
-    let added = matches!(proposal, Proposal::AddVoter(_)).then_some(Voter {
-        member: None,
-        presence: Presence::Disconnected,
-        readiness: Readiness::Disconnected,
-    });
-    staying
-        .chain(promoted)
-        .map(|(member, presence)| Voter {
+        .filter(|(member, _)| member.is_learner && proposal == Proposal::Promote(member.id));
+    let mut voters = Vec::new();
+    for (member, presence) in staying.chain(promoted) {
+        voters.push(Voter {
             member: Some(member.clone()),
             presence: *presence,
             readiness: cluster.readiness(member.id),
-        })
-        .chain(added)
-        .collect()
+        });
+    }
+    if matches!(proposal, Proposal::AddVoter(_)) {
+        voters.push(Voter {
+            member: None,
+            presence: Presence::Disconnected,
+            readiness: Readiness::Disconnected,
+        });
+    }
+    voters
 }

@@ -108,8 +108,12 @@ impl Observation {
 
     /// Says why it is unknown whether one of the other voters counts.
     pub(crate) fn doubt_about_others(&self, id: u64) -> Option<&str> {
-        let is_unknown = self.voters_except(id).any(|(_, it)| it == Readiness::Unknown);
-        is_unknown.then(|| self.doubt_about_voters()).filter(|_| self.has_leader)
+        let is_unknown =
+            self.voters_except(id).any(|(_, readiness)| readiness == Readiness::Unknown);
+        if !self.has_leader || !is_unknown {
+            return None;
+        }
+        Some(self.doubt_about_voters())
     }
 
     /// Says why a voter's readiness is unknown.
@@ -143,7 +147,10 @@ impl Observation {
         let (suspects, sound): (Vec<_>, Vec<_>) =
             self.ready_ids_except(id).into_iter().partition(|id| self.suspects.contains(id));
         let names: Vec<_> = suspects.into_iter().map(|id| self.name(id)).collect();
-        (!names.is_empty() && sound.len() < quorum).then(|| names.join(" and "))
+        if names.is_empty() || sound.len() >= quorum {
+            return None;
+        }
+        Some(names.join(" and "))
     }
 
     /// Describes the broken links that would keep enough other voters from replacing this member as
@@ -163,7 +170,10 @@ impl Observation {
     fn election_without(&self, lost: &[u64], quorum: usize) -> Option<Election> {
         let voters = self.ready_ids_without(lost);
         let may_lead = self.roles.leader.is_none_or(|(_, leader)| lost.contains(&leader));
-        (may_lead && voters.len() >= quorum).then(|| self.links.election(&voters, quorum))
+        if !may_lead || voters.len() < quorum {
+            return None;
+        }
+        Some(self.links.election(&voters, quorum))
     }
 
     /// Says why it is unknown whether the other voters could replace this member as the leader.

@@ -86,12 +86,14 @@ pub(crate) async fn observe(client: &Client, metrics_urls: &[Url]) -> Result<Obs
         {
             own = Some(Liveness::Down);
         }
-        let presence = match (&zombies, &own, seen) {
-            (Ok(zombies), ..) if zombies.contains(&member.id) => Presence::Zombie,
-            (_, Some(Liveness::Works), _) => Presence::Connected,
-            (.., Some(seen)) if seen.is_connected => Presence::Connected,
-            (.., Some(_)) | (_, Some(Liveness::Down), None) => Presence::Disconnected,
-            (.., None) => Presence::Unknown,
+        let presence = if zombies.as_ref().is_ok_and(|ids| ids.contains(&member.id)) {
+            Presence::Zombie
+        } else if own == Some(Liveness::Works) || seen.is_some_and(|seen| seen.is_connected) {
+            Presence::Connected
+        } else if own == Some(Liveness::Down) || seen.is_some() {
+            Presence::Disconnected
+        } else {
+            Presence::Unknown
         };
         cluster.readiness.insert(member.id, Readiness::decide(own.as_ref(), seen));
         cluster.members.push((member.clone(), presence));
@@ -106,7 +108,8 @@ async fn find_downgrade(
 ) -> Downgrade {
     let members = topology.own_seeds().map(|(endpoint, status)| {
         let works = liveness.get(&header(status).member_id) == Some(&Liveness::Works);
-        (status, (works && !status.is_learner).then(|| client.at(endpoint)))
+        let can_tell = works && !status.is_learner;
+        (status, can_tell.then(|| client.at(endpoint)))
     });
     Downgrade::find(&members.collect::<Vec<_>>()).await
 }
@@ -221,12 +224,18 @@ async fn listen(leader: &Probe, members: &[Member]) -> Result<(Vec<u64>, Metrics
         let latest = leader.metrics().await.required()?;
         // A follower receives no messages from the other followers.
         let leads = latest.value("etcd_server_is_leader").is_some_and(|value| value > 0.0);
-        let sample = latest.since(&first).filter(|_| leads).ok_or("the leader has changed")?;
+        let sample = match latest.since(&first) {
+            Some(sample) if leads => sample,
+            _ => return Err("the leader has changed".to_owned()),
+        };
         let (connected, silent): (Vec<_>, Vec<_>) = members
             .iter()
             .map(|it| it.id)
             .partition(|id| *id == leader.id || sample.has_heard(*id));
-        let limit = |id| if sample.link(id)[1] { CATCH_UP_TIME } else { SILENCE_WITHOUT_LINK };
+        let limit = |id| {
+            let [_, has_link] = sample.link(id);
+            if has_link { CATCH_UP_TIME } else { SILENCE_WITHOUT_LINK }
+        };
         if silent.into_iter().all(|id| waited >= limit(id)) {
             return Ok((connected, latest));
         }

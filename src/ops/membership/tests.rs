@@ -20,7 +20,9 @@ pub(crate) fn cluster(states: &str) -> Observation {
             _ => None,
         };
         cluster.members.push((Member { id, is_learner, ..Member::default() }, presence));
-        cluster.roles.voters.extend((!is_learner).then_some(id));
+        if !is_learner {
+            cluster.roles.voters.push(id);
+        }
         let receives_snapshot = state == 's';
         let seen = Replication { is_connected, receives_snapshot, missing_entries };
         let probe = (state == 'x').then(|| Liveness::Fails("timeout".to_owned()));
