@@ -3,7 +3,7 @@
 use super::checks::{Check, note_unchecked};
 use super::disk::{is_paused, slowness};
 use super::finding::Finding;
-use super::survey::{Member, Survey, names};
+use super::survey::{Member, State, Survey, names};
 use crate::base::causes::CauseId;
 use crate::base::excerpt::Url;
 use crate::base::text::count;
@@ -32,53 +32,59 @@ const MANY_SLOW_REQUESTS: u64 = 3;
 /// Returns the finding of a check that found nothing in the samples.
 fn passed(survey: &Survey, check: Check, message: &str) -> Finding {
     let missing: Vec<_> = survey.members.iter().filter(|it| it.sample().is_none()).collect();
-    match missing.len() == survey.members.len() {
-        true => Finding::new(check, Severity::Skipped, "there is no sample of the metrics"),
-        false => note_unchecked(Finding::new(check, Severity::Ok, message), &missing),
+    if missing.len() == survey.members.len() {
+        return Finding::new(check, Severity::Skipped, "there is no sample of the metrics");
     }
+    note_unchecked(Finding::new(check, Severity::Ok, message), &missing)
 }
 
 pub(super) fn elections(survey: &Survey, now: i64) -> Finding {
     let limit = many_elections(survey.voter_ids().len());
-    let views = survey.reachable().filter_map(|(member, state)| {
-        let metrics = member.metrics.as_ref()?;
-        // The counter includes the first leader. It also rises when a member that was cut off finds
-        // the same leader again, which takes no new term.
-        let seen = (metrics.value(LEADER_CHANGES)? as u64).min(state.status.raft_term);
-        let total = seen.saturating_sub(1);
-        let recent = metrics.sample().map(|sample| (sample, sample.increase(LEADER_CHANGES, &[])));
-        let (is_frequent, changes, period) = match (recent, metrics.uptime(now)) {
-            (_, Some(uptime)) if uptime.per_day(total) >= limit => (true, total, uptime.period()),
-            (Some((sample, changes)), _) if changes >= limit => (true, changes, sample.period()),
-            (Some((sample, changes @ 1..)), _) => (false, changes, sample.period()),
-            (_, Some(uptime)) => (false, total, uptime.period()),
-            (_, None) => (false, total, "since its start".to_owned()),
-        };
-        let message = format!("{} saw {} {period}", member.name, count(changes, "leader change"));
-        Some((is_frequent, changes, message))
-    });
-    match views.max() {
-        None => Finding::new(
-            Check::Elections,
-            Severity::Skipped,
-            "no member reports its leader changes",
-        ),
-        Some((false, _, message)) => {
-            let unread = |it: &&Member| it.state.is_err() || it.metrics.is_none();
-            let unread: Vec<_> = survey.members.iter().filter(unread).collect();
-            note_unchecked(Finding::new(Check::Elections, Severity::Ok, message), &unread)
-        }
-        Some((true, _, message)) => Finding::new(Check::Elections, Severity::Warning, message)
-            .hint(
-                "each election interrupts writes; unless maintenance explains them, look for disk \
+    let views =
+        survey.reachable().filter_map(|(member, state)| leader_changes(member, state, limit, now));
+    let finding = |severity, message: String| Finding::new(Check::Elections, severity, message);
+    let Some((is_frequent, _, message)) = views.max() else {
+        return finding(Severity::Skipped, "no member reports its leader changes".to_owned());
+    };
+    if is_frequent {
+        return finding(Severity::Warning, message).hint(
+            "each election interrupts writes; unless maintenance explains them, look for disk \
              stalls, a CPU limit or packet loss at the times that the logs show",
-            ),
+        );
     }
+    let is_unread = |member: &&Member| member.state.is_err() || member.metrics.is_none();
+    let unread: Vec<_> = survey.members.iter().filter(is_unread).collect();
+    note_unchecked(finding(Severity::Ok, message), &unread)
+}
+
+/// Returns whether the leader changes that a member saw reach `limit`, their number, and a message.
+fn leader_changes(
+    member: &Member,
+    state: &State,
+    limit: u64,
+    now: i64,
+) -> Option<(bool, u64, String)> {
+    let metrics = member.metrics.as_ref()?;
+    // The counter includes the first leader. It also rises when a member that was cut off finds
+    // the same leader again, which takes no new term.
+    let seen = (metrics.value(LEADER_CHANGES)? as u64).min(state.status.raft_term);
+    let total = seen.saturating_sub(1);
+    let recent = metrics.sample().map(|sample| (sample, sample.increase(LEADER_CHANGES, &[])));
+    let (is_frequent, changes, period) = match (recent, metrics.uptime(now)) {
+        (_, Some(uptime)) if uptime.per_day(total) >= limit => (true, total, uptime.period()),
+        (Some((sample, changes)), _) if changes >= limit => (true, changes, sample.period()),
+        (Some((sample, changes @ 1..)), _) => (false, changes, sample.period()),
+        (_, Some(uptime)) => (false, total, uptime.period()),
+        (_, None) => (false, total, "since its start".to_owned()),
+    };
+    let message = format!("{} saw {} {period}", member.name, count(changes, "leader change"));
+    Some((is_frequent, changes, message))
 }
 
 /// Explains why `peer` does not serve, if another member was sending it a snapshot during the sample.
 pub(super) fn transfer(survey: &Survey, peer: &Member, check: Check) -> Option<Finding> {
-    let (id, name) = (format!("{:x}", peer.id), &peer.name);
+    let id = format!("{:x}", peer.id);
+    let name = &peer.name;
     let (_, sender) = survey.samples().find(|(_, sample)| sample.sends_snapshot_to(peer.id))?;
     // The counter covers the sender's whole uptime.
     let [_, failures] = sender.values(FAILED_TRANSFERS, &[("To", &id)]);
@@ -131,8 +137,10 @@ pub(super) fn closed_peer_port(survey: &Survey, peer: &Member) -> Option<Finding
 fn unheard_leader<'s>(survey: &'s Survey, member: &Member) -> Option<&'s Member> {
     let leader = survey.member(survey.leader()?.1).filter(|leader| survey.is_active(leader))?;
     let sample = member.sample().filter(|sample| sample.seconds >= 1.0)?;
-    (member.state.is_ok() && !survey.is_active(member) && !sample.has_heard(leader.id))
-        .then_some(leader)
+    if member.state.is_err() || survey.is_active(member) || sample.has_heard(leader.id) {
+        return None;
+    }
+    Some(leader)
 }
 
 /// Returns the round trips to `peer`, and the period that they cover. etcd records one only every
@@ -141,18 +149,21 @@ fn round_trips(member: &Member, peer: &Member) -> Option<(Histogram, &'static st
     let id = format!("{:x}", peer.id);
     let filter = [("To", id.as_str())];
     let all = member.metrics.as_ref()?.histogram(ROUND_TRIP, &filter);
-    match member.sample()?.histogram(ROUND_TRIP, &filter) {
-        _ if all.count < MIN_ROUND_TRIPS => None,
-        recent if recent.count > 0 => Some((recent, RECENT)),
-        _ => Some((all, "since the start")),
+    if all.count < MIN_ROUND_TRIPS {
+        return None;
     }
+    let recent = member.sample()?.histogram(ROUND_TRIP, &filter);
+    if recent.count > 0 { Some((recent, RECENT)) } else { Some((all, "since the start")) }
 }
 
 fn slow_link(member: &Member, peer: &Member) -> Option<String> {
     let (trips, period) = round_trips(member, peer)?;
     // One outage can raise the mean, so most round trips must be in a slow bucket too.
     let is_steady = 4 * trips.count_above(MAX_ROUND_TRIP / 2.0) > 3 * trips.count;
-    let seconds = trips.mean().filter(|mean| is_steady && *mean > MAX_ROUND_TRIP)?;
+    let seconds = trips.mean().filter(|mean| *mean > MAX_ROUND_TRIP)?;
+    if !is_steady {
+        return None;
+    }
     Some(format!("{:.0} ms from {} to {} {period}", seconds * 1000.0, member.name, peer.name))
 }
 
@@ -166,7 +177,8 @@ pub(super) fn peer_links(survey: &Survey, now: i64) -> Vec<Finding> {
     }
     // The members need a moment to dial one that has just started.
     let is_new = |member: &Member| {
-        member.metrics.as_ref().and_then(|it| it.uptime(now)).is_some_and(|it| it.is_under(15))
+        let uptime = member.metrics.as_ref().and_then(|metrics| metrics.uptime(now));
+        uptime.is_some_and(|uptime| uptime.is_under(15))
     };
     let mut missing = Vec::new();
     let mut slow = Vec::new();
@@ -199,9 +211,10 @@ pub(super) fn peer_links(survey: &Survey, now: i64) -> Vec<Finding> {
         findings.push(warning(format!("round trips are slow: {}", slow.join(", "))).hint(hint));
     }
     if findings.is_empty() {
-        let message = match is_timed {
-            true => "no member reports a missing or slow link",
-            false => "no member reports a missing link; the present latency needs --sample 35s",
+        let message = if is_timed {
+            "no member reports a missing or slow link"
+        } else {
+            "no member reports a missing link; the present latency needs --sample 35s"
         };
         findings.push(passed(survey, Check::PeerLinks, message));
     }
@@ -212,25 +225,30 @@ pub(super) fn load(survey: &Survey) -> Finding {
     // One slow member delays the requests of all members, and another check names it.
     let is_explained = survey.leader().is_none()
         || survey.members.iter().any(|it| is_paused(survey, it) || slowness(it).is_some());
-    let problems = survey.samples().filter_map(|(member, sample)| {
-        let slow = || slow_requests(sample).filter(|_| !is_explained && survey.is_active(member));
-        let problem = heavy_reads(sample).or_else(slow)?;
-        Some(format!("{} {problem} {}", member.name, sample.period()))
-    });
-    let hint = match survey.samples().any(|(_, sample)| heavy_reads(sample).is_some()) {
-        true => {
-            "the \"took too long\" lines of its log name the keys; if a longer --sample confirms \
-             the load, make their clients read in pages, or watch instead"
+    let mut problems = Vec::new();
+    let mut has_heavy_reads = false;
+    for (member, sample) in survey.samples() {
+        let mut problem = heavy_reads(sample);
+        if problem.is_some() {
+            has_heavy_reads = true;
+        } else if !is_explained && survey.is_active(member) {
+            problem = slow_requests(sample);
         }
-        false => {
-            "the metrics do not show why; `ekutl logs` on its log lists the slow requests by \
-             method and client, and their waits for the leader"
+        if let Some(problem) = problem {
+            problems.push(format!("{} {problem} {}", member.name, sample.period()));
         }
-    };
-    match problems.reduce(|list, problem| format!("{list}; {problem}")) {
-        None => passed(survey, Check::Load, "no heavy reads during the sample"),
-        Some(message) => Finding::new(Check::Load, Severity::Warning, message).hint(hint),
     }
+    if problems.is_empty() {
+        return passed(survey, Check::Load, "no heavy reads during the sample");
+    }
+    let hint = if has_heavy_reads {
+        "the \"took too long\" lines of its log name the keys; if a longer --sample confirms \
+         the load, make their clients read in pages, or watch instead"
+    } else {
+        "the metrics do not show why; `ekutl logs` on its log lists the slow requests by \
+         method and client, and their waits for the leader"
+    };
+    Finding::new(Check::Load, Severity::Warning, problems.join("; ")).hint(hint)
 }
 
 fn heavy_reads(sample: Sample<'_>) -> Option<String> {
@@ -239,9 +257,12 @@ fn heavy_reads(sample: Sample<'_>) -> Option<String> {
     let bytes = bytes.saturating_sub(chunks.saturating_mul(SNAPSHOT_CHUNK_BYTES));
     let replies = sample.increase(MESSAGES_SENT, &[]).saturating_sub(chunks);
     let is_slow = sample.increase("etcd_server_slow_apply_total", &[]) >= MANY_SLOW_REQUESTS;
-    (bytes as f64 >= HEAVY_BYTES_PER_SECOND * sample.seconds.max(1.0)
-        && (is_slow || bytes / replies.max(1) >= LARGE_REPLY_BYTES))
-        .then(|| format!("serves heavy reads: it sent {} to clients", humanize(bytes)))
+    let is_heavy = bytes as f64 >= HEAVY_BYTES_PER_SECOND * sample.seconds.max(1.0);
+    let has_large_replies = bytes / replies.max(1) >= LARGE_REPLY_BYTES;
+    if is_heavy && (is_slow || has_large_replies) {
+        return Some(format!("serves heavy reads: it sent {} to clients", humanize(bytes)));
+    }
+    None
 }
 
 /// Reports slow requests if they are a tenth of all. A single hiccup delays fewer.

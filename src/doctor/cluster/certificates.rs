@@ -71,7 +71,9 @@ impl LocalCertificates {
             // The members may trust another CA for their clients than the one that signed them.
             let required = Requirements { usages: &[Usage::Client], ..Requirements::default() };
             let mut found = defects(chain, required, now);
-            found.retain(|it| !is_accepted || !it.is_fatal() || matches!(it, Defect::Expiry(_)));
+            if is_accepted {
+                found.retain(|defect| !defect.is_fatal() || matches!(defect, Defect::Expiry(_)));
+            }
             let subject = format!("the client certificate {}", path.display());
             findings.extend(found.into_iter().map(|defect| Problem::from(defect).about(&subject)));
         }
@@ -155,21 +157,18 @@ pub(super) fn check(survey: &Survey, local: &LocalCertificates, now: i64) -> Vec
         problem.about(&format!("the {role} certificate of {}", names(&members)))
     }));
     let gaps = unchecked(survey, local, now);
-    match first_expiry(survey, local).filter(|_| findings.is_empty()) {
-        Some((at, name)) => {
-            let gaps = gaps.map(|gaps| format!(" (not checked: {gaps})")).unwrap_or_default();
-            let message =
-                format!("the first to renew is {name}, which {}{gaps}", Expiry { at, now });
-            findings.push(Finding::new(Check::Certificates, Severity::Ok, message));
-        }
-        None => {
-            let unused =
-                findings.is_empty().then(|| "the connections use no certificate to check".into());
-            let message = gaps.map(|gaps| format!("not checked: {gaps}")).or(unused);
-            findings.extend(
-                message.map(|text| Finding::new(Check::Certificates, Severity::Skipped, text)),
-            );
-        }
+    let finding = |severity, message: String| Finding::new(Check::Certificates, severity, message);
+    if findings.is_empty()
+        && let Some((at, name)) = first_expiry(survey, local)
+    {
+        let gaps = gaps.map(|gaps| format!(" (not checked: {gaps})")).unwrap_or_default();
+        let message = format!("the first to renew is {name}, which {}{gaps}", Expiry { at, now });
+        findings.push(finding(Severity::Ok, message));
+    } else if let Some(gaps) = gaps {
+        findings.push(finding(Severity::Skipped, format!("not checked: {gaps}")));
+    } else if findings.is_empty() {
+        let message = "the connections use no certificate to check".to_owned();
+        findings.push(finding(Severity::Skipped, message));
     }
     findings
 }
@@ -194,31 +193,30 @@ fn first_expiry(survey: &Survey, local: &LocalCertificates) -> Option<(i64, Stri
 /// Names the certificates that exist, but that the doctor did not see.
 fn unchecked(survey: &Survey, local: &LocalCertificates, now: i64) -> Option<String> {
     let is_tls = |url: &Url| Endpoint::of(url).tls;
-    let gap = |subject: &str, applies: &dyn Fn(&Member) -> bool| {
+    let mut gaps = Vec::new();
+    let mut add_gap = |subject: &str, applies: &dyn Fn(&Member) -> bool| {
         let members: Vec<_> = survey.members.iter().filter(|member| applies(member)).collect();
-        (!members.is_empty()).then(|| format!("{subject} of {}", names(&members)))
+        if !members.is_empty() {
+            gaps.push(format!("{subject} of {}", names(&members)));
+        }
     };
-    let gaps = [
-        gap("the server certificate", &|it| {
-            it.server_certificate.is_none() && is_tls(&it.endpoint)
-        }),
-        gap("the peer certificate", &|it| {
-            let port = &it.peer_port;
-            port.handshake.is_none() && !port.has_internal_error && it.peer_urls.iter().any(is_tls)
-        }),
-        gap(
-            "the --peer-client-cert-file that must provide clientAuth for the peer connections",
-            &|it| {
-                it.peer_port
-                    .handshake
-                    .as_ref()
-                    .is_some_and(peer_certificates::needs_second_certificate)
-            },
-        ),
-        gap("the peer CA", &|it| {
-            let handshake = peer_certificates::enforced(&it.peer_port);
-            handshake.is_some_and(|it| local.is_issuer_of(&it.chain, now) != Some(true))
-        }),
-    ];
-    gaps.into_iter().flatten().reduce(|list, gap| format!("{list}; {gap}"))
+    add_gap("the server certificate", &|member| {
+        member.server_certificate.is_none() && is_tls(&member.endpoint)
+    });
+    add_gap("the peer certificate", &|member| {
+        let port = &member.peer_port;
+        port.handshake.is_none() && !port.has_internal_error && member.peer_urls.iter().any(is_tls)
+    });
+    add_gap(
+        "the --peer-client-cert-file that must provide clientAuth for the peer connections",
+        &|member| {
+            let handshake = member.peer_port.handshake.as_ref();
+            handshake.is_some_and(peer_certificates::needs_second_certificate)
+        },
+    );
+    add_gap("the peer CA", &|member| {
+        let handshake = peer_certificates::enforced(&member.peer_port);
+        handshake.is_some_and(|it| local.is_issuer_of(&it.chain, now) != Some(true))
+    });
+    if gaps.is_empty() { None } else { Some(gaps.join("; ")) }
 }

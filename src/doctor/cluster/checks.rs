@@ -185,8 +185,7 @@ fn leader(survey: &Survey) -> Finding {
         return finding(Severity::Error, message);
     };
     let leader = survey.member(id).map_or_else(|| format!("{id:x}"), |member| member.name.clone());
-    match describe(survey, |member, state| (state.status.leader != id).then(|| member.name.clone()))
-    {
+    match names_where(survey, |_, state| state.status.leader != id) {
         None if survey.member(id).is_some_and(|member| member.state.is_err()) => finding(
             Severity::Ok,
             format!("the reachable members follow {leader} in term {term} (not checked: {leader})"),
@@ -211,9 +210,7 @@ fn lag(survey: &Survey) -> Finding {
     if !survey.members.iter().any(Member::is_leader) {
         return Finding::new(Check::Lag, Severity::Skipped, "there is no leader to compare with");
     }
-    let unknown =
-        describe(survey, |member, state| state.lag.is_none().then(|| member.name.clone()));
-    if let Some(names) = unknown {
+    if let Some(names) = names_where(survey, |_, state| state.lag.is_none()) {
         return Finding::new(
             Check::Lag,
             Severity::Skipped,
@@ -245,6 +242,14 @@ pub(super) fn describe(
     let parts: Vec<_> =
         survey.reachable().filter_map(|(member, state)| problem(member, state)).collect();
     (!parts.is_empty()).then(|| parts.join(", "))
+}
+
+/// Lists the reachable members that pass `test`. `None` if there are none.
+pub(super) fn names_where(
+    survey: &Survey,
+    test: impl Fn(&Member, &State) -> bool,
+) -> Option<String> {
+    describe(survey, |member, state| test(member, state).then(|| member.name.clone()))
 }
 
 /// Groups members by a key, in order of first appearance.

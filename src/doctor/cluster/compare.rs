@@ -173,7 +173,10 @@ impl<'a> Run<'a> {
         let taken = join_all(members.iter().map(|member| Samples::take(self.client, member))).await;
         let mut samples = Vec::new();
         for (member, taken) in members.into_iter().zip(taken) {
-            samples.extend(taken.map_err(|reason| self.give_up_on(member, reason.into())));
+            match taken {
+                Ok(taken) => samples.push(taken),
+                Err(reason) => self.give_up_on(member, reason.into()),
+            }
         }
         for (a, b) in samples.iter().flat_map(|a| samples.iter().map(move |b| (a, b))) {
             if a.member.id != b.member.id

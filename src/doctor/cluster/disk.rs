@@ -2,12 +2,11 @@
 //!
 //! The limits are bucket bounds of etcd's histograms, in seconds.
 
-use super::checks::{Check, METRICS_HINT, describe, note_unchecked};
+use super::checks::{Check, METRICS_HINT, names_where, note_unchecked};
 use super::finding::Finding;
 use super::survey::{Member, State, Survey};
 use crate::base::causes::CauseId;
 use crate::base::text::count;
-use crate::client::prometheus::Histogram;
 use crate::doctor::Severity;
 use crate::ops::survey::{FSYNC, Liveness, Sample};
 
@@ -61,19 +60,30 @@ pub(super) fn is_paused(survey: &Survey, member: &Member) -> bool {
 /// Describes what is slow about the member's disk during the sample.
 pub(super) fn slowness(member: &Member) -> Option<String> {
     let sample = member.sample()?;
-    let describe = |writes: &Histogram, noun: &str, max_median: f64| {
-        let is_slow = 2 * writes.count_above(max_median) > writes.count
-            || recurs(writes.count_above(LONG_WRITE), sample)
-            || writes.count_above(STALL) > 0;
-        let mean = writes.mean().filter(|_| is_slow && writes.sum >= MIN_BUSY_SECONDS)?;
-        Some(format!("{} took {:.0} ms", count(writes.count, noun), mean * 1000.0))
-    };
     let slow = [
-        describe(&sample.histogram(FSYNC, &[]), "WAL fsync", MAX_MEDIAN_FSYNC),
-        describe(&sample.histogram(COMMIT, &[]), "database commit", LONG_WRITE),
+        describe_slow_writes(sample, FSYNC, "WAL fsync", MAX_MEDIAN_FSYNC),
+        describe_slow_writes(sample, COMMIT, "database commit", LONG_WRITE),
     ];
     let slow = slow.into_iter().flatten().reduce(|a, b| format!("{a} and {b}"))?;
     Some(format!("on {}, {slow} on average {}", member.name, sample.period()))
+}
+
+/// Describes the writes in the histogram `metric`, if they were slow during the sample.
+fn describe_slow_writes(
+    sample: Sample<'_>,
+    metric: &str,
+    noun: &str,
+    max_median: f64,
+) -> Option<String> {
+    let writes = sample.histogram(metric, &[]);
+    let is_slow = 2 * writes.count_above(max_median) > writes.count
+        || recurs(writes.count_above(LONG_WRITE), sample)
+        || writes.count_above(STALL) > 0;
+    let is_busy = writes.sum >= MIN_BUSY_SECONDS;
+    if !is_slow || !is_busy {
+        return None;
+    }
+    Some(format!("{} took {:.0} ms", count(writes.count, noun), writes.mean()? * 1000.0))
 }
 
 /// Returns whether the member sent a raft message during the sample.
@@ -133,13 +143,19 @@ fn is_hung(survey: &Survey, member: &Member, state: &State) -> bool {
 
 fn p99(member: &Member) -> Option<f64> {
     let fsyncs = member.metrics.as_ref()?.histogram(FSYNC, &[]);
-    fsyncs.quantile(0.99).filter(|_| fsyncs.count >= MIN_P99_SAMPLES)
+    if fsyncs.count < MIN_P99_SAMPLES {
+        return None;
+    }
+    fsyncs.quantile(0.99)
 }
 
 /// Describes the stalls since the start, and returns whether there is at least one per day.
 fn stalls(member: &Member, now: i64) -> Option<(String, bool)> {
     let metrics = member.metrics.as_ref()?;
-    let stalls = Some(metrics.histogram(FSYNC, &[]).count_above(STALL)).filter(|it| *it > 0)?;
+    let stalls = metrics.histogram(FSYNC, &[]).count_above(STALL);
+    if stalls == 0 {
+        return None;
+    }
     let uptime = metrics.uptime(now);
     let period = uptime.map_or_else(|| "since its start".to_owned(), |uptime| uptime.period());
     let text = format!("{} had {} of over 1 s {period}", member.name, count(stalls, "fsync stall"));
@@ -185,9 +201,7 @@ fn past_slowness(member: &Member, now: i64) -> Option<String> {
 
 /// The other members make progress, so the fault is on these.
 fn hung_disks(survey: &Survey) -> Option<Finding> {
-    let names = describe(survey, |member, state| {
-        is_hung(survey, member, state).then(|| member.name.clone())
-    })?;
+    let names = names_where(survey, |member, state| is_hung(survey, member, state))?;
     let message = format!(
         "the disk of {names} may be stuck: no fsync ended there, while the cluster went on"
     );
@@ -198,9 +212,7 @@ fn hung_disks(survey: &Survey) -> Option<Finding> {
 
 /// This is only a warning, because the cause can be on another member.
 fn waiting_writes(survey: &Survey) -> Option<Finding> {
-    let names = describe(survey, |member, state| {
-        is_stuck(survey, member, state).then(|| member.name.clone())
-    })?;
+    let names = names_where(survey, |member, state| is_stuck(survey, member, state))?;
     let message =
         format!("writes are waiting on {names}, and no fsync ended there during the sample");
     let hint = "a disk is stuck there or on the leader, or the peers are unreachable";
@@ -216,8 +228,7 @@ fn stalled_replication(survey: &Survey) -> Option<Finding> {
     {
         return None;
     }
-    let is_waiting = |member: &Member| member.sample().is_some_and(has_waiting_writes);
-    let names = describe(survey, |member, _| is_waiting(member).then(|| member.name.clone()))?;
+    let names = names_where(survey, |member, _| member.sample().is_some_and(has_waiting_writes))?;
     let message =
         format!("writes are waiting on {names}, and none was committed during the sample");
     let finding = Finding::new(Check::Fsync, Severity::Warning, message);
@@ -237,15 +248,8 @@ fn summary(survey: &Survey, judged: &[&Member], now: i64) -> Finding {
         return finding(Severity::Skipped, message).hint(METRICS_HINT);
     }
     let mean = |member: &Member| member.sample()?.histogram(FSYNC, &[]).mean();
-    let highest = |measure: &dyn Fn(&Member) -> Option<f64>, name: &str, period: &str| {
-        let value = |member: &Member| measure(member).filter(|_| !is_paused(survey, member));
-        let seconds = survey.members.iter().filter_map(value).reduce(f64::max)?;
-        let missing: Vec<_> = survey.members.iter().filter(|it| value(it).is_none()).collect();
-        let text = format!("{name} is at most {:.1} ms {period}", (seconds * 1000.0).max(0.1));
-        Some(note_unchecked(finding(Severity::Ok, text), &missing).message)
-    };
-    let present = highest(&mean, "the mean", "during the sample");
-    let past = highest(&p99, "p99", "since the start");
+    let present = describe_highest(survey, mean, "the mean", "during the sample");
+    let past = describe_highest(survey, p99, "p99", "since the start");
     let severity =
         if present.is_some() || past.is_some() { Severity::Ok } else { Severity::Skipped };
     let mut parts =
@@ -253,6 +257,21 @@ fn summary(survey: &Survey, judged: &[&Member], now: i64) -> Finding {
     parts.extend(past);
     parts.extend(judged.iter().filter_map(|member| Some(stalls(member, now)?.0)));
     finding(severity, parts.join("; "))
+}
+
+/// States the highest time that `measure` gives for a member that is not paused, and names the
+/// members without a value.
+fn describe_highest(
+    survey: &Survey,
+    measure: impl Fn(&Member) -> Option<f64>,
+    name: &str,
+    period: &str,
+) -> Option<String> {
+    let value = |member: &Member| if is_paused(survey, member) { None } else { measure(member) };
+    let seconds = survey.members.iter().filter_map(value).reduce(f64::max)?;
+    let missing: Vec<_> = survey.members.iter().filter(|member| value(member).is_none()).collect();
+    let text = format!("{name} is at most {:.1} ms {period}", (seconds * 1000.0).max(0.1));
+    Some(note_unchecked(Finding::new(Check::Fsync, Severity::Ok, text), &missing).message)
 }
 
 pub(super) fn heartbeats(survey: &Survey) -> Finding {
@@ -270,9 +289,9 @@ pub(super) fn heartbeats(survey: &Survey) -> Finding {
         return finding(Severity::Warning, message)
             .hint("check its CPU limit, the load and swapping on its host, and pauses of its VM");
     }
-    match recurs(late, sample) {
-        true => finding(Severity::Warning, format!("{message}, while it waited for its disk"))
-            .hint(DISK_HINT),
-        false => finding(Severity::Ok, message),
+    if recurs(late, sample) {
+        return finding(Severity::Warning, format!("{message}, while it waited for its disk"))
+            .hint(DISK_HINT);
     }
+    finding(Severity::Ok, message)
 }

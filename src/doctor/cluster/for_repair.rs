@@ -18,7 +18,8 @@ impl Survey {
         let others = self.members.iter().filter(|it| it.id != member.id && voters.contains(&it.id));
         let may_vote = others.clone().filter(|it| self.may_vote(it)).count();
         let lagging = others.filter(|it| self.lag_of(it).is_some()).count();
-        let (has_quorum, needed) = (self.is_active(member), quorum(voters.len()));
+        let has_quorum = self.is_active(member);
+        let needed = quorum(voters.len());
         QuorumView {
             has_quorum,
             is_needed: has_quorum
@@ -37,7 +38,8 @@ impl Survey {
         }
         let is_unlinked = self.samples().next().is_some()
             && self.samples().all(|(_, sample)| sample.link(member.id) == [false; 2]);
-        self.is_connected(member) || member.state.is_err() && !member.is_down() && !is_unlinked
+        let may_run_unseen = member.state.is_err() && !member.is_down() && !is_unlinked;
+        self.is_connected(member) || may_run_unseen
     }
 
     /// `leader` leads while the plan changes the membership.
@@ -57,7 +59,7 @@ impl Member {
         let version = state.and_then(|state| Version::parse(&state.status.version));
         // A learner of etcd 3.4 serves neither a snapshot nor an export.
         let is_unreadable = self.is_learner && version.as_ref().is_some_and(|it| it.minor < 5);
-        let answers = state.is_some() && !is_unreadable || self.other_cluster.is_some();
+        let answers = (state.is_some() && !is_unreadable) || self.other_cluster.is_some();
         let shows_life = self.is_cut_off
             || self.metrics.is_some()
             || self.peer_port.has_answered()
@@ -65,10 +67,12 @@ impl Member {
                 self.cause,
                 Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_))
             );
-        let presence = match (answers, shows_life || state.is_some()) {
-            (true, _) => Presence::Answers,
-            (false, true) => Presence::Silent,
-            (false, false) => Presence::Down,
+        let presence = if answers {
+            Presence::Answers
+        } else if shows_life || state.is_some() {
+            Presence::Silent
+        } else {
+            Presence::Down
         };
         repair::Member {
             identity: Identity::new(Some(&self.name), &self.peer_urls, self.is_learner),

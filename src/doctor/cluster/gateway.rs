@@ -38,38 +38,35 @@ pub(super) async fn probe(member: &Client) -> Option<Gateway> {
 
 pub(super) fn check(survey: &Survey) -> Finding {
     let finding = |severity, message: String| Finding::new(Check::Gateway, severity, message);
-    let [serving, lacking, broken, unknown] =
-        [Some(Gateway::Serving), Some(Gateway::Absent), Some(Gateway::Rejected), None].map(
-            |wanted| {
-                let answer = |member: &Member| member.state.as_ref().ok()?.gateway;
-                survey.members.iter().filter(|member| answer(member) == wanted).collect::<Vec<_>>()
-            },
-        );
-    let faults = [
-        (
-            lacking,
-            "there is no JSON gateway at the client URL of",
-            "set enable-grpc-gateway to true",
-        ),
-        (
-            broken,
-            "the JSON gateway fails its own TLS handshake on",
-            "add clientAuth to the server certificate",
-        ),
-    ];
-    let faults = faults.iter().filter(|(members, ..)| !members.is_empty());
-    let (messages, remedies): (Vec<_>, Vec<_>) = faults
-        .map(|(members, text, remedy)| (format!("{text} {}", names(members)), *remedy))
-        .unzip();
-    let found = match (serving.is_empty(), messages.is_empty()) {
-        (true, true) => finding(Severity::Skipped, "no member answered a JSON request".to_owned()),
-        (false, true) => {
-            finding(Severity::Ok, format!("the JSON gateway answers on {}", names(&serving)))
-        }
+    let serving = members_with(survey, Some(Gateway::Serving));
+    let lacking = members_with(survey, Some(Gateway::Absent));
+    let broken = members_with(survey, Some(Gateway::Rejected));
+    let mut faults = Vec::new();
+    let mut remedies = Vec::new();
+    if !lacking.is_empty() {
+        faults.push(format!("there is no JSON gateway at the client URL of {}", names(&lacking)));
+        remedies.push("set enable-grpc-gateway to true");
+    }
+    if !broken.is_empty() {
+        faults.push(format!("the JSON gateway fails its own TLS handshake on {}", names(&broken)));
+        remedies.push("add clientAuth to the server certificate");
+    }
+    let found = if faults.is_empty() && serving.is_empty() {
+        finding(Severity::Skipped, "no member answered a JSON request".to_owned())
+    } else if faults.is_empty() {
+        finding(Severity::Ok, format!("the JSON gateway answers on {}", names(&serving)))
+    } else if serving.is_empty() {
         // No client can depend on a gateway that works nowhere.
-        (true, false) => finding(Severity::Ok, messages.join("; ")),
-        (false, false) => finding(Severity::Warning, messages.join("; "))
-            .hint(format!("JSON clients fail when they move there; {}", remedies.join("; "))),
+        finding(Severity::Ok, faults.join("; "))
+    } else {
+        finding(Severity::Warning, faults.join("; "))
+            .hint(format!("JSON clients fail when they move there; {}", remedies.join("; ")))
     };
-    note_unchecked(found, &unknown)
+    note_unchecked(found, &members_with(survey, None))
+}
+
+/// `None` selects the members whose gateway is unknown.
+fn members_with(survey: &Survey, wanted: Option<Gateway>) -> Vec<&Member> {
+    let gateway = |member: &Member| member.state.as_ref().ok()?.gateway;
+    survey.members.iter().filter(|member| gateway(member) == wanted).collect()
 }

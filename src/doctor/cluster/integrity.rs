@@ -31,18 +31,17 @@ pub(super) fn hashes(survey: &Survey) -> Finding {
         }
         None => {}
     }
-    match comparison.agreement.common_revision() {
-        Some(revision) if survey.all_agree(&voters) => {
-            finding(Severity::Ok, &format!("{} members agree at revision {revision}", voters.len()))
-        }
-        _ if comparison.is_denied => {
-            finding(Severity::Skipped, "only a user with the root role may request hashes")
-        }
-        _ => {
-            let obstacle = comparison.obstacle.as_deref().unwrap_or("a member stopped responding");
-            finding(Severity::Warning, &format!("not compared: {obstacle}"))
-        }
+    if let Some(revision) = comparison.agreement.common_revision()
+        && survey.all_agree(&voters)
+    {
+        let message = format!("{} members agree at revision {revision}", voters.len());
+        return finding(Severity::Ok, &message);
     }
+    if comparison.is_denied {
+        return finding(Severity::Skipped, "only a user with the root role may request hashes");
+    }
+    let obstacle = comparison.obstacle.as_deref().unwrap_or("a member stopped responding");
+    finding(Severity::Warning, &format!("not compared: {obstacle}"))
 }
 
 fn compare_anyway(finding: Finding, survey: &Survey) -> Finding {
@@ -110,7 +109,8 @@ fn undecided(survey: &Survey) -> Finding {
     let is_compared = |a: &&Member| {
         voters.iter().all(|b| a.id == b.id || comparison.agreement.get(a.id, b.id).is_some())
     };
-    if let Some(obstacle) = comparison.obstacle.as_ref().filter(|_| !voters.iter().all(is_compared))
+    if let Some(obstacle) = &comparison.obstacle
+        && !voters.iter().all(is_compared)
     {
         finding = finding.hint(format!("complete the comparison: {obstacle}"));
     }
@@ -129,7 +129,9 @@ fn undecided(survey: &Survey) -> Finding {
 /// even if the leader is corrupt.
 pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
     let alarmed = survey.alarmed("CORRUPT");
-    alarmed.first()?;
+    if alarmed.is_empty() {
+        return None;
+    }
     let name = |id: &u64| match survey.member(*id) {
         Some(member) => member.name.clone(),
         None if *id == 0 => "no member".to_owned(),
@@ -159,9 +161,10 @@ pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
     } else if !suspects.is_empty() {
         let list = names(&suspects);
         let hint = format!("the data of {list} cannot be checked, and the other members agree");
-        let condition = match suspects.iter().all(|member| alarmed.contains(&member.id)) {
-            true => String::new(),
-            false => format!("start {list} and run `ekctl doctor` again; if that fails, "),
+        let condition = if suspects.iter().all(|member| alarmed.contains(&member.id)) {
+            String::new()
+        } else {
+            format!("start {list} and run `ekctl doctor` again; if that fails, ")
         };
         replace(finding.hint(hint), survey, &suspects, &condition)
     } else if voters.len() == 1 {

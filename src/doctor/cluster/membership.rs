@@ -83,12 +83,13 @@ fn without_leader(survey: &Survey, count: &str, needed: usize) -> Finding {
     // The voters that do not answer this machine can still have a quorum among themselves.
     let unseen = survey.unreachable();
     let may_serve = unseen.iter().filter(|it| !it.is_learner && !it.is_down()).count();
-    let (message, hint) = match may_serve < needed {
-        true => (
+    let (message, hint) = if may_serve < needed {
+        (
             format!("lost: {count}, and {needed} are needed"),
             "start or reconnect the other voters; the cluster then recovers without loss",
-        ),
-        false => (
+        )
+    } else {
+        (
             format!(
                 "not seen from this machine: {count}, and {needed} are needed; the others \
                  may still serve"
@@ -96,12 +97,14 @@ fn without_leader(survey: &Survey, count: &str, needed: usize) -> Finding {
             "run `ekctl doctor` on the node of another voter; if it serves, check the \
              network to it; otherwise, start or reconnect the voters, which recovers the \
              cluster without loss",
-        ),
+        )
     };
     let newest = survey.reachable().filter(|(member, _)| !member.is_learner);
     let newest = newest.max_by_key(|(_, state)| state.status.raft_applied_index);
-    if let Some(plan) = newest.and_then(|(it, _)| Some(repair::rescue(&it.site)?.via(&[it.id]))) {
-        return error(message).then(plan);
+    if let Some((member, _)) = newest
+        && let Some(plan) = repair::rescue(&member.site)
+    {
+        return error(message).then(plan.via(&[member.id]));
     }
     if survey.needs_login() {
         return error(message).hint(hint).hint(
@@ -137,15 +140,22 @@ fn advise_growth(found: Finding, survey: &Survey) -> Finding {
     let can_grow = survey.active_voters().len() == voters
         && !survey.data_is_in_doubt()
         && survey.roles().mislisted.is_empty();
-    let wants_voter = can_grow && (voters == 1 || voters.is_multiple_of(2));
-    if let Some(learner) = ready_learners(survey).first().filter(|_| wants_voter) {
+    if !can_grow {
+        return found;
+    }
+    let is_even = voters.is_multiple_of(2);
+    if (voters == 1 || is_even)
+        && let Some(learner) = ready_learners(survey).first()
+    {
         return quorum_finding(Severity::Warning, found.message).step(
             format!("the learner {} has caught up, so promote it", learner.name),
             [Command::new(promote(learner), &survey.responding_voters())],
         );
     }
+    if !is_even {
+        return found;
+    }
     match survey.members.iter().find(|member| member.is_learner) {
-        _ if !voters.is_multiple_of(2) || !can_grow => found,
         Some(learner) => found.hint(format!("promote {} when it has caught up", learner.name)),
         None if voters == 2 => found.hint(format!("add a third voter: {ADD_VOTER}")),
         None => found.hint(format!("if you are replacing a member, add it now: {ADD_VOTER}")),
@@ -174,17 +184,20 @@ fn describe_assumptions(survey: &Survey, election: Option<&Election>) -> String 
     let unverified = survey.roles().unverified;
     let counted = active_followers(survey).into_iter().filter(|it| unverified.contains(&it.id));
     let counted: Vec<_> = counted.map(|member| member.name.clone()).collect();
-    questions.extend((!counted.is_empty()).then(|| Roles::question(&counted)));
-    match questions.is_empty() {
-        true => String::new(),
-        false => format!(" (not checked: {})", questions.join("; ")),
+    if !counted.is_empty() {
+        questions.push(Roles::question(&counted));
     }
+    if questions.is_empty() {
+        return String::new();
+    }
+    format!(" (not checked: {})", questions.join("; "))
 }
 
 /// Judges a cluster that has a leader, but no quorum of active voters. `count` says how many respond.
 fn too_few_active(survey: &Survey, count: &str) -> Finding {
     let voters: Vec<_> = survey.voter_ids().iter().filter_map(|id| survey.member(*id)).collect();
-    let (lag, needed) = (describe_lag(survey), majority(voters.len()));
+    let lag = describe_lag(survey);
+    let needed = majority(voters.len());
     // A voter that lags still answers heartbeats, so the leader stays and serves reads.
     let may_store = |voter: &&&Member| match voter.state {
         Ok(_) => survey.lag_of(voter).is_none(),
@@ -205,10 +218,8 @@ fn too_few_active(survey: &Survey, count: &str) -> Finding {
     }
     if survey.is_outside() && !survey.active_voters().is_empty() {
         let message = format!("a linearizable read proves a quorum; {count} to this machine{lag}");
-        return quorum_finding(
-            if lag.is_empty() { Severity::Ok } else { Severity::Warning },
-            message,
-        );
+        let severity = if lag.is_empty() { Severity::Ok } else { Severity::Warning };
+        return quorum_finding(severity, message);
     }
     quorum_finding(Severity::Warning, format!("unconfirmed: there is a leader, and {count}{lag}"))
         .hint("try again with a working address for every member in --endpoints")
@@ -237,7 +248,9 @@ pub(super) fn mislisted(survey: &Survey) -> impl Iterator<Item = Finding> {
 /// Reports the members that the cluster lists, but raft does not know.
 pub(super) fn zombies(survey: &Survey) -> Option<Finding> {
     let zombies: Vec<_> = survey.zombies.iter().filter_map(|id| survey.member(*id)).collect();
-    zombies.first()?;
+    if zombies.is_empty() {
+        return None;
+    }
     let message =
         format!("the cluster lists zombie members, which raft does not know: {}", names(&zombies));
     let repair = format!(
@@ -316,11 +329,13 @@ fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) ->
     let minor = |member: &&Member| Some(Version::parse(survey.version_of(member)?)?.minor);
     let oldest_minor = remaining.iter().map(minor).min().flatten();
     let statuses: Vec<_> = survey.reachable().map(|(_, state)| &state.status).collect();
-    let cluster_minor = match storage_version(&statuses) {
+    let cluster_minor = if survey.downgrade.is_in_progress() {
         // The cluster version cannot rise.
-        _ if survey.downgrade.is_in_progress() => oldest_minor,
-        Some(version) => Some(version.minor),
-        None => targets.iter().map(minor).min().flatten(),
+        oldest_minor
+    } else if let Some(version) = storage_version(&statuses) {
+        Some(version.minor)
+    } else {
+        targets.iter().map(minor).min().flatten()
     };
     let mut replace = Replace {
         oldest_minor,
@@ -355,7 +370,9 @@ fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) ->
         if !target.has_started {
             continue;
         }
-        if let Some(learner) = standby.pop_if(|_| !target.is_learner) {
+        if !target.is_learner
+            && let Some(learner) = standby.pop()
+        {
             let text =
                 format!("Keep {} stopped, and promote {} in its place.", target.name, learner.name);
             replace.between.push(Plan::ekctl(text, [promote(learner)]));

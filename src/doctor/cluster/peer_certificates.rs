@@ -51,9 +51,10 @@ pub(super) fn problems(
     if !opponents.is_empty() {
         // Different keys under one CA name do not show which of them the members trust.
         let mut ports = opponents.iter().filter_map(|other| enforced(&other.peer_port));
-        let relation = match ports.all(|port| omits_authority(port, chain)) {
-            true => "a CA that is not trusted by",
-            false => "another CA than that of",
+        let relation = if ports.all(|port| omits_authority(port, chain)) {
+            "a CA that is not trusted by"
+        } else {
+            "another CA than that of"
         };
         problems.push(authority_problem(format!("is signed by {relation} {}", names(&opponents))));
     }
@@ -65,8 +66,11 @@ pub(super) fn problems(
             problems.push(Problem { severity: Severity::Warning, ..missing_client_usage() });
         }
     }
-    for problem in problems.iter_mut().filter(|it| is_connected && it.severity == Severity::Error) {
-        problem.hint += "; until then, restart no member, because only the open connections work";
+    if is_connected {
+        for problem in problems.iter_mut().filter(|problem| problem.severity == Severity::Error) {
+            problem.hint +=
+                "; until then, restart no member, because only the open connections work";
+        }
     }
     problems
 }

@@ -112,7 +112,7 @@ pub(super) fn writes(survey: &Survey) -> Vec<Finding> {
     // The quorum check names a voter that lags, and keeps the others from committing.
     let has_commit = survey.reachable().any(|(_, it)| it.peers.probe == Some(Liveness::Works));
     let waits = !has_commit && survey.members.iter().any(|member| survey.lag_of(member).is_some());
-    if let Some((reason, _)) = stalled.first().filter(|_| !waits) {
+    if !waits && let Some((reason, _)) = stalled.first() {
         let members: Vec<_> = stalled.iter().map(|(_, member)| *member).collect();
         let message = format!(
             "reads work on {}, but a request through raft fails: {reason}",
@@ -192,6 +192,9 @@ fn describe_entry(entry: Option<&pb::Member>) -> String {
 /// another peer URL works, or if no second voter shows that the members can reach each other.
 pub(super) fn peer_urls(survey: &Survey) -> Finding {
     let finding = |severity, message: &str| Finding::new(Check::PeerUrls, severity, message);
+    if survey.members.len() < 2 {
+        return finding(Severity::Skipped, "there is no second member");
+    }
     let mut open = Vec::new();
     let mut closed = Vec::new();
     for (member, _) in survey.reachable() {
@@ -201,24 +204,18 @@ pub(super) fn peer_urls(survey: &Survey) -> Finding {
             None => {}
         }
     }
-    match (open.is_empty(), closed.is_empty()) {
-        _ if survey.members.len() < 2 => finding(Severity::Skipped, "there is no second member"),
-        (false, true) => note_unchecked(
-            finding(Severity::Ok, &format!("{} accept connections", names(&open))),
-            &without(&survey.members, &open),
-        ),
-        (true, is_untried)
-            if is_untried || survey.is_outside() || current_voters(survey).len() > 1 =>
-        {
-            finding(Severity::Skipped, "this machine cannot reach the peer URLs")
-        }
-        _ => {
-            let list = closed.join(", ");
-            finding(Severity::Warning, &format!("cannot connect to the peer URL of {list}")).hint(
-                "unless a firewall blocks only this machine, no member can reach it either; if it \
-                 listens elsewhere now, run `ekctl member update NAME --peer-urls URL` for a \
-                 voter, or add a learner anew",
-            )
-        }
+    if closed.is_empty() && !open.is_empty() {
+        let found = finding(Severity::Ok, &format!("{} accept connections", names(&open)));
+        return note_unchecked(found, &without(&survey.members, &open));
     }
+    let is_untried = closed.is_empty();
+    if open.is_empty() && (is_untried || survey.is_outside() || current_voters(survey).len() > 1) {
+        return finding(Severity::Skipped, "this machine cannot reach the peer URLs");
+    }
+    let list = closed.join(", ");
+    finding(Severity::Warning, &format!("cannot connect to the peer URL of {list}")).hint(
+        "unless a firewall blocks only this machine, no member can reach it either; if it \
+         listens elsewhere now, run `ekctl member update NAME --peer-urls URL` for a \
+         voter, or add a learner anew",
+    )
 }

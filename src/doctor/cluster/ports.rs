@@ -104,10 +104,10 @@ async fn peer_port(client: &Client, member: &Member, has_peers: bool, by: Instan
     }
     // The loopback address of a remote member would lead to this machine.
     let is_local = |url: &str| Endpoint::parse(url, false).is_local();
-    let is_local =
+    let runs_here =
         is_local(&member.endpoint.address()) && client.endpoints().iter().any(|url| is_local(url));
     let urls = member.peer_urls.iter().map(Endpoint::of);
-    let urls = urls.filter(|url| (is_local || !url.is_local()) && (has_peers || url.tls));
+    let urls = urls.filter(|url| (runs_here || !url.is_local()) && (has_peers || url.tls));
     let ports = join_all(urls.map(async |url| {
         let mut port = PeerPort::observe(client, &url, by).await;
         if member.state.is_err() {

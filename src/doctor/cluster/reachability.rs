@@ -43,15 +43,23 @@ impl Trouble {
         let is_running =
             is_connected || member.peer_port.has_answered() || member.metrics.is_some();
         let cluster = member.peer_port.cluster_id.or(member.other_cluster);
-        if let Some(id) = cluster.filter(|id| *id != survey.cluster_id && !is_connected) {
+        if let Some(id) = cluster
+            && id != survey.cluster_id
+            && !is_connected
+        {
             return Self::OtherCluster(id);
         }
         let defrags = member.metrics.as_ref().and_then(|it| it.value("etcd_disk_defrag_inflight"));
+        if defrags > Some(0.0) {
+            return Self::Defragmenting;
+        }
+        if member.is_cut_off {
+            return Self::CannotCheckLogin;
+        }
+        if !member.has_started {
+            return if is_running { Self::NotJoined } else { Self::NotStarted };
+        }
         match &member.cause {
-            _ if defrags > Some(0.0) => Self::Defragmenting,
-            _ if member.is_cut_off => Self::CannotCheckLogin,
-            _ if !member.has_started && is_running => Self::NotJoined,
-            _ if !member.has_started => Self::NotStarted,
             Some(Cause::Silent(_)) if is_running && !is_connected => Self::NotJoined,
             Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_)) if is_connected => {
                 Self::ServesOnlyPeers
@@ -60,7 +68,16 @@ impl Trouble {
             Some(cause) if cause.is_tls_failure() && !is_running => Self::UnknownServer,
             Some(cause) if cause.is_tls_failure() => Self::Tls,
             Some(Cause::Status(_)) => Self::Rejected,
-            _ if is_running => Self::WrongAddress,
+            _ => Self::of_address(member.cause.as_ref(), is_running),
+        }
+    }
+
+    /// Judges a member whose client URL has not led to it.
+    fn of_address(cause: Option<&Cause>, is_running: bool) -> Self {
+        if is_running {
+            return Self::WrongAddress;
+        }
+        match cause {
             Some(Cause::Refused) => Self::Refused,
             Some(
                 Cause::ConnectTimedOut(_)
@@ -128,8 +145,10 @@ impl Trouble {
     fn workload_hint(self, member: &Member) -> Option<String> {
         use Trouble::{NoRoute, NotJoined, NotStarted, Refused, Unknown, WrongAddress};
         let flags = member.workload.as_ref()?.quoted_flags();
-        matches!(self, NoRoute | NotJoined | NotStarted | Refused | Unknown | WrongAddress)
-            .then(|| format!("run `ekutl doctor {flags}`"))
+        if !matches!(self, NoRoute | NotJoined | NotStarted | Refused | Unknown | WrongAddress) {
+            return None;
+        }
+        Some(format!("run `ekutl doctor {flags}`"))
     }
 
     fn hint(self, member: &Member) -> &'static str {
@@ -208,23 +227,17 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     down.retain(|(member, _)| !member.is_out_of_reach && !survey.zombies.contains(&member.id));
     let mut findings = check_from_outside(survey);
     down.retain(|(member, trouble)| {
-        // A member answers heartbeats while it receives a snapshot.
-        let is_running = matches!(trouble, Trouble::NotJoined | Trouble::ServesOnlyPeers);
-        let is_waiting = matches!(trouble, Trouble::NotJoined | Trouble::Silent);
-        let found = (closed_peer_port(survey, member).filter(|_| is_waiting))
-            .or_else(|| transfer(survey, member, Check::Reachability).filter(|_| is_running));
-        let Some(found) = found else { return true };
+        let Some(found) = explain_catch_up(survey, member, *trouble) else { return true };
         findings.push(found);
         false
     });
     for (member, trouble) in &down {
         let Err(reason) = &member.state else { continue };
-        let hint = match survey.alarmed("CORRUPT").contains(&member.id) {
-            true => {
-                "a CORRUPT alarm names it, so read the advice for that alarm before you start it"
-                    .to_owned()
-            }
-            false => trouble.workload_hint(member).unwrap_or(trouble.hint(member).to_owned()),
+        let hint = if survey.alarmed("CORRUPT").contains(&member.id) {
+            "a CORRUPT alarm names it, so read the advice for that alarm before you start it"
+                .to_owned()
+        } else {
+            trouble.workload_hint(member).unwrap_or(trouble.hint(member).to_owned())
         };
         let message = trouble.message(member, reason);
         findings.push(finding(Severity::Error, message).caused_by(trouble.cause()).hint(hint));
@@ -242,19 +255,14 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
         && !survey.data_is_in_doubt()
         && let Some(last) = findings.pop()
     {
-        let obstacle = match strays.is_empty() {
-            true => {
-                "has lost its host or disk, or cannot be started after the repair that `ekutl \
-                 doctor` prints for it"
-            }
-            false => "cannot be started on the data directory from this cluster",
+        let obstacle = if strays.is_empty() {
+            "has lost its host or disk, or cannot be started after the repair that `ekutl \
+             doctor` prints for it"
+        } else {
+            "cannot be started on the data directory from this cluster"
         };
-        findings.push(replace(
-            last,
-            survey,
-            &lost,
-            &format!("only if {} {obstacle}, ", names(&lost)),
-        ));
+        let condition = format!("only if {} {obstacle}, ", names(&lost));
+        findings.push(replace(last, survey, &lost, &condition));
     }
     let is_reported =
         |url: &Url| strays.iter().any(|it| same_address(&it.endpoint.address(), &url.address()));
@@ -286,6 +294,17 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
         findings.push(finding(Severity::Ok, message));
     }
     findings
+}
+
+/// Explains the silence of a member that waits for a snapshot, or receives one.
+fn explain_catch_up(survey: &Survey, member: &Member, trouble: Trouble) -> Option<Finding> {
+    let is_waiting = matches!(trouble, Trouble::NotJoined | Trouble::Silent);
+    if is_waiting && let Some(found) = closed_peer_port(survey, member) {
+        return Some(found);
+    }
+    // A member answers heartbeats while it receives a snapshot.
+    let is_running = matches!(trouble, Trouble::NotJoined | Trouble::ServesOnlyPeers);
+    if is_running { transfer(survey, member, Check::Reachability) } else { None }
 }
 
 /// Reports the members whose URLs this machine cannot use. Only their peers can tell that one is down.

@@ -8,19 +8,15 @@ use crate::doctor::Severity;
 /// An empty store passes every other check, but its revision is low.
 pub(crate) fn check_revision(survey: &Survey, expected: i64) -> Finding {
     let finding = |severity, message| Finding::new(Check::Revision, severity, message);
-    match survey.reachable().map(|(_, state)| state.revision()).max().unwrap_or(0) {
-        found if found >= expected => {
-            finding(Severity::Ok, format!("{found}, which is at least {expected}"))
-        }
-        found => finding(
-            Severity::Error,
-            format!("the revision is {found}, but should be at least {expected}"),
-        )
-        .hint(
-            "etcd does not serve the expected data; stop it before clients write to it, and \
-             check its --data-dir and its volume",
-        ),
+    let found = survey.reachable().map(|(_, state)| state.revision()).max().unwrap_or(0);
+    if found >= expected {
+        return finding(Severity::Ok, format!("{found}, which is at least {expected}"));
     }
+    let message = format!("the revision is {found}, but should be at least {expected}");
+    finding(Severity::Error, message).hint(
+        "etcd does not serve the expected data; stop it before clients write to it, and \
+         check its --data-dir and its volume",
+    )
 }
 
 /// Returns a revision that all of these members have reached, or 0.

@@ -1,6 +1,6 @@
 //! Checks the size of the databases, and picks the least destructive way to make room.
 
-use super::checks::{Check, METRICS_HINT, describe};
+use super::checks::{Check, METRICS_HINT, describe, names_where};
 use super::finding::Finding;
 use super::revision::lowest_revision;
 use super::survey::{Member, State, Survey, alternatives, ids, names};
@@ -40,9 +40,7 @@ pub(super) fn quota(survey: &Survey) -> Finding {
     });
     let (percent, name, own) = used.max().unwrap_or_default();
     if percent < QUOTA_WARNING_PERCENT {
-        return match describe(survey, |member, state| {
-            state.quota.is_none().then(|| member.name.clone())
-        }) {
+        return match names_where(survey, |_, state| state.quota.is_none()) {
             Some(names) => {
                 finding(Severity::Skipped, format!("unknown for {names}")).hint(METRICS_HINT)
             }
@@ -63,27 +61,31 @@ pub(super) fn quota(survey: &Survey) -> Finding {
     if survey.has_alarm("NOSPACE") { finding } else { make_room(finding, survey) }
 }
 
+/// Returns the free bytes of a fragmented database.
+fn releasable_bytes(state: &State) -> Option<i64> {
+    let used = state.status.db_size_in_use;
+    // etcd 3.3 does not report the size in use.
+    if used <= 0 || !is_fragmented(state.status.db_size, used) {
+        return None;
+    }
+    Some(state.status.db_size.saturating_sub(used))
+}
+
 pub(super) fn fragmentation(survey: &Survey) -> Finding {
     let finding = |severity, message| Finding::new(Check::Fragmentation, severity, message);
-    let free = |state: &State| {
-        let used = state.status.db_size_in_use;
-        let free = state.status.db_size.saturating_sub(used);
-        // etcd 3.3 does not report the size in use.
-        (used > 0 && is_fragmented(state.status.db_size, used)).then_some(free)
-    };
-    let Some(message) = describe(survey, |member, state| {
-        Some(format!("{} can release {}", member.name, humanize(free(state)?.unsigned_abs())))
-    }) else {
-        return match describe(survey, |it, state| {
-            (state.status.db_size_in_use == 0).then(|| it.name.clone())
-        }) {
+    let fragmented = describe(survey, |member, state| {
+        let free = humanize(releasable_bytes(state)?.unsigned_abs());
+        Some(format!("{} can release {free}", member.name))
+    });
+    let Some(message) = fragmented else {
+        return match names_where(survey, |_, state| state.status.db_size_in_use == 0) {
             Some(names) => finding(Severity::Skipped, format!("unknown for {names}")),
             None => finding(Severity::Ok, "no member has much free space to release".to_owned()),
         };
     };
     let finding = finding(Severity::Warning, message);
     let mut voters = survey.responding_voters();
-    voters.retain(|member| member.state.as_ref().ok().and_then(free).is_some());
+    voters.retain(|member| member.state.as_ref().ok().and_then(releasable_bytes).is_some());
     // If the members may hold different data, do not advise defragmentation: the free pages may
     // hold the last good copy.
     if voters.is_empty() || survey.data_is_in_doubt() {
@@ -166,9 +168,11 @@ fn defragment_if_free(disarm: bool, voters: &[&Member]) -> Plan {
 }
 
 pub(super) fn nospace_alarm(survey: &Survey) -> Option<Finding> {
+    if !survey.has_alarm("NOSPACE") {
+        return None;
+    }
     let message = "NOSPACE: the cluster accepts only reads and deletes";
-    let finding = Finding::new(Check::Alarms, Severity::Error, message);
-    survey.has_alarm("NOSPACE").then(|| make_room(finding, survey))
+    Some(make_room(Finding::new(Check::Alarms, Severity::Error, message), survey))
 }
 
 /// Advises the largest quota of the cluster for all members, if that makes a compaction unnecessary.
@@ -177,6 +181,9 @@ fn equal_quota_hint(survey: &Survey) -> Option<String> {
     let largest = states().filter_map(|state| state.quota).max()?;
     let helps = states().any(|state| need(state) == Need::Compaction)
         && states().all(|state| fits(state.status.db_size, largest));
+    if !helps {
+        return None;
+    }
     let smaller =
         survey.reachable().filter(|(_, state)| state.quota.is_some_and(|it| it < largest));
     let smaller = names(&smaller.map(|(member, _)| member).collect::<Vec<_>>());
@@ -184,12 +191,10 @@ fn equal_quota_hint(survey: &Survey) -> Option<String> {
         ..=2 => "restart it, which stops the whole cluster for a while",
         _ => "restart them with `ekctl member restart NAME... -- COMMAND`",
     };
-    helps.then(|| {
-        format!(
-            "the quotas differ; set --quota-backend-bytes={largest} on {smaller}, {restart}, and \
-             run `ekctl doctor` again"
-        )
-    })
+    Some(format!(
+        "the quotas differ; set --quota-backend-bytes={largest} on {smaller}, {restart}, and \
+         run `ekctl doctor` again"
+    ))
 }
 
 fn make_room(finding: Finding, survey: &Survey) -> Finding {
@@ -211,25 +216,25 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
     let plan = |remedy| free_space(survey, remedy, disarm, &voters);
     let revision = states().map(State::revision).max().unwrap_or(0);
     let has_history = states().all(|state| state.compact_revision < revision);
-    let finding = match (states().map(need).max().unwrap_or(Need::Nothing), has_history) {
-        (Need::Nothing, _) if disarm => finding.then(plan(Remedy::Disarm)),
-        (Need::Nothing, _) => finding.hint("the voters have enough room under their quota"),
-        (Need::Defragmentation, _) => finding.then(plan(Remedy::Defragment)),
-        (Need::Unknown, true) => finding.then(plan(Remedy::Defragment)).hint(
+    let finding = match states().map(need).max().unwrap_or(Need::Nothing) {
+        Need::Nothing if disarm => finding.then(plan(Remedy::Disarm)),
+        Need::Nothing => finding.hint("the voters have enough room under their quota"),
+        Need::Defragmentation => finding.then(plan(Remedy::Defragment)),
+        Need::Unknown | Need::Compaction if !has_history => {
+            finding.then(show_live_keys(&voters)).then(defragment_if_free(disarm, &voters))
+        }
+        Need::Unknown => finding.then(plan(Remedy::Defragment)).hint(
             "the quota is unknown; if the database is still full, repeat the defragmentation \
              with --compact, which discards the old revisions",
         ),
         // Only a compaction makes the size in use outdated.
-        (Need::Compaction, true) if states().all(|state| state.compact_revision < 0) => {
+        Need::Compaction if states().all(|state| state.compact_revision < 0) => {
             finding.then(show_live_keys(&voters)).then(plan(Remedy::Compact))
         }
-        (Need::Compaction, true) => {
+        Need::Compaction => {
             let smallest = states().filter_map(|state| state.quota).min().unwrap_or(0);
             let remedy = Remedy::CompactAbove(safe_size(smallest));
             finding.then(show_live_keys(&voters)).then(plan(remedy))
-        }
-        (_, false) => {
-            finding.then(show_live_keys(&voters)).then(defragment_if_free(disarm, &voters))
         }
     };
     let left_out = survey.members.iter().filter(|member| match &member.state {
@@ -237,9 +242,10 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
         Err(_) => member.has_started && states().any(|state| need(state) != Need::Nothing),
     });
     left_out.fold(finding, |finding, member| {
-        let remedy = match member.is_learner {
-            true => "stop it and run `ekutl defrag` on its data directory",
-            false => "run `ekctl doctor` when it is back",
+        let remedy = if member.is_learner {
+            "stop it and run `ekutl defrag` on its data directory"
+        } else {
+            "run `ekctl doctor` when it is back"
         };
         finding.hint(format!("{} can still raise the alarm, so {remedy}", member.name))
     })

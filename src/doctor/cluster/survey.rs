@@ -217,7 +217,8 @@ impl Survey {
         let port = &member.peer_port;
         match &member.state {
             Ok(state) => Some(&state.status.version),
-            Err(_) => port.version.as_deref().filter(|_| port.cluster_id == Some(self.cluster_id)),
+            Err(_) if port.cluster_id == Some(self.cluster_id) => port.version.as_deref(),
+            Err(_) => None,
         }
     }
 
@@ -271,14 +272,11 @@ impl Member {
 
     /// Returns whether something shows that the member does not run. Silence does not.
     pub(super) fn is_down(&self) -> bool {
-        match &self.workload {
-            Some(workload) => !workload.state().is_running,
-            None => {
-                let is_closed =
-                    survey::has_no_listener(&Endpoint::of(&self.endpoint), self.cause.as_ref());
-                !self.has_started || self.is_refusing || is_closed && !self.peer_port.has_answered()
-            }
+        if let Some(workload) = &self.workload {
+            return !workload.state().is_running;
         }
+        let is_closed = survey::has_no_listener(&Endpoint::of(&self.endpoint), self.cause.as_ref());
+        !self.has_started || self.is_refusing || (is_closed && !self.peer_port.has_answered())
     }
 
     /// `ekd` reports a version of etcd, but has none of its code.
@@ -354,27 +352,28 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
             .await;
     let mut failed_endpoints = Vec::new();
     let mut unlisted_endpoints = Vec::new();
+    let is_listed = |status: &StatusResponse| {
+        members.iter().any(|member| member.id == header(status).member_id)
+    };
     for (seed, status) in &topology.seeds {
         let url = Url::new(seed);
-        match status {
-            _ if topology.foreign.contains(seed) => {}
-            _ if topology.proxies.contains(seed) => {
-                failed_endpoints.push(format!("{url}: it is a gRPC proxy, not a member"));
-            }
-            _ if topology.split.contains(seed) => unlisted_endpoints.push(url),
-            Ok(status) if members.iter().all(|member| member.id != header(status).member_id) => {
-                unlisted_endpoints.push(url);
-            }
-            Err(error)
-                if !members.iter().any(|member| same_address(&member.endpoint.address(), seed)) =>
-            {
-                let is_unlisted = topology.list_error.is_none()
-                    && client.service_at(seed).is_none()
-                    && !topology.members.iter().any(|member| advertises(member, seed));
-                let note = if is_unlisted { "; no member advertises that address" } else { "" };
-                failed_endpoints.push(format!("{url}: {}{note}", reason(error)));
-            }
-            _ => {}
+        if topology.foreign.contains(seed) {
+            continue;
+        }
+        if topology.proxies.contains(seed) {
+            failed_endpoints.push(format!("{url}: it is a gRPC proxy, not a member"));
+        } else if topology.split.contains(seed)
+            || status.as_ref().is_ok_and(|status| !is_listed(status))
+        {
+            unlisted_endpoints.push(url);
+        } else if let Err(error) = status
+            && !members.iter().any(|member| same_address(&member.endpoint.address(), seed))
+        {
+            let is_unlisted = topology.list_error.is_none()
+                && client.service_at(seed).is_none()
+                && !topology.members.iter().any(|member| advertises(member, seed));
+            let note = if is_unlisted { "; no member advertises that address" } else { "" };
+            failed_endpoints.push(format!("{url}: {}{note}", reason(error)));
         }
     }
     refresh_statuses(client, &mut members).await;

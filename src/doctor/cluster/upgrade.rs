@@ -58,26 +58,28 @@ pub(super) fn check(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
 
 fn v2_api(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
     let answers = survey.reachable().filter_map(|(member, state)| Some((state.v2_api?, member)));
-    let finding = |(answer, members): (V2Api, Vec<&Member>)| {
-        let members = names(&members);
-        match answer {
-            V2Api::On => {
-                let message = format!("the v2 API is on at {members}, so {V2_API_DANGER}");
-                Finding::new(Check::Upgrade, Severity::Error, message).hint(TURN_OFF_V2_API)
-            }
-            V2Api::Off => Finding::new(
-                Check::Upgrade,
-                Severity::Ok,
-                format!("the v2 API is off at {members}"),
-            ),
-            V2Api::Unknown => {
-                let message = format!("cannot tell whether the v2 API is on at {members}");
-                Finding::new(Check::Upgrade, Severity::Skipped, message)
-                    .hint(format!("run `sudo ekutl doctor --etcd-version {target}` on each node"))
-            }
+    group(answers)
+        .into_iter()
+        .map(|(answer, members)| judge_v2_api(answer, &members, target))
+        .collect()
+}
+
+fn judge_v2_api(answer: V2Api, members: &[&Member], target: EtcdVersion) -> Finding {
+    let members = names(members);
+    match answer {
+        V2Api::On => {
+            let message = format!("the v2 API is on at {members}, so {V2_API_DANGER}");
+            Finding::new(Check::Upgrade, Severity::Error, message).hint(TURN_OFF_V2_API)
         }
-    };
-    group(answers).into_iter().map(finding).collect()
+        V2Api::Off => {
+            Finding::new(Check::Upgrade, Severity::Ok, format!("the v2 API is off at {members}"))
+        }
+        V2Api::Unknown => {
+            let message = format!("cannot tell whether the v2 API is on at {members}");
+            Finding::new(Check::Upgrade, Severity::Skipped, message)
+                .hint(format!("run `sudo ekutl doctor --etcd-version {target}` on each node"))
+        }
+    }
 }
 
 /// Returns one finding per distinct problem, or one that there is none.

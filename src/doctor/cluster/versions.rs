@@ -65,8 +65,10 @@ fn group_by_version(survey: &Survey) -> Vec<(&str, Vec<&Member>)> {
 
 fn skipped_version(releases: &[Release<'_>]) -> Option<Finding> {
     let [oldest, .., newest] = releases else { return None };
-    let (old, behind) = (&oldest.version, names(oldest.members));
-    let (new, ahead) = (&newest.version, names(newest.members));
+    let old = &oldest.version;
+    let new = &newest.version;
+    let behind = names(oldest.members);
+    let ahead = names(newest.members);
     let next = skipped_minor(old.minor, new.minor)?;
     let message =
         format!("a minor version was skipped: {new} runs on {ahead}, and {old} on {behind}");

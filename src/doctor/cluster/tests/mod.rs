@@ -91,11 +91,10 @@ fn cluster_with(data: &str, metrics: impl Fn() -> Metrics) -> Survey {
     }
     for (a, one) in hashed.clone() {
         for (b, other) in hashed.clone().filter(|(b, _)| *b > a) {
-            let relation = match one == other {
-                true => Relation::Same { revision: 9 },
-                false => {
-                    Relation::Different { evidence: format!("m{a} has {one}, m{b} has {other}") }
-                }
+            let relation = if one == other {
+                Relation::Same { revision: 9 }
+            } else {
+                Relation::Different { evidence: format!("m{a} has {one}, m{b} has {other}") }
             };
             survey.comparison.agreement.record(a, b, relation);
         }

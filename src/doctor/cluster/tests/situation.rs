@@ -22,22 +22,29 @@ pub(in crate::doctor) fn survey(situation: &Situation) -> Survey {
     let page = String::from_iter((1..=letters.len()).map(link)) + "grpc_server_started_total 1\n";
     let mut survey = cluster_with(&letters, || Metrics::new(page.clone(), Instant::now()));
     let first = |wanted| situation.members.iter().position(|run| *run == wanted);
-    let leader = first(Run::Answers).or(first(Run::Silent)).filter(|_| situation.has_quorum());
-    let leader = leader.map_or(0, |at| at as u64 + 1);
+    let leader = match first(Run::Answers).or(first(Run::Silent)) {
+        Some(at) if situation.has_quorum() => at as u64 + 1,
+        _ => 0,
+    };
     for (at, (member, run)) in survey.members.iter_mut().zip(&situation.members).enumerate() {
-        (member.is_learner, member.has_started) = (run.is_learner(), *run != Run::Unstarted);
+        member.is_learner = run.is_learner();
+        member.has_started = *run != Run::Unstarted;
         member.endpoint = Url::new("http://127.0.0.1:2379");
-        member.metrics.take_if(|_| situation.hides_metrics);
+        if situation.hides_metrics {
+            member.metrics = None;
+        }
         let Ok(state) = &mut member.state else {
             member.cause =
                 Some(if run.is_up() { Cause::Silent(Duration::ZERO) } else { Cause::Refused });
             continue;
         };
         // A learner holds no election, so it keeps naming a dead leader.
-        let dead = first(Run::Down).filter(|_| *run == Run::Learns && leader == 0);
+        let dead = if *run == Run::Learns && leader == 0 { first(Run::Down) } else { None };
         state.status.leader = dead.map_or(leader, |at| at as u64 + 1);
-        state.peers.read.take_if(|_| leader == 0);
-        state.peers.probe.take_if(|_| leader == 0);
+        if leader == 0 {
+            state.peers.read = None;
+            state.peers.probe = None;
+        }
         state.status.version = format!("3.{}.1", situation.minor(at));
         let oldest = (0..situation.members.len()).map(|at| situation.minor(at)).min();
         state.status.storage_version = format!("3.{}.0", oldest.unwrap());
