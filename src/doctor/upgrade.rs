@@ -31,7 +31,10 @@ pub(super) fn obstacle(version: &str, target: EtcdVersion) -> Option<String> {
             "etcd upgrades by one minor version at a time; upgrade to 3.{next} first"
         ));
     }
-    let minimum = UPGRADE_MINIMUMS.after(&version).filter(|_| minor < target.minor())?;
+    if minor >= target.minor() {
+        return None;
+    }
+    let minimum = UPGRADE_MINIMUMS.after(&version)?;
     Some(format!("upgrade to {minimum} or a later 3.{minor} release first"))
 }
 

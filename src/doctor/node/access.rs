@@ -67,8 +67,9 @@ pub(super) fn check(member: &Member<'_>, user: u32, found: &mut Findings) {
     let settings = member.settings;
     let is_logged = member.failed_with(CauseId::PermissionDenied);
     // A copy has other parent directories, and often other owners.
-    let is_original = !member.may_be_copy()
-        || is_logged && settings.root.directory().is_some() && member.is_in_place();
+    let is_denied_in_root =
+        is_logged && settings.root.directory().is_some() && member.is_in_place();
+    let is_original = !member.may_be_copy() || is_denied_in_root;
     let needs = needs(member, is_original && settings.user_id.is_some());
     let existing =
         |(path, need): (PathBuf, Need)| Some(Entry { metadata: path.metadata().ok()?, path, need });
@@ -97,9 +98,10 @@ pub(super) fn check(member: &Member<'_>, user: u32, found: &mut Findings) {
         }
         return;
     }
-    let (effect, text) = match settings.prepares_paths && !is_logged {
-        true => (Start::Unknown, format!("{text}, unless the unit corrects that at the start")),
-        false => (Start::Fails, text),
+    let (effect, text) = if settings.prepares_paths && !is_logged {
+        (Start::Unknown, format!("{text}, unless the unit corrects that at the start"))
+    } else {
+        (Start::Fails, text)
     };
     found.fault(CauseId::PermissionDenied, effect, text, repair(member, &denied, user));
 }
@@ -141,15 +143,23 @@ fn needs(member: &Member<'_>, is_exact: bool) -> Vec<(PathBuf, Need)> {
     }
     if settings.has_host_paths && !settings.prepares_paths {
         // Without any data, etcd creates its WAL beside --wal-dir, and then renames it.
-        let new_wal = wal_dir.filter(|_| member.is_empty).map(|it| it.with_extension("tmp"));
+        let new_wal =
+            if member.is_empty { wal_dir.map(|wal| wal.with_extension("tmp")) } else { None };
         for path in data_dir.iter().chain(&new_wal).chain(&logs) {
-            let is_missing = |it: &&Path| !it.is_symlink() && matches!(it.try_exists(), Ok(false));
-            let parent = path.ancestors().take_while(is_missing).last().and_then(Path::parent);
-            let is_own = |parent: &&Path| data.iter().any(|(own, _)| own == parent);
-            shared.extend(parent.filter(|it| !is_own(it)).map(|it| (it.to_owned(), Need::Create)));
+            if let Some(parent) = parent_of_missing_part(path)
+                && !data.iter().any(|(own, _)| own == parent)
+            {
+                shared.push((parent.to_owned(), Need::Create));
+            }
         }
     }
     [shared, data, files].concat()
+}
+
+/// Returns the directory in which the creation of `path` would begin, or `None` if it exists.
+fn parent_of_missing_part(path: &Path) -> Option<&Path> {
+    let is_missing = |step: &&Path| !step.is_symlink() && matches!(step.try_exists(), Ok(false));
+    path.ancestors().take_while(is_missing).last()?.parent()
 }
 
 /// Returns the directories that etcd is known to pass on its way to `path`, the outermost first.
@@ -157,9 +167,12 @@ fn searched_directories(settings: &Settings, path: &Path) -> Vec<PathBuf> {
     let root = &settings.root;
     // A container enters a volume at its top, whatever is above it on the host.
     let volumes = settings.mounts.iter().filter_map(|it| Some(root.locate(it.host.as_ref()?)));
-    let top = match settings.has_host_paths {
-        true => Some(root.locate("/")),
-        false => volumes.filter(|it| path.starts_with(it)).max_by_key(|it| it.as_os_str().len()),
+    let top = if settings.has_host_paths {
+        Some(root.locate("/"))
+    } else {
+        volumes
+            .filter(|volume| path.starts_with(volume))
+            .max_by_key(|volume| volume.as_os_str().len())
     };
     let Some(Ok(top)) = top.map(|it| it.canonicalize()) else { return Vec::new() };
     // The directory of `--root` only stands for the node's `/`.
@@ -175,7 +188,9 @@ fn searched_directories(settings: &Settings, path: &Path) -> Vec<PathBuf> {
 fn add_parents(path: &Path, links_left: usize, parents: &mut Vec<PathBuf>) {
     for step in path.ancestors() {
         let Some(parent) = step.parent().and_then(|it| it.canonicalize().ok()) else { continue };
-        if let Some(target) = step.read_link().ok().filter(|_| links_left > 0) {
+        if links_left > 0
+            && let Ok(target) = step.read_link()
+        {
             add_parents(&parent.join(target), links_left - 1, parents);
         }
         parents.push(parent);
@@ -284,10 +299,10 @@ fn repair(member: &Member<'_>, denied: &[&Entry], user: u32) -> Procedure {
             commands.push(command);
         }
     }
-    match commands.is_empty() {
-        true => manual,
-        false => manual.then(Procedure::each("Give etcd's user access to its files.", commands)),
+    if commands.is_empty() {
+        return manual;
     }
+    manual.then(Procedure::each("Give etcd's user access to its files.", commands))
 }
 
 #[cfg(test)]

@@ -73,13 +73,14 @@ pub(super) fn check(
     let mut problems = checks.iter().filter_map(|check| Some((check.cause?, check)));
     let request = match reply {
         Reply::NoAccess(reason) | Reply::NoConnection(reason) => {
-            found.skipped.extend(member.is_running().then(|| format!("the cluster: {reason}")));
-            // The files of a running member show an alarm without a login.
-            let stored = ["CORRUPT", "NOSPACE"].into_iter().find(|it| data.alarms.contains(it));
-            if member.is_running()
-                && let Some(alarm) = alarm.or(stored)
-            {
-                report_alarm(member, alarm, data, found);
+            if member.is_running() {
+                found.skipped.push(format!("the cluster: {reason}"));
+                // The files of a running member show an alarm without a login.
+                let stored =
+                    ["CORRUPT", "NOSPACE"].into_iter().find(|name| data.alarms.contains(name));
+                if let Some(alarm) = alarm.or(stored) {
+                    report_alarm(member, alarm, data, found);
+                }
             }
             Request::NoAccess
         }
@@ -122,15 +123,13 @@ pub(super) fn check(
             Request::Answered
         }
         Reply::Status { serves, .. } => {
-            let is_new = |(cause, _): &(CauseId, _)| !found.has(cause.as_logged());
             // The doctor shares the member's bad network, so its checks blame the peers.
             let is_explained = *serves || found.has(CauseId::StalledHandshake);
-            if !is_explained && let Some((cause, check)) = problems.next().filter(is_new) {
-                let repair = match &check.repair {
-                    _ if !data.alarms.is_empty() && !data.steps.is_empty() => None,
-                    Some(repair) => Some(repair.clone().into_sentences()),
-                    None => Some(Procedure::new(cause.entry().repair, [])),
-                };
+            if !is_explained
+                && let Some((cause, check)) = problems.next()
+                && !found.has(cause.as_logged())
+            {
+                let repair = repair_of(check, cause, data);
                 found.fault(cause, Start::Starts, check.labelled(), repair);
             }
             Request::Answered
@@ -148,6 +147,17 @@ pub(super) fn check(
         found.skipped.extend(checks.iter().filter(|it| awaits_hashes(it)).map(Finding::labelled));
     }
     request
+}
+
+/// Returns the repair of a failed cluster check, or `None` if the advice for the data is its repair.
+fn repair_of(check: &Finding, cause: CauseId, data: &Diagnosis) -> Option<Procedure> {
+    if !data.alarms.is_empty() && !data.steps.is_empty() {
+        return None;
+    }
+    Some(match &check.repair {
+        Some(repair) => repair.clone().into_sentences(),
+        None => Procedure::new(cause.entry().repair, []),
+    })
 }
 
 /// Reports a running member that does not answer, unless another finding explains that.
@@ -173,17 +183,23 @@ fn report_alarm(member: &Member<'_>, alarm: &str, data: &Diagnosis, found: &mut 
         "NOSPACE" => (CauseId::QuotaExceeded, "accepts only reads and deletes"),
         _ => (CauseId::CorruptAlarm, "rejects writes"),
     };
-    let repair = data.alarms.is_empty().then(|| {
+    let repair = if data.alarms.is_empty() {
         let plan = Plan::ekctl("Log in, and follow the advice of this command.", [Fix::Diagnose]);
-        member.connection().via_member(plan).complete()
-    });
+        Some(member.connection().via_member(plan).complete())
+    } else {
+        None
+    };
     let text = format!("{} has an active {alarm} alarm, so it {effect}", member.name);
     found.fault(cause, Start::Starts, text, repair);
 }
 
 fn check_defragmentation(member: &Member<'_>, reply: Option<&Reply>, found: &mut Findings) {
-    let log = member.log.as_ref().filter(|_| member.is_running());
-    let Some(since) = log.and_then(|log| log.member.defragmenting_since) else { return };
+    if !member.is_running() {
+        return;
+    }
+    let Some(since) = member.log.as_ref().and_then(|log| log.member.defragmenting_since) else {
+        return;
+    };
     let text = format!(
         "{} began a defragmentation{}, and has not logged its end; it serves no requests meanwhile",
         member.name,
@@ -215,7 +231,7 @@ fn is_transfer(finding: &Finding, id: u64) -> bool {
 fn is_another_process(member: &Member<'_>, id: u64) -> bool {
     let is_read = member.subject.is_some() || member.is_empty;
     let writer = member.data().and_then(|data| data.wal.writer);
-    is_read && !member.is_running() || writer.is_some_and(|writer| writer.node_id != id)
+    (is_read && !member.is_running()) || writer.is_some_and(|writer| writer.node_id != id)
 }
 
 fn trust_again(member: &Member<'_>) -> Procedure {

@@ -103,7 +103,7 @@ struct Check<'a> {
 
 impl Check<'_> {
     fn run(mut self) {
-        let (member, role) = (self.member, self.role);
+        let Self { member, role, .. } = self;
         let [cert, key, ca] = role.flags();
         let authority = self.load(ca, |path| Roots::from_pem(&PemFile::read(path)?));
         let Some((file, chain)) = self.load(cert, Chain::read) else { return };
@@ -206,7 +206,8 @@ impl Check<'_> {
                     path.display(),
                     settings.place()
                 );
-                let (role, is_list) = (self.role.name(), flag == Flag::ClientCrlFile);
+                let role = self.role.name();
+                let is_list = flag == Flag::ClientCrlFile;
                 if !is_list
                     && reissue::kubeadm_can_sign(settings, role, &path.with_extension("crt"))
                 {
@@ -266,22 +267,19 @@ impl Check<'_> {
         hosts
     }
 
-    /// Applies the member's own list of allowed peers to itself. Its peers can have other lists,
-    /// so this counts only if it has no quorum.
+    /// Applies the member's own list of allowed peers to itself.
     fn disallowed_name(&self, chain: &Chain) -> Option<Defect> {
-        let is_allowed = |&flag: &Flag| {
+        // Its peers can have other lists, so the member's own list matters only without a quorum.
+        if self.role == Role::Server || !self.member.lacks_quorum() {
+            return None;
+        }
+        for flag in [Flag::PeerCertAllowedCn, Flag::PeerCertAllowedHostname] {
             let names = self.member.settings.list(flag);
-            names.is_empty()
-                || names.iter().any(|name| match flag == Flag::PeerCertAllowedCn {
-                    true => chain.leaf.common_name.as_ref() == Some(name),
-                    false => chain.leaf.is_valid_for(name),
-                })
-        };
-        let flag = [Flag::PeerCertAllowedCn, Flag::PeerCertAllowedHostname]
-            .into_iter()
-            .find(|it| !is_allowed(it))?;
-        (self.role != Role::Server && self.member.lacks_quorum())
-            .then(|| Defect::NotAllowed { flag, names: self.member.settings.list(flag) })
+            if !names.is_empty() && !names.iter().any(|name| has_allowed_name(chain, flag, name)) {
+                return Some(Defect::NotAllowed { flag, names });
+            }
+        }
+        None
     }
 
     fn report(&mut self, text: String, defect: &Defect, file: &Path, chain: &Chain) {
@@ -299,5 +297,14 @@ impl Check<'_> {
         }
         let effect = if self.role == Role::Server { Start::Starts } else { Start::Hangs };
         self.found.fault(CauseId::InvalidCertificate, effect, text, repair);
+    }
+}
+
+/// Returns whether the certificate has `name` in the place that `flag` checks.
+fn has_allowed_name(chain: &Chain, flag: Flag, name: &str) -> bool {
+    if flag == Flag::PeerCertAllowedCn {
+        chain.leaf.common_name.as_deref() == Some(name)
+    } else {
+        chain.leaf.is_valid_for(name)
     }
 }

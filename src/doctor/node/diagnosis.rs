@@ -94,9 +94,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     let member = Member::new(node, directories, &mut data, &mut found);
 
     let stored = member.data().and_then(|data| data.required_version());
-    let installed = (settings.version)
-        .or_else(|| logged_version(&member, stored).filter(|_| !settings.is_ekd))
-        .or_else(|| settings.has_argument(NEXT_VERSION_FLAG).then_some(EtcdVersion::new(3, 4)));
+    let installed = installed_version(&member, stored);
     let version = node.version.or(installed);
     let mut diagnosis = diagnose_data(&member, version);
     let names_wal = diagnosis.causes.iter().any(|it| it.cause == Some(CauseId::WrongWalDir));
@@ -150,11 +148,10 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     diagnosis.node = Some(NodeReport {
         cluster,
         request,
-        checks: node
-            .answer
-            .filter(|_| member.is_running())
-            .map(|it| it.checks.clone())
-            .unwrap_or_default(),
+        checks: match node.answer {
+            Some(answer) if member.is_running() => answer.checks.clone(),
+            _ => Vec::new(),
+        },
         cluster_doctor: member.connection().cluster_doctor(),
         lists_all_checks: node.lists_all_checks,
         is_restarting: found.is_restarting,
@@ -175,13 +172,17 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
 }
 
 fn condition(member: &Member<'_>, found: &Findings) -> Option<&'static str> {
-    Some(match member.is_running() {
-        _ if runtime::is_paused(member.settings) => "is paused",
-        _ if found.has_foreign_lock => "cannot start while another program locks its database",
-        true if found.is_starting => "is running, and is catching up with its cluster",
-        true if found.fails_handshakes => "is running, but rejects new clients",
-        _ => return None,
-    })
+    if runtime::is_paused(member.settings) {
+        Some("is paused")
+    } else if found.has_foreign_lock {
+        Some("cannot start while another program locks its database")
+    } else if member.is_running() && found.is_starting {
+        Some("is running, and is catching up with its cluster")
+    } else if member.is_running() && found.fails_handshakes {
+        Some("is running, but rejects new clients")
+    } else {
+        None
+    }
 }
 
 /// Adds what the supervisor, the member's answer and the rest of the log say about the process.
@@ -207,27 +208,45 @@ fn check_process(
     request
 }
 
+/// Returns the release that the member has now. `stored` is the one that its data requires.
+fn installed_version(member: &Member<'_>, stored: Option<EtcdVersion>) -> Option<EtcdVersion> {
+    let settings = member.settings;
+    if settings.version.is_some() {
+        return settings.version;
+    }
+    if !settings.is_ekd
+        && let Some(version) = logged_version(member, stored)
+    {
+        return Some(version);
+    }
+    settings.has_argument(NEXT_VERSION_FLAG).then_some(EtcdVersion::new(3, 4))
+}
+
 /// Returns the version of the last start, unless the data shows a later upgrade.
 fn logged_version(member: &Member<'_>, stored: Option<EtcdVersion>) -> Option<EtcdVersion> {
     let log = member.log.as_ref()?;
     let version = EtcdVersion::parse(log.member.version.as_ref()?)?;
     let is_current = Some(version) >= stored || member.settings.accepts_next_version;
-    (is_current || log.failure().is_some() && !member.is_running()).then_some(version)
+    let has_exited = log.failure().is_some() && !member.is_running();
+    (is_current || has_exited).then_some(version)
 }
 
 fn diagnose_data(member: &Member<'_>, version: Option<EtcdVersion>) -> Diagnosis {
     let blank = Diagnosis::without_data(member.data_dir.unwrap_or(Path::new("")), version);
-    match member.subject {
-        _ if member.is_empty && member.has_peers() => blank,
-        _ if member.is_empty => Diagnosis { start: Start::Starts, ..blank },
-        Some(subject) => assess(subject, version),
-        None => {
-            let is_ready =
-                member.settings.state.as_ref().is_some_and(|it| it.failing_check.is_none());
-            let start = if is_ready && member.is_running() { Start::Starts } else { blank.start };
-            Diagnosis { verdict: "unknown", risk: "Unknown.".to_owned(), start, ..blank }
-        }
+    if member.is_empty {
+        return if member.has_peers() {
+            blank
+        } else {
+            Diagnosis { start: Start::Starts, ..blank }
+        };
     }
+    if let Some(subject) = member.subject {
+        return assess(subject, version);
+    }
+    let is_ready =
+        member.settings.state.as_ref().is_some_and(|state| state.failing_check.is_none());
+    let start = if is_ready && member.is_running() { Start::Starts } else { blank.start };
+    Diagnosis { verdict: "unknown", risk: "Unknown.".to_owned(), start, ..blank }
 }
 
 fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &mut Findings) {
@@ -262,8 +281,8 @@ fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
         repair => repair.into_iter().chain(steps).collect(),
     };
     diagnosis.steps.extend(found.last_resort);
-    if let Some(first) =
-        diagnosis.steps.first_mut().filter(|_| member.settings.root.directory().is_some())
+    if member.settings.root.directory().is_some()
+        && let Some(first) = diagnosis.steps.first_mut()
     {
         *first =
             Procedure::note("Work on the node itself, with its own paths.").then(first.clone());
@@ -314,13 +333,16 @@ fn combine(member: &Member<'_>, faults: &[Finding], data: &Diagnosis) -> Option<
     {
         repair = member.connection().via_member(target.declare(Effect::Restart)).then(repair);
     }
-    let ending = match member.is_running() {
-        _ if repair.is_complete || is_prerequisite(&repair, data) => return Some(repair),
-        _ if must_stay_down => {
-            return Some(repair.then(Procedure::new("Then run the doctor again.", [])));
-        }
-        true => check(),
-        false => Repair::Restart { member: target, has_new_settings, then: None }.plan(),
+    if repair.is_complete || is_prerequisite(&repair, data) {
+        return Some(repair);
+    }
+    if must_stay_down {
+        return Some(repair.then(Procedure::new("Then run the doctor again.", [])));
+    }
+    let ending = if member.is_running() {
+        check()
+    } else {
+        Repair::Restart { member: target, has_new_settings, then: None }.plan()
     };
     Some(repair.then(member.connection().via_member(ending)))
 }

@@ -44,51 +44,49 @@ pub(super) fn locate_data(node: &Node<'_>, found: &mut Findings) -> Result<Direc
             .data_dir()
             .map_err(|reason| format!("{reason}; pass the data directory as an argument"))?,
     };
-    let usual = data.join(layout::WAL);
-    let inside = settings.root.confine(&usual);
     let wal = match node.wal_dir {
         Some(path) => path.to_owned(),
-        None => {
-            match settings
-                .path(Flag::WalDir)
-                .map_err(|reason| format!("{reason}; pass --wal-dir"))?
-            {
-                Some(wal) if may_have_segments(&wal) || !may_have_segments(&inside) => wal,
-                Some(wal) => {
-                    let text = format!(
-                        "--wal-dir is {}, but the WAL is in {}",
-                        wal.display(),
-                        inside.display()
-                    );
-                    let repair = format!(
-                        "If that directory is on a volume that is not mounted, mount it. \
-                         Otherwise, stop etcd and move the WAL files there, or remove --wal-dir \
-                         from {}.",
-                        settings.place()
-                    );
-                    found.fault(
-                        CauseId::WrongWalDir,
-                        Start::Fails,
-                        text,
-                        Procedure::new(repair, []),
-                    );
-                    inside
-                }
-                None => match node.log.and_then(|log| logged_wal_dir(settings, log, &data)) {
-                    Some(wal) if !wal.exists() => {
-                        return Err(format!(
-                            "the log says that the WAL is in {}; pass --wal-dir",
-                            wal.display()
-                        ));
-                    }
-                    logged => logged
-                        .or_else(|| adjacent_wal(&data).filter(|_| !settings.is_complete))
-                        .unwrap_or(inside),
-                },
-            }
-        }
+        None => locate_wal(node, &data, found)?,
     };
-    Ok(Directories { data, wal: Some(wal).filter(|wal| *wal != usual) })
+    let wal = if wal == data.join(layout::WAL) { None } else { Some(wal) };
+    Ok(Directories { data, wal })
+}
+
+/// Finds the WAL directory if no argument names it.
+fn locate_wal(node: &Node<'_>, data: &Path, found: &mut Findings) -> Result<PathBuf, String> {
+    let settings = node.settings;
+    let inside = settings.root.confine(&data.join(layout::WAL));
+    let configured =
+        settings.path(Flag::WalDir).map_err(|reason| format!("{reason}; pass --wal-dir"))?;
+    if let Some(wal) = configured {
+        if may_have_segments(&wal) || !may_have_segments(&inside) {
+            return Ok(wal);
+        }
+        let text =
+            format!("--wal-dir is {}, but the WAL is in {}", wal.display(), inside.display());
+        let repair = format!(
+            "If that directory is on a volume that is not mounted, mount it. Otherwise, stop etcd \
+             and move the WAL files there, or remove --wal-dir from {}.",
+            settings.place()
+        );
+        found.fault(CauseId::WrongWalDir, Start::Fails, text, Procedure::new(repair, []));
+        return Ok(inside);
+    }
+    if let Some(wal) = node.log.and_then(|log| logged_wal_dir(settings, log, data)) {
+        if !wal.exists() {
+            return Err(format!(
+                "the log says that the WAL is in {}; pass --wal-dir",
+                wal.display()
+            ));
+        }
+        return Ok(wal);
+    }
+    if !settings.is_complete
+        && let Some(wal) = adjacent_wal(data)
+    {
+        return Ok(wal);
+    }
+    Ok(inside)
 }
 
 /// Returns the fault of a data directory that a restore has left without a `member` directory.
@@ -146,14 +144,11 @@ pub(super) fn read_data<'a>(
     path: &'a Path,
     wal_dir: Option<&'a Path>,
 ) -> Result<Option<Subject<'a>>, String> {
-    let entries = |directory: PathBuf| {
-        fs::read_dir(directory).into_iter().flatten().flatten().map(|it| it.path())
-    };
     let [member, snap] = [layout::MEMBER, layout::SNAP].map(|name| path.join(name));
     let wal = wal_dir.map_or_else(|| member.join(layout::WAL_NAME), Path::to_owned);
     // The readers of the data would follow a link on this machine.
     if node.settings.root.directory().is_some() {
-        let files = [snap.clone(), wal.clone()].into_iter().flat_map(entries);
+        let files = [snap.clone(), wal.clone()].into_iter().flat_map(readable_entries);
         if let Some(link) =
             [member.clone(), snap.clone()].into_iter().chain(files).find(|it| it.is_symlink())
         {
@@ -163,24 +158,27 @@ pub(super) fn read_data<'a>(
     let denied =
         |path: &Path| format!("{}: permission denied; run the command with sudo", path.display());
     let database = path.join(layout::DATABASE);
-    match member.try_exists() {
-        Err(error) if error.kind() == ErrorKind::PermissionDenied => Err(denied(path)),
-        // Only the lock on the database shows whether etcd runs.
-        _ if is_denied(&database) => Err(denied(&database)),
-        Ok(_) if node.data_dir.is_none() && [snap, wal].into_iter().all(is_absent) => {
-            // etcd cannot create a directory in the place of a link.
-            match member.ancestors().find(|it| it.is_symlink() && !it.exists()) {
-                Some(link) => Err(format!("{} is a link to a missing path", link.display())),
-                None => Ok(None),
-            }
-        }
-        _ => {
-            let input = Input { path, wal_dir, opening: node.opening };
-            Subject::read(input, node.archive, node.settings)
-                .map(Some)
-                .map_err(|error| error.to_string())
-        }
+    let lookup = member.try_exists();
+    if lookup.as_ref().is_err_and(|error| error.kind() == ErrorKind::PermissionDenied) {
+        return Err(denied(path));
     }
+    // Only the lock on the database shows whether etcd runs.
+    if is_denied(&database) {
+        return Err(denied(&database));
+    }
+    if lookup.is_ok() && node.data_dir.is_none() && [snap, wal].into_iter().all(is_absent) {
+        // etcd cannot create a directory in the place of a link.
+        return match member.ancestors().find(|step| step.is_symlink() && !step.exists()) {
+            Some(link) => Err(format!("{} is a link to a missing path", link.display())),
+            None => Ok(None),
+        };
+    }
+    let input = Input { path, wal_dir, opening: node.opening };
+    Subject::read(input, node.archive, node.settings).map(Some).map_err(|error| error.to_string())
+}
+
+fn readable_entries(directory: PathBuf) -> impl Iterator<Item = PathBuf> {
+    fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path())
 }
 
 /// Returns whether this process lacks the permission to read a file.

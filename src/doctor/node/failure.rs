@@ -30,11 +30,12 @@ pub(super) fn check(
     let kind = failure.kind;
     let is_foreign = is_of_another_etcd(member.settings, log.report);
     let name = if is_foreign { &log.member.name } else { member.name };
-    let (event, mut effect) = match failure.phase {
-        Phase::FailedStart if is_foreign => ("failed to start", Start::Unknown),
-        Phase::FailedStart => ("failed to start", Start::Fails),
-        _ if kind.is_in(Group::Data) && !is_foreign => ("exited", Start::Fails),
-        _ => ("exited", Start::Unknown),
+    let failed_to_start = failure.phase == Phase::FailedStart;
+    let event = if failed_to_start { "failed to start" } else { "exited" };
+    let mut effect = if !is_foreign && (failed_to_start || kind.is_in(Group::Data)) {
+        Start::Fails
+    } else {
+        Start::Unknown
     };
     let event = format!("{name} {event}{}", on(failure.span.last));
     let evidence = format!("; {event} {}", cite(failure));
@@ -52,9 +53,10 @@ pub(super) fn check(
     }
     if is_gone(member, log, failure, data, found) {
         if !member.is_running() {
-            let proof = match is_foreign {
-                true => "the doctor has not checked that member's files",
-                false => "the cause of that failure is gone",
+            let proof = if is_foreign {
+                "the doctor has not checked that member's files"
+            } else {
+                "the cause of that failure is gone"
             };
             found.warnings.push(format!("{event}, but {proof}"));
         }
@@ -124,13 +126,6 @@ fn advise(
         AlreadyBootstrapped | LostEntries | RemovedMember | Divergence => {
             (failure.meaning, replace(member, kind))
         }
-        // The data of a Pod cannot be read, so its log is the only evidence.
-        _ if kind.is_in(Group::Damage)
-            && member.subject.is_none()
-            && member.settings.workload.is_some() =>
-        {
-            (failure.meaning, recover_unread(member, found))
-        }
         WrongVersion if member.is_empty && member.has_peers() => {
             let join = finish_join(&member.for_repair()).unwrap_or_else(Plan::empty);
             let plan = Plan::manual(failure.next_step).then(join);
@@ -146,16 +141,26 @@ fn advise(
             "k3s, which embeds etcd, hit a fatal error",
             Procedure::new("Read the log at that line.", []),
         ),
-        // The usual next step for these is to run the doctor.
-        _ if (kind.is_in(Group::Damage) || matches!(kind, UnknownFatal | StorageError))
-            && member.data().is_some() =>
-        {
-            let text = "The member's files do not explain this error, so keep them. Read the log at \
-                that line. If the error concerns a file, look for disk errors in `dmesg`.";
-            (failure.meaning, Procedure::new(text, []))
-        }
-        _ => (failure.meaning, Procedure::new(failure.next_step, [])),
+        _ => (failure.meaning, general_repair(member, failure, found)),
     }
+}
+
+/// Returns the repair of a failure that has no advice of its own.
+fn general_repair(member: &Member<'_>, failure: &Problem, found: &mut Findings) -> Procedure {
+    let is_damage = failure.kind.is_in(Group::Damage);
+    // The data of a Pod cannot be read, so its log is the only evidence.
+    if is_damage && member.subject.is_none() && member.settings.workload.is_some() {
+        return recover_unread(member, found);
+    }
+    // The usual next step for these is to run the doctor.
+    if (is_damage || matches!(failure.kind, CauseId::UnknownFatal | CauseId::StorageError))
+        && member.data().is_some()
+    {
+        let text = "The member's files do not explain this error, so keep them. Read the log at \
+            that line. If the error concerns a file, look for disk errors in `dmesg`.";
+        return Procedure::new(text, []);
+    }
+    Procedure::new(failure.next_step, [])
 }
 
 /// Advises on a directory that was read-only for etcd, and is writable for the doctor.
@@ -176,34 +181,36 @@ fn allow_writes(member: &Member<'_>) -> Procedure {
 }
 
 fn recover_unread(member: &Member<'_>, found: &mut Findings) -> Procedure {
-    let site = member.for_repair().site;
-    match site.deployment {
-        // The template of a StatefulSet that was scaled down still lists the old members.
-        Deployment::StatefulSet(_) if member.has_peers() && member.settings.peers.is_empty() => {
-            found.last_resort = Some(restore(member, "If this is the only member, salvage it."));
-            Procedure::note("If this is the only member, use the last option.")
-                .then(replace(member, CauseId::DamagedDatabase))
-        }
-        _ if member.has_peers() || !member.settings.peers.is_empty() => {
-            replace(member, CauseId::DamagedDatabase)
-        }
-        Deployment::StatefulSet(_) => restore(member, "No other member has this data."),
-        _ => Procedure::new(
-            "Keep the data, and run `sudo ekutl doctor DIR` on its directory, on the node.",
-            [],
-        ),
+    let is_stateful_set = matches!(member.for_repair().site.deployment, Deployment::StatefulSet(_));
+    // The template of a StatefulSet that was scaled down still lists the old members.
+    if is_stateful_set && member.has_peers() && member.settings.peers.is_empty() {
+        found.last_resort = Some(restore(member, "If this is the only member, salvage it."));
+        return Procedure::note("If this is the only member, use the last option.")
+            .then(replace(member, CauseId::DamagedDatabase));
     }
+    if member.has_peers() || !member.settings.peers.is_empty() {
+        return replace(member, CauseId::DamagedDatabase);
+    }
+    if is_stateful_set {
+        return restore(member, "No other member has this data.");
+    }
+    Procedure::new(
+        "Keep the data, and run `sudo ekutl doctor DIR` on its directory, on the node.",
+        [],
+    )
 }
 
 /// A panic gets the time of the record before it, and its process can write the WAL in between. The
 /// last change of the log file is then the only upper limit.
 fn latest_time(failure: &Problem) -> Time {
-    let is_undated = failure.detail.as_ref().is_some_and(|it| it.starts_with("panic: "));
-    let modified = || {
-        let metadata = Path::new(&*failure.span.file).metadata().ok()?;
-        Time::from_seconds(metadata.mtime() as f64 + metadata.mtime_nsec() as f64 / 1e9)
-    };
-    is_undated.then(modified).flatten().map_or(failure.span.last, |it| it.max(failure.span.last))
+    let logged = failure.span.last;
+    let is_undated = failure.detail.as_ref().is_some_and(|detail| detail.starts_with("panic: "));
+    if is_undated && let Ok(metadata) = Path::new(&*failure.span.file).metadata() {
+        let modified =
+            Time::from_seconds(metadata.mtime() as f64 + metadata.mtime_nsec() as f64 / 1e9);
+        return modified.map_or(logged, |time| time.max(logged));
+    }
+    logged
 }
 
 /// Returns whether the files prove that the cause of a failure no longer exists.
@@ -223,11 +230,15 @@ fn is_gone(
         && member.wal_files().iter().any(|file| member.has_changed(file, exit));
     // The doctor's own check for this cause has run, and has found nothing.
     let is_ruled_out = found.ruled_out.contains(&failure.kind);
+    // The running process can be the obstacle.
+    if matches!(failure.kind, CannotListen | LockedData) {
+        return false;
+    }
+    // A later process has got past its start.
+    if member.is_running() && has_new_wal {
+        return true;
+    }
     match failure.kind {
-        // The running process can be the obstacle.
-        CannotListen | LockedData => false,
-        // A later process has got past its start.
-        _ if member.is_running() && has_new_wal => true,
         // Only a process that runs there shows that etcd's own view of the file system is sound.
         DiskFull => member.is_running() && is_ruled_out && !error.contains("quota"),
         StorageError => member.is_running() && is_ruled_out && error.contains("read-only"),
@@ -259,25 +270,33 @@ fn may_be_repaired(member: &Member<'_>, failure: &Problem) -> bool {
     let has_changed = |file: &Path| member.has_changed(file, failure.span.last);
     match failure.kind {
         CauseId::PermissionDenied => {
-            // A new entry also changes a directory, but it sets both times.
-            let has_new_mode = |directory: &Path| {
-                let is_attribute =
-                    |it: Metadata| (it.ctime(), it.ctime_nsec()) != (it.mtime(), it.mtime_nsec());
-                has_changed(directory) && directory.metadata().is_ok_and(is_attribute)
-            };
             let named = member.paths_in(failure.detail.as_deref().unwrap_or_default());
-            member.settings.files.iter().any(|it| has_changed(it))
-                || named.iter().any(|path| {
-                    let targets: Vec<_> = path.ancestors().flat_map(Path::canonicalize).collect();
-                    path.ancestors().take(2).any(has_changed)
-                        || targets.iter().flat_map(|it| it.ancestors()).any(has_new_mode)
-                })
+            member.settings.files.iter().any(|file| has_changed(file))
+                || named.iter().any(|path| may_have_new_access(member, path, failure.span.last))
         }
         CauseId::UnusableCertificate => {
             member.tls_files().iter().chain(&member.settings.files).any(|it| has_changed(it))
         }
         _ => false,
     }
+}
+
+/// Returns whether `path` or its parent has changed after `time`, or the owner or the mode of a
+/// directory on the way to it.
+fn may_have_new_access(member: &Member<'_>, path: &Path, time: Time) -> bool {
+    if path.ancestors().take(2).any(|file| member.has_changed(file, time)) {
+        return true;
+    }
+    let targets: Vec<_> = path.ancestors().flat_map(Path::canonicalize).collect();
+    let mut directories = targets.iter().flat_map(|target| target.ancestors());
+    directories.any(|directory| {
+        member.has_changed(directory, time) && directory.metadata().is_ok_and(has_new_attributes)
+    })
+}
+
+/// A new entry also changes a directory, but it sets both times.
+fn has_new_attributes(directory: Metadata) -> bool {
+    (directory.ctime(), directory.ctime_nsec()) != (directory.mtime(), directory.mtime_nsec())
 }
 
 /// Returns whether the doctor's check of the certificates would find the logged error. etcd can

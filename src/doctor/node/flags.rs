@@ -44,7 +44,8 @@ pub(super) struct NextStart<'a> {
 pub(super) fn check(start: &NextStart<'_>, found: &mut Findings) {
     let settings = start.member.settings;
     let mut verdicts = Vec::new();
-    for setting in settings.obsolete.iter().filter(|_| !settings.is_ekd) {
+    let obsolete = if settings.is_ekd { &[] } else { &settings.obsolete[..] };
+    for setting in obsolete {
         match start.judge_obsolete(setting) {
             Some(Verdict::Rejected { text, .. } | Verdict::RejectedLater { text, .. })
                 if start.must_wait(setting) =>
@@ -103,7 +104,8 @@ impl NextStart<'_> {
     }
 
     fn judge_obsolete(&self, setting: &Obsolete) -> Option<Verdict> {
-        let (settings, minor) = (self.member.settings, self.minor()?);
+        let settings = self.member.settings;
+        let minor = self.minor()?;
         let successor = setting.successor(settings.source(Flag::FeatureGates));
         let old = match setting.fate(minor)? {
             Fate::Rejected(old) => old,
@@ -113,9 +115,9 @@ impl NextStart<'_> {
             }
             Fate::Ignored(old) => {
                 let mut text = format!("{} ignores {old}", self.etcd());
-                text.extend(
-                    successor.map(|it| format!("; from 3.{} on, use {}", it.since, it.text)),
-                );
+                if let Some(successor) = successor {
+                    text += &format!("; from 3.{} on, use {}", successor.since, successor.text);
+                }
                 return Some(Verdict::Warning(text));
             }
         };
@@ -147,9 +149,10 @@ impl NextStart<'_> {
             Rejection::EmptyPeerSection => {
                 let text = "the section peer-transport-security is empty, so etcd 3.6 and later \
                             do not start";
-                match self.minor() >= Some(6) {
-                    true => reject(text, "remove that section"),
-                    false => Verdict::Warning(text.to_owned()),
+                if self.minor() >= Some(6) {
+                    reject(text, "remove that section")
+                } else {
+                    Verdict::Warning(text.to_owned())
                 }
             }
             Rejection::Conflict { flag, variable } => reject(
@@ -228,9 +231,10 @@ impl NextStart<'_> {
         let text = format!(
             "--log-level must be spelled `{level}`, or etcd before 3.{since} does not start"
         );
-        Some(match self.is_exact {
-            true => reject(text, format!("set --log-level to {level}")),
-            false => Verdict::Warning(text),
+        Some(if self.is_exact {
+            reject(text, format!("set --log-level to {level}"))
+        } else {
+            Verdict::Warning(text)
         })
     }
 }

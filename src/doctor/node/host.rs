@@ -66,7 +66,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
     let is_read_only = stats.f_flag.contains(StatVfsMountFlags::RDONLY);
     let is_read_only_for_etcd = is_read_only
         && (member.failed_with(CauseId::StorageError)
-            || member.is_in_place() && has_read_only_superblock(mount));
+            || (member.is_in_place() && has_read_only_superblock(mount)));
     let quoted = quote_path(mount);
     let free = if is_root { stats.f_bfree } else { stats.f_bavail }.saturating_mul(stats.f_frsize);
     let lacks_inodes = stats.f_files > 0 && stats.f_ffree == 0;
@@ -82,10 +82,11 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
             [format!("mount -o remount,rw {quoted}")],
         );
         found.fault(CauseId::StorageError, Start::Fails, format!("{subject} is read-only"), repair);
-    } else if lacks_inodes || is_low && (!has_next_segment || free < GROWTH_BYTES) {
-        let (state, unit) = match lacks_inodes {
-            true => ("it has no free inode".to_owned(), "--inodes"),
-            false => (format!("{} are free, and a WAL segment needs 64 MB", humanize(free)), "-ah"),
+    } else if lacks_inodes || (is_low && (!has_next_segment || free < GROWTH_BYTES)) {
+        let (state, unit) = if lacks_inodes {
+            ("it has no free inode".to_owned(), "--inodes")
+        } else {
+            (format!("{} are free, and a WAL segment needs 64 MB", humanize(free)), "-ah")
         };
         let reclaimable = defrag_copy_bytes(member, mount);
         let deletion = match reclaimable {
@@ -120,8 +121,9 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
         }
         if !member.may_be_copy() {
             found.ruled_out.push(CauseId::DiskFull);
-            let is_writable = !is_read_only && member.settings.workload.is_none();
-            found.ruled_out.extend(is_writable.then_some(CauseId::StorageError));
+            if !is_read_only && member.settings.workload.is_none() {
+                found.ruled_out.push(CauseId::StorageError);
+            }
         }
     }
 }

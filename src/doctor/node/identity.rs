@@ -18,7 +18,7 @@ pub(crate) struct ClusterSummary {
 pub(super) fn summarize(member: &Member<'_>, answer: Option<&Answer>) -> Option<ClusterSummary> {
     match (member.data(), answer.map(|it| &it.reply)) {
         (Some(data), _) => {
-            let facts = data.report.database.as_ref().filter(|_| data.has_all_rows());
+            let facts = if data.has_all_rows() { data.report.database.as_ref() } else { None };
             let mut members: Vec<_> = data.members.keys().map(|id| data.name_of(*id)).collect();
             members.sort();
             Some(ClusterSummary {

@@ -41,9 +41,10 @@ pub(super) fn check(member: &Member<'_>, answer: Option<&Answer>, found: &mut Fi
 }
 
 fn listens_only_on_loopback(member: &Member<'_>) -> bool {
-    let (settings, flag) = (member.settings, Flag::ListenClientUrls);
+    let settings = member.settings;
+    let flag = Flag::ListenClientUrls;
     // The default is localhost.
-    let is_known = settings.is_known(flag) || settings.is_complete && !settings.is_set(flag);
+    let is_known = settings.is_known(flag) || (settings.is_complete && !settings.is_set(flag));
     is_known && settings.urls(flag).iter().all(|url| is_loopback(&Endpoint::of(url).name))
 }
 
@@ -75,9 +76,12 @@ fn lacks_listener(member: &Member<'_>, url: &Url) -> bool {
     if Endpoint::of(url).is_local() {
         return false;
     }
-    let (settings, flag) = (member.settings, Flag::ListenClientUrls);
-    listens_only_on_loopback(member)
-        || settings.is_known(flag) && !settings.urls(flag).iter().any(|it| may_serve(it, url))
+    if listens_only_on_loopback(member) {
+        return true;
+    }
+    let settings = member.settings;
+    let flag = Flag::ListenClientUrls;
+    settings.is_known(flag) && !settings.urls(flag).iter().any(|listener| may_serve(listener, url))
 }
 
 fn report_refusal(member: &Member<'_>, url: &Url, found: &mut Findings) {

@@ -66,18 +66,21 @@ impl<'a> Log<'a> {
         let member = own_records(report, name, data)?;
         let end = if is_running { now } else { member.last };
         let log = Self { report, member, is_running, has_joined: false, end };
-        let has_joined = match reply {
-            _ if !is_running => false,
+        Some(Self { has_joined: log.finds_join(reply, data), ..log })
+    }
+
+    /// Returns whether the reply or the data shows a join that the log does not record.
+    fn finds_join(&self, reply: Option<&Reply>, data: Option<&Evidence>) -> bool {
+        if !self.is_running {
+            return false;
+        }
+        if let Some(Reply::Status { id, quorum: QuorumView { has_quorum, .. }, .. }) = reply {
             // Another etcd can have the member's port, so the reply must have its ID.
-            Some(Reply::Status { id, quorum: QuorumView { has_quorum, .. }, .. }) => {
-                let own_id = data.and_then(|data| data.own_id);
-                *has_quorum && own_id.is_none_or(|own| own == *id)
-            }
-            // A log that records the start would also record the join.
-            _ if member.last_start.is_some() => false,
-            _ => log.has_stopped_waiting(data),
-        };
-        Some(Self { has_joined, ..log })
+            let own_id = data.and_then(|data| data.own_id);
+            return *has_quorum && own_id.is_none_or(|own| own == *id);
+        }
+        // A log that records the start would also record the join.
+        self.member.last_start.is_none() && self.has_stopped_waiting(data)
     }
 
     /// Returns whether a running member no longer waits to join. Until it has joined, it repeats its
@@ -111,28 +114,28 @@ impl<'a> Log<'a> {
     pub(super) fn current(&self) -> impl Iterator<Item = &'a Problem> {
         let failure = self.failure().map(|it| it.kind);
         let own = self.report.problems.iter().filter(|it| it.member == self.member.name);
-        own.filter(move |it| match it.phase {
-            _ if Some(it.kind) == failure => false,
+        own.filter(move |problem| Some(problem.kind) != failure && self.still_counts(problem))
+    }
+
+    fn still_counts(&self, problem: &Problem) -> bool {
+        let kind = problem.kind;
+        if problem.phase == Phase::Exit {
             // A later start proves that the data was repaired, but not that a crash will not recur.
-            Phase::Exit => self.is_recent(it.span.last) && !it.kind.is_in(Group::Data),
-            _ if it.ended.is_some() => false,
-            _ if matches!(it.kind, CauseId::RestartLoop | CauseId::Eviction) => {
-                self.is_recent(it.span.last)
-            }
-            // The last member of a cluster that is shut down loses its peers.
-            _ if self.stopped().is_some()
-                && it.kind.is_in(Group::Peers)
-                && !it.kind.is_in(Group::Tls) =>
-            {
-                false
-            }
-            // An alarm lasts without further records.
-            _ => {
-                it.since_last_start
-                    && (self.is_current(it.span.last)
-                        || matches!(it.kind, CauseId::QuotaExceeded | CauseId::Divergence))
-            }
-        })
+            return self.is_recent(problem.span.last) && !kind.is_in(Group::Data);
+        }
+        if problem.ended.is_some() {
+            return false;
+        }
+        if matches!(kind, CauseId::RestartLoop | CauseId::Eviction) {
+            return self.is_recent(problem.span.last);
+        }
+        // The last member of a cluster that is shut down loses its peers.
+        if self.stopped().is_some() && kind.is_in(Group::Peers) && !kind.is_in(Group::Tls) {
+            return false;
+        }
+        // An alarm lasts without further records.
+        let is_alarm = matches!(kind, CauseId::QuotaExceeded | CauseId::Divergence);
+        problem.since_last_start && (is_alarm || self.is_current(problem.span.last))
     }
 
     pub(super) fn unended(&self) -> impl Iterator<Item = &'a Problem> {
@@ -187,7 +190,10 @@ impl<'a> Log<'a> {
 
     /// Returns since when a running member has been receiving the snapshot that it needs to serve.
     pub(super) fn receiving_since(&self) -> Option<Time> {
-        self.member.last_start.as_ref()?.receiving_since.filter(|_| self.is_running)
+        if !self.is_running {
+            return None;
+        }
+        self.member.last_start.as_ref()?.receiving_since
     }
 
     /// Returns whether the last process never became ready.
@@ -199,17 +205,14 @@ impl<'a> Log<'a> {
     }
 
     pub(super) fn lacks_quorum(&self) -> bool {
-        match self.never_joined() {
-            _ if self.has_joined
-                || self.failure().is_some()
-                || self.receiving_since().is_some() =>
-            {
-                false
-            }
-            true => self.ongoing().any(|it| it.kind.is_in(Group::Peers)),
-            // The last member of a cluster that is shut down loses its leader too.
-            false => self.stopped().is_none() && self.find(CauseId::NoLeader).is_some(),
+        if self.has_joined || self.failure().is_some() || self.receiving_since().is_some() {
+            return false;
         }
+        if self.never_joined() {
+            return self.ongoing().any(|problem| problem.kind.is_in(Group::Peers));
+        }
+        // The last member of a cluster that is shut down loses its leader too.
+        self.stopped().is_none() && self.find(CauseId::NoLeader).is_some()
     }
 }
 

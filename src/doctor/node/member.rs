@@ -109,7 +109,10 @@ impl<'a> Member<'a> {
 
     /// Returns the evidence of a directory that holds data.
     pub(super) fn data(&self) -> Option<&Evidence> {
-        self.subject.map(|subject| &subject.evidence).filter(|_| !self.is_empty)
+        if self.is_empty {
+            return None;
+        }
+        self.subject.map(|subject| &subject.evidence)
     }
 
     pub(super) fn connection(&self) -> Connection<'_> {
@@ -139,12 +142,11 @@ impl<'a> Member<'a> {
     pub(super) fn is_running(&self) -> bool {
         let is_etcd =
             self.settings.command_line.is_some() || self.log.is_some() || self.data().is_some();
+        let container_runs = self.settings.state.as_ref().is_some_and(|state| state.is_running);
         self.is_known_by_answer
             || self.runs_without_file
             || self.subject.is_some_and(|subject| subject.evidence.report.live)
-            || self.settings.state.as_ref().is_some_and(|it| it.is_running)
-                && is_etcd
-                && !self.has_failed()
+            || (container_runs && is_etcd && !self.has_failed())
     }
 
     /// Returns whether the last start succeeded, and no file of the configuration has changed since.
@@ -172,7 +174,7 @@ impl<'a> Member<'a> {
         let has_other_place = self.settings.is_remote || self.settings.data_dir().is_ok();
         self.settings.root.directory().is_some()
             || self.subject.is_some_and(|subject| subject.archive.is_some())
-            || has_other_place && !self.is_in_place()
+            || (has_other_place && !self.is_in_place())
     }
 
     pub(super) fn failed_with(&self, kind: CauseId) -> bool {

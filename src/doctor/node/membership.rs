@@ -62,7 +62,8 @@ pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings)
 
 /// Names the member that wrote the data, if the settings advertise and serve another member's URL.
 fn other_owner(member: &Member<'_>) -> Option<String> {
-    let (data, settings) = (member.data()?, member.settings);
+    let data = member.data()?;
+    let settings = member.settings;
     let own = data.own_id.filter(|id| data.members.contains_key(id))?;
     let listeners = settings.urls(Flag::ListenPeerUrls);
     let mut urls = settings.urls(Flag::InitialAdvertisePeerUrls);
@@ -180,17 +181,20 @@ fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) 
             settings.place()
         ));
         // The repair of the damage registers the member at its configured URL.
-        let repair = (!is_damaged).then(|| {
+        let repair = if is_damaged {
+            None
+        } else {
             let update = Repair::Move { member: &member.for_repair(), id, peer_urls }.plan();
-            note.then(member.connection().via_peers(update))
-        });
+            Some(note.then(member.connection().via_peers(update)))
+        };
         // A member learns of its own update only after it has joined.
-        match found.prevent_start() {
-            true => found.warnings.push(format!(
+        if found.prevent_start() {
+            found.warnings.push(format!(
                 "{name}'s data has its old peer URL, {stored}; unless `ekctl member list` shows \
                  {advertised}, run `ekctl member update`, or add it anew if it is a learner"
-            )),
-            false => found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, repair),
+            ));
+        } else {
+            found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, repair);
         }
     } else if has_other_address || (member.lacks_quorum() && (has_moved || !is_served)) {
         // Address translation can explain the last two, so they matter only during an outage.
@@ -226,10 +230,12 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
     // An interrupted replacement leaves this, also on a first member that lists no peers.
     let was_renamed = found.faults.is_empty() && has_old_files(member);
     if !member.is_running() && (has_served || has_tried || was_renamed) {
-        let reason = match (has_served, was_renamed) {
-            (true, _) => "its log shows that it had some",
-            (false, true) => "member.old shows that it had some",
-            (false, false) => "it was started before",
+        let reason = if has_served {
+            "its log shows that it had some"
+        } else if was_renamed {
+            "member.old shows that it had some"
+        } else {
+            "it was started before"
         };
         let text = format!("{state}, although {reason}");
         let mut repair = recover_lost_data(member, found);
@@ -242,19 +248,20 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
         }
         found.fault(CauseId::LostEntries, Start::Unknown, text, repair);
     } else if member.runs_without_file
-        || has_served
+        || (has_served
             && member.settings.is_complete
             && member.is_in_place()
             && !member.may_be_copy()
-            && directory.exists()
+            && directory.exists())
     {
         let text =
             format!("{state}, although it runs; its files were deleted or moved after its start");
         report_lost_file(member, text, found);
     } else if found.faults.is_empty() && !(member.is_running() && member.has_peers()) {
-        found.warnings.push(match member.has_peers() {
-            true => format!("{state}, so it can join only as a new member"),
-            false => format!("{state}, so etcd would create a new, empty cluster"),
+        found.warnings.push(if member.has_peers() {
+            format!("{state}, so it can join only as a new member")
+        } else {
+            format!("{state}, so etcd would create a new, empty cluster")
         });
     }
 }
@@ -278,12 +285,11 @@ pub(super) fn check_replaced(member: &Member<'_>, found: &mut Findings) {
 fn report_lost_file(member: &Member<'_>, text: String, found: &mut Findings) {
     let mut target = member.for_repair();
     target.state.presence = Presence::Runs;
-    let condition = match member.has_peers() {
-        true => {
-            let check = Fix::CanStop { member: target.identity.name.clone() };
-            format!(", but only when `ekctl {check}` succeeds")
-        }
-        false => String::new(),
+    let condition = if member.has_peers() {
+        let check = Fix::CanStop { member: target.identity.name.clone() };
+        format!(", but only when `ekctl {check}` succeeds")
+    } else {
+        String::new()
     };
     let repair = Plan::note("Do not stop etcd yet, because it still has its database open.")
         .then(target.declare(Effect::Restart))
@@ -298,20 +304,17 @@ pub(super) fn recover_lost_data(member: &Member<'_>, found: &mut Findings) -> Pr
     let find = "If the data is on a volume that is not mounted, or in another directory, correct \
         that and skip the rest.";
     // The settings of a cluster's first member often list no other.
-    let otherwise = match member.has_peers() {
-        true => "Restore a backup only if no member has data left. Otherwise, replace this one.",
-        false => {
-            let introduction = match has_old_files(member) {
-                true => {
-                    "The data in member.old can be newer than any backup, so first put it back as \
-                     `member`, and run the doctor again. Restore a backup only if no member has \
-                     data left."
-                }
-                false => "Only if no member has data left, restore a backup.",
-            };
-            found.last_resort = Some(restore(member, introduction));
-            "If this was the only member, use the last option."
-        }
+    let otherwise = if member.has_peers() {
+        "Restore a backup only if no member has data left. Otherwise, replace this one."
+    } else {
+        let introduction = if has_old_files(member) {
+            "The data in member.old can be newer than any backup, so first put it back as \
+             `member`, and run the doctor again. Restore a backup only if no member has data left."
+        } else {
+            "Only if no member has data left, restore a backup."
+        };
+        found.last_resort = Some(restore(member, introduction));
+        "If this was the only member, use the last option."
     };
     Procedure::new(format!("{find} {otherwise}"), []).then(replace(member, CauseId::LostEntries))
 }

@@ -21,15 +21,21 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
     let name = member.name;
     let mismatch = log.find(CauseId::ClusterIdMismatch);
     let is_alone = member.data().is_some() && !member.has_peers();
-    if let Some(problem) = mismatch.filter(|_| is_alone || log.lacks_quorum()) {
+    if let Some(problem) = mismatch
+        && (is_alone || log.lacks_quorum())
+    {
         return other_cluster(member, problem, is_alone, found);
     }
     if is_alone && let Some(span) = log.misaddressed_message() {
         return same_cluster_id(member, span, found);
     }
-    if let Some(problem) = log.find(CauseId::LockedData).filter(|_| member.is_running()) {
+    if member.is_running()
+        && let Some(problem) = log.find(CauseId::LockedData)
+    {
         let mut text = format!("{name} waits, because {} {}", problem.meaning, cite(problem));
-        text.extend(member.lock_holder.as_ref().map(|it| format!("; {it} holds the lock")));
+        if let Some(process) = &member.lock_holder {
+            text += &format!("; {process} holds the lock");
+        }
         return found.fault(
             problem.kind,
             Start::Hangs,
@@ -76,7 +82,7 @@ fn is_from(problem: &Problem, host: &str) -> bool {
 fn is_stalled_peer(member: &Member<'_>, problem: &Problem) -> bool {
     // The log has only addresses, so a host name can stand for any that keeps trying.
     let may_be_sender = |host: &String| {
-        is_from(problem, host) || host.parse::<IpAddr>().is_err() && problem.span.count > 2
+        is_from(problem, host) || (host.parse::<IpAddr>().is_err() && problem.span.count > 2)
     };
     problem.kind == CauseId::StalledHandshake
         && !problem.on_client_port
@@ -120,11 +126,14 @@ fn broken_links<'a>(log: &Log<'a>) -> BTreeMap<&'a str, &'a Problem> {
 fn is_with_peer(member: &Member<'_>, log: &Log<'_>, problem: &Problem) -> bool {
     /// A peer dials ten times a second.
     const MIN_ATTEMPTS: u64 = 10;
+    if problem.peer.is_some() {
+        return true;
+    }
+    if problem.span.count < MIN_ATTEMPTS || problem.on_client_port {
+        return false;
+    }
     // The client port makes no handshake until the member has joined.
-    problem.peer.is_some()
-        || problem.span.count >= MIN_ATTEMPTS
-            && !problem.on_client_port
-            && (log.never_joined() || peer_hosts(member).iter().any(|host| is_from(problem, host)))
+    log.never_joined() || peer_hosts(member).iter().any(|host| is_from(problem, host))
 }
 
 fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: &mut Findings) {
@@ -147,11 +156,10 @@ fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: 
             compare.then(replace(member, problem.kind)),
         );
     }
-    let (effect, state) = match is_alone {
-        true => {
-            (Start::Starts, "forms its own cluster, and members of another cluster still dial it")
-        }
-        false => (Start::Hangs, "and its peers belong to different clusters"),
+    let (effect, state) = if is_alone {
+        (Start::Starts, "forms its own cluster, and members of another cluster still dial it")
+    } else {
+        (Start::Hangs, "and its peers belong to different clusters")
     };
     let text = format!("{name} {state} {}", cite(problem));
     found.fault(problem.kind, effect, text, join_other_cluster(member));
@@ -275,7 +283,9 @@ fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
     for urls in unnamed.map(|voter| voter.peer_url_list()).filter(|urls| !urls.is_empty()) {
         text += &format!("; the voter at {} was added, but has not started", Url::join(&urls, ","));
     }
-    if let Some(plan) = rescue(&member.for_repair().site).filter(|_| member.is_running()) {
+    if member.is_running()
+        && let Some(plan) = rescue(&member.for_repair().site)
+    {
         let repair = member.connection().via_member(plan).complete();
         return found.fault(CauseId::LostQuorum, Start::Unknown, text, repair);
     }

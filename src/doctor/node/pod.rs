@@ -71,12 +71,12 @@ fn check_mounts(member: &Member<'_>, found: &mut Findings) {
         );
         // Docker keeps a container's files at a restart, and a Pod without volumes is disposable.
         if !has_volumes || matches!(settings.workload, Some(Workload::Container(_))) {
-            found.warnings.extend(flag.name().ends_with("-dir").then(|| {
-                format!(
+            if flag.name().ends_with("-dir") {
+                found.warnings.push(format!(
                     "--{flag} is {path}, which is on no volume, so a new container starts \
                      without it"
-                )
-            }));
+                ));
+            }
         } else if flag.name().ends_with("-dir") {
             let text = format!("{text}, so etcd loses that directory at every restart");
             let repair =

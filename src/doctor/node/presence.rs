@@ -13,42 +13,47 @@ const MAX_WARNING_AGE: Duration = Duration::from_secs(60);
 /// `seen` is what the files and `/proc` show.
 pub(in crate::doctor) fn refine(seen: MemberState, node: &Node<'_>) -> MemberState {
     let runs = seen.runs() || runtime::is_up(node.settings, node.now);
-    let mut version = match node.log.map(|log| &log.members[..]) {
-        Some([only]) => only.version.as_deref(),
-        _ => None,
-    };
-    let presence = match node.answer.map(|it| &it.reply) {
+    let reply = node.answer.map(|answer| &answer.reply);
+    let presence = match reply {
         Some(Reply::Status { id, .. }) if !runs && ![0, *id].contains(&seen.id) => {
             Presence::Displaced
         }
-        Some(Reply::Status { version: reported, .. }) => {
-            version = Some(reported);
-            Presence::Answers
+        Some(Reply::Status { .. }) => Presence::Answers,
+        _ => judge_without_status(&seen, node, runs),
+    };
+    let version = match (reply, node.log.map(|log| &log.members[..])) {
+        (Some(Reply::Status { version, .. }), _) if presence == Presence::Answers => {
+            Some(version.as_str())
         }
-        // Even a process that does not answer now may have the only copy.
-        _ if seen.runs() && seen.has_lost_file => Presence::Runs,
-        Some(Reply::None(_) | Reply::Rejected(_) | Reply::FailedHandshake(_)) => {
-            if runs {
-                Presence::Silent
-            } else {
-                Presence::Down
-            }
-        }
-        _ if runs && may_be_in_crash_loop(node) => Presence::Unknown,
-        _ if runs => Presence::Runs,
-        _ if node.settings.state.is_some() => Presence::Down,
-        _ => seen.presence,
+        (_, Some([only])) => only.version.as_deref(),
+        _ => None,
     };
     let cluster = ClusterFacts {
-        needs_login: node.answer.is_some_and(|it| it.needs_login),
+        needs_login: node.answer.is_some_and(|answer| answer.needs_login),
         hides_metrics: node.settings.is_set(Flag::ListenClientHttpUrls),
-        view: match node.answer.map(|it| &it.reply) {
+        view: match reply {
             Some(Reply::Status { quorum, .. }) if presence == Presence::Answers => Some(*quorum),
             _ => None,
         },
         ..seen.cluster
     };
     MemberState { presence, cluster, version: version.and_then(Version::parse), ..seen }
+}
+
+/// `runs` says whether the files, `/proc` or the container runtime show a process.
+fn judge_without_status(seen: &MemberState, node: &Node<'_>, runs: bool) -> Presence {
+    // Even a process that does not answer now may have the only copy.
+    if seen.runs() && seen.has_lost_file {
+        return Presence::Runs;
+    }
+    let reply = node.answer.map(|answer| &answer.reply);
+    if matches!(reply, Some(Reply::None(_) | Reply::Rejected(_) | Reply::FailedHandshake(_))) {
+        return if runs { Presence::Silent } else { Presence::Down };
+    }
+    if runs {
+        return if may_be_in_crash_loop(node) { Presence::Unknown } else { Presence::Runs };
+    }
+    if node.settings.state.is_some() { Presence::Down } else { seen.presence }
 }
 
 /// Each attempt of a crash loop runs and locks the database until it fails, but serves no client.

@@ -45,10 +45,8 @@ pub(super) fn check_lock(member: &Member<'_>, found: &mut Findings) {
     let Some(process) = &member.lock_holder else { return };
     // A server opens its WAL only after it has loaded the database, which can take long.
     let name = process.name.as_str();
-    let is_server = name == "ekd"
-        || name.starts_with("k3s")
-        || name.contains("etcd")
-            && !["etcdctl", "etcdutl", "etcd-dump"].iter().any(|it| name.starts_with(it));
+    let is_tool = ["etcdctl", "etcdutl", "etcd-dump"].iter().any(|tool| name.starts_with(tool));
+    let is_server = name == "ekd" || name.starts_with("k3s") || (name.contains("etcd") && !is_tool);
     if !process.is_reader && (is_server || process.has_open_wal().unwrap_or(true)) {
         return;
     }
@@ -67,9 +65,10 @@ pub(super) fn check_lock(member: &Member<'_>, found: &mut Findings) {
 }
 
 pub(super) fn check(member: &Member<'_>, request: Request, found: &mut Findings) {
-    let Some(process) = member.lock_holder.as_ref().filter(|_| !found.has_foreign_lock) else {
+    if found.has_foreign_lock {
         return;
-    };
+    }
+    let Some(process) = &member.lock_holder else { return };
     check_threads(process, found);
     check_proxy(member, process, found);
     check_tls_files(member, process, request, found);

@@ -17,90 +17,97 @@ pub(in crate::doctor) fn plan(
     file: &Path,
     chain: &Chain,
 ) -> Plan {
-    let is_kubeadms = kubeadm_can_sign(settings, role, file);
-    let pki = file.ancestors().nth(2).unwrap_or(file);
-    let cert_dir = match pki.ends_with("etc/kubernetes/pki") {
-        true => String::new(),
-        false => format!(" --cert-dir {}", quote_path(pki)),
+    if let Some(plan) = plan_for_any_installer(defect, file) {
+        return plan;
+    }
+    if kubeadm_can_sign(settings, role, file) {
+        return plan_for_kubeadm(settings, role, defect, file);
+    }
+    if let Deployment::Rancher(rancher) = &member.site.deployment {
+        return rancher.rotate_certificates(member);
+    }
+    let mut names = chain.leaf.names();
+    if let Defect::WrongName { wanted, .. } = defect {
+        names.extend_from_slice(wanted);
+    }
+    let names = if names.is_empty() { String::new() } else { format!(" for {}", names.join(", ")) };
+    let check = match defect {
+        Defect::UnknownAuthority => {
+            "If the CA file differs from that of the other members, copy theirs. Otherwise, reissue"
+        }
+        _ => "Reissue",
     };
-    let client_has_expired = |now| {
-        Chain::read(&pki.join("apiserver-etcd-client.crt")).is_ok_and(|it| it.leaf.not_after < now)
-    };
-    match (defect, &member.site.deployment) {
-        (Defect::AuthorityExpiry(_), _) => Plan::manual(
+    // The JSON gateway presents the server certificate as a client.
+    Plan::manual(format!(
+        "{check} {} from the cluster's CA{names}, with the same subject, and the usages serverAuth \
+         and clientAuth. A running etcd loads it without a restart.",
+        file.display()
+    ))
+}
+
+/// Returns `None` unless the defect has the same repair under every installer.
+fn plan_for_any_installer(defect: &Defect, file: &Path) -> Option<Plan> {
+    Some(match defect {
+        Defect::AuthorityExpiry(_) => Plan::manual(
             "Sign the CA certificate again with its existing key, copy it to every member and \
              client, and restart the members. \"Renew the CA\" in docs/guides/certificates.md has \
              the commands.",
         ),
-        (Defect::NotYetValid(_), _) => Plan::manual(
+        Defect::NotYetValid(_) => Plan::manual(
             "Correct this node's clock. If the clock is right, reissue the certificate.",
         ),
-        (Defect::NotAllowed { flag, names }, _) => Plan::manual(format!(
-            "Reissue {} from the cluster's CA with {} as {}, and with its present hosts and \
-                 usages. A running etcd loads it without a restart.",
-            file.display(),
-            names.join(" or "),
-            if *flag == Flag::PeerCertAllowedCn {
+        Defect::NotAllowed { flag, names } => {
+            let place = if *flag == Flag::PeerCertAllowedCn {
                 "its common name"
             } else {
                 "an alternative name"
-            }
-        )),
-        // kubeadm issues its certificates together, so they usually expire together.
-        (Defect::Expiry(expiry), _) if is_kubeadms && client_has_expired(expiry.now) => {
-            Plan::shell(
-                "The API server's certificate for etcd has expired too, so renew all certificates.",
-                [format!("kubeadm certs renew all{cert_dir}")],
-            )
-            .then(Kubeadm::of(settings).map_or(Plan::manual("Restart the control plane."), |it| {
-                it.restart_control_plane()
-            }))
-            .then(Plan::manual("Replace any copies of admin.conf."))
-        }
-        (Defect::Expiry(_), _) if is_kubeadms => Plan::shell(
-            format!(
-                "Renew the {role} certificate. `kubeadm certs check-expiration` lists any others \
-                 that are due."
-            ),
-            [format!("kubeadm certs renew etcd-{role}{cert_dir}")],
-        ),
-        // A renewal would copy the names and usages of the old certificate.
-        _ if is_kubeadms => {
-            let old = [file.to_owned(), file.with_extension("key")].map(|it| set_aside(&it));
-            let text = format!(
-                "Create a new {role} certificate. Add --config if you have a kubeadm configuration."
-            );
-            Plan::manual("Check that ca.crt is the same as on the other nodes.")
-                .then(Plan::shell("Set the old certificate and its key aside.", [as_one(&old)]))
-                .then(Plan::shell(
-                    text,
-                    [format!("kubeadm init phase certs etcd-{role}{cert_dir}")],
-                ))
-        }
-        (_, Deployment::Rancher(rancher)) => rancher.rotate_certificates(member),
-        _ => {
-            let mut names = chain.leaf.names();
-            if let Defect::WrongName { wanted, .. } = defect {
-                names.extend_from_slice(wanted);
-            }
-            let names =
-                if names.is_empty() { String::new() } else { format!(" for {}", names.join(", ")) };
-            let check = match defect {
-                Defect::UnknownAuthority => {
-                    "If the CA file differs from that of the other members, copy theirs. \
-                     Otherwise, reissue"
-                }
-                _ => "Reissue",
             };
-            // The JSON gateway presents the server certificate as a client.
-            let text = format!(
-                "{check} {} from the cluster's CA{names}, with the same subject, and the \
-                 usages serverAuth and clientAuth. A running etcd loads it without a restart.",
-                file.display()
-            );
-            Plan::manual(text)
+            Plan::manual(format!(
+                "Reissue {} from the cluster's CA with {} as {place}, and with its present hosts \
+                 and usages. A running etcd loads it without a restart.",
+                file.display(),
+                names.join(" or ")
+            ))
         }
+        _ => return None,
+    })
+}
+
+fn plan_for_kubeadm(settings: &Settings, role: &str, defect: &Defect, file: &Path) -> Plan {
+    let pki = file.ancestors().nth(2).unwrap_or(file);
+    let cert_dir = if pki.ends_with("etc/kubernetes/pki") {
+        String::new()
+    } else {
+        format!(" --cert-dir {}", quote_path(pki))
+    };
+    let Defect::Expiry(expiry) = defect else {
+        // A renewal would copy the names and usages of the old certificate.
+        let old = [file.to_owned(), file.with_extension("key")].map(|path| set_aside(&path));
+        let text = format!(
+            "Create a new {role} certificate. Add --config if you have a kubeadm configuration."
+        );
+        return Plan::manual("Check that ca.crt is the same as on the other nodes.")
+            .then(Plan::shell("Set the old certificate and its key aside.", [as_one(&old)]))
+            .then(Plan::shell(text, [format!("kubeadm init phase certs etcd-{role}{cert_dir}")]));
+    };
+    // kubeadm issues its certificates together, so they usually expire together.
+    let client = Chain::read(&pki.join("apiserver-etcd-client.crt"));
+    if client.is_ok_and(|chain| chain.leaf.not_after < expiry.now) {
+        let restart = match Kubeadm::of(settings) {
+            Some(kubeadm) => kubeadm.restart_control_plane(),
+            None => Plan::manual("Restart the control plane."),
+        };
+        let text =
+            "The API server's certificate for etcd has expired too, so renew all certificates.";
+        return Plan::shell(text, [format!("kubeadm certs renew all{cert_dir}")])
+            .then(restart)
+            .then(Plan::manual("Replace any copies of admin.conf."));
     }
+    let text = format!(
+        "Renew the {role} certificate. `kubeadm certs check-expiration` lists any others that are \
+         due."
+    );
+    Plan::shell(text, [format!("kubeadm certs renew etcd-{role}{cert_dir}")])
 }
 
 /// With an external CA, kubeadm has no key to sign with.

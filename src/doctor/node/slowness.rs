@@ -25,8 +25,8 @@ pub(super) fn warnings(log: &Log<'_>, name: &str, voters: usize) -> Vec<String> 
             && log.is_recent(it.time)
     });
     let total = changes.clone().count() as u64;
-    let last = changes.map(|it| it.time).max().filter(|_| total >= many_elections(voters));
-    if let Some(time) = last {
+    let has_many_elections = total >= many_elections(voters);
+    if has_many_elections && let Some(time) = changes.map(|change| change.time).max() {
         warnings.push(format!(
             "the leader changed {total} times within an hour, last{}; `ekutl logs` on all members' \
              logs shows what preceded the elections",
@@ -40,7 +40,7 @@ pub(super) fn warnings(log: &Log<'_>, name: &str, voters: usize) -> Vec<String> 
         warnings.push(format!("{name} logged {requests} slow requests within an hour ({names})"));
     }
     let syncs: u64 = recent.map(|it| it.slow_syncs).sum();
-    if syncs >= MANY_SLOW_SYNCS || syncs > 0 && last.is_some() {
+    if syncs >= MANY_SLOW_SYNCS || (syncs > 0 && has_many_elections) {
         warnings.push(format!(
             "{name}'s disk was slow: {} took over a second; look for other I/O on that disk",
             count(syncs, "WAL sync")

@@ -22,9 +22,11 @@ pub(super) fn log_of(member: &Member<'_>) -> String {
         (Some(Workload::Pod(it)), _) => {
             format!("`kubectl describe pod -n {} {}`", quote(&it.namespace), quote(&it.name))
         }
-        _ if settings.installer == Some(Installer::Kubeadm) => "`journalctl -u kubelet`".to_owned(),
-        (_, Some(unit)) => format!("`journalctl -u {}`", quote(unit)),
-        _ => "the log of the program that starts etcd".to_owned(),
+        (None, _) if settings.installer == Some(Installer::Kubeadm) => {
+            "`journalctl -u kubelet`".to_owned()
+        }
+        (None, Some(unit)) => format!("`journalctl -u {}`", quote(unit)),
+        (None, None) => "the log of the program that starts etcd".to_owned(),
     }
 }
 
@@ -65,34 +67,32 @@ pub(super) fn check_down(member: &Member<'_>, found: &mut Findings) {
     // A container runtime knows better how the process ended.
     if member.is_running()
         || member.settings.state.is_some()
-        || member.data().is_none() && !member.is_empty
+        || (member.data().is_none() && !member.is_empty)
     {
         return;
     }
-    let (name, next) = (member.name, log_of(member));
+    let name = member.name;
+    let next = log_of(member);
     // Nothing locks a copy, even while etcd runs.
     let is_down = member.is_in_place() && !member.may_be_copy();
-    let evidence = match member.log.as_ref().map(|log| (log.stopped(), log.member.last)) {
+    let evidence = if is_down && member.settings.installer == Some(Installer::Kubeadm) {
         // Whoever stops a static Pod on purpose moves its manifest away.
-        _ if is_down && member.settings.installer == Some(Installer::Kubeadm) => {
-            "its manifest is in place, so the kubelet should run it".to_owned()
-        }
-        Some((Some(time), _)) => {
-            return found.warnings.push(format!(
-                "{name} was stopped{}, and its log shows no later start; if you did not stop \
-                 it, read {next}",
-                on(time)
-            ));
-        }
-        Some((None, end)) if is_down => {
-            format!("its log ends{} without a stop, as after a kill or a reboot", on(end))
-        }
-        None if is_down && member.settings.unit.is_some() => {
-            return found
+        "its manifest is in place, so the kubelet should run it".to_owned()
+    } else if let Some(time) = member.log.as_ref().and_then(Log::stopped) {
+        return found.warnings.push(format!(
+            "{name} was stopped{}, and its log shows no later start; if you did not stop it, read \
+             {next}",
+            on(time)
+        ));
+    } else if is_down && let Some(log) = &member.log {
+        format!("its log ends{} without a stop, as after a kill or a reboot", on(log.member.last))
+    } else {
+        if is_down && member.settings.unit.is_some() {
+            found
                 .warnings
                 .push(format!("{name} is not running; if you did not stop it, read {next}"));
         }
-        _ => return,
+        return;
     };
     let text = format!("{name} is not running, and the doctor found no cause; {evidence}");
     let repair = format!("Keep the data. Read {next}, and look for a kill in `journalctl -k`.");

@@ -24,7 +24,8 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found:
     problems.retain(|problem| !may_be_own_request(member, problem));
     problems.sort_by_key(|problem| problem.span.last);
     for problem in problems {
-        let text = problem.detail.as_ref().filter(|_| problem.kind == CauseId::UnknownError);
+        let text =
+            if problem.kind == CauseId::UnknownError { problem.detail.as_ref() } else { None };
         latest.insert((problem.kind, &problem.peer, &problem.user, text), problem);
     }
     for problem in latest.into_values() {
@@ -102,7 +103,7 @@ fn unknown_warnings(name: &str, log: &Log<'_>, is_unexplained: bool) -> Vec<Stri
         let last = it.span.last;
         it.members.contains(&log.member.name)
             && Some(last) > since
-            && (is_unexplained || log.is_current(last) && log.stopped().is_none())
+            && (is_unexplained || (log.is_current(last) && log.stopped().is_none()))
     });
     let more = recent.clone().skip(MAX_UNKNOWN_WARNINGS).count() as u64;
     let lines = recent.take(MAX_UNKNOWN_WARNINGS).map(|it| {
@@ -116,9 +117,11 @@ fn unknown_warnings(name: &str, log: &Log<'_>, is_unexplained: bool) -> Vec<Stri
             span.line
         )
     });
+    let mut lines: Vec<_> = lines.collect();
+    if more > 0 {
+        lines.push(format!("`ekutl logs` shows {}", count(more, "more warning")));
+    }
     lines
-        .chain((more > 0).then(|| format!("`ekutl logs` shows {}", count(more, "more warning"))))
-        .collect()
 }
 
 fn changed_settings(name: &str, log: &Log<'_>) -> Option<String> {

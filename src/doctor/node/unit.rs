@@ -18,7 +18,7 @@ const SEARCH_PATH: [&str; 6] =
 
 pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
     let settings = member.settings;
-    let is_elsewhere = member.may_be_copy() || member.data_dir.is_some() && !member.is_in_place();
+    let is_elsewhere = member.may_be_copy() || (member.data_dir.is_some() && !member.is_in_place());
     for need in &settings.unit_needs {
         let UnitNeed { key, name, kind, may_appear } = need;
         let problem = match kind {

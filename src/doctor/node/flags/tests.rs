@@ -55,9 +55,15 @@ fn judge(settings: &Settings, versions: &[Option<EtcdVersion>]) -> Vec<Findings>
     let member = Member::new(&node, None, &mut data, &mut Findings::default());
     let check_version = |version: &Option<EtcdVersion>| {
         let mut found = Findings::default();
-        let (member, version, is_exact) = (&member, *version, version.is_some());
+        let is_exact = version.is_some();
         check(
-            &NextStart { member, version, is_exact, installed: None, is_blocked: false },
+            &NextStart {
+                member: &member,
+                version: *version,
+                is_exact,
+                installed: None,
+                is_blocked: false,
+            },
             &mut found,
         );
         found
@@ -72,7 +78,8 @@ fn verdict_on_each_key_and_value_agrees_with_etcd() {
     let releases = Vec::from_iter(lines.next().unwrap().split(' ').skip(1));
     let versions = Vec::from_iter(releases.iter().map(|release| EtcdVersion::parse(release)));
     let values = Vec::from_iter(lines.next().unwrap()["values ".len()..].split(" | "));
-    let (mut compared, mut wrong) = (0, Vec::new());
+    let mut compared = 0;
+    let mut wrong = Vec::new();
     for line in lines {
         let (words, key) = line.rsplit_once(' ').unwrap();
         let words = Vec::from_iter(words.split(' ').map(str::as_bytes));
