@@ -18,47 +18,54 @@ enum Chance {
 
 /// A plan that `stops_cluster` is also meant for a cluster without a quorum.
 fn chance(member: &Member, stops_cluster: bool) -> Chance {
-    let (state, cluster) = (&member.state, member.state.cluster);
+    let state = &member.state;
+    let cluster = state.cluster;
     let is_only_copy = state.has_lost_file || matches!(member.site.storage, Storage::Volatile(_));
     let lacks_quorum =
         cluster.view.map_or(stops_cluster && cluster.voters > 1, |it| !it.has_quorum);
-    match state.presence {
-        Presence::Down | Presence::Displaced | Presence::Silent => Chance::None,
-        // A learner rejects logins.
-        _ if cluster.needs_login && member.identity.is_learner => Chance::None,
-        _ if cluster.needs_login && lacks_quorum && !is_only_copy => Chance::IfQuorum,
-        Presence::Unknown => Chance::IfRunning,
-        Presence::Runs | Presence::Answers => Chance::Good,
+    if matches!(state.presence, Presence::Down | Presence::Displaced | Presence::Silent) {
+        return Chance::None;
     }
+    // A learner rejects logins.
+    if cluster.needs_login && member.identity.is_learner {
+        return Chance::None;
+    }
+    if cluster.needs_login && lacks_quorum && !is_only_copy {
+        return Chance::IfQuorum;
+    }
+    if state.presence == Presence::Unknown { Chance::IfRunning } else { Chance::Good }
 }
 
 pub(super) fn save(member: &Member, stops_cluster: bool) -> Plan {
-    let (name, state) = (&member.identity.name, &member.state);
-    let by_hand = |condition: &str, otherwise: &str| {
-        let text = format!(
-            "If {name} still {condition}, save its data with `ekctl {}` and its client URL in \
-             --endpoints.{otherwise}",
-            member.backup()
-        );
-        Plan::note(placeholder_note(&member.backup_file()).unwrap_or_default())
-            .then(Plan::manual(text))
-    };
     let remark = match chance(member, stops_cluster) {
         Chance::None => return Plan::empty(),
-        Chance::IfRunning => return by_hand("answers", ""),
+        Chance::IfRunning => return save_by_hand(member, "answers", ""),
         Chance::IfQuorum => {
             let otherwise = " Otherwise, no password login works, so go on: its files are kept.";
-            return by_hand("answers with a quorum", otherwise);
+            return save_by_hand(member, "answers with a quorum", otherwise);
         }
-        _ if state.has_lost_file => {
+        Chance::Good if member.state.has_lost_file => {
             " Do not stop it before that, because its database file is gone."
         }
-        _ if state.presence == Presence::Runs => " Skip this only if it answers no client.",
+        Chance::Good if member.state.presence == Presence::Runs => {
+            " Skip this only if it answers no client."
+        }
         Chance::Good => "",
     };
-    Plan::ekctl(format!("Save the data of {name}.{remark}"), [member.backup()])
-        .via(&[state.id])
+    Plan::ekctl(format!("Save the data of {}.{remark}", member.identity.name), [member.backup()])
+        .via(&[member.state.id])
         .then(copy_open_file(member))
+}
+
+/// `condition` continues the sentence "If the member still".
+fn save_by_hand(member: &Member, condition: &str, otherwise: &str) -> Plan {
+    let text = format!(
+        "If {} still {condition}, save its data with `ekctl {}` and its client URL in \
+         --endpoints.{otherwise}",
+        member.identity.name,
+        member.backup()
+    );
+    Plan::note(placeholder_note(&member.backup_file()).unwrap_or_default()).then(Plan::manual(text))
 }
 
 /// Saves a member that answers by now, even if the plan had to start it.
@@ -76,14 +83,16 @@ pub(super) fn save_history(member: &Member) -> Plan {
 fn copy_open_file(member: &Member) -> Plan {
     let state = &member.state;
     let needs_quorum = state.needs_export() || state.cluster.needs_login;
-    state.open_file.as_ref().filter(|_| needs_quorum).map_or_else(Plan::empty, |file| {
-        Plan::note(format!(
-            "Run `cp {} {}` instead if that fails for lack of a quorum, and give the copy to \
-             `ekutl salvage` with --base.",
-            quote_path(file),
-            quote_path(&unused(&member.backup_file().with_extension(""), ".db"))
-        ))
-    })
+    if !needs_quorum {
+        return Plan::empty();
+    }
+    let Some(file) = &state.open_file else { return Plan::empty() };
+    Plan::note(format!(
+        "Run `cp {} {}` instead if that fails for lack of a quorum, and give the copy to \
+         `ekutl salvage` with --base.",
+        quote_path(file),
+        quote_path(&unused(&member.backup_file().with_extension(""), ".db"))
+    ))
 }
 
 /// Checks that the cluster has every key that [`save`] has saved.

@@ -110,11 +110,14 @@ impl Compose {
 
 /// Returns how `compose config` names a mount. A new container keeps the anonymous volumes.
 fn mount(mount: &Mount, inspect: &Inspect) -> Option<(&'static str, String)> {
+    if mount.is_writable == Some(false) {
+        return None;
+    }
     match mount.kind {
-        _ if mount.is_writable == Some(false) => None,
         MountKind::Bind => {
             // Compose keeps a trailing slash, which Docker has only in the request.
-            let (source, request) = (mount.source.as_deref()?, &inspect.host_config);
+            let source = mount.source.as_deref()?;
+            let request = &inspect.host_config;
             let binds = request.binds.iter().filter_map(|it| it.split(':').next());
             let mounts = request.mounts.iter().map(|it| it.source.as_str());
             let written = binds.chain(mounts).find(|it| it.trim_end_matches('/') == source);

@@ -79,21 +79,21 @@ impl Container {
     }
 
     pub(super) fn stop(&self, name: &str) -> Plan {
-        match self.is_temporary {
-            true => Plan::manual(format!(
+        if self.is_temporary {
+            return Plan::manual(format!(
                 "Copy the data of {name} with `{} cp`, because a stop deletes a container with \
                  --rm and its anonymous volumes. Then stop it.",
                 self.program
-            )),
-            false => Plan::shell(format!("Stop {name}."), [self.command("stop")]),
+            ));
         }
+        Plan::shell(format!("Stop {name}."), [self.command("stop")])
     }
 
     pub(super) fn start(&self, name: &str) -> Plan {
-        match self.is_temporary {
-            true => Plan::manual("Create the container again, with the same volumes."),
-            false => Plan::shell(format!("Start {name}."), [self.command("start")]),
+        if self.is_temporary {
+            return Plan::manual("Create the container again, with the same volumes.");
         }
+        Plan::shell(format!("Start {name}."), [self.command("start")])
     }
 
     pub(super) fn restart(&self, name: &str) -> Plan {
@@ -133,25 +133,26 @@ impl Container {
 
     /// Returns a command that renames `path` on a volume. etcd's image has no `mv`.
     pub(super) fn set_aside(&self, path: &Path) -> Option<String> {
+        if !self.has_volume(path) || self.is_temporary {
+            return None;
+        }
         let old = format!("{}.{}.old", path.display(), self.repair_tag());
         let script = format!("test ! -e {} || {}", quote_path(path), rename(path, old.as_ref()));
         let run = self.command("run --rm --volumes-from");
-        (self.has_volume(path) && !self.is_temporary)
-            .then(|| format!("{run} busybox sh -c {}", quote(&script)))
+        Some(format!("{run} busybox sh -c {}", quote(&script)))
     }
 
     pub(super) fn image_note(&self, data: &Path) -> Plan {
         let has_path = Volume::holding(&self.volumes, data).is_some_and(|it| it.source.is_some());
-        let reason = match has_path {
-            true => format!(
+        let reason = if has_path {
+            format!(
                 "This user cannot read the volume, so the commands need etcdkit's image. As root on the \
                  engine's own host, `ekutl doctor --container {}` prints commands that do not.",
                 quote(&self.name)
-            ),
-            false => {
-                "The volume has no lasting path on the host, so the commands need etcdkit's image."
-                    .to_owned()
-            }
+            )
+        } else {
+            "The volume has no lasting path on the host, so the commands need etcdkit's image."
+                .to_owned()
         };
         Plan::note(format!(
             "{reason} To use a backup, copy it to the volume with `{} cp`, and give its path there.",
@@ -172,9 +173,10 @@ impl Container {
     pub(super) fn stop_and_copy(&self, name: &str, data: &Path) -> Plan {
         let from = quote(&format!("{}:{}", self.name, data.display()));
         let copy = format!("{} cp {from} {}", self.program, quote_path(&self.copy_path()));
-        let (verb, copy) = match self.is_temporary {
-            true => ("Pause", as_one(&[copy, self.command("kill")])),
-            false => ("Stop", copy),
+        let (verb, copy) = if self.is_temporary {
+            ("Pause", as_one(&[copy, self.command("kill")]))
+        } else {
+            ("Stop", copy)
         };
         Plan::shell(format!("{verb} {name}."), [self.command(&verb.to_lowercase())])
             .then(Plan::shell("Its data is on no volume, so copy it out of the container.", [copy]))

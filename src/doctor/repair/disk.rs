@@ -55,12 +55,13 @@ pub(super) fn megabytes(bytes: u64) -> String {
 
 /// Explains the placeholder in the path of a backup, if it has one.
 pub(super) fn placeholder_note(file: &Path) -> Option<String> {
-    file.starts_with(OTHER_DISK).then(|| {
-        format!(
-            "Replace {OTHER_DISK} with a directory on another disk. In the current one, the backup \
-             could take room that etcd needs."
-        )
-    })
+    if !file.starts_with(OTHER_DISK) {
+        return None;
+    }
+    Some(format!(
+        "Replace {OTHER_DISK} with a directory on another disk. In the current one, the backup \
+         could take room that etcd needs."
+    ))
 }
 
 impl FreeBytes {

@@ -38,7 +38,8 @@ impl Plan {
         let mut result = Procedure { is_complete: plan.is_complete, ..Procedure::empty() };
         let mut noted = Vec::new();
         for part in plan.steps() {
-            let (mut lines, mut connection) = (Vec::new(), String::new());
+            let mut lines = Vec::new();
+            let mut connection = String::new();
             for command in &part.commands {
                 let (fix, via) = match command {
                     Command::Ekctl { fix, via } => (fix, via),

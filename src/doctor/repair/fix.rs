@@ -129,12 +129,11 @@ impl fmt::Display for Fix {
         let word = |name: &str| quote(name.trim_start_matches('-'));
         match self {
             Self::Reclaim { compact, disarm, condition } => {
-                let flags = [(compact, " --compact"), (disarm, " --disarm")];
-                let flags: String =
-                    flags.iter().filter(|(on, _)| **on).map(|(_, flag)| *flag).collect();
-                let condition = condition.as_ref().map(|it| format!(" --if '{it}'"));
+                let compact = if *compact { " --compact" } else { "" };
+                let disarm = if *disarm { " --disarm" } else { "" };
+                let condition = condition.as_ref().map(|value| format!(" --if '{value}'"));
                 let condition = condition.unwrap_or_default();
-                write!(f, "defrag{flags}{condition} --command-timeout=10m")
+                write!(f, "defrag{compact}{disarm}{condition} --command-timeout=10m")
             }
             Self::UpdatePeerUrls { id, peer_urls } => {
                 let urls = quote(&Url::join(peer_urls, ","));

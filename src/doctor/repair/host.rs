@@ -18,9 +18,10 @@ impl Host {
     /// A container or a Pod is reached from the doctor's machine, and a sentence names its member.
     fn of(member: &Member) -> Option<Self> {
         use Deployment::{Kubeadm, Rancher, Systemd};
-        let runs_on_node =
-            matches!(member.site.deployment, Systemd { .. } | Kubeadm(_) | Rancher(_));
-        runs_on_node.then(|| Self::Node {
+        if !matches!(member.site.deployment, Systemd { .. } | Kubeadm(_) | Rancher(_)) {
+            return None;
+        }
+        Some(Self::Node {
             name: member.identity.label().to_owned(),
             is_local: matches!(member.site.files, Files::Local { may_be_copy: false, .. }),
         })
@@ -61,7 +62,10 @@ impl Plan {
 
 impl Step<Command> {
     fn runs_on(&self) -> Option<Host> {
-        self.host.clone().or((!self.commands.is_empty()).then_some(Host::Doctor))
+        if self.host.is_none() && !self.commands.is_empty() {
+            return Some(Host::Doctor);
+        }
+        self.host.clone()
     }
 }
 
@@ -70,7 +74,8 @@ pub(super) fn announce_changes(mut plan: Plan) -> Plan {
     let mut current = Host::Doctor;
     for step in &mut plan.steps {
         let Some(host) = step.runs_on() else { continue };
-        let (heading, machine) = (host.heading(), host.machine());
+        let heading = host.heading();
+        let machine = host.machine();
         if machine != current {
             step.description = format!("{heading}: {}", step.description);
         }

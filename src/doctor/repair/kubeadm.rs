@@ -55,14 +55,16 @@ impl Kubeadm {
     /// Warns if an interrupted repair has left only the API server stopped.
     pub(crate) fn parked_api_server(&self) -> Option<String> {
         let pod = "kube-apiserver";
-        let (active, parked) = (self.active(pod), self.first_parking_place(pod));
-        (!self.is_parked && parked.exists() && !active.exists()).then(|| {
-            format!(
-                "the kubelet does not run the API server, because its manifest was moved; when \
-                 etcd is repaired, run `{}`",
-                rename(&parked, &active)
-            )
-        })
+        let active = self.active(pod);
+        let parked = self.first_parking_place(pod);
+        if self.is_parked || !parked.exists() || active.exists() {
+            return None;
+        }
+        Some(format!(
+            "the kubelet does not run the API server, because its manifest was moved; when etcd is \
+             repaired, run `{}`",
+            rename(&parked, &active)
+        ))
     }
 
     /// The manifest of the first node lists only that node, so etcd would found an empty cluster.
@@ -136,9 +138,9 @@ impl Kubeadm {
     }
 
     fn parked(&self, pod: &str) -> PathBuf {
-        match self.was_parked(pod) {
-            true => self.first_parking_place(pod),
-            false => unused(&parent_of(&self.manifests).join(pod), ".yaml"),
+        if self.was_parked(pod) {
+            return self.first_parking_place(pod);
         }
+        unused(&parent_of(&self.manifests).join(pod), ".yaml")
     }
 }

@@ -92,14 +92,14 @@ impl Identity {
     }
 
     pub(super) fn placeholder_note(&self) -> Plan {
-        Plan::note(match self.is_known() {
-            true => "",
-            // A member has no name until it has joined, which a mistyped URL prevents.
-            false => {
-                "Fill in the capitalized words from the member's configuration. If the printed \
-                 peer URL differs from the configured one, use the configured one."
-            }
-        })
+        if self.is_known() {
+            return Plan::empty();
+        }
+        // A member has no name until it has joined, which a mistyped URL prevents.
+        Plan::note(
+            "Fill in the capitalized words from the member's configuration. If the printed peer URL \
+             differs from the configured one, use the configured one.",
+        )
     }
 }
 
@@ -189,10 +189,10 @@ impl Site {
 
     /// Restarts a member with its data.
     fn restart(&self, name: &str, has_new_settings: bool) -> Plan {
-        match self.data_on_no_volume().filter(|_| has_new_settings) {
-            Some((container, data)) => self.stop(name).then(container.recreate_with_volume(data)),
-            None => self.deployment.restart(name, has_new_settings),
+        if has_new_settings && let Some((container, data)) = self.data_on_no_volume() {
+            return self.stop(name).then(container.recreate_with_volume(data));
         }
+        self.deployment.restart(name, has_new_settings)
     }
 
     /// Restarts a running member with new settings. No later command can reach the old process.

@@ -69,10 +69,10 @@ impl<C> Procedure<C> {
     where
         C: Clone,
     {
-        match alternatives.is_empty() {
-            true => vec![self],
-            false => alternatives.into_iter().map(|it| self.clone().then(it)).collect(),
+        if alternatives.is_empty() {
+            return vec![self];
         }
+        alternatives.into_iter().map(|alternative| self.clone().then(alternative)).collect()
     }
 
     pub(crate) fn steps(&self) -> impl Iterator<Item = &Step<C>> {

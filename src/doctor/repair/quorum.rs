@@ -28,15 +28,12 @@ pub(crate) struct QuorumView {
 
 /// Says how to go on if a cluster has lost its quorum. Its members probably have the same storage.
 pub(crate) fn without_quorum<'a>(mut sites: impl Iterator<Item = &'a Site>) -> &'static str {
-    match sites.any(|site| matches!(site.storage, Storage::Volatile(_))) {
-        true => {
-            "do not stop a member that runs, because that erases its data; restore its `ekctl \
-             snapshot save` on a lasting volume"
-        }
-        false => {
-            "save each member that answers, stop all members, and run `ekutl doctor --quorum-lost \
-             DIR...` on all data directories that are left"
-        }
+    if sites.any(|site| matches!(site.storage, Storage::Volatile(_))) {
+        "do not stop a member that runs, because that erases its data; restore its `ekctl snapshot \
+         save` on a lasting volume"
+    } else {
+        "save each member that answers, stop all members, and run `ekutl doctor --quorum-lost \
+         DIR...` on all data directories that are left"
     }
 }
 

@@ -29,9 +29,10 @@ impl Rancher {
     /// Returns the installation that a copy with the usual path has come from.
     pub(super) fn original(self) -> Self {
         let usual = Path::new("var/lib/rancher").join(self.program);
-        match self.root.ends_with(&usual) {
-            true => Self { root: Path::new("/").join(usual), ..self },
-            false => self,
+        if self.root.ends_with(&usual) {
+            Self { root: Path::new("/").join(usual), ..self }
+        } else {
+            self
         }
     }
 
@@ -90,7 +91,8 @@ impl Rancher {
 
     /// Replaces etcd's certificates. A member that is down stays down, for its other repairs.
     pub(crate) fn rotate_certificates(&self, member: &Member) -> Plan {
-        let (program, name) = (self.program, &member.identity.name);
+        let program = self.program;
+        let name = &member.identity.name;
         let command =
             format!("{program} certificate rotate --service etcd{}", self.data_dir_flag());
         let rotate = self.stop().then(Plan::shell("Rotate etcd's certificates.", [command]));
@@ -120,10 +122,10 @@ impl Rancher {
     }
 
     fn data_dir_flag(&self) -> String {
-        match self.root.ends_with(Path::new("var/lib/rancher").join(self.program)) {
-            true => String::new(),
-            false => format!(" --data-dir={}", quote_path(&self.root)),
+        if self.root.ends_with(Path::new("var/lib/rancher").join(self.program)) {
+            return String::new();
         }
+        format!(" --data-dir={}", quote_path(&self.root))
     }
 
     /// A reset renames etcd's data directory before it reads the snapshot, so the file is outside.

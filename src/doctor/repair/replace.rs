@@ -45,12 +45,10 @@ impl Replace {
             );
             return backups.then(Plan::manual(text)).then(check());
         }
-        // With three voters, the quorum already needs both of the others.
-        let has_spare =
-            |it: &Member| it.state.cluster.voters + usize::from(it.identity.is_learner) > 3;
-        let limit = match self.add.iter().any(has_spare) {
-            true => " etcd can refuse a new member while another voter is down.",
-            false => "",
+        let limit = if self.add.iter().any(has_spare_voter) {
+            " etcd can refuse a new member while another voter is down."
+        } else {
+            ""
         };
         let otherwise = without_quorum(members.map(|member| &member.site));
         let last_check = check_all(&self.add);
@@ -94,14 +92,21 @@ impl Replace {
 
     /// After one removal, the number of voters is even, and `ekctl doctor` points that out.
     fn interruption_rule(&self) -> &'static str {
-        match self.is_listed && self.remove.len() > 1 {
-            true => {
-                " The doctor does not see removed members, so after an interruption, continue \
-                 with the next step."
-            }
-            false => "",
+        if self.is_listed && self.remove.len() > 1 {
+            " The doctor does not see removed members, so after an interruption, continue with the \
+             next step."
+        } else {
+            ""
         }
     }
+}
+
+/// Returns whether the other voters have a quorum while one of them is down.
+fn has_spare_voter(member: &Member) -> bool {
+    let voters = member.state.cluster.voters;
+    let other_voters = if member.identity.is_learner { voters } else { voters.saturating_sub(1) };
+    // With two other voters, the quorum already needs both.
+    other_voters > 2
 }
 
 /// etcd creates a new WAL beside `--wal-dir`, and renames it. A member that cannot do so fails only
@@ -110,10 +115,11 @@ fn prepare_wal_dir(Member { identity, site, .. }: &Member) -> Plan {
     let is_on_host = matches!(site.deployment, Deployment::Systemd { .. } | Deployment::Unknown);
     let parent = match &site.files {
         Files::Local { data, wal: Some(wal), may_be_copy } if !wal.starts_with(data) => {
-            match wal.parent().filter(|_| is_on_host && !may_be_copy) {
-                Some(parent) if owner_can_replace(wal, parent) => return Plan::empty(),
-                parent => parent,
+            let parent = if is_on_host && !may_be_copy { wal.parent() } else { None };
+            if parent.is_some_and(|parent| owner_can_replace(wal, parent)) {
+                return Plan::empty();
             }
+            parent
         }
         Files::Container { data, wal: Some(wal) } if !wal.starts_with(data) => None,
         _ => return Plan::empty(),
@@ -196,9 +202,10 @@ fn join(Member { identity, site, .. }: &Member, cluster: Option<String>) -> Plan
     let add = Fix::AddLearner { name: name.clone(), peer_urls: identity.peer_urls.clone() };
     let add =
         identity.placeholder_note().then(Plan::ekctl(format!("Add {name} as a learner."), [add]));
-    let promote = match identity.is_learner {
-        true => Plan::empty(),
-        false => Plan::ekctl("Promote it.", [Fix::Promote { member: name.clone() }]),
+    let promote = if identity.is_learner {
+        Plan::empty()
+    } else {
+        Plan::ekctl("Promote it.", [Fix::Promote { member: name.clone() }])
     };
     let start = match &site.deployment {
         Deployment::Rancher(rancher) => return rancher.join(),
@@ -236,17 +243,17 @@ pub(crate) fn finish_join(member: &Member) -> Option<Plan> {
 /// With its old settings, a member without data could found a new, empty cluster.
 fn expect_existing(site: &Site) -> Plan {
     let files: Vec<_> = site.config_files.iter().map(|it| quote_path(it)).collect();
-    let check = match &site.deployment {
-        _ if !files.is_empty() => Some(or_fail(
-            format!("grep -sq '^[^#]*existing' {}", files.join(" ")),
-            "initial-cluster-state is not existing",
-        )),
-        Deployment::Container(container) => container.expect_existing(),
-        _ => None,
+    let check = if !files.is_empty() {
+        let search = format!("grep -sq '^[^#]*existing' {}", files.join(" "));
+        or_fail(search, "initial-cluster-state is not existing")
+    } else if let Deployment::Container(container) = &site.deployment
+        && let Some(check) = container.expect_existing()
+    {
+        check
+    } else {
+        return Plan::empty();
     };
-    check.map_or(Plan::empty(), |it| {
-        Plan::shell("Check that its cluster state is now `existing`.", [it])
-    })
+    Plan::shell("Check that its cluster state is now `existing`.", [check])
 }
 
 fn empty(name: &str, site: &Site) -> Plan {
@@ -277,9 +284,12 @@ fn empty(name: &str, site: &Site) -> Plan {
     }
     let paths = [data.join(layout::MEMBER)].into_iter().chain(wal.clone());
     // A failed start can create these directories after the doctor has run.
-    let commands = paths.map(|path| match path.exists() {
-        true => set_aside(&path),
-        false => format!("test ! -e {} || {}", quote_path(&path), set_aside(&path)),
+    let commands = paths.map(|path| {
+        if path.exists() {
+            set_aside(&path)
+        } else {
+            format!("test ! -e {} || {}", quote_path(&path), set_aside(&path))
+        }
     });
     access_note(data).then(Plan::each(text, commands.map(Command::Shell)))
 }

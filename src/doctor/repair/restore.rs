@@ -87,10 +87,13 @@ impl Restore<'_> {
             ),
             (_, Files::Elsewhere) => self.elsewhere(),
         };
-        let pause = self
-            .only_copy()
-            .map(|_| "Stop the clients that write, because only the saved data returns.");
-        let plan = Plan::manual(pause.unwrap_or_default())
+        let pause = match self.only_copy() {
+            Some(_) => {
+                Plan::manual("Stop the clients that write, because only the saved data returns.")
+            }
+            None => Plan::empty(),
+        };
+        let plan = pause
             .then(self.member.stop(name))
             .then(self.stop_others())
             .then(self.member.declare(Effect::Restore))
@@ -102,8 +105,10 @@ impl Restore<'_> {
             Deployment::StatefulSet(_) => 0,
             _ => self.revision.max(1).saturating_add_unsigned(self.bump),
         };
+        if self.others.is_empty() {
+            return plan.then(check()).expecting(revision);
+        }
         let plan = match &site.manager {
-            _ if self.others.is_empty() => plan.then(check()),
             Some(manager) => plan.then(check()).then(Plan::manual(format!(
                 "{manager} manages the members, so follow its procedure to add the others."
             ))),
@@ -144,14 +149,18 @@ impl Restore<'_> {
     /// Returns the rescued snapshot, if no WAL and no other member can add anything to it.
     fn only_copy(&self) -> Option<PathBuf> {
         let is_alone = self.salvage.as_ref().is_some_and(|it| it.bases.is_empty());
-        self.rescued().filter(|_| is_alone && self.lacks_wal && !self.member.state.needs_export())
+        if !is_alone || !self.lacks_wal || self.member.state.needs_export() {
+            return None;
+        }
+        self.rescued()
     }
 
     /// An export cannot be a base of the salvage, so its keys return after the start.
     fn import(&self) -> Plan {
-        let Some(file) = self.rescued().filter(|_| self.member.state.needs_export()) else {
+        if !self.member.state.needs_export() {
             return Plan::empty();
-        };
+        }
+        let Some(file) = self.rescued() else { return Plan::empty() };
         Plan::manual(format!(
             "If you accepted a loss, put the saved keys back with \
              `ekctl import {} --overwrite --endpoints CLIENT_URLS`. That file has no users or \
@@ -196,9 +205,10 @@ impl Restore<'_> {
                  host, and follow its steps.",
             );
         }
-        let (preparation, ekutl, data) = match container.has_volume(data) {
-            true => (container.image_note(data), container.ekutl(), data.to_owned()),
-            false => (Plan::empty(), "ekutl".to_owned(), container.copy_path()),
+        let (preparation, ekutl, data) = if container.has_volume(data) {
+            (container.image_note(data), container.ekutl(), data.to_owned())
+        } else {
+            (Plan::empty(), "ekutl".to_owned(), container.copy_path())
         };
         // The names in that directory are unknown, and the file of an earlier repair must not be used.
         let out = data.join(format!("salvaged-{}.db", container.repair_tag()));
@@ -253,10 +263,11 @@ impl Restore<'_> {
             return (Plan::note(BACKUP_NOTE), "BACKUP".into());
         };
         if let Some(file) = self.only_copy() {
+            if file.starts_with(OTHER_DISK) {
+                return (Plan::empty(), file);
+            }
             // The program that restores it can have another working directory.
-            let absolute =
-                std::path::absolute(&file).ok().filter(|_| !file.starts_with(OTHER_DISK));
-            return (Plan::empty(), absolute.unwrap_or(file));
+            return (Plan::empty(), std::path::absolute(&file).unwrap_or(file));
         }
         let mut command = format!("{ekutl} salvage {}", quote_path(input.unwrap_or(salvage.input)));
         command.extend(salvage.wal_dir.map(|wal| format!(" --wal-dir {}", quote_path(wal))));
@@ -264,10 +275,15 @@ impl Restore<'_> {
         if salvage.include_uncommitted {
             command += " --include-uncommitted";
         }
-        let rescued = self.rescued().filter(|_| !self.member.state.needs_export());
-        let note = if salvage.uses_backup && rescued.is_none() { BACKUP_NOTE } else { "" };
-        let backup = rescued.or(salvage.uses_backup.then(|| "BACKUP".into()));
-        command.extend(backup.map(|file| format!(" --base {}", quote_path(&file))));
+        let mut note = "";
+        if !self.member.state.needs_export()
+            && let Some(file) = self.rescued()
+        {
+            command += &format!(" --base {}", quote_path(&file));
+        } else if salvage.uses_backup {
+            command += " --base BACKUP";
+            note = BACKUP_NOTE;
+        }
         command += &format!("{} --on-loss stop --out {}", self.wait_flag(), quote_path(out));
         let text = "Salvage the data. This fails if keys are lost, and says how to use a backup \
              or to accept the loss.";

@@ -102,7 +102,8 @@ impl RestoreCommand<'_> {
 
     /// Raises the bump until it covers the old data.
     fn passing(&self, data: &Path, wal: Option<&Path>) -> Self {
-        let (opening, restored) = (Opening::default(), self.content.revision);
+        let opening = Opening::default();
+        let restored = self.content.revision;
         let new = restored.saturating_add(self.bump);
         let old = OldMember::last_used(data, wal, &opening);
         match old.and_then(|old| old.revision(new, &opening)) {
@@ -146,11 +147,13 @@ impl RestoreCommand<'_> {
         )];
         words.extend(self.member.map(|member| member.restore_flags(&member.cluster_entries())));
         words.extend(self.token.map(|token| format!("--initial-cluster-token {}", quote(token))));
-        words.extend(match self.bump {
-            _ if self.content.is_kubernetes => None,
-            0 => is_in_place.then(|| "--bump-revision 0".to_owned()),
-            bump => Some(bump_flags(bump)),
-        });
+        if !self.content.is_kubernetes {
+            if self.bump > 0 {
+                words.push(bump_flags(self.bump));
+            } else if is_in_place {
+                words.push("--bump-revision 0".to_owned());
+            }
+        }
         words.join(" ")
     }
 }

@@ -78,7 +78,8 @@ pub(super) fn apply(plan: Plan) -> Plan {
             result = result.then(part.clone().into()).then(stop);
             continue;
         };
-        if !std::mem::replace(&mut is_prepared, true) {
+        if !is_prepared {
+            is_prepared = true;
             let backups = save_all(&plan, &result, stops_cluster);
             result = result.then(announce_outage(&plan)).then(make_room(&plan)).then(backups);
         }
@@ -164,7 +165,8 @@ fn make_room(plan: &Plan) -> Plan {
 
 /// Saves the members that the plan may stop, unless the `earlier` steps do.
 fn save_all(plan: &Plan, earlier: &Plan, stops_cluster: bool) -> Plan {
-    let (mut members, mut backups) = (Vec::new(), Plan::empty());
+    let mut members = Vec::new();
+    let mut backups = Plan::empty();
     for (effect, member) in effects(plan) {
         let keeps_running = matches!(effect, Effect::Disarm | Effect::Defragment | Effect::Compact);
         if !keeps_running
@@ -228,16 +230,18 @@ impl<'p> Guards<'p> {
     }
 
     fn compare(&mut self, member: &'p Member) -> Plan {
-        match insert(&mut self.compared, member) {
-            true => backup::compare(member, self.stops_cluster),
-            false => Plan::empty(),
+        if insert(&mut self.compared, member) {
+            backup::compare(member, self.stops_cluster)
+        } else {
+            Plan::empty()
         }
     }
 
     fn stop(&mut self, member: &'p Member) -> Plan {
-        match insert(&mut self.stopped, member) && member.site.can_stop_alone() {
-            true => member.site.stop(&member.identity.name).on(member),
-            false => Plan::empty(),
+        if insert(&mut self.stopped, member) && member.site.can_stop_alone() {
+            member.site.stop(&member.identity.name).on(member)
+        } else {
+            Plan::empty()
         }
     }
 }
@@ -280,7 +284,9 @@ fn next_recipients(plan: &Plan, at: usize) -> &[u64] {
 
 /// Adds `member` to a set, and returns whether it is new there.
 fn insert<'m>(set: &mut Vec<&'m Member>, member: &'m Member) -> bool {
-    let is_new = !set.contains(&member);
-    set.extend(is_new.then_some(member));
-    is_new
+    if set.contains(&member) {
+        return false;
+    }
+    set.push(member);
+    true
 }

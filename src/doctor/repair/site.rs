@@ -13,18 +13,18 @@ pub(crate) fn find_site(settings: &Settings, data: Option<&Path>, wal: Option<&P
     let is_configured = data.is_some_and(|data| settings.has_data_dir(data));
     // The commands must not stop a member to repair some other directory.
     let is_other = data.is_some() && !is_configured && settings.data_dir().is_ok();
-    let mut site = match &settings.workload {
-        _ if is_other => Site::default(),
-        Some(workload) => Site::of(workload, settings.own_data_dir().as_deref()),
-        None => {
-            let deployment = match deployment(settings, data) {
-                Deployment::Rancher(copy) if data.is_some() && !is_configured => {
-                    Deployment::Rancher(copy.original())
-                }
-                found => found,
-            };
-            Site { deployment, ..Site::default() }
-        }
+    let mut site = if is_other {
+        Site::default()
+    } else if let Some(workload) = &settings.workload {
+        Site::of(workload, settings.own_data_dir().as_deref())
+    } else {
+        let deployment = match deployment(settings, data) {
+            Deployment::Rancher(copy) if data.is_some() && !is_configured => {
+                Deployment::Rancher(copy.original())
+            }
+            found => found,
+        };
+        Site { deployment, ..Site::default() }
     };
     if !is_other && !settings.files.is_empty() {
         site.config = Some(settings.place());
@@ -44,14 +44,16 @@ pub(crate) fn find_site(settings: &Settings, data: Option<&Path>, wal: Option<&P
 
 fn deployment(settings: &Settings, data: Option<&Path>) -> Deployment {
     let mut paths = data.into_iter().chain(settings.files.iter().map(PathBuf::as_path));
-    (paths.find_map(Rancher::of).map(Deployment::Rancher))
-        .or_else(|| Kubeadm::of(settings).map(Deployment::Kubeadm))
-        .or_else(|| {
-            Some(Deployment::Systemd {
-                unit: settings.unit.clone().filter(|_| !settings.is_wrapped)?,
-            })
-        })
-        .unwrap_or_default()
+    if let Some(rancher) = paths.find_map(Rancher::of) {
+        return Deployment::Rancher(rancher);
+    }
+    if let Some(kubeadm) = Kubeadm::of(settings) {
+        return Deployment::Kubeadm(kubeadm);
+    }
+    match &settings.unit {
+        Some(unit) if !settings.is_wrapped => Deployment::Systemd { unit: unit.clone() },
+        _ => Deployment::Unknown,
+    }
 }
 
 fn container_files(settings: &Settings) -> Files {
@@ -62,6 +64,6 @@ fn container_files(settings: &Settings) -> Files {
 /// Returns the target of `member/wal`, if that is a link. A plan that moved only the link would leave
 /// the old WAL where etcd's `--wal-dir` finds it.
 pub(crate) fn linked_wal(data: &Path) -> Option<PathBuf> {
-    let link = Some(data.join(layout::WAL)).filter(|wal| wal.is_symlink())?;
-    link.canonicalize().ok()
+    let wal = data.join(layout::WAL);
+    if wal.is_symlink() { wal.canonicalize().ok() } else { None }
 }

@@ -27,25 +27,9 @@ pub(crate) struct FreeSpace {
 
 impl FreeSpace {
     pub(super) fn plan(self) -> Plan {
-        let reclaim = |compact, disarm, condition| [Fix::Reclaim { compact, disarm, condition }];
-        let room = format!("up to {} free on its disk", megabytes(self.member.state.disk.in_use));
-        let defragment = |limit: &str, disarm, condition| {
-            let text = format!(
-                "Release the free space{limit}, which discards nothing. Each member pauses while it \
-                 is defragmented, and needs {room}."
-            );
-            Plan::ekctl(text, reclaim(false, disarm, condition))
-        };
-        let compact = |text: String, condition| {
-            let text = format!(
-                "{text} To keep the old revisions, raise --quota-backend-bytes on every member \
-                 instead."
-            );
-            Plan::ekctl(text, reclaim(true, self.has_alarm, condition))
-        };
         let (effect, steps) = match self.remedy {
             Remedy::Disarm => return clear_alarm(&self.member),
-            Remedy::Defragment => (Effect::Defragment, defragment("", self.has_alarm, None)),
+            Remedy::Defragment => (Effect::Defragment, self.defragment("", self.has_alarm, None)),
             Remedy::CompactAbove(size) => {
                 let alarm = if self.has_alarm { ", and then clear the alarm" } else { "" };
                 let text = format!(
@@ -55,18 +39,18 @@ impl FreeSpace {
                     "Skip the first defragmentation if a disk lacks room for it. A failed one \
                      leaves `member/snap/db.tmp*`, which you must delete.",
                 );
-                let first = defragment(" if that is enough", false, Some(format!("used<{size}")));
-                (
-                    Effect::Compact,
-                    caution.then(first).then(compact(text, Some(format!("size>{size}")))),
-                )
+                let first =
+                    self.defragment(" if that is enough", false, Some(format!("used<{size}")));
+                let second = self.compact(&text, Some(format!("size>{size}")));
+                (Effect::Compact, caution.then(first).then(second))
             }
             Remedy::Compact => {
                 let text = format!(
                     "Discard the old revisions and release their space, for which each member \
-                     needs {room}."
+                     needs {}.",
+                    self.room()
                 );
-                (Effect::Compact, compact(text, None))
+                (Effect::Compact, self.compact(&text, None))
             }
         };
         let mut plan = Plan::empty();
@@ -78,6 +62,27 @@ impl FreeSpace {
             ));
         }
         plan.then(self.member.declare(effect)).then(steps).then(check())
+    }
+
+    fn room(&self) -> String {
+        format!("up to {} free on its disk", megabytes(self.member.state.disk.in_use))
+    }
+
+    /// `limit` continues "Release the free space", and `condition` is the value of `--if`.
+    fn defragment(&self, limit: &str, disarm: bool, condition: Option<String>) -> Plan {
+        let text = format!(
+            "Release the free space{limit}, which discards nothing. Each member pauses while it is \
+             defragmented, and needs {}.",
+            self.room()
+        );
+        Plan::ekctl(text, [Fix::Reclaim { compact: false, disarm, condition }])
+    }
+
+    fn compact(&self, text: &str, condition: Option<String>) -> Plan {
+        let text = format!(
+            "{text} To keep the old revisions, raise --quota-backend-bytes on every member instead."
+        );
+        Plan::ekctl(text, [Fix::Reclaim { compact: true, disarm: self.has_alarm, condition }])
     }
 }
 

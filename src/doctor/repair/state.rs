@@ -74,11 +74,16 @@ impl Member {
         let MemberState { id, revision, disk, .. } = self.state;
         let name = self.identity.name.replace(|c: char| !c.is_ascii_alphanumeric(), "-");
         let mut stem = format!("backup-{name}");
-        stem.extend((id != 0).then(|| format!("-{id:x}")));
-        stem.extend(revision.map(|revision| format!("-{revision}")));
-        let (directory, free) = match self.holds(Path::new(".")) {
-            true => (SPARE_DIRECTORY, disk.free.spare),
-            false => ("", disk.free.current),
+        if id != 0 {
+            stem += &format!("-{id:x}");
+        }
+        if let Some(revision) = revision {
+            stem += &format!("-{revision}");
+        }
+        let (directory, free) = if self.holds(Path::new(".")) {
+            (SPARE_DIRECTORY, disk.free.spare)
+        } else {
+            ("", disk.free.current)
         };
         let directory = if disk.fits_backup(free) { directory } else { OTHER_DISK };
         let suffix = if self.state.needs_export() { ".ndjson" } else { ".db" };

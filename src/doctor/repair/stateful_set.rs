@@ -71,13 +71,15 @@ fn operator(owner: &Owner) -> String {
 /// Names the program that starts etcd, unless the manifest shows that it does nothing else.
 fn script(container: &PodContainer) -> Option<String> {
     let names = container.env.iter().map(|variable| &variable.name);
+    if let Some(script) = bitnami_script(names.chain([&container.image])) {
+        return Some(script);
+    }
     let words: Vec<_> = container.words().collect();
     let is_etcd = |word: &str| Path::new(word).ends_with("etcd");
     let is_direct = words.first().is_none_or(|first| first.starts_with('-') || is_etcd(first));
     let line = words.join(" ");
     let is_simple = line.split_whitespace().any(is_etcd) && !line.contains("etcdctl");
-    bitnami_script(names.chain([&container.image]))
-        .or((!is_direct && !is_simple).then(|| "The Pod's start script".to_owned()))
+    if is_direct || is_simple { None } else { Some("The Pod's start script".to_owned()) }
 }
 
 /// Returns the words of a container's command line, each with its JSON pointer.
@@ -150,13 +152,12 @@ impl StatefulSet {
     pub(super) fn repair_volume(&self) -> Plan {
         let volume =
             self.claims().first().map_or("its volume".to_owned(), |it| format!("the claim {it}"));
-        let others = match self.spec.replicas == Some(1) {
-            true => "",
-            false => {
-                " Restore the same snapshot on the volume of every Pod, with that Pod's name and \
-                 peer URL, and with all members in --initial-cluster. Otherwise, the other Pods \
-                 can form a second cluster."
-            }
+        let others = if self.spec.replicas == Some(1) {
+            ""
+        } else {
+            " Restore the same snapshot on the volume of every Pod, with that Pod's name and peer \
+             URL, and with all members in --initial-cluster. Otherwise, the other Pods can form a \
+             second cluster."
         };
         Plan::manual(format!(
             "Mount {volume} in a temporary Pod that has etcdkit, or find it on its node. Run `ekutl \
@@ -214,7 +215,7 @@ impl StatefulSet {
         }
         let resume = match strategy {
             None => Plan::manual("Restore the update strategy."),
-            _ if !rolls => Plan::empty(),
+            Some(_) if !rolls => Plan::empty(),
             Some(strategy) => Plan::shell(
                 format!("Restore the update strategy, which restarts only {}.", self.pod.name),
                 [self.set_strategy(strategy)],
@@ -228,7 +229,8 @@ impl StatefulSet {
     }
 
     fn replace_volumes(&self) -> Plan {
-        let (claims, pod) = (self.claims(), &self.pod.name);
+        let claims = self.claims();
+        let pod = &self.pod.name;
         if claims.is_empty() {
             return Plan::manual(format!(
                 "{pod} has no claim of its own. Move `member` out of its \
@@ -236,23 +238,34 @@ impl StatefulSet {
             ))
             .then(self.restart());
         }
-        let release = |claim: &str| {
-            let claim = quote(claim);
-            let volume =
-                self.kubectl(&format!("get pvc {claim} -o jsonpath='{{.spec.volumeName}}'"));
-            let patch = json!({"spec": {"persistentVolumeReclaimPolicy": "Retain"}});
-            let retain = self.kubectl(&format!("patch pv \"$({volume})\" -p '{patch}'"));
-            Command::Shell(as_one(&[
-                retain,
-                self.kubectl(&format!("delete pvc {claim} --wait=false")),
-            ]))
-        };
         let note = "Without a provisioner, create an empty PersistentVolume first. If the old one no \
                     longer exists, only delete the claim and the Pod.";
         let text = format!("Give {pod} a new volume, and retain the old one.");
         Plan::note(note)
-            .then(Plan::each(text, claims.into_iter().map(release)))
+            .then(Plan::each(text, claims.into_iter().map(|claim| self.release_claim(claim))))
             .then(self.restart())
+    }
+
+    /// Returns the command that deletes a claim, and retains its volume.
+    fn release_claim(&self, claim: &str) -> Command {
+        let claim = quote(claim);
+        let volume = self.kubectl(&format!("get pvc {claim} -o jsonpath='{{.spec.volumeName}}'"));
+        let patch = json!({"spec": {"persistentVolumeReclaimPolicy": "Retain"}});
+        let retain = self.kubectl(&format!("patch pv \"$({volume})\" -p '{patch}'"));
+        let delete = self.kubectl(&format!("delete pvc {claim} --wait=false"));
+        Command::Shell(as_one(&[retain, delete]))
+    }
+
+    /// Changes the value at a JSON `pointer` into the template's container with the index `at`.
+    fn change_field(&self, at: usize, pointer: &str, old: &Value, new: &Value) -> StateChange {
+        if old == new {
+            return StateChange::Unnecessary;
+        }
+        let path = format!("/spec/template/spec/containers/{at}{pointer}");
+        StateChange::Commands {
+            apply: self.replace_field(&path, old, new),
+            undo: self.replace_field(&path, new, old),
+        }
     }
 
     fn state_change(&self) -> StateChange {
@@ -261,16 +274,8 @@ impl StatefulSet {
         let Some((at, container)) = containers.find(|(_, it)| it.name == name) else {
             return StateChange::ByHand;
         };
-        let replace = |pointer: &str, old: &Value, new: Value| {
-            let path = format!("/spec/template/spec/containers/{at}{pointer}");
-            match *old == new {
-                true => StateChange::Unnecessary,
-                false => StateChange::Commands {
-                    apply: self.replace_field(&path, old, &new),
-                    undo: self.replace_field(&path, &new, old),
-                },
-            }
-        };
+        let replace =
+            |pointer: &str, old: &Value, new: Value| self.change_field(at, pointer, old, &new);
         let variable = |name: &str| container.env.iter().position(|it| it.name == name);
         let mentions = |part: &str| container.words().any(|word| word.contains(part));
         if mentions("config-file")

@@ -50,8 +50,13 @@ pub(crate) struct Step<C = String> {
 
 impl<C> Step<C> {
     pub(super) fn new(kind: Kind, description: impl Into<String>, commands: Vec<C>) -> Self {
-        let (description, connection) = (description.into(), String::new());
-        Self { description, commands, kind, connection, host: None }
+        Self {
+            description: description.into(),
+            commands,
+            kind,
+            connection: String::new(),
+            host: None,
+        }
     }
 
     /// Returns whether the user must carry out this instruction without a command.
