@@ -94,13 +94,16 @@ impl Member {
     }
 
     pub(super) fn run(&self) -> Run {
-        match (self.is_listed, self.is_learner, self.runs) {
-            (false, ..) => Run::Removed,
-            (true, true, true) => Run::Learns,
-            (true, true, false) => Run::Unstarted,
-            (true, false, false) => Run::Down,
-            (true, false, true) if self.answers() => Run::Answers,
-            (true, false, true) => Run::Silent,
+        if !self.is_listed {
+            Run::Removed
+        } else if self.is_learner {
+            if self.runs { Run::Learns } else { Run::Unstarted }
+        } else if self.answers() {
+            Run::Answers
+        } else if self.runs {
+            Run::Silent
+        } else {
+            Run::Down
         }
     }
 }
@@ -143,7 +146,10 @@ impl Cluster {
         let own = &mut members[0];
         match situation.fault {
             Fault::Damaged => own.files = Files::Unusable,
-            Fault::LostFile => (own.files, own.stored_keys) = (Files::Unusable, 0),
+            Fault::LostFile => {
+                own.files = Files::Unusable;
+                own.stored_keys = 0;
+            }
             Fault::Ahead => own.served_keys |= RARE_KEY,
             _ => {}
         }
@@ -195,7 +201,7 @@ impl Cluster {
             Run::Learns => 'L',
             Run::Unstarted => 'l',
             Run::Down => '-',
-            _ if member.lags => 's',
+            Run::Answers | Run::Silent if member.lags => 's',
             Run::Answers | Run::Silent => '+',
         };
         membership::tests::cluster(&String::from_iter(self.members.iter().map(state)))
@@ -229,9 +235,13 @@ impl Cluster {
         member.is_rejected = member.minor < self.version;
         require(!member.is_rejected, Failure::TooOld)?;
         member.stored_keys |= copied;
-        (member.runs, member.is_silent, member.lags) = (true, false, false);
-        (member.has_name, member.files) = (true, Files::Sound);
-        (member.served_keys, member.has_quota) = (member.stored_keys, member.settings.has_quota);
+        member.runs = true;
+        member.is_silent = false;
+        member.lags = false;
+        member.has_name = true;
+        member.files = Files::Sound;
+        member.served_keys = member.stored_keys;
+        member.has_quota = member.settings.has_quota;
         if at == 0 && self.knows_new_url {
             self.fault = None;
         }
@@ -249,7 +259,9 @@ impl Cluster {
         require(!member.runs, Failure::Harm("the files of a running member move"))?;
         self.saved_keys |= std::mem::take(&mut member.stored_keys);
         member.files = Files::Empty;
-        self.fault.take_if(|_| at == 0);
+        if at == 0 {
+            self.fault = None;
+        }
         Ok(())
     }
 
@@ -258,13 +270,17 @@ impl Cluster {
         let is_stopped = self.members.iter().all(|it| !it.runs);
         require(is_stopped, Failure::Harm("old members run next to the restored one"))?;
         for member in &mut self.members {
-            (member.is_listed, member.files) = (false, Files::Unusable);
+            member.is_listed = false;
+            member.files = Files::Unusable;
         }
         self.set_data_aside(0)?;
         let own = &mut self.members[0];
-        (own.is_listed, own.is_learner, own.stored_keys) = (true, false, self.saved_keys);
+        own.is_listed = true;
+        own.is_learner = false;
+        own.stored_keys = self.saved_keys;
         own.files = Files::Sound;
-        (self.is_restored, self.version) = (true, own.minor);
+        self.is_restored = true;
+        self.version = own.minor;
         Ok(())
     }
 
@@ -273,7 +289,8 @@ impl Cluster {
         let member = &mut self.members[at];
         require(member.is_listed, Failure::NoSuchMember)?;
         // A removed member exits, and its files are of no further use.
-        (member.is_listed, member.runs) = (false, false);
+        member.is_listed = false;
+        member.runs = false;
         if member.files == Files::Sound {
             member.files = Files::Unusable;
         }
@@ -288,8 +305,10 @@ impl Cluster {
         let has_learner = self.members.iter().any(|it| it.is_listed && it.is_learner);
         require(!has_learner, Failure::Impossible("there is another learner"))?;
         let member = &mut self.members[at];
-        (member.is_listed, member.is_learner) = (true, true);
-        (member.has_new_id, member.has_name) = (true, false);
+        member.is_listed = true;
+        member.is_learner = true;
+        member.has_new_id = true;
+        member.has_name = false;
         Ok(())
     }
 

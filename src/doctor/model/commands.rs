@@ -27,7 +27,7 @@ impl Operator<'_> {
             "ekctl" => {
                 // The addresses and the certificates are those of the doctor's machine.
                 let is_home = self.host == Host::Doctor
-                    || self.host == Host::Node(0) && self.situation.doctor != Doctor::Cluster;
+                    || (self.host == Host::Node(0) && self.situation.doctor != Doctor::Cluster);
                 require(is_home, Harm("a command runs on the wrong host"))?;
                 self.ekctl(&words[1..], text)
             }
@@ -62,7 +62,9 @@ impl Operator<'_> {
             ["grep", ..] => require(member.settings.joins_existing, Impossible("no such setting")),
             ["k3s", "certificate", "rotate", ..] => {
                 require(!member.runs, Impossible("k3s must be stopped"))?;
-                self.cluster.fault.take_if(|_| at == 0);
+                if at == 0 {
+                    self.cluster.fault = None;
+                }
                 Ok(())
             }
             ["ekutl" | "k3s", ..] if at > 0 => Err(Harm("a command runs on the wrong host")),
@@ -184,7 +186,9 @@ impl Operator<'_> {
         // Only the user can see a disk that the doctor cannot.
         let is_warned = !self.sees_disk() && text.contains("free on its disk");
         require(self.situation.room >= IN_USE || !is_warned, NoRoom)?;
-        self.cluster.fault.take_if(|_| words.contains(&"--disarm"));
+        if words.contains(&"--disarm") {
+            self.cluster.fault = None;
+        }
         self.cluster.write(IN_USE)?;
         // The copy replaces the old file.
         self.cluster.room += IN_USE;
@@ -199,11 +203,13 @@ impl Operator<'_> {
         // `ekctl doctor` has the current IDs.
         let has_id = !member.has_new_id || self.situation.doctor == Doctor::Cluster;
         let is_found = if is_id { has_id } else { member.has_name };
-        match member.is_listed {
-            true if is_found => Ok(Some(at)),
-            true if !member.has_name && self.knows(Fact::RepeatIfUnstarted) => Ok(Some(at)),
-            false if self.knows(Fact::SkipIfRemoved) => Ok(None),
-            _ => Err(NoSuchMember),
+        let is_repeated = !member.has_name && self.knows(Fact::RepeatIfUnstarted);
+        if member.is_listed && (is_found || is_repeated) {
+            Ok(Some(at))
+        } else if !member.is_listed && self.knows(Fact::SkipIfRemoved) {
+            Ok(None)
+        } else {
+            Err(NoSuchMember)
         }
     }
 
@@ -264,8 +270,8 @@ impl Operator<'_> {
         }
         let member = |url: &str| position(url.rsplit(['.', ':']).nth(1).expect(url));
         let is_taken = self.surprise == Surprise::AddressTaken;
-        let reaches_stranger = is_taken && given.contains(LISTENER)
-            || (is_taken || self.situation.is_clone) && given.contains("//10.0.0.1:");
+        let reaches_stranger = (is_taken && given.contains(LISTENER))
+            || ((is_taken || self.situation.is_clone) && given.contains("//10.0.0.1:"));
         (urls.split(',').map(member).collect(), reaches_stranger)
     }
 

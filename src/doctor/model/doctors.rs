@@ -82,7 +82,8 @@ pub(super) fn of_node(situation: &Situation, subject: &Subject<'_>) -> Vec<Proce
             vec![subject.connection().via_peers(plan)]
         }
         Fault::Expired => {
-            let (member, defect) = (subject.member(), Defect::Expiry(Expiry { at: 0, now: 1 }));
+            let member = subject.member();
+            let defect = Defect::Expiry(Expiry { at: 0, now: 1 });
             let file = Path::new("/model/server.crt");
             let plan = reissue::plan(&member, subject.settings, "server", &defect, file, &CHAIN);
             vec![subject.connection().around_restart(&member, plan)]
@@ -165,8 +166,12 @@ fn container(labels: &serde_json::Value) -> Workload {
     let inspect = json!({"Config": {"Labels": labels}, "Mounts": [mount]});
     let inspect: crate::base::container::inspect::Inspect =
         serde_json::from_value(inspect).unwrap();
-    let (engine, inspect) = (Default::default(), inspect.into());
-    let mut found = Container { engine, name: "m1".into(), inspect, note: None };
+    let mut found = Container {
+        engine: Default::default(),
+        name: "m1".into(),
+        inspect: inspect.into(),
+        note: None,
+    };
     found.engine.program = "docker";
     Workload::Container(found)
 }
@@ -175,12 +180,14 @@ pub(super) fn subject<'a>(situation: &Situation, settings: &'a Settings) -> Subj
     let has_lost_file = matches!(situation.fault, Fault::LostFile | Fault::Emptied);
     let is_up = situation.members[0].is_up();
     let seen = MemberState {
-        presence: match (is_up, has_lost_file) {
-            (true, _) => Presence::Runs,
-            (false, true) => Presence::Unknown,
-            (false, false) => Presence::Down,
+        presence: if is_up {
+            Presence::Runs
+        } else if has_lost_file {
+            Presence::Unknown
+        } else {
+            Presence::Down
         },
-        id: u64::from(situation.fault != Fault::Emptied),
+        id: if situation.fault == Fault::Emptied { 0 } else { 1 },
         has_lost_file,
         open_file: (has_lost_file && is_up).then(|| "/proc/7/fd/9".into()),
         disk: Disk { size: SIZE, in_use: IN_USE, free: situation.free_bytes() },
@@ -295,7 +302,8 @@ fn evidence(situation: &Situation) -> Evidence {
     evidence.buckets.set_auth_enabled(situation.has_password);
     let wal = &mut evidence.wal;
     [wal.last_index, wal.last_logged, wal.committed, wal.highest_committed] = [20; 4];
-    let alarm = AlarmRequest { action: 1, member_id: 1, alarm: 1 };
-    wal.alarm_requests.extend((situation.fault == Fault::Full).then_some(alarm));
+    if situation.fault == Fault::Full {
+        wal.alarm_requests.push(AlarmRequest { action: 1, member_id: 1, alarm: 1 });
+    }
     evidence
 }

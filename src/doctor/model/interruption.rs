@@ -21,7 +21,7 @@ pub(super) fn check(
     let situation = first.situation;
     // These traits only add words to a plan, and a password is tried in the small clusters.
     let is_large = situation.members.len() > 3;
-    if situation.room != ROOMS[0] || situation.is_clone || situation.has_password && is_large {
+    if situation.room != ROOMS[0] || situation.is_clone || (situation.has_password && is_large) {
         return Ok(());
     }
     for (state, step) in &first.trail {

@@ -88,7 +88,8 @@ fn every_plan_follows_the_rules() {
         by_rule.entry(rule).or_insert((0, example)).0 += 1;
     }
     let report = by_rule.iter().map(|(rule, (count, it))| format!("{count}: {rule}: {it}"));
-    let (failed, report) = (violations.len(), Vec::from_iter(report).join("\n"));
+    let report = Vec::from_iter(report).join("\n");
+    let failed = violations.len();
     assert!(failed == 0, "{failed} of {} situations fail:\n{report}", situations.len());
 }
 
@@ -120,7 +121,10 @@ fn assert_repaired(situation: &Situation, library: &mut Library) {
     let scripts = library.scripts(situation);
     let is_whole = |it: &&Script| it.plan.is_complete && it.plan.has_commands();
     assert!(scripts.iter().any(|it| is_whole(&it)), "{situation}");
-    for script in scripts.iter().filter(is_whole).filter(|_| situation.is_possible()) {
+    if !situation.is_possible() {
+        return;
+    }
+    for script in scripts.iter().filter(is_whole) {
         let mut operator = Operator::new(situation, Surprise::None, Cluster::new(situation));
         let outcome = operator.follow(script);
         assert_eq!(outcome, Outcome::Finished, "{situation}\n{}", texts::render(&script.plan));

@@ -38,7 +38,8 @@ impl Surprise {
             Self::VoterFails => voter?.runs = false,
             Self::VoterLags => voter?.lags = true,
             Self::MemberReturns if is_down && removes() => {
-                (own.runs, own.files) = (true, Files::Sound);
+                own.runs = true;
+                own.files = Files::Sound;
             }
             Self::AddressTaken if is_down && situation.fault == Fault::Full => {}
             Self::MemberReturns | Self::AddressTaken => return None,
@@ -116,10 +117,10 @@ impl<'a> Operator<'a> {
                 Err(failure) => return Outcome::Broke(format!("{failure:?}"), step.clone()),
             }
         }
-        match keys & RARE_KEY == self.cluster.served_keys() & RARE_KEY {
-            true => Outcome::Finished,
-            false => Outcome::Broke("the repaired cluster lacks a key".into(), "the end".into()),
+        if keys & RARE_KEY != self.cluster.served_keys() & RARE_KEY {
+            return Outcome::Broke("the repaired cluster lacks a key".into(), "the end".into());
         }
+        Outcome::Finished
     }
 
     fn all_run(&self) -> bool {
@@ -143,10 +144,11 @@ impl<'a> Operator<'a> {
     /// A failure needs a reason that existed before the first step. No sentence alone excuses it.
     fn is_justified(&self, failure: Failure) -> bool {
         let Situation { doctor, fault, members, .. } = self.situation;
-        let (before, others) = (&self.before, &self.before.members[1..]);
+        let before = &self.before;
+        let others = &before.members[1..];
         let is_surprise = matches!(self.surprise, Surprise::VoterFails | Surprise::VoterLags);
         let asks = matches!(doctor, Doctor::Node | Doctor::Cluster);
-        let sees_all = *doctor == Doctor::Cluster || asks && members[0] == Run::Answers;
+        let sees_all = *doctor == Doctor::Cluster || (asks && members[0] == Run::Answers);
         let is_unseen = is_surprise || !sees_all;
         let is_stated = |fact| is_surprise || self.knows(fact);
 
@@ -161,7 +163,7 @@ impl<'a> Operator<'a> {
             Needed(at) => is_unseen && !before.has_quorum_without(at),
             NoQuorum | NoLogin => lacks_voter || others_fail,
             // Without a request, the doctor cannot know that a running member is silent.
-            NoAnswer => lacks_voter || others_fail || !asks && members[0] == Run::Silent,
+            NoAnswer => lacks_voter || others_fail || (!asks && members[0] == Run::Silent),
             VoterDown => {
                 is_stated(Fact::MayRefuseAddition)
                     && others.iter().any(|it| it.is_voter() && !it.runs)
@@ -198,7 +200,8 @@ impl<'a> Operator<'a> {
     }
 
     fn obey(&mut self, meaning: Meaning, text: &str) -> Result<(), Failure> {
-        let (at, mut all) = (self.subject, 0..self.cluster.members.len());
+        let at = self.subject;
+        let mut all = 0..self.cluster.members.len();
         match meaning {
             Meaning::Stop if text.starts_with("Stop etcd") => self.stop(0)?,
             Meaning::Stop => self.stop(at)?,
@@ -282,10 +285,10 @@ impl<'a> Operator<'a> {
         self.cluster.saved_keys |= self.cluster.members[at].served_keys;
         self.saved.push(at);
         // The operator saves a member of another node there, unless the plan has a command for it.
-        match file.contains("OTHER_DISK/") || at > 0 && file.contains('`') {
-            true => Ok(()),
-            false => self.cluster.write(SIZE),
+        if file.contains("OTHER_DISK/") || (at > 0 && file.contains('`')) {
+            return Ok(());
         }
+        self.cluster.write(SIZE)
     }
 
     pub(super) fn stop(&mut self, at: usize) -> Result<(), Failure> {

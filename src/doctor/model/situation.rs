@@ -119,16 +119,20 @@ impl Situation {
             'd' => Run::Down,
             _ => Run::Learns,
         };
+        let supervisor = if fault == Fault::Expired {
+            // Elsewhere, etcd loads a new certificate without a stop.
+            Supervisor::K3s
+        } else {
+            match doctor {
+                Doctor::Files | Doctor::Cluster => Supervisor::Unknown,
+                Doctor::Config | Doctor::Node => Supervisor::Systemd,
+            }
+        };
         Self {
             doctor,
             fault,
             members: members.chars().map(run).collect(),
-            supervisor: match doctor {
-                // Elsewhere, etcd loads a new certificate without a stop.
-                _ if fault == Fault::Expired => Supervisor::K3s,
-                Doctor::Files | Doctor::Cluster => Supervisor::Unknown,
-                Doctor::Config | Doctor::Node => Supervisor::Systemd,
-            },
+            supervisor,
             has_password: false,
             room: ROOMS[0],
             is_clone: false,
@@ -163,7 +167,7 @@ impl Situation {
         let is_cluster = self.doctor == Doctor::Cluster;
         let is_pod = self.supervisor == Supervisor::StatefulSet;
         let shows_fault = match self.fault {
-            Fault::Outage => is_cluster || self.doctor != Doctor::Node && own != Run::Learns,
+            Fault::Outage => is_cluster || (self.doctor != Doctor::Node && own != Run::Learns),
             Fault::Damaged => !is_cluster,
             Fault::LostFile => !is_cluster && own == Run::Answers,
             Fault::Full => true,
@@ -200,7 +204,12 @@ impl fmt::Display for Situation {
             (self.upgraded == Upgraded::AllButM1, ", m1 is older"),
             (self.upgraded == Upgraded::OnlyM1, ", m1 is newer"),
         ];
-        traits.iter().filter(|it| it.0).try_for_each(|it| f.write_str(it.1))
+        for (applies, text) in traits {
+            if applies {
+                f.write_str(text)?;
+            }
+        }
+        Ok(())
     }
 }
 
