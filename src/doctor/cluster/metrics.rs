@@ -1,4 +1,4 @@
-//! Reads each member's metrics twice.
+//! Reads each member's metrics for the second time.
 
 use std::time::Duration;
 
@@ -8,20 +8,8 @@ use super::survey::Member;
 use crate::client::Client;
 use crate::ops::survey::{Evidence, MemberSurvey};
 
-/// Takes the first reading. `members` has the order of `probes`.
-pub(super) async fn start(client: &Client, probes: &MemberSurvey, members: &mut [Member]) {
-    join_all(members.iter_mut().zip(probes.members()).map(async |(member, listed)| {
-        match (probes.first_metrics(client, listed).await, &mut member.state) {
-            (Evidence::Found(metrics), _) => member.metrics = Some(metrics.into_reply()),
-            (Evidence::Missing(gap), Ok(state)) => state.metrics_error = Some(gap.reason),
-            // The reachability check names this member.
-            (Evidence::Missing(_), Err(_)) => {}
-        }
-    }))
-    .await;
-}
-
-/// Takes the second reading, at least `interval` after the first.
+/// Takes the second reading, at least `interval` after the first. `members` has the order of
+/// `probes`.
 pub(super) async fn finish(
     client: &Client,
     probes: &MemberSurvey,

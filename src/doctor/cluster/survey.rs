@@ -19,9 +19,7 @@ use crate::base::excerpt::Url;
 use crate::base::release::EtcdVersion;
 use crate::base::release::faults::authorization_fix;
 use crate::base::tls::Chain;
-use crate::client::members::{
-    Location, Topology, advertises, display_name, header, is_outside, reason, same_address,
-};
+use crate::client::members::{Topology, advertises, header, is_outside, reason, same_address};
 use crate::client::{Cause, Client, Endpoint, Error, prometheus};
 use crate::doctor::repair::{FreeBytes, Site};
 use crate::doctor::upgrade::Flags;
@@ -29,7 +27,8 @@ use crate::format::schema::Version;
 use crate::keys::analysis::LeaseSpace;
 use crate::ops::space::{lease_space, quota_of, quota_percent};
 use crate::ops::survey::{
-    self, FSYNC, Liveness, MemberSurvey, Metrics, Probe, Roles, Sample, Testimony,
+    self, Evidence, FSYNC, Liveness, MemberSurvey, MemberView, Metrics, Probe, Roles, Sample,
+    Testimony,
 };
 use crate::ops::v2_api::V2Api;
 use crate::pb::etcdserverpb::{self as pb, StatusResponse};
@@ -344,12 +343,7 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     }
     let probes = &MemberSurvey::new(topology, options.metrics_urls);
     let topology = &probes.topology;
-    let locations = join_all(topology.members.iter().map(|it| probes.locate(client, it))).await;
-    let is_outside = is_outside(locations.iter().copied());
-    let located = topology.members.iter().zip(locations);
-    let mut members =
-        join_all(located.map(|(it, at)| describe(client, topology, it, at.clone(), is_outside)))
-            .await;
+    let mut members = gather_members(client, probes).await;
     let mut failed_endpoints = Vec::new();
     let mut unlisted_endpoints = Vec::new();
     let is_listed = |status: &StatusResponse| {
@@ -376,8 +370,6 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
             failed_endpoints.push(format!("{url}: {}{note}", reason(error)));
         }
     }
-    refresh_statuses(client, &mut members).await;
-    metrics::start(client, probes, &mut members).await;
     failed_endpoints.extend(probes.listeners(client).await.errors.iter().cloned());
     let from_leader = readiness::ask_leader(client, &members);
     let from_members = async {
@@ -473,44 +465,64 @@ async fn find_auth_bypasses(client: &Client, members: &mut [Member]) -> Result<(
     Ok(())
 }
 
-async fn describe(
+/// Returns the members in the order of `probes`, with their statuses and a first reading of their
+/// metrics.
+async fn gather_members(client: &Client, probes: &MemberSurvey) -> Vec<Member> {
+    let listed = probes.members();
+    let mut views =
+        join_all(listed.iter().map(|member| MemberView::find(client, probes, member))).await;
+    join_all(views.iter_mut().map(|view| view.check_cut_off(client))).await;
+    for view in &mut views {
+        // Like every later request of the doctor, the next one goes to the URL without its login.
+        view.endpoint = Url::new(&view.endpoint).address();
+    }
+    join_all(views.iter_mut().map(|view| view.refresh_status(client))).await;
+    join_all(views.iter_mut().map(|view| view.read_metrics(client, probes))).await;
+    let is_outside = is_outside(views.iter().map(|view| &view.location));
+    let found = listed.iter().zip(views);
+    found
+        .map(|(member, view)| describe(client, &probes.topology, member, view, is_outside))
+        .collect()
+}
+
+fn describe(
     client: &Client,
     topology: &Topology,
     listed: &pb::Member,
-    location: Location,
+    view: MemberView,
     is_outside: bool,
 ) -> Member {
-    let is_cut_off = survey::is_cut_off(client, &location).await;
+    let metrics_error = view.metrics_gap().map(|gap| gap.reason.clone());
+    let metrics = match view.metrics_reply {
+        Some(Evidence::Found(metrics)) => Some(metrics.into_reply()),
+        Some(Evidence::Missing(_)) | None => None,
+    };
+    let location = view.location;
     Member {
-        id: listed.id,
-        name: display_name(listed),
+        id: view.id,
+        name: view.name,
         workload: client.service_at(&location.endpoint).map(|it| it.workload.clone()),
         is_out_of_reach: is_outside && location.is_out_of_reach(),
         endpoint: Url::new(location.endpoint),
-        is_learner: listed.is_learner,
+        is_learner: view.is_learner,
         is_seed: topology.seeds.iter().any(|seed| topology.reaches(seed, listed)),
         has_started: !listed.name.is_empty(),
-        is_cut_off,
+        is_cut_off: view.is_cut_off,
         is_refusing: false,
         cause: location.cause,
         other_cluster: location.other_cluster,
         server_certificate: None,
         site: Site::default(),
         peer_port: PeerPort::default(),
-        metrics: None,
+        metrics,
         peer_urls: listed.peer_ur_ls.iter().map(Url::new).collect(),
-        state: location.status.map(|status| State { status, ..State::default() }),
+        // The reachability check names a member without a status, so its metrics need no error.
+        state: view.answer.map(|answer| State {
+            status: answer.status,
+            metrics_error,
+            ..State::default()
+        }),
     }
-}
-
-/// Requests every status again, concurrently. The earlier replies can be far apart in time if a
-/// dead member caused a timeout, and the writes in between would look like lag.
-async fn refresh_statuses(client: &Client, members: &mut [Member]) {
-    join_all(members.iter_mut().filter(|member| member.state.is_ok()).map(async |member| {
-        member.state =
-            member.status(client).await.map(|status| State { status, ..State::default() });
-    }))
-    .await;
 }
 
 /// Fills in the state of the reachable members.

@@ -19,10 +19,10 @@ use crate::base::release::Version;
 use crate::client::members::{Topology, display_name, header};
 use crate::client::{Client, Error, reconfigure};
 use crate::ops::survey::{
-    self, CATCH_UP_TIME, Evidence, Links, Liveness, MemberSurvey, Metrics, Probe, Readiness,
-    Replication, Roles, Source, Testimony, for_probes,
+    self, CATCH_UP_TIME, Links, Liveness, MemberSurvey, MemberView, Metrics, Probe, Readiness,
+    Replication, Roles, Testimony, for_probes,
 };
-use crate::pb::etcdserverpb::{Member, StatusResponse};
+use crate::pb::etcdserverpb::Member;
 
 /// How long a member must be silent if the leader reports no connection to it. A member with a
 /// wrong peer URL has none, but it still works through the connections that it opens itself.
@@ -55,7 +55,7 @@ pub(crate) async fn observe(client: &Client, metrics_urls: &[Url]) -> Result<Obs
     let from_members = join_all(survey.members().iter().map(|it| question(client, survey, it)));
     let statuses: Vec<_> = survey.topology.statuses().collect();
     let limited = for_probes(&current);
-    let ((replication, zombies), mut liveness, replies, cluster_version) = join4(
+    let ((replication, zombies), mut liveness, views, cluster_version) = join4(
         from_leader,
         survey.liveness(client, client),
         from_members,
@@ -73,7 +73,7 @@ pub(crate) async fn observe(client: &Client, metrics_urls: &[Url]) -> Result<Obs
         downgrade: find_downgrade(client, &survey.topology, &liveness).await,
         ..Observation::default()
     };
-    record_replies(&mut cluster, &survey.topology, replies);
+    record_replies(&mut cluster, &survey.topology, &views);
     for member in survey.members() {
         let seen = replication.as_ref().ok().and_then(|all| all.get(&member.id)).copied();
         let mut own = liveness.remove(&member.id);
@@ -114,31 +114,29 @@ async fn find_downgrade(
     Downgrade::find(&members.collect::<Vec<_>>()).await
 }
 
-/// What a member says about itself.
-type Replies = (Evidence<StatusResponse>, Evidence<Metrics>);
-
 /// Fills in the roles, the releases and the links, and why a member has not reported them.
-fn record_replies(cluster: &mut Observation, topology: &Topology, replies: Vec<Replies>) {
-    let (mut statuses, mut pages) = (BTreeMap::new(), BTreeMap::new());
-    statuses.extend(topology.statuses().map(|it| (header(it).member_id, it.clone())));
-    for (member, (status, metrics)) in topology.members.iter().zip(replies) {
-        match status {
-            Evidence::Found(status) => _ = statuses.insert(member.id, status.into_reply()),
-            Evidence::Missing(gap) => _ = cluster.status_gaps.insert(member.id, gap),
-        }
-        match metrics {
-            Evidence::Found(page) => _ = pages.insert(member.id, page.into_reply()),
-            Evidence::Missing(gap) => _ = cluster.metrics_gaps.insert(member.id, gap),
-        }
+fn record_replies(cluster: &mut Observation, topology: &Topology, views: &[MemberView]) {
+    let mut statuses: BTreeMap<_, _> =
+        topology.statuses().map(|status| (header(status).member_id, status)).collect();
+    let mut pages = BTreeMap::new();
+    for view in views {
+        statuses.extend(view.status().map(|status| (view.id, status)));
+        pages.extend(view.metrics().map(|page| (view.id, page)));
+        cluster.status_gaps.extend(view.status_gap().map(|gap| (view.id, gap)));
+        cluster.metrics_gaps.extend(view.metrics_gap().map(|gap| (view.id, gap.clone())));
     }
-    let members = topology.members.iter();
-    cluster.roles =
-        Roles::decide(members.map(|it| testimony(it, statuses.get(&it.id), pages.get(&it.id))));
-    cluster.versions =
-        statuses.iter().filter_map(|(id, it)| Some((*id, Version::parse(&it.version)?))).collect();
-    cluster.links = Links::new(pages.iter().map(|(id, page)| (*id, page)));
+    cluster.roles = Roles::decide(
+        views
+            .iter()
+            .map(|view| Testimony { status: statuses.get(&view.id).copied(), ..view.testimony() }),
+    );
+    cluster.versions = statuses
+        .iter()
+        .filter_map(|(id, status)| Some((*id, Version::parse(&status.version)?)))
+        .collect();
+    cluster.links = Links::new(pages.iter().map(|(id, page)| (*id, *page)));
     if cluster.cluster_version.is_none() {
-        let leader = cluster.roles.leader.and_then(|(_, id)| pages.get(&id));
+        let leader = cluster.roles.leader.and_then(|(_, id)| pages.get(&id).copied());
         cluster.cluster_version = leader.and_then(Metrics::cluster_version);
     }
 }
@@ -162,26 +160,22 @@ async fn find_current_endpoint(client: &Client) -> Result<Option<Client>, Error>
     }
 }
 
-fn testimony<'a>(
-    member: &Member,
-    status: Option<&'a StatusResponse>,
-    metrics: Option<&'a Metrics>,
-) -> Testimony<'a> {
-    Testimony { id: member.id, is_listed_as_learner: member.is_learner, status, metrics }
-}
-
 /// Uses only the replies of the client's own endpoints.
 fn roles_by_endpoints(topology: &Topology) -> Roles {
-    Roles::decide(topology.members.iter().map(|member| {
-        testimony(member, topology.statuses().find(|it| header(it).member_id == member.id), None)
+    Roles::decide(topology.members.iter().map(|member| Testimony {
+        id: member.id,
+        is_listed_as_learner: member.is_learner,
+        status: topology.statuses().find(|status| header(status).member_id == member.id),
+        metrics: None,
     }))
 }
 
-async fn question(client: &Client, survey: &MemberSurvey, member: &Member) -> Replies {
-    let (location, metrics) =
-        join(survey.locate(client, member), survey.first_metrics(client, member)).await;
-    let status = location.status.clone();
-    (Evidence::new(member.id, &display_name(member), Source::Status, status), metrics)
+async fn question(client: &Client, survey: &MemberSurvey, member: &Member) -> MemberView {
+    // A silent client port must not delay the reading of the metrics listeners.
+    let (mut view, _) =
+        join(MemberView::find(client, survey, member), survey.listeners(client)).await;
+    view.read_metrics(client, survey).await;
+    view
 }
 
 async fn probe_leader(client: &Client, survey: &MemberSurvey) -> Result<Probe, String> {

@@ -3,6 +3,7 @@
 //! A [`MemberSurvey`] finds the members, and gives a [`Probe`] for each. A probe returns
 //! [`Evidence`]: the reply of the member that was asked, or the [`Gap`] that explains its absence.
 //! A check that lacks evidence refuses, or adds its question to an [`Unchecked`].
+//! A [`MemberView`] gathers the status and the metrics of one member.
 //!
 //! [`Liveness`] says whether a member works. Only its probe and a password login append to the raft
 //! log. Only those and the linearizable requests need a quorum.
@@ -12,6 +13,7 @@ mod debug_vars;
 mod evidence;
 mod links;
 mod liveness;
+mod member_view;
 mod members;
 mod metrics;
 mod overview;
@@ -26,9 +28,10 @@ pub(crate) use debug_vars::{CATCH_UP_TIME, fetch_arguments, find_missing_entries
 pub(crate) use evidence::{Evidence, Gap, Reply, Source};
 pub(crate) use links::{Election, Links, describe_broken_links};
 pub(crate) use liveness::{Liveness, for_probes};
+pub(crate) use member_view::MemberView;
 pub(crate) use members::{Listeners, MemberSurvey};
 pub(crate) use metrics::{FSYNC, Metrics, Sample, Transfer};
-pub(crate) use overview::{Activity, Extent, MemberView, Overview};
+pub(crate) use overview::{Activity, Extent, Overview};
 pub(crate) use probe::Probe;
 pub(crate) use readiness::{Lag, Readiness, Replication};
 pub(crate) use roles::{Roles, Testimony};

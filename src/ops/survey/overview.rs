@@ -1,21 +1,16 @@
 //! Takes the status of every member at one moment.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use futures_util::future::{join, join_all, join3};
-use tokio::time::Instant;
 
-use super::{
-    Evidence, FSYNC, Gap, Liveness, MemberSurvey, Metrics, Probe, Roles, Testimony, Unchecked,
-    alarmed, is_cut_off, lag,
-};
+use super::{FSYNC, Liveness, MemberSurvey, MemberView, Metrics, Roles, Unchecked, alarmed, lag};
 use crate::base::calendar::Timestamp;
 use crate::base::excerpt::Url;
-use crate::client::members::{Location, Topology, display_name, header, is_outside, reason};
+use crate::client::members::{Topology, header, is_outside, reason};
 use crate::client::{Client, Error};
 use crate::ops::space::quota_of;
-use crate::pb::etcdserverpb::{Member, StatusResponse};
+use crate::pb::etcdserverpb::StatusResponse;
 
 const ALARMS: [&str; 2] = ["CORRUPT", "NOSPACE"];
 
@@ -44,28 +39,6 @@ pub(crate) struct Extent {
     pub(crate) metrics: bool,
     /// Each probe appends to the raft log.
     pub(crate) probes: bool,
-}
-
-#[derive(Debug)]
-pub(crate) struct MemberView {
-    pub(crate) id: u64,
-    /// The member's name, or its ID if it has none.
-    pub(crate) name: String,
-    /// Empty if the member has no usable URL.
-    pub(crate) endpoint: String,
-    pub(crate) is_learner: bool,
-    pub(crate) answer: Result<Answer, String>,
-}
-
-#[derive(Debug)]
-pub(crate) struct Answer {
-    pub(crate) status: StatusResponse,
-    /// The duration of one status request on an open connection.
-    pub(crate) response_time: Duration,
-    /// `None` if nothing needs the metrics.
-    metrics: Option<Evidence<Metrics>>,
-    /// A column needs the metrics.
-    shows_metrics: bool,
 }
 
 /// What a member did between two overviews.
@@ -97,41 +70,37 @@ impl Overview {
         extent: Extent,
     ) -> Self {
         let topology = &survey.topology;
-        let locations = join_all(topology.members.iter().map(async |member| {
-            let mut location = survey.locate(limited, member).await.clone();
-            if location.cause.is_some() && is_cut_off(client, &location).await {
-                location.status = Err("it runs, but it has no leader".to_owned());
+        let search = join_all(topology.members.iter().map(async |listed| {
+            let mut member = MemberView::find(limited, survey, listed).await;
+            if member.location.cause.is_some() {
+                member.check_cut_off(client).await;
             }
-            location
+            if member.is_cut_off {
+                member.answer = Err("it runs, but it has no leader".to_owned());
+            }
+            member
         }));
-        let (locations, strays, listeners) =
-            join3(locations, topology.strays(limited), survey.listeners(limited)).await;
-        let is_outside = is_outside(&locations);
-        // The first replies can be far apart in time, and the writes in between would look like lag.
-        let located = topology.members.iter().zip(locations);
-        let mut members = join_all(located.map(|(it, at)| MemberView::ask(client, it, at))).await;
+        let (mut members, strays, listeners) =
+            join3(search, topology.strays(limited), survey.listeners(limited)).await;
+        let is_outside = is_outside(members.iter().map(|member| &member.location));
+        join_all(members.iter_mut().map(|member| member.refresh_status(client))).await;
         let may_mislist = members.iter().filter_map(MemberView::status).any(Roles::may_mislist);
         // These come last. They would affect the response times, and a probe would look like lag.
         let probes = async {
             if extent.probes { survey.liveness(limited, client).await } else { BTreeMap::new() }
         };
-        let metrics =
-            join_all(members.iter_mut().zip(&topology.members).map(async |(member, listed)| {
-                let Ok(answer) = &mut member.answer else { return };
-                answer.shows_metrics = extent.metrics || answer.status.db_size_quota == 0;
-                if answer.shows_metrics || may_mislist || listeners.has(member.id) {
-                    answer.metrics = Some(survey.first_metrics(client, listed).await);
-                }
-            }));
+        let metrics = join_all(members.iter_mut().map(async |member| {
+            let Some(status) = member.status() else { return };
+            let lacks_quota = status.db_size_quota == 0;
+            member.shows_metrics = extent.metrics || lacks_quota;
+            if member.shows_metrics || may_mislist || listeners.has(member.id) {
+                member.read_metrics(client, survey).await;
+            }
+        }));
         let (liveness, _) = join(probes, metrics).await;
         Self {
             liveness,
-            roles: Roles::decide(members.iter().map(|member| Testimony {
-                id: member.id,
-                is_listed_as_learner: member.is_learner,
-                status: member.status(),
-                metrics: member.metrics(),
-            })),
+            roles: Roles::decide(members.iter().map(MemberView::testimony)),
             foreign_endpoints: strays.iter().map(Url::new).collect(),
             metrics_errors: listeners.errors.clone(),
             time: Timestamp::now(),
@@ -215,56 +184,9 @@ impl Overview {
 }
 
 impl MemberView {
-    async fn ask(client: &Client, member: &Member, location: Location) -> Self {
-        let started = Instant::now();
-        let name = display_name(member);
-        let status = match location.status {
-            Ok(_) => {
-                let status =
-                    Probe::new(client, member.id, &name, &location.endpoint).status().await;
-                status.required().map_err(|gap| gap.reason)
-            }
-            Err(why) => Err(why),
-        };
-        Self {
-            id: member.id,
-            name,
-            endpoint: location.endpoint,
-            is_learner: member.is_learner,
-            answer: status.map(|status| Answer {
-                status,
-                response_time: started.elapsed(),
-                metrics: None,
-                shows_metrics: false,
-            }),
-        }
-    }
-
-    pub(crate) fn probe(&self, client: &Client) -> Probe {
-        Probe::new(client, self.id, &self.name, &self.endpoint)
-    }
-
-    pub(crate) fn status(&self) -> Option<&StatusResponse> {
-        self.answer.as_ref().ok().map(|answer| &answer.status)
-    }
-
-    pub(crate) fn metrics(&self) -> Option<&Metrics> {
-        match self.answer.as_ref().ok()?.metrics.as_ref()? {
-            Evidence::Found(metrics) => Some(metrics),
-            Evidence::Missing(_) => None,
-        }
-    }
-
-    fn metrics_gap(&self) -> Option<&Gap> {
-        match self.answer.as_ref().ok()?.metrics.as_ref()? {
-            Evidence::Found(_) => None,
-            Evidence::Missing(gap) => Some(gap),
-        }
-    }
-
     /// Says why the metrics that a column needs are missing.
     pub(crate) fn metrics_error(&self) -> Option<&String> {
-        if !self.answer.as_ref().is_ok_and(|answer| answer.shows_metrics) {
+        if !self.shows_metrics {
             return None;
         }
         self.metrics_gap().map(|gap| &gap.reason)
