@@ -31,18 +31,11 @@ pub(super) fn choose(
             "Run the doctor again with --wal-dir, and the directory that etcd has in that flag.";
         return vec![Procedure::new(text, [])];
     }
-    let (verdict, alarms) = (evidence.report.verdict(), evidence.alarms());
+    let verdict = evidence.report.verdict();
+    let alarms = evidence.alarms();
     let damaged = verdict == Severity::Damaged;
     let (size, free) = evidence.sizes();
-    // The remedy for a blocker needs a running etcd, and a repair of the damage replaces these files.
-    let remedies = causes.blockers.iter().filter(|_| !damaged).map(|blocker| &*blocker.remedy);
-    let mut remedies: Vec<_> = remedies.collect();
-    remedies.dedup();
-    let unread = "Make all files readable, for example by running as etcd's user, and try again.";
-    let prerequisites = remedies.into_iter().chain(evidence.has_unread_file.then_some(unread));
-    let first = prerequisites.map(|text| Procedure::new(text, [])).reduce(Procedure::then);
     let mut steps = Vec::new();
-    let removal = evidence.removal().filter(|_| !evidence.other_voters().is_empty());
     if evidence.has(&Cause::UnknownVersion) {
         steps.push(Procedure::new(
             "Keep the files unchanged, and check them with a newer etcdkit.",
@@ -55,7 +48,9 @@ pub(super) fn choose(
             "Start etcd {old}. To upgrade, go to 3.0 and then one minor version at a time."
         );
         return vec![Procedure::new(advice, [])];
-    } else if let Some(removal) = removal {
+    } else if let Some(removal) = evidence.removal()
+        && !evidence.other_voters().is_empty()
+    {
         steps = vec![add_again(subject, removal)];
         if damaged && removal != Removal::Committed {
             steps.extend(recover(subject));
@@ -68,7 +63,9 @@ pub(super) fn choose(
         steps.extend(recover(subject));
     } else if verdict == Severity::Unread {
         // The remaining advice discards pages or history, so it needs a passed assessment.
-        steps.extend(evidence.has(&Cause::WalEnd).then(|| find_wal_end(subject)));
+        if evidence.has(&Cause::WalEnd) {
+            steps.push(find_wal_end(subject));
+        }
     } else if alarms.contains(&AlarmType::Corrupt) {
         steps.extend(resolve_corruption(subject));
     } else if alarms.contains(&AlarmType::Nospace) {
@@ -76,15 +73,29 @@ pub(super) fn choose(
     } else if is_fragmented(size.cast_signed(), (size - free).cast_signed()) {
         warnings.push("the database is fragmented: at least half of it is free space".to_owned());
         let is_in_place = evidence.directory.is_some() && subject.archive.is_none();
-        steps.extend(
-            (is_in_place && space_obstacle(subject).is_none())
-                .then(|| make_room(subject, "This is optional.", Remedy::Defragment, false)),
-        );
+        if is_in_place && space_obstacle(subject).is_none() {
+            steps.push(make_room(subject, "This is optional.", Remedy::Defragment, false));
+        }
     }
-    match first {
+    match prerequisites(subject, causes) {
         Some(first) => first.before_each(steps),
         None => steps,
     }
+}
+
+/// Returns what must happen before any of the alternatives.
+fn prerequisites(subject: &Subject<'_>, causes: &Causes<'_>) -> Option<Procedure> {
+    let mut texts = Vec::new();
+    // The remedy for a blocker needs a running etcd, and a repair of the damage replaces these files.
+    if subject.evidence.report.verdict() != Severity::Damaged {
+        texts.extend(causes.blockers.iter().map(|blocker| &*blocker.remedy));
+        texts.dedup();
+    }
+    if subject.evidence.has_unread_file {
+        texts
+            .push("Make all files readable, for example by running as etcd's user, and try again.");
+    }
+    texts.into_iter().map(|text| Procedure::new(text, [])).reduce(Procedure::then)
 }
 
 /// Recommends ways to get rid of damage.
@@ -100,12 +111,11 @@ fn recover(subject: &Subject<'_>) -> Vec<Procedure> {
         ];
     }
     if evidence.other_voters().is_empty() {
-        let introduction = match evidence.members.is_empty() {
-            true => {
-                "The files name no members. If other members are running, run `ekctl doctor` on \
-                 them instead."
-            }
-            false => "",
+        let introduction = if evidence.members.is_empty() {
+            "The files name no members. If other members are running, run `ekctl doctor` on them \
+             instead."
+        } else {
+            ""
         };
         // The plan saves a snapshot from the process, and salvages with that.
         let state = &subject.state;
@@ -150,11 +160,10 @@ pub(super) fn fill_empty(subject: &Subject<'_>) -> Vec<Procedure> {
 
 /// Recommends what to do if the WAL may have lost its end, but the files do not prove that.
 fn find_wal_end(subject: &Subject<'_>) -> Procedure {
-    let otherwise = match subject.evidence.other_voters().is_empty() {
-        true => "If this is the original, etcd probably crashed there, and you can start it.",
-        false => {
-            "Otherwise, compare the members with `ekutl doctor DIR DIR...` before you start it."
-        }
+    let otherwise = if subject.evidence.other_voters().is_empty() {
+        "If this is the original, etcd probably crashed there, and you can start it."
+    } else {
+        "Otherwise, compare the members with `ekutl doctor DIR DIR...` before you start it."
     };
     Procedure::new(
         format!(
@@ -166,11 +175,15 @@ fn find_wal_end(subject: &Subject<'_>) -> Procedure {
 }
 
 fn set_snap_files_aside(subject: &Subject<'_>) -> Procedure {
-    let mut files: Vec<_> = subject.evidence.damage().map(|finding| &finding.file).collect();
-    files.dedup();
+    let mut files: Vec<&PathBuf> = Vec::new();
+    // The files of an archive cannot be changed in place.
+    if subject.archive.is_none() {
+        files.extend(subject.evidence.damage().map(|finding| &finding.file));
+        files.dedup();
+    }
     let commands = files.into_iter().map(|file| rename(file, &unused(file, ".broken")));
     let text = "Set the damaged .snap file aside. etcd can start without it.";
-    let plan = Plan::each(text, commands.filter(|_| subject.archive.is_none()).map(Command::Shell));
+    let plan = Plan::each(text, commands.map(Command::Shell));
     subject.connection().via_member(plan.then(start_and(subject, None)))
 }
 
@@ -183,12 +196,10 @@ fn is_running(subject: &Subject<'_>) -> bool {
 
 /// Starts the member unless it runs, and continues with `then`, or else with the last check.
 fn start_and(subject: &Subject<'_>, then: Option<Plan>) -> Plan {
-    match is_running(subject) {
-        true => then.unwrap_or_else(check),
-        false => {
-            Repair::Restart { member: &subject.member(), has_new_settings: false, then }.plan()
-        }
+    if is_running(subject) {
+        return then.unwrap_or_else(check);
     }
+    Repair::Restart { member: &subject.member(), has_new_settings: false, then }.plan()
 }
 
 /// Adds `member` to its cluster under a new ID. `selector` names the old one, unless it is removed.
@@ -205,8 +216,9 @@ pub(crate) fn rejoin(
     });
     let staying = staying.collect();
     let mut between = Vec::from_iter(subject.and_then(Subject::learner_note));
-    between
-        .extend(data.filter(|data| !data.alarmed(AlarmType::Corrupt).is_empty()).map(|_| disarm()));
+    if data.is_some_and(|data| !data.alarmed(AlarmType::Corrupt).is_empty()) {
+        between.push(disarm());
+    }
     let remove = Vec::from_iter(selector.map(|selector| (member.clone(), selector)));
     Repair::Replace(Replace { remove, between, add: vec![member], staying, ..Replace::default() })
         .plan()
@@ -237,8 +249,10 @@ pub(crate) fn compare_first(member: &Member) -> Plan {
 
 /// Checks the files of a stopped member whose data differs. Every plan checks a running one.
 pub(super) fn check_keys(member: &Member) -> Plan {
-    let data = readable_data(member).filter(|_| !member.state.runs());
-    data.map_or_else(Plan::empty, |data| find_missing_keys(member, data))
+    if member.state.runs() {
+        return Plan::empty();
+    }
+    readable_data(member).map_or_else(Plan::empty, |data| find_missing_keys(member, data))
 }
 
 /// Returns the argument with which `ekctl diff` reads the member's files.
@@ -255,7 +269,8 @@ fn replace(subject: &Subject<'_>, introduction: &str) -> Procedure {
         evidence.members.contains_key(id) && evidence.listed_id(&configured) != Some(*id)
     };
     if let Some(owner) = evidence.own_id.filter(is_other) {
-        let (name, owner) = (configured.name, evidence.name_of(owner));
+        let name = configured.name;
+        let owner = evidence.name_of(owner);
         let text = format!(
             "These files belong to {owner}, but the settings describe {name}. If the files \
              are a copy, replace {name}: `sudo ekutl doctor` on its node prints the steps. \
@@ -277,35 +292,34 @@ fn replace(subject: &Subject<'_>, introduction: &str) -> Procedure {
     // A corrupt member can be ahead of the others.
     let is_trusted = evidence.alarmed(AlarmType::Corrupt).is_empty();
     let member = subject.member();
-    let checks = match !is_trusted && evidence.has_all_rows() {
-        true => check_keys(&member),
-        false => check_index(subject),
+    let checks = if !is_trusted && evidence.has_all_rows() {
+        check_keys(&member)
+    } else {
+        check_index(subject)
     };
     let plan = rejoin(Some(subject), member, Some(subject.selector()));
     let plan = Plan::note(introduction).then(checks).then(plan);
-    subject.connection().via_peers(plan.expecting(if is_trusted {
-        evidence.proven_revision()
-    } else {
-        0
-    }))
+    let revision = if is_trusted { evidence.proven_revision() } else { 0 };
+    subject.connection().via_peers(plan.expecting(revision))
 }
 
 /// Compares the logs, for a member whose keys cannot be read.
 fn check_index(subject: &Subject<'_>) -> Plan {
     let evidence = &subject.evidence;
-    let (claimed, proven) = (evidence.wal.highest_committed, evidence.proven_commit());
+    let claimed = evidence.wal.highest_committed;
+    let proven = evidence.proven_commit();
     if claimed == 0 || subject.state.runs() {
         return Plan::empty();
     }
-    let (index, doubt) = match claimed <= proven.max(evidence.wal.last_logged) {
-        true => (claimed, String::new()),
-        false if proven == 0 => (claimed, " No WAL confirms that number.".to_owned()),
-        false => (
-            proven,
-            format!(
-                " The damaged files also name entry {claimed}, which the WAL does not confirm."
-            ),
-        ),
+    let (index, doubt) = if claimed <= proven.max(evidence.wal.last_logged) {
+        (claimed, String::new())
+    } else if proven == 0 {
+        (claimed, " No WAL confirms that number.".to_owned())
+    } else {
+        let doubt = format!(
+            " The damaged files also name entry {claimed}, which the WAL does not confirm."
+        );
+        (proven, doubt)
     };
     let check = format!(
         "Check that they have a raft index of at least {index}. If not, compare the members with \
@@ -350,31 +364,32 @@ fn resolve_corruption(subject: &Subject<'_>) -> Vec<Procedure> {
             Plan::ekctl("The alarm names no current voter, so clear it.", [Fix::DisarmAlarms]);
         return vec![via_voters(start_and(subject, Some(plan.then(check()))))];
     }
-    let reason = match names_this {
-        true => "etcd can name a healthy member when the leader is the corrupt one.",
-        false => "The alarm does not name this member, so keep its data.",
+    let reason = if names_this {
+        "etcd can name a healthy member when the leader is the corrupt one."
+    } else {
+        "The alarm does not name this member, so keep its data."
     };
     let compare = Plan::manual(format!(
         "{reason} Start the members. If they cannot run, compare their files with `ekutl doctor \
          DIR DIR...`."
     ))
     .then(Plan::ekctl("Follow the advice of this command, which compares them.", [Fix::Diagnose]));
-    match names_this {
-        true => vec![
-            via_voters(compare),
-            replace(subject, "If the other members agree with each other, replace this one."),
-        ],
-        false => vec![via_voters(compare.then(disarm()).then(check()))],
+    if !names_this {
+        return vec![via_voters(compare.then(disarm()).then(check()))];
     }
+    vec![
+        via_voters(compare),
+        replace(subject, "If the other members agree with each other, replace this one."),
+    ]
 }
 
 /// Sends a plan that needs all voters to them.
 fn via_voters(subject: &Subject<'_>, introduction: &str, plan: Plan) -> Procedure {
     let evidence = &subject.evidence;
-    let condition = match evidence.other_voters().is_empty() || subject.state.cluster.view.is_some()
-    {
-        true => "",
-        false => " This needs every voter. If one stays down, follow `ekctl doctor` instead.",
+    let condition = if evidence.other_voters().is_empty() || subject.state.cluster.view.is_some() {
+        ""
+    } else {
+        " This needs every voter. If one stays down, follow `ekctl doctor` instead."
     };
     let text = Plan::note(format!("{introduction}{condition}").trim_start());
     subject.connection().via(&evidence.voters(), text.then(plan))
@@ -401,7 +416,7 @@ fn make_room(
     mut remedy: Remedy,
     has_alarm: bool,
 ) -> Procedure {
-    let (mut member, senders) = (subject.member(), subject.snapshot_senders.clone());
+    let mut member = subject.member();
     // The estimate reads the whole database, so it is made only if it can allow the repair.
     let disk = &mut member.state.disk;
     let lacks_room = disk.free.data.is_some_and(|free| free < disk.in_use);
@@ -409,7 +424,7 @@ fn make_room(
         remedy = Remedy::Compact;
         disk.in_use = subject.usage().map_or(disk.in_use, |it| it.size_after_compact_and_defrag);
     }
-    let space = FreeSpace { remedy, has_alarm, member, senders };
+    let space = FreeSpace { remedy, has_alarm, member, senders: subject.snapshot_senders.clone() };
     let plan = Repair::FreeSpace(Box::new(space)).plan();
     via_voters(subject, introduction, start_and(subject, Some(plan)))
 }

@@ -82,8 +82,10 @@ fn worst(findings: &[Finding]) -> Start {
 /// Describes a removal that the database does not record. The peers reject a removed member.
 fn removal(evidence: &Evidence) -> Option<Finding> {
     let id = evidence.own_id?;
+    if evidence.has(&Cause::MemberRemoved) {
+        return None;
+    }
     let (effect, text) = match evidence.removal()? {
-        _ if evidence.has(&Cause::MemberRemoved) => return None,
         Removal::Committed => {
             (Start::Fails, format!("this member ({id:x}) was removed from the cluster"))
         }
@@ -100,9 +102,11 @@ fn removal(evidence: &Evidence) -> Option<Finding> {
 
 fn identify(finding: &verify::Finding) -> CauseId {
     use Cause::*;
+    if finding.severity == Severity::Unread && !matches!(finding.cause, Version | UnknownVersion) {
+        return CauseId::IncompleteCheck;
+    }
     match &finding.cause {
         Version | UnknownVersion => CauseId::WrongVersion,
-        _ if finding.severity == Severity::Unread => CauseId::IncompleteCheck,
         DatabaseMissing | IndexBelowSnapshot => CauseId::MissingDatabase,
         SnapshotHash | Structure(_) | Undecodable(_) | Inconsistent(_) | MissingBucket(_)
         | ZeroedValue(_) | StaleRoot | DiffersFromWal | ReceivedDatabase | IndexMissing => {

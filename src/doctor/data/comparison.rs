@@ -174,7 +174,8 @@ pub(crate) fn compare_members(
 fn find_split(subjects: &[Subject<'_>]) -> Option<String> {
     let mut pairs = subjects.iter().flat_map(|a| subjects.iter().map(move |b| (a, b)));
     pairs.find_map(|(a, b)| {
-        let (one, other) = (&a.evidence, &b.evidence);
+        let one = &a.evidence;
+        let other = &b.evidence;
         let id = other.wal.writer?.node_id;
         let is_split = one.removed.contains(&id)
             && !one.members.contains_key(&id)
@@ -191,25 +192,29 @@ fn find_split(subjects: &[Subject<'_>]) -> Option<String> {
 /// etcd's default flags give every such cluster the same IDs, so their logs cannot be ranked.
 fn find_twins(subjects: &[Subject<'_>]) -> Vec<String> {
     let alone = subjects.iter().filter_map(|subject| {
-        let Evidence { members, own_facts, wal, .. } = &subject.evidence;
-        // A member records its client URLs at its first start.
-        let urls =
-            Url::join(&Some(own_facts.client_url_list()).filter(|urls| !urls.is_empty())?, ",");
-        let identity = format!("{} at {urls}", own_facts.name.as_ref()?);
-        (members.len() == 1 && !subject.evidence.is_empty()).then_some((
-            wal.writer?.node_id,
-            identity,
-            subject.path().display(),
-        ))
+        let (id, identity) = only_member(&subject.evidence)?;
+        Some((id, identity, subject.path().display()))
     });
     let twins = alone.clone().filter(|(id, identity, _)| {
-        alone.clone().any(|other| other.0 == *id && other.1 != *identity)
+        alone.clone().any(|(other_id, other, _)| other_id == *id && other != *identity)
     });
     twins
         .map(|(id, identity, path)| {
             format!("{path} records its only member, {id:x}, as {identity}")
         })
         .collect()
+}
+
+/// Returns the ID of the member of a cluster of one, and its name with its client URLs.
+fn only_member(evidence: &Evidence) -> Option<(u64, String)> {
+    let Evidence { members, own_facts, wal, .. } = evidence;
+    // A member records its client URLs at its first start.
+    let urls = own_facts.client_url_list();
+    if urls.is_empty() || members.len() != 1 || evidence.is_empty() {
+        return None;
+    }
+    let identity = format!("{} at {}", own_facts.name.as_ref()?, Url::join(&urls, ","));
+    Some((wal.writer?.node_id, identity))
 }
 
 /// Ignores the index of a damaged member that is ahead of all intact ones, if no checksum confirms
@@ -294,7 +299,8 @@ fn share_membership(subjects: &mut [Subject<'_>]) {
             let older = std::mem::replace(&mut evidence.own_facts, current.clone());
             evidence.own_facts.fill_in(&older);
         }
-        (evidence.members, evidence.removed) = (members.clone(), removed.clone());
+        evidence.members.clone_from(&members);
+        evidence.removed.clone_from(&removed);
     }
 }
 
@@ -304,30 +310,42 @@ fn identify_by_elimination(subjects: &mut [Subject<'_>]) -> Option<String> {
     let known: Vec<_> = subjects.iter().filter_map(|subject| subject.evidence.own_id).collect();
     let anonymous = subjects.len() - known.len();
     let subject = subjects.iter_mut().find(|subject| subject.evidence.own_id.is_none())?;
-    let (path, evidence) = (subject.path().display(), &mut subject.evidence);
+    let path = subject.path().display();
+    let evidence = &mut subject.evidence;
     let left: Vec<_> = evidence.members.iter().filter(|(id, _)| !known.contains(id)).collect();
-    let (1, &[(&id, facts)]) = (anonymous, &left[..]) else { return None };
-    (evidence.own_id, evidence.own_facts) = (Some(id), facts.clone());
+    if anonymous != 1 {
+        return None;
+    }
+    let [(&id, facts)] = left[..] else { return None };
+    evidence.own_facts = facts.clone();
+    evidence.own_id = Some(id);
     let name = evidence.name_of(id);
     Some(format!("{path} records no member ID; the advice assumes {name}, the only member left"))
+}
+
+fn state_of(evidence: &Evidence, diagnosis: &Diagnosis) -> State {
+    let verdict = evidence.report.verdict();
+    let is_unreadable = evidence.has_unread_file || evidence.has(&Cause::UnknownVersion);
+    let is_harmless = evidence.only_snap_files_damaged() && diagnosis.start == Start::Starts;
+    if verdict == Severity::Unread && is_unreadable {
+        State::Unreadable
+    } else if evidence.is_empty() {
+        State::Empty
+    } else if verdict == Severity::Damaged && !is_harmless {
+        State::Damaged
+    } else if evidence.removal() == Some(Removal::Committed) {
+        State::Removed
+    } else if diagnosis.damaged || diagnosis.is_inconclusive || diagnosis.start != Start::Starts {
+        State::Blocked
+    } else {
+        State::Sound
+    }
 }
 
 fn report(subject: &Subject<'_>, diagnosis: Diagnosis) -> MemberReport {
     let evidence = &subject.evidence;
     let facts = evidence.report.database.as_ref();
-    let is_harmless = evidence.only_snap_files_damaged() && diagnosis.start == Start::Starts;
-    let state = match evidence.report.verdict() {
-        Severity::Unread if evidence.has_unread_file || evidence.has(&Cause::UnknownVersion) => {
-            State::Unreadable
-        }
-        _ if evidence.is_empty() => State::Empty,
-        Severity::Damaged if !is_harmless => State::Damaged,
-        _ if evidence.removal() == Some(Removal::Committed) => State::Removed,
-        _ if diagnosis.damaged || diagnosis.is_inconclusive || diagnosis.start != Start::Starts => {
-            State::Blocked
-        }
-        _ => State::Sound,
-    };
+    let state = state_of(evidence, &diagnosis);
     MemberReport {
         path: subject.path().display().to_string(),
         name: evidence.own_facts.name.clone(),
@@ -437,23 +455,24 @@ fn summarize(
     is_alone: bool,
 ) -> String {
     let path = &best.report.path;
-    match (best.report.state, newer_damaged) {
-        (State::Damaged, _) if is_alone => {
-            format!("Keep {path}: it is damaged, but it is the only directory.")
+    if best.report.state == State::Damaged {
+        if is_alone {
+            return format!("Keep {path}: it is damaged, but it is the only directory.");
         }
-        (State::Damaged, _) => {
-            "Keep all directories: none is intact, and each may have data that the others lack."
-                .to_owned()
-        }
-        (_, Some(other)) => format!(
+        return "Keep all directories: none is intact, and each may have data that the others lack."
+            .to_owned();
+    }
+    if let Some(other) = newer_damaged {
+        format!(
             "Keep {path}: it has the newest intact data. The damaged {} has a newer log, so do not \
              delete it.",
             other.report.path
-        ),
-        _ if best.subject.evidence.report.verdict() == Severity::Unread => {
-            format!("Keep {path}, but run `ekutl doctor` on it alone: it may be incomplete.")
-        }
-        _ if is_alone => format!("Keep {path}: its data is intact."),
-        _ => format!("Keep {path}: no other intact directory has newer data."),
+        )
+    } else if best.subject.evidence.report.verdict() == Severity::Unread {
+        format!("Keep {path}, but run `ekutl doctor` on it alone: it may be incomplete.")
+    } else if is_alone {
+        format!("Keep {path}: its data is intact.")
+    } else {
+        format!("Keep {path}: no other intact directory has newer data.")
     }
 }

@@ -88,13 +88,14 @@ impl<'a> Planner<'a> {
             _ => false,
         };
         let behind: Vec<_> = self.voters.iter().copied().filter(is_behind).collect();
-        (behind.len() >= quorum(self.voters.len())).then(|| {
-            format!(
-                "{} shows that entry {index} was committed, but a quorum lacks it: {}",
-                newest.path().display(),
-                self.names(&behind)
-            )
-        })
+        if behind.len() < quorum(self.voters.len()) {
+            return None;
+        }
+        Some(format!(
+            "{} shows that entry {index} was committed, but a quorum lacks it: {}",
+            newest.path().display(),
+            self.names(&behind)
+        ))
     }
 
     /// Returns the best input of a member, outdated copies aside.
@@ -109,14 +110,11 @@ impl<'a> Planner<'a> {
         names.join(", ")
     }
 
-    /// Starts the intact members, and replaces the others through them.
-    fn restart(&self, usable: &[u64], absent: &[u64]) -> Procedure {
-        let evidence = &self.keeper.evidence;
-        let running = [usable, absent].concat();
-        let facts: Vec<_> = running.iter().filter_map(|id| evidence.members.get(id)).collect();
+    /// Continues the sentence "A quorum recovers the cluster". `absent` has the voters without an input.
+    fn describe_outcome(&self, absent: &[u64]) -> String {
         let ignored =
             self.ranked.iter().filter_map(|(one, _)| one.evidence.wal.ignored_index).max();
-        let outcome = match (absent, ignored) {
+        match (absent, ignored) {
             // The member that differs may be the only one with some keys.
             ([], None) if self.ranked.iter().any(|(_, state)| *state == State::Diverged) => {
                 ".".to_owned()
@@ -134,7 +132,15 @@ impl<'a> Planner<'a> {
                 ". Nothing is lost if {} still has its own, current data, which was not examined.",
                 self.names(absent)
             ),
-        };
+        }
+    }
+
+    /// Starts the intact members, and replaces the others through them.
+    fn restart(&self, usable: &[u64], absent: &[u64]) -> Procedure {
+        let evidence = &self.keeper.evidence;
+        let running = [usable, absent].concat();
+        let facts: Vec<_> = running.iter().filter_map(|id| evidence.members.get(id)).collect();
+        let outcome = self.describe_outcome(absent);
         let mut stopped = running.clone();
         stopped.retain(|id| self.input_of(*id).is_none_or(|(it, _)| !it.evidence.report.live));
         let mut description = match stopped[..] {
@@ -150,15 +156,18 @@ impl<'a> Planner<'a> {
         let mut checks = Plan::empty();
         for &(subject, state) in &self.ranked {
             let path = subject.path().display();
+            if state == State::Outdated {
+                description += &format!(" Never start {path}, which is an outdated copy.");
+                continue;
+            }
+            if let Some(id) = subject.evidence.own_id
+                && !seen.insert(id)
+            {
+                description +=
+                    &format!(" {path} is a second copy of a member. Never start an outdated copy.");
+                continue;
+            }
             match state {
-                State::Outdated => {
-                    description += &format!(" Never start {path}, which is an outdated copy.");
-                }
-                _ if subject.evidence.own_id.is_some_and(|id| !seen.insert(id)) => {
-                    description += &format!(
-                        " {path} is a second copy of a member. Never start an outdated copy."
-                    );
-                }
                 State::Sound => {}
                 State::Blocked => {
                     description += &format!(" First run `ekutl doctor` on {path} alone.")
@@ -181,7 +190,9 @@ impl<'a> Planner<'a> {
         }
         for subject in faulty {
             let is_listed = subject.evidence.removal() != Some(Removal::Committed);
-            replace.remove.extend(is_listed.then(|| (subject.member(), subject.selector())));
+            if is_listed {
+                replace.remove.push((subject.member(), subject.selector()));
+            }
             // A removed member may already have a successor at the same address.
             let urls = &subject.evidence.own_facts.peer_urls;
             if is_listed || evidence.members.values().all(|member| member.peer_urls != *urls) {
@@ -190,9 +201,10 @@ impl<'a> Planner<'a> {
             }
         }
         let start = Plan::manual(description).then(await_answer());
-        let plan = match replace.add.is_empty() {
-            true => replace.between.into_iter().fold(start, Plan::then).then(check()),
-            false => start.then(checks).then(Repair::Replace(replace).plan()),
+        let plan = if replace.add.is_empty() {
+            replace.between.into_iter().fold(start, Plan::then).then(check())
+        } else {
+            start.then(checks).then(Repair::Replace(replace).plan())
         };
         self.keeper.connection().via(&facts, plan)
     }
@@ -212,9 +224,10 @@ impl<'a> Planner<'a> {
             let has_data = has_pages || evidence.wal.last_index > 0;
             has_data && !matches!(state, State::Diverged | State::Empty) && !is_source(subject)
         });
-        let bases: Vec<_> = match self.ranked.iter().any(is_whole) {
-            true => Vec::new(),
-            false => useful.map(|(subject, _)| *subject).take(MAX_BASES).collect(),
+        let bases: Vec<_> = if self.ranked.iter().any(is_whole) {
+            Vec::new()
+        } else {
+            useful.map(|(subject, _)| *subject).take(MAX_BASES).collect()
         };
         let mut description = format!("{introduction} If a member has a new host, change its URL.");
         if evidence.own_id.is_none() {

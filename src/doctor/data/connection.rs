@@ -75,7 +75,7 @@ impl<'a> Connection<'a> {
     /// or to the original of a clone.
     fn listener(self) -> Option<Url> {
         let is_direct = self.settings.workload.is_none() && self.is_local;
-        is_direct.then(|| local_endpoint(self.settings))?
+        if is_direct { local_endpoint(self.settings) } else { None }
     }
 
     fn direct_target(self) -> Target {
@@ -149,7 +149,7 @@ impl<'a> Connection<'a> {
             None => {
                 let own = self.evidence().and_then(|it| it.members.get(&it.own_id?));
                 let urls = members.iter().filter_map(|member| {
-                    let listener = (own == Some(*member)).then(|| self.listener()).flatten();
+                    let listener = if own == Some(*member) { self.listener() } else { None };
                     listener.or_else(|| self.urls(&[member]).pop())
                 });
                 self.complete(self.with_revision(plan), Target::Urls(urls.collect()))
@@ -177,23 +177,27 @@ impl<'a> Connection<'a> {
     fn complete(self, plan: Plan, target: Target) -> Procedure {
         let usual = OnceCell::new();
         plan.finish(&|fix, via| {
-            let target = match via.first().map_or_else(|| target.clone(), |id| self.target_of(*id))
-            {
-                Target::Urls(urls) if urls.is_empty() => match via {
-                    [] => Target::Unknown(
-                        "--endpoints CLIENT_URLS",
-                        "the client URLs of the running members",
-                    ),
-                    _ => Target::Unknown("--endpoints MEMBER_URL", "the client URL of that member"),
-                },
-                target => target,
-            };
+            let target = self.target_for(via, &target);
             // Most commands share one route, and finding its certificates reads files.
-            match via.is_empty() && !matches!(fix, Fix::Reclaim { .. } | Fix::Remove { .. }) {
-                true => usual.get_or_init(|| self.route(fix, target)).clone(),
-                false => self.route(fix, target),
+            if via.is_empty() && !matches!(fix, Fix::Reclaim { .. } | Fix::Remove { .. }) {
+                usual.get_or_init(|| self.route(fix, target)).clone()
+            } else {
+                self.route(fix, target)
             }
         })
+    }
+
+    /// Returns the target of a command for the members `via`. If it names none, `usual` applies.
+    fn target_for(self, via: &[u64], usual: &Target) -> Target {
+        let target = via.first().map_or_else(|| usual.clone(), |id| self.target_of(*id));
+        let lacks_urls = matches!(&target, Target::Urls(urls) if urls.is_empty());
+        if !lacks_urls {
+            target
+        } else if via.is_empty() {
+            Target::Unknown("--endpoints CLIENT_URLS", "the client URLs of the running members")
+        } else {
+            Target::Unknown("--endpoints MEMBER_URL", "the client URL of that member")
+        }
     }
 
     fn route(self, fix: &Fix, target: Target) -> Route {
@@ -243,16 +247,18 @@ impl<'a> Connection<'a> {
             Target::Urls(urls) => urls.clone(),
             _ => self.settings.urls(Flag::ListenClientUrls),
         };
-        let uses_tls = urls.iter().any(Url::is_https);
-        let (mut flags, note) = match uses_tls.then(|| tls_flags(self.settings)) {
-            None => (String::new(), None),
-            Some(Some(flags)) => (flags.iter().map(|it| format!(" {}", quote(it))).collect(), None),
-            Some(None) => (String::new(), Some("Add your TLS flags to the ekctl commands.")),
-        };
+        let mut flags = String::new();
+        let mut note = None;
+        if urls.iter().any(Url::is_https) {
+            match tls_flags(self.settings) {
+                Some(words) => flags.extend(words.iter().map(|word| format!(" {}", quote(word)))),
+                None => note = Some("Add your TLS flags to the ekctl commands.".to_owned()),
+            }
+        }
         if self.needs_login() {
             flags += " --user root";
         }
-        (flags, note.map(str::to_owned))
+        (flags, note)
     }
 }
 

@@ -66,9 +66,10 @@ pub(crate) fn assess(subject: &Subject<'_>, requested: Option<EtcdVersion>) -> D
         size_bytes,
         free_bytes,
         alarms: evidence.alarms().iter().map(AlarmType::as_str_name).collect(),
-        upgrade_blockers: match damaged || evidence.has(&Cause::UnknownVersion) {
-            true => Vec::new(),
-            false => warnings::upgrade_blockers(evidence, version),
+        upgrade_blockers: if damaged || evidence.has(&Cause::UnknownVersion) {
+            Vec::new()
+        } else {
+            warnings::upgrade_blockers(evidence, version)
         },
         warnings,
         steps,

@@ -66,33 +66,36 @@ impl DataComparison {
         }
     }
 
+    /// Compares two inputs, each with its position.
     fn compare(&mut self, (i, a): (u64, &Subject<'_>), (j, b): (u64, &Subject<'_>)) {
         let [one, other] = [a, b].map(|subject| subject.path().display());
         let mut gap =
             |why: &str| self.gaps.push(format!("cannot compare {one} with {other}: {why}"));
-        let (rows, [p, q]) = match read(a, b) {
+        let (rows, [first, second]) = match read(a, b) {
             Ok(found) => found,
             Err(error) => return gap(&error.to_string()),
         };
-        let is_short = p.index.min(q.index) > 0 && (p.falls_short_of(q) || q.falls_short_of(p));
+        let is_short = first.index.min(second.index) > 0
+            && (first.falls_short_of(second) || second.falls_short_of(first));
+        let is_first_lower = first.revision < second.revision;
         let relation = match rows {
             Divergence::Diverged { revision, key, .. } => {
                 let key = key.escape_ascii();
                 let mut evidence =
                     format!("{one} and {other} differ at revision {revision}, in key {key}");
                 if is_short {
-                    let lower = if p.revision < q.revision { one } else { other };
+                    let lower = if is_first_lower { one } else { other };
                     evidence += &format!("; {lower} has too few revisions for its applied index");
                 }
                 Relation::Different { evidence }
             }
-            _ if is_short => {
+            Divergence::Consistent { .. } | Divergence::Unknown if is_short => {
                 if rows != Divergence::Unknown {
-                    self.shortfalls.push(if p.revision < q.revision { [i, j] } else { [j, i] });
+                    self.shortfalls.push(if is_first_lower { [i, j] } else { [j, i] });
                 }
                 let evidence = format!(
                     "{one} has revision {} at index {}, but {other} has revision {} at index {}",
-                    p.revision, p.index, q.revision, q.index
+                    first.revision, first.index, second.revision, second.index
                 );
                 Relation::Different { evidence }
             }

@@ -151,7 +151,8 @@ impl Evidence {
         let is_alone = stored.len() == 1
             && self.members.keys().all(|id| *id == writer || stored.contains_key(id));
         let urls = &self.own_facts.peer_urls;
-        let is_own = |member: &MemberFacts| is_alone || urls.is_some() && member.peer_urls == *urls;
+        let is_own =
+            |member: &MemberFacts| is_alone || (urls.is_some() && member.peer_urls == *urls);
         let Some((id, former)) = stored.iter().find(|(_, member)| is_own(member)) else { return };
         self.own_facts.fill_in(former);
         self.members.clone_from(stored);
@@ -224,10 +225,10 @@ impl Evidence {
     /// Returns the highest index that a checksummed file shows to be committed.
     pub(crate) fn proven_commit(&self) -> u64 {
         let is_snap = |finding: &Finding| finding.file.extension().is_some_and(|end| end == "snap");
-        match self.report.findings.iter().any(is_snap) {
-            true => self.wal.logged_commit,
-            false => self.wal.logged_commit.max(self.wal.newest_snap_file),
+        if self.report.findings.iter().any(is_snap) {
+            return self.wal.logged_commit;
         }
+        self.wal.logged_commit.max(self.wal.newest_snap_file)
     }
 
     /// Returns the newest revision in the readable part of the database.
@@ -262,9 +263,10 @@ impl Evidence {
     pub(crate) fn removal(&self) -> Option<Removal> {
         let id = self.own_id?;
         // A restore by etcd 3.4 keeps the removed IDs of the old cluster, and can reuse one.
-        let is_recorded = self.removed.contains(&id) && !self.members.contains_key(&id);
+        if self.removed.contains(&id) && !self.members.contains_key(&id) {
+            return Some(Removal::Committed);
+        }
         match self.wal.own_removal {
-            _ if is_recorded => Some(Removal::Committed),
             Some(index) if index <= self.wal.committed => Some(Removal::Committed),
             index => index.map(Removal::Proposed),
         }

@@ -22,7 +22,8 @@ pub(super) fn check_wal(subject: &Subject<'_>, diagnosis: &mut Diagnosis) {
         return;
     }
     let unused = directory.snap().with_file_name(layout::WAL_NAME);
-    let (old, unused) = (old.display(), unused.display());
+    let old = old.display();
+    let unused = unused.display();
     let text = format!(
         "the database was restored without --wal-dir, so its WAL is in {unused}; etcd would use \
          the old WAL in {old}, and replaying that undoes the restore"
@@ -63,7 +64,7 @@ pub(in crate::doctor) fn is_unused(evidence: &Evidence) -> bool {
     let database = evidence.report.database.as_ref();
     let has_no_rows = database.is_some_and(|facts| facts.exact && facts.revisions == 0);
     evidence.is_empty()
-        || has_no_rows && evidence.wal.last_write == 0 && evidence.damage().next().is_none()
+        || (has_no_rows && evidence.wal.last_write == 0 && evidence.damage().next().is_none())
 }
 
 /// Names a data directory inside `data`. Beside data that was in use, that is only an old copy.

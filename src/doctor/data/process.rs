@@ -12,7 +12,7 @@ use crate::format::data_dir::layout;
 /// `data` is the data directory, if it is on this machine.
 pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> MemberState {
     let is_locked = evidence.is_some_and(|it| it.report.live);
-    let open_file = data.filter(|_| !is_locked).and_then(find_deleted_database);
+    let open_file = if is_locked { None } else { data.and_then(find_deleted_database) };
     let is_held = open_file.is_some();
     let is_missing =
         data.is_some_and(|it| matches!(it.join(layout::DATABASE).try_exists(), Ok(false)));
@@ -26,7 +26,8 @@ pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> Membe
     };
     let file = open_file.clone().or(data.map(|it| it.join(layout::DATABASE)));
     let length = file.and_then(|it| it.metadata().ok()).map_or(0, |it| it.len());
-    let (size, unused) = evidence.map(Evidence::sizes).filter(|it| it.0 > 0).unwrap_or((length, 0));
+    let (size, unused) =
+        evidence.map(Evidence::sizes).filter(|(size, _)| *size > 0).unwrap_or((length, 0));
     MemberState {
         presence,
         disk: Disk { size, in_use: size - unused, free: FreeBytes::measure(data) },

@@ -44,11 +44,12 @@ pub(in crate::doctor) fn name_missing(current: &Members, old: &Members) -> Optio
     let mut names: Vec<_> = missing.filter_map(|member| member.name.as_deref()).collect();
     names.retain(|name| !name.is_empty());
     names.sort_unstable();
-    (current.len() < old.len() && !names.is_empty()).then(|| {
-        format!(
-            "the cluster had {} before its restore; unless you meant to shrink it, continue with \
-             \"Add the other members\" in docs/guides/lost-quorum.md",
-            names.join(", ")
-        )
-    })
+    if current.len() >= old.len() || names.is_empty() {
+        return None;
+    }
+    Some(format!(
+        "the cluster had {} before its restore; unless you meant to shrink it, continue with \
+         \"Add the other members\" in docs/guides/lost-quorum.md",
+        names.join(", ")
+    ))
 }

@@ -52,7 +52,8 @@ pub(super) struct Boot<'e> {
 
 impl<'e> Boot<'e> {
     pub(super) fn new(evidence: &'e Evidence, version: EtcdVersion) -> Self {
-        let (minor, patch) = (version.minor(), version.patch());
+        let minor = version.minor();
+        let patch = version.patch();
         // etcd 3.7 needs only the snapshot record in the WAL. Older versions need its `.snap` file.
         let snapshot = match (&evidence.report.log, &evidence.start_files) {
             (Some(log), _) if minor >= 7 => log.snapshot_index,
@@ -73,15 +74,21 @@ impl<'e> Boot<'e> {
     /// Returns how a finding affects this start.
     pub(super) fn effect(&self, finding: &Finding) -> Start {
         let minor = self.minor;
-        let damaged = finding.severity == Severity::Damaged;
         let has_peers = !self.evidence.other_voters().is_empty();
         let cause = &finding.cause;
+        if finding.severity == Severity::Unread
+            && !matches!(cause, Cause::WalEnd | Cause::DiffersFromWal)
+        {
+            return Start::Unknown;
+        }
+        let is_about_members = matches!(cause, Cause::Membership(_) | Cause::MemberRemoved);
+        if finding.severity != Severity::Damaged && !is_about_members {
+            return Start::Starts;
+        }
         let fails = match cause {
             Cause::WalEnd | Cause::DiffersFromWal => false,
-            _ if finding.severity == Severity::Unread => return Start::Unknown,
             Cause::Membership(minors) => minors.contains(&minor),
             Cause::MemberRemoved => true,
-            _ if !damaged => false,
             Cause::IndexBeyondWal(..=QUICKLY_SKIPPED) => false,
             // The peers know that this member has already been bootstrapped.
             Cause::WalMissing if has_peers => true,
@@ -99,7 +106,9 @@ impl<'e> Boot<'e> {
             Cause::ZeroedValue(_) | Cause::StaleRoot => false,
             Cause::SnapshotHash | Cause::NoWalMetadata | Cause::ReceivedDatabase => true,
             // Without a snapshot, every version rebuilds the database from the WAL.
-            Cause::DatabaseMissing => minor <= 5 && self.snapshot > 0 || self.database_is_behind(),
+            Cause::DatabaseMissing => {
+                (minor <= 5 && self.snapshot > 0) || self.database_is_behind()
+            }
             Cause::Structure(wrong) if minor <= 5 && depends_on_bbolt(wrong) => {
                 return Start::Unknown;
             }
@@ -336,7 +345,9 @@ impl<'e> Boot<'e> {
     /// Returns the reasons why this release rejects the recorded versions, whatever else is wrong.
     pub(super) fn version_blockers(&self) -> Vec<Blocker> {
         let mut blockers = Vec::new();
-        if let Some((required, effect)) = self.newer_data().filter(|it| it.1 != Start::Starts) {
+        if let Some((required, effect)) = self.newer_data()
+            && effect != Start::Starts
+        {
             let downgrade = match required.minor() {
                 5 => "use etcd 3.4.32 or later with --next-cluster-version-compatible",
                 _ => "first run `ekctl downgrade enable` on the running cluster",
@@ -398,7 +409,8 @@ impl<'e> Boot<'e> {
         if minor < 6 {
             return Vec::new();
         }
-        let (wal, fix) = (&evidence.wal, self.missing_v2_fix());
+        let wal = &evidence.wal;
+        let fix = self.missing_v2_fix();
         let can_serve_v2 = evidence.written_by().minor() < 6 && !evidence.is_unstarted();
         let has_content = minor == 6 && !files.v2_content.is_empty();
         let entry = if fix.is_some() { wal.last_v2 } else { wal.last_unconvertible_v2 };
@@ -414,17 +426,23 @@ impl<'e> Boot<'e> {
         if self.has_v2_api && can_serve_v2 {
             found.push((format!("the v2 API is on, so {V2_API_DANGER}"), Start::Starts));
         }
-        let remedy = match fix {
-            _ if has_content => v2::remedy(&files.v2_content),
-            _ if entry <= snapshot => TURN_OFF_V2_API.to_owned(),
-            Some(fix) if wal.last_unconvertible_v2 <= snapshot => format!(
+        let remedy = if has_content {
+            v2::remedy(&files.v2_content)
+        } else if entry <= snapshot {
+            TURN_OFF_V2_API.to_owned()
+        } else if let Some(fix) = fix
+            && wal.last_unconvertible_v2 <= snapshot
+        {
+            format!(
                 "etcd 3.{minor}.{fix} and later skip that entry, so install such a release, and \
                  name it in --etcd-version. An older one needs a snapshot first. {}",
                 self.take_snapshot()
-            ),
+            )
+        } else if can_serve_v2 {
             // While any member has that API on, the next entry can follow the snapshot.
-            _ if can_serve_v2 => format!("{TURN_OFF_V2_API} {}", self.take_snapshot()),
-            _ => self.take_snapshot(),
+            format!("{TURN_OFF_V2_API} {}", self.take_snapshot())
+        } else {
+            self.take_snapshot()
         };
         let blocker = |(reason, effect)| Blocker { reason, remedy: remedy.clone(), effect };
         found.into_iter().map(blocker).collect()

@@ -114,8 +114,8 @@ impl<'a> Subject<'a> {
         let workloads: Vec<_> = self.settings.peers.iter().cloned().map(service).collect();
         let others = evidence.members.iter().filter(|(id, _)| Some(**id) != evidence.own_id);
         let others = others.map(|(id, facts)| {
-            let (name, peer_ur_ls) =
-                (evidence.name_of(*id), facts.peer_urls.clone().unwrap_or_default());
+            let name = evidence.name_of(*id);
+            let peer_ur_ls = facts.peer_urls.clone().unwrap_or_default();
             let member = pb::Member { name: name.clone(), peer_ur_ls, ..pb::Member::default() };
             let found = workloads.iter().find(|it| it.may_run(&member));
             let site = found.map(|it| find_site(&connection_settings(&it.workload), None, None));
@@ -173,11 +173,14 @@ impl<'a> Subject<'a> {
 
     /// Returns the members that a snapshot or a database file lists, or `None` for a directory.
     fn members_in_file(&self) -> Option<Vec<Identity>> {
+        if self.evidence.directory.is_some() {
+            return None;
+        }
         let members = self.evidence.buckets.members().map(|member| {
             let urls = Vec::from_iter(member.peer_urls.iter().map(Url::new));
             Identity::new(Some(&member.name), &urls, member.is_learner)
         });
-        self.evidence.directory.is_none().then(|| members.collect())
+        Some(members.collect())
     }
 
     /// Salvages `source` with `bases` and possibly a backup, restores the result as this member, and adds `others`.
@@ -237,7 +240,10 @@ impl<'a> Subject<'a> {
 
 /// Returns the data directory, if a command can change it.
 fn data_dir(evidence: &Evidence, archive: Option<&Path>) -> Option<PathBuf> {
-    let snap = evidence.directory.as_ref().filter(|_| archive.is_none())?.snap();
+    if archive.is_some() {
+        return None;
+    }
+    let snap = evidence.directory.as_ref()?.snap();
     let member = snap.parent().filter(|it| it.ends_with("member"))?;
     Some(crate::base::disk::parent_of(member).to_owned())
 }
@@ -247,7 +253,8 @@ pub(crate) fn adjacent_wal(data: &Path) -> Option<PathBuf> {
     // A directory that cannot be read is no evidence of a WAL.
     let has_segments = |directory: &Path| wal::has_segments(directory).unwrap_or(false);
     let is_missing = data.join(layout::MEMBER).is_dir() && !has_segments(&data.join(layout::WAL));
-    Some(data.join(layout::WAL_NAME)).filter(|wal| is_missing && has_segments(wal))
+    let adjacent = data.join(layout::WAL_NAME);
+    (is_missing && has_segments(&adjacent)).then_some(adjacent)
 }
 
 fn lacks_segments(directory: &Path) -> bool {

@@ -83,7 +83,7 @@ impl WalContent {
             newest_snap_file: log.summary.newest_snap_file,
             is_full_history: log.initial_run_end() == Some(last) && Some(last) >= applied,
             end_problem: log.end_problem(applied, true),
-            committed_term: buckets.meta().term.filter(|_| applied > Some(last)).unwrap_or(0),
+            committed_term: if applied > Some(last) { buckets.meta().term.unwrap_or(0) } else { 0 },
             ..Self::default()
         };
         // Without a database, as in etcd 2, only the v2 store keeps the version after a purge of the WAL.

@@ -21,11 +21,14 @@ pub(super) fn about_data(evidence: &Evidence) -> Vec<String> {
     }
     for id in evidence.alarmed(AlarmType::Corrupt) {
         let name = evidence.name_of(id);
-        let named = match id {
-            0 => "no member".to_owned(),
-            _ if evidence.own_id == Some(id) => format!("this member, {name}"),
-            _ if evidence.removed.contains(&id) => format!("the removed member {name}"),
-            _ => format!("the member {name}"),
+        let named = if id == 0 {
+            "no member".to_owned()
+        } else if evidence.own_id == Some(id) {
+            format!("this member, {name}")
+        } else if evidence.removed.contains(&id) {
+            format!("the removed member {name}")
+        } else {
+            format!("the member {name}")
         };
         warnings
             .push(format!("the CORRUPT alarm is active, so etcd rejects writes; it names {named}"));
@@ -52,10 +55,13 @@ pub(super) fn about_version(evidence: &Evidence, requested: Option<EtcdVersion>)
     let is_assumed = evidence.required_version().is_none()
         && !evidence.has(&Cause::UnknownVersion)
         && evidence.etcd_2_version().is_none();
+    if !is_assumed {
+        return None;
+    }
     let assumed = evidence.written_by();
     // Every new cluster records 3.0 until all of its members have answered.
     let old = evidence.cluster_version().filter(|it| it.major == 3 && it.minor > 0);
-    is_assumed.then(|| match old {
+    Some(match old {
         Some(old) => format!(
             "the data is from etcd 3.{}, but the doctor knows only {READABLE}, so it checks for \
              {assumed}",
@@ -95,7 +101,8 @@ pub(super) fn conditions(subject: &Subject<'_>) -> Vec<String> {
 pub(super) fn upgrade_blockers(evidence: &Evidence, current: EtcdVersion) -> Vec<String> {
     let seen = Boot::new(evidence, current).blockers();
     let mut lines = Vec::new();
-    let next = current.next().filter(|_| current.minor() == evidence.written_by().minor());
+    let is_upgrade = current.minor() != evidence.written_by().minor();
+    let next = if is_upgrade { None } else { current.next() };
     if let Some(version) = next {
         let boot = Boot::new(evidence, version);
         for blocker in boot.blockers() {
@@ -106,13 +113,13 @@ pub(super) fn upgrade_blockers(evidence: &Evidence, current: EtcdVersion) -> Vec
                 ));
             }
         }
-        let applies_from_here = |cause: &Cause| matches!(cause, Cause::Membership(minors) if *minors.start() == version.minor());
-        lines.extend(
-            evidence
-                .findings()
-                .filter(|finding| applies_from_here(&finding.cause))
-                .map(|finding| finding.what.clone()),
-        );
+        for finding in evidence.findings() {
+            if let Cause::Membership(minors) = &finding.cause
+                && *minors.start() == version.minor()
+            {
+                lines.push(finding.what.clone());
+            }
+        }
     }
     let newest = next.unwrap_or(current);
     if let Some(zombies) =
